@@ -19,7 +19,7 @@ from pathlib import Path
 
 from bench import builds, check, decisions, fleet, logins, observability, snapshot, transfers, websites
 from clusterspec.inventory import InventoryErrors
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab.artifacts import tools
 
 PARTS: Mapping[str, Callable[[argparse.Namespace], Iterator[Mapping[str, float]]]] = {
@@ -60,7 +60,7 @@ def main() -> int:
     tools.use()
     try:
         runs = list(PARTS[args.part](args))
-    except (Problem, InventoryErrors, OSError) as problem:
+    except (UserError, InventoryErrors, OSError) as problem:
         print(f"error: {problem}", file=sys.stderr)
         return 1
     medians = {name: statistics.median(run[name] for run in runs) for name in runs[0]}

@@ -22,7 +22,7 @@ import yaml
 from clusterspec import health
 from clusterspec.findings.finding import Finding
 from clusterspec.health.operators.status_fields import KNOWN_STATE
-from clusterspec.health.snapshot import moment
+from clusterspec.health.snapshot import parse_timestamp
 from clusterspec.jsonobjects import JsonObject
 
 _COLOURS = ("red", "warning", "green")
@@ -74,7 +74,7 @@ def _find_timestamps(node: object) -> Iterator[datetime]:
     elif isinstance(node, list):
         for value in cast("list[Any]", node):
             yield from _find_timestamps(value)
-    elif isinstance(node, str) and "T" in node and (time := moment(node)):
+    elif isinstance(node, str) and "T" in node and (time := parse_timestamp(node)):
         yield time
 
 

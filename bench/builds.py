@@ -45,7 +45,7 @@ def measure(args: argparse.Namespace) -> Iterator[Mapping[str, float]]:
     skipped = getattr(args, "skip", ())
     for _ in range(args.runs):
         single_node_seconds = 0.0 if "alone" in skipped else _time_single_node(load(INVENTORY))
-        with whole() as (provider, target):
+        with build_temporary_lab() as (provider, target):
             phases = read(provider.state / "phases.jsonl")
             build = json.loads((provider.state / "builds.jsonl").read_text().splitlines()[-1])
             ready = next(phase.started + phase.seconds for phase in phases if phase.unit == nodes.UNIT.name)
@@ -82,7 +82,7 @@ def measure(args: argparse.Namespace) -> Iterator[Mapping[str, float]]:
 
 
 @contextmanager
-def whole() -> Generator[tuple[LabProvider, Target]]:
+def build_temporary_lab() -> Generator[tuple[LabProvider, Target]]:
     """Build the whole lab from scratch, and remove it afterwards."""
     os.environ[NAME_VARIABLE] = f"bench-{CHECKOUT}"
     provider = LabProvider(load(INVENTORY), Options(build="bench", listener=Console()))

@@ -15,7 +15,7 @@ from typing import Any
 import requests
 
 from clusterspec import paths
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from tests.apiserver import objects
 from tests.apiserver.server import ADMIN, ApiServer, started
 
@@ -79,7 +79,7 @@ def _create_pods(server: ApiServer, before: int, size: int) -> None:
 def _compare_with_kubectl(server: ApiServer, kinds: Sequence[str], what: str) -> dict[str, float]:
     """Return the figures of a check, and its CPU time relative to `kubectl get` of every kind."""
     command = [_KUBECTL, f"--kubeconfig={server.kubeconfig}", "get", ",".join(kinds), "-A", "-o", "json"]
-    reference = used_by(command, server.folder, f"kubectl with {what}", status=0)[_CPU_SECONDS]
+    reference = measure_command(command, server.folder, f"kubectl with {what}", status=0)[_CPU_SECONDS]
     figures = _measure_check(server, what, status=0)
     return {
         **figures,
@@ -89,11 +89,11 @@ def _compare_with_kubectl(server: ApiServer, kinds: Sequence[str], what: str) ->
 
 def _measure_check(server: ApiServer, what: str, *, status: int) -> dict[str, float]:
     command = [sys.executable, "-m", "clusterspec", "check", f"--kubeconfig={server.kubeconfig}"]
-    figures = used_by(command, server.folder, f"the check of {what}", status=status)
+    figures = measure_command(command, server.folder, f"the check of {what}", status=status)
     return {f"{what}: {name}": value for name, value in figures.items()}
 
 
-def used_by(command: Sequence[str], folder: Path, what: str, *, status: int) -> dict[str, float]:
+def measure_command(command: Sequence[str], folder: Path, what: str, *, status: int) -> dict[str, float]:
     """Run a command, and return its time and its memory. Raises Problem if it ends with another status."""
     environment = {**os.environ, "PYTHONPATH": str(paths.ROOT), "PYTHONDONTWRITEBYTECODE": ""}
     log, start_time = folder / "check.log", time.monotonic()
@@ -103,7 +103,7 @@ def used_by(command: Sequence[str], folder: Path, what: str, *, status: int) -> 
     ):
         _, wait_status, usage = os.wait4(process.pid, 0)
     if os.waitstatus_to_exitcode(wait_status) != status:
-        raise Problem(f"{what} has the wrong exit status", log.read_text(encoding="utf-8")[-2000:])
+        raise UserError(f"{what} has the wrong exit status", log.read_text(encoding="utf-8")[-2000:])
     return {
         "seconds": time.monotonic() - start_time,
         _CPU_SECONDS: usage.ru_utime + usage.ru_stime,

@@ -36,7 +36,7 @@ class Process(NamedTuple):
     seconds: float
 
 
-def ended(accounting: bytes) -> Iterator[Process]:
+def parse_accounting(accounting: bytes) -> Iterator[Process]:
     """Yield the processes in a file of the kernel's accounting."""
     for pid, *times, name in _RECORD.iter_unpack(accounting):
         # comp_t: 13 bits, and an exponent of 8.
@@ -99,7 +99,7 @@ def measure(command: Sequence[str]) -> tuple[int, Counter[str]]:
                 with suppress(subprocess.TimeoutExpired):
                     process.wait(_SAMPLE_SECONDS)
         sample_processes()
-        accounted = list(ended(file.read()))
+        accounted = list(parse_accounting(file.read()))
     return process.returncode, by_program(before, latest.values(), accounted)
 
 

@@ -26,7 +26,9 @@ _STARTUP_SECONDS = 20.0
 """Seconds before a record begins, in which the workers start and collect."""
 
 
-def renewed(before: Reference, run: Run, built: Mapping[str, Artifact], machine: Machine) -> Reference:
+def update_reference(
+    before: Reference, run: Run, built: Mapping[str, Artifact], machine: Machine
+) -> Reference:
     """Return the reference durations, updated from a run that built the lab from scratch."""
 
     def second(stamp: str) -> float:
@@ -67,7 +69,7 @@ def renewed(before: Reference, run: Run, built: Mapping[str, Artifact], machine:
     )
 
 
-def written(known: Reference) -> str:
+def format_reference(known: Reference) -> str:
     """Format the reference as JSON with one entry per line, for readable diffs."""
 
     def table(value: object) -> str:
@@ -102,14 +104,14 @@ def main(arguments: Sequence[str] | None = None) -> int:
             f"error: {run.id} is no complete run on a new lab: use `make run` or `make bootstrap`\n"
         )
         return 1
-    file = watching.measured(cache.default_root())
+    file = watching.durations_file(cache.default_root())
     built = (
         {name: Artifact(**fields) for name, fields in json.loads(file.read_bytes()).items()}
         if file.exists()
         else {}
     )
-    updated = renewed(reference.load(), run, built, reference.this_machine())
-    reference.FILE.write_text(written(updated), encoding="utf-8")
+    updated = update_reference(reference.load(), run, built, reference.this_machine())
+    reference.FILE.write_text(format_reference(updated), encoding="utf-8")
     sys.stdout.write(
         f"{reference.FILE}: {len(updated.units)} units and {len(updated.scenarios)} scenarios, after {run.id}; "
         f"{len(built)} of {len(updated.artifacts)} artifacts from the cache\n"

@@ -23,9 +23,9 @@ from bench.builds import ROOT
 from clusterspec import text
 from clusterspec.probes.browser.session import FLAGS
 from clusterspec.reports import fleet, history, results, store
-from clusterspec.reports.judge import judge
+from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.model import Run, Scenario, Verdict
-from clusterspec.reports.past import Past
+from clusterspec.reports.past import PastRun
 from clusterspec.state import atomic
 
 _FAILURE_RATE = 0.0003
@@ -91,7 +91,7 @@ def _simulate_run(out: Path, recorded: Path, number: int) -> Path:
 
 
 def _write_results(folder: Path, run: Run) -> Path:
-    document = json.dumps(results.results(run, judge(run)), ensure_ascii=False)
+    document = json.dumps(results.results(run, evaluate_run(run)), ensure_ascii=False)
     atomic.write(folder / store.RESULTS_FILE, document.encode("utf-8", "backslashreplace"))
     return folder
 
@@ -103,7 +103,7 @@ def _fail_randomly(scenario: Scenario, causes: list[str], rng: random.Random) ->
     return replace(scenario, verdict=Verdict.FAIL, reason="simulated", causes=selected_causes)
 
 
-def _simulate_earlier_run(last: Past, back: int, rng: random.Random) -> Past:
+def _simulate_earlier_run(last: PastRun, back: int, rng: random.Random) -> PastRun:
     """Simulate the same cluster's run from `back` days earlier."""
     moment = (text.moment(last.started) or datetime.now(UTC)) - timedelta(days=back)
     return replace(

@@ -25,7 +25,7 @@ from clusterspec.provisioning.events import PhaseEvent, read
 from clusterspec.provisioning.lab.units import discovery
 from clusterspec.provisioning.provider import Options, provider_for
 from clusterspec.provisioning.target import Target
-from clusterspec.resources.people import people
+from clusterspec.resources.people import create_user_factory
 from clusterspec.resources.run import Run
 
 LOGINS = 20
@@ -56,19 +56,19 @@ def first(args: argparse.Namespace) -> Iterator[Mapping[str, float]]:
         target = provider_for(load(args.inventory), Options()).attach()
         yield _time_first_login(target, args.inventory.parent)
     else:
-        with builds.whole() as (provider, target):
+        with builds.build_temporary_lab() as (provider, target):
             yield _time_first_login(target, provider.state)
 
 
 def _time_first_login(target: Target, state: Path) -> Mapping[str, float]:
     (seconds,) = sign_ins(target, FIRST, 1)
-    phases = of_one_build(read(state / "phases.jsonl"))
+    phases = select_full_build(read(state / "phases.jsonl"))
     start_time = min(phase.started for phase in phases.values())
     ready = {name: phase.started + phase.seconds - start_time for name, phase in phases.items()}
     needs = {definition.name: definition.needs for definition in discovery.discover()}
     unit = FIRST if FIRST in phases else f"{FIRST}_oidc"
     return {
-        **{f"{name} ready, s": ready[name] for name in critical(phases, needs, unit)},
+        **{f"{name} ready, s": ready[name] for name in find_critical_path(phases, needs, unit)},
         "first user signed in, s": ready[unit] + seconds,
         "whole platform ready, s": max(ready.values()),
     }
@@ -84,7 +84,7 @@ def sign_ins(target: Target, party: str, number: int) -> Sequence[float]:
     api = Api(target.kubeconfig, target.vantages["workstation"])
     with tempfile.TemporaryDirectory(prefix="clusterspec-bench-") as profile, ExitStack() as stack:
         file = partial(_credential, target, api, stack)
-        test_users = people(inventory, internet, file, Run("bench", party), _report)
+        test_users = create_user_factory(inventory, internet, file, Run("bench", party), _report)
         try:
             user = test_users.make()
             with Browser(Path(profile), inventory.public_roots) as browser:
@@ -111,7 +111,7 @@ def _report(text: str) -> None:
     print(f"  {text}", file=sys.stderr)  # noqa: T201 - a command writes to the terminal
 
 
-def of_one_build(phases: Iterable[PhaseEvent]) -> Mapping[str, PhaseEvent]:
+def select_full_build(phases: Iterable[PhaseEvent]) -> Mapping[str, PhaseEvent]:
     """The phases of the last bootstrap from nothing, by unit: the build with the most units."""
     by_build: dict[str, dict[str, PhaseEvent]] = {}
     for phase in phases:
@@ -119,12 +119,12 @@ def of_one_build(phases: Iterable[PhaseEvent]) -> Mapping[str, PhaseEvent]:
     return max(by_build.values(), key=len)
 
 
-def critical(
+def find_critical_path(
     phases: Mapping[str, PhaseEvent], needs: Mapping[str, Sequence[str]], unit: str
 ) -> Iterator[str]:
     """The critical path to a unit, in order: of its dependencies, the one that was ready last."""
     dependencies = [name for name in needs.get(unit, ()) if name in phases]
     if dependencies:
         last = max(dependencies, key=lambda name: phases[name].started + phases[name].seconds)
-        yield from critical(phases, needs, last)
+        yield from find_critical_path(phases, needs, last)
     yield unit

@@ -34,7 +34,7 @@ def measure(target: Target) -> float:
             answered = False
         answers.append((start_time, SYSTEM.now(), answered))
 
-    holder = hosts.vip_holder(target)
+    holder = hosts.find_vip_holder(target)
     try:
         with ThreadPoolExecutor(max_workers=64) as pool:
             for number in range(AT_MOST):

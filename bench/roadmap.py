@@ -23,9 +23,9 @@ from clusterspec.reports import store, whole_roadmap
 from clusterspec.reports.model import Run, Scenario, Step, Verdict
 from clusterspec.reports.pins import PLANNED, RUN
 from clusterspec.reports.substitutes import Basis
-from clusterspec.reports.whole_roadmap import Source, Whole
+from clusterspec.reports.whole_roadmap import CombinedRoadmap, Source
 from clusterspec.runner import scenarios
-from clusterspec.runner.roadmap import resolved
+from clusterspec.runner.roadmap import resolve_selectors
 
 ADDED_SCENARIOS: dict[str, tuple[str, ...]] = {
     "cilium": ("networking/cilium", "networking/policies"),
@@ -38,9 +38,9 @@ _PUBLISHED = (Basis.NAMED, Basis.OTHER, Basis.IMITATION)
 
 def predict_runs() -> Iterator[Source]:
     """Yield the expected run of ``make bootstrap``, then that of each variant's end-to-end test."""
-    names = scenarios.named(paths.FEATURES, lambda: load(paths.LAB_INVENTORY))
+    names = scenarios.load_tags_by_name(paths.FEATURES, lambda: load(paths.LAB_INVENTORY))
     lab_pins = pins.parse(paths.LAB_INVENTORY.with_suffix(pins.SUFFIX).read_text(encoding="utf-8"))
-    shipped = resolved(roadmap.read(roadmap.SHIPPED), names)
+    shipped = resolve_selectors(roadmap.read(roadmap.SHIPPED), names)
     for variant, added in {"": (), **ADDED_SCENARIOS}.items():
         chosen = [variant] if variant else []
         patterns = (*added, *(pattern for item in variants.load(chosen) for pattern in item.built))
@@ -88,17 +88,17 @@ def check_repository() -> Source:
         return Source("repository checks on `platform/`, run", store.load(run_folder), Path())
 
 
-def merge_cumulatively() -> dict[str, Whole]:
+def merge_cumulatively() -> dict[str, CombinedRoadmap]:
     """Return the roadmap after each source has been added to those before it."""
     sources = [*predict_runs(), check_repository()]
     return {
         source.place: whole
         for count, source in enumerate(sources, 1)
-        if (whole := whole_roadmap.merged(sources[:count]))
+        if (whole := whole_roadmap.merge_runs(sources[:count]))
     }
 
 
-def format_table(stages: dict[str, Whole]) -> str:
+def format_table(stages: dict[str, CombinedRoadmap]) -> str:
     """Return the table for docs/figures.md."""
     rows = [
         f"| results | lines that hold | {' | '.join(basis.value for basis in _PUBLISHED)} |",

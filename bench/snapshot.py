@@ -10,7 +10,7 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
-from bench.check import used_by
+from bench.check import measure_command
 from clusterspec import health
 
 PODS = 50_000
@@ -36,17 +36,17 @@ _SPEC = {
 def measure(args: argparse.Namespace) -> Iterator[Mapping[str, float]]:
     """Yield the time and memory use for both input formats."""
     with tempfile.TemporaryDirectory() as name:
-        files = written(Path(name), PODS)
+        files = write_inputs(Path(name), PODS)
         for _ in range(args.runs):
             figures: dict[str, float] = {}
             for label, file in files.items():
                 command = [sys.executable, "-m", "clusterspec", "check", f"--snapshot={file}"]
-                usage = used_by(command, file.parent, label, status=0)
+                usage = measure_command(command, file.parent, label, status=0)
                 figures |= {f"{label}: {figure}": value for figure, value in usage.items()}
             yield figures
 
 
-def written(folder: Path, pods: int) -> dict[str, Path]:
+def write_inputs(folder: Path, pods: int) -> dict[str, Path]:
     """Write a healthy cluster in both forms."""
     dump, snapshot = folder / "dump.json", folder / "snapshot.json"
     dump.write_text(json.dumps({"apiVersion": "v1", "kind": "List", "items": list(_generate_objects(pods))}))

@@ -50,7 +50,7 @@ def measure(checkout: Path, part: str) -> dict[str, float]:
     if part != "run":
         return {part: end_time - start_time}
     # Without a live report, the first page appears when the run ends.
-    return {part: end_time - start_time, PAGE: (decided(checkout) or end_time) - start_time}
+    return {part: end_time - start_time, PAGE: (read_first_report_time(checkout) or end_time) - start_time}
 
 
 def measure_pair(other: Path, part: str) -> tuple[dict[str, float], dict[str, float]]:
@@ -80,7 +80,7 @@ def _make(checkout: Path, target: str, environment: Mapping[str, str]) -> float:
     return time.monotonic() - start
 
 
-def decided(checkout: Path) -> float | None:
+def read_first_report_time(checkout: Path) -> float | None:
     """Return the Unix time at which the newest run's report first showed bootstrap and smoke results."""
     details = store.folders(paths.runs(checkout))[0] / DETAILS
     match = _DECIDED.search(details.read_text(encoding="utf-8"))

@@ -19,14 +19,14 @@ class Missing(ImportError):
     """An extra is not installed."""
 
 
-def lacking(extra: str) -> str:
+def describe_missing(extra: str) -> str:
     """Return a line that says how to install an extra; "" if it is installed. Nothing is imported."""
     return "" if all(map(importlib.util.find_spec, MODULES[extra])) else _format_install_hint(extra)
 
 
 def require(extra: str) -> None:
     """Raise `Missing` unless an extra is installed."""
-    if hint := lacking(extra):
+    if hint := describe_missing(extra):
         raise Missing(hint)
 
 

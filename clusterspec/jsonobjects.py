@@ -17,7 +17,7 @@ A shape is a type; `[item]` for a list; `{"key": shape, …}` for an object, whe
 ANY: Shape = object
 
 
-def parsed(data: bytes) -> JsonObject | None:
+def parse_json_object(data: bytes) -> JsonObject | None:
     """Return the JSON object in these bytes; None if they are anything else."""
     try:
         value = json.loads(data)
@@ -26,7 +26,7 @@ def parsed(data: bytes) -> JsonObject | None:
     return cast("JsonObject", value) if isinstance(value, dict) else None
 
 
-def listed(value: object) -> list[JsonObject]:
+def require_object_list(value: object) -> list[JsonObject]:
     """Return parsed JSON that is a list of objects. Raises ValueError for anything else."""
     items = cast("list[object]", value) if isinstance(value, list) else [None]
     if not all(isinstance(item, dict) for item in items):
@@ -34,7 +34,7 @@ def listed(value: object) -> list[JsonObject]:
     return cast("list[JsonObject]", items)
 
 
-def shaped(value: object, shape: Shape) -> Any:
+def require_shape(value: object, shape: Shape) -> Any:
     """Return the value if it has this shape.
 
     Otherwise raise ValueError with the path of the mismatch, but without the value, which may be secret.

@@ -33,7 +33,7 @@ Recorded = Mapping[str, Mapping[str, tuple[str, ...]]]
 """Recorded permissions by profile and scenario. A scenario outline counts as one scenario."""
 
 
-def of_run(run: Run) -> Recorded:
+def collect_run_permissions(run: Run) -> Recorded:
     """Collect the permissions used by passing scenarios, and by read-only ones with nothing to check."""
     by_profile = (
         {ATTACHING: {"run": _minimize_permissions(run.rights)}}
@@ -68,26 +68,26 @@ def _minimize_permissions(rights: Iterable[str]) -> set[str]:
     )
 
 
-def committed() -> Recorded:
+def load_recorded_permissions() -> Recorded:
     """Load the permissions stored in `FOLDER`, which are empty until a run has been recorded."""
     file = FOLDER / RECORDED
-    return parsed(file.read_text(encoding="utf-8")) if file.exists() else {}
+    return parse_permissions(file.read_text(encoding="utf-8")) if file.exists() else {}
 
 
 def save(run: Run) -> None:
     """Update `FOLDER`. Scenarios that the run left out, or that failed, keep what an earlier run recorded."""
-    stored, current = committed(), of_run(run)
+    stored, current = load_recorded_permissions(), collect_run_permissions(run)
     recorded = {
         section: {**stored.get(section, {}), **current.get(section, {})} for section in (*stored, *current)
     }
     FOLDER.mkdir(parents=True, exist_ok=True)
-    (FOLDER / RECORDED).write_text(shown(recorded), encoding="utf-8")
+    (FOLDER / RECORDED).write_text(format_permissions(recorded), encoding="utf-8")
     for profile in PROFILES:
-        text = manifest(of_profile(recorded, profile), secrets(run.settings))
+        text = manifest(get_profile_permissions(recorded, profile), secrets(run.settings))
         (FOLDER / f"{profile}.yaml").write_text(text, encoding="utf-8")
 
 
-def parsed(text: str) -> Recorded:
+def parse_permissions(text: str) -> Recorded:
     """Parse the contents of `recorded.ini`."""
     file = _create_parser()
     file.read_string(text)
@@ -97,7 +97,7 @@ def parsed(text: str) -> Recorded:
     }
 
 
-def shown(recorded: Recorded) -> str:
+def format_permissions(recorded: Recorded) -> str:
     """Format permissions for `recorded.ini`, one line per scenario."""
     file, text = _create_parser(), StringIO()
     file.read_dict(
@@ -121,7 +121,7 @@ def only_reads(rights: Iterable[str], tags: Iterable[str] = ()) -> bool:
     return not administers and not beyond_reading(needed, tags)
 
 
-def of_profile(recorded: Recorded, profile: str) -> frozenset[str]:
+def get_profile_permissions(recorded: Recorded, profile: str) -> frozenset[str]:
     """Return all permissions that the scenarios of a profile need."""
     scenarios = recorded.get("conformance" if profile == "readonly" else profile, {})
     # No tags are passed, so the optional permissions of health scenarios are not granted.

@@ -88,15 +88,17 @@ def is_own(folder: Path) -> bool:
     return PLUGIN in _read_text(folder / "conftest.py") and not is_checkout(folder)
 
 
-def beside(inventory: Path) -> Path | None:
+def find_inventory_suite(inventory: Path) -> Path | None:
     """Find the user's suite that contains an inventory, directly or in a subfolder like ``inventories/``."""
     return next(filter(is_own, Path(os.path.normpath(inventory.absolute())).parents[:2]), None)
 
 
-def found(explicit_suite: Path | None, inventory: Path | None) -> tuple[Suite, ...]:
+def find_suites(explicit_suite: Path | None, inventory: Path | None) -> tuple[Suite, ...]:
     """Return the built-in suite and the user's: explicit, next to the inventory, or the working directory."""
     user_suite = (
-        explicit_suite or (inventory and beside(inventory)) or next(filter(is_own, [Path.cwd()]), None)
+        explicit_suite
+        or (inventory and find_inventory_suite(inventory))
+        or next(filter(is_own, [Path.cwd()]), None)
     )
     return (Suite(paths.ROOT), *([Suite(user_suite.resolve(), own=True)] if user_suite else []))
 
@@ -110,7 +112,7 @@ def selects(word: str, name: Name) -> bool:
 def names() -> list[str]:
     """The ids and categories of all scenarios, for completion."""
     words: set[str] = set()
-    for suite in found(None, None):
+    for suite in find_suites(None, None):
         for file in suite.features.rglob("*.feature"):
             words |= {
                 file.relative_to(suite.features).with_suffix("").parts[0],

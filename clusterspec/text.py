@@ -26,7 +26,7 @@ def clean(text: str) -> str:
     return _UNSAFE.sub(_escape_character, text)
 
 
-def decoded(content: bytes) -> tuple[str, bool]:
+def decode_utf8(content: bytes) -> tuple[str, bool]:
     r"""The bytes as text, and whether they were valid UTF-8; other bytes are escaped as ``\\xff``."""
     try:
         return content.decode("utf-8"), True
@@ -34,7 +34,7 @@ def decoded(content: bytes) -> tuple[str, bool]:
         return content.decode("utf-8", errors="backslashreplace"), False
 
 
-def truncated(text: str, limit: int) -> tuple[str, str]:
+def truncate_middle(text: str, limit: int) -> tuple[str, str]:
     """The text within ``limit`` characters, and a note on what is missing (``""`` if nothing).
 
     The beginning and the end stay, since the cause in a log is at one of them.
@@ -54,7 +54,7 @@ def first_line(text: str, limit: int = 240) -> str:
     return line if len(line) <= limit else f"{line[: limit - 1]}…"
 
 
-def around_error(message: str, limit: int) -> str:
+def shorten_around_error(message: str, limit: int) -> str:
     """Shorten a long line to its start and its last ``Error:``. Return "" unless that error is mid-line.
 
     Cutting out the middle would lose such an error: wrappers print the command before it, and Helm prints a hint
@@ -79,12 +79,12 @@ def slug(text: str, limit: int = 60) -> str:
     return f"{words or 'x'}-{hashlib.sha256(text.encode('utf-8', 'backslashreplace')).hexdigest()[:8]}"
 
 
-def counted(count: int, noun: str) -> str:
+def pluralize(count: int, noun: str) -> str:
     """Format a count with its noun: ``1 scenario``, ``2 scenarios``."""
     return f"{count:,} {noun}{'' if count == 1 else 's'}"
 
 
-def listed(items: list[str], limit: int = 6) -> str:
+def join_with_and(items: list[str], limit: int = 6) -> str:
     """Join items as ``a, b and c``, or as ``a, b and 7 more`` if there are more than ``limit``."""
     if len(items) > limit:
         items = [*items[: limit - 1], f"{len(items) - limit + 1} more"]
@@ -136,7 +136,7 @@ def moment(stamp: str) -> datetime | None:
     return parsed_time.replace(tzinfo=UTC) if parsed_time.tzinfo is None else parsed_time.astimezone(UTC)
 
 
-def shown_time(stamp: str) -> str:
+def format_display_time(stamp: str) -> str:
     """For display: ``2025-12-10 21:04:11 UTC``; the stamp itself if it cannot be parsed."""
     parsed_time = moment(stamp)
     return parsed_time.strftime("%Y-%m-%d %H:%M:%S UTC") if parsed_time else stamp

@@ -11,9 +11,9 @@ if TYPE_CHECKING:
     from pathlib import Path
 
 _MIB = 2**20
-LARGEST = _MIB
+MAX_FILE_BYTES = _MIB
 """The maximum file size in bytes."""
-DEEPEST = 32
+MAX_NESTING_DEPTH = 32
 """The maximum nesting depth of tables and lists, and the maximum number of parts in a dotted key."""
 # UTF-32 comes first, because its little-endian mark begins with that of UTF-16.
 _MARKS = (
@@ -34,14 +34,14 @@ _PASTED = {
     "\u201c": "typographic quotation marks",
     "```": "the fence of a code block",
 }
-_TOO_DEEP = f"tables or lists that are nested too deeply (more than {DEEPEST} levels)"
+_TOO_DEEP = f"tables or lists that are nested too deeply (more than {MAX_NESTING_DEPTH} levels)"
 
 
 class Unreadable(ValueError):
     """The content is not what was expected. The message is a noun phrase, and quotes nothing of the file."""
 
 
-def text(path: Path, *, limit: int = LARGEST) -> str:
+def text(path: Path, *, limit: int = MAX_FILE_BYTES) -> str:
     """Read and decode a text file of at most ``limit`` bytes.
 
     Raises:
@@ -55,10 +55,10 @@ def text(path: Path, *, limit: int = LARGEST) -> str:
         size = path.stat().st_size
         description = f"a file of {size / _MIB:.1f} MiB," if size > limit else "a file"
         raise Unreadable(f"{description} above the limit of {limit / _MIB:g} MiB")
-    return decoded(content)
+    return decode_text(content)
 
 
-def decoded(content: bytes) -> str:
+def decode_text(content: bytes) -> str:
     """Return UTF-8, UTF-16 or UTF-32 as text without a byte order mark, and with line feeds. Raises Unreadable."""
     encoding = _detect_encoding(content)
     try:
@@ -83,12 +83,12 @@ def _detect_encoding(content: bytes) -> str:
             return "utf-8"
 
 
-def toml(path: Path, *, limit: int = LARGEST) -> dict[str, Any]:
+def toml(path: Path, *, limit: int = MAX_FILE_BYTES) -> dict[str, Any]:
     """Parse a TOML file. Raises like `text`, and Unreadable if it is invalid or nested too deeply."""
     source = text(path, limit=limit)
     # The parser's time and memory are quadratic in the number of parts of a key.
     if any(
-        fragment.count(".") >= DEEPEST
+        fragment.count(".") >= MAX_NESTING_DEPTH
         for fragment in _BETWEEN_KEYS.split(_COMMENTS_AND_STRINGS.sub("", source))
     ):
         raise Unreadable(_TOO_DEEP)
@@ -100,7 +100,7 @@ def toml(path: Path, *, limit: int = LARGEST) -> dict[str, Any]:
         raise Unreadable(_TOO_DEEP) from None
     except ValueError:  # raised by int()
         raise Unreadable("a number with too many digits") from None
-    if _is_deeper_than(document, DEEPEST):
+    if _is_deeper_than(document, MAX_NESTING_DEPTH):
         raise Unreadable(_TOO_DEEP)
     return document
 

@@ -23,7 +23,7 @@ def main(arguments: list[str] | None = None) -> int:
     for handler in (
         lab.down,
         lab.kubeconfig,
-        lab.labs,
+        lab.list_labs,
         lab.layers,
         lab.plan,
         lab.rehearse,

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Literal
 
-from clusterspec.inventory.problem import Problem, Refusal
+from clusterspec.inventory.problem import Refusal, UserError
 from clusterspec.probes.kubernetes import Api, identity
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.provisioning.kubeconfig import name_of
@@ -33,7 +33,7 @@ class Consent:
     inventory: Path | None = None
 
 
-def identity_now(target: Target) -> str:
+def read_current_identity(target: Target) -> str:
     """Return the current identity of the cluster behind the target's kubeconfig.
 
     Raises:
@@ -44,7 +44,7 @@ def identity_now(target: Target) -> str:
 
 
 def require_consent(
-    target: Target, confirmed_name: str | None, *, identify: Callable[[Target], str] = identity_now
+    target: Target, confirmed_name: str | None, *, identify: Callable[[Target], str] = read_current_identity
 ) -> None:
     """Return if the target may be disrupted; call it immediately before each disruption.
 
@@ -73,7 +73,7 @@ def require_consent(
     try:
         actual_identity = identify(target)
     except CannotObserve as error:
-        raise Problem(f"the identity of {name} cannot be read: {error}", "repair its API first") from error
+        raise UserError(f"the identity of {name} cannot be read: {error}", "repair its API first") from error
     if actual_identity != pinned or actual_identity != target.identity:
         raise Refusal(
             (

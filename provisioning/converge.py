@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import Any, Protocol, TypeVar
 
 from clusterspec.inventory import Inventory
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.probes.deadlines import HOST_OVERLOADED, Overload
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import (
@@ -29,20 +29,20 @@ from clusterspec.probes.waiting import (
     Timeouts,
     eventually,
 )
-from clusterspec.provisioning.events import Listener, Outcome, PhaseEvent, Silence, Wait
+from clusterspec.provisioning.events import Listener, NullListener, Outcome, PhaseEvent, Wait
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, PlanError, Unit, nothing, order, plan, sorter
 
 PARALLEL = 16
 """The maximum number of units in progress. Units mostly wait, so this exceeds the number of CPUs."""
 
-LOOK_EVERY = 2.0
+PROCESS_CHECK_SECONDS = 2.0
 """Seconds between two checks for dead processes."""
 
-POLITE = 10.0
+INTERRUPT_GRACE_SECONDS = 10.0
 """Seconds that an interrupted build gives the units in progress to finish."""
 
-STARTS = Timeouts(within=60.0, every=1.0)
+START_TIMEOUTS = Timeouts(within=60.0, every=1.0)
 """How long a start is retried while a server that it needs does not answer."""
 
 _MAX_CAUSE_LINES = 16
@@ -75,12 +75,12 @@ Lacking = Callable[[Sequence[str]], Sequence[str]]
 """Waits a moment for artifacts, and returns those that are still missing. Raises if one cannot be built."""
 
 
-def all_there(_artifacts: Sequence[str]) -> tuple[()]:
+def no_missing_artifacts(_artifacts: Sequence[str]) -> tuple[()]:
     """The `Lacking` callback for a build whose artifacts already exist."""
     return ()
 
 
-class ProvisioningFailed(Problem):
+class ProvisioningFailed(UserError):
     """One unit did not become ready.
 
     ``cause`` is the error or the report of the wait; ``last`` is the gate's last observation, None if there was none;
@@ -145,7 +145,7 @@ def converge(
     listener: Listener | None = None,
     clock: Clock = SYSTEM,
     parallel: int = PARALLEL,
-    lacking: Lacking = all_there,
+    lacking: Lacking = no_missing_artifacts,
 ) -> None:
     """Bring all units up. After a failure, wait for the units in progress and raise the first error.
 
@@ -161,7 +161,7 @@ def converge(
     units = tuple(units)
     plan(units)
     _check_timeouts(units, context.inventory.patience)
-    _Build(units, context, build, listener or Silence(), clock, lacking=lacking).run(parallel)
+    _Build(units, context, build, listener or NullListener(), clock, lacking=lacking).run(parallel)
 
 
 def _check_timeouts(units: Iterable[Unit[Any]], table: Mapping[str, Timeouts]) -> None:
@@ -178,7 +178,7 @@ def _check_timeouts(units: Iterable[Unit[Any]], table: Mapping[str, Timeouts]) -
         raise PlanError(problems)
 
 
-def at_rest(within: float = 120.0) -> None:
+def wait_for_unit_threads(within: float = 120.0) -> None:
     """Wait, at most ``within`` seconds, for starts that an interrupted build of this process left running."""
     until = time.monotonic() + within
     for thread in threading.enumerate():
@@ -208,7 +208,7 @@ class _Build:
         self.lacking = lacking
         self.stopping = threading.Event()
         self.process_check_lock = threading.Lock()
-        self.last_process_check = clock.now() - LOOK_EVERY
+        self.last_process_check = clock.now() - PROCESS_CHECK_SECONDS
         self.ended: queue.SimpleQueue[tuple[Unit[Any], BaseException | None]] = queue.SimpleQueue()
         self.running: set[str] = set()
         self.done_events: dict[str, threading.Event] = {}
@@ -227,7 +227,7 @@ class _Build:
                     self._launch(ready.pop(0))
                 self._collect_result(names.done)
         except BaseException:
-            self._stop_and_join(POLITE)
+            self._stop_and_join(INTERRUPT_GRACE_SECONDS)
             raise
         self._stop_and_join()
         if self.failures:
@@ -323,12 +323,12 @@ class _Build:
     def _start(self, unit: Unit[Any]) -> str:
         """Run the unit's start; retry while a server that it needs does not answer."""
         if failed_needs := self.failed_optional.intersection(unit.needs):
-            raise Problem(f"it needs {', '.join(sorted(failed_needs))}", "correct that first")
+            raise UserError(f"it needs {', '.join(sorted(failed_needs))}", "correct that first")
         return eventually(
             lambda: self._call_unless_stopping(unit, lambda: unit.start(self.context) or ""),
             lambda _: True,
             expected=f"the servers that {unit.name} needs answer",
-            timeouts=STARTS,
+            timeouts=START_TIMEOUTS,
             clock=self.clock,
         )
 
@@ -372,7 +372,7 @@ class _Build:
     def _check_processes(self) -> None:
         """Check for dead processes, on behalf of all waiting gates."""
         with self.process_check_lock:
-            if self.clock.now() - self.last_process_check < LOOK_EVERY:
+            if self.clock.now() - self.last_process_check < PROCESS_CHECK_SECONDS:
                 return
             self.last_process_check = self.clock.now()
             dead = self.context.alive()
@@ -397,6 +397,6 @@ def _format_error(error: BaseException) -> str:
     """The error as text: our own errors by their message, others with their type."""
     if isinstance(error, _ProcessDied):
         return f"died while the unit was starting: {error}"
-    if isinstance(error, NeverHappened | CannotObserve | Problem):
+    if isinstance(error, NeverHappened | CannotObserve | UserError):
         return str(error)
     return f"{type(error).__name__}: {error}"

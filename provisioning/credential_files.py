@@ -7,7 +7,7 @@ from functools import partial
 from pathlib import Path
 
 from clusterspec.inventory import Inventory
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.probes import memory
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.outcomes import CannotObserve
@@ -26,7 +26,7 @@ def file(inventory: Inventory, api: Api, name: str, stack: ExitStack) -> Path:
     configured_file = inventory.credentials[name].file
     try:
         secret = credentials.secret(inventory, name, partial(credentials.read_secret, api))
-    except Problem as problem:
+    except UserError as problem:
         subject = f"anything that needs the credential {name}"
         raise CannotObserve(subject, api.vantage.name, str(problem)) from problem
     if configured_file:

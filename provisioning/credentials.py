@@ -12,7 +12,7 @@ from pathlib import Path
 from clusterspec import userfiles
 from clusterspec.inventory import Credential, Inventory
 from clusterspec.inventory.nightly import UNNAMED
-from clusterspec.inventory.problem import Problem, Refusal
+from clusterspec.inventory.problem import Refusal, UserError
 from clusterspec.jsonobjects import part
 from clusterspec.probes import memory
 from clusterspec.probes.cluster import labs
@@ -20,7 +20,7 @@ from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.secret_stores import printed
 from clusterspec.provisioning import vantages
-from clusterspec.provisioning.kubeconfig import VARIABLE, Kubeconfig, files, find, learn
+from clusterspec.provisioning.kubeconfig import VARIABLE, Kubeconfig, files, find, register_secrets
 from clusterspec.provisioning.secret import Secret
 
 ReadSecret = Callable[[str, str], Mapping[str, str]]
@@ -38,7 +38,7 @@ def secret(inventory: Inventory, name: str, read_secret: ReadSecret) -> Secret:
     credential = _get_credential(inventory, name)
     value = _read_value(credential, name, read_secret)
     if not value:
-        raise Problem(
+        raise UserError(
             f"the credential '{name}' is empty", f"add the value where credentials.{name} points to"
         )
     return Secret(name, value)
@@ -68,7 +68,7 @@ def access(inventory: Inventory, *, server: str = "") -> Kubeconfig:
             "set cluster.context in the inventory",
         )
     try:
-        labs.Guard(context).admit(vantages.opened("workstation", inventory.vantages["workstation"]))
+        labs.Guard(context).admit(vantages.open_vantage("workstation", inventory.vantages["workstation"]))
     except labs.OutsideTheLab as outside:
         raise Refusal(outside.because, outside.change) from None
     return context
@@ -80,7 +80,7 @@ def refuse_outside_its_lab(inventory: Inventory) -> None:
         access(inventory)
     except Refusal:
         raise
-    except Problem:
+    except UserError:
         return
 
 
@@ -96,11 +96,13 @@ def kubeconfig(inventory: Inventory) -> Path:
     paths = _find_kubeconfig_files(inventory)
     if paths[1:] or inventory.cluster.context or inventory.cluster.kubeconfig is None:
         return access(inventory).path
-    learn(paths[0])
+    register_secrets(paths[0])
     return paths[0]
 
 
-def directed(inventory: Inventory, file: Path | str | None = None, context: str | None = None) -> Inventory:
+def apply_kubeconfig_overrides(
+    inventory: Inventory, file: Path | str | None = None, context: str | None = None
+) -> Inventory:
     """Apply the command line's kubeconfig and context overrides to the inventory."""
     cluster = replace(inventory.cluster, context=context or inventory.cluster.context)
     if not file:
@@ -114,7 +116,7 @@ def directed(inventory: Inventory, file: Path | str | None = None, context: str 
 def _with_name(inventory: Inventory) -> Inventory:
     """Take the cluster name from the kubeconfig if the inventory has none."""
     if inventory.cluster.name == UNNAMED:
-        with suppress(Problem):  # whoever needs the cluster reports it
+        with suppress(UserError):  # whoever needs the cluster reports it
             name = find(_find_kubeconfig_files(inventory), inventory.cluster.context).cluster_name
             return replace(inventory, cluster=replace(inventory.cluster, name=name))
     return inventory
@@ -125,7 +127,7 @@ def _find_kubeconfig_files(inventory: Inventory) -> tuple[Path, ...]:
     if name is None:
         if inventory.cluster.context or inventory.cluster.provider != "lab":
             return files()
-        raise Problem(
+        raise UserError(
             "the inventory names no kubeconfig", "set cluster.kubeconfig to a name from [credentials]"
         )
     credential = _get_credential(inventory, name)
@@ -134,9 +136,9 @@ def _find_kubeconfig_files(inventory: Inventory) -> tuple[Path, ...]:
     if credential.environment is not None:
         return files(_read_variable(credential.environment, name), f"${credential.environment}")
     if credential.command is not None:
-        return (memory.kept(name, _run_credential_command(credential.command, name).encode()),)
+        return (memory.get_cached_file(name, _run_credential_command(credential.command, name).encode()),)
     if credential.file is None:
-        raise Problem(
+        raise UserError(
             "the kubeconfig is stored in the cluster that it opens",
             f"use file, environment or command in credentials.{name}",
         )
@@ -147,13 +149,15 @@ def _get_credential(inventory: Inventory, name: str) -> Credential:
     if name in inventory.credentials:
         return inventory.credentials[name]
     known = ", ".join(inventory.credentials) or "none"
-    raise Problem(f"the inventory has no credential '{name}'", f"add it to [credentials] (present: {known})")
+    raise UserError(
+        f"the inventory has no credential '{name}'", f"add it to [credentials] (present: {known})"
+    )
 
 
 def _read_variable(variable: str, name: str) -> str:
     value = os.environ.get(variable, "")
     if not value:
-        raise Problem(f"the credential '{name}' is in ${variable}, which is not set", f"set {variable}")
+        raise UserError(f"the credential '{name}' is in ${variable}, which is not set", f"set {variable}")
     return value
 
 
@@ -161,7 +165,7 @@ def _run_credential_command(command: Sequence[str], name: str) -> str:
     try:
         return printed.text(name, command)
     except CannotObserve as error:
-        raise Problem(
+        raise UserError(
             f"the credential '{name}' cannot be read: {error.because}",
             f"run credentials.{name}.command by hand to see why",
         ) from None
@@ -177,15 +181,15 @@ def _read_value(credential: Credential, name: str, read_secret: ReadSecret) -> s
         keys = read_secret(reference.namespace, reference.name)
         if reference.key not in keys:
             where = f"Secret {reference.namespace}/{reference.name}"
-            raise Problem(
+            raise UserError(
                 f"{where} has no key '{reference.key}'", f"correct credentials.{name} or the Secret"
             )
         return keys[reference.key]
     if credential.file is None:
-        raise Problem(f"the credential '{name}' has no source", f"add one to credentials.{name}")
+        raise UserError(f"the credential '{name}' has no source", f"add one to credentials.{name}")
     try:
         return userfiles.text(credential.file).rstrip("\n")
     except (OSError, userfiles.Unreadable) as error:
-        raise Problem(
+        raise UserError(
             f"the credential '{name}' cannot be read: {error}", "correct the path or the permissions"
         ) from error

@@ -75,7 +75,7 @@ class Listener(Protocol):
         ...
 
 
-class Silence:
+class NullListener:
     """Ignores the events."""
 
     def waiting(self, wait: Wait) -> None:
@@ -86,7 +86,7 @@ class Silence:
 
 
 @dataclass(frozen=True, slots=True)
-class Everyone:
+class ListenerGroup:
     """Passes events to several listeners, in this order."""
 
     listeners: Sequence[Listener]
@@ -102,7 +102,7 @@ class Everyone:
             listener.finished(event)
 
 
-class PhaseLog(Silence):
+class PhaseLog(NullListener):
     """Appends each finished unit to a file, one JSON object per line, so that a killed build leaves a record."""
 
     def __init__(self, path: Path) -> None:
@@ -115,7 +115,7 @@ class PhaseLog(Silence):
             file.write(json.dumps(FORMAT.add_version(dataclasses.asdict(event))) + "\n")
 
 
-class Pauses(Silence):
+class Pauses(NullListener):
     """Measures the time in which a build did nothing but wait for artifacts."""
 
     def __init__(self, now: Callable[[], float] = time.time) -> None:
@@ -148,7 +148,7 @@ def _covers(spans: Iterable[tuple[float, float]], moment: float) -> bool:
     return any(start <= moment < end for start, end in spans)
 
 
-class Console(Silence):
+class Console(NullListener):
     """Prints a line for each finished unit and for each event of a long wait."""
 
     def __init__(self, stream: TextIO = sys.stderr) -> None:

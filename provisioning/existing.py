@@ -6,7 +6,7 @@ from contextlib import suppress
 from typing import NoReturn
 
 from clusterspec.inventory import Inventory, Strict
-from clusterspec.inventory.problem import Problem, Refusal
+from clusterspec.inventory.problem import Refusal, UserError
 from clusterspec.probes import deadlines
 from clusterspec.probes.cluster.kubeapi import is_forbidden
 from clusterspec.probes.cluster.labs import is_local_lab
@@ -55,7 +55,7 @@ class ExistingProvider:
     def attach(self) -> Target:
         """Return the target, after ``check`` unless the options have its identity."""
         access, verified = self._access()
-        vantage_points = vantages.with_a_client(self.inventory)
+        vantage_points = vantages.open_with_internet_fallback(self.inventory)
         cluster_id = verified or self._verify_cluster(access, vantage_points["workstation"])
         deadlines.set_compensation(enabled=is_local_lab(cluster_id))
         return Target(
@@ -84,12 +84,12 @@ class ExistingProvider:
         """Return the kubeconfig context, and its cluster identity if another process has verified it."""
         if self._inherited_kubeconfig is None:
             return self._find_context(), self._verified
-        with suppress(Problem):
-            return kubeconfig.adopted(self._inherited_kubeconfig), self._verified
+        with suppress(UserError):
+            return kubeconfig.adopt_context(self._inherited_kubeconfig), self._verified
         return self._find_context(), ""
 
     def _refuse(self, verb: str) -> NoReturn:
-        raise Problem(
+        raise UserError(
             f"{self.inventory.cluster.name} is an existing cluster, which the suite does not {verb}",
             f'deselect the scenarios that {verb} a cluster, or use an inventory with provider = "lab"',
         )
@@ -103,7 +103,7 @@ class ExistingProvider:
             actual_identity = _read_identity(api, needed=bool(self._verified or cluster.identity))
             version = _read_version(api)
         except CannotObserve as error:
-            raise Problem(
+            raise UserError(
                 str(error),
                 f"correct {access}, or make the API reachable from {workstation.name}",
             ) from error

@@ -98,7 +98,9 @@ def _clone(vantage: Vantage, remote: Remote, branch: str) -> Generator[str]:
     with tempfile.TemporaryDirectory(prefix="clusterspec-") as folder:
         args = ("clone", "--quiet", "--depth=1", f"--branch={branch}", remote.url, folder)
         if (process := git.run(vantage, remote, *args, timeout=60.0)).returncode:
-            raise CannotObserve(f"the branch {branch} of {remote.url}", vantage.name, git.said(process))
+            raise CannotObserve(
+                f"the branch {branch} of {remote.url}", vantage.name, git.get_error_message(process)
+            )
         yield folder
 
 
@@ -121,11 +123,11 @@ def _find_repository_url(api: Api, namespace: str, name: str) -> str:
 def _push(vantage: Vantage, remote: Remote, folder: str, target: str) -> None:
     process = git.run(vantage, remote, "-C", folder, "push", "--quiet", remote.url, target, timeout=60.0)
     if process.returncode:
-        raise CannotObserve(f"a branch of {remote.url}", vantage.name, git.said(process))
+        raise CannotObserve(f"a branch of {remote.url}", vantage.name, git.get_error_message(process))
 
 
 def _run_git(vantage: Vantage, remote: Remote, *arguments: str) -> str:
     process = vantage.run(remote.command(*arguments), timeout=60.0)
     if process.returncode:
-        raise CannotObserve(f"a branch of {remote.url}", vantage.name, git.said(process))
+        raise CannotObserve(f"a branch of {remote.url}", vantage.name, git.get_error_message(process))
     return process.stdout.strip()

@@ -12,7 +12,7 @@ from enum import Enum
 from graphlib import CycleError, TopologicalSorter
 from typing import Any, Generic, TypeVar
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.gates import Gate
 
 C = TypeVar("C")
@@ -63,7 +63,7 @@ class Unit(Generic[C]):
     optional: bool = False
 
 
-class PlanError(Problem):
+class PlanError(UserError):
     """The units do not form a valid graph; ``problems`` has all errors."""
 
     def __init__(self, problems: Sequence[str]) -> None:
@@ -135,7 +135,7 @@ def _build_batches(by_name: Mapping[str, Unit[C]]) -> tuple[tuple[Unit[C], ...],
     return tuple(batches)
 
 
-def picture(units: Iterable[Unit[Any]]) -> str:
+def format_plan(units: Iterable[Unit[Any]]) -> str:
     """The plan as text: for each unit of each layer its batch, its needs and its gate.
 
     Units of the same batch can start at the same time.

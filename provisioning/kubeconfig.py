@@ -10,14 +10,23 @@ from collections.abc import Generator, Iterable, Iterator, Sequence
 from pathlib import Path
 from urllib.parse import unquote, urlsplit
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.probes import sent
 from clusterspec.probes.cluster import kubeconfig
 from clusterspec.probes.cluster.kubeconfig import Contexts, Kubeconfig, name_of
 from clusterspec.probes.cluster.kubefiles import Unusable
 
-__all__ = ["Kubeconfig", "adopted", "cluster_name", "files", "find", "learn", "name_of", "of"]
+__all__ = [
+    "Kubeconfig",
+    "adopt_context",
+    "cluster_name",
+    "files",
+    "find",
+    "load_context",
+    "name_of",
+    "register_secrets",
+]
 VARIABLE = "KUBECONFIG"
 _DEFAULT = "~/.kube/config"
 _SECRET = re.compile(r"(?i)(key-data|password|secret|token)$")
@@ -66,11 +75,11 @@ def files(given: Path | str | None = None, source: str = "--kubeconfig") -> tupl
     if existing_files := tuple(dict.fromkeys(filter(_is_file_or_pipe, candidates))):
         return existing_files
     if not given:
-        raise Problem(
+        raise UserError(
             f"there is no kubeconfig: ${VARIABLE} is not set, and {candidates[0]} does not exist",
             f"set ${VARIABLE} to the path of your kubeconfig",
         )
-    raise Problem(
+    raise UserError(
         f"{source} names the kubeconfig {os.pathsep.join(map(str, candidates))}, which is not a file",
         "set it to the path of an existing file",
     )
@@ -85,21 +94,21 @@ def _expand_path(path: str) -> Path:
     return Path(os.path.expanduser(path)).absolute()  # noqa: PTH111 - it leaves the ~ of an unknown user
 
 
-def of(path: Path) -> Kubeconfig:
+def load_context(path: Path) -> Kubeconfig:
     """Return the context behind a `Kubeconfig.path`, or the current one of another file. Raises Problem."""
     with _as_problem():
-        return kubeconfig.of(path)
+        return kubeconfig.load_context(path)
 
 
-def adopted(path: Path) -> Kubeconfig:
+def adopt_context(path: Path) -> Kubeconfig:
     """Return the context behind the `Kubeconfig.path` of another process. Raises Problem if that has ended."""
     with _as_problem():
-        context = kubeconfig.adopted(path)
+        context = kubeconfig.load_from_process(path)
     _register_secrets([context.user], [context.cluster])
     return context
 
 
-def learn(path: Path) -> None:
+def register_secrets(path: Path) -> None:
     """Register a kubeconfig's secrets for redaction.
 
     Raises:
@@ -108,7 +117,7 @@ def learn(path: Path) -> None:
     """
     with _as_problem():
         if kubeconfig.is_copy(path):
-            context = kubeconfig.of(path)
+            context = kubeconfig.load_context(path)
             _register_secrets([context.user], [context.cluster])
         else:
             contexts = Contexts((path,))
@@ -117,7 +126,7 @@ def learn(path: Path) -> None:
 
 def cluster_name(path: Path) -> str:
     """Return the name of the cluster in a kubeconfig, as a lower-case name of letters, digits and hyphens."""
-    return of(path).cluster_name
+    return load_context(path).cluster_name
 
 
 @contextlib.contextmanager
@@ -125,7 +134,7 @@ def _as_problem() -> Generator[None]:
     try:
         yield
     except Unusable as error:
-        raise Problem(error.says, error.change) from None
+        raise UserError(error.says, error.change) from None
 
 
 def _register_secrets(users: Iterable[JsonObject], clusters: Iterable[JsonObject]) -> None:

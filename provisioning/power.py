@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from clusterspec.inventory import Inventory, PowerCommands
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Completed, LocalVantage
 
@@ -43,7 +43,7 @@ class CommandPower:
         self._require_success("status", process)
         word = process.stdout.strip()
         if word not in ("on", "off"):
-            raise Problem(
+            raise UserError(
                 f"{process}, and printed neither on nor off",
                 "make power.status in the inventory print one of them",
             )
@@ -55,14 +55,14 @@ class CommandPower:
 
     def _run(self, command: tuple[str, ...], node: str) -> Completed:
         if node not in self.nodes:
-            raise Problem(f"the inventory has no node '{node}'", f"use one of {', '.join(self.nodes)}")
+            raise UserError(f"the inventory has no node '{node}'", f"use one of {', '.join(self.nodes)}")
         try:
             return _HERE.run([word.replace("{node}", node) for word in command], timeout=_TIMEOUT_SECONDS)
         except CannotObserve as error:
-            raise Problem(str(error), "correct the commands in [power] of the inventory") from error
+            raise UserError(str(error), "correct the commands in [power] of the inventory") from error
 
     def _require_success(self, verb: str, process: Completed) -> None:
         if process.returncode != 0:
-            raise Problem(
+            raise UserError(
                 str(process), f"correct power.{verb} in the inventory, or the system that it controls"
             )

@@ -6,7 +6,7 @@ import contextlib
 from collections.abc import Generator
 from pathlib import Path
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 
 
 @contextlib.contextmanager
@@ -19,8 +19,8 @@ def trust_ca(ca_file: Path | None, setting: str = "cluster.ca_file") -> Generato
 
     with contextlib.ExitStack() as stack:
         try:
-            bundle = stack.enter_context(bundles.beside_the_system(ca_file))
+            bundle = stack.enter_context(bundles.merge_with_system_cas(ca_file))
         except (OSError, ValueError) as error:
-            raise Problem(f"{setting} {ca_file}: {getattr(error, 'strerror', None) or error}", "") from None
+            raise UserError(f"{setting} {ca_file}: {getattr(error, 'strerror', None) or error}", "") from None
         stack.enter_context(authorities.trusting(bundle))
         yield bundle

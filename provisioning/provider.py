@@ -9,13 +9,13 @@ from pathlib import Path
 from typing import Protocol
 
 from clusterspec.inventory import Inventory
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.consent import Consent
-from clusterspec.provisioning.events import Listener, Silence
+from clusterspec.provisioning.events import Listener, NullListener
 from clusterspec.provisioning.lab import variants
 from clusterspec.provisioning.target import Target
 
-__all__ = ["Options", "Problem", "Provider", "Residue", "provider_for"]
+__all__ = ["Options", "Provider", "Residue", "UserError", "provider_for"]
 
 
 @dataclass(frozen=True, slots=True)
@@ -33,7 +33,7 @@ class Options:
 
     keep: bool = False
     build: str = "bootstrap"
-    listener: Listener = field(default_factory=Silence)
+    listener: Listener = field(default_factory=NullListener)
     rebuild: Consent | None = None
     identity: str = ""
     kubeconfig: Path | None = None
@@ -96,7 +96,7 @@ def provider_for(inventory: Inventory, options: Options) -> Provider:
 
     """
     if variant := variants.standalone(inventory.cluster.variants):
-        raise Problem(
+        raise UserError(
             f"the variant {variant.name} has no inventory for a run: `clusterspec init` drafts one",
             f"build it by `clusterspec lab up --variant={variant.name}`, which prints the next commands",
         )

@@ -12,8 +12,8 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import quote, urlsplit
 
-from clusterspec.inventory.problem import Problem
-from clusterspec.jsonobjects import Shape, shaped
+from clusterspec.inventory.problem import UserError
+from clusterspec.jsonobjects import Shape, require_shape
 from clusterspec.probes.outcomes import NetworkFailure, Untrusted
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.probes.waiting import Timeouts, eventually
@@ -47,10 +47,10 @@ class Proxmox:
     def __post_init__(self) -> None:
         address = urlsplit(self.url)
         if address.scheme != "https" or not address.hostname or "@" in address.netloc:
-            raise Problem("the Proxmox URL is not https://HOST[:PORT]", "correct --url")
+            raise UserError("the Proxmox URL is not https://HOST[:PORT]", "correct --url")
         # An HTTP client would repeat a malformed header in its error.
         if not _TOKEN.fullmatch(self.token.reveal()):
-            raise Problem("the Proxmox token is not USER@REALM!NAME=SECRET", "use this format, on one line")
+            raise UserError("the Proxmox token is not USER@REALM!NAME=SECRET", "use this format, on one line")
 
     def is_on(self, name: str) -> bool:
         """Return whether the machine with this name runs."""
@@ -74,7 +74,7 @@ class Proxmox:
             timeouts=self.timeouts,
         )
         if not _SUCCEEDED.fullmatch(result := str(task_status.get("exitstatus"))):
-            raise Problem(f"Proxmox could not {verb} {name}: {result}", f"read the log of the task {task}")
+            raise UserError(f"Proxmox could not {verb} {name}: {result}", f"read the log of the task {task}")
         # For a VM under Proxmox HA, the task only forwards the request.
         eventually(
             lambda: self._is_running(machine),
@@ -88,11 +88,11 @@ class Proxmox:
         matching_ids = [int(vm["vmid"]) for vm in vms if vm.get("name") == name]
         allowed = [vm_id for vm_id in matching_ids if vm_id in self.ids]
         if not matching_ids:
-            raise Problem(
+            raise UserError(
                 f"{self.host} lists no machine {name}", f"correct the name, or {_PERMISSIONS_ADVICE}"
             )
         if len(allowed) != 1:
-            raise Problem(
+            raise UserError(
                 f"{name} is the name of {', '.join(map(str, matching_ids))}, and --ids must have exactly one of them",
                 "correct --ids, or the names of the machines",
             )
@@ -101,7 +101,7 @@ class Proxmox:
     def _is_running(self, machine: int) -> bool:
         status = self._request("GET", f"qemu/{machine}/status/current", {"status": str})["status"]
         if status not in {"running", "stopped"}:
-            raise Problem(f"the machine {machine} is neither running nor stopped", "look at it in Proxmox")
+            raise UserError(f"the machine {machine} is neither running nor stopped", "look at it in Proxmox")
         return status == "running"
 
     def _request(self, method: str, path: str, shape: Shape) -> Any:
@@ -112,12 +112,12 @@ class Proxmox:
             advice = (
                 "pass its CA certificate with --roots" if isinstance(response, Untrusted) else "correct --url"
             )
-            raise Problem(f"{method} {url}: {response}", advice)
+            raise UserError(f"{method} {url}: {response}", advice)
         # No part of the body is shown: the error page of a proxy may repeat the request.
         if response.status != 200:  # noqa: PLR2004
             advice = _ADVICE.get(response.status, "check --url and --host, and the log of pveproxy")
-            raise Problem(f"{method} {url}: HTTP {response.status}", advice)
+            raise UserError(f"{method} {url}: HTTP {response.status}", advice)
         try:
-            return shaped(response.json(), {"data": shape})["data"]
+            return require_shape(response.json(), {"data": shape})["data"]
         except ValueError as error:
-            raise Problem(f"{method} {url}: not a Proxmox response: {error}", "correct --url") from None
+            raise UserError(f"{method} {url}: not a Proxmox response: {error}", "correct --url") from None

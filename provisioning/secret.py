@@ -59,7 +59,7 @@ class Secret:
 
 
 @contextlib.contextmanager
-def heard_by(listener: sent.Listener) -> Generator[None]:
+def notify_of_secrets(listener: sent.Listener) -> Generator[None]:
     """Call a function with every secret of this process, existing and future, and with every credential it sends."""
     for secret in [candidate for reference in list(_instances) if (candidate := reference()) is not None]:
         listener(secret.name, secret.reveal())

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from contextlib import suppress
 
 from clusterspec.inventory import Inventory, Probe, VantageName, VantageSpec
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import rights
 from clusterspec.probes.kubernetes import Api
@@ -14,7 +14,7 @@ from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import DatagramVantage, ExecVantage, LocalVantage, NamespaceVantage, Vantage
 from clusterspec.provisioning.target import Target
 
-SPOKEN: Mapping[VantageName, str] = {
+DISPLAY_NAMES: Mapping[VantageName, str] = {
     "workstation": "the operator's workstation",
     "vps": "the VPS",
     "internet": "the public internet",
@@ -28,15 +28,15 @@ _HTTPS = 443
 
 def open_all(inventory: Inventory) -> dict[str, Vantage]:
     """Return every vantage point of the inventory by its name. No connection is made yet."""
-    return {name: opened(name, spec) for name, spec in inventory.vantages.items()}
+    return {name: open_vantage(name, spec) for name, spec in inventory.vantages.items()}
 
 
-def opened(name: VantageName, spec: VantageSpec) -> Vantage:
+def open_vantage(name: VantageName, spec: VantageSpec) -> Vantage:
     """Return one vantage point. No connection is made yet."""
-    return _create_vantage(spec, SPOKEN[name])
+    return _create_vantage(spec, DISPLAY_NAMES[name])
 
 
-def with_a_client(inventory: Inventory) -> dict[str, Vantage]:
+def open_with_internet_fallback(inventory: Inventory) -> dict[str, Vantage]:
     """Return all vantage points, with a fallback if `[vantages.internet]` is missing.
 
     The fallback is the workstation, or the VPS if the workstation's DNS would bypass the VPS. The fallback's name
@@ -49,7 +49,7 @@ def with_a_client(inventory: Inventory) -> dict[str, Vantage]:
         resolved = _resolve_host(vantage_points["workstation"], host) if host else None
         name = "workstation" if resolved in {None, str(vps.address)} else "vps"
         vantage_points[_INTERNET] = _create_vantage(
-            inventory.vantages[name], f"{SPOKEN[name]} instead of {SPOKEN[_INTERNET]}"
+            inventory.vantages[name], f"{DISPLAY_NAMES[name]} instead of {DISPLAY_NAMES[_INTERNET]}"
         )
     return vantage_points
 
@@ -127,7 +127,7 @@ def on_node(target: Target, node: str, pod: str) -> ExecVantage:
     """
     probe = target.inventory.probe
     if probe is None:
-        raise Problem(
+        raise UserError(
             "the inventory has no [probe], which is needed to run commands on a node",
             "add [probe] to the inventory",
         )

@@ -11,11 +11,11 @@ import sys
 from clusterspec import paths
 from clusterspec.cli import parsing, report
 from clusterspec.cli import saved_runs as commands
-from clusterspec.cli.output import Status, answered
+from clusterspec.cli.output import Status, run_handler
 from clusterspec.reports import store
-from clusterspec.runner.causes import known_causes, named, with_causes
+from clusterspec.runner.causes import assign_causes, known_causes, with_causes
 
-__all__ = ["OUT", "known_causes", "main", "named", "with_causes"]
+__all__ = ["OUT", "assign_causes", "known_causes", "main", "with_causes"]
 
 OUT = paths.runs()
 
@@ -25,7 +25,7 @@ def main(arguments: list[str] | None = None) -> int:
     argv = sys.argv[1:] if arguments is None else arguments
     if argv[:1] and argv[0] in commands.COMMANDS:
         try:
-            print(commands.answer(argv, OUT, known_causes))
+            print(commands.run_command(argv, OUT, known_causes))
         except (commands.NoAnswer, store.UnreadableRun, OSError) as problem:
             print(problem, file=sys.stderr)
             return 2
@@ -42,8 +42,8 @@ def main(arguments: list[str] | None = None) -> int:
         default=OUT,
         help="a run's folder, its run.json, or a folder of runs",
     )
-    report.add_judging(parser)
-    status = answered(report.judge, parser.parse_args(argv))
+    report.add_judge_options(parser)
+    status = run_handler(report.reevaluate_run, parser.parse_args(argv))
     return {Status.UNKNOWN: 1, Status.USAGE: 2}.get(Status(status), status)
 
 

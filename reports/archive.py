@@ -16,16 +16,16 @@ from pathlib import Path
 
 from clusterspec.reports import history, ignoring, store
 from clusterspec.reports.model import Verdict
-from clusterspec.reports.past import Past
+from clusterspec.reports.past import PastRun
 from clusterspec.state import atomic
 
 VERDICTS, FINGERPRINTS, EVIDENCE = 400, 100, 20
 _OBSERVED = frozenset({Verdict.PASS, Verdict.FAIL, Verdict.UNKNOWN})
 
 
-def thin_out(out: Path, *, verdicts: int = VERDICTS, evidence: int = EVIDENCE) -> None:
+def prune_runs(out: Path, *, verdicts: int = VERDICTS, evidence: int = EVIDENCE) -> None:
     """Delete the files that are past retention. Files that cannot be deleted are retried next time."""
-    for runs in history.consult(out, lambda index: [index.runs(*place) for place in index.places()]):
+    for runs in history.query_index(out, lambda index: [index.runs(*place) for place in index.places()]):
         to_delete, to_reduce = _find_expired(runs, verdicts, evidence)
         recent = {run.id for run in runs[:FINGERPRINTS]}
         for name in to_delete:
@@ -35,7 +35,7 @@ def thin_out(out: Path, *, verdicts: int = VERDICTS, evidence: int = EVIDENCE) -
                 _keep_verdicts(out / "runs" / name, also=[store.FINGERPRINT_FILE] if name in recent else [])
 
 
-def _find_expired(runs: Sequence[Past], verdicts: int, evidence: int) -> tuple[list[str], list[str]]:
+def _find_expired(runs: Sequence[PastRun], verdicts: int, evidence: int) -> tuple[list[str], list[str]]:
     """Return the ids of runs to delete, and of runs to reduce to their verdicts. ``runs`` is newest first."""
     last_of_day: dict[str, str] = {}
     for run in runs:
@@ -48,7 +48,7 @@ def _find_expired(runs: Sequence[Past], verdicts: int, evidence: int) -> tuple[l
     ]
 
 
-def turning_points(runs: Iterable[Past]) -> set[str]:
+def turning_points(runs: Iterable[PastRun]) -> set[str]:
     """Return the ids of the runs in which a scenario started failing, or last passed before that.
 
     ``runs`` must be oldest first. Interrupted runs and runs with an injected fault are ignored.
@@ -72,7 +72,7 @@ def turning_points(runs: Iterable[Past]) -> set[str]:
 def _keep_verdicts(folder: Path, also: Sequence[str]) -> None:
     if not (others := [path for path in folder.iterdir() if path.name not in {store.RESULTS_FILE, *also}]):
         return
-    if not history.is_judged(folder):
+    if not history.has_current_results(folder):
         results = json.dumps(history.document(folder), indent=1, ensure_ascii=False)
         atomic.write(folder / store.RESULTS_FILE, results.encode("utf-8", "backslashreplace"))
     for path in others:
@@ -82,7 +82,7 @@ def _keep_verdicts(folder: Path, also: Sequence[str]) -> None:
             path.unlink(missing_ok=True)
 
 
-def take_in(out: Path, places: Iterable[Path]) -> tuple[list[str], list[str]]:
+def import_runs(out: Path, places: Iterable[Path]) -> tuple[list[str], list[str]]:
     """Copy runs that were recorded elsewhere: every folder with a record or ``results.json`` in these places.
 
     Returns the ids of the new runs, and those of runs that are here already. Raises ``store.UnreadableRun``, or OSError
@@ -99,12 +99,12 @@ def take_in(out: Path, places: Iterable[Path]) -> tuple[list[str], list[str]]:
             raise store.UnreadableRun(f"{folder}: {problem}") from None
         if name in new or name in known:
             continue
-        if target in store.saved(out):
+        if target in store.list_saved_runs(out):
             if history.document(target).get("cluster") != document.get("cluster"):
                 raise store.UnreadableRun(f"{folder} has the id of a run of another cluster, {target}.")
             known.append(name)
             continue
-        ignoring.make(out)
+        ignoring.create_ignored_folder(out)
         _copy(folder, target)
         new.append(name)
     return new, known

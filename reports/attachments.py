@@ -63,9 +63,9 @@ class Evidence:
         return self._keep_bytes(attachment, scenario_id, content)
 
     def _keep_text(self, attachment: Attachment, scenario_id: str, content: str | bytes) -> Attachment:
-        full_text, valid = text.decoded(content) if isinstance(content, bytes) else (content, True)
+        full_text, valid = text.decode_utf8(content) if isinstance(content, bytes) else (content, True)
         # Redact before truncating: half a secret is not recognised.
-        stored_text, truncation_note = text.truncated(
+        stored_text, truncation_note = text.truncate_middle(
             _redact_text(full_text, attachment.media_type, self._redactor), TEXT_LIMIT
         )
         notes = [] if valid else ["It is not valid UTF-8; other bytes are written as \\xff."]
@@ -82,13 +82,13 @@ class Evidence:
                 attachment, note=f"Not kept: {text.size(len(content))} exceeds the limit of {limit}."
             )
         try:
-            content = redacted(content, attachment.media_type, self._redactor)
+            content = redact_content(content, attachment.media_type, self._redactor)
         except Exception:  # noqa: BLE001 - what cannot be unpacked cannot be checked
             return replace(attachment, note="Withheld: it could not be checked for secrets.")
         attachment = replace(attachment, size=len(content))
         if names := self._redactor.leaks_packed(content):
             return replace(
-                attachment, note=f"Withheld because it contains a secret ({text.listed(list(names))})."
+                attachment, note=f"Withheld because it contains a secret ({text.join_with_and(list(names))})."
             )
         return self._write(attachment, scenario_id, content)
 
@@ -102,7 +102,8 @@ class Evidence:
             store.write(self._folder / path, content, self._redactor, lambda: [scenario_id])
         except store.SecretFound as leak:
             return replace(
-                attachment, note=f"Withheld because it contains a secret ({text.listed(list(leak.names))})."
+                attachment,
+                note=f"Withheld because it contains a secret ({text.join_with_and(list(leak.names))}).",
             )
         except OSError as problem:
             return replace(attachment, note=f"Not kept: it could not be written ({problem.strerror}).")
@@ -121,10 +122,10 @@ class Evidence:
         )
 
 
-def redacted(content: bytes, media_type: str, redactor: Redactor) -> bytes:
+def redact_content(content: bytes, media_type: str, redactor: Redactor) -> bytes:
     """A text, zip or PNG without secrets; other content unchanged. Raises if an archive cannot be unpacked."""
     if is_text(media_type):
-        return _redact_text(text.decoded(content)[0], media_type, redactor).encode(
+        return _redact_text(text.decode_utf8(content)[0], media_type, redactor).encode(
             "utf-8", "backslashreplace"
         )
     return redactor.redact_archive(content) or content
@@ -152,14 +153,14 @@ def content(folder: Path, attachment: Attachment) -> bytes | None:
         return None
 
 
-def of_scenario(scenario: Scenario) -> list[Attachment]:
+def list_attachments(scenario: Scenario) -> list[Attachment]:
     """All attachments of a scenario, those of its steps first."""
     return [attachment for step in scenario.steps for attachment in step.attachments] + list(
         scenario.attachments
     )
 
 
-def pretty(media_type: str, shown: str) -> str:
+def pretty_print(media_type: str, shown: str) -> str:
     """Indented JSON; any other text unchanged."""
     if "json" not in media_type:
         return shown

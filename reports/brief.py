@@ -6,7 +6,7 @@ from pathlib import Path
 from typing import Any
 
 from clusterspec.reports import folding
-from clusterspec.reports.console import shortened
+from clusterspec.reports.console import shorten_message
 from clusterspec.reports.digest import Digest, Entry
 
 SCHEMA_FILE = Path(__file__).with_name("brief.schema.json")
@@ -29,15 +29,15 @@ def document(run_digest: Digest) -> dict[str, Any]:
         "problems": [_encode_entry(entry) for entry in run_digest.problems],
         "undecided": [
             *map(_encode_entry, run_digest.unobserved),
-            *({"message": shortened(flaw)} for flaw in run_digest.flaws),
+            *({"message": shorten_message(flaw)} for flaw in run_digest.flaws),
         ],
         "warnings": [_encode_entry(entry) for entry in run_digest.warnings],
         "not_judged": [
-            *(f"{gap.what}: {shortened(gap.why, _REASON_LENGTH)}" for gap in gaps),
+            *(f"{gap.what}: {shorten_message(gap.why, _REASON_LENGTH)}" for gap in gaps),
             *([f"{omitted_count:,} more"] if omitted_count else ()),
         ],
         "accepted": len(run_digest.accepted),
-        "notes": [shortened(note) for note in run_digest.notes],
+        "notes": [shorten_message(note) for note in run_digest.notes],
         "passes": run_digest.passes,
     }
 
@@ -46,7 +46,7 @@ def _encode_entry(entry: Entry) -> dict[str, Any]:
     cause = entry.cause
     observations = entry.observations if cause.suspect else entry.observations[:_NAMES_KEPT]
     fields = {
-        "observed": [shortened(observation) for observation in observations],
+        "observed": [shorten_message(observation) for observation in observations],
         "down": list(cause.affects[:_NAMES_KEPT]),
         "object": cause.object,
         "reason": entry.reason,
@@ -54,9 +54,9 @@ def _encode_entry(entry: Entry) -> dict[str, Any]:
         "suspect": cause.suspect,
         "latent": cause.latent,
         "since": cause.since,
-        "message": shortened(cause.message),
+        "message": shorten_message(cause.message),
         "new": entry.is_new,
-        "change": shortened(cause.change),
+        "change": shorten_message(cause.change),
         "commit": cause.commit,
         "revert": cause.revert,
         "next": entry.step.words,

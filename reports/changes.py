@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
-from clusterspec.reports.findings import Compared, Seen, compare_runs
+from clusterspec.reports.findings import FindingComparison, RunFinding, compare_runs
 from clusterspec.reports.model import RED, Run, Verdict
-from clusterspec.reports.past import Past
+from clusterspec.reports.past import PastRun
 
 
 @dataclass(frozen=True, slots=True)
@@ -19,7 +19,7 @@ class Changes:
     ``runs`` is the history, oldest first. ``findings`` compares with the previous run that finished.
     """
 
-    since: Past | None = None
+    since: PastRun | None = None
     broke: tuple[str, ...] = ()
     appeared: tuple[str, ...] = ()
     vanished: tuple[str, ...] = ()
@@ -27,8 +27,8 @@ class Changes:
     versions: tuple[str, ...] = ()
     settings: tuple[str, ...] = ()
     objects: tuple[str, ...] = ()
-    runs: tuple[Past, ...] = field(default=())
-    findings: Compared[Seen] = field(default_factory=Compared[Seen])
+    runs: tuple[PastRun, ...] = field(default=())
+    findings: FindingComparison[RunFinding] = field(default_factory=FindingComparison[RunFinding])
 
     @property
     def any(self) -> bool:
@@ -38,48 +38,51 @@ class Changes:
 
 
 def compare(
-    run: Run, verdicts: Mapping[str, Verdict], history: Sequence[Past], current_findings: Sequence[Seen] = ()
+    run: Run,
+    verdicts: Mapping[str, Verdict],
+    history: Sequence[PastRun],
+    current_findings: Sequence[RunFinding] = (),
 ) -> Changes:
     """Compare a run's verdicts (by scenario id) and findings with its history, newest first."""
     runs = tuple(reversed(history))
-    recovered = turned(history[0].verdicts, verdicts, green=True) if history else ()
+    recovered = find_flipped(history[0].verdicts, verdicts, green=True) if history else ()
     since = last_green(history)
     previous = next((past for past in history if past.finished), None)
     findings = (
         compare_runs(previous.findings, current_findings, previous.verdicts, verdicts)
         if previous
-        else Compared[Seen]()
+        else FindingComparison[RunFinding]()
     )
     if since is None:
         return Changes(recovered=recovered, runs=runs, findings=findings)
     return Changes(
         since=since,
-        broke=turned(since.verdicts, verdicts, green=False),
+        broke=find_flipped(since.verdicts, verdicts, green=False),
         appeared=tuple(name for name in verdicts if name not in since.verdicts),
         vanished=()
         if run.selection
         else tuple(since.names[name] for name in since.verdicts if name not in verdicts),
         recovered=recovered,
-        versions=differing(since.versions, run.versions),
+        versions=diff_values(since.versions, run.versions),
         # Runs of an earlier version of this suite did not record their inventory.
-        settings=differing(since.settings, run.settings) if since.settings else (),
-        objects=edited(since.objects, run.objects),
+        settings=diff_values(since.settings, run.settings) if since.settings else (),
+        objects=diff_objects(since.objects, run.objects),
         runs=runs,
         findings=findings,
     )
 
 
-def of_findings(then: Past, now: Past) -> Compared[Seen]:
+def compare_run_findings(then: PastRun, now: PastRun) -> FindingComparison[RunFinding]:
     """Classify the findings of two runs as new, fixed or still present."""
     return compare_runs(then.findings, now.findings, then.verdicts, now.verdicts)
 
 
-def last_green(history: Sequence[Past]) -> Past | None:
+def last_green(history: Sequence[PastRun]) -> PastRun | None:
     """The newest full run that was green; the history is newest first."""
     return next((past for past in history if past.green and not past.selection), None)
 
 
-def turned(then: Mapping[str, Verdict], now: Mapping[str, Verdict], *, green: bool) -> tuple[str, ...]:
+def find_flipped(then: Mapping[str, Verdict], now: Mapping[str, Verdict], *, green: bool) -> tuple[str, ...]:
     """Return the scenarios that went from failing to passing if ``green``, or else the reverse."""
     return tuple(
         name
@@ -93,7 +96,7 @@ def turned(then: Mapping[str, Verdict], now: Mapping[str, Verdict], *, green: bo
     )
 
 
-def differing(then: Mapping[str, str], now: Mapping[str, str]) -> tuple[str, ...]:
+def diff_values(then: Mapping[str, str], now: Mapping[str, str]) -> tuple[str, ...]:
     """The names whose values differ, as ``name: then → now``."""
     return tuple(
         f"{name}: {then.get(name, 'absent')} → {now.get(name, 'absent')}"
@@ -102,7 +105,7 @@ def differing(then: Mapping[str, str], now: Mapping[str, str]) -> tuple[str, ...
     )
 
 
-def edited(then: Mapping[str, str], now: Mapping[str, str]) -> tuple[str, ...]:
+def diff_objects(then: Mapping[str, str], now: Mapping[str, str]) -> tuple[str, ...]:
     """The objects of the cluster that are new, changed or gone; none if one of the runs did not record them."""
     if not then or not now:
         return ()

@@ -32,7 +32,7 @@ def title(key: str) -> str:
     return TITLES.get(key) or key.replace("-", " ").replace("_", " ").capitalize()
 
 
-def place(key: str) -> tuple[int, str]:
+def get_sort_key(key: str) -> tuple[int, str]:
     """Return a category's sort key."""
     order = list(TITLES)
     if key == _LAST:

@@ -12,7 +12,7 @@ from itertools import chain, groupby
 
 from clusterspec.reports import chapters, results, timeline, trends
 from clusterspec.reports.model import RED, Run, Scenario, Verdict
-from clusterspec.reports.past import Past
+from clusterspec.reports.past import PastRun
 
 SHOWN = 90
 """Maximum number of runs in a chart."""
@@ -63,16 +63,16 @@ def strip(verdicts: Sequence[Verdict | None]) -> Strip:
     )
 
 
-def of_chapters(runs: Sequence[Past]) -> dict[str, Strip]:
+def draw_category_strips(runs: Sequence[PastRun]) -> dict[str, Strip]:
     """Return a strip for each category, showing its most severe verdict in each run, oldest first."""
-    worst_per_run = [worst(past) for past in runs[-SHOWN:]]
+    worst_per_run = [find_worst_verdicts(past) for past in runs[-SHOWN:]]
     return {
         category: strip([run.get(category) for run in worst_per_run])
         for category in dict.fromkeys(chain(*worst_per_run))
     }
 
 
-def worst(run: Past) -> dict[str, Verdict]:
+def find_worst_verdicts(run: PastRun) -> dict[str, Verdict]:
     """Return the most severe verdict of each category in a run."""
     by_category: dict[str, Verdict] = {}
     for name, verdict in run.verdicts.items():
@@ -82,7 +82,7 @@ def worst(run: Past) -> dict[str, Verdict]:
 
 
 @dataclass(frozen=True, slots=True)
-class Story:
+class ScenarioHistory:
     """One scenario's history. ``reds`` is its current streak of failed runs, which began at ``since``."""
 
     strip: Strip
@@ -91,16 +91,16 @@ class Story:
     since: str
 
 
-def stories(runs: Sequence[Past]) -> dict[str, Story]:
+def stories(runs: Sequence[PastRun]) -> dict[str, ScenarioHistory]:
     """The history of each scenario of the last run, by id. ``runs`` are oldest first; nothing if there is only one."""
     *history, now = runs
     return {name: _build_story(name, now, history) for name in now.verdicts} if history else {}
 
 
-def _build_story(name: str, now: Past, history: Sequence[Past]) -> Story:
+def _build_story(name: str, now: PastRun, history: Sequence[PastRun]) -> ScenarioHistory:
     recent_runs = (*history[1 - SHOWN :], now)
     reds = [now, *trends.streak(name, history[::-1])] if now.verdicts[name] in RED else []
-    return Story(
+    return ScenarioHistory(
         strip=strip([past.verdicts.get(name) for past in recent_runs]),
         tendency=trends.tendency_of(name, recent_runs),
         reds=len(reds),
@@ -159,7 +159,7 @@ def chart(
     )
 
 
-def durations(run: Run, runs: Sequence[Past]) -> list[tuple[str, list[Chart]]]:
+def durations(run: Run, runs: Sequence[PastRun]) -> list[tuple[str, list[Chart]]]:
     """Return titled groups of charts for the slowest parts of ``run``, which is the last of ``runs``."""
 
     def chart_measurement(

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 
 from clusterspec.reports import backups, folding, pages
 from clusterspec.reports.digest import Digest, digest
-from clusterspec.reports.judge import Judged
+from clusterspec.reports.judge import RunEvaluation
 from clusterspec.reports.model import Application, Run
 
 _VERDICT_STYLES = {
@@ -34,7 +34,7 @@ class _Namespace:
     open: bool
 
 
-def render(run: Run, judged: Judged) -> str:
+def render(run: Run, judged: RunEvaluation) -> str:
     """Return the page."""
     run_digest = digest(run, judged)
     return pages.template("check.html").render(
@@ -55,7 +55,7 @@ def _build_anchors(run_digest: Digest) -> dict[tuple[str, str], str]:
     return {
         (entry.cause.object, entry.cause.reason): f"{section}-{number}"
         for section, entries in (("warnings", run_digest.warnings), ("problems", run_digest.problems))
-        for number, entry in enumerate(folding.varied(entries, pages.MOST_ENTRIES), start=1)
+        for number, entry in enumerate(folding.sample_by_reason(entries, pages.MOST_ENTRIES), start=1)
     }
 
 

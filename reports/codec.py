@@ -49,7 +49,7 @@ def from_json(kind: type[T], data: object) -> T:
     """
     document = data if isinstance(data, bytes) else _serialize(data)
     try:
-        result: T = _adapter(kind).validate_json(document, strict=True)
+        result: T = _get_adapter(kind).validate_json(document, strict=True)
     except ValidationError as error:
         if kind is Run:
             _require_version(document)
@@ -80,7 +80,7 @@ def _serialize(data: object) -> str:
 
 
 @cache
-def _adapter(kind: type[T]) -> TypeAdapter[T]:
+def _get_adapter(kind: type[T]) -> TypeAdapter[T]:
     return TypeAdapter(kind)
 
 

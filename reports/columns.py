@@ -71,7 +71,7 @@ def lines(columns: Sequence[Column], rows: Sequence[Row], style: Style) -> list[
         output += (line for note in row.notes for line in style.paragraph(note, "dim", further="    "))
     if dropped:
         headings = [columns[number].heading.lower() for number in sorted(dropped)]
-        output += style.paragraph(f"A wider terminal also shows {text.listed(headings)}.", "dim", "")
+        output += style.paragraph(f"A wider terminal also shows {text.join_with_and(headings)}.", "dim", "")
     return output
 
 

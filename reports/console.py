@@ -147,27 +147,27 @@ def lines(
         [*writer.remarks(run_digest)],
         [*style.paragraph(f"{run_digest.colour}: {run_digest.passes}", run_digest.colour, "")],
     ]
-    return joined(blocks)
+    return join_blocks(blocks)
 
 
-def joined(blocks: Iterable[Iterable[str]]) -> list[str]:
+def join_blocks(blocks: Iterable[Iterable[str]]) -> list[str]:
     """Join the non-empty blocks of lines, with a blank line between them."""
     return [line for block in map(list, blocks) if block for line in ("", *block)][1:]
 
 
-def of_findings(
+def format_findings(
     problems: Iterable[Finding], warnings: Iterable[Finding], style: Style, now: datetime | None = None
 ) -> list[str]:
     """Format all findings in full, for a command that has no ``-v``."""
     writer = _Writer(style, now or datetime.now(UTC), scenarios=False, uncut=True)
-    return joined(
+    return join_blocks(
         writer.entry(Entry(cause_of(finding), ()), kind, colour)
         for findings, kind, colour in ((problems, "problem", "red"), (warnings, "warning", "yellow"))
         for finding in findings
     )
 
 
-def of_problem(entry: Entry) -> list[str]:
+def format_problem(entry: Entry) -> list[str]:
     """Return the plain lines of one problem."""
     return next(_Writer(Style(), datetime.now(UTC), scenarios=False).entries([entry], "problem", "red"))
 
@@ -185,7 +185,7 @@ def since(stamp: str, now: datetime) -> str:
     return f"since {began.astimezone():{'%H:%M' if recent else '%Y-%m-%d %H:%M'}}"
 
 
-def shortened(message: str, limit: int = _MESSAGE_LENGTH) -> str:
+def shorten_message(message: str, limit: int = _MESSAGE_LENGTH) -> str:
     """Shorten a message to its beginning and its end, where products usually put the reason."""
     message = " ".join(message.split())
     if len(message) > limit:
@@ -194,7 +194,7 @@ def shortened(message: str, limit: int = _MESSAGE_LENGTH) -> str:
         return message
     beginning = message[: limit // 2].rpartition(" ")[0] or message[: limit // 2]
     end = message[-limit // 2 :].partition(" ")[2] or message[-limit // 2 :]
-    return text.around_error(message, limit) or f"{beginning} … {end}"
+    return text.shorten_around_error(message, limit) or f"{beginning} … {end}"
 
 
 class _Writer:
@@ -211,9 +211,9 @@ class _Writer:
             yield from self.style.paragraph(", ".join(counts), colour, f"{self.marks[kind]} ")
 
     def entries(self, entries: Sequence[Entry], kind: str, colour: str) -> Iterator[list[str]]:
-        groups = [[entry] for entry in entries] if self.style.verbose else folding.folded(entries)
+        groups = [[entry] for entry in entries] if self.style.verbose else folding.group_similar(entries)
         duplicates = {id(first): others for first, *others in groups}
-        visible = folding.varied(
+        visible = folding.sample_by_reason(
             [first for first, *_ in groups], len(groups) if self.style.verbose else _ENTRIES_SHOWN
         )
         for entry in visible:
@@ -234,7 +234,7 @@ class _Writer:
         limit = len(observations) if self.uncut or entry.cause.suspect else _NAMES_SHOWN
         for observation in observations[:limit]:
             yield from self.style.paragraph(
-                f"Failed: {observation if self.uncut else shortened(observation)}", first=""
+                f"Failed: {observation if self.uncut else shorten_message(observation)}", first=""
             )
         if len(observations) > limit:
             yield f"Failed: {len(observations) - limit:,} more (use -v to list them)"
@@ -242,17 +242,21 @@ class _Writer:
     def _format_duplicates(self, others: Sequence[Entry]) -> Iterator[str]:
         if not others:
             return
-        objects = text.listed([entry.cause.object for entry in others], _NAMES_SHOWN + 1)
+        objects = text.join_with_and([entry.cause.object for entry in others], _NAMES_SHOWN + 1)
         yield from self.style.paragraph(f"Same for {len(others):,} more: {objects}", "bold")
         if hosts := [*dict.fromkeys(host for entry in others for host in entry.cause.affects)]:
-            yield from self.style.paragraph(f"Also down: {text.listed(hosts, _NAMES_SHOWN + 1)}", "red")
+            yield from self.style.paragraph(
+                f"Also down: {text.join_with_and(hosts, _NAMES_SHOWN + 1)}", "red"
+            )
 
     def _format_heading(self, entry: Entry, kind: str, colour: str) -> Iterator[str]:
         style, cause, mark = self.style, entry.cause, f"{self.marks[kind]} "
         when = since(cause.since, self.now)
         if not cause.object:
             title = entry.root.results[0].scenario.name if entry.root and len(entry.scenarios) == 1 else ""
-            yield from style.paragraph(title or text.counted(len(entry.scenarios), "scenario"), colour, mark)
+            yield from style.paragraph(
+                title or text.pluralize(len(entry.scenarios), "scenario"), colour, mark
+            )
             return
         remarks = [
             *([f"rule {entry.rule_name}"] if entry.rule_name else ()),
@@ -278,12 +282,14 @@ class _Writer:
             yield from self._format_locations(places)
         elif cause.message:
             is_whole = self.uncut or cause.reason == CHANGED
-            yield from style.paragraph(cause.message if is_whole else shortened(cause.message))
+            yield from style.paragraph(cause.message if is_whole else shorten_message(cause.message))
         if style.verbose and not places:
             yield from self._format_evidence(entry)
         elif cause.effects:
             max_effects = len(cause.effects) if self.uncut else _NAMES_SHOWN + 1
-            yield from style.paragraph(f"It causes: {text.listed(list(cause.effects), max_effects)}", "dim")
+            yield from style.paragraph(
+                f"It causes: {text.join_with_and(list(cause.effects), max_effects)}", "dim"
+            )
         if entry.rule_name and not cause.object:
             yield from style.paragraph(f"Rule: {entry.rule_name}", "dim")
         if cause.change:
@@ -292,7 +298,9 @@ class _Writer:
             yield f"  To revert it: {style.colorize(cause.revert, 'cyan')}"
         if self.scenarios and entry.scenarios:
             limit = len(entry.scenarios) if style.verbose else _NAMES_SHOWN + 1
-            yield from style.paragraph(f"Scenarios: {text.listed(list(entry.scenarios), limit)}", "dim")
+            yield from style.paragraph(
+                f"Scenarios: {text.join_with_and(list(entry.scenarios), limit)}", "dim"
+            )
         yield from style.next_step(entry.step)
 
     def _format_locations(self, places: Sequence[str]) -> Iterator[str]:
@@ -327,5 +335,5 @@ class _Writer:
     def _format_gap(self, gap: NotJudged) -> str:
         names = [name for name in gap.names if name not in gap.why]
         if names and (self.style.verbose or (gap.count <= _NAMES_SHOWN and gap.is_about_objects)):
-            return f"{gap} ({text.listed(names, len(names))})"
+            return f"{gap} ({text.join_with_and(names, len(names))})"
         return str(gap)

@@ -15,9 +15,9 @@ from clusterspec import text
 from clusterspec.findings.slugs import format_reason
 from clusterspec.reports import pins
 from clusterspec.reports.findings import identity
-from clusterspec.reports.judge import NOTHING_PASSED, PROFILES, TIERS, Judged, Result
+from clusterspec.reports.judge import NOTHING_PASSED, PROFILES, TIERS, Result, RunEvaluation
 from clusterspec.reports.model import CHECK, Cause, NotJudged, Run, Verdict
-from clusterspec.reports.roots import Root, also_broken, own_reasons, roots
+from clusterspec.reports.roots import Root, find_unrelated_problems, list_run_reasons, roots
 
 _NOUNS_SHOWN = 12
 # Find out why it is not renewed: `kubectl -n shop describe certificate/web`
@@ -105,7 +105,7 @@ class Entry:
     def outage(self) -> str:
         """The outage as in "a.example.org and b.example.org are down", or "" if none is known."""
         hosts = list(self.cause.affects)
-        return f"{text.listed(hosts, 4)} {'is' if len(hosts) == 1 else 'are'} down" if hosts else ""
+        return f"{text.join_with_and(hosts, 4)} {'is' if len(hosts) == 1 else 'are'} down" if hosts else ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -152,15 +152,15 @@ class Digest:
     def headline(self) -> str:
         """The one-line result, such as "2 problems, 1 warning"."""
         undecided = sum(len(entry.scenarios) for entry in self.unobserved)
-        parts = [text.counted(len(self.problems), "problem")] if self.problems else []
-        parts += [f"{text.counted(undecided, 'scenario')} could not be decided"] if undecided else []
+        parts = [text.pluralize(len(self.problems), "problem")] if self.problems else []
+        parts += [f"{text.pluralize(undecided, 'scenario')} could not be decided"] if undecided else []
         all_clear = f"no problems in {self.scope}" if self.scope else "no problems"
         parts = parts or [all_clear if self.colour == "green" else "no verdict"]
-        parts += [text.counted(len(self.warnings), "warning")] if self.warnings else []
+        parts += [text.pluralize(len(self.warnings), "warning")] if self.warnings else []
         return "; ".join(filter(None, (", ".join(parts), self.to_pin)))
 
 
-def digest(run: Run, judged: Judged) -> Digest:
+def digest(run: Run, judged: RunEvaluation) -> Digest:
     """Build the digest of an evaluated run."""
     root_causes = roots(run, judged)
     compared = judged.changes.findings
@@ -173,23 +173,23 @@ def digest(run: Run, judged: Judged) -> Digest:
         problems=tuple(sorted(problems, key=_rank_severity)),
         unobserved=tuple(entry for entry in entries if not _has_failed(entry)),
         flaws=tuple(
-            flaw for flaw in own_reasons(judged, root_causes) if not (entries and flaw == NOTHING_PASSED)
+            flaw for flaw in list_run_reasons(judged, root_causes) if not (entries and flaw == NOTHING_PASSED)
         ),
         warnings=_collect_warnings(judged, root_causes),
         gaps=tuple(_collect_gaps(judged)),
-        unsupported=tuple(unsupported(judged.results)),
+        unsupported=tuple(group_unsupported(judged.results)),
         accepted=_collect_accepted(judged),
         notes=judged.attention,
         passes=_format_counts(judged, 0 if run.kind == CHECK else run.left_out),
         scope=_describe_scope(run, judged),
-        to_pin=pins.to_renew(run),
+        to_pin=pins.summarize_outdated(run),
     )
 
 
-def _describe_scope(run: Run, judged: Judged) -> str:
+def _describe_scope(run: Run, judged: RunEvaluation) -> str:
     if run.kind == CHECK or not run.selection:
         return ""
-    decided = text.counted(judged.counts[Verdict.PASS] + judged.counts[Verdict.FAIL], "scenario")
+    decided = text.pluralize(judged.counts[Verdict.PASS] + judged.counts[Verdict.FAIL], "scenario")
     profile = run.selection.removeprefix("-m ")
     return f"{decided} of {profile}" if profile in {*PROFILES, *TIERS} else decided
 
@@ -200,7 +200,7 @@ def _describe_cluster(run: Run) -> str:
     return f"{cluster}, namespace {run.namespace}" if run.namespace else cluster
 
 
-def _choose_colour(run: Run, judged: Judged) -> str:
+def _choose_colour(run: Run, judged: RunEvaluation) -> str:
     if not judged.red:
         return "green"
     undecided = judged.counts[Verdict.UNKNOWN] or judged.counts[Verdict.NOT_RUN] or not run.finished
@@ -240,7 +240,7 @@ def _rank_severity(entry: Entry) -> tuple[bool, ...]:
     return not cause.affects, not cause.object, cause.blamed, cause.warning, cause.latent, cause.suspect
 
 
-def _collect_warnings(judged: Judged, root_causes: Sequence[Root]) -> tuple[Entry, ...]:
+def _collect_warnings(judged: RunEvaluation, root_causes: Sequence[Root]) -> tuple[Entry, ...]:
     problems = {(root.cause.object, root.cause.reason) for root in root_causes if root.cause}
     entries: dict[tuple[str, str], Entry] = {}
     for scenario in (result.scenario for result in judged.results):
@@ -249,7 +249,7 @@ def _collect_warnings(judged: Judged, root_causes: Sequence[Root]) -> tuple[Entr
             entries[cause.object, cause.reason] = replace(
                 earlier, scenarios=(*earlier.scenarios, scenario.id)
             )
-    for cause in also_broken(judged, root_causes):
+    for cause in find_unrelated_problems(judged, root_causes):
         entries.setdefault((cause.object, cause.reason), Entry(cause, ()))
     return _newest_first([entry for key, entry in entries.items() if key not in problems])
 
@@ -260,7 +260,7 @@ def _newest_first(entries: Sequence[Entry]) -> tuple[Entry, ...]:
     return tuple(sorted(entries, key=lambda entry: entry.cause.since or newest, reverse=True))
 
 
-def _collect_gaps(judged: Judged) -> Iterator[NotJudged]:
+def _collect_gaps(judged: RunEvaluation) -> Iterator[NotJudged]:
     """Yield the largest gap for each reason, because several scenarios report the same gaps."""
     widest: dict[str, NotJudged] = {}
     for gap in (gap for result in judged.results for gap in result.scenario.not_judged):
@@ -269,7 +269,7 @@ def _collect_gaps(judged: Judged) -> Iterator[NotJudged]:
     yield from widest.values()
 
 
-def unsupported(results: Sequence[Result]) -> Iterator[NotJudged]:
+def group_unsupported(results: Sequence[Result]) -> Iterator[NotJudged]:
     """Group unsupported scenarios by reason, merging reasons that differ only in the missing noun.
 
     Partly checked scenarios are omitted, because their gaps already explain them.
@@ -288,10 +288,10 @@ def unsupported(results: Sequence[Result]) -> Iterator[NotJudged]:
         nouns = [noun for noun, _ in Counter(noun for noun, _ in group if noun).most_common()]
         noun_list = ", no ".join(nouns[:_NOUNS_SHOWN]) + (", …" if len(nouns) > _NOUNS_SHOWN else "")
         ids = tuple(scenario for _, scenario in group)
-        yield NotJudged(len(ids), text.counted(len(ids), "scenario"), f"{beginning}{noun_list}", ids)
+        yield NotJudged(len(ids), text.pluralize(len(ids), "scenario"), f"{beginning}{noun_list}", ids)
 
 
-def _collect_accepted(judged: Judged) -> tuple[Cause, ...]:
+def _collect_accepted(judged: RunEvaluation) -> tuple[Cause, ...]:
     causes = (
         cause
         for result in judged.results
@@ -301,7 +301,7 @@ def _collect_accepted(judged: Judged) -> tuple[Cause, ...]:
     return tuple({(cause.object, cause.reason): cause for cause in causes}.values())
 
 
-def _format_counts(judged: Judged, left_out: int) -> str:
+def _format_counts(judged: RunEvaluation, left_out: int) -> str:
     passed = judged.counts[Verdict.PASS]
     decided = passed + sum(result.red for result in judged.results)
     in_part = sum(
@@ -317,5 +317,5 @@ def _format_counts(judged: Judged, left_out: int) -> str:
     }
     rest = ", ".join(f"{count:,} {word}" for word, count in others.items() if count)
     none_decided = "no scenario passed" if judged.known else "no scenario was decided"
-    passes = f"{passed:,} of {text.counted(decided, 'scenario')} passed" if decided else none_decided
+    passes = f"{passed:,} of {text.pluralize(decided, 'scenario')} passed" if decided else none_decided
     return f"{passes}; {rest}" if rest else passes

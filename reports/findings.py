@@ -38,7 +38,7 @@ T = TypeVar("T", bound=Named)
 
 
 @dataclass(frozen=True)
-class Compared(Generic[T]):
+class FindingComparison(Generic[T]):
     """Findings classified as new, fixed (``mended``), still present or unknown.
 
     A finding is ``unknown`` if only one run has it and the other run has no result for its scenarios.
@@ -51,7 +51,7 @@ class Compared(Generic[T]):
 
 
 @dataclass(frozen=True, slots=True)
-class Seen:
+class RunFinding:
     """A finding of a run, with the ids of the scenarios that it fails."""
 
     object: str
@@ -78,11 +78,11 @@ def is_among(finding: Named, earlier: Iterable[Named]) -> bool:
     return not identities(finding).isdisjoint(map(identity, earlier))
 
 
-def compare_findings(before: Iterable[T], after: Iterable[T]) -> Compared[T]:
+def compare_findings(before: Iterable[T], after: Iterable[T]) -> FindingComparison[T]:
     """Classify the findings of two snapshots, matching them by object and reason."""
     old, new = ({identity(finding): finding for finding in side} for side in (before, after))
     old = {_find_current_key(key, new): finding for key, finding in old.items()}
-    return Compared(
+    return FindingComparison(
         new=tuple(finding for key, finding in new.items() if key not in old),
         mended=tuple(finding for key, finding in old.items() if key not in new),
         still_there=tuple(finding for key, finding in new.items() if key in old),
@@ -94,13 +94,13 @@ def _find_current_key(old: tuple[str, str], new: Mapping[tuple[str, str], Named]
     return next((key for key in same_object if old in identities(new[key])), old)
 
 
-def of_results(results: Iterable[Result]) -> tuple[Seen, ...]:
+def extract_from_results(results: Iterable[Result]) -> tuple[RunFinding, ...]:
     """Return a run's findings: the causes of its failures that are confirmed and not accepted."""
     failed = (result.scenario for result in results if result.verdict is Verdict.FAIL)
     return _deduplicate((scenario.id, cause) for scenario in failed for cause in scenario.diagnosis)
 
 
-def of_document(scenarios: Iterable[Mapping[str, Any]]) -> tuple[Seen, ...]:
+def extract_from_document(scenarios: Iterable[Mapping[str, Any]]) -> tuple[RunFinding, ...]:
     """Return the findings of the scenarios in a ``results.json``. Early releases stored none."""
     return _deduplicate(
         (
@@ -119,29 +119,34 @@ def of_document(scenarios: Iterable[Mapping[str, Any]]) -> tuple[Seen, ...]:
     )
 
 
-def _deduplicate(causes: Iterable[tuple[str, Cause]]) -> tuple[Seen, ...]:
+def _deduplicate(causes: Iterable[tuple[str, Cause]]) -> tuple[RunFinding, ...]:
     scenarios: dict[tuple[str, str], dict[str, None]] = {}
     for scenario, cause in causes:
         # Ignore objects that a step merely blames. Otherwise tracing the same failure to a different depth would look
         # like a fix.
         if not (cause.suspect or cause.blamed or cause.accepted):
             scenarios.setdefault(identity(cause), {})[scenario] = None
-    return tuple(Seen(*key, tuple(ids)) for key, ids in scenarios.items())
+    return tuple(RunFinding(*key, tuple(ids)) for key, ids in scenarios.items())
 
 
 def compare_runs(
-    before: Iterable[Seen], after: Iterable[Seen], then: Mapping[str, Verdict], now: Mapping[str, Verdict]
-) -> Compared[Seen]:
+    before: Iterable[RunFinding],
+    after: Iterable[RunFinding],
+    then: Mapping[str, Verdict],
+    now: Mapping[str, Verdict],
+) -> FindingComparison[RunFinding]:
     """Classify the findings of two runs. A finding is new or fixed only if both runs checked for it."""
     before, after = tuple(before), tuple(after)
     comparison = compare_findings(before, after)
     new = [finding for finding in comparison.new if would_have_shown(finding, before, then)]
     fixed = [finding for finding in comparison.mended if would_have_shown(finding, after, now)]
     unknown = (finding for finding in (*comparison.new, *comparison.mended) if finding not in (*new, *fixed))
-    return Compared(tuple(new), tuple(fixed), comparison.still_there, tuple(unknown))
+    return FindingComparison(tuple(new), tuple(fixed), comparison.still_there, tuple(unknown))
 
 
-def would_have_shown(finding: Seen, others: Iterable[Seen], verdicts: Mapping[str, Verdict]) -> bool:
+def would_have_shown(
+    finding: RunFinding, others: Iterable[RunFinding], verdicts: Mapping[str, Verdict]
+) -> bool:
     """Return whether a run would have reported this finding. An unexplained failure may hide it."""
     explained = {scenario for other in others for scenario in other.scenarios}
     return any(
@@ -150,7 +155,7 @@ def would_have_shown(finding: Seen, others: Iterable[Seen], verdicts: Mapping[st
     )
 
 
-def document(comparison: Compared[Seen]) -> dict[str, list[dict[str, object]]]:
+def document(comparison: FindingComparison[RunFinding]) -> dict[str, list[dict[str, object]]]:
     """Return a comparison as JSON values."""
     return {
         name: [

@@ -12,7 +12,7 @@ from clusterspec import text
 from clusterspec.reports import chapters, charts, pages
 from clusterspec.reports.history import History
 from clusterspec.reports.model import RED, Incident, Verdict
-from clusterspec.reports.past import Past
+from clusterspec.reports.past import PastRun
 
 PAGE = "fleet.html"
 _SILENT = timedelta(hours=26)
@@ -29,7 +29,7 @@ class Row:
     most failures. ``page`` is the path of the run's report, or "".
     """
 
-    run: Past
+    run: PastRun
     strip: charts.Strip
     passed: int
     every: int
@@ -50,10 +50,10 @@ def render(out: Path, index: History, incidents: Mapping[str, Incident]) -> str:
     verdicts = index.verdicts()
     newest = max((moment for past in runs if (moment := text.moment(past.started))), default=None)
 
-    def row(run: Past) -> Row:
+    def row(run: PastRun) -> Row:
         moment = text.moment(run.started)
         counts = Counter(run.verdicts.values())
-        worst = charts.worst(run)
+        worst = charts.find_worst_verdicts(run)
         ((cause, _),) = Counter(run.causes.values()).most_common(1) or [("", 0)]
         return Row(
             run=run,
@@ -62,7 +62,7 @@ def render(out: Path, index: History, incidents: Mapping[str, Incident]) -> str:
             every=counts[Verdict.PASS] + sum(counts[verdict] for verdict in RED),
             red=tuple(
                 chapters.title(category)
-                for category in sorted(worst, key=chapters.place)
+                for category in sorted(worst, key=chapters.get_sort_key)
                 if worst[category] in RED
             ),
             cause=_describe_cause(cause, incidents),

@@ -20,7 +20,7 @@ def counts(entries: Sequence[Entry]) -> dict[str, int]:
     return dict(Counter(map(_reason, entries)).most_common()) if len(entries) >= MANY else {}
 
 
-def folded(entries: Sequence[Entry]) -> list[list[Entry]]:
+def group_similar(entries: Sequence[Entry]) -> list[list[Entry]]:
     """Group entries that differ only in their object, in order of first appearance."""
     groups: dict[object, list[Entry]] = {}
     for number, entry in enumerate(entries):
@@ -30,7 +30,7 @@ def folded(entries: Sequence[Entry]) -> list[list[Entry]]:
     return list(groups.values())
 
 
-def varied(entries: Sequence[Entry], most: int) -> list[Entry]:
+def sample_by_reason(entries: Sequence[Entry], most: int) -> list[Entry]:
     """Select up to ``most`` entries, taking one of each reason in turn. The order is preserved."""
     reason_counts = Counter[str]()
     ranks: list[tuple[int, int]] = []

@@ -17,10 +17,10 @@ from typing import Any, TypeVar
 
 from clusterspec import text
 from clusterspec.reports import node_ids, results, store
-from clusterspec.reports.findings import Seen
-from clusterspec.reports.judge import judge
+from clusterspec.reports.findings import RunFinding
+from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.model import Verdict
-from clusterspec.reports.past import Past, past
+from clusterspec.reports.past import PastRun, parse_summary
 from clusterspec.state.formats import Unreadable
 
 T = TypeVar("T")
@@ -28,7 +28,7 @@ FILE = "history.sqlite"
 _VERSION = 3
 _LAST = "~"
 """A string that sorts after every run id."""
-_BUSY = 10.0
+_BUSY_TIMEOUT_SECONDS = 10.0
 """Seconds to wait for another process that writes the index."""
 _TABLES = """
 create table texts (key integer primary key, content text unique not null);
@@ -59,7 +59,7 @@ class _Specification:
     chapters: Mapping[str, str]
 
 
-def consult(out: Path, question: Callable[[History], T], *, before: str = _LAST) -> T:
+def query_index(out: Path, question: Callable[[History], T], *, before: str = _LAST) -> T:
     """Index the runs with an id lower than ``before``, then return ``question(index)``."""
     file = out / FILE
     if (out / "runs").is_dir():
@@ -102,7 +102,7 @@ class History:
     def refresh(self, *, before: str = _LAST) -> None:
         """Index new and changed runs with an id lower than ``before``, and drop deleted runs."""
         indexed = dict(self._database.execute("select id, stamp from runs where id < ?", (before,)))
-        saved = {folder.name: folder for folder in store.saved(self._out) if folder.name < before}
+        saved = {folder.name: folder for folder in store.list_saved_runs(self._out) if folder.name < before}
         changed = {
             name: stamp for name, folder in saved.items() if indexed.get(name) != (stamp := _stamp(folder))
         }
@@ -115,7 +115,7 @@ class History:
                 with contextlib.suppress(store.UnreadableRun):
                     self.add(summary(saved[name]), stamp)
 
-    def add(self, run: Past, stamp: int = 0) -> None:
+    def add(self, run: PastRun, stamp: int = 0) -> None:
         """Write the row of a run. ``stamp`` changes with its files."""
         ids = sorted(run.verdicts)
         row = {
@@ -147,7 +147,7 @@ class History:
         placeholders = ", ".join(f":{name}" for name in row)
         self._database.execute(f"insert or replace into runs ({', '.join(row)}) values ({placeholders})", row)  # noqa: S608 - names
 
-    def runs(self, cluster: str, target: str, *, before: str = _LAST, limit: int = -1) -> list[Past]:
+    def runs(self, cluster: str, target: str, *, before: str = _LAST, limit: int = -1) -> list[PastRun]:
         """The runs of a target with a lower id than ``before``, newest first."""
         rows = self._database.execute(
             "select * from runs where cluster = ? and target = ? and id < ? order by id desc limit ?",
@@ -155,7 +155,7 @@ class History:
         )
         return [self._decode_row(row) for row in rows]
 
-    def latest(self, *, finished: bool = False) -> list[Past]:
+    def latest(self, *, finished: bool = False) -> list[PastRun]:
         """Return each target's newest run, newest first. ``finished`` skips unfinished runs and fault runs."""
         rows = self._database.execute(
             "select * from runs where id in (select max(id) from runs where not ? or (finished and faults = '[]') "
@@ -179,10 +179,10 @@ class History:
             map(tuple, self._database.execute("select distinct cluster, target from runs order by 1, 2"))
         )
 
-    def _decode_row(self, row: sqlite3.Row) -> Past:
+    def _decode_row(self, row: sqlite3.Row) -> PastRun:
         scenarios = self._specification(row["specification"])
         versions, settings = self._text(row["surroundings"])
-        return Past(
+        return PastRun(
             id=row["id"],
             cluster=row["cluster"],
             target=row["target"],
@@ -202,7 +202,7 @@ class History:
             versions=versions,
             settings=settings,
             findings=tuple(
-                Seen(name, reason, tuple(ids)) for name, reason, ids in self._text(row["findings"])
+                RunFinding(name, reason, tuple(ids)) for name, reason, ids in self._text(row["findings"])
             ),
         )
 
@@ -224,10 +224,10 @@ class History:
         )
 
 
-def summary(folder: Path) -> Past:
+def summary(folder: Path) -> PastRun:
     """Load the summary of a saved run. Raises ``store.UnreadableRun``."""
     try:
-        run = past(document(folder))
+        run = parse_summary(document(folder))
     except (LookupError, TypeError, ValueError, AttributeError) as problem:  # of another shape
         raise store.UnreadableRun(f"{folder / store.RESULTS_FILE} cannot be read: {problem!r}") from problem
     if run.id != folder.name:
@@ -235,7 +235,7 @@ def summary(folder: Path) -> Past:
     return run
 
 
-def whole(out: Path, run: Past) -> Past:
+def load_with_objects(out: Path, run: PastRun) -> PastRun:
     """Reload an indexed run with its objects, which the index omits. If that fails, return it unchanged."""
     try:
         return summary(store.run_folder(out, run.id))
@@ -248,17 +248,17 @@ def document(folder: Path) -> Mapping[str, Any]:
 
     Raises ``store.UnreadableRun``.
     """
-    if is_judged(folder):
+    if has_current_results(folder):
         try:
             saved = results.FORMAT.read(folder / store.RESULTS_FILE, results.FORMAT.add_version)
         except Unreadable as problem:
             raise store.UnreadableRun(str(problem)) from None
-        return saved if "roots" in saved else node_ids.results(saved)
+        return saved if "roots" in saved else node_ids.upgrade_results(saved)
     run = store.load(folder)
-    return results.results(run, judge(run))
+    return results.results(run, evaluate_run(run))
 
 
-def is_judged(folder: Path) -> bool:
+def has_current_results(folder: Path) -> bool:
     """Whether the results are at least as new as the record."""
     results_mtime = _get_mtime(folder / store.RESULTS_FILE)
     return bool(results_mtime) and results_mtime >= _get_mtime(folder / store.RUN_FILE)
@@ -277,7 +277,7 @@ def _get_mtime(file: Path) -> int:
 
 
 def _open_database(file: str) -> sqlite3.Connection:
-    database = sqlite3.connect(file, timeout=_BUSY)
+    database = sqlite3.connect(file, timeout=_BUSY_TIMEOUT_SECONDS)
     try:
         database.row_factory = sqlite3.Row
         with database:

@@ -21,10 +21,10 @@ from clusterspec.reports import (
     view,
 )
 from clusterspec.reports.digest import digest
-from clusterspec.reports.judge import Judged
+from clusterspec.reports.judge import RunEvaluation
 from clusterspec.reports.model import CHECK, HEALTH, Run, Verdict
-from clusterspec.reports.past import past
-from clusterspec.reports.pins import pinned
+from clusterspec.reports.past import parse_summary
+from clusterspec.reports.pins import count_pinned
 
 PYTEST_PAGE = "pytest.html"
 SHOWN_ORDER = (
@@ -37,30 +37,30 @@ SHOWN_ORDER = (
 )
 
 
-def render(run: Run, judged: Judged, folder: Path, redactor: Redactor) -> str:
+def render(run: Run, judged: RunEvaluation, folder: Path, redactor: Redactor) -> str:
     """Render the report page. Evidence is read from ``folder`` and redacted again."""
     if run.kind == CHECK and run.selection == HEALTH:
         return check_page.render(run, judged)
-    runs = (*judged.changes.runs, past(results.results(run, judged)))
+    runs = (*judged.changes.runs, parse_summary(results.results(run, judged)))
     stories = charts.stories(runs)
     categories = view.chapters(
-        judged, folder, redactor, charts.of_chapters(runs) if runs[1:] else {}, stories
+        judged, folder, redactor, charts.draw_category_strips(runs) if runs[1:] else {}, stories
     )
     root_causes = roots.roots(run, judged)
     scenarios_by_id = {result.scenario.id: result.scenario for result in judged.results}
-    roadmap_lines = roadmap.lines(run, judged)
+    roadmap_lines = roadmap.evaluate_lines(run, judged)
     script = pages.script("place", "script")
     return pages.template("index.html").render(
         run=run,
         judged=judged,
         roots=root_causes,
-        down=summary.down(root_causes),
+        down=summary.describe_outage(root_causes),
         digest=digest(run, judged),
-        run_reasons=roots.own_reasons(judged, root_causes),
+        run_reasons=roots.list_run_reasons(judged, root_causes),
         roadmap_sections=roadmap.sections(roadmap_lines),
         roadmap_counts=roadmap.counts(roadmap_lines),
         roadmap_bases=roadmap.count_holding(roadmap_lines),
-        pinned=pinned(run),
+        pinned=count_pinned(run),
         mood="red" if judged.red else "attention" if judged.planned_passing else "green",
         chapters=categories,
         empty=view.empty_chapters(categories),

@@ -15,7 +15,7 @@ _GIT_SECONDS = 10
 _NOT_IGNORED = 1
 
 
-def make(out: Path) -> None:
+def create_ignored_folder(out: Path) -> None:
     """Create the folder of saved runs with a ``.gitignore``. A folder that the user created is left alone."""
     # An unwritable folder is reported by the next code that writes to it.
     with suppress(OSError):

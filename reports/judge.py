@@ -29,7 +29,7 @@ from clusterspec.reports import changes, findings, pins, requested, trends
 from clusterspec.reports.changes import Changes
 from clusterspec.reports.judged import Result
 from clusterspec.reports.model import CHECK, RED, Incident, Pin, Run, Scenario, Step, Verdict
-from clusterspec.reports.past import Past
+from clusterspec.reports.past import PastRun
 from clusterspec.reports.pins import PLANNED
 
 NOTHING_PASSED = "No scenario passed."
@@ -64,7 +64,7 @@ class KnownCause:
 
 
 @dataclass(frozen=True, slots=True)
-class Judged:
+class RunEvaluation:
     """The evaluation of one run.
 
     ``run_reasons`` are reasons that belong to no single scenario; ``why_red`` has these and the number of red
@@ -97,17 +97,17 @@ class Judged:
         return 1 if self.red else 0
 
 
-def judge(run: Run, history: Sequence[Past] = ()) -> Judged:
+def evaluate_run(run: Run, history: Sequence[PastRun] = ()) -> RunEvaluation:
     """Evaluate a run. ``history`` holds earlier runs of the same cluster and target, newest first."""
     results = tuple(
-        _mark_known(judge_scenario(scenario), run.pins.get(scenario.id)) for scenario in run.scenarios
+        _mark_known(evaluate_scenario(scenario), run.pins.get(scenario.id)) for scenario in run.scenarios
     )
     known = tuple(result for result in results if result.known)
     counts = dict.fromkeys(Verdict, 0) | Counter(result.verdict for result in results if not result.known)
     run_reasons, notes = _check_run(run, results, counts)
     passing = tuple(result for result in results if result.planned_passes)
     if passing:
-        names = text.listed([f"“{result.scenario.name}”" for result in passing])
+        names = text.join_with_and([f"“{result.scenario.name}”" for result in passing])
         subject = (
             "A planned scenario passes" if len(passing) == 1 else f"{len(passing)} planned scenarios pass"
         )
@@ -116,7 +116,7 @@ def judge(run: Run, history: Sequence[Past] = ()) -> Judged:
             *notes,
         ]
     verdict = _decide_run_verdict(counts, run_reasons)
-    return Judged(
+    return RunEvaluation(
         verdict=verdict,
         sentence=_summarize_counts(counts, run_reasons, 0 if run.kind == CHECK else run.left_out, len(known)),
         why_red=(*run_reasons, *_describe_failure_counts(counts)),
@@ -133,7 +133,7 @@ def judge(run: Run, history: Sequence[Past] = ()) -> Judged:
             run,
             {result.scenario.id: result.verdict for result in results},
             history,
-            findings.of_results(results),
+            findings.extract_from_results(results),
         ),
     )
 
@@ -156,7 +156,7 @@ def profiles(tags: Iterable[str]) -> tuple[str, ...]:
     return (PLANNED,) if PLANNED in bare else tuple(profile for profile in PROFILES if profile in bare)
 
 
-def judge_scenario(scenario: Scenario) -> Result:
+def evaluate_scenario(scenario: Scenario) -> Result:
     """The result of one scenario's record."""
     verdict, reason = scenario.verdict, scenario.reason
     if contradiction := _find_contradiction(scenario):
@@ -211,7 +211,9 @@ def _find_contradiction(scenario: Scenario) -> str:
                 return f"It was recorded as passed, but the step “{step.text}” is {step.verdict.value}."
         tags = {_strip_at_sign(tag) for tag in scenario.tags}
         if "readonly" in tags and (write_permissions := requested.beyond_reading(scenario.rights, tags)):
-            return f"It has the tag @readonly, but needed permission to {text.listed(write_permissions)}."
+            return (
+                f"It has the tag @readonly, but needed permission to {text.join_with_and(write_permissions)}."
+            )
     if scenario.verdict is Verdict.PLANNED and not is_planned(scenario.tags):
         return "It was recorded as planned, but does not have the tag @planned."
     if scenario.verdict is Verdict.UNSUPPORTED and not scenario.reason and not _capabilities(scenario):
@@ -258,7 +260,7 @@ def _check_run(
     notes += (*run.notes, *_report_unmatched_acceptances(run))
     if run.faults:
         notes.append(
-            f"Injected for this run: {text.listed(list(run.faults))}. The run is excluded from the history."
+            f"Injected for this run: {text.join_with_and(list(run.faults))}. The run is excluded from the history."
         )
     if run.selection and run.kind != CHECK:
         notes.append(f"This run was narrowed ({run.selection}); the rest was not checked.")
@@ -289,7 +291,7 @@ def _report_unfinished(run: Run) -> list[str]:
         return [f"The run was interrupted: {text.sentence(reason)}{next_step}"]
     if run.finished:
         return []
-    last = f"; its last event was at {text.shown_time(run.updated)}" if run.updated else ""
+    last = f"; its last event was at {text.format_display_time(run.updated)}" if run.updated else ""
     return [f"The run did not finish{last}."]
 
 
@@ -308,7 +310,7 @@ def _describe_failure_counts(counts: Mapping[Verdict, int]) -> list[str]:
         Verdict.NOT_RUN: ("was not run", "were not run"),
     }
     return [
-        f"{text.counted(counts[verdict], 'scenario')} {singular if counts[verdict] == 1 else plural}."
+        f"{text.pluralize(counts[verdict], 'scenario')} {singular if counts[verdict] == 1 else plural}."
         for verdict, (singular, plural) in verbs.items()
         if counts[verdict]
     ]
@@ -336,11 +338,13 @@ def _summarize_counts(
         if total
     ]
     if passed == expected and neutral:
-        opening = f"{text.counted(passed, 'scenario')} {'passes' if passed == 1 else 'pass'}"
+        opening = f"{text.pluralize(passed, 'scenario')} {'passes' if passed == 1 else 'pass'}"
     elif passed == expected:
         opening = "The only scenario passes" if passed == 1 else f"All {passed:,} scenarios pass"
     else:
-        opening = f"{passed:,} of {text.counted(expected, 'scenario')} {'passes' if passed == 1 else 'pass'}"
+        opening = (
+            f"{passed:,} of {text.pluralize(expected, 'scenario')} {'passes' if passed == 1 else 'pass'}"
+        )
     fails, unknown, not_run = counts[Verdict.FAIL], counts[Verdict.UNKNOWN], counts[Verdict.NOT_RUN]
     parts = [opening]
     parts += [f"{fails:,} {'fails' if fails == 1 else 'fail'}"] if fails else []
@@ -351,7 +355,7 @@ def _summarize_counts(
     return f"{'; '.join((*parts, *neutral))}."
 
 
-def _group_failures(results: Sequence[Result], history: Sequence[Past]) -> tuple[Failure, ...]:
+def _group_failures(results: Sequence[Result], history: Sequence[PastRun]) -> tuple[Failure, ...]:
     """Failures one by one; unknown scenarios and those that were not run are grouped by reason."""
     groups: dict[tuple[Verdict, str], list[Result]] = {}
     for result in results:
@@ -365,7 +369,7 @@ def _group_failures(results: Sequence[Result], history: Sequence[Past]) -> tuple
     )
 
 
-def _describe_streak(result: Result, history: Sequence[Past]) -> str:
+def _describe_streak(result: Result, history: Sequence[PastRun]) -> str:
     """How long it has been red, and whether that is new or happens now and then."""
     name = result.scenario.id
     tendency = trends.tendency_of(name, reversed(history), result.verdict)

@@ -15,7 +15,7 @@ from pathlib import Path
 from junitparser import Error, Failure, JUnitXml, Properties, Property, Skipped, TestCase, TestSuite
 
 from clusterspec.redaction.redactor import Redactor
-from clusterspec.reports.judge import Judged, Result
+from clusterspec.reports.judge import Result, RunEvaluation
 from clusterspec.reports.model import Run, Scenario, Step, Verdict
 from clusterspec.text import clean, duration, first_line
 
@@ -28,7 +28,7 @@ _OUTCOMES = {
 }
 
 
-def render(run: Run, judged: Judged, _folder: Path, _redactor: Redactor) -> str:
+def render(run: Run, judged: RunEvaluation, _folder: Path, _redactor: Redactor) -> str:
     """The document: a suite for each feature, a case for each scenario."""
     suites: dict[tuple[str, str], list[TestCase]] = {}
     for number, reason in enumerate(judged.run_reasons, start=1):

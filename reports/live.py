@@ -11,7 +11,7 @@ from datetime import UTC, datetime
 from clusterspec import text
 from clusterspec.reports import publish, store, unfinished
 from clusterspec.reports.model import Run
-from clusterspec.reports.past import Past
+from clusterspec.reports.past import PastRun
 from clusterspec.reports.recorder import Recorder
 from clusterspec.state import atomic
 
@@ -35,7 +35,7 @@ class LivePage:
         self.bootstrap: unfinished.Bootstrap | None = None
         self._recorder = recorder
         self._now = now
-        self._last: Past | None = None
+        self._last: PastRun | None = None
         self._writing = threading.Lock()
         self._stopped = threading.Event()
         self._thread = threading.Thread(target=self._keep_current, name="page", daemon=True)
@@ -64,7 +64,7 @@ class LivePage:
             try:
                 page = _encode(unfinished.render(run, self._now(), self.bootstrap, self._last))
                 secrets = redactor.leaks(page, recurs=False)
-                reason = f"it contains a secret ({text.listed(list(secrets))})" if secrets else ""
+                reason = f"it contains a secret ({text.join_with_and(list(secrets))})" if secrets else ""
             except Exception as problem:  # noqa: BLE001 - the reader must still learn that the run is active
                 page, reason = b"", f"of an error ({type(problem).__name__})"
             try:
@@ -75,24 +75,24 @@ class LivePage:
             return not reason
 
     def _render_withheld(self, run: Run, reason: str) -> bytes:
-        page = _encode(unfinished.withheld(run, self._now(), reason))
+        page = _encode(unfinished.render_withheld(run, self._now(), reason))
         if secrets := self._recorder.redactor.leaks(page, recurs=False):
             raise store.SecretFound(publish.PAGE, secrets, ())
         return page
 
     def _write_copies(self, page: bytes) -> None:
         folder = self._recorder.folder
-        for destination in publish.places(self._recorder.out, folder):
+        for destination in publish.list_destinations(self._recorder.out, folder):
             relinked = page if destination == folder else page.replace(b'<a href="../', b'<a href="runs/')
             atomic.write(destination / publish.PAGE, relinked)
 
     def _remove(self) -> None:
         """Delete the page: an older version may show another run or a secret that has since become known."""
-        for destination in publish.places(self._recorder.out, self._recorder.folder):
+        for destination in publish.list_destinations(self._recorder.out, self._recorder.folder):
             with contextlib.suppress(OSError):
                 (destination / publish.PAGE).unlink()
 
-    def _has_page(self, run: Past) -> bool:
+    def _has_page(self, run: PastRun) -> bool:
         return (self._recorder.folder.with_name(run.id) / publish.PAGE).is_file()
 
     def _keep_current(self) -> None:

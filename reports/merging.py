@@ -85,6 +85,6 @@ def _concat_unique(groups: Iterable[tuple[codec.T, ...]]) -> tuple[codec.T, ...]
 
 
 def _copy_evidence(scenario: Scenario, folder: Path, destination: Path) -> None:
-    for attachment in attachments.of_scenario(scenario):
+    for attachment in attachments.list_attachments(scenario):
         if (content := attachments.content(folder, attachment)) is not None and attachment.path:
             atomic.write(destination / attachment.path, content)

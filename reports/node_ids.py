@@ -22,7 +22,7 @@ def _translate_id(name: str) -> str:
     return ids().get(name, name) if "::" in name else name
 
 
-def run(record: Run) -> Run:
+def upgrade_run(record: Run) -> Run:
     """Return a run record with current scenario ids."""
     scenarios = tuple(
         scenario
@@ -33,10 +33,10 @@ def run(record: Run) -> Run:
     return replace(record, scenarios=scenarios)
 
 
-def results(document: Any) -> Any:
+def upgrade_results(document: Any) -> Any:
     """Recursively replace legacy node ids in a parsed ``results.json``."""
     if isinstance(document, dict):
-        return {key: results(value) for key, value in document.items()}  # pyright: ignore[reportUnknownVariableType]
+        return {key: upgrade_results(value) for key, value in document.items()}  # pyright: ignore[reportUnknownVariableType]
     if isinstance(document, list):
-        return [results(value) for value in document]  # pyright: ignore[reportUnknownVariableType]
+        return [upgrade_results(value) for value in document]  # pyright: ignore[reportUnknownVariableType]
     return _translate_id(document) if isinstance(document, str) else document

@@ -61,17 +61,17 @@ def _environment() -> Environment:
     filters: dict[str, Any] = environment.filters  # pyright: ignore[reportUnknownMemberType, reportUnknownVariableType]
     filters.update(
         duration=text.duration,
-        when=text.shown_time,
+        when=text.format_display_time,
         minute=_format_minute,
         day=_format_day,
-        counted=text.counted,
+        counted=text.pluralize,
         sentence=text.sentence,
         first_line=text.first_line,
         listed=_format_long_list,
         few=_format_short_list,
-        shortened=console.shortened,
+        shortened=console.shorten_message,
         reasons=folding.counts,
-        varied=folding.varied,
+        varied=folding.sample_by_reason,
         title_of_chapter=view.chapter_of,
         anchor=view.anchor_of,
     )
@@ -80,19 +80,19 @@ def _environment() -> Environment:
 
 
 def _format_long_list(items: Iterable[str]) -> str:
-    return text.listed(list(items), limit=50)
+    return text.join_with_and(list(items), limit=50)
 
 
 def _format_short_list(items: Iterable[str]) -> str:
-    return text.listed(list(items))
+    return text.join_with_and(list(items))
 
 
 def _format_minute(stamp: str) -> str:
-    return text.shown_time(stamp)[:16]
+    return text.format_display_time(stamp)[:16]
 
 
 def _format_day(stamp: str) -> str:
-    return text.shown_time(stamp)[:10]
+    return text.format_display_time(stamp)[:10]
 
 
 def _finalize(value: object) -> object:

@@ -7,12 +7,12 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from clusterspec import text
-from clusterspec.reports.findings import Seen, of_document
+from clusterspec.reports.findings import RunFinding, extract_from_document
 from clusterspec.reports.model import Verdict
 
 
 @dataclass(frozen=True, slots=True)
-class Past:
+class PastRun:
     """The summary of an earlier, evaluated run.
 
     Per-scenario mappings are keyed by scenario id. ``causes`` has only failed scenarios with a known cause.
@@ -39,7 +39,7 @@ class Past:
     versions: Mapping[str, str]
     settings: Mapping[str, str]
     objects: Mapping[str, str] = field(default_factory=dict[str, str])
-    findings: tuple[Seen, ...] = ()
+    findings: tuple[RunFinding, ...] = ()
 
     @property
     def green(self) -> bool:
@@ -51,10 +51,10 @@ class Past:
         return not self.faults and self.selection in {"", selection}
 
 
-def past(results: Mapping[str, Any]) -> Past:
+def parse_summary(results: Mapping[str, Any]) -> PastRun:
     """The run of a parsed ``results.json``; raises KeyError, TypeError or ValueError if it is not one."""
     scenarios = {str(scenario["id"]): scenario for scenario in results["scenarios"]}
-    return Past(
+    return PastRun(
         id=str(results["run_id"]),
         cluster=str(results["cluster"]),
         target=str(results["target"]),
@@ -86,7 +86,7 @@ def past(results: Mapping[str, Any]) -> Past:
         versions={str(name): str(version) for name, version in results["versions"].items()},
         settings={str(name): str(value) for name, value in results.get("settings", {}).items()},
         objects={str(name): str(edit) for name, edit in results.get("objects", {}).items()},
-        findings=of_document(scenarios.values()),
+        findings=extract_from_document(scenarios.values()),
     )
 
 

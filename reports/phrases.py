@@ -249,7 +249,7 @@ def _format_common_limit(step: Step) -> str | None:
 
 
 def _format_list(items: list[str]) -> str | None:
-    return text.listed(items, _LISTED) if items else None
+    return text.join_with_and(items, _LISTED) if items else None
 
 
 def _format_setting(setting: str) -> str:
@@ -260,7 +260,7 @@ def _format_setting(setting: str) -> str:
         items = json.loads(setting) if setting.startswith("[") else None
     except ValueError:
         return setting
-    return setting if items is None else text.listed([*map(str, items)], limit=len(items))
+    return setting if items is None else text.join_with_and([*map(str, items)], limit=len(items))
 
 
 def _format_seconds(seconds: float) -> str:

@@ -17,7 +17,7 @@ _SMOKE = "-m smoke"
 _WEBSITES = "networking/websites.feature"
 
 
-def pinned(run: Run) -> dict[str, int]:
+def count_pinned(run: Run) -> dict[str, int]:
     """The number of pinned scenarios that the run must contain, by profile."""
     return dict(run.expected) or dict(
         Counter(pin.profile for pin in run.pins.values() if _is_required(run, pin))
@@ -51,7 +51,7 @@ def compare(run: Run, results: Sequence[Result]) -> tuple[list[str], list[str]]:
             f"{_format_count(unpinned, 'scenario')} not pinned: {_format_names(unpinned)}. Run "
             "`clusterspec report pin`."
         )
-    notes = [*outdated(run, results)]
+    notes = [*describe_outdated(run, results)]
     for result in results:
         if (pin := run.pins.get(result.scenario.id)) is not None:
             if not is_excused(run, result):
@@ -65,7 +65,7 @@ def _advise_pinning(run: Run, results: Sequence[Result]) -> Iterable[str]:
     pairs = [(result, run.pins[result.scenario.id]) for result in results if result.scenario.id in run.pins]
     ran = {Verdict.PASS, Verdict.FAIL}
     if count := sum(pin.why == NOT_RUN_YET and result.verdict in ran for result, pin in pairs):
-        yield f"To also require {text.counted(count, 'more scenario')} of this run, run `clusterspec report pin`."
+        yield f"To also require {text.pluralize(count, 'more scenario')} of this run, run `clusterspec report pin`."
     if any(
         pin.expected == RUN and result.verdict is Verdict.UNSUPPORTED and not is_excused(run, result)
         for result, pin in pairs
@@ -73,14 +73,14 @@ def _advise_pinning(run: Run, results: Sequence[Result]) -> Iterable[str]:
         yield "If the unsupported scenarios do not apply to this cluster, run `clusterspec report pin --from-run`."
 
 
-def to_renew(run: Run) -> str:
+def summarize_outdated(run: Run) -> str:
     """How the pins differ from the specification, and what to do, in one line; "" if they do not."""
-    parts = [f"{text.counted(len(run.unpinned), 'new scenario')} to pin"] if run.unpinned else []
-    parts += [f"{text.counted(len(run.vanished), 'pin')} without a scenario"] if run.vanished else []
+    parts = [f"{text.pluralize(len(run.unpinned), 'new scenario')} to pin"] if run.unpinned else []
+    parts += [f"{text.pluralize(len(run.vanished), 'pin')} without a scenario"] if run.vanished else []
     return f"{' and '.join(parts)}: run `clusterspec report pin`" if parts else ""
 
 
-def outdated(run: Run, results: Sequence[Result]) -> Iterable[str]:
+def describe_outdated(run: Run, results: Sequence[Result]) -> Iterable[str]:
     """Yield notes that name the scenarios without a pin and the pins without a scenario."""
     recorded = {result.scenario.id for result in results}
     if waiting := [name for name in run.unpinned if name not in recorded]:
@@ -147,8 +147,8 @@ def _list_notes(result: Result, pin: Pin) -> Iterable[str]:
 
 
 def _format_count(names: Sequence[str], noun: str) -> str:
-    return f"{text.counted(len(names), noun)} {'was' if len(names) == 1 else 'were'}"
+    return f"{text.pluralize(len(names), noun)} {'was' if len(names) == 1 else 'were'}"
 
 
 def _format_names(names: Sequence[str]) -> str:
-    return text.listed(list(names), limit=20)
+    return text.join_with_and(list(names), limit=20)

@@ -20,13 +20,13 @@ from clusterspec.reports import (
     status,
     store,
 )
-from clusterspec.reports.history import History, consult, whole
-from clusterspec.reports.judge import Judged, judge
+from clusterspec.reports.history import History, load_with_objects, query_index
+from clusterspec.reports.judge import RunEvaluation, evaluate_run
 from clusterspec.reports.model import Run, Scenario
-from clusterspec.reports.past import Past
+from clusterspec.reports.past import PastRun
 from clusterspec.state import atomic
 
-Renderer = Callable[[Run, Judged, Path, Redactor], str]
+Renderer = Callable[[Run, RunEvaluation, Path, Redactor], str]
 
 PAGE = "index.html"
 _OBSOLETE_FILE = "cucumber.json"
@@ -44,14 +44,14 @@ DOCUMENTS: dict[str, Renderer] = {
 
 def publish(
     out: Path, folder: Path, run: Run, redactor: Redactor, *, with_page: bool = True
-) -> tuple[tuple[str, ...], Judged]:
+) -> tuple[tuple[str, ...], RunEvaluation]:
     """Write all report files of a run. For a run in progress, ``reports.live`` writes the page instead.
 
     Returns error messages for files that could not be written, and the run's evaluation. An older version of such a
     file is deleted so that it is not mistaken for this run's. The page is replaced with one that gives the reason.
     """
-    evaluation = judge(run, history(out, run))
-    _, *copies = destinations = places(out, folder)
+    evaluation = evaluate_run(run, history(out, run))
+    _, *copies = destinations = list_destinations(out, folder)
     problems: list[str] = []
     if copies:
         with contextlib.suppress(OSError):
@@ -78,21 +78,21 @@ def publish(
     return tuple(dict.fromkeys(problems)), evaluation
 
 
-def places(out: Path, folder: Path) -> list[Path]:
+def list_destinations(out: Path, folder: Path) -> list[Path]:
     """Where the documents of a run belong: in its folder, and in ``out`` unless a newer run has begun."""
     return [folder] if out == folder or store.has_newer(out, folder.name) else [folder, out]
 
 
-def history(out: Path, run: Run) -> list[Past]:
+def history(out: Path, run: Run) -> list[PastRun]:
     """Return earlier runs of the same cluster and target, newest first, except runs with injected faults."""
 
-    def list_earlier(index: History) -> list[Past]:
+    def list_earlier(index: History) -> list[PastRun]:
         runs = index.runs(run.cluster, run.target, before=run.id)
         return [past_run for past_run in runs if past_run.is_comparable(run.selection)]
 
-    runs = consult(out, list_earlier, before=run.id)
+    runs = query_index(out, list_earlier, before=run.id)
     since = changes.last_green(runs)
-    return [whole(out, past_run) if past_run is since else past_run for past_run in runs]
+    return [load_with_objects(out, past_run) if past_run is since else past_run for past_run in runs]
 
 
 def remove_leaks(folder: Path, run: Run, redactor: Redactor) -> Iterable[str]:
@@ -103,7 +103,7 @@ def remove_leaks(folder: Path, run: Run, redactor: Redactor) -> Iterable[str]:
     owners = {
         attachment.path: (scenario.name, attachment.media_type)
         for scenario in run.scenarios
-        for attachment in attachments.of_scenario(scenario)
+        for attachment in attachments.list_attachments(scenario)
         if attachment.path
     }
     for path in sorted(file for file in (folder / "evidence").rglob("*") if file.is_file()):
@@ -112,10 +112,10 @@ def remove_leaks(folder: Path, run: Run, redactor: Redactor) -> Iterable[str]:
             unowned = ("a scenario that did not finish", "")
             owner, media_type = owners.get(path.relative_to(folder).as_posix(), unowned)
             try:
-                store.write(path, attachments.redacted(content, media_type, redactor), redactor, list)
+                store.write(path, attachments.redact_content(content, media_type, redactor), redactor, list)
             except Exception:  # noqa: BLE001 - what cannot be unpacked or written must not stay
                 path.unlink(missing_ok=True)
-                secrets = text.listed(list(names))
+                secrets = text.join_with_and(list(names))
                 yield f"Evidence of “{owner}” was removed because it contained a secret ({secrets})."
 
 
@@ -128,7 +128,8 @@ def _find_leak_sources(run: Run, folder: Path, redactor: Redactor) -> list[str]:
 def _has_leak(scenario: Scenario, folder: Path, redactor: Redactor) -> bool:
     pieces = [str(codec.to_json(scenario)).encode("utf-8", "backslashreplace")]
     pieces += [
-        attachments.content(folder, attachment) or b"" for attachment in attachments.of_scenario(scenario)
+        attachments.content(folder, attachment) or b""
+        for attachment in attachments.list_attachments(scenario)
     ]
     return any(redactor.leaks(piece) for piece in pieces)
 
@@ -137,7 +138,7 @@ def _describe_error(name: str, problem: Exception) -> str:
     if isinstance(problem, SecretFound):
         return str(problem)
     if isinstance(problem, OSError):
-        return store.unwritten(problem)
+        return store.describe_write_error(problem)
     return text.sentence(f"{name} could not be written: {type(problem).__name__}: {problem}")
 
 

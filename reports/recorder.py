@@ -23,7 +23,7 @@ from clusterspec import text
 from clusterspec.redaction.redactor import Redactor, SecretFound
 from clusterspec.reports import archive, codec, ignoring, publish, store
 from clusterspec.reports.attachments import Evidence
-from clusterspec.reports.judge import Judged, judge
+from clusterspec.reports.judge import RunEvaluation, evaluate_run
 from clusterspec.reports.model import Fact, Phase, Run, Scenario, Step, Verdict
 from clusterspec.state import atomic
 
@@ -119,7 +119,7 @@ class Recorder:
             header = self._redact(header)
         return replace(header, scenarios=scenarios)
 
-    def refresh_all_but_the_page(self) -> Judged:
+    def refresh_all_but_the_page(self) -> RunEvaluation:
         """Write all report files except the page, without blocking new events."""
         record = self._run
         _, evaluation = publish.publish(
@@ -212,7 +212,7 @@ class Recorder:
             self._run = self._redact(change(self._require_run()))
             self._save()
 
-    def run_finished(self, interrupted: str = "") -> Judged:
+    def run_finished(self, interrupted: str = "") -> RunEvaluation:
         """End the record, evaluate it, write the reports. ``interrupted`` is the reason if the run ended early.
 
         A document in which a known secret is found is withheld; the record says so, and the run is red.
@@ -228,10 +228,10 @@ class Recorder:
                     self._add_problem(problem)
                 self._save()
                 _, evaluation = publish.publish(self.out, self.folder, self._snapshot(), self.redactor)
-            archive.thin_out(self.out)
+            archive.prune_runs(self.out)
             return evaluation
 
-    def whole_run(self, run: Run) -> tuple[Judged, bool]:
+    def whole_run(self, run: Run) -> tuple[RunEvaluation, bool]:
         """Record a run that has ended already, and write its documents. Return also whether they were written.
 
         If the folder is not writable, the run is still evaluated and gets a note about the missing report.
@@ -247,7 +247,7 @@ class Recorder:
                 problems, evaluation = publish.publish(
                     self.out, self._folder, self._snapshot(), self.redactor
                 )
-                archive.thin_out(self.out)
+                archive.prune_runs(self.out)
             except (OSError, SecretFound) as error:
                 reason = error.strerror if isinstance(error, OSError) and error.strerror else error
                 problems = (
@@ -257,10 +257,10 @@ class Recorder:
                 if not problems:
                     return evaluation, True
             self._update(notes=(*run.notes, *problems))
-            return judge(self._snapshot()), False
+            return evaluate_run(self._snapshot()), False
 
     def _exclude_from_git(self, run: Run) -> Run:
-        ignoring.make(self.out)
+        ignoring.create_ignored_folder(self.out)
         new_notes = (note for note in ignoring.warnings(self.out) if note not in run.notes)
         return replace(run, notes=(*run.notes, *new_notes))
 
@@ -282,7 +282,7 @@ class Recorder:
         return codec.map_text(part, self._redact_text, facts=self._redact_fact, spare=_UNREDACTED_FIELDS)
 
     def _redact_text(self, value: str) -> str:
-        return text.truncated(self.redactor.text(value), _TEXT_LIMIT)[0]
+        return text.truncate_middle(self.redactor.text(value), _TEXT_LIMIT)[0]
 
     def _redact_fact(self, fact: Any) -> Any:
         """The redacted fact; one that is too long is replaced by its size and SHA-256."""
@@ -315,7 +315,7 @@ class Recorder:
             node=mask_if_leaking(scenario.node),
             name=mask_if_leaking(scenario.name),
             verdict=Verdict.UNKNOWN,
-            reason=f"Its evidence is withheld because it contained a secret ({text.listed(list(names))}).",
+            reason=f"Its evidence is withheld because it contained a secret ({text.join_with_and(list(names))}).",
             chapter=mask_if_leaking(scenario.chapter),
             feature_file=mask_if_leaking(scenario.feature_file),
             tags=tuple(map(mask_if_leaking, scenario.tags)),
@@ -339,7 +339,7 @@ class Recorder:
         try:
             atomic.write(self.folder / store.RUN_FILE, b'{%s, "scenarios": [\n%s\n]}\n' % (header, body))
         except OSError as problem:
-            self._add_problem(store.unwritten(problem))
+            self._add_problem(store.describe_write_error(problem))
 
     def _encode_header(self) -> Iterator[tuple[str, bytes]]:
         """The run without its scenarios. A field is encoded again after a change, and scanned again for a new secret.

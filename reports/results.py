@@ -10,9 +10,9 @@ from typing import Any
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import brief, codec, findings, roadmap, roots
 from clusterspec.reports.digest import digest
-from clusterspec.reports.judge import Judged, Result, profiles
+from clusterspec.reports.judge import Result, RunEvaluation, profiles
 from clusterspec.reports.model import Run, Scenario, Verdict
-from clusterspec.reports.pins import pinned
+from clusterspec.reports.pins import count_pinned
 from clusterspec.state.formats import Format
 
 SCHEMA_FILE = Path(__file__).with_name("results.schema.json")
@@ -20,12 +20,12 @@ VERSION = 1
 FORMAT = Format("file of results", VERSION)
 
 
-def render(run: Run, judged: Judged, _folder: Path, _redactor: Redactor) -> str:
+def render(run: Run, judged: RunEvaluation, _folder: Path, _redactor: Redactor) -> str:
     """The document as text."""
     return json.dumps(results(run, judged), indent=1, ensure_ascii=False) + "\n"
 
 
-def results(run: Run, judged: Judged) -> dict[str, Any]:
+def results(run: Run, judged: RunEvaluation) -> dict[str, Any]:
     """The document as JSON values; the schema describes each field."""
     since, root_causes = judged.changes.since, roots.roots(run, judged)
     return {
@@ -45,7 +45,7 @@ def results(run: Run, judged: Judged) -> dict[str, Any]:
         "why_red": list(judged.why_red),
         "attention": list(judged.attention),
         "counts": {verdict.value: judged.counts[verdict] for verdict in Verdict},
-        "expected": pinned(run),
+        "expected": count_pinned(run),
         "brief": brief.document(digest(run, judged)),
         "phases": [
             {
@@ -82,7 +82,7 @@ def results(run: Run, judged: Judged) -> dict[str, Any]:
             }
             for root in root_causes
         ],
-        "also_broken": [codec.to_json(cause) for cause in roots.also_broken(judged, root_causes)],
+        "also_broken": [codec.to_json(cause) for cause in roots.find_unrelated_problems(judged, root_causes)],
         "roadmap": roadmap.document(run, judged),
         "unsupported": {capability: list(names) for capability, names in judged.unsupported.items()},
         "stand_ins": [codec.to_json(substitute) for substitute in run.stand_ins],

@@ -13,7 +13,7 @@ from enum import Enum
 from itertools import groupby
 from typing import Any
 
-from clusterspec.reports.judge import Judged, Result
+from clusterspec.reports.judge import Result, RunEvaluation
 from clusterspec.reports.model import RoadmapLine, Roles, Run, Verdict
 from clusterspec.reports.pins import RUN
 from clusterspec.reports.substitutes import Basis, Environment, Provenance, count_bases, trace_line
@@ -109,25 +109,27 @@ class Section:
         return counts(self.lines)
 
 
-def lines(run: Run, judged: Judged) -> tuple[Line, ...]:
+def evaluate_lines(run: Run, judged: RunEvaluation) -> tuple[Line, ...]:
     """Evaluate all lines of the run's roadmap, if it has one."""
     if run.roadmap is None:
         return ()
     results_by_id = {result.scenario.id: result for result in judged.results}
-    pinned = promised(run)
+    pinned = list_pinned_to_run(run)
     environment = Environment.from_runs([run])
     return tuple(
-        add_provenance(line(written, results_by_id, pinned, conventions=run.roadmap.conventions), environment)
+        add_provenance(
+            evaluate_line(written, results_by_id, pinned, conventions=run.roadmap.conventions), environment
+        )
         for written in run.roadmap.lines
     )
 
 
-def promised(run: Run) -> set[str]:
+def list_pinned_to_run(run: Run) -> set[str]:
     """The ids of the scenarios that are pinned to run."""
     return {name for name, pin in run.pins.items() if pin.expected == RUN}
 
 
-def line(
+def evaluate_line(
     written: RoadmapLine, results_by_id: Mapping[str, Result], pinned: Collection[str], *, conventions: bool
 ) -> Line:
     """Evaluate one line.
@@ -191,11 +193,11 @@ def counts(judged: Iterable[Line]) -> dict[State, int]:
     return dict.fromkeys(SHOWN, 0) | Counter(evaluated.state for evaluated in judged)
 
 
-def document(run: Run, judged: Judged) -> dict[str, Any] | None:
+def document(run: Run, judged: RunEvaluation) -> dict[str, Any] | None:
     """The roadmap in ``results.json``."""
     if run.roadmap is None:
         return None
-    evaluated_lines = lines(run, judged)
+    evaluated_lines = evaluate_lines(run, judged)
     return {
         "title": run.roadmap.title,
         "counts": {state.value: number for state, number in counts(evaluated_lines).items()},

@@ -11,7 +11,7 @@ from typing import Any, cast
 from clusterspec import text
 from clusterspec.findings.slugs import format_reason
 from clusterspec.reports import same_failure, step_failures
-from clusterspec.reports.judge import Judged, Result
+from clusterspec.reports.judge import Result, RunEvaluation
 from clusterspec.reports.model import Cause, Incident, Run, Scenario, Verdict
 
 CONFIRMED = "confirmed"
@@ -87,7 +87,7 @@ class Root:
         return (self.incident.reproduce if self.incident and not traced else "") or self.again
 
 
-def roots(run: Run, judged: Judged) -> tuple[Root, ...]:
+def roots(run: Run, judged: RunEvaluation) -> tuple[Root, ...]:
     """Group the failed scenarios under each of their causes.
 
     Causes that affect users come first, then other known causes, each ordered by the number of scenarios explained.
@@ -211,7 +211,7 @@ def _group_by_diagnosis(red: Sequence[Result]) -> tuple[dict[_Key, list[Result]]
     return groups, causes
 
 
-def also_broken(judged: Judged, root_causes: Iterable[Root]) -> tuple[Cause, ...]:
+def find_unrelated_problems(judged: RunEvaluation, root_causes: Iterable[Root]) -> tuple[Cause, ...]:
     """Return the problems that were seen during failures but explain none of them."""
     causes = (cause for result in judged.results if result.red for cause in result.scenario.diagnosis)
     # Also exclude causes that were merged into another root.
@@ -243,7 +243,7 @@ def _merge_causes(causes: Sequence[Cause]) -> Cause | None:
         causes, key=lambda cause: (cause.blamed, cause.suspect, -len(cause.path), -len(cause.evidence))
     )
     others = list(dict.fromkeys(cause.object for cause in causes if cause.object != best.object))
-    likewise = [f"Also affected: {text.listed(others)}"] if others else []
+    likewise = [f"Also affected: {text.join_with_and(others)}"] if others else []
     return replace(
         best,
         evidence=(*best.evidence, *likewise),
@@ -256,10 +256,10 @@ def _describe_host(host: str) -> str:
     return "new websites" if "-clusterspec-" in host else host
 
 
-def own_reasons(judged: Judged, root_causes: Iterable[Root]) -> tuple[str, ...]:
+def list_run_reasons(judged: RunEvaluation, root_causes: Iterable[Root]) -> tuple[str, ...]:
     """Return the run-level failure reasons, except failed clean-ups that are already shown under a root."""
     counted = Counter(
-        text.sentence(clean_up_failed(result.scenario))
+        text.sentence(describe_clean_up_failure(result.scenario))
         for root in root_causes
         for result in root.results
         if result.scenario.clean_up
@@ -267,7 +267,7 @@ def own_reasons(judged: Judged, root_causes: Iterable[Root]) -> tuple[str, ...]:
     return tuple(reason for reason in judged.run_reasons if not counted[reason])
 
 
-def clean_up_failed(scenario: Scenario) -> str:
+def describe_clean_up_failure(scenario: Scenario) -> str:
     """The problem of a run in which the clean-up of a scenario failed."""
     return f"The clean-up of “{scenario.name}” failed: {scenario.clean_up}"
 
@@ -315,7 +315,9 @@ def _make_group_key(result: Result) -> tuple[str, ...]:
         return _CAUSE, slug
     if result.verdict is Verdict.FAIL:
         return (result.scenario.id,)
-    obstacle = next((details for step in result.scenario.steps if (details := _unseen(step.fact))), None)
+    obstacle = next(
+        (details for step in result.scenario.steps if (details := _parse_cannot_observe(step.fact))), None
+    )
     return (
         (f"No observation was possible from {obstacle[0]}: {obstacle[1]}", "")
         if obstacle
@@ -323,7 +325,7 @@ def _make_group_key(result: Result) -> tuple[str, ...]:
     )
 
 
-def _unseen(fact: Any) -> tuple[str, str] | None:
+def _parse_cannot_observe(fact: Any) -> tuple[str, str] | None:
     """Vantage point and reason of a `CannotObserve` in the record; None for any other fact."""
     fields = cast("Mapping[str, Any]", fact).get("fields") if isinstance(fact, Mapping) else None
     if not isinstance(fields, Mapping) or "because" not in fields or "vantage" not in fields:

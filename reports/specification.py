@@ -9,7 +9,7 @@ from pathlib import Path
 
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import chapters, pages, phrases
-from clusterspec.reports.judge import Judged, Result
+from clusterspec.reports.judge import Result, RunEvaluation
 from clusterspec.reports.model import CHECK, Run, Scenario, Step, Verdict
 from clusterspec.reports.phrases import Sentence, Values
 
@@ -35,7 +35,7 @@ class Line:
 
 
 @dataclass(frozen=True, slots=True)
-class Promise:
+class Requirement:
     """A scenario with its result and this cluster's values."""
 
     result: Result
@@ -48,10 +48,10 @@ class Feature:
     """A feature, with the scenarios that apply."""
 
     title: Sentence
-    promises: tuple[Promise, ...]
+    promises: tuple[Requirement, ...]
 
 
-def render(run: Run, judged: Judged, folder: Path, redactor: Redactor) -> str:  # noqa: ARG001 - a `Renderer`
+def render(run: Run, judged: RunEvaluation, folder: Path, redactor: Redactor) -> str:  # noqa: ARG001 - a `Renderer`
     """The page. It reads only the record, so it is cheap enough to be written while the run goes on."""
     values = Values(run.settings)
     applicable = sorted(
@@ -81,7 +81,7 @@ def _get_sort_key(result: Result) -> tuple[tuple[int, str], str, str, int, str]:
     """Return a key that sorts scenarios in file order. The record has them in execution order."""
     scenario = result.scenario
     return (
-        chapters.place(chapters.key(scenario.chapter)),
+        chapters.get_sort_key(chapters.key(scenario.chapter)),
         scenario.feature_file,
         scenario.feature,
         scenario.line,
@@ -94,7 +94,7 @@ def _build_features(results: Sequence[Result], values: Values) -> Iterator[Featu
         results, lambda result: (result.scenario.feature_file, result.scenario.feature)
     ):
         promises = tuple(
-            Promise(result, values.title(result.scenario), tuple(_build_lines(result.scenario, values)))
+            Requirement(result, values.title(result.scenario), tuple(_build_lines(result.scenario, values)))
             for result in feature_results
         )
         yield Feature(values.feature(promises[0].result.scenario), promises)

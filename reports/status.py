@@ -13,9 +13,9 @@ from pathlib import Path
 from clusterspec import text
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import chapters, charts, pages, results
-from clusterspec.reports.judge import Judged
+from clusterspec.reports.judge import RunEvaluation
 from clusterspec.reports.model import RED, Run, Verdict
-from clusterspec.reports.past import Past, past
+from clusterspec.reports.past import PastRun, parse_summary
 
 PAGE, BADGE = "status.html", "badge.svg"
 _NAME = re.compile(r"[\w -]+")
@@ -37,7 +37,7 @@ class Chapter:
         return 1000 * (self.strip.runs - self.strip.reds) // self.strip.runs / 10
 
 
-def render(run: Run, judged: Judged, _folder: Path, _redactor: Redactor) -> str:
+def render(run: Run, judged: RunEvaluation, _folder: Path, _redactor: Redactor) -> str:
     """The status page."""
     runs = _list_finished_runs(run, judged)
     return pages.template(PAGE).render(
@@ -48,7 +48,7 @@ def render(run: Run, judged: Judged, _folder: Path, _redactor: Redactor) -> str:
     )
 
 
-def badge(run: Run, judged: Judged, _folder: Path, _redactor: Redactor) -> str:
+def badge(run: Run, judged: RunEvaluation, _folder: Path, _redactor: Redactor) -> str:
     """The badge: the name of the cluster, and how many scenarios pass."""
     runs = _list_finished_runs(run, judged)
     name, label = _get_public_name(run), _format_badge_label(runs[-1]) if runs else "not tested yet"
@@ -61,30 +61,30 @@ def badge(run: Run, judged: Judged, _folder: Path, _redactor: Redactor) -> str:
     )
 
 
-def _list_finished_runs(run: Run, judged: Judged) -> Sequence[Past]:
+def _list_finished_runs(run: Run, judged: RunEvaluation) -> Sequence[PastRun]:
     """Return the finished runs, oldest first. Partial runs are used only if there is no full run."""
-    all_runs = (*judged.changes.runs, past(results.results(run, judged)))
+    all_runs = (*judged.changes.runs, parse_summary(results.results(run, judged)))
     finished = [past_run for past_run in all_runs if past_run.finished and not past_run.faults]
     return ([past_run for past_run in finished if not past_run.selection] or finished)[-charts.SHOWN :]
 
 
-def _chapters(runs: Sequence[Past]) -> list[Chapter]:
+def _chapters(runs: Sequence[PastRun]) -> list[Chapter]:
     """Return the categories that the latest run tested, in display order."""
-    strips = charts.of_chapters(runs)
-    latest = charts.worst(runs[-1]) if runs else {}
+    strips = charts.draw_category_strips(runs)
+    latest = charts.find_worst_verdicts(runs[-1]) if runs else {}
     return [
         Chapter(chapters.title(key), latest[key], strips[key])
-        for key in sorted(latest, key=chapters.place)
+        for key in sorted(latest, key=chapters.get_sort_key)
         if latest[key] is Verdict.PASS or latest[key] in RED
     ]
 
 
-def _format_badge_label(run: Past) -> str:
+def _format_badge_label(run: PastRun) -> str:
     verdicts = list(run.verdicts.values())
     passed = verdicts.count(Verdict.PASS)
     total = passed + sum(verdict in RED for verdict in verdicts)
     if run.green:
-        return f"{text.counted(passed, 'scenario')} {'passes' if passed == 1 else 'pass'}"
+        return f"{text.pluralize(passed, 'scenario')} {'passes' if passed == 1 else 'pass'}"
     return f"{passed:,} of {total:,} pass"
 
 

@@ -32,7 +32,9 @@ def list_observations(results: Iterable[Result], cause: Cause | None) -> tuple[s
         has_failed_step = any(step.error for step in result.scenario.steps)
         if has_failed_step and not (cause and _is_own_finding(cause, result)):
             ids_by_observation.setdefault(describe_failure(result), []).append(result.scenario.id)
-    return tuple(f"{text.listed(ids, 2)}: {observation}" for observation, ids in ids_by_observation.items())
+    return tuple(
+        f"{text.join_with_and(ids, 2)}: {observation}" for observation, ids in ids_by_observation.items()
+    )
 
 
 def _is_own_finding(cause: Cause, result: Result) -> bool:

@@ -70,7 +70,7 @@ def write(path: Path, content: str | bytes, redactor: Redactor, where: Callable[
     atomic.write(path, data)
 
 
-def unwritten(problem: OSError) -> str:
+def describe_write_error(problem: OSError) -> str:
     """Return the error message for a disk that is full, read-only or missing."""
     return f"The record could not be written: {problem.strerror or problem}."
 
@@ -79,7 +79,7 @@ def load(folder: Path) -> Run:
     """The run saved in this folder. Raises ``UnreadableRun``."""
     path = folder / RUN_FILE
     try:
-        return node_ids.run(codec.from_json(Run, path.read_bytes()))
+        return node_ids.upgrade_run(codec.from_json(Run, path.read_bytes()))
     except FileNotFoundError:
         raise UnreadableRun(f"{folder} contains no {RUN_FILE}.") from None
     except (OSError, ValueError, RecursionError) as problem:
@@ -111,7 +111,7 @@ def find(path: Path) -> Path:
 
 def folders(out: Path) -> list[Path]:
     """Folders of the saved runs that still have their record, newest first."""
-    return [folder for folder in saved(out) if (folder / RUN_FILE).is_file()]
+    return [folder for folder in list_saved_runs(out) if (folder / RUN_FILE).is_file()]
 
 
 def has_newer(out: Path, run_id: str) -> bool:
@@ -119,7 +119,7 @@ def has_newer(out: Path, run_id: str) -> bool:
     return any(folder.name > run_id and (folder / RUN_FILE).is_file() for folder in _list_run_folders(out))
 
 
-def saved(out: Path) -> list[Path]:
+def list_saved_runs(out: Path) -> list[Path]:
     """Return the folders of all saved runs, newest first, including runs pruned to their verdicts."""
     return [
         folder
@@ -128,10 +128,10 @@ def saved(out: Path) -> list[Path]:
     ]
 
 
-def unrecorded(out: Path) -> str:
+def find_unrecorded_run(out: Path) -> str:
     """Return the id of the newest run if it was killed before it wrote a record, or else ""."""
     newest = next(iter(_list_run_folders(out)), None)
-    return newest.name if newest and newest not in saved(out)[:1] else ""
+    return newest.name if newest and newest not in list_saved_runs(out)[:1] else ""
 
 
 def _list_run_folders(out: Path) -> list[Path]:

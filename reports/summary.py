@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from clusterspec import text
-from clusterspec.reports.console import shortened
+from clusterspec.reports.console import shorten_message
 from clusterspec.reports.digest import Digest
 from clusterspec.reports.model import Cause
 from clusterspec.reports.roots import Root
@@ -18,15 +18,15 @@ _MAX_LINE_LENGTH = 600
 _OBSERVATION_LENGTH = 160
 
 
-def down(root_causes: Sequence[Root]) -> str:
+def describe_outage(root_causes: Sequence[Root]) -> str:
     """Return a sentence that lists the hosts that are down for users, or "" if there are none."""
     hosts = list(dict.fromkeys(host for root in root_causes for host in root.affects))
-    return f"Down for users: {text.listed(hosts)}." if hosts else ""
+    return f"Down for users: {text.join_with_and(hosts)}." if hosts else ""
 
 
 def sentence(root: Root) -> str:
     """One cause in one line, for a notification."""
-    count_suffix = f" ({text.counted(len(root.results), 'scenario')})" if root.results[1:] else ""
+    count_suffix = f" ({text.pluralize(len(root.results), 'scenario')})" if root.results[1:] else ""
     failures = _format_observations(root)
     if root.cause is None:
         return " ".join((*failures, f"{root.title}{count_suffix}"))
@@ -39,7 +39,7 @@ def sentence(root: Root) -> str:
             None,
             (
                 *failures,
-                down([root]),
+                describe_outage([root]),
                 text.sentence(f"{_truncate(root.title)}{count_suffix}"),
                 change,
                 revert,
@@ -52,7 +52,7 @@ def sentence(root: Root) -> str:
 def remarks(run_digest: Digest) -> Iterator[str]:
     """Yield notification lines for the first warnings and for everything that was not checked."""
     for entry in run_digest.warnings[:_SHOWN]:
-        yield f"warning: {shortened(entry.cause.headline)}"
+        yield f"warning: {shorten_message(entry.cause.headline)}"
     if len(run_digest.warnings) > _SHOWN:
         yield f"warning: {len(run_digest.warnings) - _SHOWN:,} more in the report"
     for gap in run_digest.gaps:
@@ -61,7 +61,7 @@ def remarks(run_digest: Digest) -> Iterator[str]:
 
 def lines(root_causes: Sequence[Root], others: Sequence[Cause] = (), most: int = _SHOWN) -> Iterator[str]:
     """The first causes, each with its evidence; then what else is broken. Free of control characters."""
-    output = [down(root_causes)] if down(root_causes) else []
+    output = [describe_outage(root_causes)] if describe_outage(root_causes) else []
     for root in root_causes[:most]:
         output += [*_format_observations(root), _format_heading(root)]
         output += [f"  {label + ':':<9} {_truncate(value)}" for label, value in _list_details(root) if value]
@@ -75,7 +75,9 @@ def _format_observations(root: Root) -> list[str]:
     """Notifications are short, so one observation stands for all failures that have a confirmed cause."""
     observations = root.observations
     limit = _SHOWN if root.cause and root.cause.suspect else 1
-    return [f"Failed: {shortened(observation, _OBSERVATION_LENGTH)}" for observation in observations[:limit]]
+    return [
+        f"Failed: {shorten_message(observation, _OBSERVATION_LENGTH)}" for observation in observations[:limit]
+    ]
 
 
 def _format_heading(root: Root) -> str:
@@ -100,7 +102,7 @@ def _list_details(root: Root) -> Iterator[tuple[str, str]]:
         yield "changed", cause.change
         yield "revert", cause.revert
     yield root.advice_label.lower(), root.incident.cure if root.incident else ""
-    yield "red", text.listed([result.scenario.id for result in root.results])
+    yield "red", text.join_with_and([result.scenario.id for result in root.results])
 
 
 def _truncate(line: str) -> str:

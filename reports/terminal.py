@@ -9,7 +9,7 @@ from clusterspec import text
 from clusterspec.reports import changes, chapters, trends
 from clusterspec.reports.findings import is_among
 from clusterspec.reports.model import RED, Incident, Verdict
-from clusterspec.reports.past import Past
+from clusterspec.reports.past import PastRun
 
 _MARKS = {
     Verdict.PASS: ".",
@@ -26,8 +26,8 @@ _SCENARIOS_PER_CAUSE = 5
 """Scenarios that are named under one cause."""
 
 
-def compared(
-    then: Past, now: Past, incidents: Mapping[str, Incident], objects: Sequence[str] | None = None
+def format_comparison(
+    then: PastRun, now: PastRun, incidents: Mapping[str, Incident], objects: Sequence[str] | None = None
 ) -> str:
     """Format the differences between two runs. ``objects`` is the diff of their fingerprints, if available."""
     names = {**then.names, **now.names}
@@ -35,8 +35,8 @@ def compared(
     def format_names(ids: Iterable[str]) -> list[str]:
         return [f"{names[scenario_id]}  [{scenario_id}]" for scenario_id in ids]
 
-    broke = changes.turned(then.verdicts, now.verdicts, green=False)
-    findings = changes.of_findings(then, now)
+    broke = changes.find_flipped(then.verdicts, now.verdicts, green=False)
+    findings = changes.compare_run_findings(then, now)
     parts = {
         "New findings": [*map(str, findings.new)],
         "Fixed findings": [*map(str, findings.mended)],
@@ -46,16 +46,16 @@ def compared(
                 {scenario_id: now.causes.get(scenario_id, "") for scenario_id in broke}, names, incidents
             )
         ],
-        "Recovered": format_names(changes.turned(then.verdicts, now.verdicts, green=True)),
+        "Recovered": format_names(changes.find_flipped(then.verdicts, now.verdicts, green=True)),
         "New scenarios": format_names(
             scenario_id for scenario_id in now.verdicts if scenario_id not in then.verdicts
         ),
         "Removed scenarios": format_names(
             scenario_id for scenario_id in then.verdicts if scenario_id not in now.verdicts
         ),
-        "Versions": changes.differing(then.versions, now.versions),
-        "Inventory": changes.differing(then.settings, now.settings),
-        "Cluster": changes.edited(then.objects, now.objects) if objects is None else objects,
+        "Versions": changes.diff_values(then.versions, now.versions),
+        "Inventory": changes.diff_values(then.settings, now.settings),
+        "Cluster": changes.diff_objects(then.objects, now.objects) if objects is None else objects,
         "Much slower": [
             *_list_slowdowns(then.measured, now.measured, {}),
             *_list_slowdowns(then.durations, now.durations, names),
@@ -80,14 +80,14 @@ def _by_cause(
         groups.setdefault(cause, []).append(f"{names[name]}  [{name}]")
     for cause, labels in sorted(groups.items(), key=lambda group: (not group[0], -len(group[1]))):
         description = incidents[cause].cause if cause in incidents else cause
-        yield f"{description or 'No known cause'} ({text.counted(len(labels), 'scenario')})"
+        yield f"{description or 'No known cause'} ({text.pluralize(len(labels), 'scenario')})"
         yield from (f"  {label}" for label in labels[:_SCENARIOS_PER_CAUSE])
         if len(labels) > _SCENARIOS_PER_CAUSE:
             yield f"  and {len(labels) - _SCENARIOS_PER_CAUSE} more"
 
 
-def explained(
-    scenario: str, runs: Sequence[Past], results: Mapping[str, Any], incidents: Mapping[str, Incident]
+def explain_scenario(
+    scenario: str, runs: Sequence[PastRun], results: Mapping[str, Any], incidents: Mapping[str, Incident]
 ) -> str:
     """Why a scenario is or was red. ``runs`` are newest first.
 
@@ -106,8 +106,8 @@ def explained(
     return "\n\n".join(filter(None, parts))
 
 
-def _format_run_heading(word: str, run: Past) -> str:
-    return f"{word:<5} {text.shown_time(run.started)}  {run.id}  {run.cluster}, {run.target}: {run.sentence}"
+def _format_run_heading(word: str, run: PastRun) -> str:
+    return f"{word:<5} {text.format_display_time(run.started)}  {run.id}  {run.cluster}, {run.target}: {run.sentence}"
 
 
 def _list_slowdowns(
@@ -118,7 +118,7 @@ def _list_slowdowns(
             yield f"{titles.get(name, name)}: {text.duration(before)} → {text.duration(seconds)}"
 
 
-def _describe_state(scenario: str, runs: Sequence[Past]) -> str:
+def _describe_state(scenario: str, runs: Sequence[PastRun]) -> str:
     """Describe a scenario's latest verdict, and when it started failing or last failed."""
     relevant_runs = [run for run in runs if scenario in run.verdicts]
     now = relevant_runs[0].verdicts[scenario]
@@ -127,19 +127,19 @@ def _describe_state(scenario: str, runs: Sequence[Past]) -> str:
     else:
         last = next((run.started for run in relevant_runs if run.verdicts[scenario] in RED), "")
         since = (
-            f"Red for the last time on {text.shown_time(last)}."
+            f"Red for the last time on {text.format_display_time(last)}."
             if last
             else f"Never red in {len(relevant_runs)} runs."
         )
     return f"{now.value}. {since} {trends.tendency_of(scenario, reversed(relevant_runs))}".strip()
 
 
-def _format_history(scenario: str, runs: Sequence[Past]) -> Iterator[str]:
+def _format_history(scenario: str, runs: Sequence[PastRun]) -> Iterator[str]:
     """Yield a scenario's verdicts as lines of symbols, oldest first, each line with its start date."""
     recent_runs = [run for run in runs if scenario in run.verdicts][: _RUNS_PER_LINE * _LINES][::-1]
     for start in range(0, len(recent_runs), _RUNS_PER_LINE):
         line = recent_runs[start : start + _RUNS_PER_LINE]
-        yield f"  {text.shown_time(line[0].started)[:10]}  {''.join(_MARKS[run.verdicts[scenario]] for run in line)}"
+        yield f"  {text.format_display_time(line[0].started)[:10]}  {''.join(_MARKS[run.verdicts[scenario]] for run in line)}"
     used = dict.fromkeys(run.verdicts[scenario] for run in recent_runs)
     yield f"  {', '.join(f'{_MARKS[verdict]} {verdict.value}' for verdict in used)}"
 
@@ -159,7 +159,7 @@ def _describe_last_failure(
     suspect = root.get("certainty") == "suspect"
     title = f"{root['title'].removeprefix('Suspect: ')} ({root['slug']})" if root["slug"] else "not known"
     fields = {
-        "In the run": f"{results['run_id']}, {text.shown_time(results['start'])}",
+        "In the run": f"{results['run_id']}, {text.format_display_time(results['start'])}",
         "Expected": record["expected"],
         "Observed": record["observed"] or record["reason"],
         "From": record["vantage"],
@@ -172,7 +172,7 @@ def _describe_last_failure(
     yield from (f"{name + ':':<11} {value}" for name, value in fields.items() if value)
 
 
-def _describe_findings(scenario: str, runs: Sequence[Past]) -> Iterator[str]:
+def _describe_findings(scenario: str, runs: Sequence[PastRun]) -> Iterator[str]:
     """If a scenario's latest run has several findings, say how long each has been present."""
     relevant_runs = [run for run in runs if run.verdicts.get(scenario) in {Verdict.PASS, Verdict.FAIL}]
     findings_per_run = [
@@ -190,21 +190,21 @@ def _describe_findings(scenario: str, runs: Sequence[Past]) -> Iterator[str]:
                 len(findings_per_run),
             )
             yield (
-                f"  {finding}: {text.counted(count, 'run')}, since "
-                f"{text.shown_time(relevant_runs[count - 1].started)}"
+                f"  {finding}: {text.pluralize(count, 'run')}, since "
+                f"{text.format_display_time(relevant_runs[count - 1].started)}"
             )
 
 
-def _count_causes(scenario: str, runs: Sequence[Past]) -> Iterator[str]:
+def _count_causes(scenario: str, runs: Sequence[PastRun]) -> Iterator[str]:
     """How often each cause was found, the latest first."""
-    runs_by_cause: dict[str, list[Past]] = {}
+    runs_by_cause: dict[str, list[PastRun]] = {}
     for run in runs:
         if run.verdicts.get(scenario) in RED:
             runs_by_cause.setdefault(run.causes.get(scenario) or "no known cause", []).append(run)
     if runs_by_cause:
-        yield f"Causes in {text.counted(len(runs), 'run')}"
+        yield f"Causes in {text.pluralize(len(runs), 'run')}"
         for cause, cause_runs in runs_by_cause.items():
             yield (
-                f"  {cause}: {text.counted(len(cause_runs), 'run')}, the last on "
-                f"{text.shown_time(cause_runs[0].started)[:10]}"
+                f"  {cause}: {text.pluralize(len(cause_runs), 'run')}, the last on "
+                f"{text.format_display_time(cause_runs[0].started)[:10]}"
             )

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 
 from clusterspec import text
 from clusterspec.reports.model import RED, Verdict
-from clusterspec.reports.past import Past
+from clusterspec.reports.past import PastRun
 
 RECENT, BEFORE = 14, 30
 """The number of recent runs, and the number of earlier runs that they are compared with."""
@@ -70,7 +70,7 @@ def fisher(red: int, green: int, red_before: int, green_before: int) -> float:
     )
 
 
-def tendency_of(scenario: str, runs: Iterable[Past], now: Verdict | None = None) -> Tendency:
+def tendency_of(scenario: str, runs: Iterable[PastRun], now: Verdict | None = None) -> Tendency:
     """The tendency of a scenario over runs, oldest first, and its verdict in a run after them.
 
     Only observations count: no verdict of a run that was interrupted, and no scenario that was not run.
@@ -87,16 +87,16 @@ def is_slower(usually: float, now: float) -> bool:
     return now > usually * _SLOWER_FACTOR and now > usually + _SLOWER_SECONDS
 
 
-def streak(scenario: str, history: Sequence[Past]) -> list[Past]:
+def streak(scenario: str, history: Sequence[PastRun]) -> list[PastRun]:
     """The runs before this one, newest first, in which the scenario has been red without interruption."""
     relevant_runs = (run for run in history if scenario in run.verdicts)
     return list(itertools.takewhile(lambda run: run.verdicts[scenario] in RED, relevant_runs))
 
 
-def red_since(scenario: str, history: Sequence[Past]) -> str:
+def red_since(scenario: str, history: Sequence[PastRun]) -> str:
     """How long a scenario that is red now has been red, in words; ``""`` without history, which is newest first."""
     if red := streak(scenario, history):
-        return f"Red for {len(red) + 1} runs, since {text.shown_time(red[-1].started)}."
+        return f"Red for {len(red) + 1} runs, since {text.format_display_time(red[-1].started)}."
     if any(scenario in run.verdicts for run in history):
         return "New: it was not red in the previous run."
     return "Not seen before." if history else ""

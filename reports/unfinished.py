@@ -13,9 +13,9 @@ from datetime import datetime
 
 from clusterspec import text
 from clusterspec.reports import chapters, html, pages, roots, summary, timeline, view
-from clusterspec.reports.judge import Result, judge
+from clusterspec.reports.judge import Result, evaluate_run
 from clusterspec.reports.model import Run, Scenario, Verdict
-from clusterspec.reports.past import Past
+from clusterspec.reports.past import PastRun
 from clusterspec.reports.recorder import NOT_REACHED, UNFINISHED
 
 SMOKE = "smoke"
@@ -94,9 +94,9 @@ def is_decided(scenario: Scenario) -> bool:
     return scenario.reason not in _UNDECIDED
 
 
-def render(run: Run, now: datetime, bootstrap: Bootstrap | None = None, last: Past | None = None) -> str:
+def render(run: Run, now: datetime, bootstrap: Bootstrap | None = None, last: PastRun | None = None) -> str:
     """The page, for the folder of the run. last: the newest run that has finished, to which it links."""
-    judged = judge(replace(run, scenarios=tuple(filter(is_decided, run.scenarios))))
+    judged = evaluate_run(replace(run, scenarios=tuple(filter(is_decided, run.scenarios))))
     results = {result.scenario.id: result for result in judged.results}
     rows = [_row(scenario, results.get(scenario.id)) for scenario in run.scenarios]
     root_causes = roots.roots(run, judged)
@@ -107,8 +107,8 @@ def render(run: Run, now: datetime, bootstrap: Bootstrap | None = None, last: Pa
         **_build_base_context(run, now),
         whole=all_rows,
         red=bool(all_rows.red or run.problems or (bootstrap and bootstrap.failure)),
-        down=summary.down(root_causes),
-        problems=[reason for reason in roots.own_reasons(judged, root_causes) if reason in problems],
+        down=summary.describe_outage(root_causes),
+        problems=[reason for reason in roots.list_run_reasons(judged, root_causes) if reason in problems],
         bootstrap=bootstrap,
         first_build=builds[0] if bootstrap and builds else None,
         builds=builds,
@@ -123,7 +123,7 @@ def render(run: Run, now: datetime, bootstrap: Bootstrap | None = None, last: Pa
     )
 
 
-def withheld(run: Run, now: datetime, why: str) -> str:
+def render_withheld(run: Run, now: datetime, why: str) -> str:
     """Render a page that shows only why the run's content is withheld."""
     return pages.template("unfinished.html").render(**_build_base_context(run, now), red=False, withheld=why)
 
@@ -160,7 +160,7 @@ def _group_by_category(rows: Sequence[Row]) -> list[Group]:
         by_category.setdefault(chapters.key(row.scenario.chapter), []).append(row)
     return [
         Group(chapters.title(key), by_category[key], view.anchor_of_chapter(key))
-        for key in sorted(by_category, key=chapters.place)
+        for key in sorted(by_category, key=chapters.get_sort_key)
     ]
 
 

@@ -16,8 +16,8 @@ from clusterspec import text
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import attachments
 from clusterspec.reports import chapters as names
-from clusterspec.reports.charts import Story, Strip
-from clusterspec.reports.judge import Judged, Result
+from clusterspec.reports.charts import ScenarioHistory, Strip
+from clusterspec.reports.judge import Result, RunEvaluation
 from clusterspec.reports.model import RED, Attachment, Observation, Run, Scenario, Verdict
 
 _NOT_COVERED = "Not covered:"
@@ -81,7 +81,7 @@ class ScenarioView:
 
     anchor: str
     result: Result
-    story: Story | None
+    story: ScenarioHistory | None
     took: str
     steps: tuple[StepView, ...]
     observations: tuple[ObservationView, ...]
@@ -168,27 +168,27 @@ class AttachmentReader:
             self._shown[digest] = f"“{name}” above" + (f", {attachment.path}" if attachment.path else "")
         if attachment.media_type in _IMAGES:
             if attachments.is_text(attachment.media_type):
-                content = self._redactor.text(text.decoded(content)[0]).encode()
+                content = self._redactor.text(text.decode_utf8(content)[0]).encode()
             encoded = base64.b64encode(content).decode("ascii")
             return AttachmentView(name, size, note, image=f"data:{attachment.media_type};base64,{encoded}")
         if not attachments.is_text(attachment.media_type):
             return AttachmentView(name, size, f"{note} See {attachment.path} in the run's folder.".strip())
-        display_text = attachments.pretty(
-            attachment.media_type, self._redactor.text(text.decoded(content)[0])
+        display_text = attachments.pretty_print(
+            attachment.media_type, self._redactor.text(text.decode_utf8(content)[0])
         )
         lines = len(display_text.splitlines())
         if len(display_text) > _MAX_TEXT_LENGTH:
-            display_text, truncation_note = text.truncated(display_text, _MAX_TEXT_LENGTH)
+            display_text, truncation_note = text.truncate_middle(display_text, _MAX_TEXT_LENGTH)
             note = f"{note} {truncation_note} The whole text is in {attachment.path or 'run.json'}.".strip()
         return AttachmentView(name, size, note, text=display_text, lines=lines)
 
 
 def chapters(
-    judged: Judged,
+    judged: RunEvaluation,
     folder: Path,
     redactor: Redactor,
     strips: Mapping[str, Strip],
-    stories: Mapping[str, Story],
+    stories: Mapping[str, ScenarioHistory],
 ) -> tuple[ChapterView, ...]:
     """Group all scenarios by category and feature, in the roadmap's order, with their histories."""
     reds = sum(result.red for result in judged.results)
@@ -213,7 +213,7 @@ def chapters(
                 result for feature_results in by_category[key].values() for result in feature_results
             ),
         )
-        for key in sorted(by_category, key=names.place)
+        for key in sorted(by_category, key=names.get_sort_key)
     )
 
 
@@ -264,7 +264,7 @@ def _build_feature_view(
     chapter: str,
     results: Sequence[Result],
     reader: AttachmentReader,
-    stories: Mapping[str, Story],
+    stories: Mapping[str, ScenarioHistory],
     *,
     small: bool,
     few: bool,
@@ -290,7 +290,7 @@ def _build_feature_view(
 
 
 def _build_scenario_view(
-    result: Result, reader: AttachmentReader, story: Story | None, *, few: bool
+    result: Result, reader: AttachmentReader, story: ScenarioHistory | None, *, few: bool
 ) -> ScenarioView:
     scenario = result.scenario
     # A scenario that was not run has only a reason, shown above.
@@ -309,7 +309,7 @@ def _build_scenario_view(
                 took=text.duration(step.seconds) if step.seconds >= 0.01 else "",  # noqa: PLR2004 - shorter ones are noise
                 error=""
                 if result.observed and step.error.startswith(result.observed)
-                else text.truncated(step.error.strip("\n"), _MAX_TEXT_LENGTH)[0],
+                else text.truncate_middle(step.error.strip("\n"), _MAX_TEXT_LENGTH)[0],
                 table=step.table,
                 docstring=step.docstring,
                 observations=tuple(
@@ -332,7 +332,7 @@ def _build_scenario_view(
 def _build_observation_view(observation: Observation, started: str, vantage: str) -> ObservationView:
     begin, at = text.moment(started), text.moment(observation.at)
     offset = f"+{text.duration(max(0.0, (at - begin).total_seconds()))}" if begin and at else ""
-    value = text.truncated(observation.value, _MAX_VALUE_LENGTH)[0]
+    value = text.truncate_middle(observation.value, _MAX_VALUE_LENGTH)[0]
     waited = f"after {text.duration(observation.waited)}" if observation.waited or observation.within else ""
     limit = f" of {text.duration(observation.within)}" if observation.within else ""
     place = observation.vantage if observation.vantage != vantage else ""

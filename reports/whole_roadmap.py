@@ -15,7 +15,7 @@ from typing import Any
 
 from clusterspec import text
 from clusterspec.reports import pages, roadmap
-from clusterspec.reports.judge import Result, judge_scenario
+from clusterspec.reports.judge import Result, evaluate_scenario
 from clusterspec.reports.model import Roadmap, RoadmapLine, Run, StandIn, Verdict
 from clusterspec.reports.roadmap import Line, State
 from clusterspec.reports.substitutes import Basis, Environment, Provenance, count_bases, describe_counts
@@ -61,12 +61,12 @@ class Place:
         """Add an older run's results for the scenarios that no newer run includes."""
         run = source.run
         self.roadmap = self.roadmap or run.roadmap
-        pinned_ids = roadmap.promised(run)
+        pinned_ids = roadmap.list_pinned_to_run(run)
         slim_source = replace(source, run=replace(run, scenarios=(), pins={}, roadmap=None))
         # A rebuild that only shows its plan ends early too.
         is_complete = bool(run.finished) and not run.interrupted
         # If a scenario was recorded twice, use the failed record.
-        for result in sorted(map(judge_scenario, run.scenarios), key=lambda candidate: not candidate.red):
+        for result in sorted(map(evaluate_scenario, run.scenarios), key=lambda candidate: not candidate.red):
             name = result.scenario.id
             is_not_reached = not is_complete and result.scenario.verdict is Verdict.NOT_RUN
             if name not in self.results and not is_not_reached:
@@ -131,7 +131,7 @@ class Row:
 
 
 @dataclass(frozen=True, slots=True)
-class Whole:
+class CombinedRoadmap:
     """The newest roadmap, in all places."""
 
     title: str
@@ -153,12 +153,12 @@ class Whole:
             f"{totals[state]} {state}" for state, look in LOOKS.items() if look != State.HOLDS.look
         )
         return (
-            f"{holding} of {text.counted(len(self.rows), 'line')} {'holds' if holding == 1 else 'hold'}: "
+            f"{holding} of {text.pluralize(len(self.rows), 'line')} {'holds' if holding == 1 else 'hold'}: "
             f"{describe_counts(count_holding(self.rows))}; {others}."
         )
 
 
-def merged(sources: Iterable[Source]) -> Whole | None:
+def merge_runs(sources: Iterable[Source]) -> CombinedRoadmap | None:
     """Merge runs, given newest first; None if none has a roadmap."""
     places: dict[str, Place] = {}
     newest: Roadmap | None = None
@@ -172,7 +172,7 @@ def merged(sources: Iterable[Source]) -> Whole | None:
         Row(line, tuple(outcome for place in ordered for outcome in _evaluate_in_place(line, place)))
         for line in newest.lines
     )
-    return Whole(newest.title, tuple(rows), ordered)
+    return CombinedRoadmap(newest.title, tuple(rows), ordered)
 
 
 def counts(rows: Iterable[Row]) -> dict[str, int]:
@@ -185,7 +185,7 @@ def count_holding(rows: Iterable[Row]) -> dict[str, int]:
     return count_bases(row.provenance.basis for row in rows if row.holds and row.provenance)
 
 
-def render(whole: Whole) -> str:
+def render(whole: CombinedRoadmap) -> str:
     """The page."""
     sections = [(title, list(rows)) for title, rows in groupby(whole.rows, lambda row: row.written.section)]
     return pages.template("whole_roadmap.html").render(
@@ -198,7 +198,7 @@ def render(whole: Whole) -> str:
     )
 
 
-def document(whole: Whole) -> dict[str, Any]:
+def document(whole: CombinedRoadmap) -> dict[str, Any]:
     """The page as JSON values."""
     return {
         "title": whole.title,
@@ -234,7 +234,7 @@ def _evaluate_in_place(newest: RoadmapLine, place: Place) -> Iterator[Outcome]:
     conventions = place.roadmap is None or place.roadmap.conventions
 
     def evaluate(written: RoadmapLine) -> Line:
-        return roadmap.line(written, place.results, place.pinned, conventions=conventions)
+        return roadmap.evaluate_line(written, place.results, place.pinned, conventions=conventions)
 
     local_lines = [
         evaluate(candidate)

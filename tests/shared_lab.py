@@ -27,7 +27,7 @@ import tomli_w
 
 from clusterspec.faults.health import HEALTHY
 from clusterspec.inventory import load
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning import provider
@@ -122,7 +122,7 @@ class Kept:
         def attached() -> Target:
             try:
                 return provider.provider_for(load(self.inventory), Options()).attach()
-            except Problem as problem:
+            except UserError as problem:
                 raise CannotObserve(f"the lab {self.lab}", "this machine", str(problem)) from problem
 
         return eventually(attached, lambda _: True, expected=f"{self.lab} can be attached", timeouts=MENDED)

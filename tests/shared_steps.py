@@ -5,7 +5,7 @@ from pytest_bdd.steps import step_function_context_registry
 from clusterspec.cli import explanations
 
 # This also imports the modules that define the steps.
-EXAMPLES = [line.partition(" ")[2] for line in explanations.steps().data["examples"]]
+EXAMPLES = [line.partition(" ")[2] for line in explanations.list_shared_steps().data["examples"]]
 
 
 def find_step(text):

@@ -126,7 +126,7 @@ def _prepare() -> None:
     for file in (ROOT / "reports/templates").glob("*.j2"):
         pages.template(file.stem)
     for kind in (model.Run, model.Scenario):
-        codec._adapter(kind)
+        codec._get_adapter(kind)
     inventory.load(ROOT / "inventories/lab.toml")
     causes.discover()
     reference.this_machine()

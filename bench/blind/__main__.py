@@ -25,10 +25,10 @@ from bench.blind.incidents import Incident
 from bench.blind.lab import Failed, RunningLab
 from clusterspec import paths
 from clusterspec.inventory import InventoryErrors
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 
 
-def _arguments() -> argparse.Namespace:
+def _parse_args() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="python -m bench.blind", description=__doc__)
     parser.add_argument("half", help=f"{', '.join(incidents.HALVES)}, collection, or a folder")
     parser.add_argument("incident", nargs="*", help="only these, by name or number")
@@ -81,7 +81,7 @@ def _run_suite(command: Sequence[str], folder: Path, log: Path) -> scoring.Docum
     for file in folder.rglob("results.json"):
         if file.stat().st_mtime >= start_time:
             return json.loads(file.read_text(encoding="utf-8"))
-    raise Problem("the suite has left no results", f"read {log}")
+    raise UserError("the suite has left no results", f"read {log}")
 
 
 def _run_hook(command: str | None, lab: RunningLab) -> None:
@@ -112,7 +112,7 @@ def _run_round(
     for suite, command in _build_commands(lab, args).items():
         try:
             results.append(_run_suite(command, args.run_dir / suite, args.run_dir / f"{name}-{suite}.log"))
-        except Problem as problem:
+        except UserError as problem:
             errors[f"{name} {suite}"] = str(problem)
             print(f"ERROR {suite}: {problem}", flush=True)
         _log(f"{name}: {suite} has ended")
@@ -130,7 +130,7 @@ def _run_round(
             print(f"    expected {' or '.join(incident.objects)} with {' and '.join(incident.reason)}")
         for line in score.said or [f"red without a cause: {scenario_id}" for scenario_id in score.red]:
             print(f"    {line[:300]}")
-    for line in scoring.strays(injected, results):
+    for line in scoring.find_unrelated_causes(injected, results):
         print(f"unrelated to any incident: {line[:300]}")
     return scores, errors
 
@@ -181,11 +181,11 @@ def _measure(args: argparse.Namespace) -> int:
 
 def main() -> int:
     """Run the benchmark. Return 1 if the results are incomplete."""
-    args = _arguments()
+    args = _parse_args()
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     try:
         return _measure(args)
-    except (Problem, InventoryErrors, Failed, OSError) as problem:
+    except (UserError, InventoryErrors, Failed, OSError) as problem:
         print(f"error: {problem}", file=sys.stderr)
         return 1
 

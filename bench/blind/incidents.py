@@ -11,7 +11,7 @@ from string import Template
 
 import yaml
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 
 COLLECTION = Path(__file__).with_name("collection")
 """All incidents, as ``NNN-NAME.yaml``."""
@@ -110,10 +110,10 @@ def load(folder: Path, only: Sequence[str] = ()) -> list[Incident]:
     """Read the incidents of a folder or of a set, or those with these names or numbers."""
     files = _find_files(folder)
     if not files:
-        raise Problem(f"{folder} has no incident", "name a folder with files NAME.yaml")
+        raise UserError(f"{folder} has no incident", "name a folder with files NAME.yaml")
     names = {alias: name for name, file in files.items() for alias in _aliases(file)}
     if unknown := [name for name in only if name not in names]:
-        raise Problem(f"no incident is named {', '.join(unknown)}", f"choose from {', '.join(files)}")
+        raise UserError(f"no incident is named {', '.join(unknown)}", f"choose from {', '.join(files)}")
     return [
         _read_incident(name, files[name]) for name in dict.fromkeys([names[alias] for alias in only] or files)
     ]
@@ -150,7 +150,7 @@ def _read_incident(name: str, file: Path) -> Incident:
         # The parser in C reads the collection ten times as fast.
         return Incident(name=name, **yaml.load(file.read_text(encoding="utf-8"), yaml.CSafeLoader))
     except (TypeError, yaml.YAMLError) as error:
-        raise Problem(f"{file} is not an incident", str(error)) from error
+        raise UserError(f"{file} is not an incident", str(error)) from error
 
 
 def random_name() -> str:

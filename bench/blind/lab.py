@@ -16,7 +16,7 @@ from pathlib import Path
 from bench.blind.incidents import Incident
 from clusterspec import inventory
 from clusterspec.faults.kinds import files
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.lab import network
 from clusterspec.provisioning.lab.lab import HOME
@@ -39,7 +39,7 @@ class RunningLab:
         self.inventory = self.folder / "inventory.toml"
         self.kubeconfig = self.folder / "admin.kubeconfig"
         if not self.inventory.exists():
-            raise Problem(f"the lab {name} does not run", "build it with `make lab-up`")
+            raise UserError(f"the lab {name} does not run", "build it with `make lab-up`")
         self.workstation = ("nsenter", f"--net=/run/netns/{network.namespace(name, 'workstation')}")
         self._journal = self.folder / "blind"
         self._patience = patience
@@ -83,7 +83,7 @@ class RunningLab:
             try:
                 fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
             except BlockingIOError:
-                raise Problem(
+                raise UserError(
                     "another run injects incidents into this lab", "wait for it to finish"
                 ) from None
             yield
@@ -105,7 +105,7 @@ class RunningLab:
         return {name: error for name, error in errors.items() if error}
 
     def _accept_baseline(self) -> None:
-        files.keep(baseline.file_of(self.inventory))
+        files.back_up_file(baseline.file_of(self.inventory))
         command = (sys.executable, "-m", "clusterspec", "drift", "--accept", f"--inventory={self.inventory}")
         process = subprocess.run(command, capture_output=True, text=True, check=False)
         if process.returncode:
@@ -157,18 +157,18 @@ class RunningLab:
     def remove(self) -> None:
         """Remove every incident in the journal, including those of a killed run."""
         files.restore(accepted := baseline.file_of(self.inventory))
-        files.forget(accepted)
+        files.delete_backup(accepted)
         entries = sorted(self._journal.glob("*.json"))
         with ThreadPoolExecutor(max(len(entries), 1)) as pool:
             errors = [error for error in pool.map(self._revert, entries) if error]
         if errors:
-            raise Problem("an incident is still in the lab", "\n".join(errors))
+            raise UserError("an incident is still in the lab", "\n".join(errors))
         if apps := " ".join(entry.stem for entry in entries):
             # Deleting thirty namespaces takes minutes on a busy lab, so use a fixed, long timeout.
             try:
                 self._retry_script("default", f"k delete namespace {apps} --ignore-not-found --timeout=600s")
             except Failed as failed:
-                raise Problem("a namespace of an incident is still in the lab", str(failed)) from None
+                raise UserError("a namespace of an incident is still in the lab", str(failed)) from None
         for entry in entries:
             entry.unlink()
 

@@ -57,7 +57,7 @@ def score(incident: Incident, planted: Sequence[Incident], results: Sequence[Doc
     )
 
 
-def strays(planted: Sequence[Incident], results: Sequence[Document]) -> list[str]:
+def find_unrelated_causes(planted: Sequence[Incident], results: Sequence[Document]) -> list[str]:
     """Return the confirmed causes that concern nothing planted: false alarms, unless the lab is broken."""
     causes = [
         cause for run in results for scenario in run["scenarios"] for cause in scenario.get("diagnosis", ())

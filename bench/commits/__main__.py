@@ -21,7 +21,7 @@ from bench.commits import cases, repositories, results
 from bench.commits.trials import Options, Trials
 from bench.commits.workstation import Workstation
 from clusterspec import paths
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning import provider
 from clusterspec.provisioning.lab.artifacts import tools
 from clusterspec.provisioning.lab.provider import LabProvider
@@ -67,7 +67,9 @@ def _measure(selected: Sequence[cases.Case], args: argparse.Namespace) -> bool:
     with lab.alone(), _create_private_folder(lab.folder / "commits") as folder:
         workstation = Workstation(lab, folder)
         remote = git_server.repository(LabProvider(workstation.described, provider.Options(build="up")).lab())
-        all_repositories = [repositories.named(name, workstation, remote) for name in cases.REPOSITORIES]
+        all_repositories = [
+            repositories.create_repository(name, workstation, remote) for name in cases.REPOSITORIES
+        ]
         for repository in reversed(all_repositories):
             repository.close()
         args.results.parent.mkdir(parents=True, exist_ok=True)
@@ -94,7 +96,7 @@ def _measure(selected: Sequence[cases.Case], args: argparse.Namespace) -> bool:
     return is_complete
 
 
-def _parser() -> argparse.ArgumentParser:
+def _build_parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(prog="python -m bench.commits", description=__doc__)
     add = parser.add_argument
     add("only", nargs="*", help="only these: a part of a name, a kind, or platform, shop or depot")
@@ -127,7 +129,7 @@ def _parser() -> argparse.ArgumentParser:
 
 def main(arguments: Sequence[str] | None = None) -> int:
     """Run the trials; 1 if that is not possible."""
-    args, is_complete = _parser().parse_args(arguments), True
+    args, is_complete = _build_parser().parse_args(arguments), True
     try:
         possible = [case for case in cases.load() if not (args.shared and case.repository == cases.PLATFORM)]
         selected = cases.select(possible, args.only, args.harmless, args.seed)
@@ -136,7 +138,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
             return 0
         if not args.table:
             is_complete = _measure(selected, args)
-    except (Problem, Failed) as problem:
+    except (UserError, Failed) as problem:
         print(f"error: {problem}", file=sys.stderr)
         return 1
     saved_results = results.read(args.results)

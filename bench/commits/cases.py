@@ -9,7 +9,7 @@ from pathlib import Path
 
 import yaml
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 
 HERE = Path(__file__).parent
 HARMFUL, NOT_APPLIED, HARMLESS = "harmful", "not applied", "harmless"
@@ -35,7 +35,9 @@ class Edit:
         if self.replace is not None:
             text = path.read_text(encoding="utf-8") if path.is_file() else ""
             if (times := text.count(self.replace)) != 1:
-                raise Problem(f"{self.file} has {self.replace!r} {times} times", "adapt the edit to the file")
+                raise UserError(
+                    f"{self.file} has {self.replace!r} {times} times", "adapt the edit to the file"
+                )
             path.write_text(text.replace(self.replace, self.by or ""), encoding="utf-8")
         elif self.by is not None:
             path.write_text(self.by, encoding="utf-8")
@@ -90,7 +92,7 @@ def select(cases: Sequence[Case], words: Iterable[str], harmless: int | None, se
     for word in words:
         matches = {case for case in cases if word in case.name or word in {case.kind, case.repository}}
         if not matches:
-            raise Problem(f"no commit has '{word}' in its name", "see them with --list")
+            raise UserError(f"no commit has '{word}' in its name", "see them with --list")
         chosen |= matches
     ordered: list[Case] = []
     for repository in REPOSITORIES:

@@ -18,7 +18,7 @@ from string import Template
 import tomli_w
 
 from bench.commits.cases import DEPOT, HERE, PLATFORM, SHOP, Edit
-from bench.commits.workstation import Workstation, remaining, run
+from bench.commits.workstation import Workstation, poll_until_clear, run
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import git_server
 from clusterspec.resources import baseline
@@ -190,7 +190,7 @@ class Platform(Repository):
             self._run_server_git("update-ref", f"refs/heads/{self.branch}", original)
             self._request_reconcile(self.source)
             self.settle(original)
-            self._warn(remaining(lambda: self.workstation.failure("leave"), Timeouts(90, every=5)))
+            self._warn(poll_until_clear(lambda: self.workstation.failure("leave"), Timeouts(90, every=5)))
             self._run_server_git("update-ref", "-d", _ORIGINAL)
 
     @staticmethod
@@ -245,6 +245,6 @@ class Branch(Repository):
         self._run_server_git("update-ref", "-d", f"refs/heads/{self.branch}")
 
 
-def named(name: str, workstation: Workstation, remote: Path) -> Repository:
+def create_repository(name: str, workstation: Workstation, remote: Path) -> Repository:
     """Return the platform, shop or depot repository."""
     return (Platform if name == PLATFORM else Branch)(name, workstation, remote)

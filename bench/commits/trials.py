@@ -19,15 +19,15 @@ from bench.blind.lab import Failed
 from bench.commits.cases import DEPOT, HARMFUL, HARMLESS, PLATFORM, Case
 from bench.commits.repositories import JOURNEYS, NEIGHBOURS, Repository
 from bench.commits.results import INVENTORY, NETWORK, Result, Verdict
-from bench.commits.workstation import remaining, run
+from bench.commits.workstation import poll_until_clear, run
 from clusterspec import paths
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.probes.waiting import Timeouts
 
 _COMMAND_TIMEOUT_SECONDS = 360
 """Seconds after which a command is interrupted, and has no verdict."""
 # A DNS record needs an external-dns sync and a zone transfer; a certificate needs an ACME order.
-_FLIPS, _RECOVERY_TIMEOUT = Timeouts(75, every=2, hold=2), Timeouts(150, every=3)
+_BREAKAGE_TIMEOUT, _RECOVERY_TIMEOUT = Timeouts(75, every=2, hold=2), Timeouts(150, every=3)
 
 
 @dataclass(frozen=True, slots=True)
@@ -50,7 +50,7 @@ class Trials:
     def begin(self) -> Iterator[str]:
         """Record the baseline run for the first push, and yield progress messages."""
         self._first = self._repository.git("rev-parse", "HEAD")
-        if remaining(lambda: self._run_journeys(self._journeys), _RECOVERY_TIMEOUT):
+        if poll_until_clear(lambda: self._run_journeys(self._journeys), _RECOVERY_TIMEOUT):
             failures = {journey: self._run_journeys([journey]) for journey in self._journeys}
             yield from (f"error: from the start, {failure}" for failure in failures.values() if failure)
             # Drop journeys that already fail, or every harmless push would count as an error.
@@ -71,7 +71,7 @@ class Trials:
         before = repository.pull()
         try:
             yield self._push_harmful(case) if case.kind == HARMFUL else self._push_change(case)
-        except Problem as problem:
+        except UserError as problem:
             repository.git("clean", "--quiet", "--force")
             yield from (Result(name, kind, error=str(problem)) for name, kind in case.pushes.items())
             return
@@ -84,11 +84,13 @@ class Trials:
         result = self._push_and_verify(
             Result(f"revert {case.name}", HARMLESS), scenarios=self._options.scenarios == "all"
         )
-        yield _with_error(result, remaining(lambda: self._run_journeys(self._journeys), _RECOVERY_TIMEOUT))
+        yield _with_error(
+            result, poll_until_clear(lambda: self._run_journeys(self._journeys), _RECOVERY_TIMEOUT)
+        )
 
     def _push_harmful(self, case: Case) -> Result:
         repository = self._repository
-        prior_failure = remaining(lambda: self._run_journeys([case.witness]), Timeouts(10, every=3))
+        prior_failure = poll_until_clear(lambda: self._run_journeys([case.witness]), Timeouts(10, every=3))
         earlier, later = NEIGHBOURS[repository.name]
         repository.commit("name an owner", [earlier])
         commit = repository.commit(case.name, case.edits)
@@ -98,8 +100,9 @@ class Trials:
         if prior_failure:
             return _with_error(result, f"before the commit, {prior_failure}")
         # Run the witness only after the rollout, because every journey fails during a restart.
-        works = remaining(
-            lambda: "" if self._run_journeys([case.witness]) else f"{case.witness} still works", _FLIPS
+        works = poll_until_clear(
+            lambda: "" if self._run_journeys([case.witness]) else f"{case.witness} still works",
+            _BREAKAGE_TIMEOUT,
         )
         return _with_error(result, works)
 
@@ -110,7 +113,9 @@ class Trials:
             Result(case.name, case.kind), scenarios=scenarios, also_told=case.also_told
         )
         witnesses = (case.witness,) if case.witness else self._journeys
-        return _with_error(result, remaining(lambda: self._run_journeys(witnesses), Timeouts(30, every=3)))
+        return _with_error(
+            result, poll_until_clear(lambda: self._run_journeys(witnesses), Timeouts(30, every=3))
+        )
 
     def _reset(self, case: Case) -> None:
         """Force-reset the branch. A revert would not be applied either, and would spoil the next verdict."""

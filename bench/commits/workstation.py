@@ -32,7 +32,7 @@ def run(command: Sequence[str], given: str = "", **options: Any) -> str:
     return process.stdout
 
 
-def remaining(objection: Callable[[], str], timeouts: Timeouts) -> str:
+def poll_until_clear(objection: Callable[[], str], timeouts: Timeouts) -> str:
     """Poll until `objection` returns no error. Return the last error on timeout, otherwise ""."""
     errors = [""]
 
@@ -47,7 +47,9 @@ def remaining(objection: Callable[[], str], timeouts: Timeouts) -> str:
     return ""
 
 
-def unsettled(items: Sequence[Mapping[str, Any]], commit: str, source: str, *, pods: bool) -> Iterator[str]:
+def find_unsettled(
+    items: Sequence[Mapping[str, Any]], commit: str, source: str, *, pods: bool
+) -> Iterator[str]:
     """Yield the objects that are still reconciling or rolling out.
 
     source: the GitRepository whose Kustomizations count; "" for all. pods: whether workloads count.
@@ -136,13 +138,13 @@ class Workstation:
             now = time.time()
             try:
                 items = json.loads(self.kubectl("get", _WATCHED, scope, "--output=json"))["items"]
-                working = ", ".join(unsettled(items, commit, source, pods=pods))
+                working = ", ".join(find_unsettled(items, commit, source, pods=pods))
             except Failed as failed:
                 working = str(failed)
             busy, quiet = (now, 0.0) if working else (busy, quiet or now)
             return working
 
         # The hold is for the reloader, which restarts a workload only after Flux has changed its settings.
-        if working := remaining(list_pending, Timeouts(240, every=2, hold=2)):
+        if working := poll_until_clear(list_pending, Timeouts(240, every=2, hold=2)):
             raise Failed(f"the cluster has not settled: {working}")
         return (busy + quiet) / 2

@@ -16,13 +16,13 @@ from bench.blind import incidents
 from bench.blind.lab import Failed, RunningLab
 from bench.corpus import disguise, figures, injecting, recorder, recording
 from clusterspec.inventory import InventoryErrors
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.probes.outcomes import CannotObserve
 
 _TIMEOUT_SECONDS = 300
 
 
-def _arguments() -> argparse.Namespace:
+def _parse_args() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="python -m bench.corpus", description=__doc__)
     parser.add_argument(
         "-v", "--verbose", action="store_true", help="also list each miss and each false alarm"
@@ -62,8 +62,8 @@ def _record(file: Path, names: Sequence[str]) -> None:
         try:
             notes = injecting.inject(lab, api, groups)
             subjects = injecting.subjects(notes)
-            recorded = recorder.undisguised(api, subjects, without=notes["left_out"])
-            recording.save(disguise.disguised(replace(recorded, notes=notes), subjects), file)
+            recorded = recorder.record_unredacted(api, subjects, without=notes["left_out"])
+            recording.save(disguise.redact_recording(replace(recorded, notes=notes), subjects), file)
         finally:
             lab.remove()
     for name, reason in notes["errors"].items():
@@ -81,14 +81,14 @@ def _replay(args: argparse.Namespace) -> None:
 
 def main() -> int:
     """Run the command. Return 1 on failure."""
-    args = _arguments()
+    args = _parse_args()
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     try:
         if args.record:
             _record(args.record, args.incident)
         else:
             _replay(args)
-    except (Problem, InventoryErrors, Failed, CannotObserve, OSError) as problem:
+    except (UserError, InventoryErrors, Failed, CannotObserve, OSError) as problem:
         print(f"error: {problem}", file=sys.stderr)
         return 1
     return 0

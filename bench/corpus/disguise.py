@@ -59,7 +59,9 @@ _REGISTRIES = re.compile(
 )
 
 
-def disguised(recording: Recording, subjects: Collection[str] = (), known: Collection[str] = ()) -> Recording:
+def redact_recording(
+    recording: Recording, subjects: Collection[str] = (), known: Collection[str] = ()
+) -> Recording:
     """Return a copy that can be published.
 
     subjects: namespaces whose values are already fake. Keys, tokens and copied credentials are still replaced.

@@ -38,7 +38,7 @@ class Figures:
     def add_incidents(self, file: Path) -> None:
         """Replay a recording of incidents."""
         recorded = recording.load(file)
-        self.results += scores.of_incidents(recorded, judge)
+        self.results += scores.score_incidents(recorded, judge)
         errors = self.errors | recorded.notes["errors"]
         counted = {BYSTANDER.name, *(result.incident.name for result in self.results)}
         self.errors = {name: reason for name, reason in errors.items() if name not in counted}
@@ -81,12 +81,12 @@ def judge(recorded: Recording) -> Sequence[Statement]:
     snapshot = health.take(RecordedApi(recorded))
     findings = {
         (str(analyzed.object), analyzed.reason): analyzed
-        for object_findings in snapshot.derived(analysis.by_object).values()
+        for object_findings in snapshot.derived(analysis.collect_findings).values()
         for analyzed in object_findings
     }
     statements: dict[Statement, None] = {}
     for check in SCENARIOS:
-        evaluation = health.judge(snapshot, check, (), snapshot.taken.date())
+        evaluation = health.evaluate_scenario(snapshot, check, (), snapshot.taken.date())
         for finding in (*evaluation.open, *evaluation.warnings):
             analyzed = findings.get((finding.object, finding.reason))
             rule = analyzed.rule if analyzed else catalogue.rule_of(finding.reason)
@@ -120,7 +120,7 @@ def table(figures: Figures) -> Iterator[str]:
     problems = Counter(alarm.rule for alarm in figures.alarms_that_are(problems=True))
     warnings = Counter(alarm.rule for alarm in figures.alarms_that_are(problems=False))
     explains = Counter(rule for result in figures.results for rule in result.rules)
-    levels = {reason: rule.level for reason, rule in catalogue.about_objects().items()}
+    levels = {reason: rule.level for reason, rule in catalogue.load_snapshot_rules().items()}
     yield f"{'':<40}{'incidents':>16}{'when healthy':>20}"
     yield f"{'rule':<32}{'level':<8}{'all':>8}{'only it':>8}{'problems':>10}{'warnings':>10}  only it explains"
     for rule in sorted({*explains, *problems, *warnings}):

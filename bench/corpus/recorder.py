@@ -48,10 +48,12 @@ def record(
         CannotObserve: the API does not answer.
 
     """
-    return disguise.disguised(undisguised(api, subjects, without=without, whole_logs=whole_logs), subjects)
+    return disguise.redact_recording(
+        record_unredacted(api, subjects, without=without, whole_logs=whole_logs), subjects
+    )
 
 
-def undisguised(
+def record_unredacted(
     api: Api, subjects: Collection[str] = (), *, without: Collection[str] = (), whole_logs: bool = False
 ) -> Recording:
     """Like `record`, but without redacting credentials. Never save the result."""

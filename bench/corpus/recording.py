@@ -10,7 +10,7 @@ from dataclasses import dataclass, field, fields, replace
 from pathlib import Path
 from typing import Any
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.jsonobjects import JsonObject, part
 
 CORPUS = Path(__file__).resolve().parents[2] / "tests/corpus"
@@ -105,11 +105,11 @@ def load(file: Path) -> Recording:
     try:
         content = json.loads(lzma.decompress(file.read_bytes()))
         if content.pop("format") != _FORMAT:
-            raise Problem(f"{file} is a recording of another format", "record it again")
+            raise UserError(f"{file} is a recording of another format", "record it again")
         content["refusals"] = {key: tuple(refusal) for key, refusal in content["refusals"].items()}
         return Recording(**content)
     except (OSError, lzma.LZMAError, ValueError, KeyError, TypeError, AttributeError) as error:
-        raise Problem(f"{file} is not a recording", f"{type(error).__name__}: {error}") from error
+        raise UserError(f"{file} is not a recording", f"{type(error).__name__}: {error}") from error
 
 
 def files(folder: Path) -> Iterator[Path]:

@@ -44,7 +44,7 @@ class Result:
 Judge = Callable[[Recording], Sequence[Statement]]
 
 
-def of_incidents(recording: Recording, judge: Judge) -> Iterator[Result]:
+def score_incidents(recording: Recording, judge: Judge) -> Iterator[Result]:
     """Yield the result of each incident. Each group is replayed alone, to stay within the limits on logs."""
     groups: list[dict[str, str]] = recording.notes["groups"]
     for group in groups:
@@ -68,7 +68,9 @@ def _find_losses(recording: Recording, group: dict[str, str]) -> list[Statement]
     }
     accepted = holdings.held(RecordedApi(replace(recording, lists=recording.lists | before)))
     present = holdings.held(RecordedApi(recording))
-    return [Statement(finding, LOSSES, is_problem=True) for finding in holdings.losses(accepted, present)]
+    return [
+        Statement(finding, LOSSES, is_problem=True) for finding in holdings.find_losses(accepted, present)
+    ]
 
 
 def _score_incident(

@@ -81,7 +81,7 @@ def _measure(args: argparse.Namespace) -> None:
         raise Failed("no lab is running; start one with `clusterspec lab up --variant=backups`")
     args.out.mkdir(parents=True, exist_ok=True)
     (args.out / results.VERDICTS).unlink(missing_ok=True)
-    with kubectl.connected(workstation) as cluster:
+    with kubectl.connect_to_lab(workstation) as cluster:
         site.clear(cluster)
         try:
             stories = _run_stories(site.prepare(cluster), args.seed)

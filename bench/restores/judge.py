@@ -14,7 +14,7 @@ from dataclasses import dataclass
 
 from bench.restores import k8up, postgres
 from bench.restores.kubectl import Object, at, is_true, name_of, wait
-from bench.restores.site import KEYS, LABEL, VELERO, Site, claim, labelled
+from bench.restores.site import KEYS, LABEL, VELERO, Site, build_metadata, claim
 from bench.restores.story import FILES, Case
 
 _ATTEMPTS = 2
@@ -52,7 +52,7 @@ def _read_markers(site: Site, namespace: str, cases: Sequence[Case]) -> set[str]
     }
 
 
-def of_velero(site: Site, story: str, cases: Sequence[Case]) -> dict[str, Verdict]:
+def restore_with_velero(site: Site, story: str, cases: Sequence[Case]) -> dict[str, Verdict]:
     """Restore the newest Backup, and earlier ones while a marker is missing."""
     verdicts = {case.name: Verdict(returned=False, how="there is no Backup") for case in cases}
     source = cases[0].namespace
@@ -71,7 +71,7 @@ def of_velero(site: Site, story: str, cases: Sequence[Case]) -> dict[str, Verdic
 def _restore_by_velero(site: Site, story: str, backup: str, source: str, target: str) -> str:
     """Restore to new volumes. Velero would otherwise rebind a PVC without files to its retained original."""
     site.namespace(target, story)
-    metadata, rules = labelled(target, story), {"rules.yaml": json.dumps(_ON_NEW_VOLUMES)}
+    metadata, rules = build_metadata(target, story), {"rules.yaml": json.dumps(_ON_NEW_VOLUMES)}
     site.kubectl.create("configmaps", VELERO, {"kind": "ConfigMap", "metadata": metadata, "data": rules})
     spec = {
         "backupName": backup,
@@ -101,7 +101,7 @@ def _create_target_namespace(site: Site, story: str, source: str, *names: str) -
     return target
 
 
-def of_k8up(site: Site, story: str, cases: Sequence[Case]) -> dict[str, Verdict]:
+def restore_with_k8up(site: Site, story: str, cases: Sequence[Case]) -> dict[str, Verdict]:
     """Restore the newest Snapshot of each PVC."""
     source = cases[0].namespace
     snapshots = sorted(site.kubectl.list("snapshots", source), key=lambda manifest: at(manifest, "spec.date"))
@@ -160,7 +160,7 @@ def _have_failed(pods: Sequence[Object]) -> bool:
     return failed + restarts >= _ATTEMPTS
 
 
-def of_postgres(site: Site, story: str, cases: Sequence[Case]) -> dict[str, Verdict]:
+def restore_with_cnpg(site: Site, story: str, cases: Sequence[Case]) -> dict[str, Verdict]:
     """Recover a new Cluster from the store, whatever the Backups say."""
     (case,) = cases
     target = _create_target_namespace(site, story, case.namespace, KEYS)
@@ -194,7 +194,7 @@ def of_postgres(site: Site, story: str, cases: Sequence[Case]) -> dict[str, Verd
 
 
 JUDGES: Mapping[str, Callable[[Site, str, Sequence[Case]], dict[str, Verdict]]] = {
-    "Velero": of_velero,
-    "K8up": of_k8up,
-    "CloudNativePG": of_postgres,
+    "Velero": restore_with_velero,
+    "K8up": restore_with_k8up,
+    "CloudNativePG": restore_with_cnpg,
 }

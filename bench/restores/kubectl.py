@@ -149,7 +149,7 @@ def _path(resource: str, namespace: str, name: str = "") -> str:
 
 
 @contextmanager
-def connected(workstation: Path) -> Iterator[Kubectl]:
+def connect_to_lab(workstation: Path) -> Iterator[Kubectl]:
     """Start a proxy and yield a client. `workstation` is the lab's wrapper script that sets the kubeconfig."""
     with tempfile.TemporaryDirectory() as folder:
         proxy = Path(folder, "proxy")

@@ -84,7 +84,7 @@ def load(folder: Path) -> list[Result]:
     return [Result(**fields) for fields in json.loads((folder / VERDICTS).read_text())]
 
 
-def held_against(results: Iterable[Result], states: Mapping[tuple[str, str], str]) -> Score:
+def compare_results(results: Iterable[Result], states: Mapping[tuple[str, str], str]) -> Score:
     """Pair results with the reported states, which are keyed by namespace and name."""
     return Score([(result, states.get((result.namespace, result.name), "no row")) for result in results])
 
@@ -98,7 +98,7 @@ def score(folder: Path) -> Score:
     rows: list[Object] | None = json.loads(process.stdout or "{}").get("data")
     if rows is None:
         raise Failed(f"`clusterspec backups` has printed no table: {process.stdout}{process.stderr}")
-    return held_against(load(folder), {(row["namespace"], row["name"]): row["state"] for row in rows})
+    return compare_results(load(folder), {(row["namespace"], row["name"]): row["state"] for row in rows})
 
 
 def record(folder: Path) -> None:

@@ -45,7 +45,7 @@ class Site:
 
     def namespace(self, name: str, story: str) -> None:
         """Create a namespace and wait for its default ServiceAccount."""
-        self.kubectl.create("namespaces", "", {"kind": "Namespace", "metadata": labelled(name, story)})
+        self.kubectl.create("namespaces", "", {"kind": "Namespace", "metadata": build_metadata(name, story)})
         wait(
             f"{name} has its ServiceAccount",
             lambda: self.kubectl.get("serviceaccounts", name, "default"),
@@ -98,7 +98,7 @@ def volume_name(claim: str) -> str:
     return f"v-{claim}"
 
 
-def labelled(name: str, story: str) -> Object:
+def build_metadata(name: str, story: str) -> Object:
     """Return the metadata by which `clear` finds an object."""
     return {"name": name, "labels": {LABEL: story}}
 
@@ -122,7 +122,7 @@ def prepare(kubectl: Kubectl) -> Site:
     ):
         manifest = {
             "kind": "StorageClass",
-            "metadata": {**labelled(name, "all"), "annotations": {"defaultVolumeType": volume_type}},
+            "metadata": {**build_metadata(name, "all"), "annotations": {"defaultVolumeType": volume_type}},
             "provisioner": "rancher.io/local-path",
             "volumeBindingMode": "WaitForFirstConsumer",
             "reclaimPolicy": policy,

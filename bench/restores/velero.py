@@ -6,7 +6,7 @@ import json
 import time
 
 from bench.restores.kubectl import Object, at, wait
-from bench.restores.site import HOST_PATH, LABEL, PREFIX, RETAINED, VELERO, Site, labelled, volume_name
+from bench.restores.site import HOST_PATH, LABEL, PREFIX, RETAINED, VELERO, Site, build_metadata, volume_name
 from bench.restores.story import Story, Tale, nightly
 
 _OPT_IN, _OPT_OUT = "backup.velero.io/backup-volumes", "backup.velero.io/backup-volumes-excludes"
@@ -18,7 +18,7 @@ def add_location(site: Site, name: str = PREFIX) -> None:
     """Create a BackupStorageLocation with a folder of its own."""
     bucket, _, prefix = site.path(name).partition("/")
     spec = {**site.location, "default": False, "objectStorage": {"bucket": bucket, "prefix": prefix}}
-    manifest = {"kind": "BackupStorageLocation", "metadata": labelled(name, "all"), "spec": spec}
+    manifest = {"kind": "BackupStorageLocation", "metadata": build_metadata(name, "all"), "spec": spec}
     site.kubectl.create("backupstoragelocations", VELERO, manifest)
     wait(
         f"the location {name} is available",
@@ -39,7 +39,7 @@ def _declare_annotated_app(story: Story, state: str) -> str:
 def _create_schedule(story: Story, *, paused: bool = False, **template: object) -> None:
     template = {"includedNamespaces": [story.namespace], "storageLocation": PREFIX, "ttl": "720h", **template}
     spec = {"schedule": nightly(), "paused": paused, "template": template}
-    manifest = {"kind": "Schedule", "metadata": labelled(story.namespace, story.name), "spec": spec}
+    manifest = {"kind": "Schedule", "metadata": build_metadata(story.namespace, story.name), "spec": spec}
     story.kubectl.create("schedules.velero", VELERO, manifest)
 
 
@@ -158,7 +158,7 @@ def policy(story: Story) -> None:
         for action in ("skip", "fs-backup")
     ]
     data = {"policy.yaml": json.dumps({"version": "v1", "volumePolicies": rules})}
-    manifest = {"kind": "ConfigMap", "metadata": labelled(story.namespace, story.name), "data": data}
+    manifest = {"kind": "ConfigMap", "metadata": build_metadata(story.namespace, story.name), "data": data}
     story.kubectl.create("configmaps", VELERO, manifest)
     skipped = story.claim("annotated, and skipped by a policy", labels={"files": "skip"})
     story.application(

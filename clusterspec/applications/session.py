@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 from clusterspec.findings.finding import Finding, Found
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import JsonObject, parsed
+from clusterspec.jsonobjects import JsonObject, parse_json_object
 from clusterspec.probes.outcomes import NetworkFailure, TlsFailed, Untrusted
 from clusterspec.probes.web import http
 from clusterspec.probes.web.rules import UNANSWERED
@@ -81,7 +81,7 @@ class Session:
     ) -> dict[str, Any]:
         """Send a request that must succeed, and return the JSON object in the response."""
         reply = self.request_ok(act, method, path, body)
-        if (document := parsed(reply.body)) is None:
+        if (document := parse_json_object(reply.body)) is None:
             raise self._build_request_error(act, method, path, reply)
         return document
 
@@ -131,7 +131,7 @@ class Session:
         bare_path = path.partition("?")[0]
         # The applications' own errors are JSON.
         is_from_application, encoded = (
-            parsed(reply.body) is not None,
+            parse_json_object(reply.body) is not None,
             [code for code in ("%23", "%2F") if code in bare_path],
         )
         if reply.status == HTTPStatus.REQUEST_ENTITY_TOO_LARGE:

@@ -22,7 +22,9 @@ class _Inventory(Protocol):
     def credentials(self) -> Mapping[str, object]: ...
 
 
-def lacking(name: str, inventory: _Inventory, *, client: bool = False, admin_group: bool = False) -> str:
+def get_unsupported_reason(
+    name: str, inventory: _Inventory, *, client: bool = False, admin_group: bool = False
+) -> str:
     """Return why a scenario cannot run for an application such as "Gitea", or "" if it can.
 
     client: the scenario needs the application's OIDC client secret.

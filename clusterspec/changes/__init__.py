@@ -10,16 +10,16 @@ from clusterspec.changes.fingerprints import of_objects, of_snapshot, take
 from clusterspec.changes.model import Difference, Field, Fingerprint, Revision
 from clusterspec.changes.paths import changed_on_path, path
 from clusterspec.kube.gitops import commit_of
-from clusterspec.reports.findings import Compared, compare_findings
+from clusterspec.reports.findings import FindingComparison, compare_findings
 
 __all__ = [
     "FILE",
     "Blame",
     "Checkout",
     "Commit",
-    "Compared",
     "Difference",
     "Field",
+    "FindingComparison",
     "Fingerprint",
     "Revision",
     "Unreadable",

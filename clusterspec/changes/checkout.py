@@ -79,7 +79,7 @@ class Checkout:
             ids, _, subject = head.partition("\x02")
             commit_id, *parents = ids.split()
             names = tuple(name.lstrip("\n") for name in files if name)
-            commits.append(Commit(commit_id, free_text.of_git(subject), tuple(parents), names))
+            commits.append(Commit(commit_id, free_text.redact_git_text(subject), tuple(parents), names))
         return commits if commits and commits[-1].parents[:1] == (after,) else []
 
     def tree(self, commit: str) -> dict[str, str]:
@@ -123,7 +123,7 @@ def _parse_manifests(content: bytes) -> list[JsonObject] | None:
     if len(content) > _LARGEST_MANIFEST_BYTES:
         return None
     try:
-        documents: list[object] = [*filter(None, yaml.load_all(userfiles.decoded(content), _LOADER))]
+        documents: list[object] = [*filter(None, yaml.load_all(userfiles.decode_text(content), _LOADER))]
     except (yaml.YAMLError, ValueError, RecursionError):
         return None
     return (

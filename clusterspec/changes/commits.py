@@ -43,7 +43,7 @@ class Blame:
             return ""
         revisions = "..".join(_abbreviate_revision(revision) for revision in self.range)
         if self.candidates:
-            return f"within {revisions}, perhaps by {text.listed([*map(str, self.candidates)], 3)}"
+            return f"within {revisions}, perhaps by {text.join_with_and([*map(str, self.candidates)], 3)}"
         return f"within {revisions}"
 
 
@@ -89,7 +89,7 @@ def _blame_commits(
     return Blame(changed.range, candidates, candidates[0] if is_known else None, revert(candidates))
 
 
-def of_folder(failed: Difference, checkout: Checkout | None) -> Blame:
+def blame_folder(failed: Difference, checkout: Checkout | None) -> Blame:
     """Blame a revision that failed to apply on the commits that changed the applied directory."""
     range_blame = blame(failed)
     if checkout is None or failed.range is None or failed.revisions is None:

@@ -11,7 +11,7 @@ from clusterspec.health.fields import containers, labels, owner, selects, templa
 from clusterspec.health.ingress import routes
 from clusterspec.health.network.services import Service
 from clusterspec.health.references.index import ROUTES, References
-from clusterspec.health.references.pods import of_pod
+from clusterspec.health.references.pods import list_pod_references
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, table, tables
 
@@ -80,7 +80,7 @@ class Dependencies:
         if ref.kind == "Service":
             yield from Service(snapshot, ref).workloads()
         elif ref.kind in ROUTES or ref.kind == "Gateway":
-            yield from routes.entrances(snapshot, ref)
+            yield from routes.find_controller_services(snapshot, ref)
         elif ref.kind == "ServiceAccount":
             yield from self._bindings.get(ref, ())
         if pod := template(item):
@@ -93,7 +93,7 @@ class Dependencies:
         if ref not in self._references.of:  # it has no pods now
             yield from (
                 reference.target
-                for reference in of_pod(snapshot, ref.namespace, pod)
+                for reference in list_pod_references(snapshot, ref.namespace, pod)
                 if reference.need != "perhaps"
             )
         for kind in ("LimitRange", "ResourceQuota"):

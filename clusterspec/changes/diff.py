@@ -68,7 +68,7 @@ def difference(before: Fingerprint, after: Fingerprint, ref: Ref) -> Difference 
         rollout=old.rollout if old else "",
     )
     if applier and _came_from_git(change, before, after):
-        return replace(change, revisions=moved(before, after, applier))
+        return replace(change, revisions=find_revision_change(before, after, applier))
     return change
 
 
@@ -147,7 +147,9 @@ def _trace_origin(fingerprint: Fingerprint, ref: Ref) -> tuple[tuple[Ref, ...], 
     return tuple(dict.fromkeys(declared_by)), None
 
 
-def moved(before: Fingerprint, after: Fingerprint, applier: Ref) -> tuple[Revision, Revision] | None:
+def find_revision_change(
+    before: Fingerprint, after: Fingerprint, applier: Ref
+) -> tuple[Revision, Revision] | None:
     """Return an applier's old and new revision, if exactly one of its sources advanced."""
     old, new = (
         [revision for revision in side.revisions if revision.applier == applier] for side in (before, after)

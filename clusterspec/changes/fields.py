@@ -72,7 +72,7 @@ _LETTERS_PER_WORD = 3
 """Names have longer words on average, and random text has shorter ones."""
 
 
-def of_object(ref: Ref, item: JsonObject, key: Key) -> dict[str, str]:
+def flatten_object(ref: Ref, item: JsonObject, key: Key) -> dict[str, str]:
     """Return the fields of an unscrubbed object. `ref` salts the digests."""
     metadata = table(item, "metadata")
     declared = {name: value for name, value in item.items() if name not in _NOT_DECLARED}

@@ -42,7 +42,7 @@ def take(
         CannotObserve: the API does not answer, or does not list the pods.
 
     """
-    declared = _FingerprintBuilder(key.of(api))
+    declared = _FingerprintBuilder(key.load_key(api))
     snapshot = live.take(api, namespace, secrets=secrets, logs=logs, before_scrubbing=declared.read)
     return snapshot, declared.fingerprint(snapshot)
 
@@ -79,7 +79,7 @@ class _FingerprintBuilder:
         declared_objects = [(ref_of(item), item) for item in items if _is_declared(item)]
         settings = {ref for ref, _ in declared_objects if ref.kind in {"ConfigMap", "Secret"}}
         for ref, item in declared_objects:
-            self._fields[str(item.get("apiVersion")), ref] = fields.of_object(ref, item, self._key)
+            self._fields[str(item.get("apiVersion")), ref] = fields.flatten_object(ref, item, self._key)
             words = sorted(dependencies.words_of_arguments(item))
             candidates = (
                 Ref(kind, ref.namespace, word) for word in words for kind in ("ConfigMap", "Secret")
@@ -137,7 +137,7 @@ def _is_declared(item: JsonObject) -> bool:
 
 def _list_hosts(ref: Ref, item: JsonObject) -> list[str]:
     if ref.kind == "Service":
-        return routes.published(item)
+        return routes.list_status_addresses(item)
     return routes.hosts(item) if ref.kind in ROUTES else []
 
 

@@ -12,7 +12,7 @@ from clusterspec.changes.diff import difference
 from clusterspec.changes.model import Difference, Fingerprint
 from clusterspec.reports import history, store
 from clusterspec.reports.model import Run, Verdict
-from clusterspec.reports.past import Past
+from clusterspec.reports.past import PastRun
 
 _MAX_RUNS_BETWEEN = 50
 
@@ -21,9 +21,9 @@ _MAX_RUNS_BETWEEN = 50
 class Onset:
     """The last good run, its fingerprint, and the first bad run (None if that is the current run)."""
 
-    good: Past
+    good: PastRun
     before: Fingerprint
-    bad: Past | None = None
+    bad: PastRun | None = None
 
 
 class PastRuns:
@@ -32,16 +32,16 @@ class PastRuns:
     def __init__(self, out: Path, run: Run, now: Fingerprint) -> None:
         self._out, self._run, self.now = out, run, now
         self._fingerprints: dict[str, Fingerprint | None] = {}
-        earlier_runs = history.consult(
+        earlier_runs = history.query_index(
             out, lambda index: index.runs(run.cluster, run.target, before=run.id), before=run.id
         )
-        self._runs: Sequence[Past] = [past for past in earlier_runs if not past.faults]
+        self._runs: Sequence[PastRun] = [past for past in earlier_runs if not past.faults]
 
     def onset(
-        self, scenario: str, was_absent: Callable[[Past], bool], was_there: Callable[[Past], bool]
+        self, scenario: str, was_absent: Callable[[PastRun], bool], was_there: Callable[[PastRun], bool]
     ) -> Onset | None:
         """Return when a failure of a scenario began; None if no run without it has a fingerprint."""
-        bad: Past | None = None
+        bad: PastRun | None = None
         unbroken = True
         for past in self._runs:
             if past.verdicts.get(scenario) not in {Verdict.PASS, Verdict.FAIL}:
@@ -72,7 +72,9 @@ class PastRuns:
                 last, until = first_red, onset.bad.id
             elif not _is_during(changed.at, onset.bad):
                 return None
-        between = [folder.name for folder in store.saved(self._out) if onset.good.id < folder.name < until]
+        between = [
+            folder.name for folder in store.list_saved_runs(self._out) if onset.good.id < folder.name < until
+        ]
         first = onset.before
         for intermediate in filter(
             None, map(self._load_fingerprint, between[:_MAX_RUNS_BETWEEN])
@@ -96,7 +98,7 @@ class PastRuns:
         return self._fingerprints[run_id]
 
 
-def _is_during(stamp: str, run: Past) -> bool:
+def _is_during(stamp: str, run: PastRun) -> bool:
     """Whether a time precedes the end of a run. A change can break a run after it took its fingerprint."""
     changed_at, began = text.moment(stamp), text.moment(run.started)
     return (

@@ -45,7 +45,7 @@ class Key:
         return hmac.digest(self.secret, message, hashlib.sha256).hex()[:_DIGEST_CHARACTERS]
 
 
-def of(api: Api) -> Key:
+def load_key(api: Api) -> Key:
     """Return the key from the environment variable if it is long enough, otherwise from the cluster."""
     secret = os.environ.get(VARIABLE, "").strip()
     if len(secret) < SHORTEST_CHARACTERS:

@@ -98,12 +98,12 @@ class Inputs:
             {kustomization_file},
         )
         for kustomization in self._checkout.manifests(commit, kustomization_file) or ():
-            for word in _words([kustomization.get(field) for field in _LISTS_OF_FILES]):
+            for word in _walk_strings([kustomization.get(field) for field in _LISTS_OF_FILES]):
                 self._add(
                     commit, _resolve_path(path, word), namespace or str(kustomization.get("namespace", ""))
                 )
             referenced_files.update(
-                tree.keys() & {_resolve_path(path, word) for word in _words(kustomization)}
+                tree.keys() & {_resolve_path(path, word) for word in _walk_strings(kustomization)}
             )
             if kustomization.get("helmCharts"):
                 home = _resolve_path(
@@ -114,7 +114,7 @@ class Inputs:
                 )
                 referenced_files.update(file for file in tree if file.startswith(charts))
             for generator in (entry for field in _GENERATORS for entry in tables(kustomization.get(field))):
-                for word in _words([generator.get("files"), generator.get("envs")]):
+                for word in _walk_strings([generator.get("files"), generator.get("envs")]):
                     self.generated.setdefault(_resolve_path(path, word), set()).add(
                         str(generator.get("name"))
                     )
@@ -127,13 +127,13 @@ def _resolve_path(folder: str, word: str) -> str:
     return posixpath.normpath(posixpath.join(folder, word.rpartition("=")[2]))
 
 
-def _words(value: object) -> Iterator[str]:
+def _walk_strings(value: object) -> Iterator[str]:
     if isinstance(value, str):
         yield value
     elif isinstance(value, dict | list):
         inner = cast("JsonObject", value).values() if isinstance(value, dict) else cast("list[Any]", value)
         for element in inner:
-            yield from _words(element)
+            yield from _walk_strings(element)
 
 
 def touch(checkout: Checkout, commit: Commit, inputs: Inputs, changed: Difference) -> Touch:

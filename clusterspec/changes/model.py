@@ -176,15 +176,15 @@ class Difference:
             return "created" if self.action == "added" else "deleted"
         descriptions = [str(changed) for changed in self.fields[:_FIELDS_SHOWN]]
         if rest := len(self.fields) - len(descriptions) + self.cleared:
-            descriptions.append(text.counted(rest, "more field"))
+            descriptions.append(text.pluralize(rest, "more field"))
         return ", ".join(descriptions) or "a value that is not recorded was updated"
 
     @property
     def when(self) -> str:
         """The time and the writer, in words."""
         if self.at:
-            return f"at {text.shown_time(self.at)}{self.by and f' by {self.by}'}"
-        return f"between {text.shown_time(self.between[0])} and {text.shown_time(self.between[1])}"
+            return f"at {text.format_display_time(self.at)}{self.by and f' by {self.by}'}"
+        return f"between {text.format_display_time(self.between[0])} and {text.format_display_time(self.between[1])}"
 
     def __str__(self) -> str:
         return f"{self.object}: {self.what}; {self.when}"

@@ -10,7 +10,7 @@ from clusterspec.changes.checkout import Checkout, Commit, GitFailed
 from clusterspec.changes.commits import Blame
 from clusterspec.changes.key import Key
 from clusterspec.changes.model import Difference, Field, Fingerprint
-from clusterspec.changes.suspect_fields import is_inert, relevant
+from clusterspec.changes.suspect_fields import filter_relevant, is_inert
 from clusterspec.findings import catalogue as findings_catalogue
 from clusterspec.findings.ref import Ref
 from clusterspec.jsonobjects import JsonObject, table
@@ -31,7 +31,7 @@ class Origin:
         return bool(self.changes or self.blame.range)
 
 
-def changed_for(before: Fingerprint, after: Fingerprint, cause: Cause) -> list[Difference]:
+def find_changes(before: Fingerprint, after: Fingerprint, cause: Cause) -> list[Difference]:
     """Return all changes to a finding's dependencies, and to the referrers of a broken reference."""
     if not cause.object:
         return []
@@ -52,10 +52,10 @@ def as_ref(name: str) -> Ref:
 
 def origin(before: Fingerprint, after: Fingerprint, cause: Cause, checkout: Checkout | None = None) -> Origin:
     """Return a finding's likely origin. A commit is named only if it made all relevant changes."""
-    if cause.object and (failed := of_failed_applier(before, after, cause, checkout)):
+    if cause.object and (failed := trace_failed_apply(before, after, cause, checkout)):
         return failed
-    all_changes = changed_for(before, after, cause)
-    changes = relevant(all_changes, cause.reason, cause.message, after) or all_changes
+    all_changes = find_changes(before, after, cause)
+    changes = filter_relevant(all_changes, cause.reason, cause.message, after) or all_changes
     return Origin(tuple(changes), blame_of(changes, checkout))
 
 
@@ -64,7 +64,7 @@ def blame_of(changes: Sequence[Difference], checkout: Checkout | None) -> Blame:
     return _merge_blames([_blame(changed, checkout) for changed in changes])
 
 
-def of_failed_applier(
+def trace_failed_apply(
     before: Fingerprint, after: Fingerprint, cause: Cause, checkout: Checkout | None
 ) -> Origin | None:
     """Return the origin of a revision that could not be applied, and so has changed no object; None for other causes.
@@ -72,7 +72,7 @@ def of_failed_applier(
     The error may name the object that was refused.
     """
     applier = as_ref(cause.object)
-    revisions = diff.moved(before, after, applier) if applier.kind in _APPLIERS else None
+    revisions = diff.find_revision_change(before, after, applier) if applier.kind in _APPLIERS else None
     if revisions is None or any(now.applied == now.attempted for now in revisions[1:]):
         return None
     known = (ref for ref, state in after.objects.items() if state.applier == applier)
@@ -80,7 +80,7 @@ def of_failed_applier(
     refused = [Difference(ref, "changed", declared_by=(ref,), revisions=revisions) for ref in named]
     if refused:
         return Origin(blame=_merge_blames([commits.blame(changed, checkout) for changed in refused]))
-    return Origin(blame=commits.of_folder(Difference(applier, "changed", revisions=revisions), checkout))
+    return Origin(blame=commits.blame_folder(Difference(applier, "changed", revisions=revisions), checkout))
 
 
 def _blame(changed: Difference, checkout: Checkout | None) -> Blame:
@@ -149,7 +149,7 @@ def _flatten_manifests(
             yield (
                 _flatten_secret(manifest)
                 if ref.kind == "Secret"
-                else fields.of_object(ref, manifest, _COMPARISON_KEY)
+                else fields.flatten_object(ref, manifest, _COMPARISON_KEY)
             )
 
 

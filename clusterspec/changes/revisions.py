@@ -34,7 +34,7 @@ def of_objects(items: Sequence[JsonObject]) -> tuple[Revision, ...]:
 
 def without_login(url: object) -> str:
     """Return a repository URL without credentials."""
-    return _LOGIN.sub("", free_text.of_field(str(url or ""))).partition("?")[0].partition("#")[0]
+    return _LOGIN.sub("", free_text.redact_field(str(url or ""))).partition("?")[0].partition("#")[0]
 
 
 def _read_kustomization_revision(item: JsonObject, sources: Mapping[Ref, JsonObject]) -> Revision:
@@ -93,7 +93,7 @@ def appliers(snapshot: Snapshot) -> dict[Ref, Ref]:
         applied: application
         for application, item in snapshot.objects.items()
         if argocd.is_application(item)
-        for applied in gitops.applied(snapshot, application, item)
+        for applied in gitops.list_applied_objects(snapshot, application, item)
     }
     for ref, item in snapshot.objects.items():
         # Controllers copy labels to the objects that they make.

@@ -37,5 +37,7 @@ def with_changes(
         return run
     return replace(
         run,
-        scenarios=suspects.explained(run.scenarios, PastRuns(out, run, fingerprint), starts_of, checkouts),
+        scenarios=suspects.annotate_failures(
+            run.scenarios, PastRuns(out, run, fingerprint), starts_of, checkouts
+        ),
     )

@@ -58,7 +58,7 @@ def is_inert(changed: Difference, field: Field) -> bool:
     return (is_passive and (is_own_label or is_own_note)) or _COSMETIC_FIELDS.search(field.path) is not None
 
 
-def relevant(
+def filter_relevant(
     changes: Sequence[Difference], reason: str, message: str = "", now: Fingerprint | None = None
 ) -> list[Difference]:
     """Return the changes that could cause a finding with this reason, reduced to the relevant fields.

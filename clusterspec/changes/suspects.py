@@ -19,7 +19,7 @@ from clusterspec.findings.rule import Rule
 from clusterspec.reports import findings
 from clusterspec.reports.judge import is_planned
 from clusterspec.reports.model import Cause, Scenario, Verdict
-from clusterspec.reports.past import Past
+from clusterspec.reports.past import PastRun
 
 CHANGED = Rule(
     "Changed",
@@ -54,7 +54,7 @@ class _Lead:
         )
 
 
-def explained(
+def annotate_failures(
     scenarios: Sequence[Scenario], earlier: PastRuns, starts_of: Starts, checkouts: Sequence[Path] = ()
 ) -> tuple[Scenario, ...]:
     """Return the scenarios annotated with changes. `checkouts` may contain the applied commits."""
@@ -98,10 +98,10 @@ class _Finder:
         """Annotate a cause with the changes since it was last absent, replacing any timestamp-based guess."""
         keys = findings.identities(cause)
 
-        def has_it(past: Past) -> bool:
+        def has_it(past: PastRun) -> bool:
             return any(findings.identity(finding) in keys for finding in past.findings)
 
-        def lacks_it(past: Past) -> bool:
+        def lacks_it(past: PastRun) -> bool:
             is_confirmed = not (cause.suspect or cause.blamed)
             is_told_apart = _is_explained(past, scenario) and is_confirmed and not has_it(past)
             return past.verdicts[scenario] is Verdict.PASS or is_told_apart
@@ -130,9 +130,9 @@ class _Finder:
     def _blame_failed_apply(self, cause: Cause, onset: Onset) -> Blame | None:
         """Return the commits of a revision that a Kustomization or an Application cannot apply."""
         after = self._earlier.first_with(onset)
-        revisions = diff.moved(onset.before, after, Ref.read(cause.object))
+        revisions = diff.find_revision_change(onset.before, after, Ref.read(cause.object))
         checkout = self._checkout([revisions[0].applied, revisions[1].attempted]) if revisions else None
-        apply_origin = origin.of_failed_applier(onset.before, after, cause, checkout)
+        apply_origin = origin.trace_failed_apply(onset.before, after, cause, checkout)
         return apply_origin.blame if apply_origin else None
 
     def suspects(self, scenario: str, starts: Sequence[Start]) -> list[_Lead]:
@@ -180,7 +180,7 @@ class _Finder:
         distances = {changed.object: distance for changed, distance in on_path}
         changes = [*filter(None, (self._earlier.narrow_change(changed, onset) for changed, _ in on_path))]
         if cause and cause.reason:
-            relevant_changes = suspect_fields.relevant(
+            relevant_changes = suspect_fields.filter_relevant(
                 changes, cause.reason, cause.message, self._earlier.now
             )
             # Attribute rendered objects to their HelmRelease.
@@ -210,7 +210,7 @@ def _describe_blame(blame: Blame) -> str:
     return f"It came {'with ' if blame.commit else ''}{blame}." if blame.range else ""
 
 
-def _is_explained(past: Past, scenario: str) -> bool:
+def _is_explained(past: PastRun, scenario: str) -> bool:
     return any(scenario in finding.scenarios for finding in past.findings)
 
 
@@ -239,4 +239,4 @@ def _is_renamed(field: Field) -> bool:
 
 def _describe_other_leads(leads: Sequence[_Lead]) -> str:
     others = [str(lead.edited.object) for lead in leads[1:] if lead.distance < _COSMETIC_PENALTY]
-    return f" Also changed on this path: {text.listed(others, _OTHERS_SHOWN)}." if others else ""
+    return f" Also changed on this path: {text.join_with_and(others, _OTHERS_SHOWN)}." if others else ""

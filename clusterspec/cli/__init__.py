@@ -49,7 +49,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
     except SystemExit as system_exit:
         return int(system_exit.code or 0)
     args.typed = argv
-    return output.answered(args.handler, args)
+    return output.run_handler(args.handler, args)
 
 
 def parser() -> parsing.Parser:
@@ -63,7 +63,7 @@ def _build_parser(modules: Sequence[str]) -> parsing.Parser:
         description="Reports what is broken in a Kubernetes cluster, why, and what to do next.\n"
         "Begin with `clusterspec check`: it needs only your kubeconfig, and changes nothing.\n"
         "Without a cluster, try `clusterspec check --snapshot example`.",
-        epilog=output.table(),
+        epilog=output.format_exit_statuses(),
     )
     root_parser.add_argument("--version", action=_VersionAction, nargs=0, help="print the version")
     root_parser.add_argument(

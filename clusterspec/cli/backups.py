@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from clusterspec.cli import check, parsing
-from clusterspec.cli.output import Answer, Failure, Status
+from clusterspec.cli.output import CommandResult, Failure, Status
 
 if TYPE_CHECKING:
     from clusterspec.health.backups.table import Row
@@ -59,7 +59,7 @@ def add(commands: parsing.Commands) -> None:
     parser.set_defaults(optional_node=[], operators=[])
 
 
-def _run_backups(args: argparse.Namespace) -> Answer:
+def _run_backups(args: argparse.Namespace) -> CommandResult:
     from datetime import UTC, datetime
 
     from clusterspec import health
@@ -68,18 +68,20 @@ def _run_backups(args: argparse.Namespace) -> Answer:
     from clusterspec.health.settings import unmatched
     from clusterspec.reports import console
     from clusterspec.reports.causes import cause_of
-    from clusterspec.text import counted
+    from clusterspec.text import pluralize
 
     live_only = ("kubeconfig", "context", "run_dir", "secrets", "no_logs", "forget")
     if args.snapshot and (options := [name for name in live_only if getattr(args, name)]):
         raise Failure(f"--snapshot reads a file: leave out --{options[0].replace('_', '-')}")
-    settings = owner.of(args)
+    settings = owner.load_settings(args)
     with check_result.without_garbage_collection():
         name, snapshot, notes = (_load_snapshot if args.snapshot else _take_snapshot)(
             args, settings.expectations
         )
         try:
-            findings = health.judge(snapshot, "backups", settings.accepted, datetime.now(UTC).date())
+            findings = health.evaluate_scenario(
+                snapshot, "backups", settings.accepted, datetime.now(UTC).date()
+            )
             rows = table.rows(snapshot)
         except health.MALFORMED_OBJECT_ERRORS as error:
             if not args.snapshot:
@@ -91,12 +93,12 @@ def _run_backups(args: argparse.Namespace) -> Answer:
     status = Status.RED if findings.open else Status.UNKNOWN if gaps else Status.OK
     style, summary = (
         console.Style.for_stream(sys.stdout),
-        f"{table.summary(rows)}; {counted(len(findings.open), 'problem')}",
+        f"{table.summary(rows)}; {pluralize(len(findings.open), 'problem')}",
     )
     blocks = (
         style.headline(name, summary, status.colour),
-        backups_table.lines(rows, snapshot.taken, style),
-        console.of_findings(findings.open, findings.warnings, style, snapshot.taken),
+        backups_table.format_table(rows, snapshot.taken, style),
+        console.format_findings(findings.open, findings.warnings, style, snapshot.taken),
         [*style.accepted(cause_of(*pair) for pair in findings.accepted), *style.notes((*notes, *gaps))],
     )
     document = {
@@ -111,7 +113,7 @@ def _run_backups(args: argparse.Namespace) -> Answer:
         ],
         "remarks": [*notes, *gaps],
     }
-    return Answer("\n".join(console.joined(blocks)), document, status)
+    return CommandResult("\n".join(console.join_blocks(blocks)), document, status)
 
 
 def _load_snapshot(
@@ -121,7 +123,7 @@ def _load_snapshot(
 
     file: Path = args.snapshot
     try:
-        snapshot = health.load(parsing.recording(file)).with_expectations(expectations)
+        snapshot = health.load(parsing.resolve_snapshot(file)).with_expectations(expectations)
     except health.Unreadable as error:
         raise Failure(f"{file} cannot be read: {error}") from None
     if args.namespace and all(ref.namespace != args.namespace for ref in snapshot.objects):
@@ -137,17 +139,19 @@ def _take_snapshot(
     args: argparse.Namespace, expectations: Expectations
 ) -> tuple[str, Snapshot, Sequence[str]]:
     from clusterspec import health, paths
-    from clusterspec.discovery.scope import as_far_as_visible
+    from clusterspec.discovery.scope import read_permitted_scope
     from clusterspec.health.backups import memory
     from clusterspec.probes.cluster.kubeapi import Api
     from clusterspec.probes.vantage import LocalVantage
     from clusterspec.provisioning import kubeconfig, vantages
 
     access = kubeconfig.find(args.kubeconfig, args.context)
-    api = Api(access.path, LocalVantage(vantages.SPOKEN["workstation"]))
+    api = Api(access.path, LocalVantage(vantages.DISPLAY_NAMES["workstation"]))
     # Velero and Longhorn declare the backups of every namespace in their own, so all that is visible is read.
     take_snapshot = partial(health.take, api, secrets=args.secrets or "names", logs=not args.no_logs)
-    snapshot, notes = as_far_as_visible(take_snapshot, api, access.path, "", otherwise=args.namespace or "")
+    snapshot, notes = read_permitted_scope(
+        take_snapshot, api, access.path, "", otherwise=args.namespace or ""
+    )
     if args.namespace and snapshot.lacks(health.Ref("Namespace", "", args.namespace)):
         raise Failure(f"there is no namespace {args.namespace}")
     snapshot.namespace = args.namespace or snapshot.namespace
@@ -161,7 +165,7 @@ def _take_snapshot(
 
 def _describe_gaps(snapshot: Snapshot, rows: Sequence[Row]) -> list[str]:
     """Return the reasons why the table may be incomplete."""
-    from clusterspec.text import counted
+    from clusterspec.text import pluralize
 
     if reason := snapshot.unread.get("PersistentVolumeClaim"):
         return [f"PVCs could not be listed: {reason}"]
@@ -170,4 +174,4 @@ def _describe_gaps(snapshot: Snapshot, rows: Sequence[Row]) -> list[str]:
     if not rows and snapshot.clock_inferred:
         return ["the file contains no PVCs or databases"]
     unknown = sum(row.state == "unknown" for row in rows)
-    return [f"the backup status of {counted(unknown, 'row')} is unknown"] if unknown else []
+    return [f"the backup status of {pluralize(unknown, 'row')} is unknown"] if unknown else []

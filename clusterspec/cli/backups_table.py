@@ -10,7 +10,7 @@ from clusterspec.health.backups.table import Copy, Row
 from clusterspec.reports import columns
 from clusterspec.reports.columns import Column
 from clusterspec.reports.console import Style
-from clusterspec.text import age, listed, moment
+from clusterspec.text import age, join_with_and, moment
 
 _COLUMNS = (
     Column("DATA"),
@@ -33,7 +33,7 @@ _COLUMNS = (
 )
 
 
-def lines(rows: Sequence[Row], now: datetime, style: Style) -> list[str]:
+def format_table(rows: Sequence[Row], now: datetime, style: Style) -> list[str]:
     """Format the table. Notes that do not fit in a column are printed below their row."""
     table: list[columns.Row] = []
     for row in rows:
@@ -59,7 +59,7 @@ def _format_cells(row: Row, now: datetime) -> Iterator[tuple[str, ...]]:
     name = f"{row.namespace}/{row.name}" if row.namespace else row.name
     data_cells = (
         name if row.kind in {CLAIM, INLINE_VOLUME} else f"{name} (database)",
-        listed([application.partition(" ")[2] for application in row.applications], 2)
+        join_with_and([application.partition(" ")[2] for application in row.applications], 2)
         if row.applications
         else "-",
         row.size or "-",

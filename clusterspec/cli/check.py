@@ -7,11 +7,11 @@ import re
 from typing import TYPE_CHECKING
 
 from clusterspec.cli import parsing
-from clusterspec.cli.output import Answer, Failure
+from clusterspec.cli.output import CommandResult, Failure
 from clusterspec.suites import INVENTORY
 
 if TYPE_CHECKING:
-    from clusterspec.cli.owner import Owner
+    from clusterspec.cli.owner import UserSettings
 
 _LIVE_ONLY_OPTIONS = ("kubeconfig", "context", "network", "secrets", "no_logs")
 WEBSITES, ALL = "websites", "all"
@@ -42,7 +42,7 @@ def add(commands: parsing.Commands) -> None:
     add_expectations(parser)
     parser.add_argument("--rules", action="store_true", help="list the rules and exit")
     add_levels(parser)
-    add_forms(parser)
+    add_verbosity(parser)
     add_network(parser, "all read-only scenarios that apply")
 
 
@@ -56,7 +56,7 @@ def add_network(parser: argparse.ArgumentParser, scenarios: str) -> None:
         help=f"also request the published hosts and their login pages, read the firing alerts, and run {scenarios}, "
         f"which connect to nodes and name servers; --network={WEBSITES} skips the scenarios",
     )
-    add_authorities(parser)
+    add_ca_file(parser)
 
 
 def add_expectations(parser: argparse.ArgumentParser) -> None:
@@ -84,7 +84,7 @@ def add_expectations(parser: argparse.ArgumentParser) -> None:
     )
 
 
-def add_authorities(parser: argparse.ArgumentParser) -> None:
+def add_ca_file(parser: argparse.ArgumentParser) -> None:
     """Declare ``--ca-file``."""
     parser.add_argument(
         "--ca-file",
@@ -102,7 +102,7 @@ def add_levels(parser: argparse.ArgumentParser) -> None:
     )
 
 
-def add_forms(parser: argparse.ArgumentParser) -> None:
+def add_verbosity(parser: argparse.ArgumentParser) -> None:
     """Add the options that control the level of detail of the output."""
     parser.add_argument("-v", "--verbose", action="store_true", help="print full messages and evidence")
     parser.add_argument("--short", action="store_true", help="print JSON with only the causes and next steps")
@@ -132,7 +132,7 @@ def _parse_namespace(text: str) -> str:
     return text
 
 
-def _run_check(args: argparse.Namespace) -> Answer:
+def _run_check(args: argparse.Namespace) -> CommandResult:
     if args.network == ALL and args.namespace:
         raise Failure(
             f"--network checks the whole cluster: leave out --namespace, or use --network={WEBSITES}"
@@ -143,28 +143,28 @@ def _run_check(args: argparse.Namespace) -> Answer:
         raise Failure(f"--snapshot reads a file: leave out --{options[0].replace('_', '-')}")
     from clusterspec.cli import owner
 
-    settings = owner.of(args)
+    settings = owner.load_settings(args)
     if args.rules:
         from clusterspec.cli import rules
 
-        return rules.listed(settings.expectations)
+        return rules.list_rules(settings.expectations)
     from clusterspec.cli import check_result
 
     if args.network == ALL:
         from clusterspec.cli import live
 
-        return live.with_network(args, settings)
+        return live.check_with_network(args, settings)
     with check_result.without_garbage_collection():
         return _check_objects(args, settings)
 
 
-def _check_objects(args: argparse.Namespace, settings: Owner) -> Answer:
+def _check_objects(args: argparse.Namespace, settings: UserSettings) -> CommandResult:
     if args.snapshot:
         from clusterspec.cli import offline
 
-        return offline.answer(
+        return offline.check_snapshot(
             args.snapshot, args.namespace or "", settings.accepted, settings.expectations, args
         )
     from clusterspec.cli import live
 
-    return live.answer(args, settings)
+    return live.check_cluster(args, settings)

@@ -12,7 +12,7 @@ from datetime import UTC, datetime
 from pathlib import Path
 
 from clusterspec import paths, text
-from clusterspec.cli.output import Answer, Status
+from clusterspec.cli.output import CommandResult, Status
 from clusterspec.health.scenarios import overview, verdicts
 from clusterspec.health.settings import unmatched
 from clusterspec.health.settings.acceptance import Acceptance, label
@@ -20,7 +20,7 @@ from clusterspec.health.settings.suppression import suppress_causes
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.reports import brief, console, results
 from clusterspec.reports.digest import digest
-from clusterspec.reports.judge import Judged
+from clusterspec.reports.judge import RunEvaluation
 from clusterspec.reports.model import CHECK, HEALTH, Run, Scenario
 
 _STATUS = {"green": Status.OK, "red": Status.RED, "unknown": Status.UNKNOWN}
@@ -43,7 +43,7 @@ def without_garbage_collection() -> Generator[None]:
             gc.enable()
 
 
-def record(
+def evaluate_snapshot(
     snapshot: Snapshot, accepted: Sequence[Acceptance], run: Run, asked: Sequence[Scenario] = ()
 ) -> Run:
     """Evaluate a snapshot and add the results to a run that has only its id, cluster and start time.
@@ -79,10 +79,10 @@ def record(
 def with_applications(run: Run, snapshot: Snapshot) -> Run:
     """Add the application overview, which only the HTML report needs, to the run."""
     applications = overview.applications(snapshot, run.scenarios)
-    if any(scenario.id not in verdicts.written() for scenario in run.scenarios):
-        from clusterspec.websites.checking import with_answers
+    if any(scenario.id not in verdicts.load_health_scenarios() for scenario in run.scenarios):
+        from clusterspec.websites.checking import mark_down_websites
 
-        applications = tuple(with_answers(applications, run.scenarios))
+        applications = tuple(mark_down_websites(applications, run.scenarios))
     return replace(run, applications=applications)
 
 
@@ -97,13 +97,13 @@ def _add_slugs(scenario: Scenario) -> Scenario:
     return replace(scenario, diagnosis=causes, causes=names, root=names[0])
 
 
-def answer(
+def build_result(
     args: argparse.Namespace | None,
     run: Run,
-    judged: Judged,
+    judged: RunEvaluation,
     more: Mapping[str, object],
     page: Path | None = None,
-) -> Answer:
+) -> CommandResult:
     """Format a run as the options request, or as both text and JSON if there are no options.
 
     ``more`` holds additional keys for the full JSON document.
@@ -114,15 +114,15 @@ def answer(
     )
     report = {"report": str(page)} if page else {}
     if args and args.short:
-        return Answer(data={**brief.document(run_digest), **report}, status=status, compact=True)
+        return CommandResult(data={**brief.document(run_digest), **report}, status=status, compact=True)
     style = console.Style.for_stream(sys.stdout, verbose=bool(args and args.verbose))
     lines = console.lines(run_digest, style, text.moment(run.started))
     if page:
-        lines.append(line_of_report(page))
+        lines.append(format_report_line(page))
     document = {**results.results(run, judged), **report, **more} if not args or args.output == "json" else {}
-    return Answer("\n".join(lines), document, status)
+    return CommandResult("\n".join(lines), document, status)
 
 
-def line_of_report(page: Path) -> str:
+def format_report_line(page: Path) -> str:
     """Format the last line of the output, which gives the path of the HTML report."""
     return text.clean(f"report: {page.relative_to(Path.cwd()) if page.is_relative_to(Path.cwd()) else page}")

@@ -10,28 +10,32 @@ from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
     from clusterspec.cli.checking import Check
-    from clusterspec.cli.owner import Owner
+    from clusterspec.cli.owner import UserSettings
     from clusterspec.health import Snapshot
     from clusterspec.inventory import Inventory
 
 
-def of(args: argparse.Namespace, check: Check, snapshot: Snapshot, version: str) -> dict[str, str]:
+def discover_settings(
+    args: argparse.Namespace, check: Check, snapshot: Snapshot, version: str
+) -> dict[str, str]:
     """Return the flattened inventory. No verdict needs it, so it is discovered only for full JSON output."""
     if args.output != "json" or args.short:
         return {}
     from clusterspec.discovery import survey
     from clusterspec.discovery.draft import Sources
     from clusterspec.inventory import InventoryErrors
-    from clusterspec.inventory.write import flattened
+    from clusterspec.inventory.write import flatten_inventory
 
     sources = Sources(check.access.path, check.api.vantage, Path("check.toml").absolute())
     try:
-        return flattened(as_stated(survey.of_snapshot(sources, snapshot, version), check.owner))
+        return flatten_inventory(
+            apply_user_settings(survey.infer_inventory(sources, snapshot, version), check.owner)
+        )
     except InventoryErrors:
         return {}  # a cluster that no inventory can describe still gets its verdict
 
 
-def as_stated(inventory: Inventory, owner: Owner) -> Inventory:
+def apply_user_settings(inventory: Inventory, owner: UserSettings) -> Inventory:
     """Apply the user's settings to a discovered inventory."""
     from clusterspec.inventory.cluster import PromisedBackup
 

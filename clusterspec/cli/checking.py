@@ -15,8 +15,8 @@ from typing import TYPE_CHECKING
 from clusterspec import changes, paths, text
 from clusterspec.changes import Fingerprint, runs
 from clusterspec.cli import check_result
-from clusterspec.cli.owner import Owner
-from clusterspec.discovery.scope import as_far_as_visible, visible
+from clusterspec.cli.owner import UserSettings
+from clusterspec.discovery.scope import find_permitted_scope, read_permitted_scope
 from clusterspec.health import Ref, Snapshot
 from clusterspec.health.backups import memory
 from clusterspec.jsonobjects import part
@@ -24,10 +24,10 @@ from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.cluster.kubeconfig import Kubeconfig
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.provisioning.private_ca import trust_ca
-from clusterspec.provisioning.secret import heard_by
+from clusterspec.provisioning.secret import notify_of_secrets
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import store
-from clusterspec.reports.judge import Judged
+from clusterspec.reports.judge import RunEvaluation
 from clusterspec.reports.model import Fact, Run, Scenario
 from clusterspec.reports.publish import PAGE
 from clusterspec.reports.recorder import Recorder
@@ -40,11 +40,11 @@ WORKSTATION = "the operator's workstation"
 
 
 @dataclass(frozen=True, slots=True)
-class Recorded:
+class RecordedCheck:
     """A completed check. ``folder`` holds the saved run, or is None if the run could not be saved."""
 
     run: Run
-    judged: Judged
+    judged: RunEvaluation
     folder: Path | None
 
     @property
@@ -65,7 +65,7 @@ class Check:
     def __init__(
         self,
         args: argparse.Namespace,
-        owner: Owner,
+        owner: UserSettings,
         access: Kubeconfig,
         redactor: Redactor,
         roots: Path | None,
@@ -89,7 +89,9 @@ class Check:
         return self._resolve_scope()[1]
 
     def _resolve_scope(self) -> tuple[str, list[str]]:
-        self._scope = self._scope or visible(self.api, self.access.path, self._args.namespace or "")
+        self._scope = self._scope or find_permitted_scope(
+            self.api, self.access.path, self._args.namespace or ""
+        )
         return self._scope
 
     def take_snapshot(self, cache: Callable[[str], ListCache] | None = None) -> tuple[Snapshot, Fingerprint]:
@@ -105,7 +107,7 @@ class Check:
         if self._scope:
             snapshot, fingerprint = snapshot_namespace(self.namespace)
         else:
-            (snapshot, fingerprint), remarks = as_far_as_visible(
+            (snapshot, fingerprint), remarks = read_permitted_scope(
                 snapshot_namespace, self.api, self.access.path, args.namespace or ""
             )
             self._scope = snapshot.namespace, remarks
@@ -142,13 +144,15 @@ class Check:
         from clusterspec.websites import checking, survey
 
         site_survey = survey.Survey(snapshot, self.visitor())
-        return checking.of_visitors(site_survey, self.owner.accepted, login_starts.by_host(snapshot), served)
+        return checking.check_websites_and_logins(
+            site_survey, self.owner.accepted, login_starts.by_host(snapshot), served
+        )
 
     def check_alerts(self, snapshot: Snapshot) -> Scenario:
         """Read the firing alerts."""
         from clusterspec.websites import checking
 
-        return checking.of_alerts(self.api, snapshot, self.owner.accepted)
+        return checking.check_alerts(self.api, snapshot, self.owner.accepted)
 
     def record(
         self,
@@ -158,7 +162,7 @@ class Check:
         *,
         version: str = "",
         facts: Mapping[str, Fact] | None = None,
-    ) -> Recorded:
+    ) -> RecordedCheck:
         """Evaluate the snapshot, add the network results, and save the run with its report."""
         run = Run(
             store.new_run_id(),
@@ -172,7 +176,7 @@ class Check:
             notes=tuple(map(text.sentence, self.remarks)),
         )
         run = check_result.with_applications(
-            check_result.record(snapshot, self.owner.accepted, run, asked), snapshot
+            check_result.evaluate_snapshot(snapshot, self.owner.accepted, run, asked), snapshot
         )
         checkout = getattr(self._args, "repository", None) or Path()
         run = runs.with_changes(run, fingerprint, self.out, [checkout])
@@ -181,11 +185,11 @@ class Check:
         if saved:
             runs.keep(fingerprint, recorder.folder, self.redactor)
         self._began, self._started = time.monotonic(), text.timestamp(datetime.now(UTC))
-        return Recorded(recorder.run, judged, recorder.folder if saved else None)
+        return RecordedCheck(recorder.run, judged, recorder.folder if saved else None)
 
 
 @contextlib.contextmanager
-def prepared(
+def prepare_check(
     args: argparse.Namespace, ca_file: Path | None = None
 ) -> Generator[tuple[Redactor, Path | None]]:
     """Yield a redactor that learns every credential this process reads, and the CA bundle.
@@ -194,7 +198,7 @@ def prepared(
     """
     redactor = Redactor()
     with (
-        heard_by(redactor.know),
+        notify_of_secrets(redactor.know),
         trust_ca(ca_file) as inventory_bundle,
         trust_ca(getattr(args, "ca_file", None), "--ca-file") as combined_bundle,
     ):

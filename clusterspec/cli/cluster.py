@@ -6,9 +6,11 @@ import argparse
 from pathlib import Path
 
 from clusterspec.inventory import Inventory, load
-from clusterspec.provisioning.credentials import directed
+from clusterspec.provisioning.credentials import apply_kubeconfig_overrides
 
 
-def described(args: argparse.Namespace, file: Path) -> Inventory:
+def load_inventory(args: argparse.Namespace, file: Path) -> Inventory:
     """Load the inventory and apply ``--kubeconfig`` and ``--context`` to it. Raises ``Problem``."""
-    return directed(load(file), getattr(args, "kubeconfig", None), getattr(args, "context", None))
+    return apply_kubeconfig_overrides(
+        load(file), getattr(args, "kubeconfig", None), getattr(args, "context", None)
+    )

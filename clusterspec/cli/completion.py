@@ -9,7 +9,7 @@ from pathlib import Path
 import yaml
 
 
-def contexts(kubeconfig: Path | None) -> list[str]:
+def list_contexts(kubeconfig: Path | None) -> list[str]:
     """Return the names of the contexts in the files that kubectl would read."""
     search_path = str(kubeconfig or os.environ.get("KUBECONFIG") or Path.home() / ".kube/config")
     names = set[str]()

@@ -12,11 +12,11 @@ from typing import TYPE_CHECKING
 
 from clusterspec import extras
 from clusterspec.cli import garbage, parsing
-from clusterspec.cli.output import Answer, Failure
+from clusterspec.cli.output import CommandResult, Failure
 
 if TYPE_CHECKING:
     from clusterspec.repository.audit import Audit
-    from clusterspec.repository.checking import Terms
+    from clusterspec.repository.checking import AuditConfig
 
 _HELP_DETAILS = """\
 Findings are printed as `path:line: rule message`; `clusterspec explain RULE` says why a rule exists.
@@ -74,9 +74,9 @@ def add(commands: parsing.Commands) -> None:
     parser.add_argument("--annotations", choices=("github",), help="print the findings as annotations too")
 
 
-def _run_decisions(args: argparse.Namespace) -> Answer:
+def _run_decisions(args: argparse.Namespace) -> CommandResult:
     extras.require("repository")
-    with garbage.rarely_collected(), _interrupt_on_sigterm():
+    with garbage.reduce_collection(), _interrupt_on_sigterm():
         return _check_repository(args)
 
 
@@ -89,13 +89,13 @@ def _validate_args(args: argparse.Namespace) -> None:
     for file in (args.waivers, None if args.write_baseline else args.baseline):
         if file is not None and not file.is_file():
             raise Failure(f"{file} is not a file")
-    for complaint in settings.unknown(set(args.enable) - {settings.ALL}, discover()):
+    for complaint in settings.report_unknown_rules(set(args.enable) - {settings.ALL}, discover()):
         raise Failure(f"--enable: {complaint}")
     if args.against is not None and args.write_baseline:
         raise Failure("--write-baseline accepts the whole repository, and cannot be combined with --against")
 
 
-def _check_repository(args: argparse.Namespace) -> Answer:
+def _check_repository(args: argparse.Namespace) -> CommandResult:
     from clusterspec.cli import decisions_output
     from clusterspec.repository import baseline, checking, stored, waivers
     from clusterspec.resources import process_locks
@@ -104,17 +104,17 @@ def _check_repository(args: argparse.Namespace) -> Answer:
     root: Path = args.repository.absolute()
     baseline_file = (args.baseline or root / baseline.NAME).absolute()
     try:
-        terms = checking.terms(
+        terms = checking.load_audit_config(
             root,
             (args.waivers or root / waivers.NAME).absolute(),
             None if args.write_baseline or args.no_baseline else baseline_file,
-            (*args.enable, *checking.held_by(baseline_file)),
+            (*args.enable, *checking.rules_enabled_by_baseline(baseline_file)),
         )
     except stored.BadFile as error:
         raise Failure(str(error)) from None
     if args.rules:
-        return decisions_output.rules(terms.rules)
-    for stale_folder in process_locks.dead(checking.STAGED):
+        return decisions_output.list_rules(terms.rules)
+    for stale_folder in process_locks.find_orphaned_folders(checking.STAGED):
         process_locks.remove(stale_folder)
     with process_locks.folder(checking.STAGED, "command") as folder:
         if args.against is None:
@@ -127,7 +127,7 @@ def _check_repository(args: argparse.Namespace) -> Answer:
     if args.sarif:
         decisions_output.write_sarif(audit, args.sarif)
     new_baseline = args.baseline or args.repository / baseline.NAME if args.write_baseline else None
-    return decisions_output.answer(
+    return decisions_output.build_result(
         audit,
         args.repository,
         each=args.each,
@@ -138,16 +138,16 @@ def _check_repository(args: argparse.Namespace) -> Answer:
     )
 
 
-def _check_change(terms: Terms, against: str, folder: Path) -> tuple[Audit, str]:
+def _check_change(terms: AuditConfig, against: str, folder: Path) -> tuple[Audit, str]:
     """Check a change. Return the audit and the base commit."""
     from clusterspec.repository.against import comparing, revision
 
     try:
         commit = revision.find(terms.root, against)
-        before = comparing.earlier(terms, commit, folder)
+        before = comparing.read_commit(terms, commit, folder)
     except revision.NoRevision as error:
         raise Failure(f"--against: {error}") from None
-    return comparing.judge(terms, terms.read(folder), before), str(commit)
+    return comparing.audit_change(terms, terms.read(folder), before), str(commit)
 
 
 def _write_baseline(audit: Audit, file: Path) -> None:
@@ -159,12 +159,14 @@ def _write_baseline(audit: Audit, file: Path) -> None:
         # machines.
         if programs.INSTALL in unread.why or unread.place.file == ".":
             raise Failure(f"no baseline is written: {unread.why}")
-    entries = [baseline.entry(waivers.UNREAD, unread) for unread in audit.unread]
+    entries = [baseline.build_entry(waivers.UNREAD, unread) for unread in audit.unread]
     for slug, judgement in audit.judgements.items():
         # The entry for an unreadable file already covers the violation that makes it unreadable.
         findings = (finding for finding in judgement.findings if finding.unread is None)
         entries += (
-            baseline.entry(slug, finding) for finding in (*findings, *judgement.unsure) if not judgement.why
+            baseline.build_entry(slug, finding)
+            for finding in (*findings, *judgement.unsure)
+            if not judgement.why
         )
     baseline.write(file, entries)
 

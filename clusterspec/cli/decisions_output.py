@@ -12,13 +12,13 @@ from itertools import pairwise
 from pathlib import Path
 
 from clusterspec import paths
-from clusterspec.cli.output import Answer, Status
+from clusterspec.cli.output import CommandResult, Status
 from clusterspec.reports import columns, model, sarif
 from clusterspec.reports.console import Style
 from clusterspec.repository import audit, catalogue, checking, listing, settings, waivers
 from clusterspec.repository.audit import Audit, Judgement, Verdict
 from clusterspec.repository.decision import Decision, discover
-from clusterspec.text import clean, counted
+from clusterspec.text import clean, pluralize
 
 _OFF = "off"
 _VERDICT_LABELS = {
@@ -29,7 +29,7 @@ _VERDICT_LABELS = {
     "unsupported": "do not apply",
     _OFF: "are off",
 }
-OWN = {
+CHECKS_WITHOUT_SCENARIO = {
     waivers.UNREAD: (
         "Everything in the repository can be read and rendered",
         "A file that was not read may hide a violation, so the run is not green. Fix the file, or accept the finding.",
@@ -38,12 +38,12 @@ OWN = {
         "Every waiver is needed and has not expired",
         "An old waiver would hide the next violation.",
     ),
-    **catalogue.OF_A_CHANGE,
+    **catalogue.CHANGE_RULES,
 }
 """The title and rationale of the checks that are listed like rules but have no scenario."""
 
 
-def answer(
+def build_result(
     checked: Audit,
     folder: Path,
     *,
@@ -52,18 +52,18 @@ def answer(
     written: Path | None,
     compared: str = "",
     verbose: bool = False,
-) -> Answer:
+) -> CommandResult:
     """Format the findings, with paths relative to the working directory, and a summary.
 
     ``written`` is a newly written baseline file, and ``compared`` is the commit whose findings are omitted.
     ``verbose`` also lists what cannot be checked from the files alone.
     """
-    all_findings = listing.everything(checked, together=not each)
+    all_findings = listing.list_findings(checked, together=not each)
     open_findings = [finding for finding in all_findings if not finding.waived]
     relative_findings = [
         replace(finding, file=os.path.normpath(folder / finding.file)) for finding in open_findings
     ]
-    outside = listing.outside(checked)
+    outside = listing.list_out_of_scope(checked)
     verdicts = {slug: _get_verdict(judgement) for slug, judgement in checked.judgements.items()}
     violations = sum(finding.level == "violation" for finding in open_findings)
     errors = [finding for finding in open_findings if finding.level != listing.WARNING]
@@ -80,7 +80,9 @@ def answer(
     lines += [f"Compared with {compared}."] * bool(compared)
     notes = _summarize_unchecked(outside, verbose=verbose)
     if (
-        ungrouped_count := sum(not finding.waived for finding in listing.everything(checked, together=False))
+        ungrouped_count := sum(
+            not finding.waived for finding in listing.list_findings(checked, together=False)
+        )
     ) > len(open_findings):
         notes.append(
             f"Related findings are grouped into one line; --each lists all {ungrouped_count:,} findings."
@@ -110,7 +112,9 @@ def answer(
         **({"against": compared} if compared else {}),
     }
     encoding = sys.stdout.encoding or "utf-8"
-    return Answer(clean("\n".join(lines)).encode(encoding, "backslashreplace").decode(encoding), data, status)
+    return CommandResult(
+        clean("\n".join(lines)).encode(encoding, "backslashreplace").decode(encoding), data, status
+    )
 
 
 def _find_manifest_root(checked: Audit, folder: Path) -> str:
@@ -199,7 +203,7 @@ def _format_summary(
         "in excluded files": excluded,
     }
     parts = [
-        counted(violations, "violation"),
+        pluralize(violations, "violation"),
         *(f"{count:,} {word}" for word, count in other_counts.items() if count),
     ]
     yield f"{', '.join(parts)}."
@@ -220,14 +224,16 @@ def write_sarif(checked: Audit, file: Path) -> None:
         for decision in checking.decisions(checked)
         if _get_verdict(checked.judgements[decision.rule]) != _OFF
     ]
-    open_findings = [finding for finding in listing.everything(checked) if not finding.waived]
+    open_findings = [finding for finding in listing.list_findings(checked) if not finding.waived]
     sarif.write(
         file,
-        sarif.document(enabled_rules, open_findings, paths.version(), unjudged=listing.unjudged(checked)),
+        sarif.document(
+            enabled_rules, open_findings, paths.version(), unjudged=listing.explain_incomplete_rules(checked)
+        ),
     )
 
 
-def rules(decisions: Iterable[Decision]) -> Answer:
+def list_rules(decisions: Iterable[Decision]) -> CommandResult:
     """List each rule with its requirement and whether it is enabled."""
     rows = [
         {
@@ -249,13 +255,13 @@ def rules(decisions: Iterable[Decision]) -> Answer:
         for row in rows
     ]
     lines = columns.lines([columns.Column()] * 3, cells, Style.for_stream(sys.stdout))
-    return Answer("\n".join(lines), {"rules": rows})
+    return CommandResult("\n".join(lines), {"rules": rows})
 
 
-def explanation(slug: str) -> Answer:
+def explain_rule(slug: str) -> CommandResult:
     """Explain a rule: its requirement, its rationale, and how to enable or disable it."""
     rule = discover().get(slug)
-    title, rationale = OWN[slug] if rule is None else catalogue.decisions()[slug]
+    title, rationale = CHECKS_WITHOUT_SCENARIO[slug] if rule is None else catalogue.decisions()[slug]
     fields = {"Why": rationale}
     if rule is not None:
         from clusterspec.diagnosis import causes
@@ -274,7 +280,7 @@ def explanation(slug: str) -> Answer:
             "Not covered": catalogue.not_covered(slug),
             "By default": f'{default}. To change it, write {key} = ["{slug}"] into {settings.NAME}.',
         }
-    if slug in catalogue.OF_A_CHANGE:
+    if slug in catalogue.CHANGE_RULES:
         fields["By default"] = "on with --against."
         fields["Exception"] = f'a [[waiver]] with rule = "{slug}" in {waivers.NAME}.'
     elif slug != listing.WAIVERS:
@@ -285,4 +291,4 @@ def explanation(slug: str) -> Answer:
         "decision": title,
         **{label.lower().replace(" ", "_"): text for label, text in fields.items()},
     }
-    return Answer("\n".join([f"{slug}: {title}", *lines]), data)
+    return CommandResult("\n".join([f"{slug}: {title}", *lines]), data)

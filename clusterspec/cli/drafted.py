@@ -27,7 +27,7 @@ from clusterspec.runner.handover import Handover
 
 
 @dataclass(frozen=True, slots=True)
-class Drafted:
+class TemporaryInventory:
     """A temporary inventory file, the discovery result, and the value for pytest's ``--kubeconfig``."""
 
     file: Path
@@ -35,13 +35,15 @@ class Drafted:
     kubeconfig: str
 
     @classmethod
-    def discover(cls, check: Check, folder: Path) -> Drafted:
+    def discover(cls, check: Check, folder: Path) -> TemporaryInventory:
         """Discover the inventory and write it into a folder. Raises CannotObserve."""
         sources = Sources(check.access.path, check.api.vantage, folder / "check.toml")
-        discovered = survey.with_network(sources, check.api, check.namespace, check.remarks)
+        discovered = survey.survey_cluster(sources, check.api, check.namespace, check.remarks)
         # A run is compared with earlier ones of an inventory of the same name.
         file = sources.path.with_stem("-".join(filter(None, ("check", discovered.namespace))))
-        file.write_text(write(check_settings.as_stated(discovered.inventory, check.owner)), encoding="utf-8")
+        file.write_text(
+            write(check_settings.apply_user_settings(discovered.inventory, check.owner)), encoding="utf-8"
+        )
         access = check.access
         # A kubeconfig from a pipe cannot be read twice, so pass its saved copy.
         return cls(
@@ -52,12 +54,14 @@ class Drafted:
         """Return the pytest options, except for the scenario selection."""
         return [
             *(f"--inventory={self.file}", f"--as-check={self.found.namespace}", "--numprocesses=0"),
-            *session.options_of(argparse.Namespace(**{**vars(args), "kubeconfig": self.kubeconfig})),
+            *session.build_pytest_options(
+                argparse.Namespace(**{**vars(args), "kubeconfig": self.kubeconfig})
+            ),
             *(["--strict-findings"] if args.strict else ()),
         ]
 
 
-def handover(
+def build_handover(
     check: Check, snapshot: Snapshot, fingerprint: Fingerprint, network_scenarios: Sequence[Scenario]
 ) -> Handover:
     """Build the pytest plugin that carries the check's own results into the run.
@@ -74,7 +78,7 @@ def handover(
 
 def run_quietly(
     options: Sequence[str], plugins: Sequence[object], *, may_be_empty: bool = False
-) -> session.Ended:
+) -> session.SessionResult:
     """Run pytest without its output. Raises ``Failure`` if it has saved no run."""
     with contextlib.redirect_stdout(io.StringIO()) as captured_output:
         session_result = session.run(["-q", "--no-header", "--tb=no", *options], plugins=plugins)

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from clusterspec.cli import parsing, run
-from clusterspec.cli.output import Answer, Failure, Status
+from clusterspec.cli.output import CommandResult, Failure, Status
 
 if TYPE_CHECKING:
     from clusterspec.findings.finding import Finding
@@ -43,27 +43,27 @@ def add(commands: parsing.Commands) -> None:
     parser.set_defaults(suite=None)
 
 
-def _run_drift(args: argparse.Namespace) -> Answer:
-    run.locate(args)
+def _run_drift(args: argparse.Namespace) -> CommandResult:
+    run.locate_inventory(args)
     from clusterspec.cli import cluster
-    from clusterspec.probes.settings.holdings import HOLDINGS, losses
+    from clusterspec.probes.settings.holdings import HOLDINGS, find_losses
     from clusterspec.probes.settings.recorded import differences
     from clusterspec.provisioning.private_ca import trust_ca
     from clusterspec.provisioning.provider import Options, provider_for
     from clusterspec.resources import baseline
-    from clusterspec.runner.options import find_own_tools
+    from clusterspec.runner.options import add_tools_to_path
 
-    find_own_tools()
-    inventory = cluster.described(args, args.inventory)
+    add_tools_to_path()
+    inventory = cluster.load_inventory(args, args.inventory)
     provider = provider_for(inventory, Options())
     file = baseline.file_of(Path(getattr(provider, "attached_inventory", args.inventory)))
     with trust_ca(inventory.cluster.ca_file):
-        accepted, current = baseline.read(file), baseline.present(provider.attach())
+        accepted, current = baseline.read(file), baseline.read_current_settings(provider.attach())
     findings = [
         finding
         for source, settings in current.settings.items()
         if source in accepted
-        for finding in (losses if source == HOLDINGS else differences)(accepted[source], settings)
+        for finding in (find_losses if source == HOLDINGS else differences)(accepted[source], settings)
     ]
     new_sources = [source for source in current.settings if source not in accepted]
     if args.accept is not None:
@@ -83,7 +83,7 @@ def _run_drift(args: argparse.Namespace) -> Answer:
     lines = _format_changes(
         findings, current.unread, summary, is_open=args.accept is None and bool(findings or new_sources)
     )
-    return Answer("\n".join(lines), data, Status.RED if findings and args.accept is None else status)
+    return CommandResult("\n".join(lines), data, Status.RED if findings and args.accept is None else status)
 
 
 def _merge_accepted(
@@ -115,4 +115,6 @@ def _format_changes(
     remarks = [*(f"{source} could not be read: {reason}" for source, reason in unread.items()), summary]
     step = Step("To accept all changes", "clusterspec drift --accept") if is_open else Step()
     ending = (line for remark in remarks if remark for line in style.paragraph(remark, "", ""))
-    return console.joined((console.of_findings(changes, (), style), [*ending, *style.next_step(step, "")]))
+    return console.join_blocks(
+        (console.format_findings(changes, (), style), [*ending, *style.next_step(step, "")])
+    )

@@ -6,7 +6,7 @@ import argparse
 
 from clusterspec import suites
 from clusterspec.cli import parsing, run
-from clusterspec.cli.output import Answer, Failure
+from clusterspec.cli.output import CommandResult, Failure
 
 
 def add(commands: parsing.Commands) -> None:
@@ -29,35 +29,37 @@ def add(commands: parsing.Commands) -> None:
     run.add_suite(parser)
 
 
-def _run_explain(args: argparse.Namespace) -> Answer:
+def _run_explain(args: argparse.Namespace) -> CommandResult:
     from clusterspec.cli import rules
     from clusterspec.findings.catalogue import reasons
 
-    if args.id and not args.steps and (answer := rules.explanation(args.id)):
+    if args.id and not args.steps and (answer := rules.explain_reason(args.id)):
         return answer
     from clusterspec.cli import explanations
     from clusterspec.repository import catalogue
 
     if args.steps:
-        return explanations.steps()
+        return explanations.list_shared_steps()
     file = parsing.inventory_file(args)
     if file is not None and not file.is_file():
         raise Failure(f"the inventory {file} does not exist")
-    scenarios = explanations.scenarios(suites.found(args.suite, file))
+    scenarios = explanations.load_scenarios(suites.find_suites(args.suite, file))
     name = (args.id or "").removeprefix("@").removeprefix("id:").partition("[")[0]
-    decisions = [*catalogue.decisions(), *catalogue.OF_A_CHANGE, "unread", "waivers"]
+    decisions = [*catalogue.decisions(), *catalogue.CHANGE_RULES, "unread", "waivers"]
     if name in decisions and name not in scenarios:
         from clusterspec.cli import decisions_output
 
-        return decisions_output.explanation(name)
+        return decisions_output.explain_rule(name)
     if name in scenarios:
-        return explanations.scenario(scenarios[name], file)
+        return explanations.explain_scenario(scenarios[name], file)
     if matches := [
         scenario for scenario in scenarios.values() if not name or suites.selects(name, scenario.name)
     ]:
-        return explanations.listed(matches)
-    explainers = explanations.others()
+        return explanations.list_scenarios(matches)
+    explainers = explanations.build_explainers()
     if name in explainers:
         return explainers[name]()
-    suggestion = parsing.meant(name, [*scenarios, *explainers, *decisions, *reasons()])
-    raise Failure(f"no scenario, finding, fault or cause is called {name}{suggestion}{rules.if_quoted(name)}")
+    suggestion = parsing.suggest_similar(name, [*scenarios, *explainers, *decisions, *reasons()])
+    raise Failure(
+        f"no scenario, finding, fault or cause is called {name}{suggestion}{rules.format_reason_hint(name)}"
+    )

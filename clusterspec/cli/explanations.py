@@ -13,7 +13,7 @@ from pytest_bdd import exceptions
 from pytest_bdd.parser import FeatureParser, ScenarioTemplate
 
 from clusterspec import rbac
-from clusterspec.cli.output import Answer, Failure
+from clusterspec.cli.output import CommandResult, Failure
 from clusterspec.diagnosis import causes
 from clusterspec.diagnosis.known_issue import KnownIssue
 from clusterspec.diagnosis.scenario import Name
@@ -36,7 +36,7 @@ _PROFILES = (
 
 
 @dataclass(frozen=True, slots=True)
-class Written:
+class ScenarioDefinition:
     """A scenario as defined in its feature file."""
 
     name: Name
@@ -55,9 +55,9 @@ class Written:
         return [tag.partition(":")[2] for tag in self.tags if tag.startswith(f"{prefix}:")]
 
 
-def scenarios(suites: Iterable[Suite]) -> dict[str, Written]:
+def load_scenarios(suites: Iterable[Suite]) -> dict[str, ScenarioDefinition]:
     """Load all scenarios, keyed by id. Raises ``Failure`` for a file that is not valid Gherkin."""
-    by_id: dict[str, Written] = {}
+    by_id: dict[str, ScenarioDefinition] = {}
     for suite in suites:
         for file in sorted(suite.features.rglob("*.feature")):
             try:
@@ -67,11 +67,11 @@ def scenarios(suites: Iterable[Suite]) -> dict[str, Written]:
             feature_name = file.relative_to(suite.features).with_suffix("").as_posix()
             for template in feature.scenarios.values():
                 for tag in filter(lambda tag: tag.startswith("id:"), template.tags):
-                    by_id[tag[3:]] = Written(Name(feature_name, tag[3:]), template, file)
+                    by_id[tag[3:]] = ScenarioDefinition(Name(feature_name, tag[3:]), template, file)
     return by_id
 
 
-def listed(definitions: Sequence[Written]) -> Answer:
+def list_scenarios(definitions: Sequence[ScenarioDefinition]) -> CommandResult:
     """List the scenarios, grouped by feature."""
     lines: list[str] = []
     for number, definition in enumerate(definitions):
@@ -82,10 +82,10 @@ def listed(definitions: Sequence[Written]) -> Answer:
         {"id": definition.name.id, "feature": definition.name.feature, "title": definition.template.name}
         for definition in definitions
     ]
-    return Answer("\n".join(lines), {"scenarios": data})
+    return CommandResult("\n".join(lines), {"scenarios": data})
 
 
-def scenario(definition: Written, inventory: Path | None) -> Answer:
+def explain_scenario(definition: ScenarioDefinition, inventory: Path | None) -> CommandResult:
     """Describe a scenario: its steps, its purpose, its prerequisites and the faults that it detects."""
     template, name = definition.template, definition.name
     descriptions = (
@@ -105,7 +105,7 @@ def scenario(definition: Written, inventory: Path | None) -> Answer:
         "Rights": sorted(
             {
                 permission
-                for by_scenario in rbac.committed().values()
+                for by_scenario in rbac.load_recorded_permissions().values()
                 for permission in by_scenario.get(name.id, ())
             }
         ),
@@ -129,7 +129,9 @@ def scenario(definition: Written, inventory: Path | None) -> Answer:
         "steps": steps,
     }
     keyed = {label.lower().replace(" ", "_"): values for label, values in facts.items()}
-    return Answer("\n\n".join(parts), {**data, "feature": template.feature.name, "why": paragraphs, **keyed})
+    return CommandResult(
+        "\n\n".join(parts), {**data, "feature": template.feature.name, "why": paragraphs, **keyed}
+    )
 
 
 def _must_fail(known_fault: fault.Fault, name: Name) -> bool:
@@ -162,7 +164,7 @@ def _read_pins(inventory: Path | None, scenario_id: str) -> Iterator[str]:
             yield line.removeprefix(scenario_id).removeprefix(": ").strip()
 
 
-def steps() -> Answer:
+def list_shared_steps() -> CommandResult:
     """List examples of the shared steps, taken from their docstrings."""
     from clusterspec.steps.vocabulary import any_object, any_website, restores, sentences
 
@@ -183,10 +185,10 @@ def steps() -> Answer:
         ),
         "In quotation marks, {KEY} is replaced with an inventory value: {cluster.domain}, {extra.wiki.host}.",
     )
-    return Answer("\n".join([*examples, "", *notes]), {"examples": examples, "notes": notes})
+    return CommandResult("\n".join([*examples, "", *notes]), {"examples": examples, "notes": notes})
 
 
-def others() -> dict[str, Callable[[], Answer]]:
+def build_explainers() -> dict[str, Callable[[], CommandResult]]:
     """Map the name of each fault and known cause to a function that explains it."""
     return {
         **{slug: partial(_explain_cause, issue) for slug, issue in causes.discover().items()},
@@ -194,7 +196,7 @@ def others() -> dict[str, Callable[[], Answer]]:
     }
 
 
-def _explain_fault(known_fault: fault.Fault) -> Answer:
+def _explain_fault(known_fault: fault.Fault) -> CommandResult:
     fields = {
         "Effect": known_fault.says,
         "Cause": known_fault.cause,
@@ -206,10 +208,10 @@ def _explain_fault(known_fault: fault.Fault) -> Answer:
         "cause": known_fault.cause,
         "must_fail": known_fault.must_fail,
     }
-    return Answer("\n".join([f"{known_fault.slug}: a fault", *_format_fields(fields)]), data)
+    return CommandResult("\n".join([f"{known_fault.slug}: a fault", *_format_fields(fields)]), data)
 
 
-def _explain_cause(issue: KnownIssue) -> Answer:
+def _explain_cause(issue: KnownIssue) -> CommandResult:
     fields = {
         "Rule": format_reason(issue.slug),
         "Symptom": issue.symptom,
@@ -218,7 +220,7 @@ def _explain_cause(issue: KnownIssue) -> Answer:
         "Reproduce": issue.reproduce,
     }
     data = {"slug": issue.slug, **{label.lower(): text for label, text in fields.items()}}
-    return Answer("\n".join([f"{issue.slug}: a known cause", *_format_fields(fields)]), data)
+    return CommandResult("\n".join([f"{issue.slug}: a known cause", *_format_fields(fields)]), data)
 
 
 def _format_fields(fields: Mapping[str, str]) -> Iterator[str]:

@@ -7,7 +7,7 @@ import sys
 
 from clusterspec import paths, suites
 from clusterspec.cli import parsing
-from clusterspec.cli.output import Answer, Failure, Status
+from clusterspec.cli.output import CommandResult, Failure, Status
 
 
 def add(commands: parsing.Commands) -> None:
@@ -16,7 +16,9 @@ def add(commands: parsing.Commands) -> None:
         commands, "faults", "list the injectable faults, or revert faults left behind by a killed run"
     )
     parser.epilog = "To inject one: clusterspec lab run --fault NAME"
-    parsing.command(subcommands, "list", "list the faults, and the scenarios that fail with each", listed)
+    parsing.command(
+        subcommands, "list", "list the faults, and the scenarios that fail with each", list_faults
+    )
     revert_parser = parsing.command(
         subcommands,
         "revert",
@@ -32,7 +34,7 @@ def add(commands: parsing.Commands) -> None:
     )
 
 
-def listed(_args: argparse.Namespace) -> Answer:
+def list_faults(_args: argparse.Namespace) -> CommandResult:
     """List all faults and the scenarios that must detect them."""
     from clusterspec.faults.catalogue import discover
 
@@ -46,25 +48,25 @@ def listed(_args: argparse.Namespace) -> Answer:
         {"name": fault.slug, "effect": fault.says, "cause": fault.cause, "must_fail": fault.must_fail}
         for fault in faults
     ]
-    return Answer("\n".join(lines), {"faults": data})
+    return CommandResult("\n".join(lines), {"faults": data})
 
 
-def revert(args: argparse.Namespace) -> Answer:
+def revert(args: argparse.Namespace) -> CommandResult:
     """Revert the faults recorded in the cluster's fault journal."""
     from clusterspec.cli import cluster
-    from clusterspec.faults.injection import CannotInject, journal_of, revert_leftovers
+    from clusterspec.faults.injection import CannotInject, get_journal_dir, revert_leftovers
     from clusterspec.provisioning.private_ca import trust_ca
     from clusterspec.provisioning.provider import Options, provider_for
 
-    inventory = cluster.described(args, parsing.inventory_file(args) or paths.LAB_INVENTORY)
+    inventory = cluster.load_inventory(args, parsing.inventory_file(args) or paths.LAB_INVENTORY)
     target = provider_for(inventory, Options()).attach()
     try:
         with trust_ca(inventory.cluster.ca_file):
-            reverted = revert_leftovers(target, journal_of(target), progress=_print_progress)
+            reverted = revert_leftovers(target, get_journal_dir(target), progress=_print_progress)
     except CannotInject as problem:
         raise Failure(str(problem), Status.RED) from problem
     verb = getattr(args, "done", "reverted")
-    return Answer(
+    return CommandResult(
         f"{verb}: {', '.join(reverted)}" if reverted else "no fault was left", {"reverted": reverted}
     )
 

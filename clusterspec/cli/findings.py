@@ -7,20 +7,20 @@ from dataclasses import asdict, replace
 from pathlib import Path
 
 from clusterspec.cli import check_result
-from clusterspec.cli.output import Answer
-from clusterspec.cli.session import Ended
+from clusterspec.cli.output import CommandResult
+from clusterspec.cli.session import SessionResult
 from clusterspec.diagnosis import facts
 from clusterspec.discovery.survey import Survey
 from clusterspec.probes.workloads.availability import Unhealthy
 from clusterspec.reports import store
-from clusterspec.reports.judge import judge
+from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.publish import PAGE
 from clusterspec.text import sentence
 
 
-def answer(
-    session_result: Ended, folder: Path, discovered: Survey, args: argparse.Namespace | None = None
-) -> Answer:
+def build_result(
+    session_result: SessionResult, folder: Path, discovered: Survey, args: argparse.Namespace | None = None
+) -> CommandResult:
     """Load the run saved in ``folder`` and format it as the command-line options request."""
     run = store.load(folder)
     run = replace(run, notes=(*run.notes, *map(sentence, discovered.notes)))
@@ -32,4 +32,4 @@ def answer(
         "remarks": discovered.notes,
         "unavailable": [asdict(workload) for workload in facts.facts(recorded_facts, Unhealthy)],
     }
-    return check_result.answer(args, run, judge(run), extra_keys, folder / PAGE)
+    return check_result.build_result(args, run, evaluate_run(run), extra_keys, folder / PAGE)

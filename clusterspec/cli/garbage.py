@@ -8,7 +8,7 @@ from collections.abc import Generator
 
 
 @contextlib.contextmanager
-def rarely_collected() -> Generator[None]:
+def reduce_collection() -> Generator[None]:
     """Raise the collection threshold, because nearly everything that is read stays in use until exit."""
     previous_threshold = gc.get_threshold()
     gc.set_threshold(1_000_000)

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 
 from clusterspec import paths, suites, userfiles
 from clusterspec.cli import parsing
-from clusterspec.cli.output import Answer, Failure, Status
+from clusterspec.cli.output import CommandResult, Failure, Status
 
 if TYPE_CHECKING:
     from clusterspec.discovery.draft import Draft
@@ -70,11 +70,11 @@ def add_sources(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--ssh", default="", metavar="USER@HOST", help="the VPS in front of the cluster")
 
 
-def drafted(args: argparse.Namespace, file: Path, kubeconfig_path: Path | None = None) -> Draft:
+def draft_inventory(args: argparse.Namespace, file: Path, kubeconfig_path: Path | None = None) -> Draft:
     """Draft the inventory that will be written to ``file``. Raises ``Problem`` and ``CannotObserve``."""
     from clusterspec.discovery.draft import Sources, draft
     from clusterspec.inventory import VantageSpec
-    from clusterspec.inventory.problem import Problem
+    from clusterspec.inventory.problem import UserError
     from clusterspec.probes.vantage import LocalVantage
     from clusterspec.provisioning import kubeconfig, vantages
 
@@ -82,16 +82,18 @@ def drafted(args: argparse.Namespace, file: Path, kubeconfig_path: Path | None =
         getattr(args, name, None) for name in ("repository", "talosconfig", "ssh")
     )
     if repository and not repository.is_dir():
-        raise Problem(f"{repository} is not a folder", "pass the checkout with --repository")
+        raise UserError(f"{repository} is not a folder", "pass the checkout with --repository")
     if talosconfig and not talosconfig.is_file():
-        raise Problem(
+        raise UserError(
             f"the talosconfig {talosconfig} does not exist", "pass an existing file with --talosconfig"
         )
     user, _, host = (ssh or "").rpartition("@")
-    vps = vantages.opened("vps", VantageSpec(kind="ssh", host=host, user=user or None)) if host else None
+    vps = (
+        vantages.open_vantage("vps", VantageSpec(kind="ssh", host=host, user=user or None)) if host else None
+    )
     sources = Sources(
         kubeconfig=kubeconfig_path or kubeconfig.find(args.kubeconfig, args.context).path,
-        workstation=LocalVantage(vantages.SPOKEN["workstation"]),
+        workstation=LocalVantage(vantages.DISPLAY_NAMES["workstation"]),
         path=file,
         repository=repository,
         talosconfig=talosconfig,
@@ -101,7 +103,7 @@ def drafted(args: argparse.Namespace, file: Path, kubeconfig_path: Path | None =
     return draft(sources)
 
 
-def remarks(draft: Draft) -> list[str]:
+def list_draft_notes(draft: Draft) -> list[str]:
     """List the parts of a draft that the user must review or complete."""
     return [
         f"{draft.found} keys found, of which {draft.guessed} are guesses or ties: look for “check this”",
@@ -123,32 +125,37 @@ def _suggest_addition(draft: Draft, file: Path) -> list[str]:
     import tomllib
 
     from clusterspec import text
-    from clusterspec.inventory.load import checked
+    from clusterspec.inventory.load import validate_document
     from clusterspec.preflight import additions
 
     if (
         draft.missing
-        or (addition := additions.best(checked(tomllib.loads(draft.text), file, destroyed=True))) is None
+        or (
+            addition := additions.find_best_addition(
+                validate_document(tomllib.loads(draft.text), file, destroyed=True)
+            )
+        )
+        is None
     ):
         return []
     reason, number = addition
-    return [f"the most useful addition would enable up to {text.counted(number, 'scenario')}: {reason}"]
+    return [f"the most useful addition would enable up to {text.pluralize(number, 'scenario')}: {reason}"]
 
 
-def _run_init(args: argparse.Namespace) -> Answer:
+def _run_init(args: argparse.Namespace) -> CommandResult:
     folder: Path = args.folder
     file: Path = args.inventory or folder / suites.INVENTORY
     if args.print:
-        draft = drafted(args, file)
-        print("\n".join([*remarks(draft), *_suggest_addition(draft, file)]), file=sys.stderr)
-        return Answer(
+        draft = draft_inventory(args, file)
+        print("\n".join([*list_draft_notes(draft), *_suggest_addition(draft, file)]), file=sys.stderr)
+        return CommandResult(
             draft.text, {"inventory": draft.text, "missing": draft.missing}, _get_exit_status(draft)
         )
     contents = _load_suite_templates(folder)
     existing, errors = _load_existing(file)
     draft, notes = _complete_if_reachable(args, existing, file) if existing else (None, [])
     updated = [file] if draft else []
-    draft = draft if _exists(file) else drafted(args, file)
+    draft = draft if _exists(file) else draft_inventory(args, file)
     contents = {file: draft.text if draft else "", **contents}
     written = [path for path, text in contents.items() if _create_file(path, text)]
     if existing and _ignore_credentials(existing, folder) and folder / _GITIGNORE not in written:
@@ -157,9 +164,9 @@ def _run_init(args: argparse.Namespace) -> Answer:
     verbs = dict.fromkeys(written, "wrote") | dict.fromkeys(updated, "completed")
     lines = [f"{verbs.get(path, 'kept ')}  {path}" for path in contents]
     lines += notes
-    lines += [*remarks(draft), *_suggest_addition(draft, file)] if draft else []
+    lines += [*list_draft_notes(draft), *_suggest_addition(draft, file)] if draft else []
     run_options = [] if file == Path(suites.INVENTORY) else [f"--inventory={file}"]
-    run_options += [] if suites.beside(file) == folder.absolute() else [f"--suite={folder}"]
+    run_options += [] if suites.find_inventory_suite(file) == folder.absolute() else [f"--suite={folder}"]
     if not suites.is_own(folder):
         lines.append(f'to do: add pytest_plugins = ["{suites.PLUGIN}"] to {folder / "conftest.py"}')
     if errors:
@@ -169,7 +176,7 @@ def _run_init(args: argparse.Namespace) -> Answer:
     data: dict[str, object] = {"written": written, "completed": updated, "kept": kept}
     data |= {"missing": draft.missing if draft else (), "inventory_errors": errors}
     data["unsupported"] = draft.unsupported if draft else ()
-    return Answer("\n".join(lines), data, _get_exit_status(draft))
+    return CommandResult("\n".join(lines), data, _get_exit_status(draft))
 
 
 def _load_existing(file: Path) -> tuple[Inventory | None, str]:
@@ -187,12 +194,12 @@ def _complete_if_reachable(
     args: argparse.Namespace, existing: Inventory, file: Path
 ) -> tuple[Draft | None, list[str]]:
     """Complete an inventory, and return notes for the user. The rest of the suite needs no cluster."""
-    from clusterspec.inventory.problem import Problem
+    from clusterspec.inventory.problem import UserError
     from clusterspec.probes.outcomes import CannotObserve
 
     try:
         draft, conflicts = _complete_inventory(args, existing, file)
-    except (Problem, CannotObserve) as error:
+    except (UserError, CannotObserve) as error:
         return None, [f"{file} was not completed: {error}"]
     return draft, [f"not added, because it conflicts with your settings: {key}" for key in conflicts]
 
@@ -204,20 +211,22 @@ def _complete_inventory(
     import tomllib
 
     from clusterspec.discovery import completion
-    from clusterspec.provisioning.credentials import access, directed
+    from clusterspec.provisioning.credentials import access, apply_kubeconfig_overrides
     from clusterspec.provisioning.private_ca import trust_ca
 
     if not completion.is_incomplete(existing):
         return None, []
     cluster = existing.cluster
-    source = access(directed(existing, args.kubeconfig, args.context))
+    source = access(apply_kubeconfig_overrides(existing, args.kubeconfig, args.context))
     other_file = args.kubeconfig and cluster.kubeconfig
     if cluster.context not in {None, source.context} or (
-        other_file and access(directed(existing, context=source.context)).destination != source.destination
+        other_file
+        and access(apply_kubeconfig_overrides(existing, context=source.context)).destination
+        != source.destination
     ):
         raise Failure(f"{file} names another cluster than --kubeconfig or --context", Status.REFUSED)
     with trust_ca(cluster.ca_file):
-        draft = drafted(args, file, source.path)
+        draft = draft_inventory(args, file, source.path)
     if cluster.identity not in {None, tomllib.loads(draft.text)["cluster"].get("identity")}:
         raise Failure(
             f"the context {source.context} does not match cluster.identity in {file}", Status.REFUSED

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, NoReturn
 
 from clusterspec import extras, paths
 from clusterspec.cli import lab_cache, lab_purge, lab_run, parsing
-from clusterspec.cli.output import Answer, Failure, Handler, Status
+from clusterspec.cli.output import CommandResult, Failure, Handler, Status
 
 if TYPE_CHECKING:
     from clusterspec.provisioning.lab.provider import LabProvider
@@ -45,7 +45,7 @@ def add(commands: parsing.Commands) -> None:
         "plan", "print the bootstrap units by layer, with dependencies and readiness checks", plan
     )
     parsing.command(
-        subcommands, "list", "list the labs on this machine, complete or not", labs, aliases=["labs"]
+        subcommands, "list", "list the labs on this machine, complete or not", list_labs, aliases=["labs"]
     )
     add_layers(
         add_lab_command("layers", "run ./bootstrap.sh or tofu in the lab's checkout of platform/", layers)
@@ -86,7 +86,7 @@ def add_image(parser: argparse.ArgumentParser) -> None:
     )
 
 
-def _provider(args: argparse.Namespace) -> LabProvider:
+def _create_provider(args: argparse.Namespace) -> LabProvider:
     if sys.platform != "linux":
         raise Failure("the lab needs Linux: it consists of network namespaces and cgroups")
     from clusterspec.inventory import load
@@ -96,37 +96,37 @@ def _provider(args: argparse.Namespace) -> LabProvider:
 
     # SIGTERM cleans up like Ctrl-C.
     signal.signal(signal.SIGTERM, _interrupt)
-    return LabProvider(load(lab_run.inventory_of(args)), Options(build="up", listener=Console()))
+    return LabProvider(load(lab_run.resolve_inventory(args)), Options(build="up", listener=Console()))
 
 
 def _interrupt(_signal: int, _frame: object) -> NoReturn:
     raise KeyboardInterrupt
 
 
-def up(args: argparse.Namespace) -> Answer:
+def up(args: argparse.Namespace) -> CommandResult:
     """Build the lab, or converge the running one."""
     extras.require("lab")
-    provider, started = _provider(args), time.monotonic()
+    provider, started = _create_provider(args), time.monotonic()
     from clusterspec.provisioning.lab import variants, watching
     from clusterspec.resources import baseline
-    from clusterspec.runner.options import find_own_tools
+    from clusterspec.runner.options import add_tools_to_path
 
     provider.check()
-    with watching.shown(provider) as details:
+    with watching.show_lab_progress(provider) as details:
         target = provider.build()
     if variants.standalone(provider.variants):
         seconds, workstation = time.monotonic() - started, provider.state / "workstation"
-        return Answer(
+        return CommandResult(
             f"the lab {provider.name} is up after {seconds:.1f} s\n"
             f"  draft its inventory:  {workstation} clusterspec init FOLDER\n"
             f"  run the scenarios:    {workstation} clusterspec run --inventory=FOLDER/inventory.toml\n"
             f"  details:              {details}",
             {"lab": provider.name, "seconds": seconds, "workstation": workstation},
         )
-    find_own_tools()
+    add_tools_to_path()
     baseline.accept_first(target, provider.attached_inventory)
     seconds = time.monotonic() - started
-    return Answer(
+    return CommandResult(
         f"the lab {provider.name} is up after {seconds:.1f} s\n"
         f"  attach to it:  --inventory={provider.attached_inventory}\n"
         "  use kubectl:   clusterspec lab shell workstation kubectl get nodes\n"
@@ -135,22 +135,22 @@ def up(args: argparse.Namespace) -> Answer:
     )
 
 
-def down(args: argparse.Namespace) -> Answer:
+def down(args: argparse.Namespace) -> CommandResult:
     """Remove the lab."""
-    provider, started = _provider(args), time.monotonic()
+    provider, started = _create_provider(args), time.monotonic()
     provider.destroy()
     seconds = time.monotonic() - started
-    return Answer(
+    return CommandResult(
         f"the lab {provider.name} was removed in {seconds:.1f} s\n  layer 00 remains in {provider.persistent}",
         {"lab": provider.name, "seconds": seconds, "persistent": provider.persistent},
     )
 
 
-def rehearse(args: argparse.Namespace) -> Answer:
+def rehearse(args: argparse.Namespace) -> CommandResult:
     """Destroy the running lab and build it again."""
-    provider, started = _provider(args), time.monotonic()
+    provider, started = _create_provider(args), time.monotonic()
     from clusterspec.resources import baseline
-    from clusterspec.runner.options import find_own_tools
+    from clusterspec.runner.options import add_tools_to_path
 
     def print_progress(text: str) -> None:
         print(text, file=sys.stderr, flush=True)
@@ -158,63 +158,63 @@ def rehearse(args: argparse.Namespace) -> Answer:
     provider.begin_rebuild(print_progress)
     print_progress("The lab is destroyed. The rehearsal builds it again by --resume.")
     target = provider.end_rebuild()
-    find_own_tools()
+    add_tools_to_path()
     # The accepted settings were destroyed with the lab.
     baseline.accept_first(target, provider.attached_inventory)
     seconds = time.monotonic() - started
-    return Answer(
+    return CommandResult(
         f"the lab {provider.name} was rebuilt in {seconds:.1f} s", {"lab": provider.name, "seconds": seconds}
     )
 
 
 def layers(args: argparse.Namespace) -> int:
     """Run a program in the lab's checkout; return its own exit status."""
-    return _provider(args).in_layers([args.program, *args.words])
+    return _create_provider(args).in_layers([args.program, *args.words])
 
 
-def kubeconfig(args: argparse.Namespace) -> Answer:
+def kubeconfig(args: argparse.Namespace) -> CommandResult:
     """Print the path of the administrator's kubeconfig."""
-    file = _provider(args).attach().kubeconfig
-    return Answer(str(file), {"kubeconfig": file})
+    file = _create_provider(args).attach().kubeconfig
+    return CommandResult(str(file), {"kubeconfig": file})
 
 
-def labs(_args: argparse.Namespace) -> Answer:
+def list_labs(_args: argparse.Namespace) -> CommandResult:
     """List the labs on this machine."""
     from clusterspec.provisioning.lab import machine, sweep
 
-    running_by_lab = {lab: len(machine.running(lab)) for lab in sweep.labs()}
-    return Answer(
+    running_by_lab = {lab: len(machine.list_running(lab)) for lab in sweep.labs()}
+    return CommandResult(
         "\n".join(f"{lab}: {number} machines running" for lab, number in running_by_lab.items()),
         {"labs": [{"lab": lab, "running": number} for lab, number in running_by_lab.items()]},
     )
 
 
-def inventory(args: argparse.Namespace) -> Answer:
+def inventory(args: argparse.Namespace) -> CommandResult:
     """Print the path of the lab's inventory, with its variants applied."""
-    file = lab_run.inventory_of(args)
-    return Answer(str(file), {"inventory": file})
+    file = lab_run.resolve_inventory(args)
+    return CommandResult(str(file), {"inventory": file})
 
 
-def plan(args: argparse.Namespace) -> Answer:
+def plan(args: argparse.Namespace) -> CommandResult:
     """Print the bootstrap units."""
     from clusterspec.inventory import load
-    from clusterspec.provisioning.graph import picture
+    from clusterspec.provisioning.graph import format_plan
     from clusterspec.provisioning.lab.units import discovery
 
-    units = discovery.discover(load(lab_run.inventory_of(args)).cluster.variants)
+    units = discovery.discover(load(lab_run.resolve_inventory(args)).cluster.variants)
     unit_data = [{"unit": unit.name, "layer": str(unit.layer), "needs": list(unit.needs)} for unit in units]
-    return Answer(picture(units), {"units": unit_data})
+    return CommandResult(format_plan(units), {"units": unit_data})
 
 
-def status(args: argparse.Namespace) -> Answer:
+def status(args: argparse.Namespace) -> CommandResult:
     """Show the machines and their services. The result is red unless all are up."""
-    provider = _provider(args)
+    provider = _create_provider(args)
     from clusterspec.provisioning.lab import machine, supervisor
 
     if not provider.is_begun():
         data = {"lab": provider.name, "complete": False, "machines": list[object]()}
-        return Answer(str(provider.not_running_error()), data, Status.RED)
-    lab, pids = provider.lab(), {process.host: process.pid for process in machine.running(provider.name)}
+        return CommandResult(str(provider.not_running_error()), data, Status.RED)
+    lab, pids = provider.lab(), {process.host: process.pid for process in machine.list_running(provider.name)}
     complete = bool(provider.generation())
     lines = [f"lab {provider.name}: {'complete' if complete else 'incomplete'}, {len(pids)} machines running"]
     machines: list[object] = []
@@ -235,13 +235,13 @@ def status(args: argparse.Namespace) -> Answer:
         )
     is_healthy = complete and len(pids) == len(lab.machines) and not lab.alive()
     data = {"lab": provider.name, "complete": complete, "machines": machines}
-    return Answer("\n".join(lines), data, Status.OK if is_healthy else Status.RED)
+    return CommandResult("\n".join(lines), data, Status.OK if is_healthy else Status.RED)
 
 
 def shell(args: argparse.Namespace) -> NoReturn:
     """Replace this process with a shell or a command on a lab host."""
-    provider = _provider(args)
-    from clusterspec.inventory.problem import Problem
+    provider = _create_provider(args)
+    from clusterspec.inventory.problem import UserError
     from clusterspec.provisioning.lab import machine, network
 
     lab = provider.lab()
@@ -249,11 +249,11 @@ def shell(args: argparse.Namespace) -> NoReturn:
         lab.topology.host(args.host)
     except KeyError:
         host_names = ", ".join(host.name for host in lab.topology.hosts)
-        raise Problem(f"the lab has no host {args.host!r}", f"use one of: {host_names}") from None
-    pids = {process.host: process.pid for process in machine.running(provider.name)}
+        raise UserError(f"the lab has no host {args.host!r}", f"use one of: {host_names}") from None
+    pids = {process.host: process.pid for process in machine.list_running(provider.name)}
     netns = network.NETNS / network.namespace(provider.name, args.host)
     if not netns.exists():
-        raise Problem(f"{args.host} is off", "start the lab: `clusterspec lab up`")
+        raise UserError(f"{args.host} is off", "start the lab: `clusterspec lab up`")
     command = args.words or ["/bin/sh", "-i"]
     # A machine has namespaces of every kind; the other hosts have only a network namespace.
     pid = pids.get(args.host)
@@ -268,7 +268,7 @@ def shell(args: argparse.Namespace) -> NoReturn:
     os.execvpe(nsenter[0], [*nsenter, *command], environment)  # noqa: S606 - the user asked for a shell
 
 
-def image(args: argparse.Namespace) -> Answer:
+def image(args: argparse.Namespace) -> CommandResult:
     """Build the OCI image of the suite, and push it."""
     from clusterspec.provisioning.image import build
     from clusterspec.provisioning.lab.artifacts.progress import Console
@@ -281,7 +281,7 @@ def image(args: argparse.Namespace) -> Answer:
     copy = ["skopeo", "copy", name, f"docker://{args.push}"]
     failed = args.push and subprocess.run(copy, check=False).returncode
     data = {"image": name, "digest": built_image.digest, "bytes": built_image.size}
-    return Answer(data=data, status=Status.RED if failed else Status.OK)
+    return CommandResult(data=data, status=Status.RED if failed else Status.OK)
 
 
 def bench(args: argparse.Namespace) -> int:

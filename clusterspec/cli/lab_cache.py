@@ -6,7 +6,7 @@ import argparse
 
 from clusterspec import extras
 from clusterspec.cli import parsing
-from clusterspec.cli.output import Answer, Failure
+from clusterspec.cli.output import CommandResult, Failure
 
 _HELP_DETAILS = """\
 To upgrade a Go module: change it in pins.toml and in the go.mod of its folder, put the hash of the new
@@ -31,7 +31,7 @@ def add(commands: parsing.Commands) -> None:
     parser.add_argument("--sha256", metavar="HASH", help="with --restore: the hash that the file must have")
 
 
-def _run_cache(args: argparse.Namespace) -> Answer:
+def _run_cache(args: argparse.Namespace) -> CommandResult:
     if args.sha256 is not None and not args.restore:
         raise Failure("--sha256 requires --restore")
     extras.require("lab")
@@ -43,19 +43,19 @@ def _run_cache(args: argparse.Namespace) -> Answer:
             {"name": row.name, "version": row.version, "cached": row.cached, "folder": row.entry}
             for row in rows
         ]
-        return Answer("\n".join(map(str, rows)), {"artifacts": artifacts})
+        return CommandResult("\n".join(map(str, rows)), {"artifacts": artifacts})
     if args.save:
         sha256 = build.save(args.save)
-        return Answer(f"{sha256}  {args.save}", {"file": args.save, "sha256": sha256})
+        return CommandResult(f"{sha256}  {args.save}", {"file": args.save, "sha256": sha256})
     if args.restore:
         names = build.restore(args.restore, args.sha256)
-        return Answer(f"restored: {', '.join(names)}", {"restored": names})
+        return CommandResult(f"restored: {', '.join(names)}", {"restored": names})
     if args.source:
-        folder = build.laid_out(args.source)
+        folder = build.prepare_source_folder(args.source)
     elif args.only:
-        with watching.shown(args.only) as progress:
-            folder = build.only(args.only, progress)
+        with watching.show_build_progress(args.only) as progress:
+            folder = build.build_artifact(args.only, progress)
     else:
-        with watching.shown() as progress:
+        with watching.show_build_progress() as progress:
             folder = build.ensure(progress).bin
-    return Answer(str(folder), {"folder": folder})
+    return CommandResult(str(folder), {"folder": folder})

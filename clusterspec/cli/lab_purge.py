@@ -7,7 +7,7 @@ import os
 import sys
 
 from clusterspec.cli import parsing
-from clusterspec.cli.output import Answer, Failure, Status
+from clusterspec.cli.output import CommandResult, Failure, Status
 
 
 def add(commands: parsing.Commands) -> None:
@@ -19,22 +19,22 @@ def add(commands: parsing.Commands) -> None:
     )
 
 
-def _run_purge(args: argparse.Namespace) -> Answer:
+def _run_purge(args: argparse.Namespace) -> CommandResult:
     if sys.platform != "linux" or os.geteuid() != 0:
         raise Failure("removing labs requires root on Linux\n  to do: run the command as root")
     from clusterspec.provisioning.lab import purge, sweep
-    from clusterspec.text import clean, listed
+    from clusterspec.text import clean, join_with_and
 
-    labs, folders, kept = sweep.labs(), purge.doomed(), purge.kept()
-    names = clean(listed([entry.name for entry in kept]))
+    labs, folders, kept = sweep.labs(), purge.paths_to_remove(), purge.paths_to_keep()
+    names = clean(join_with_and([entry.name for entry in kept]))
     kept_note = f"\nkept in {kept[0].parent}, which is not only a cache: {names}" if kept else ""
     lines = "".join(f"\n  {name}" for name in (*(f"the lab {lab}" for lab in labs), *folders))
     data = {"labs": labs, "folders": folders, "kept": kept}
     if not lines:
-        return Answer(f"this machine has no lab and no cache{kept_note}", data)
+        return CommandResult(f"this machine has no lab and no cache{kept_note}", data)
     if not args.yes:
-        return Answer(
+        return CommandResult(
             f"this would remove:{lines}{kept_note}\nto do: run it again with --yes", data, Status.REFUSED
         )
     purge.purge()
-    return Answer(f"removed:{lines}{kept_note}", data)
+    return CommandResult(f"removed:{lines}{kept_note}", data)

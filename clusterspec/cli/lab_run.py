@@ -10,9 +10,9 @@ from pathlib import Path
 
 from clusterspec import extras, paths
 from clusterspec.cli import parsing, run
-from clusterspec.cli.output import Answer, Status
+from clusterspec.cli.output import CommandResult, Status
 
-USUAL = "not disruptive and not destroys and not thorough"
+DEFAULT_MARKERS = "not disruptive and not destroys and not thorough"
 """The default marker expression: scenarios that test a single build within minutes."""
 _WORKERS = "auto"
 _HELP_DETAILS = """\
@@ -37,7 +37,7 @@ def add_inventory(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--variant", action="append", default=[], metavar="NAME", help=help_text)
 
 
-def inventory_of(args: argparse.Namespace) -> Path:
+def resolve_inventory(args: argparse.Namespace) -> Path:
     """Return the inventory file that ``--inventory`` and ``--variant`` select."""
     if not getattr(args, "variant", None):
         return args.inventory
@@ -46,24 +46,28 @@ def inventory_of(args: argparse.Namespace) -> Path:
     return composition.inventory(args.variant, args.inventory)
 
 
-def selection(args: argparse.Namespace) -> list[str]:
+def build_selection_options(args: argparse.Namespace) -> list[str]:
     """Return the pytest options that select the scenarios."""
     is_default = not (args.profile or args.marks or args.scenarios)
-    return [*(["-m", USUAL] if is_default else []), *run.selection(args), *(["--keep"] if args.keep else [])]
+    return [
+        *(["-m", DEFAULT_MARKERS] if is_default else []),
+        *run.build_selection_options(args),
+        *(["--keep"] if args.keep else []),
+    ]
 
 
-def _run_lab(args: argparse.Namespace) -> Answer | Status:
+def _run_lab(args: argparse.Namespace) -> CommandResult | Status:
     extras.require("lab")
     from clusterspec.cli import session
     from clusterspec.inventory import load
-    from clusterspec.inventory.problem import Problem
+    from clusterspec.inventory.problem import UserError
     from clusterspec.provisioning.lab import fixed, variants
     from clusterspec.provisioning.lab.artifacts import build
 
-    args.inventory = inventory_of(args)
+    args.inventory = resolve_inventory(args)
     inventory = load(args.inventory)
     if inventory.cluster.provider != "lab":
-        raise Problem(f"{args.inventory} does not describe a lab", "run it with `clusterspec run`")
+        raise UserError(f"{args.inventory} does not describe a lab", "run it with `clusterspec run`")
     fixed.check(inventory)
     # setup.sh checks this machine before installing anything, and prints its own errors.
     level = "minimal" if variants.find_subset(inventory.cluster.variants) else "lab"
@@ -73,5 +77,7 @@ def _run_lab(args: argparse.Namespace) -> Answer | Status:
     # Scenarios use kubectl, which this machine need not have. The bootstrap builds what the cache lacks.
     programs = build.programs(inventory.cluster.kubernetes_version, inventory.cluster.variants)
     os.environ["PATH"] += f"{os.pathsep}{programs}"
-    session_result = session.run(["--no-header", *session.options_of(args), *selection(args)])
+    session_result = session.run(
+        ["--no-header", *session.build_pytest_options(args), *build_selection_options(args)]
+    )
     return session_result.short_answer if args.short else session_result.answer

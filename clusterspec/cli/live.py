@@ -13,15 +13,15 @@ from pathlib import Path
 
 from clusterspec import health
 from clusterspec.cli import check_result, check_settings, checking
-from clusterspec.cli.output import Answer
-from clusterspec.cli.owner import Owner
+from clusterspec.cli.output import CommandResult
+from clusterspec.cli.owner import UserSettings
 from clusterspec.probes.cluster.list_cache import ListCache
 from clusterspec.provisioning import kubeconfig
 
 
-def answer(args: argparse.Namespace, owner: Owner) -> Answer:
+def check_cluster(args: argparse.Namespace, owner: UserSettings) -> CommandResult:
     """Check the objects of the kubeconfig's cluster and write the report."""
-    with checking.prepared(args, owner.ca_file) as (redactor, ca_bundle):
+    with checking.prepare_check(args, owner.ca_file) as (redactor, ca_bundle):
         access = kubeconfig.find(args.kubeconfig, args.context)
         with _show_progress(f"checking {access.cluster_name}"):
             check = checking.Check(args, owner, access, redactor, ca_bundle)
@@ -37,10 +37,10 @@ def answer(args: argparse.Namespace, owner: Owner) -> Answer:
     extra_keys = {
         "namespace": check.namespace or None,
         "remarks": check.remarks,
-        "settings": check_settings.of(args, check, snapshot, version),
+        "settings": check_settings.discover_settings(args, check, snapshot, version),
         "unavailable": _list_unavailable_workloads(args, snapshot),
     }
-    return check_result.answer(args, recorded.run, recorded.judged, extra_keys, recorded.page)
+    return check_result.build_result(args, recorded.run, recorded.judged, extra_keys, recorded.page)
 
 
 def _list_unavailable_workloads(
@@ -70,7 +70,7 @@ def _show_progress(description: str) -> Generator[None]:
         yield
 
 
-def with_network(args: argparse.Namespace, owner: Owner) -> Answer:
+def check_with_network(args: argparse.Namespace, owner: UserSettings) -> CommandResult:
     """Check hosts and alerts, discover an inventory, and run all read-only scenarios that apply.
 
     These steps share a cache, so each resource kind is listed only once.
@@ -79,15 +79,15 @@ def with_network(args: argparse.Namespace, owner: Owner) -> Answer:
 
     access = kubeconfig.find(args.kubeconfig, args.context)
     with (
-        checking.prepared(args, owner.ca_file) as (redactor, ca_bundle),
+        checking.prepare_check(args, owner.ca_file) as (redactor, ca_bundle),
         tempfile.TemporaryDirectory(prefix="clusterspec-check-") as folder,
         _show_progress(f"checking {access.cluster_name}"),
     ):
         check = checking.Check(args, owner, access, redactor, ca_bundle)
         snapshot, fingerprint = check.take_snapshot(ListCache)
         network_scenarios = (*check.check_websites(snapshot), check.check_alerts(snapshot))
-        handover = drafted.handover(check, snapshot, fingerprint, network_scenarios)
-        draft = drafted.Drafted.discover(check, Path(folder))
+        handover = drafted.build_handover(check, snapshot, fingerprint, network_scenarios)
+        draft = drafted.TemporaryInventory.discover(check, Path(folder))
         selection = ("-m", "health") if draft.found.namespace else ("-m", "readonly", "--without-refresh")
         session_result = drafted.run_quietly([*selection, *draft.options(args)], [handover])
-    return findings.answer(session_result, session_result.folder or check.out, draft.found, args)
+    return findings.build_result(session_result, session_result.folder or check.out, draft.found, args)

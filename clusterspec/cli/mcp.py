@@ -7,7 +7,7 @@ from pathlib import Path
 
 from clusterspec import extras, paths
 from clusterspec.cli import check, parsing
-from clusterspec.cli.output import Answer, Failure
+from clusterspec.cli.output import CommandResult, Failure
 from clusterspec.suites import INVENTORY
 
 _SKILL = paths.DEPLOY / "skills/clusterspec/SKILL.md"
@@ -37,15 +37,15 @@ def add(commands: parsing.Commands) -> None:
     parser.add_argument(
         "--network", action="store_true", help="let check and verify also request the websites"
     )
-    check.add_authorities(parser)
+    check.add_ca_file(parser)
     parser.add_argument("--skill", action="store_true", help="print the skill file instead")
     parser.set_defaults(optional_node=[], operators=[], disable=[], strict=False)
 
 
-def _run_mcp(args: argparse.Namespace) -> Answer:
+def _run_mcp(args: argparse.Namespace) -> CommandResult:
     if args.skill:
         skill = _SKILL.read_text(encoding="utf-8")
-        return Answer(skill, {"skill": skill})
+        return CommandResult(skill, {"skill": skill})
     extras.require("mcp")
     if args.output == "json":
         raise Failure("standard output is reserved for MCP: leave out --output")
@@ -57,9 +57,9 @@ def _run_mcp(args: argparse.Namespace) -> Answer:
     from clusterspec.cli import mcp_server, mcp_tools, owner
     from clusterspec.provisioning import kubeconfig
 
-    has_settings = owner.of(args, folder / INVENTORY) != owner.Owner()
+    has_settings = owner.load_settings(args, folder / INVENTORY) != owner.UserSettings()
     mcp_server.serve(
-        mcp_tools.Setting(
+        mcp_tools.ServerConfig(
             kubeconfig.find(args.kubeconfig, args.context),
             folder,
             (args.run_dir or paths.runs(folder)).absolute(),
@@ -68,4 +68,4 @@ def _run_mcp(args: argparse.Namespace) -> Answer:
             authorities=args.ca_file and args.ca_file.absolute(),
         )
     )
-    return Answer()
+    return CommandResult()

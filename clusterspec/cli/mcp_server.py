@@ -21,7 +21,7 @@ from mcp.server.stdio import stdio_server
 from pydantic import ValidationError
 
 from clusterspec import paths, suites, text
-from clusterspec.cli.mcp_tools import TOOLS, Command, Schema, Setting, Tool
+from clusterspec.cli.mcp_tools import TOOLS, Command, Schema, ServerConfig, Tool
 from clusterspec.cli.output import Status
 
 NOTICE = (
@@ -41,12 +41,12 @@ class _ProcessResult(NamedTuple):
     errors: str
 
 
-def serve(setting: Setting) -> None:
+def serve(setting: ServerConfig) -> None:
     """Serve requests on standard input and output until the client closes them."""
     anyio.run(_serve, setting)
 
 
-async def _serve(setting: Setting) -> None:
+async def _serve(setting: ServerConfig) -> None:
     async def list_tools(*_: object) -> types.ListToolsResult:
         return types.ListToolsResult(
             tools=[_describe_tool(name, tool, setting) for name, tool in TOOLS.items()]
@@ -65,7 +65,7 @@ async def _serve(setting: Setting) -> None:
         await server.run(requests, responses, server.create_initialization_options())
 
 
-def _describe_tool(name: str, tool: type[Tool], setting: Setting) -> types.Tool:
+def _describe_tool(name: str, tool: type[Tool], setting: ServerConfig) -> types.Tool:
     arguments = {
         key: value for key, value in tool.model_json_schema().items() if key not in {"title", "description"}
     }
@@ -91,13 +91,13 @@ def _build_output_schema(evidence_schema: Schema | None) -> Schema:
 
 
 async def _call_tool(
-    setting: Setting,
+    setting: ServerConfig,
     semaphore: anyio.Semaphore,
     context: ServerRequestContext[Any],
     call: types.CallToolRequestParams,
 ) -> types.CallToolResult:
     if call.name not in TOOLS:
-        return _build_error(f"there is no such tool; the tools are {text.listed([*TOOLS])}")
+        return _build_error(f"there is no such tool; the tools are {text.join_with_and([*TOOLS])}")
     try:
         tool = TOOLS[call.name].model_validate(call.arguments or {})
     except ValidationError as error:

@@ -32,7 +32,7 @@ _OBJECTS: Schema = {"type": "array", "items": {"type": "object"}}
 
 
 @dataclass(frozen=True, slots=True)
-class Setting:
+class ServerConfig:
     """The server's startup options. ``folder`` is the checkout, and ``out`` holds the saved runs."""
 
     access: kubeconfig.Kubeconfig
@@ -44,7 +44,7 @@ class Setting:
 
     def cluster(self) -> list[str]:
         """Return the options that select the original cluster, even if the kubeconfig has since changed."""
-        renewed = kubeconfig.of(self.access.path)
+        renewed = kubeconfig.load_context(self.access.path)
         return [f"--kubeconfig={renewed.path}", *_format_option("accepted", self.accepted)]
 
     def websites(self, option: str) -> list[str]:
@@ -53,7 +53,7 @@ class Setting:
 
     def empty_folder(self) -> Path:
         """Return an empty working directory, because an inventory or suite in it could run programs."""
-        ignoring.make(self.out)
+        ignoring.create_ignored_folder(self.out)
         (self.out / "empty").mkdir(parents=True, exist_ok=True)
         return self.out / "empty"
 
@@ -71,7 +71,7 @@ class Tool(BaseModel):
     model_config = ConfigDict(extra="forbid", strict=True, frozen=True)
 
     @abstractmethod
-    def command(self, setting: Setting) -> Command:
+    def command(self, setting: ServerConfig) -> Command:
         """Build the command that handles the call."""
 
     @classmethod
@@ -88,7 +88,7 @@ class Check(Tool):
 
     namespace: _Namespace = ""
 
-    def command(self, setting: Setting) -> Command:
+    def command(self, setting: ServerConfig) -> Command:
         """Build the command. A bare --network is avoided because it would run scenarios."""
         options = *_format_option("namespace", self.namespace), *setting.websites("--network=websites")
         return Command(
@@ -120,7 +120,7 @@ class Verify(Tool):
         default=600, ge=1, le=_MAX_SECONDS, description="How long to wait for the cluster to settle."
     )
 
-    def command(self, setting: Setting) -> Command:
+    def command(self, setting: ServerConfig) -> Command:
         """Build the command without an inventory, whose scenarios would create objects."""
         in_git = any((folder / ".git").exists() for folder in (setting.folder, *setting.folder.parents))
         options = (
@@ -161,7 +161,7 @@ class Backups(Tool):
 
     namespace: _Namespace = ""
 
-    def command(self, setting: Setting) -> Command:
+    def command(self, setting: ServerConfig) -> Command:
         """Build the command, which only lists backups and restores nothing."""
         options = f"--run-dir={setting.out}", *_format_option("namespace", self.namespace)
         return Command(["backups", "--output=json", *setting.cluster(), *options], setting.folder)
@@ -184,7 +184,7 @@ class NextNode(Tool):
         default=0, ge=0, le=_MAX_SECONDS, description="Retry for up to this many seconds until it is safe."
     )
 
-    def command(self, setting: Setting) -> Command:
+    def command(self, setting: ServerConfig) -> Command:
         """Build the command, which only checks and drains nothing."""
         wait_option = _format_option("wait", f"{self.wait_seconds}s" if self.wait_seconds else None)
         return Command(["next-node", "--output=json", *setting.cluster(), *wait_option], setting.folder)
@@ -206,7 +206,7 @@ class Explain(Tool):
         description="A reason or scenario id, such as CrashLoopBackOff.",
     )
 
-    def command(self, setting: Setting) -> Command:
+    def command(self, setting: ServerConfig) -> Command:
         """Build the command. The name cannot start with a dash, so it is never parsed as an option."""
         return Command(["explain", self.name], setting.empty_folder())
 

@@ -10,10 +10,10 @@ from dataclasses import asdict, dataclass, replace
 from typing import TYPE_CHECKING, Literal, NamedTuple
 
 from clusterspec.cli import parsing
-from clusterspec.cli.output import Answer, Status
+from clusterspec.cli.output import CommandResult, Status
 
 if TYPE_CHECKING:
-    from clusterspec.cli.owner import Owner
+    from clusterspec.cli.owner import UserSettings
     from clusterspec.findings.finding import Finding
     from clusterspec.findings.rule import Check
     from clusterspec.health.snapshot import Snapshot
@@ -57,7 +57,7 @@ def add(commands: parsing.Commands) -> None:
     )
     parser.add_argument(
         "--wait",
-        type=parsing.seconds,
+        type=parsing.parse_seconds,
         default=0,
         metavar="TIME",
         help="retry for up to this long until it is safe, such as 90s or 20m",
@@ -81,16 +81,16 @@ def add(commands: parsing.Commands) -> None:
     parser.set_defaults(operators=[], strict=False)
 
 
-def _run_next_node(args: argparse.Namespace) -> Answer:
+def _run_next_node(args: argparse.Namespace) -> CommandResult:
     from clusterspec.cli import owner
     from clusterspec.probes.cluster.kubeapi import Api
     from clusterspec.probes.vantage import LocalVantage
     from clusterspec.provisioning import kubeconfig, vantages
 
-    settings = owner.of(args)
+    settings = owner.load_settings(args)
     access = kubeconfig.find(args.kubeconfig, args.context)
     results, notes = _wait_until_safe(
-        Api(access.path, LocalVantage(vantages.SPOKEN["workstation"])), settings, args.wait
+        Api(access.path, LocalVantage(vantages.DISPLAY_NAMES["workstation"])), settings, args.wait
     )
     status = _get_exit_status(results)
     remarks = [*notes, _LIMITS]
@@ -102,10 +102,10 @@ def _run_next_node(args: argparse.Namespace) -> Answer:
         for result in results
     ]
     document = {"cluster": access.cluster_name, "scenarios": scenarios, "remarks": remarks}
-    return Answer("\n".join(_format_results(access.cluster_name, results, remarks)), document, status)
+    return CommandResult("\n".join(_format_results(access.cluster_name, results, remarks)), document, status)
 
 
-def _wait_until_safe(api: Api, settings: Owner, seconds: float) -> _Poll:
+def _wait_until_safe(api: Api, settings: UserSettings, seconds: float) -> _Poll:
     """Poll until a drain is safe, and return the last poll. The API may be down while a node restarts."""
     from clusterspec.probes.waiting import NeverHappened, Timeouts, eventually
 
@@ -124,7 +124,7 @@ def _wait_until_safe(api: Api, settings: Owner, seconds: float) -> _Poll:
     return polls[-1]
 
 
-def _poll_cluster(api: Api, settings: Owner) -> _Poll:
+def _poll_cluster(api: Api, settings: UserSettings) -> _Poll:
     from clusterspec import health
     from clusterspec.health.nodes.next_node import ANALYZERS
     from clusterspec.health.settings import unmatched
@@ -137,15 +137,15 @@ def _poll_cluster(api: Api, settings: Owner) -> _Poll:
     )
 
 
-def _evaluate_check(snapshot: Snapshot, check: Check, settings: Owner) -> _Result:
+def _evaluate_check(snapshot: Snapshot, check: Check, settings: UserSettings) -> _Result:
     from datetime import UTC, datetime
 
     from clusterspec import health
     from clusterspec.health.scenarios import coverage
     from clusterspec.health.scenarios.definitions import scenario_of
 
-    scenario, check_coverage = scenario_of(check), coverage.of(snapshot, check)
-    problems = health.judge(snapshot, check, settings.accepted, datetime.now(UTC).date()).open
+    scenario, check_coverage = scenario_of(check), coverage.measure_coverage(snapshot, check)
+    problems = health.evaluate_scenario(snapshot, check, settings.accepted, datetime.now(UTC).date()).open
     if problems:
         return _Result(scenario.id, scenario.title, "fail", "", problems)
     # A kind that could not be listed may hide a PodDisruptionBudget or a running backup.
@@ -173,11 +173,13 @@ def _format_results(cluster: str, results: Sequence[_Result], remarks: Sequence[
         columns.Row((result.verdict, f"{result.name}{result.why and f': {result.why}'}"))
         for result in results
     ]
-    return console.joined(
+    return console.join_blocks(
         (
             style.headline(cluster, f"{safety} to drain the next node", status.colour),
             columns.lines((verdict, columns.Column()), rows, style),
-            console.of_findings((problem for result in results for problem in result.problems), (), style),
+            console.format_findings(
+                (problem for result in results for problem in result.problems), (), style
+            ),
             style.notes(remarks),
         )
     )

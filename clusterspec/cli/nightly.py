@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 
 from clusterspec import suites
 from clusterspec.cli import parsing, run
-from clusterspec.cli.output import Answer, Failure, Status
+from clusterspec.cli.output import CommandResult, Failure, Status
 from clusterspec.nightly.profiles import PROFILES
 
 if TYPE_CHECKING:
@@ -164,34 +164,34 @@ def _find_suite(args: argparse.Namespace, file: Path) -> Path | None:
     """Find the user's own suite, in the same way as `clusterspec run`."""
     if args.suite and not suites.is_own(args.suite):
         raise Failure(f"--suite: {args.suite} has no conftest.py that names {suites.PLUGIN}")
-    return next((suite.root for suite in suites.found(args.suite, file) if suite.own), None)
+    return next((suite.root for suite in suites.find_suites(args.suite, file) if suite.own), None)
 
 
-def _run_nightly(args: argparse.Namespace) -> Answer:
+def _run_nightly(args: argparse.Namespace) -> CommandResult:
     from clusterspec import extras, paths
 
     extras.require("nightly")
     from clusterspec.inventory import load
     from clusterspec.nightly import command, own_pins
-    from clusterspec.nightly.order import Order, with_fixed_context
+    from clusterspec.nightly.order import NightlyConfig, with_fixed_context
     from clusterspec.provisioning.credentials import refuse_outside_its_lab
     from clusterspec.provisioning.private_ca import trust_ca
     from clusterspec.provisioning.provider import Options, provider_for
     from clusterspec.reports import ignoring
 
     try:
-        index = command.shard(args.shard) if args.shard else None
-        file, shard, runs_dir = command.chosen(
+        index = command.parse_shard(args.shard) if args.shard else None
+        file, shard, runs_dir = command.select_inventory(
             args.inventory or [_default_inventory()], index, args.run_dir or paths.runs(Path.cwd())
         )
     except ValueError as error:
         raise Failure(str(error)) from None
-    command.prepare()
+    command.prepare_process()
     original_inventory = load(file)
     inventory = with_fixed_context(original_inventory, args.context)
     refuse_outside_its_lab(inventory)
     provider = provider_for(inventory, Options())
-    config = Order(
+    config = NightlyConfig(
         inventory=inventory,
         file=file.absolute(),
         tier=args.profile,
@@ -205,17 +205,17 @@ def _run_nightly(args: argparse.Namespace) -> Answer:
     )
     with trust_ca(inventory.cluster.ca_file):
         if not args.test_channels:
-            ignoring.make(config.out)
+            ignoring.create_ignored_folder(config.out)
         if args.gate:
             from clusterspec.verify import gate
 
-            result = gate.run(own_pins.used(config, making=False), args.gate)
+            result = gate.run(own_pins.configure_pins(config, making=False), args.gate)
         else:
             result = command.run(config, test=args.test_channels, first=args.first_heartbeat)
-    return Answer(data=result.data, status=result.status)
+    return CommandResult(data=result.data, status=result.status)
 
 
-def _install_schedule(args: argparse.Namespace) -> Answer:
+def _install_schedule(args: argparse.Namespace) -> CommandResult:
     from clusterspec import extras
 
     extras.require("nightly")
@@ -241,13 +241,13 @@ def _install_schedule(args: argparse.Namespace) -> Answer:
     if args.write_to:
         written = _write_files(schedule.files(), args.write_to)
         lines = [*(f"wrote {file}" for file in written), *schedule.by_hand(), plan.advice]
-        return Answer("\n".join(lines), {"installed": False, "files": written})
+        return CommandResult("\n".join(lines), {"installed": False, "files": written})
     try:
         for step in steps:
             print(step, flush=True)
     except NoHeartbeat as error:
         raise Failure(str(error), Status.RED) from None
-    return Answer(plan.advice, {"installed": True, "scheduler": args.scheduler})
+    return CommandResult(plan.advice, {"installed": True, "scheduler": args.scheduler})
 
 
 def _build_plan(args: argparse.Namespace) -> Plan:
@@ -258,7 +258,7 @@ def _build_plan(args: argparse.Namespace) -> Plan:
 
     file = Path(os.path.normpath((args.inventory or _default_inventory()).absolute()))
     if args.scheduler == "systemd":
-        systemd.take_home_of_owner(file)
+        systemd.use_owner_home(file)
     original_inventory = load(file)
     inventory = with_fixed_context(original_inventory, args.context)
     name = args.name or (file.stem if file.parent == systemd.CONFIGURATION else inventory.cluster.name)

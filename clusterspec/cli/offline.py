@@ -11,37 +11,37 @@ from pathlib import Path
 
 from clusterspec import health, paths, text
 from clusterspec.cli import check_result, parsing
-from clusterspec.cli.output import Answer, Failure
+from clusterspec.cli.output import CommandResult, Failure
 from clusterspec.health.scenarios import coverage
 from clusterspec.health.settings.acceptance import Acceptance
 from clusterspec.health.settings.expectations import Expectations
 from clusterspec.reports import ignoring, store
-from clusterspec.reports.judge import Judged, judge
+from clusterspec.reports.judge import RunEvaluation, evaluate_run
 from clusterspec.reports.model import Run
 
 
-def answer(
+def check_snapshot(
     file: Path,
     namespace: str,
     accepted: Sequence[Acceptance],
     expectations: Expectations | None = None,
     args: argparse.Namespace | None = None,
-) -> Answer:
+) -> CommandResult:
     """Check the objects in a file, limited to ``namespace`` if it is set.
 
     The command-line options select the output format and the folder of saved runs.
     """
-    started, is_example = time.monotonic(), parsing.recording(file) != file
+    started, is_example = time.monotonic(), parsing.resolve_snapshot(file) != file
     try:
-        snapshot = health.load(parsing.recording(file)).with_expectations(expectations or Expectations())
+        snapshot = health.load(parsing.resolve_snapshot(file)).with_expectations(
+            expectations or Expectations()
+        )
         if namespace and all(ref.namespace != namespace for ref in snapshot.objects):
             raise Failure(f"{file} has no object in the namespace {namespace}")
         snapshot.namespace = namespace or snapshot.namespace
         name = "standard input" if str(file) == "-" else file.name
-        title = (
-            f"{name} ({text.counted(len(snapshot.objects), 'object')} of {snapshot.taken:%Y-%m-%d %H:%M %Z})"
-        )
-        run = check_result.record(
+        title = f"{name} ({text.pluralize(len(snapshot.objects), 'object')} of {snapshot.taken:%Y-%m-%d %H:%M %Z})"
+        run = check_result.evaluate_snapshot(
             snapshot, accepted, Run(store.new_run_id(), title, "", text.timestamp(snapshot.taken))
         )
     except health.Unreadable as error:
@@ -64,21 +64,21 @@ def answer(
     }
     runs_dir = getattr(args, "run_dir", None) or (_prepare_example_folder() if is_example else None)
     if runs_dir is None:
-        return check_result.answer(args, run, judge(run), extra_keys)
+        return check_result.build_result(args, run, evaluate_run(run), extra_keys)
     command = shlex.join(["clusterspec", *getattr(args, "typed", ())])
     run = replace(check_result.with_applications(run, snapshot), cluster=name, command=command)
     run, judged, page = _save_run(replace(run, seconds=time.monotonic() - started), runs_dir.absolute())
-    return check_result.answer(args, replace(run, cluster=title), judged, extra_keys, page)
+    return check_result.build_result(args, replace(run, cluster=title), judged, extra_keys, page)
 
 
 def _prepare_example_folder() -> Path:
     """Return a separate folder for the example, so that it never becomes the user's newest run."""
     runs = paths.runs(Path.cwd())
-    ignoring.make(runs)
+    ignoring.create_ignored_folder(runs)
     return runs / parsing.EXAMPLE
 
 
-def _save_run(run: Run, runs_dir: Path) -> tuple[Run, Judged, Path | None]:
+def _save_run(run: Run, runs_dir: Path) -> tuple[Run, RunEvaluation, Path | None]:
     """Save a run. Return the recorded run, its verdict, and its HTML report if that could be written."""
     from clusterspec.reports.publish import PAGE
     from clusterspec.reports.recorder import Recorder

@@ -41,7 +41,7 @@ MEANINGS = {
 
 
 @dataclass(frozen=True, slots=True)
-class Answer:
+class CommandResult:
     """A command's result. ``text`` is printed by default; ``--output json`` prints ``data`` and the status."""
 
     text: str = ""
@@ -62,25 +62,25 @@ class Failure(Exception):
 Handler = Callable[[argparse.Namespace], "Answer | int"]
 
 
-def table() -> str:
+def format_exit_statuses() -> str:
     """Format the exit statuses for ``--help``."""
     return "\n".join(["exit status:", *(f"  {status:<4d} {text}" for status, text in MEANINGS.items())])
 
 
-def answered(handler: Handler, args: argparse.Namespace) -> int:
+def run_handler(handler: Handler, args: argparse.Namespace) -> int:
     """Run a command, print its result or error, and return the exit status."""
-    return int(printed(handler, args).status)
+    return int(run_and_print(handler, args).status)
 
 
-def printed(handler: Handler, args: argparse.Namespace) -> Answer:
+def run_and_print(handler: Handler, args: argparse.Namespace) -> CommandResult:
     """Run a command, print its result or error, and return the result."""
     as_json = getattr(args, "output", "") == "json" or getattr(args, "short", False)
-    answer = Answer(status=Status.INTERRUPTED)  # used if the pipe breaks early
+    answer = CommandResult(status=Status.INTERRUPTED)  # used if the pipe breaks early
     try:
         with _output_to_stderr() if as_json else contextlib.nullcontext():
             answer = _call_handler(handler, args)
         if as_json:
-            print(document(answer))
+            print(format_json(answer))
         elif answer.text:
             print(answer.text.removesuffix("\n"))
         sys.stdout.flush()
@@ -90,7 +90,7 @@ def printed(handler: Handler, args: argparse.Namespace) -> Answer:
     return answer
 
 
-def document(answer: Answer) -> str:
+def format_json(answer: CommandResult) -> str:
     """Format a result as one JSON object."""
     data = {**answer.data, "exit_status": int(answer.status)}
     if answer.compact:
@@ -98,7 +98,7 @@ def document(answer: Answer) -> str:
     return json.dumps(data, indent=1, default=str)
 
 
-def _call_handler(handler: Handler, args: argparse.Namespace) -> Answer:
+def _call_handler(handler: Handler, args: argparse.Namespace) -> CommandResult:
     try:
         handler_result = handler(args)
     except BrokenPipeError:
@@ -113,12 +113,14 @@ def _call_handler(handler: Handler, args: argparse.Namespace) -> Answer:
         if (status := _get_error_status(error)) is None:
             raise
         return _report_error("error", _format_error(error), status)
-    return handler_result if isinstance(handler_result, Answer) else Answer(status=handler_result)
+    return (
+        handler_result if isinstance(handler_result, CommandResult) else CommandResult(status=handler_result)
+    )
 
 
-def _report_error(label: str, message: str, status: Status) -> Answer:
+def _report_error(label: str, message: str, status: Status) -> CommandResult:
     print(f"{label}: {message}" if message else label, file=sys.stderr)
-    return Answer(data={"error": message or label}, status=status)
+    return CommandResult(data={"error": message or label}, status=status)
 
 
 def _format_error(error: Exception) -> str:
@@ -131,20 +133,20 @@ def _get_error_status(error: Exception) -> Status | None:
     """Return the exit status for a user-facing error, or None for a bug, which should show its traceback."""
     if isinstance(error, Failure):
         return error.status
-    from clusterspec.inventory.problem import Problem, Refusal
+    from clusterspec.inventory.problem import Refusal, UserError
     from clusterspec.probes.cluster.labs import OutsideTheLab
     from clusterspec.probes.outcomes import CannotObserve
 
     if isinstance(error, Refusal | OutsideTheLab):
         return Status.REFUSED
     if isinstance(error, CannotObserve) or (
-        isinstance(error, Problem) and isinstance(error.__cause__, CannotObserve)
+        isinstance(error, UserError) and isinstance(error.__cause__, CannotObserve)
     ):
         return Status.UNKNOWN
     # A wait timed out, or a bootstrap unit did not become ready (such errors carry a log).
-    if isinstance(error, AssertionError) or (isinstance(error, Problem) and hasattr(error, "log")):
+    if isinstance(error, AssertionError) or (isinstance(error, UserError) and hasattr(error, "log")):
         return Status.RED
-    return Status.USAGE if isinstance(error, Problem | OSError) else None
+    return Status.USAGE if isinstance(error, UserError | OSError) else None
 
 
 @contextlib.contextmanager

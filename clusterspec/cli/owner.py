@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
 
 @dataclass(frozen=True, slots=True)
-class Owner:
+class UserSettings:
     """The user's accepted findings, rule settings and CA file."""
 
     accepted: tuple[Accepted, ...] = ()
@@ -30,7 +30,7 @@ class Owner:
     ca_file: Path | None = None
 
 
-def of(args: argparse.Namespace, inventory: Path = Path(INVENTORY)) -> Owner:
+def load_settings(args: argparse.Namespace, inventory: Path = Path(INVENTORY)) -> UserSettings:
     """Load and validate the settings. ``inventory`` is read if it exists and ``--accepted`` is not set.
 
     Raises ``Failure``, or the file's validation errors.
@@ -45,7 +45,7 @@ def of(args: argparse.Namespace, inventory: Path = Path(INVENTORY)) -> Owner:
                 *map(optional_nodes.validate, args.optional_node),
             ),
             operator_files=(*file_expectations.operator_files, *args.operators),
-            disabled=file_expectations.disabled | known_reasons(args.disable),
+            disabled=file_expectations.disabled | parse_disabled_rules(args.disable),
             strict=args.strict,
         )
         descriptions.load(expectations.operator_files)
@@ -54,28 +54,28 @@ def of(args: argparse.Namespace, inventory: Path = Path(INVENTORY)) -> Owner:
     return replace(from_file, expectations=expectations)
 
 
-def known_reasons(options: Iterable[str]) -> frozenset[str]:
+def parse_disabled_rules(options: Iterable[str]) -> frozenset[str]:
     """Parse the ``--disable`` values, each of which may list several rules. Raises ``Failure`` if unknown."""
     reasons = [reason for option in options for reason in option.replace(",", " ").split()]
     for reason in reasons:
         if not is_known(reason):
-            suggestion = parsing.meant(reason, catalogue.reasons())
+            suggestion = parsing.suggest_similar(reason, catalogue.reasons())
             raise Failure(
                 f"no rule is called {reason}{suggestion or '; `clusterspec check --rules` lists them'}"
             )
     return frozenset(reasons)
 
 
-def _load_file(explicit_file: Path | None, inventory_file: Path) -> Owner:
+def _load_file(explicit_file: Path | None, inventory_file: Path) -> UserSettings:
     file = explicit_file or inventory_file
     if explicit_file is None and not file.is_file():
-        return Owner()
+        return UserSettings()
     from clusterspec.inventory.expectations import KEYS, expectations_of
-    from clusterspec.inventory.load import for_check
+    from clusterspec.inventory.load import load_for_check
 
-    inventory = for_check(file)
-    settings = Owner(inventory.accepted, expectations_of(inventory.cluster), inventory.cluster.ca_file)
-    if explicit_file and settings == Owner():
+    inventory = load_for_check(file)
+    settings = UserSettings(inventory.accepted, expectations_of(inventory.cluster), inventory.cluster.ca_file)
+    if explicit_file and settings == UserSettings():
         raise Failure(
             f"{explicit_file} has no table [[accepted]], and none of these keys of [cluster]: {', '.join(KEYS)}"
         )

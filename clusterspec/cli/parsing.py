@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, NoReturn, TypeAlias
 
 from clusterspec import durations, paths
-from clusterspec.cli.output import Answer, Handler, Status, document
+from clusterspec.cli.output import CommandResult, Handler, Status, format_json
 from clusterspec.suites import INVENTORY, names
 
 if TYPE_CHECKING:
@@ -35,12 +35,12 @@ def path(text: str) -> Path:
         raise argparse.ArgumentTypeError(f"there is no home folder for {text.partition('/')[0]}") from None
 
 
-def recording(file: Path) -> Path:
+def resolve_snapshot(file: Path) -> Path:
     """Resolve the value of ``--snapshot`` to a file."""
     return paths.EXAMPLE if str(file) == EXAMPLE and not file.exists() else file
 
 
-def seconds(text: str) -> float:
+def parse_seconds(text: str) -> float:
     """Parse a duration argument into seconds."""
     duration = durations.parse(text)
     if duration is None or duration > _MAX_SECONDS:
@@ -129,7 +129,7 @@ class Parser(argparse.ArgumentParser):
             if words[0].partition("=")[0] in self._option_string_actions:
                 self.parse_args(words)  # prints the help, or the like, and exits
             self._reject_argument(words[0])
-        self.error(f"there is no command {words[0]}{meant(words[0], self.subcommands)}")
+        self.error(f"there is no command {words[0]}{suggest_similar(words[0], self.subcommands)}")
 
     def _parse_options(self, words: list[str]) -> argparse.Namespace:
         separator = words.index("--") if self.passes and "--" in words else len(words)
@@ -149,23 +149,23 @@ class Parser(argparse.ArgumentParser):
         visible_options = [
             text for text, action in self._option_string_actions.items() if action.help != argparse.SUPPRESS
         ]
-        self.error(f"there is no option {name}{meant(name, visible_options) or hint}")
+        self.error(f"there is no option {name}{suggest_similar(name, visible_options) or hint}")
 
     def _check_value(self, action: argparse.Action, value: Any) -> None:
         if action.choices is not None and value not in action.choices:
             allowed = [str(choice) for choice in action.choices]
             raise argparse.ArgumentError(
-                action, f"{value} is not one of {', '.join(allowed)}{meant(str(value), allowed)}"
+                action, f"{value} is not one of {', '.join(allowed)}{suggest_similar(str(value), allowed)}"
             )
 
     def error(self, message: str) -> NoReturn:
         """Print the error without the usage, which would hide it."""
         if self._as_json:
-            print(document(Answer(data={"error": message}, status=Status.USAGE)))
+            print(format_json(CommandResult(data={"error": message}, status=Status.USAGE)))
         self.exit(Status.USAGE, f"error: {message}\n  see: {self.prog} --help\n")
 
 
-def meant(word: str, known: Iterable[str]) -> str:
+def suggest_similar(word: str, known: Iterable[str]) -> str:
     """Return a "; did you mean …?" suffix for an unknown word, or "" if nothing is similar."""
     words = list(known)
     matches = difflib.get_close_matches(word, words, n=3, cutoff=0.7)
@@ -244,9 +244,9 @@ def add_checkout(parser: argparse.ArgumentParser) -> None:
 
 def _complete_contexts(parsed_args: argparse.Namespace, **_: object) -> list[str]:
     """Return the contexts of the kubeconfig for completion; none if it cannot be read."""
-    from clusterspec.cli.completion import contexts
+    from clusterspec.cli.completion import list_contexts
 
-    return contexts(getattr(parsed_args, "kubeconfig", None))
+    return list_contexts(getattr(parsed_args, "kubeconfig", None))
 
 
 def offer_scenarios(argument: argparse.Action) -> None:

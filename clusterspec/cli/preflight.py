@@ -7,31 +7,33 @@ import sys
 import time
 
 from clusterspec.cli import cluster
-from clusterspec.cli.output import Answer, Status
+from clusterspec.cli.output import CommandResult, Status
 from clusterspec.preflight import checks, table
-from clusterspec.preflight.specification import Collecting
+from clusterspec.preflight.specification import ScenarioCollector
 from clusterspec.provisioning.credentials import refuse_outside_its_lab
 from clusterspec.provisioning.private_ca import trust_ca
 from clusterspec.provisioning.provider import Options, provider_for
 from clusterspec.reports.console import Style
-from clusterspec.runner.options import find_own_tools
+from clusterspec.runner.options import add_tools_to_path
 
 
-def tried(args: argparse.Namespace) -> Answer:
+def run_preflight(args: argparse.Namespace) -> CommandResult:
     """Test the API, vantage points, programs, credentials and permissions that the inventory requires."""
-    inventory = cluster.described(args, args.inventory)
+    inventory = cluster.load_inventory(args, args.inventory)
     if inventory.cluster.provider == "lab":
         provider_for(inventory, Options()).check()
-        return Answer("the lab can be built here; a run builds all that it needs", {"missing": []})
+        return CommandResult("the lab can be built here; a run builds all that it needs", {"missing": []})
     refuse_outside_its_lab(inventory)
-    find_own_tools()
+    add_tools_to_path()
     started = time.monotonic()
     suite = getattr(args, "suite", None)
-    collector = Collecting(inventory, args.inventory, *([f"--suite={suite.absolute()}"] if suite else []))
+    collector = ScenarioCollector(
+        inventory, args.inventory, *([f"--suite={suite.absolute()}"] if suite else [])
+    )
     with trust_ca(inventory.cluster.ca_file):
         results = checks.run(inventory)
     specification = collector.result()
-    results = table.needed(results, specification)
+    results = table.filter_relevant(results, specification)
     passed_checks = [result.check.name for result in results if not result.wrong]
     missing = [
         {"what": result.check.name, "why": result.wrong, "to_do": result.change}
@@ -40,20 +42,23 @@ def tried(args: argparse.Namespace) -> Answer:
     ]
     scenario_count = len(specification.scenarios)
     verbose = getattr(args, "verbose", False)
-    rows = [*table.missing(results, specification), *(table.left_out(specification) if verbose else ())]
+    rows = [
+        *table.build_missing_rows(results, specification),
+        *(table.build_unsupported_rows(specification) if verbose else ()),
+    ]
     supported = (
         f"the inventory supports {scenario_count - len(specification.unsupported)} of {scenario_count} "
         "scenarios"
     )
     style, skipped_summary = (
         Style.for_stream(sys.stdout),
-        [] if verbose else table.left_out_in_short(specification),
+        [] if verbose else table.summarize_unsupported(specification),
     )
     lines = [
         f"{len(missing)} missing; {supported}; {time.monotonic() - started:.1f} s",
-        *table.lines(rows, passed_checks, style),
+        *table.format_table(rows, passed_checks, style),
         *(line for note in skipped_summary for line in style.paragraph(note, "", "")),
     ]
     text = "\n".join(lines)
     data = {"works": passed_checks, "missing": missing, "unsupported": dict(specification.unsupported)}
-    return Answer(text, data, Status.RED if missing else Status.OK)
+    return CommandResult(text, data, Status.RED if missing else Status.OK)

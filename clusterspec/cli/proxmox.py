@@ -6,7 +6,7 @@ import argparse
 import os
 
 from clusterspec.cli import parsing
-from clusterspec.cli.output import Answer, Failure
+from clusterspec.cli.output import CommandResult, Failure
 
 VARIABLE = "PROXMOX_VE_API_TOKEN"
 _HELP_DETAILS = f"""\
@@ -55,7 +55,7 @@ def _parse_ids(text: str) -> frozenset[int]:
         raise argparse.ArgumentTypeError("expected comma-separated numbers") from None
 
 
-def _run_proxmox(args: argparse.Namespace) -> Answer:
+def _run_proxmox(args: argparse.Namespace) -> CommandResult:
     from clusterspec.provisioning.proxmox import Proxmox
     from clusterspec.provisioning.secret import Secret
 
@@ -71,4 +71,4 @@ def _run_proxmox(args: argparse.Namespace) -> Answer:
     else:
         power = args.action
         proxmox.switch(args.machine, on=power == "on")
-    return Answer(power, {"machine": args.machine, "power": power})
+    return CommandResult(power, {"machine": args.machine, "power": power})

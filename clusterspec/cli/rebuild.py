@@ -8,7 +8,7 @@ import sys
 from typing import TYPE_CHECKING
 
 from clusterspec.cli import parsing
-from clusterspec.cli.output import Answer, Failure, Status
+from clusterspec.cli.output import CommandResult, Failure, Status
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -73,10 +73,10 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     )
 
 
-def rebuild(args: argparse.Namespace) -> Answer:
+def rebuild(args: argparse.Namespace) -> CommandResult:
     """Print the plan, or destroy and rebuild the cluster if the plan is confirmed."""
     from clusterspec.inventory import load
-    from clusterspec.inventory.problem import Problem
+    from clusterspec.inventory.problem import UserError
     from clusterspec.provisioning.consent import Consent
     from clusterspec.provisioning.events import Console
     from clusterspec.provisioning.private_ca import trust_ca
@@ -102,14 +102,14 @@ def rebuild(args: argparse.Namespace) -> Answer:
     consent = Consent(args.confirm_target, args.confirm_plan, args.resume, procedure_action, args.inventory)
     with (
         trust_ca(inventory.cluster.ca_file),
-        start.rebuild(inventory, consent, Console(), _confirm_plan, obstacles.of) as run,
+        start.rebuild(inventory, consent, Console(), _confirm_plan, obstacles.find_bootstrap_blockers) as run,
     ):
         try:
             run.run_phases((*run.destruction, *(() if args.destroy_only else run.construction)))
-        except Problem as problem:
+        except UserError as problem:
             raise Failure(str(problem), Status.RED) from problem
         except KeyboardInterrupt:
-            args.interrupted = str(run.explained(Problem("the rebuild is not complete", "")))
+            args.interrupted = str(run.explained(UserError("the rebuild is not complete", "")))
             raise
         finally:
             for warning in run.journal.warnings:
@@ -117,7 +117,7 @@ def rebuild(args: argparse.Namespace) -> Answer:
     return _report_destroyed(run) if args.destroy_only else _report_rebuilt(run)
 
 
-def _check_plan(args: argparse.Namespace) -> Answer:
+def _check_plan(args: argparse.Namespace) -> CommandResult:
     from clusterspec.cli import rebuild_plan
     from clusterspec.inventory import load
 
@@ -127,35 +127,35 @@ def _check_plan(args: argparse.Namespace) -> Answer:
                 f"--plan only checks a file, and cannot be combined with --{name.replace('_', '-')}"
             )
     rebuild_config = load(args.inventory).rebuild if args.inventory else None
-    return rebuild_plan.answer(args.plan, args.allow or (), rebuild_config)
+    return rebuild_plan.check_plan(args.plan, args.allow or (), rebuild_config)
 
 
-def _draft_config(root: Path, ephemeral: Sequence[str], inventory: Inventory) -> Answer:
+def _draft_config(root: Path, ephemeral: Sequence[str], inventory: Inventory) -> CommandResult:
     from clusterspec.provisioning.rebuild import draft
 
     if not root.is_dir():
         raise Failure(f"{root} is not a folder")
     text = draft.draft(root, ephemeral, inventory.rebuild)
-    return Answer(text, {"cluster": inventory.cluster.name, "draft": text})
+    return CommandResult(text, {"cluster": inventory.cluster.name, "draft": text})
 
 
-def _report_destroyed(run: Run) -> Answer:
+def _report_destroyed(run: Run) -> CommandResult:
     from clusterspec.provisioning.rebuild import onward
 
     name, resume_command = run.site.name, onward.command(run.site, run.file, run.agreement.digest, "--resume")
     data = {"cluster": name, "destroyed": True, "rebuilt": False}
-    return Answer(f"{name} was destroyed. To build it:\n    {resume_command}", data)
+    return CommandResult(f"{name} was destroyed. To build it:\n    {resume_command}", data)
 
 
-def _report_rebuilt(run: Run) -> Answer:
+def _report_rebuilt(run: Run) -> CommandResult:
     """Report a completed rebuild. The result is red if the procedure built everything but still failed."""
     from clusterspec.provisioning.rebuild import procedure
 
     name, identity = run.site.name, (run.journal.last("built") or {}).get("identity")
-    attempt = procedure.last(run.site, run.journal)
+    attempt = procedure.find_last_attempt(run.site, run.journal)
     failed = f", but {attempt.end} ({attempt.log})" if attempt and attempt.code != 0 else ""
     test_command = shlex.join(["clusterspec", "run", f"--inventory={run.file}"])
-    return Answer(
+    return CommandResult(
         f'{name} was rebuilt{failed}. Now update cluster.identity to "{identity}", and test it:\n    {test_command}',
         {"cluster": name, "destroyed": True, "rebuilt": True, "identity": identity},
         Status.RED if failed else Status.OK,

@@ -7,19 +7,19 @@ from collections.abc import Sequence
 from dataclasses import asdict
 from pathlib import Path
 
-from clusterspec.cli.output import Answer, Status
+from clusterspec.cli.output import CommandResult, Status
 from clusterspec.inventory.rebuild import Rebuild
 from clusterspec.provisioning.rebuild import everyday, gate
 from clusterspec.provisioning.rebuild.everyday import Loss
-from clusterspec.text import clean, counted
+from clusterspec.text import clean, pluralize
 
 _VERDICTS = {Status.OK: "green", Status.RED: "red", Status.UNKNOWN: "unknown"}
 
 
-def answer(file: Path, allowed: Sequence[str], rebuild: Rebuild | None) -> Answer:
+def check_plan(file: Path, allowed: Sequence[str], rebuild: Rebuild | None) -> CommandResult:
     """Check the plan in a file. ``allowed`` holds globs of resource addresses that may be destroyed."""
     machines = [rebuild.machines.resources] if rebuild and rebuild.machines else []
-    assessment = everyday.judge(everyday.load(file), rebuild.protected if rebuild else (), machines)
+    assessment = everyday.evaluate_plan(everyday.load(file), rebuild.protected if rebuild else (), machines)
     relevant_losses = [loss for loss in assessment.losses if loss.what or not loss.judged]
     allowed_losses = [loss for loss in relevant_losses if gate.matches(loss.address, allowed)]
     refused = [loss for loss in relevant_losses if loss.judged and loss not in allowed_losses]
@@ -33,7 +33,7 @@ def answer(file: Path, allowed: Sequence[str], rebuild: Rebuild | None) -> Answe
         *(f"note: {_format_loss(loss)}" for loss in others),
         *(f"unknown: {doubt}" for doubt in assessment.doubts),
     ]
-    changes = f"The plan changes {counted(assessment.changes, 'resource')}"
+    changes = f"The plan changes {pluralize(assessment.changes, 'resource')}"
     if refused:
         option = shlex.quote(f"--allow={refused[0].address}")
         lines.append(f"red: {changes}, and destroys a resource that holds data or an identity.")
@@ -56,7 +56,7 @@ def answer(file: Path, allowed: Sequence[str], rebuild: Rebuild | None) -> Answe
         "others": list(map(asdict, others)),
         "doubts": assessment.doubts,
     }
-    return Answer(clean("\n".join(lines)), data, status)
+    return CommandResult(clean("\n".join(lines)), data, status)
 
 
 def _format_loss(loss: Loss) -> str:

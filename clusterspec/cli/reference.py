@@ -42,11 +42,11 @@ def scenario_of(rule: Rule) -> str:
 
 def level_of(rule: Rule) -> str:
     """Return "problem", "warning" or "on a path"."""
-    is_on_a_path = not scenario_of(rule) and rule.reason in catalogue.about_objects()
+    is_on_a_path = not scenario_of(rule) and rule.reason in catalogue.load_snapshot_rules()
     return "on a path" if is_on_a_path else rule.level
 
 
-def facts(rule: Rule) -> dict[str, str]:
+def describe_rule(rule: Rule) -> dict[str, str]:
     """Return a rule's attributes other than its summary, keyed by label."""
     attributes = {
         "Level": level_of(rule),
@@ -66,15 +66,18 @@ def facts(rule: Rule) -> dict[str, str]:
 def _format_duration(seconds: float) -> str:
     for unit, length in (("day", 86400), ("hour", 3600), ("minute", 60), ("second", 1)):
         if seconds and not seconds % length:
-            return text.counted(int(seconds // length), unit)
+            return text.pluralize(int(seconds // length), unit)
     return ""
 
 
-def page() -> str:
+def render_page() -> str:
     """Render the reference page as Markdown."""
-    other_packages = [package for package in catalogue.PACKAGES if package not in catalogue.OF_OBJECTS]
+    other_packages = [package for package in catalogue.PACKAGES if package not in catalogue.SNAPSHOT_PACKAGES]
     parts = [_INTRODUCTION]
-    for title, packages in ((_OBJECTS_TITLE, catalogue.OF_OBJECTS), (_SCENARIOS_TITLE, other_packages)):
+    for title, packages in (
+        (_OBJECTS_TITLE, catalogue.SNAPSHOT_PACKAGES),
+        (_SCENARIOS_TITLE, other_packages),
+    ):
         topics = catalogue.by_topic(packages)
         parts += (f"## {title}\n", "".join(f"* [{topic}](#{_make_anchor(topic)})\n" for topic in topics))
         for topic, rules in topics.items():
@@ -102,17 +105,17 @@ def _make_anchor(heading: str) -> str:
 
 
 def _format_section(rule: Rule) -> str:
-    items = "".join(f"* {label}: {value}\n" for label, value in facts(rule).items())
+    items = "".join(f"* {label}: {value}\n" for label, value in describe_rule(rule).items())
     return f"#### {rule.reason}\n\n{rule.summary}\n\n{items}"
 
 
 def _format_row(rule: Rule) -> str:
     """Format a rule without examples as a table row. Its scenario documents the expected behaviour."""
-    notable = facts(rule).items() - {("Level", "problem"), ("To do", rule.remediation)}
+    notable = describe_rule(rule).items() - {("Level", "problem"), ("To do", rule.remediation)}
     meaning = " ".join([rule.summary, *(f"{label}: {value}." for label, value in sorted(notable))])
     cells = (cell.replace("|", r"\|") for cell in (f"`{rule.reason}`", meaning, rule.remediation))
     return f"| {' | '.join(cells)} |\n"
 
 
 if __name__ == "__main__":
-    PAGE.write_text(page(), encoding="utf-8")
+    PAGE.write_text(render_page(), encoding="utf-8")

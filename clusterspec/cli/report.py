@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING
 
 from clusterspec import paths, suites
 from clusterspec.cli import parsing, run
-from clusterspec.cli.output import Answer, Failure, Status
+from clusterspec.cli.output import CommandResult, Failure, Status
 
 if TYPE_CHECKING:
     from clusterspec.reports.model import Run
@@ -34,7 +34,7 @@ def add(commands: parsing.Commands) -> None:
         subcommands,
         "judge",
         "re-evaluate a run with the current rules, and write its report",
-        judge,
+        reevaluate_run,
         "--run-dir",
     )
     judge_parser.add_argument(
@@ -44,7 +44,7 @@ def add(commands: parsing.Commands) -> None:
         metavar="RUN",
         help="the run's id or folder (default: the newest run)",
     )
-    add_judging(judge_parser)
+    add_judge_options(judge_parser)
     parser.default_command = judge_parser
 
     compare_parser = parsing.command(
@@ -88,7 +88,7 @@ def add(commands: parsing.Commands) -> None:
     _add_rights(subcommands)
 
 
-def add_judging(parser: argparse.ArgumentParser) -> None:
+def add_judge_options(parser: argparse.ArgumentParser) -> None:
     """Declare the options of ``judge``."""
     parser.add_argument(
         "--forget-pins", action="store_true", help="do not compare with the expected results (the pins file)"
@@ -123,7 +123,7 @@ def _add_rights(subcommands: parsing.Commands) -> None:
         subcommands,
         "rights",
         "print a ServiceAccount with least-privilege RBAC roles for a profile",
-        rights,
+        generate_rbac,
         "--run-dir",
     )
     parsing.add(
@@ -163,7 +163,7 @@ def _load_run(args: argparse.Namespace) -> tuple[Path, Run]:
     path: Path = args.run or _get_runs_dir(args)
     if _RUN_ID.fullmatch(str(path)) and not path.exists():
         path = _get_runs_dir(args) / "runs" / path
-    if args.run is None and not store.saved(path):
+    if args.run is None and not store.list_saved_runs(path):
         raise Failure(
             f"no run is saved in {path}\n  to do: pass the folder of runs with --run-dir, or start a run"
         )
@@ -183,7 +183,7 @@ def _translate_errors() -> Generator[None]:
         raise Failure(str(problem)) from problem
 
 
-def judge(args: argparse.Namespace) -> Answer:
+def reevaluate_run(args: argparse.Namespace) -> CommandResult:
     """Re-evaluate a saved run and rewrite its reports."""
     from clusterspec.cli.verdict import status_of
     from clusterspec.redaction.redactor import Redactor
@@ -202,50 +202,55 @@ def judge(args: argparse.Namespace) -> Answer:
     for problem in problems:
         print(problem, file=sys.stderr)
     root_causes = roots.roots(saved_run, judged)
-    reasons = (*roots.own_reasons(judged, root_causes), *judged.why_red[len(judged.run_reasons) :])
+    reasons = (*roots.list_run_reasons(judged, root_causes), *judged.why_red[len(judged.run_reasons) :])
     lines = [
         f"{saved_run.cluster}, {saved_run.id}: {judged.sentence}",
-        *(f"  {line}" for line in summary.lines(root_causes, roots.also_broken(judged, root_causes))),
+        *(
+            f"  {line}"
+            for line in summary.lines(root_causes, roots.find_unrelated_problems(judged, root_causes))
+        ),
         *(f"  red: {reason}" for reason in reasons),
         *(f"  note: {note}" for note in judged.attention),
         str(folder / publish.PAGE),
     ]
     data = {**results.results(saved_run, judged), "report": folder / publish.PAGE}
-    return Answer("\n".join(lines), data, Status.RED if problems else status_of(data))
+    return CommandResult("\n".join(lines), data, Status.RED if problems else status_of(data))
 
 
-def _require_finished(runs_dir: Path, saved_run: Run) -> Answer:
+def _require_finished(runs_dir: Path, saved_run: Run) -> CommandResult:
     from clusterspec.cli.verdict import status_of
     from clusterspec.reports import judge, results, store
 
-    if killed := store.unrecorded(runs_dir):
+    if killed := store.find_unrecorded_run(runs_dir):
         raise Failure(f"The run {killed} was killed before it recorded anything.", Status.UNKNOWN)
-    judged = judge.judge(saved_run)
+    judged = judge.evaluate_run(saved_run)
     for reason in judged.why_red:
         print(f"{saved_run.cluster}, {saved_run.id}: {reason}", file=sys.stderr)
     data = results.results(saved_run, judged)
-    return Answer(data=data, status=status_of(data))
+    return CommandResult(data=data, status=status_of(data))
 
 
-def _compare_runs(args: argparse.Namespace) -> Answer:
+def _compare_runs(args: argparse.Namespace) -> CommandResult:
     from clusterspec.cli import saved_runs as commands
     from clusterspec.reports import terminal
     from clusterspec.runner.causes import known_causes
 
     with _translate_errors():
-        earlier, later = commands.two_runs(_get_runs_dir(args), args.cluster, args.then, args.now)
+        earlier, later = commands.select_runs(_get_runs_dir(args), args.cluster, args.then, args.now)
     objects = commands.changed_objects(_get_runs_dir(args), earlier, later)
-    text = terminal.compared(earlier, later, {cause.slug: cause for cause in known_causes()}, objects)
-    return Answer(text, commands.differences(earlier, later, objects))
+    text = terminal.format_comparison(
+        earlier, later, {cause.slug: cause for cause in known_causes()}, objects
+    )
+    return CommandResult(text, commands.diff_runs(earlier, later, objects))
 
 
-def _explain_failure(args: argparse.Namespace) -> Answer:
+def _explain_failure(args: argparse.Namespace) -> CommandResult:
     from clusterspec.cli import saved_runs as commands
     from clusterspec.reports import terminal
     from clusterspec.runner.causes import known_causes
 
     with _translate_errors():
-        name, runs, results = commands.story(_get_runs_dir(args), args.cluster, args.scenario)
+        name, runs, results = commands.load_scenario_history(_get_runs_dir(args), args.cluster, args.scenario)
     history = [
         {
             "run_id": past_run.id,
@@ -257,13 +262,13 @@ def _explain_failure(args: argparse.Namespace) -> Answer:
         if name in past_run.verdicts
     ]
     scenario_result = next((scenario for scenario in results["scenarios"] if scenario["id"] == name), None)
-    text = terminal.explained(name, runs, results, {cause.slug: cause for cause in known_causes()})
-    return Answer(
+    text = terminal.explain_scenario(name, runs, results, {cause.slug: cause for cause in known_causes()})
+    return CommandResult(
         text, {"id": name, "history": history, "run_id": results["run_id"], "scenario": scenario_result}
     )
 
 
-def _write_fleet(args: argparse.Namespace) -> Answer:
+def _write_fleet(args: argparse.Namespace) -> CommandResult:
     from clusterspec.cli import saved_runs as commands
     from clusterspec.runner.causes import known_causes
 
@@ -271,38 +276,38 @@ def _write_fleet(args: argparse.Namespace) -> Answer:
         if getattr(args, "roadmap", None) is not None:
             from clusterspec.cli import whole_roadmap
 
-            return whole_roadmap.answer(_get_runs_dir(args), args.roadmap)
+            return whole_roadmap.write_roadmap(_get_runs_dir(args), args.roadmap)
         page = commands.write_fleet(_get_runs_dir(args), {cause.slug: cause for cause in known_causes()})
-    return Answer(str(page), {"report": page})
+    return CommandResult(str(page), {"report": page})
 
 
-def _import_runs(args: argparse.Namespace) -> Answer:
+def _import_runs(args: argparse.Namespace) -> CommandResult:
     from clusterspec.cli import saved_runs as commands
 
     with _translate_errors():
-        text, new, known = commands.imported(_get_runs_dir(args), args.places)
-    return Answer(text, {"imported": new, "known": known})
+        text, new, known = commands.import_runs(_get_runs_dir(args), args.places)
+    return CommandResult(text, {"imported": new, "known": known})
 
 
-def _write_pins(args: argparse.Namespace) -> Answer:
+def _write_pins(args: argparse.Namespace) -> CommandResult:
     if parsing.inventory_file(args) is None and suites.is_checkout(Path()):
         args.inventory = Path("inventories/lab.toml")
-    run.locate(args)
+    run.locate_inventory(args)
     from clusterspec.cli import session
 
     session_result = session.run(
-        ["-qq", "--pin-from-run" if args.from_run else "--pin", *session.options_of(args)]
+        ["-qq", "--pin-from-run" if args.from_run else "--pin", *session.build_pytest_options(args)]
     )
-    return Answer(data=session_result.pinned, status=session_result.status)
+    return CommandResult(data=session_result.pinned, status=session_result.status)
 
 
-def rights(args: argparse.Namespace) -> Answer:
+def generate_rbac(args: argparse.Namespace) -> CommandResult:
     """Generate least-privilege RBAC roles from the permissions recorded in the lab or in a saved run."""
     import yaml
 
     from clusterspec import rbac
     from clusterspec.inventory import load
-    from clusterspec.inventory.write import flattened
+    from clusterspec.inventory.write import flatten_inventory
 
     if args.save and paths.CHECKOUT is None:
         raise Failure("--save updates deploy/rbac, so it works only in a source checkout")
@@ -310,10 +315,10 @@ def rights(args: argparse.Namespace) -> Answer:
         _, saved_run = _load_run(args)
         if args.save:
             rbac.save(saved_run)
-            return Answer(str(rbac.FOLDER), {"folder": rbac.FOLDER})
-        recorded, settings = rbac.of_run(saved_run), saved_run.settings
+            return CommandResult(str(rbac.FOLDER), {"folder": rbac.FOLDER})
+        recorded, settings = rbac.collect_run_permissions(saved_run), saved_run.settings
     else:
         file = parsing.inventory_file(args)
-        recorded, settings = rbac.committed(), flattened(load(file)) if file else {}
-    text = rbac.manifest(rbac.of_profile(recorded, args.profile), rbac.secrets(settings))
-    return Answer(text, {"profile": args.profile, "items": list(yaml.safe_load_all(text))})
+        recorded, settings = rbac.load_recorded_permissions(), flatten_inventory(load(file)) if file else {}
+    text = rbac.manifest(rbac.get_profile_permissions(recorded, args.profile), rbac.secrets(settings))
+    return CommandResult(text, {"profile": args.profile, "items": list(yaml.safe_load_all(text))})

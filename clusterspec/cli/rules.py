@@ -5,16 +5,16 @@ from __future__ import annotations
 import sys
 
 from clusterspec.cli import reference
-from clusterspec.cli.output import Answer
+from clusterspec.cli.output import CommandResult
 from clusterspec.findings import catalogue
 from clusterspec.findings.rule import Rule
 from clusterspec.health.settings.expectations import Expectations
-from clusterspec.health.settings.reasons import QUOTING, may_be_quoted, quoting
+from clusterspec.health.settings.reasons import QUOTING, find_quoting_rules, may_be_quoted
 from clusterspec.reports.console import Style
-from clusterspec.text import listed as in_a_list
+from clusterspec.text import join_with_and as in_a_list
 
 
-def listed(expectations: Expectations) -> Answer:
+def list_rules(expectations: Expectations) -> CommandResult:
     """Return a line for each rule, under its topic."""
     lines: list[str] = []
     all_rules = catalogue.all_rules()
@@ -27,29 +27,29 @@ def listed(expectations: Expectations) -> Answer:
             lines.append(f"  {rule.reason:<{width}}  {level:<9}  {rule.summary}")
     lines += ("", "`clusterspec explain REASON` has examples and what to do.")
     data = [{**_serialize_rule(rule), "disabled": rule in disabled} for rule in all_rules.values()]
-    return Answer("\n".join(lines[1:]), {"rules": data})
+    return CommandResult("\n".join(lines[1:]), {"rules": data})
 
 
-def explanation(reason: str) -> Answer | None:
+def explain_reason(reason: str) -> CommandResult | None:
     """Explain every rule that reports, or used to report, a reason. Return None if there is none.
 
     Matching ignores case, except that an all-lowercase word is treated as another kind of id.
     """
     if reason.islower():
         return None
-    rules = [*dict.fromkeys((*catalogue.called(reason), *_find_generic_rules(reason)))]
+    rules = [*dict.fromkeys((*catalogue.find_rules_by_name(reason), *_find_generic_rules(reason)))]
     if not rules:
         return None
     first, *others = rules
     parts = [
         "\n".join(filter(None, (_describe_relation(reason, rule), *_format_rule(rule)))) for rule in rules
     ]
-    return Answer(
+    return CommandResult(
         "\n\n".join(parts), {**_serialize_rule(first), "other_rules": [*map(_serialize_rule, others)]}
     )
 
 
-def if_quoted(reason: str) -> str:
+def format_reason_hint(reason: str) -> str:
     """Return a hint for an unknown reason that may come from a product's own status, or else ""."""
     if not may_be_quoted(reason):
         return ""
@@ -59,7 +59,7 @@ def if_quoted(reason: str) -> str:
 
 def _find_generic_rules(reason: str) -> tuple[Rule, ...]:
     """Return the generic rules that can pass a reason through, unless a specific rule has that reason."""
-    return () if catalogue.rule_of(reason) else quoting(reason)
+    return () if catalogue.rule_of(reason) else find_quoting_rules(reason)
 
 
 def _describe_relation(reason: str, rule: Rule) -> str:
@@ -71,7 +71,10 @@ def _describe_relation(reason: str, rule: Rule) -> str:
 
 
 def _format_rule(rule: Rule) -> list[str]:
-    return [f"{rule.reason}: {rule.summary}", *Style.for_stream(sys.stdout).fields(reference.facts(rule))]
+    return [
+        f"{rule.reason}: {rule.summary}",
+        *Style.for_stream(sys.stdout).fields(reference.describe_rule(rule)),
+    ]
 
 
 def _serialize_rule(rule: Rule) -> dict[str, object]:

@@ -8,7 +8,7 @@ from pathlib import Path
 
 from clusterspec import suites
 from clusterspec.cli import check, parsing
-from clusterspec.cli.output import Answer, Failure
+from clusterspec.cli.output import CommandResult, Failure
 
 PROFILES = ("smoke", "readonly", "next-node", "conformance", "disruptive", "bootstrap", "decision", "all")
 _FEATURE_PATH_AFFIXES = r"^(.*/)?(features|steps)/|\.(feature|py)(::.*)?$"
@@ -25,7 +25,7 @@ def add(commands: parsing.Commands) -> None:
         commands,
         "run",
         "run the specification and your own scenarios against the cluster of an inventory",
-        _run,
+        _run_scenarios,
         *("--inventory", "--kubeconfig", "--context", "--run-dir", "--confirm-target"),
         more=_HELP_DETAILS,
     )
@@ -82,10 +82,10 @@ def add_selection(parser: parsing.Parser, profile: str) -> None:
     )
     parser.add_argument("--no-report", action="store_true", help="do not save the run or its report")
     check.add_levels(parser)
-    check.add_forms(parser)
+    check.add_verbosity(parser)
 
 
-def selection(args: argparse.Namespace) -> list[str]:
+def build_selection_options(args: argparse.Namespace) -> list[str]:
     """Translate the options of ``add_selection`` into pytest options."""
     profile = args.profile or ("all" if args.marks else args.usual_profile)
     marks = [mark for mark in (profile, args.marks) if mark and mark != "all"]
@@ -99,19 +99,19 @@ def selection(args: argparse.Namespace) -> list[str]:
         *(f"--fault={fault}" for fault in args.fault),
         *(["--without-refresh"] if args.without_refresh else []),
         *(["--no-report"] if args.no_report else []),
-        *levels(args),
+        *build_level_options(args),
         *_translate_selectors(args.scenarios),
         *args.passed,
     ]
 
 
-def levels(args: argparse.Namespace) -> list[str]:
+def build_level_options(args: argparse.Namespace) -> list[str]:
     """Translate ``--strict``, ``--disable`` and ``--verbose`` into pytest options."""
     disabled = frozenset[str]()
     if getattr(args, "disable", None):
-        from clusterspec.cli.owner import known_reasons
+        from clusterspec.cli.owner import parse_disabled_rules
 
-        disabled = known_reasons(args.disable)
+        disabled = parse_disabled_rules(args.disable)
     return [
         *(["--strict-findings"] if getattr(args, "strict", False) else []),
         *(f"--disable-rule={reason}" for reason in sorted(disabled)),
@@ -132,7 +132,7 @@ def _translate_selectors(words: list[str]) -> list[str]:
     return [f"--scenario={re.sub(_FEATURE_PATH_AFFIXES, '', word)}" for word in words]
 
 
-def locate(args: argparse.Namespace) -> None:
+def locate_inventory(args: argparse.Namespace) -> None:
     """Set ``inventory`` and ``suite`` from the working folder, if they are not given. Raises ``Failure``."""
     args.inventory = parsing.inventory_file(args)
     if args.inventory is None:
@@ -141,24 +141,26 @@ def locate(args: argparse.Namespace) -> None:
             "  to do: pass one with --inventory, or create one with `clusterspec init`; "
             "`clusterspec check` and `clusterspec lab run` need none"
         )
-    if args.suite is None and suites.beside(args.inventory) is None and suites.is_own(Path()):
+    if args.suite is None and suites.find_inventory_suite(args.inventory) is None and suites.is_own(Path()):
         args.suite = Path()
 
 
-def _run(args: argparse.Namespace) -> Answer:
-    locate(args)
+def _run_scenarios(args: argparse.Namespace) -> CommandResult:
+    locate_inventory(args)
     if args.preflight:
         from clusterspec.cli import preflight
 
-        return preflight.tried(args)
+        return preflight.run_preflight(args)
     from clusterspec import paths
     from clusterspec.cli import session
 
     cache = (args.run_dir or paths.runs(Path.cwd())).absolute() / ".pytest_cache"
     arguments = [
         *("-q", "--no-header"),
-        *session.options_of(args),
+        *session.build_pytest_options(args),
         *([f"--repository={args.repository}"] if args.repository else []),
     ]
-    session_result = session.run([*arguments, *selection(args)], cache=None if args.no_report else cache)
+    session_result = session.run(
+        [*arguments, *build_selection_options(args)], cache=None if args.no_report else cache
+    )
     return session_result.short_answer if args.short else session_result.answer

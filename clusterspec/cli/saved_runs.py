@@ -15,7 +15,7 @@ from clusterspec import text
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import archive, changes, findings, fleet, history, ignoring, store, terminal
 from clusterspec.reports.model import RED, Incident
-from clusterspec.reports.past import Past
+from clusterspec.reports.past import PastRun
 
 _MAX_SUGGESTIONS = 8
 """The maximum number of names that an error message suggests."""
@@ -37,7 +37,7 @@ class Command:
     answer: Callable[[argparse.Namespace], str]
 
 
-def answer(arguments: Sequence[str], out: Path, incidents: Callable[[], Sequence[Incident]]) -> str:
+def run_command(arguments: Sequence[str], out: Path, incidents: Callable[[], Sequence[Incident]]) -> str:
     """Run a command line that starts with a subcommand name, and return its output.
 
     Raises ``NoAnswer``, ``store.UnreadableRun`` or OSError with a one-sentence message, or SystemExit as argparse
@@ -59,24 +59,24 @@ def answer(arguments: Sequence[str], out: Path, incidents: Callable[[], Sequence
 
 
 def _run_import(args: argparse.Namespace) -> str:
-    return imported(args.out, args.places)[0]
+    return import_runs(args.out, args.places)[0]
 
 
-def imported(out: Path, places: Sequence[Path]) -> tuple[str, list[str], list[str]]:
+def import_runs(out: Path, places: Sequence[Path]) -> tuple[str, list[str], list[str]]:
     """Import runs into the history. Return a summary, the new run ids, and the ids already present."""
-    new, known = archive.take_in(out, places)
-    archive.thin_out(out)
+    new, known = archive.import_runs(out, places)
+    archive.prune_runs(out)
     were = "was" if len(known) == 1 else "were"
-    duplicates_note = f"; {text.counted(len(known), 'run')} {were} there already" if known else ""
-    return f"{text.counted(len(new), 'run')} imported into {out}{duplicates_note}.", new, known
+    duplicates_note = f"; {text.pluralize(len(known), 'run')} {were} there already" if known else ""
+    return f"{text.pluralize(len(new), 'run')} imported into {out}{duplicates_note}.", new, known
 
 
 def _run_compare(args: argparse.Namespace) -> str:
-    then, now = two_runs(args.out, args.cluster, args.then, args.now)
-    return terminal.compared(then, now, _index_incidents(args), changed_objects(args.out, then, now))
+    then, now = select_runs(args.out, args.cluster, args.then, args.now)
+    return terminal.format_comparison(then, now, _index_incidents(args), changed_objects(args.out, then, now))
 
 
-def changed_objects(out: Path, then: Past, now: Past) -> list[str] | None:
+def changed_objects(out: Path, then: PastRun, now: PastRun) -> list[str] | None:
     """List the changed objects with their fields and commits, or None unless both runs have a fingerprint."""
     before, after = (fingerprints.of_run(store.run_folder(out, run.id)) for run in (then, now))
     if before is None or after is None or before.cluster != after.cluster:
@@ -89,7 +89,9 @@ def changed_objects(out: Path, then: Past, now: Past) -> list[str] | None:
     return [text.clean(f"{changed}; {blame}" if blame.range else str(changed)) for changed, blame in blamed]
 
 
-def two_runs(out: Path, cluster: str | None, earlier: str | None, later: str | None) -> tuple[Past, Past]:
+def select_runs(
+    out: Path, cluster: str | None, earlier: str | None, later: str | None
+) -> tuple[PastRun, PastRun]:
     """Select two runs by id or date. Raises NoAnswer.
 
     The later run defaults to the newest. The earlier defaults to the last green run, or else the previous run.
@@ -101,10 +103,10 @@ def two_runs(out: Path, cluster: str | None, earlier: str | None, later: str | N
     then = _find_run(earlier, runs) if earlier else next(iter((*green, *before)), None)
     if then is None:
         raise NoAnswer(_explain_missing_baseline(now, [run for run in runs if run.id < now.id]))
-    return history.whole(out, then), history.whole(out, now)
+    return history.load_with_objects(out, then), history.load_with_objects(out, now)
 
 
-def _explain_missing_baseline(now: Past, earlier: Sequence[Past]) -> str:
+def _explain_missing_baseline(now: PastRun, earlier: Sequence[PastRun]) -> str:
     if not earlier:
         return f"There is no run before {now.id}, so there is nothing to compare it with."
     finished = [run for run in earlier if run.finished]
@@ -113,20 +115,20 @@ def _explain_missing_baseline(now: Past, earlier: Sequence[Past]) -> str:
     return f"No run before {now.id} {reason}: name the run to compare with, such as {nearest.id}."
 
 
-def differences(then: Past, now: Past, objects: Sequence[str] | None = None) -> dict[str, object]:
+def diff_runs(then: PastRun, now: PastRun, objects: Sequence[str] | None = None) -> dict[str, object]:
     """Return the differences between two runs as JSON values. ``objects`` comes from `changed_objects`."""
-    broke = changes.turned(then.verdicts, now.verdicts, green=False)
+    broke = changes.find_flipped(then.verdicts, now.verdicts, green=False)
     return {
         "then": then.id,
         "now": now.id,
         "broke": [{"id": scenario, "cause": now.causes.get(scenario) or None} for scenario in broke],
-        "recovered": list(changes.turned(then.verdicts, now.verdicts, green=True)),
+        "recovered": list(changes.find_flipped(then.verdicts, now.verdicts, green=True)),
         "new": [scenario for scenario in now.verdicts if scenario not in then.verdicts],
         "removed": [scenario for scenario in then.verdicts if scenario not in now.verdicts],
-        "versions": list(changes.differing(then.versions, now.versions)),
-        "inventory": list(changes.differing(then.settings, now.settings)),
-        "cluster": list(changes.edited(then.objects, now.objects) if objects is None else objects),
-        "findings": findings.document(changes.of_findings(then, now)),
+        "versions": list(changes.diff_values(then.versions, now.versions)),
+        "inventory": list(changes.diff_values(then.settings, now.settings)),
+        "cluster": list(changes.diff_objects(then.objects, now.objects) if objects is None else objects),
+        "findings": findings.document(changes.compare_run_findings(then, now)),
     }
 
 
@@ -136,8 +138,8 @@ def _run_fleet(args: argparse.Namespace) -> str:
 
 def write_fleet(out: Path, incidents: Mapping[str, Incident]) -> Path:
     """Write the page of all clusters; return its path."""
-    page = history.consult(out, lambda index: fleet.render(out, index, incidents))
-    ignoring.make(out)
+    page = history.query_index(out, lambda index: fleet.render(out, index, incidents))
+    ignoring.create_ignored_folder(out)
     store.write(out / fleet.PAGE, page, Redactor(), list)
     return out / fleet.PAGE
 
@@ -147,14 +149,21 @@ def _run_rights(args: argparse.Namespace) -> str:
     if args.save:
         rights.save(run)
         return str(rights.FOLDER)
-    return rights.manifest(rights.of_profile(rights.of_run(run), args.profile), rights.secrets(run.settings))
+    return rights.manifest(
+        rights.get_profile_permissions(rights.collect_run_permissions(run), args.profile),
+        rights.secrets(run.settings),
+    )
 
 
 def _run_why(args: argparse.Namespace) -> str:
-    return terminal.explained(*story(args.out, args.cluster, args.scenario), _index_incidents(args))
+    return terminal.explain_scenario(
+        *load_scenario_history(args.out, args.cluster, args.scenario), _index_incidents(args)
+    )
 
 
-def story(out: Path, cluster: str | None, words: str) -> tuple[str, list[Past], Mapping[str, Any]]:
+def load_scenario_history(
+    out: Path, cluster: str | None, words: str
+) -> tuple[str, list[PastRun], Mapping[str, Any]]:
     """Return a scenario's id, its cluster's runs, and its last red run's results. Raises ``NoAnswer``."""
     runs = _list_target_runs(out, cluster)
     titles = {name: title for run in reversed(runs) for name, title in run.names.items()}
@@ -168,28 +177,28 @@ def _index_incidents(args: argparse.Namespace) -> dict[str, Incident]:
     return {incident.slug: incident for incident in args.incidents()}
 
 
-def _list_target_runs(out: Path, cluster: str | None) -> list[Past]:
+def _list_target_runs(out: Path, cluster: str | None) -> list[PastRun]:
     """Return the runs of the named or most recently tested cluster, newest first, except fault injections."""
 
-    def query(index: history.History) -> list[Past]:
+    def query(index: history.History) -> list[PastRun]:
         for latest in index.latest():
             if cluster in {None, latest.cluster}:
                 return [run for run in index.runs(latest.cluster, latest.target) if not run.faults]
         return []
 
-    if runs := history.consult(out, query):
+    if runs := history.query_index(out, query):
         return runs
     where = f" of the cluster {cluster}" if cluster else ""
     raise NoAnswer(f"{out} has no run{where}.")
 
 
-def _find_run(name: str, runs: Sequence[Past]) -> Past:
+def _find_run(name: str, runs: Sequence[PastRun]) -> PastRun:
     """Return the newest run whose id starts with ``name``. A date may contain hyphens."""
     prefix = Path(name).name.replace("-", "", 2) if name[4:5] == "-" else Path(name).name
     if match := next((run for run in runs if run.id.startswith(prefix)), None):
         return match
     raise NoAnswer(
-        f"No run is named {name}. The latest are {text.listed([run.id for run in runs[:_MAX_SUGGESTIONS]])}."
+        f"No run is named {name}. The latest are {text.join_with_and([run.id for run in runs[:_MAX_SUGGESTIONS]])}."
     )
 
 
@@ -201,8 +210,8 @@ def _resolve_scenario(words: str, titles: Mapping[str, str]) -> str:
     if len(matches) == 1:
         return matches[0]
     candidates = matches or difflib.get_close_matches(words, titles, _MAX_SUGGESTIONS, 0.5)
-    reason = f"{text.counted(len(matches), 'scenario')} match" if matches else "No scenario matches"
-    suggestion = f" Did you mean {text.listed(candidates, _MAX_SUGGESTIONS)}?" if candidates else ""
+    reason = f"{text.pluralize(len(matches), 'scenario')} match" if matches else "No scenario matches"
+    suggestion = f" Did you mean {text.join_with_and(candidates, _MAX_SUGGESTIONS)}?" if candidates else ""
     raise NoAnswer(f"{reason} “{words}”.{suggestion}")
 
 

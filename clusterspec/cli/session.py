@@ -12,14 +12,14 @@ from typing import Any
 import pytest
 
 from clusterspec import suites
-from clusterspec.cli.output import Answer, Failure, Status
+from clusterspec.cli.output import CommandResult, Failure, Status
 from clusterspec.cli.verdict import status_of
 
 _FORWARDED_OPTIONS = ("inventory", "kubeconfig", "context", "run_dir", "confirm_target", "suite")
 
 
 @dataclass(frozen=True, slots=True)
-class Ended:
+class SessionResult:
     """The result of a pytest session.
 
     ``folder`` is where the run was saved, if it was. ``results`` is its ``results.json``, if the run started.
@@ -34,25 +34,27 @@ class Ended:
     """No scenario was selected."""
 
     @property
-    def answer(self) -> Answer:
+    def answer(self) -> CommandResult:
         """The command result, for commands that add nothing to pytest's output."""
         page = {"report": str(self.folder / "index.html")} if self.folder else {}
-        return Answer(data={**self.results, **page}, status=self.status)
+        return CommandResult(data={**self.results, **page}, status=self.status)
 
     @property
-    def short_answer(self) -> Answer:
+    def short_answer(self) -> CommandResult:
         """The command result for ``--short``, with only the root causes and next steps."""
         page = {"report": str(self.folder / "index.html")} if self.folder else {}
-        return Answer(data={**self.results.get("brief", {}), **page}, status=self.status, compact=True)
+        return CommandResult(data={**self.results.get("brief", {}), **page}, status=self.status, compact=True)
 
 
-def options_of(args: argparse.Namespace) -> list[str]:
+def build_pytest_options(args: argparse.Namespace) -> list[str]:
     """Translate the shared command-line options into pytest options."""
     values = {name: getattr(args, name, None) for name in _FORWARDED_OPTIONS}
     return [f"--{name.replace('_', '-')}={value}" for name, value in values.items() if value is not None]
 
 
-def run(arguments: Sequence[str], *, cache: Path | None = None, plugins: Sequence[object] = ()) -> Ended:
+def run(
+    arguments: Sequence[str], *, cache: Path | None = None, plugins: Sequence[object] = ()
+) -> SessionResult:
     """Run pytest with these options. Configuration files of pytest in the working folder are not read.
 
     cache: where pytest may remember what failed, for its option ``--lf``.
@@ -66,7 +68,7 @@ def run(arguments: Sequence[str], *, cache: Path | None = None, plugins: Sequenc
     code = pytest.main([*suites.pytest_options(), *cache_options, *arguments], plugins=[collector, *plugins])
     status = collector.status or _get_exit_status(code, collector.results)
     is_empty = code == pytest.ExitCode.NO_TESTS_COLLECTED
-    return Ended(status, collector.folder, collector.results, collector.pinned, is_empty)
+    return SessionResult(status, collector.folder, collector.results, collector.pinned, is_empty)
 
 
 def _get_exit_status(code: int, results: dict[str, Any]) -> Status:

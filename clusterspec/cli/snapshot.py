@@ -7,7 +7,7 @@ from functools import partial
 from pathlib import Path
 
 from clusterspec.cli import check, parsing
-from clusterspec.cli.output import Answer, Failure
+from clusterspec.cli.output import CommandResult, Failure
 
 _HELP_DETAILS = """\
 `clusterspec check --snapshot FILE` checks the file on any machine. The file contains names, labels, statuses, warning
@@ -36,13 +36,13 @@ def add(commands: parsing.Commands) -> None:
     check.add_scope(parser, secrets="keys")
 
 
-def _run_snapshot(args: argparse.Namespace) -> Answer:
+def _run_snapshot(args: argparse.Namespace) -> CommandResult:
     from clusterspec import health
-    from clusterspec.discovery.scope import as_far_as_visible
+    from clusterspec.discovery.scope import read_permitted_scope
     from clusterspec.probes.cluster.kubeapi import Api
     from clusterspec.probes.vantage import LocalVantage
     from clusterspec.provisioning import kubeconfig, vantages
-    from clusterspec.text import clean, counted, listed
+    from clusterspec.text import clean, join_with_and, pluralize
 
     file: Path = args.file
     if str(file) == "-":
@@ -52,17 +52,17 @@ def _run_snapshot(args: argparse.Namespace) -> Answer:
             f"{file} cannot be written: {'it is a folder' if file.is_dir() else 'its folder does not exist'}"
         )
     access = kubeconfig.find(args.kubeconfig, args.context)
-    api = Api(access.path, LocalVantage(vantages.SPOKEN["workstation"]))
+    api = Api(access.path, LocalVantage(vantages.DISPLAY_NAMES["workstation"]))
     take_snapshot = partial(health.take, api, secrets=args.secrets or "keys", logs=not args.no_logs)
-    snapshot, notes = as_far_as_visible(take_snapshot, api, access.path, args.namespace or "")
+    snapshot, notes = read_permitted_scope(take_snapshot, api, access.path, args.namespace or "")
     health.save(snapshot, file)
     counts = {"object": len(snapshot.objects), "warning": len(snapshot.warnings), "log": len(snapshot.logs)}
     lines = [
         *(f"note: {note}" for note in notes),
-        *([f"not read: {listed(sorted(snapshot.unread))}"] if snapshot.unread else ()),
-        f"saved {listed([counted(number, noun) for noun, number in counts.items()])} of {access.cluster_name}: {file}",
+        *([f"not read: {join_with_and(sorted(snapshot.unread))}"] if snapshot.unread else ()),
+        f"saved {join_with_and([pluralize(number, noun) for noun, number in counts.items()])} of {access.cluster_name}: {file}",
     ]
     data = {"file": str(file), "namespace": snapshot.namespace or None, "unread": snapshot.unread}
-    return Answer(
+    return CommandResult(
         "\n".join(map(clean, lines)), data | {f"{noun}s": number for noun, number in counts.items()}
     )

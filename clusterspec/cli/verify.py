@@ -6,7 +6,7 @@ import argparse
 import shutil
 
 from clusterspec.cli import check, parsing, run
-from clusterspec.cli.output import Answer, Failure
+from clusterspec.cli.output import CommandResult, Failure
 
 _HELP_DETAILS = """\
 Waits until Flux or Argo CD has applied the revision and the rollouts have finished, then checks the cluster.
@@ -38,7 +38,7 @@ def add(commands: parsing.Commands) -> None:
     parsing.add_checkout(parser)
     parser.add_argument(
         "--timeout",
-        type=parsing.seconds,
+        type=parsing.parse_seconds,
         default="10m",
         metavar="TIME",
         help="how long to wait for the cluster to settle (default: 10m)",
@@ -67,10 +67,10 @@ def add(commands: parsing.Commands) -> None:
     check.add_scope(parser, secrets="names")
     check.add_expectations(parser)
     check.add_levels(parser)
-    check.add_forms(parser)
+    check.add_verbosity(parser)
 
 
-def _run_verify(args: argparse.Namespace) -> Answer:
+def _run_verify(args: argparse.Namespace) -> CommandResult:
     explicit_inventory, args.inventory = args.inventory, parsing.inventory_file(args)
     args.inventory_is_implied = args.inventory is not None and explicit_inventory is None
     if args.passed and not shutil.which(args.passed[0]):
@@ -94,4 +94,4 @@ def _run_verify(args: argparse.Namespace) -> Answer:
     )
     if args.inventory and not (needs_inventory or describes_cluster(args.inventory)):
         args.inventory, args.inventory_is_implied = None, False
-    return verifying.answer(args)
+    return verifying.run_verification(args)

@@ -18,7 +18,7 @@ from clusterspec import extras, text
 from clusterspec.cli import check_result, checking, cluster, garbage, owner
 from clusterspec.cli.check import ALL
 from clusterspec.cli.checking import Check
-from clusterspec.cli.output import Answer, Failure, Status
+from clusterspec.cli.output import CommandResult, Failure, Status
 from clusterspec.inventory import Inventory
 from clusterspec.nightly.delivery import NotDelivered, Rejected
 from clusterspec.probes.cluster import labs
@@ -27,7 +27,7 @@ from clusterspec.probes.waiting import Progress
 from clusterspec.provisioning import credentials, kubeconfig
 from clusterspec.reports import console, store
 from clusterspec.reports.digest import digest
-from clusterspec.reports.judge import judge
+from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.model import Scenario
 from clusterspec.reports.publish import PAGE
 from clusterspec.suites import INVENTORY
@@ -35,15 +35,15 @@ from clusterspec.verify import command, delivery, verdict
 from clusterspec.verify.baseline import Baseline
 from clusterspec.verify.commit_statuses import Forge, State
 from clusterspec.verify.comparison import Comparison
-from clusterspec.verify.earlier import COMPARED_WITH, NO_RUN, VERIFIED, Earlier
+from clusterspec.verify.earlier import COMPARED_WITH, NO_RUN, VERIFIED, BaselineRun
 from clusterspec.verify.polling import Poller
 from clusterspec.verify.revision import History, Target
 from clusterspec.verify.verdict import Verification
-from clusterspec.verify.watch import Cluster, Look, Watch
+from clusterspec.verify.watch import ClusterObservation, ClusterReader, Watch
 from clusterspec.websites import promises
 
 if TYPE_CHECKING:
-    from clusterspec.cli.drafted import Drafted
+    from clusterspec.cli.drafted import TemporaryInventory
 
 _STATUS = {"green": Status.OK, "red": Status.RED, "unknown": Status.UNKNOWN}
 _STATES: dict[str, State] = {"green": "success", "red": "failure", "unknown": "error"}
@@ -70,7 +70,7 @@ class _VerifyRequest:
         forge = None if args.commit_status is None else Forge.from_url(args.commit_status, os.environ)
         if forge and target and not target.is_whole:
             raise Failure("--commit-status needs the full commit SHA, or a checkout that has it")
-        inventory = cluster.described(args, args.inventory) if args.inventory else None
+        inventory = cluster.load_inventory(args, args.inventory) if args.inventory else None
         if args.notify and inventory:
             extras.require("nightly")
             if not (inventory.nightly.notifications or inventory.nightly.issues):
@@ -91,12 +91,12 @@ class _VerifyRequest:
             yield f"The commit status was not set to {state}: {error}."
 
 
-def answer(args: argparse.Namespace) -> Answer:
+def run_verification(args: argparse.Namespace) -> CommandResult:
     """Verify the change, set the commit status, send notifications and return the result."""
     request = _VerifyRequest.from_args(args)
-    settings, inventory = owner.of(args, args.inventory or Path(INVENTORY)), request.inventory
+    settings, inventory = owner.load_settings(args, args.inventory or Path(INVENTORY)), request.inventory
     ca_file = (inventory and inventory.cluster.ca_file) or settings.ca_file
-    with checking.prepared(args, ca_file) as (redactor, ca_bundle), garbage.rarely_collected():
+    with checking.prepare_check(args, ca_file) as (redactor, ca_bundle), garbage.reduce_collection():
         access = (
             credentials.access(inventory) if inventory else kubeconfig.find(args.kubeconfig, args.context)
         )
@@ -137,9 +137,9 @@ def answer(args: argparse.Namespace) -> Answer:
         )
     verification = replace(verification, notes=(*verification.notes, *notes))
     lines = _format_verification(verification, console.Style.for_stream(sys.stdout, verbose=args.verbose))
-    lines += [check_result.line_of_report(page)] if page else []
+    lines += [check_result.format_report_line(page)] if page else []
     data = {**verification.document(), **({"report": str(page)} if page else {})}
-    return Answer("\n".join(lines), data, _STATUS[verification.colour], compact=args.short)
+    return CommandResult("\n".join(lines), data, _STATUS[verification.colour], compact=args.short)
 
 
 def _require_one_cluster(args: argparse.Namespace, access: kubeconfig.Kubeconfig) -> None:
@@ -168,7 +168,7 @@ def _verify_change(request: _VerifyRequest, check: Check) -> tuple[Verification,
     )
     baseline = Baseline(check.out, check.access.cluster_name, target, before)
     watch = Watch(
-        Cluster(poll, check.take_snapshot),
+        ClusterReader(poll, check.take_snapshot),
         target,
         baseline.compare,
         check.owner.accepted,
@@ -221,22 +221,22 @@ def _evaluate_change(
     if not (should_continue and (inventory or draft)):
         return verification, recorded.page
     from clusterspec.cli import drafted, verifying_scenarios
-    from clusterspec.runner.promises import Promises
+    from clusterspec.runner.promises import ScenarioDependencies
 
-    scenario_run = verifying_scenarios.Ran()
+    scenario_run = verifying_scenarios.ScenarioRun()
     if inventory:
-        scenario_run = verifying_scenarios.of_inventory(args, inventory, comparison, folder)
+        scenario_run = verifying_scenarios.run_with_inventory(args, inventory, comparison, folder)
     elif draft:
-        handover = drafted.handover(check, observation.snapshot, comparison.now, network_scenarios)
-        scenario_run = verifying_scenarios.of_draft(args, draft, handover, comparison, folder)
+        handover = drafted.build_handover(check, observation.snapshot, comparison.now, network_scenarios)
+        scenario_run = verifying_scenarios.run_with_draft(args, draft, handover, comparison, folder)
     evidence = replace(evidence, left_out=scenario_run.left_out)
     if scenario_run.run is None:
         return verdict.decide(evidence), recorded.page
     evidence = replace(
         evidence,
-        digests=[*evidence.digests, digest(scenario_run.run, judge(scenario_run.run))],
+        digests=[*evidence.digests, digest(scenario_run.run, evaluate_run(scenario_run.run))],
         scenarios=(*evidence.scenarios, *scenario_run.run.scenarios),
-        starts=Promises(comparison.now, scenario_run.run.settings, comparison.before).starts,
+        starts=ScenarioDependencies(comparison.now, scenario_run.run.settings, comparison.before).starts,
     )
     return verdict.decide(evidence), store.run_folder(check.out, scenario_run.run.id) / PAGE
 
@@ -246,8 +246,8 @@ def _may_differ(comparison: Comparison) -> bool:
 
 
 def _check_network(
-    request: _VerifyRequest, check: Check, observation: Look, folder: Path
-) -> tuple[tuple[Scenario, ...], Drafted | None]:
+    request: _VerifyRequest, check: Check, observation: ClusterObservation, folder: Path
+) -> tuple[tuple[Scenario, ...], TemporaryInventory | None]:
     """Run the website and alert checks, and discover a temporary inventory in parallel if one is needed."""
     from clusterspec.verify import websites
 
@@ -255,10 +255,10 @@ def _check_network(
     served = earlier.last_result(promises.STILL_SERVED) if earlier else None
     check.keep_lists()
 
-    def draft() -> Drafted:
-        from clusterspec.cli.drafted import Drafted
+    def draft() -> TemporaryInventory:
+        from clusterspec.cli.drafted import TemporaryInventory
 
-        return Drafted.discover(check, folder)
+        return TemporaryInventory.discover(check, folder)
 
     has_scenarios = (
         args.network == ALL and args.profile != "none" and not (request.inventory or check.namespace)
@@ -268,7 +268,7 @@ def _check_network(
         draft_future = (
             executor.submit(draft) if has_scenarios and _may_differ(observation.comparison) else None
         )
-        network_scenarios = websites.settled(
+        network_scenarios = websites.check_until_stable(
             observation, partial(check.websites_since, observation.snapshot, served), _make_progress_printer()
         )
         return (*network_scenarios, alerts.result()), draft_future.result() if draft_future else None
@@ -277,14 +277,14 @@ def _check_network(
 def _require_gitops(request: _VerifyRequest, poll: Poller) -> None:
     if request.target is None or request.given.passed or delivery.sources(poll()):
         return
-    reason = f"; the user may not list {text.listed(sorted(poll.forbidden))}" if poll.forbidden else ""
+    reason = f"; the user may not list {text.join_with_and(sorted(poll.forbidden))}" if poll.forbidden else ""
     raise Failure(
         f"--revision needs a Flux Kustomization or an Argo CD Application, but none was found{reason}\n"
         "  to do: leave it out, or verify a command: clusterspec verify -- kubectl apply …"
     )
 
 
-def _run_with_baseline(request: _VerifyRequest, check: Check) -> tuple[Earlier, str]:
+def _run_with_baseline(request: _VerifyRequest, check: Check) -> tuple[BaselineRun, str]:
     """Record a baseline, then run the command. Return the baseline and the command's error, if any."""
     identity = (request.inventory.cluster.identity if request.inventory else None) or command.query_identity(
         check.access
@@ -294,7 +294,7 @@ def _run_with_baseline(request: _VerifyRequest, check: Check) -> tuple[Earlier, 
         (*check.check_websites(snapshot), check.check_alerts(snapshot)) if request.given.network else ()
     )
     recorded = check.record(snapshot, fingerprint, network_scenarios, version=check.version())
-    earlier = Earlier(recorded.run, fingerprint, tuple(store.folders(check.out)))
+    earlier = BaselineRun(recorded.run, fingerprint, tuple(store.folders(check.out)))
     sys.stdout.flush()
     return earlier, command.run(request.given.passed, check.access, identity)
 

@@ -16,11 +16,11 @@ from clusterspec import changes, text
 from clusterspec.cli import drafted, run, session
 from clusterspec.cli.output import Status
 from clusterspec.fixtures import events
-from clusterspec.fixtures.controller import Owner
+from clusterspec.fixtures.controller import RunController
 from clusterspec.inventory import Inventory
 from clusterspec.reports import store
 from clusterspec.reports.digest import digest
-from clusterspec.reports.judge import judge
+from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.model import NotJudged, Run, Verdict
 from clusterspec.runner import places
 from clusterspec.verify import verdict
@@ -34,30 +34,36 @@ _ALL_SCENARIOS_HINT = "--all-scenarios runs them"
 
 
 @dataclass(frozen=True, slots=True)
-class Ran:
+class ScenarioRun:
     """The scenarios that ran. ``run`` omits those that never started, and is None if none was selected."""
 
     run: Run | None = None
     left_out: tuple[NotJudged, ...] = ()
 
 
-def of_inventory(args: argparse.Namespace, inventory: Inventory, comparison: Comparison, folder: Path) -> Ran:
+def run_with_inventory(
+    args: argparse.Namespace, inventory: Inventory, comparison: Comparison, folder: Path
+) -> ScenarioRun:
     """Run an inventory's affected scenarios in parallel. ``folder`` is for temporary files."""
-    run.locate(args)
+    run.locate_inventory(args)
     # Most scenarios only wait, so the CPU count does not matter.
-    workers = "auto" if inventory.cluster.provider == "lab" else places.ON_A_CLUSTER
+    workers = "auto" if inventory.cluster.provider == "lab" else places.MAX_REMOTE_CONCURRENCY
     options = [
         *("-m", f"{args.profile or 'conformance'} and not health"),
         *(f"--numprocesses={workers}", "--with-websites"),
-        *session.options_of(args),
-        *run.levels(args),
+        *session.build_pytest_options(args),
+        *run.build_level_options(args),
     ]
     return _run_scenarios(args, options, comparison, folder, _SLOW_SECONDS)
 
 
-def of_draft(
-    args: argparse.Namespace, draft: drafted.Drafted, handover: object, comparison: Comparison, folder: Path
-) -> Ran:
+def run_with_draft(
+    args: argparse.Namespace,
+    draft: drafted.TemporaryInventory,
+    handover: object,
+    comparison: Comparison,
+    folder: Path,
+) -> ScenarioRun:
     """Run the affected scenarios among those of ``check --network``."""
     options = ["-m", "readonly and not health", *draft.options(args)]
     return _run_scenarios(args, options, comparison, folder, _SERIAL_SLOW_SECONDS, [handover])
@@ -70,7 +76,7 @@ def _run_scenarios(
     folder: Path,
     slow_seconds: float,
     plugins: Sequence[object] = (),
-) -> Ran:
+) -> ScenarioRun:
     options = [*options, "--without-refresh", "--quick-first"]
     for name, fingerprint in (("before", comparison.before), ("now", comparison.now)):
         if comparison.before and fingerprint:
@@ -89,13 +95,13 @@ def _run_scenarios(
         names, "slow scenario", f"each takes more than {slow_seconds} s; {_ALL_SCENARIOS_HINT}"
     )
     if session_result.is_empty or session_result.folder is None:
-        return Ran(None, left_out)
+        return ScenarioRun(None, left_out)
     full_run = store.load(session_result.folder)
     if not progress_plugin.has_stopped:
-        return Ran(full_run, left_out)
+        return ScenarioRun(full_run, left_out)
     partial_run = progress_plugin.so_far(full_run)
     skipped_ids = [scenario.id for scenario in full_run.scenarios if scenario not in partial_run.scenarios]
-    return Ran(
+    return ScenarioRun(
         partial_run,
         (
             *_describe_skipped(
@@ -107,7 +113,7 @@ def _run_scenarios(
 
 
 def _describe_skipped(names: Sequence[str], noun: str, reason: str) -> tuple[NotJudged, ...]:
-    return (NotJudged(len(names), text.counted(len(names), noun), reason, tuple(names)),) if names else ()
+    return (NotJudged(len(names), text.pluralize(len(names), noun), reason, tuple(names)),) if names else ()
 
 
 class _ProgressPlugin:
@@ -138,7 +144,7 @@ class _ProgressPlugin:
                 self._stop()
         elif len(self._finished) == 1 or time.monotonic() - self._printed >= _PROGRESS_SECONDS:
             total = sum(bool(candidate.node) for candidate in recorded.scenarios)
-            self._print_progress(f"{len(self._finished)} of {text.counted(total, 'scenario')} finished")
+            self._print_progress(f"{len(self._finished)} of {text.pluralize(total, 'scenario')} finished")
 
     def so_far(self, recorded: Run) -> Run:
         """Return a run as if only the finished scenarios had been selected."""
@@ -157,11 +163,11 @@ class _ProgressPlugin:
 
     def _get_recorded_run(self) -> Run | None:
         plugins = self._session.config.pluginmanager.get_plugins() if self._session else ()
-        recorders = (plugin.recording.recorder for plugin in plugins if isinstance(plugin, Owner))
+        recorders = (plugin.recording.recorder for plugin in plugins if isinstance(plugin, RunController))
         return next((recorder.run for recorder in recorders if recorder), None)
 
     def _find_confirmed_problem(self, so_far: Run) -> str:
-        verification = verdict.compare(self._comparison, [digest(so_far, judge(so_far))], ())
+        verification = verdict.compare(self._comparison, [digest(so_far, evaluate_run(so_far))], ())
         return next((entry.cause.statement for entry in verification.problems if not entry.cause.suspect), "")
 
     def _stop(self) -> None:

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from clusterspec import text
-from clusterspec.cli.output import Answer, Failure
+from clusterspec.cli.output import CommandResult, Failure
 from clusterspec.provisioning.lab import stand_ins, variants
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import ignoring, store, whole_roadmap
@@ -18,16 +18,16 @@ _PROOFS = "proof"
 """The folder in which ``make proof-variants`` keeps the runs of each variant under its name."""
 
 
-def answer(out: Path, more: Sequence[Path]) -> Answer:
+def write_roadmap(out: Path, more: Sequence[Path]) -> CommandResult:
     """Write the roadmap page into ``out`` from the runs under all folders. Raises ``UnreadableRun``."""
-    roadmap = whole_roadmap.merged(_load_sources(out, more))
+    roadmap = whole_roadmap.merge_runs(_load_sources(out, more))
     if roadmap is None:
         raise Failure(
-            f"no run in {text.listed([str(folder) for folder in (out, *more)])} has a roadmap\n"
+            f"no run in {text.join_with_and([str(folder) for folder in (out, *more)])} has a roadmap\n"
             "  to do: set cluster.roadmap in the inventory and start a run, or pass the folder of runs with --run-dir"
         )
     page = out / whole_roadmap.PAGE
-    ignoring.make(out)
+    ignoring.create_ignored_folder(out)
     store.write(page, whole_roadmap.render(roadmap), Redactor(), list)
     lines = [
         roadmap.sentence,
@@ -35,7 +35,7 @@ def answer(out: Path, more: Sequence[Path]) -> Answer:
         *(f"  by {source.place} on {source.commit}: {source.run.id}" for source in roadmap.sources),
     ]
     data = {**whole_roadmap.document(roadmap), "report": page}
-    return Answer("\n".join((*map(text.clean, lines), str(page))), data)
+    return CommandResult("\n".join((*map(text.clean, lines), str(page))), data)
 
 
 def _load_sources(out: Path, more: Sequence[Path]) -> Iterator[Source]:

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from clusterspec.cli import parsing
-from clusterspec.cli.output import Answer, Failure, Status
+from clusterspec.cli.output import CommandResult, Failure, Status
 
 if TYPE_CHECKING:
     from clusterspec.health.nodes.failure_domains import Loss
@@ -31,7 +31,7 @@ def add(commands: parsing.Commands) -> None:
         commands,
         "without",
         "show which workloads stop and which data is lost if the nodes with a label fail",
-        _without,
+        _run_without,
         *("--kubeconfig", "--context"),
         more=_HELP_DETAILS,
     )
@@ -44,32 +44,33 @@ def add(commands: parsing.Commands) -> None:
     )
 
 
-def _without(args: argparse.Namespace) -> Answer:
+def _run_without(args: argparse.Namespace) -> CommandResult:
     from clusterspec import health
     from clusterspec.health.nodes import failure_domains
     from clusterspec.reports import console
-    from clusterspec.text import listed
+    from clusterspec.text import join_with_and
 
     snapshot = _load_snapshot(args)
     label, has_value, value = str(args.label).partition("=")
-    values = [*failure_domains.domains(snapshot, label)]
+    values = [*failure_domains.group_nodes_by_label(snapshot, label)]
     if not values:
         known_labels = {
             key for node in snapshot.of("Node").values() for key in node["metadata"].get("labels") or ()
         }
-        raise Failure(f"no node has the label {label}{parsing.meant(label, known_labels)}")
+        raise Failure(f"no node has the label {label}{parsing.suggest_similar(label, known_labels)}")
     if has_value and value not in values:
-        raise Failure(f"no node has {args.label}; the values are {listed(values)}")
+        raise Failure(f"no node has {args.label}; the values are {join_with_and(values)}")
     try:
         losses = [
-            failure_domains.loss(snapshot, label, value) for value in ([value] if has_value else values)
+            failure_domains.simulate_domain_loss(snapshot, label, value)
+            for value in ([value] if has_value else values)
         ]
     except health.MALFORMED_OBJECT_ERRORS as error:
         if not args.snapshot:
             raise
         raise Failure(f"{args.snapshot} cannot be read: it contains a malformed Kubernetes object") from error
     style = console.Style.for_stream(sys.stdout)
-    lines = console.joined([*(_format_loss(loss, style) for loss in losses), style.notes([_LIMITS])])
+    lines = console.join_blocks([*(_format_loss(loss, style) for loss in losses), style.notes([_LIMITS])])
     is_red = any(
         loss.control_plane
         or loss.stopped
@@ -79,7 +80,7 @@ def _without(args: argparse.Namespace) -> Answer:
     document = {"losses": [*map(_serialize_loss, losses)], "remarks": [_LIMITS]}
     is_unknown = any(stored.doubt and not stored.has_peers for loss in losses for stored in loss.data)
     status = Status.RED if is_red else Status.UNKNOWN if is_unknown else Status.OK
-    return Answer("\n".join(lines), document, status)
+    return CommandResult("\n".join(lines), document, status)
 
 
 def _load_snapshot(args: argparse.Namespace) -> Snapshot:
@@ -92,12 +93,12 @@ def _load_snapshot(args: argparse.Namespace) -> Snapshot:
         raise Failure("--snapshot reads a file: leave out --kubeconfig and --context")
     if args.snapshot:
         try:
-            snapshot = health.load(parsing.recording(args.snapshot))
+            snapshot = health.load(parsing.resolve_snapshot(args.snapshot))
         except health.Unreadable as error:
             raise Failure(f"{args.snapshot} cannot be read: {error}") from None
     else:
         access = kubeconfig.find(args.kubeconfig, args.context)
-        api = Api(access.path, LocalVantage(vantages.SPOKEN["workstation"]))
+        api = Api(access.path, LocalVantage(vantages.DISPLAY_NAMES["workstation"]))
         # Logs are read because only a backup's log shows that it skipped files.
         snapshot = health.take(api, secrets="none")
     # A file without PVCs does not need to contain PersistentVolumes.
@@ -114,9 +115,9 @@ def _load_snapshot(args: argparse.Namespace) -> Snapshot:
 
 
 def _format_loss(loss: Loss, style: Style) -> Iterator[str]:
-    from clusterspec.text import listed
+    from clusterspec.text import join_with_and
 
-    yield from style.paragraph(f"without {loss.domain} ({listed([*loss.nodes])}):", "bold", "")
+    yield from style.paragraph(f"without {loss.domain} ({join_with_and([*loss.nodes])}):", "bold", "")
     effects = [*_describe_effects(loss)]
     for effect, description in effects:
         yield from style.paragraph(description, "" if effect == "moves" else "red", f"  {effect:<7}", " " * 9)
@@ -125,7 +126,7 @@ def _format_loss(loss: Loss, style: Style) -> Iterator[str]:
 
 
 def _describe_effects(loss: Loss) -> Iterator[tuple[str, str]]:
-    from clusterspec.text import listed
+    from clusterspec.text import join_with_and
 
     if loss.control_plane:
         yield "stops", f"the control plane, so no pod moves: {loss.control_plane}"
@@ -143,7 +144,7 @@ def _describe_effects(loss: Loss) -> Iterator[tuple[str, str]]:
         peers = "; other pods of its StatefulSet keep theirs" if stored.has_peers else ""
         yield "gone", f"{stored.ref}: {backup_status}{peers}"
     if loss.moved:
-        yield "moves", listed([*map(str, loss.moved)])
+        yield "moves", join_with_and([*map(str, loss.moved)])
 
 
 def _serialize_loss(loss: Loss) -> dict[str, object]:

@@ -9,15 +9,15 @@ from clusterspec.health.ingress.hosts import published_hosts
 from clusterspec.health.settings.acceptance import Acceptance
 from clusterspec.probes.waiting import SILENT, Progress
 from clusterspec.reports.model import Scenario
-from clusterspec.verify.watch import Look
-from clusterspec.verify.websites import settled
+from clusterspec.verify.watch import ClusterObservation
+from clusterspec.verify.websites import check_until_stable
 from clusterspec.websites import checking
 from clusterspec.websites.survey import Survey
 from clusterspec.websites.visitor import Visitor
 
 
 def websites(
-    look: Look, visitor: Visitor, accepted: Sequence[Acceptance], progress: Progress = SILENT
+    look: ClusterObservation, visitor: Visitor, accepted: Sequence[Acceptance], progress: Progress = SILENT
 ) -> tuple[Scenario, ...]:
     """Return their scenarios; none if there is no such website."""
     hosts = [
@@ -25,6 +25,6 @@ def websites(
     ]
     if not hosts:
         return ()
-    return settled(
-        look, lambda: checking.of_websites(Survey(look.snapshot, visitor, hosts), accepted), progress
+    return check_until_stable(
+        look, lambda: checking.check_websites(Survey(look.snapshot, visitor, hosts), accepted), progress
     )

@@ -72,7 +72,7 @@ def applied_folders(api: Api) -> tuple[str, ...]:
     """Return the paths of tofu-controller's Terraform objects that are Ready. Raises CannotObserve."""
     return tuple(
         posixpath.normpath(part(item, "spec").get("path") or ".")
-        for kind in resources.served(api, "Terraform.infra.contrib.fluxcd.io")
+        for kind in resources.find_served_kinds(api, "Terraform.infra.contrib.fluxcd.io")
         for item in api.list("the Terraform objects", f"{kind.path}/{kind.plural}")
         for each in parts(item, "status", "conditions")
         if (each.get("type"), each.get("status")) == ("Ready", "True")

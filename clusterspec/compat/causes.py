@@ -125,11 +125,11 @@ def _in_stored_form(function: Callable[..., Iterable[Finding]], result: type = t
     return call
 
 
-handed = _in_stored_form(arbitration.failed_by)
+handed = _in_stored_form(arbitration.get_failing_findings)
 traced = _in_stored_form(walk.trace)
 apart = _in_stored_form(walk.other_problems)
-in_the_objects = _in_stored_form(requests.in_the_objects, list)
-at_the_entrance = _in_stored_form(requests.at_the_entrance, list)
+in_the_objects = _in_stored_form(requests.find_object_causes, list)
+at_the_entrance = _in_stored_form(requests.find_gateway_causes, list)
 suspects = _in_stored_form(requests.suspects, list)
 
 
@@ -155,12 +155,12 @@ def with_ways(found: Any, asked: Any, failure: Any, snapshot: Any, network: Any)
         replace(own, path=way.path, change=way.change) if (way := ways.get((own.object, own.reason))) else own
         for own in map(_read, found)
     ]
-    return _in_stored_form(walk.beyond_the_visitor)(traced, failure, snapshot, network)
+    return _in_stored_form(walk.deepen_host_findings)(traced, failure, snapshot, network)
 
 
 def located(cause: Cause, failure: Any, *behind: Ref, connected: bool = True) -> Cause:
     """`websites.causes.located`."""
-    return causes.cause_of(requests.with_way(_read(cause), failure, *behind, connected=connected))
+    return causes.cause_of(requests.attach_request_path(_read(cause), failure, *behind, connected=connected))
 
 
 def cause_of(rule: Rule, subject: object, message: str, *evidence: str, warning: bool = False) -> Cause:

@@ -19,4 +19,6 @@ def of_causes(causes: Sequence[Cause | Finding], shown: set[tuple[str, str]]) ->
     for cause in causes:
         if (cause.object, cause.reason) not in shown:
             shown.add((cause.object, cause.reason))
-            yield from console.of_problem(Entry(cause if isinstance(cause, Cause) else cause_of(cause), ()))
+            yield from console.format_problem(
+                Entry(cause if isinstance(cause, Cause) else cause_of(cause), ())
+            )

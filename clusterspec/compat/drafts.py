@@ -12,7 +12,7 @@ from clusterspec import text
 from clusterspec.discovery import cluster
 from clusterspec.discovery import survey as surveys
 from clusterspec.discovery.draft import Sources
-from clusterspec.discovery.scope import visible
+from clusterspec.discovery.scope import find_permitted_scope
 from clusterspec.jsonobjects import JsonObject
 from clusterspec.kube.fields import namespace_of
 from clusterspec.kube.objects import EVERYWHERE, Objects
@@ -79,7 +79,7 @@ def read(api: Api, kinds: Iterable[str] = KINDS, *, secrets: bool = True) -> Rea
     for plural in kinds:
         wanted.setdefault(KINDS[plural], []).append(_NAMES[plural])
     found = cluster.Cluster.of(api, wanted)
-    found = cluster.with_keys_of_secrets(found, api) if secrets else found
+    found = cluster.add_secret_keys(found, api) if secrets else found
     objects = {_plural(kind): tuple(found.snapshot.all(kind)) for kind in found.snapshot.complete}
     unread = {_plural(kind): why for kind, why in found.snapshot.unread.items()}
     return Reading(found.server, found.version, found.identity, objects, found.secrets, unread, found.groups)
@@ -88,11 +88,11 @@ def read(api: Api, kinds: Iterable[str] = KINDS, *, secrets: bool = True) -> Rea
 def survey(sources: Sources, namespace: str = "", *, network: bool = False) -> surveys.Survey:
     """Find out what the cluster has, as far as the user may see it."""
     api = Api(sources.kubeconfig, sources.workstation)
-    namespace, notes = visible(api, sources.kubeconfig, namespace)
+    namespace, notes = find_permitted_scope(api, sources.kubeconfig, namespace)
     if network or namespace:
-        return surveys.with_network(sources, api, namespace, notes)
+        return surveys.survey_cluster(sources, api, namespace, notes)
     found = cluster.Cluster.of(api, {**cluster.KINDS, "": ("Namespace", "Node")})
-    return surveys.Survey(surveys.of_snapshot(sources, found.snapshot, found.version), "", tuple(notes))
+    return surveys.Survey(surveys.infer_inventory(sources, found.snapshot, found.version), "", tuple(notes))
 
 
 def add(self: Any, folder: Path, asked: Sequence[Scenario]) -> None:

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import argparse
 
-from clusterspec.cli.output import Handler, Status, printed
+from clusterspec.cli.output import Handler, Status, run_and_print
 
 
 def formerly(handler: Handler, given: argparse.Namespace) -> int:
     """Run a command and print its answer. The exit status is 1 after every error."""
-    answer = printed(handler, given)
+    answer = run_and_print(handler, given)
     return 1 if "error" in answer.data and answer.status != Status.INTERRUPTED else int(answer.status)

@@ -111,7 +111,7 @@ def wait_for_acme_connections(eventually: Wait, senders: dict[str, Vantage], acm
     """Wait until every sender can connect to the ACME server."""
     server = urlsplit(acme.chosen.directory)
     eventually(
-        lambda: tuple(traffic.shut_in(senders, server.hostname or "", server.port or 443)),
+        lambda: tuple(traffic.find_egress_failures(senders, server.hostname or "", server.port or 443)),
         not_,
         expected=f"every pod connects to {server.netloc}",
         timeouts="service_answers",
@@ -127,7 +127,9 @@ def wait_for_websites(eventually: Wait, monitor: object, record: Recorder, secon
 def list_hypervisor_volumes(workstation: Vantage, inventory: Planned, record: Recorder) -> object:
     """Return the volumes that the inventory's residue command prints."""
     assert inventory.rebuild, "the inventory has no [rebuild] table"
-    volumes = planned.printed(workstation, inventory.rebuild.residue["volumes"], inventory.rebuild.root)
+    volumes = planned.read_command_output(
+        workstation, inventory.rebuild.residue["volumes"], inventory.rebuild.root
+    )
     return existing("volume on the hypervisor", record("the volumes on the hypervisor", volumes))
 
 

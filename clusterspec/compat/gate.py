@@ -12,16 +12,18 @@ from typing import TYPE_CHECKING, Any
 from clusterspec.reports.model import Cause, Run, Scenario, Step
 
 if TYPE_CHECKING:
-    from clusterspec.nightly.order import Order
+    from clusterspec.nightly.order import NightlyConfig
     from clusterspec.nightly.outcome import Outcome
-    from clusterspec.reports.past import Past
+    from clusterspec.reports.past import PastRun
 
 
 def with_step(run: Callable[..., Any]) -> Callable[..., Any]:
     """Let `nightly.command.run` run a step of the gate."""
 
     @functools.wraps(run)
-    def call(order: Order, *, step: str | None = None, test: bool = False, first: bool = False) -> Any:
+    def call(
+        order: NightlyConfig, *, step: str | None = None, test: bool = False, first: bool = False
+    ) -> Any:
         if not step or test or first:
             return run(order, test=test, first=first)
         from clusterspec.verify import gate
@@ -32,14 +34,14 @@ def with_step(run: Callable[..., Any]) -> Callable[..., Any]:
     return call
 
 
-def compared(then: Past, now: Past) -> tuple[Outcome, str]:
+def compared(then: PastRun, now: PastRun) -> tuple[Outcome, str]:
     """Judge an upgrade by the summaries of two runs."""
     from clusterspec.verify import gate
 
-    return gate.advice(_run(then), _run(now))
+    return gate.evaluate_upgrade(_run(then), _run(now))
 
 
-def _run(past: Past) -> Run:
+def _run(past: PastRun) -> Run:
     scenarios = (
         Scenario(
             scenario,

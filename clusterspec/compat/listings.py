@@ -71,7 +71,7 @@ class Listing(Objects):
 
     def may_list(self, *kinds: str) -> None:
         """Record the rights for kinds that are listed only if an object refers to one."""
-        rights.need(*snapshots.rights_to_list(*kinds))
+        rights.need(*snapshots.get_list_permissions(*kinds))
 
     def _listed(self, kind: str) -> Iterable[JsonObject]:
         return snapshots.take(self.api, kind).all(kind)
@@ -113,12 +113,12 @@ def stated(defects: Iterable[Finding]) -> list[Finding]:
 
 def unschedulable(listing: Listing, templates: Iterable[Template]) -> list[Finding]:
     """Return the workloads whose pods would not find a node again, or the tainted nodes that are the reason."""
-    return stated(rescheduling.unschedulable(snapshot_for(listing, "scheduling", templates)))
+    return stated(rescheduling.check_rescheduling(snapshot_for(listing, "scheduling", templates)))
 
 
 def lost_with_one_node(listing: Listing, templates: Sequence[Template]) -> list[Finding]:
     """Return the replicated workloads that one node takes along, and the nodes whose pods have no room elsewhere."""
-    return stated(rescheduling.lost_with_one_node(snapshot_for(listing, "spreading", templates)))
+    return stated(rescheduling.check_node_loss(snapshot_for(listing, "spreading", templates)))
 
 
 def missing_objects(listing: Listing, templates: Iterable[Template]) -> list[Finding]:
@@ -153,14 +153,14 @@ def bindings(listing: Listing) -> list[JsonObject]:
 
 def granted_to_anybody(listing: Listing) -> list[Finding]:
     """Return the bindings by which an anonymous client may see or do anything, or any account do harm."""
-    return stated(grants.granted_to_anybody(snapshot_for(listing, "grants")))
+    return stated(grants.find_broad_grants(snapshot_for(listing, "grants")))
 
 
 def administering_pods(listing: Listing, trusted: Collection[str]) -> Iterator[Finding]:
     """Yield the bindings by which a pod outside the trusted namespaces may do everything in the cluster."""
-    yield from stated(grants.administering_pods(snapshot_for(listing, "administrators"), trusted))
+    yield from stated(grants.find_cluster_admin_pods(snapshot_for(listing, "administrators"), trusted))
 
 
 def of_kubelet(listing: Listing, node: str) -> list[Level]:
     """Return the levels in the summary of a node's kubelet."""
-    return space.of_summary(listing.api, listing, node)
+    return space.read_kubelet_levels(listing.api, listing, node)

@@ -30,7 +30,7 @@ from clusterspec.probes.workloads.products import Running
 from clusterspec.repository.repository import Repository
 from clusterspec.steps.planned.rules import NOT_YET_BUILT
 from clusterspec.steps.vocabulary.certificates import PORT
-from clusterspec.steps.vocabulary.names import Names, given_only
+from clusterspec.steps.vocabulary.names import Names, has_only_address
 from clusterspec.steps.vocabulary.record import Recorder, existing
 from clusterspec.steps.vocabulary.rules import (
     CONDITION_NOT_MET,
@@ -66,7 +66,7 @@ def parent_zone_has_the_address(
         f"{host} at the parent zone", dns.query(internet, server, host, "A", recurse=False), internet
     )
     with blaming(UNEXPECTED_DNS_ANSWER, Ref("Host", "", host)):
-        assert given_only(answer, names.vps), str(answer)
+        assert has_only_address(answer, names.vps), str(answer)
 
 
 def refresh_is_short(names: Names, record: Recorder, least: int, most: int) -> None:
@@ -247,7 +247,7 @@ def also_runs(running: tuple[Running, ...], product: str) -> None:
 
 def objects_are_ready(api: Api, record: Recorder, kind: str) -> None:
     """An object of the kind {kind} exists, and all of them are Ready."""
-    found = existing(kind, record(f"the objects of the kind {kind}", resources.every(api, kind)))
+    found = existing(kind, record(f"the objects of the kind {kind}", resources.list_resources(api, kind)))
     unready = [resource for resource in found if not resource.meets("Ready")]
     with blaming(CONDITION_NOT_MET, first_named(kind, (resource.name for resource in unready))):
         assert [str(resource) for resource in unready] == []

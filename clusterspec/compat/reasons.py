@@ -41,14 +41,16 @@ def _rule(given: Rule | str) -> Rule:
 
 def rules_about_objects() -> Mapping[str, Rule]:
     """``health.catalogue.all_rules``."""
-    return catalogue.about_objects()
+    return catalogue.load_snapshot_rules()
 
 
 def topics_about_objects() -> Mapping[str, tuple[Rule, ...]]:
     """``health.catalogue.by_topic``."""
-    return catalogue.by_topic(catalogue.OF_OBJECTS)
+    return catalogue.by_topic(catalogue.SNAPSHOT_PACKAGES)
 
 
 def reasons_about_objects() -> list[str]:
     """``cli.rules.reasons``."""
-    return [name for rule in catalogue.about_objects().values() for name in (rule.reason, *rule.own_reasons)]
+    return [
+        name for rule in catalogue.load_snapshot_rules().values() for name in (rule.reason, *rule.own_reasons)
+    ]

@@ -13,9 +13,9 @@ from clusterspec.reports.console import Style
 
 def of_backups(rows: Sequence[Row], now: datetime) -> list[str]:
     """Return the table of backups as text, after an empty line."""
-    return ["", *backups_table.lines(rows, now, Style())] if rows else []
+    return ["", *backups_table.format_table(rows, now, Style())] if rows else []
 
 
 def of_preflight(table: Iterable[preflight.Row], works: Iterable[str] = ()) -> str:
     """Return what works, and the table of what does not."""
-    return "\n".join(preflight.lines(table, works, Style()))
+    return "\n".join(preflight.format_table(table, works, Style()))

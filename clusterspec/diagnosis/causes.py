@@ -41,7 +41,7 @@ def text_of(attachment: Any) -> str:
 
 
 @cache
-def tables() -> Mapping[str, tuple[KnownIssue, ...]]:
+def load_issue_tables() -> Mapping[str, tuple[KnownIssue, ...]]:
     """Return the known issues of every category, keyed by module name."""
     modules = {
         module_info.name: importlib.import_module(f"{chapters.__name__}.{module_info.name}")
@@ -59,7 +59,7 @@ def discover() -> Mapping[str, KnownIssue]:
 
     Raises ValueError if two known issues have the same slug.
     """
-    issues = [issue for table in tables().values() for issue in table]
+    issues = [issue for table in load_issue_tables().values() for issue in table]
     by_slug = {
         issue.slug: issue for issue in sorted(issues, key=lambda issue: ("*" in issue.about, issue.slug))
     }
@@ -68,7 +68,7 @@ def discover() -> Mapping[str, KnownIssue]:
     return by_slug
 
 
-def known(relation: Mapping[str, Iterable[str]]) -> Mapping[str, KnownIssue]:
+def link_issues_to_scenarios(relation: Mapping[str, Iterable[str]]) -> Mapping[str, KnownIssue]:
     """Return all known issues, each extended with the scenarios that its faults break (`faults.fault.relation`)."""
     return {
         slug: replace(issue, about=tuple(dict.fromkeys((*issue.about, *relation.get(slug, ())))))
@@ -85,22 +85,24 @@ def candidates(scenario: Name, proven: Iterable[str]) -> tuple[str, ...]:
     return tuple(dict.fromkeys((*proven, *listed_slugs)))
 
 
-def identified(evidence: Evidence, relation: Mapping[str, Iterable[str]]) -> bool:
+def has_specific_match(evidence: Evidence, relation: Mapping[str, Iterable[str]]) -> bool:
     """Return whether the evidence matches a known issue that is specific to this scenario or its feature."""
     specific_issues = (
-        issue for issue in known(relation).values() if issue.breadth(evidence.scenario) < CHAPTER
+        issue
+        for issue in link_issues_to_scenarios(relation).values()
+        if issue.breadth(evidence.scenario) < CHAPTER
     )
     return any(issue.matches(evidence) for issue in specific_issues)
 
 
-class Naming:
+class RootCauseMatcher:
     """Identifies the root causes of a run's failed scenarios, in the order in which the scenarios finished.
 
     A scenario without its own snapshot is evaluated against the most recent earlier snapshot.
     """
 
     def __init__(self, relation: Mapping[str, Iterable[str]], read: Read = text_of) -> None:
-        self._known = known(relation)
+        self._known = link_issues_to_scenarios(relation)
         self._read = read
         self._last: Mapping[type, object] = {}
         self._latest: tuple[Scenario, Evidence] | None = None
@@ -168,13 +170,13 @@ class Naming:
             issue.slug
             for issue in self._known.values()
             if issue.closes is not nothing
-            and any(host == provider_host or _names(texts, host) for host in issue.closes(evidence))
+            and any(host == provider_host or _mentions_host(texts, host) for host in issue.closes(evidence))
         ]
         return blocking_slugs[0] if len(blocking_slugs) == 1 else ""
 
     def _get_evidence(self, scenario: Scenario) -> Evidence:
         if self._latest is None or self._latest[0] is not scenario:
-            self._last = _merge_snapshots(looks_of(scenario, self._read), self._last)
+            self._last = _merge_snapshots(read_snapshots(scenario, self._read), self._last)
             self._latest = scenario, evidence_of(scenario, self._last)
         return self._latest[1]
 
@@ -213,7 +215,7 @@ def _get_provider_host(evidence: Evidence) -> str:
     return plan.host if plan else ""
 
 
-def _names(text: str, host: str) -> bool:
+def _mentions_host(text: str, host: str) -> bool:
     return re.search(rf"(?<![\w.-]){re.escape(host)}(?![\w-])", text) is not None
 
 
@@ -246,7 +248,7 @@ def _collect_step_facts(steps: Iterable[Any]) -> tuple[facts.JSON, ...]:
     return tuple(fact for fact in step_facts if fact is not None)
 
 
-def looks_of(scenario: Scenario, read: Read) -> Mapping[type, object]:
+def read_snapshots(scenario: Scenario, read: Read) -> Mapping[type, object]:
     """Return the snapshots in a scenario's attachments, by type; those that cannot be decoded are left out."""
     attachments = [
         *(attachment for step in scenario.steps for attachment in step.attachments),

@@ -5,7 +5,7 @@ from __future__ import annotations
 from clusterspec.probes.pki.cert_manager import CertificateResource
 
 
-def issuer_called(namespace: str, name: str) -> str:
+def format_issuer(namespace: str, name: str) -> str:
     """Return "Issuer NAMESPACE/NAME", or "ClusterIssuer NAME" if there is no namespace."""
     return f"Issuer {namespace}/{name}" if namespace else f"ClusterIssuer {name}"
 
@@ -16,5 +16,5 @@ def issuer_of(host: str, resources: tuple[CertificateResource, ...]) -> str:
         for certificate in resources:
             if name in certificate.names:
                 kind, _, issuer = certificate.issuer.partition("/")
-                return issuer_called(certificate.namespace if kind == "Issuer" else "", issuer)
+                return format_issuer(certificate.namespace if kind == "Issuer" else "", issuer)
     return ""

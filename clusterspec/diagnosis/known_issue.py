@@ -69,12 +69,12 @@ def nothing(_evidence: Evidence) -> frozenset[str]:
     return frozenset()
 
 
-def contradicted(evidence: Evidence) -> bool:
+def has_violation(evidence: Evidence) -> bool:
     """Return whether the scenario's repository check reported a violation that is not waived."""
     return any(violation.level == "violation" and not violation.waived for violation in evidence.findings)
 
 
-def contradicted_in(aspect: str) -> Callable[[Evidence], bool]:
+def match_violation(aspect: str) -> Callable[[Evidence], bool]:
     """Return a predicate that is true if the repository violates this aspect of the scenario's check."""
     return lambda evidence: any(
         violation.aspect == aspect and violation.level == "violation" and not violation.waived
@@ -82,7 +82,7 @@ def contradicted_in(aspect: str) -> Callable[[Evidence], bool]:
     )
 
 
-def on(kind: type[T], match: Callable[[T], bool]) -> Callable[[Evidence], bool]:
+def match_snapshot(kind: type[T], match: Callable[[T], bool]) -> Callable[[Evidence], bool]:
     """Return a predicate that evaluates a snapshot of this type, and is false if there is none."""
 
     def matches(evidence: Evidence) -> bool:
@@ -92,17 +92,17 @@ def on(kind: type[T], match: Callable[[T], bool]) -> Callable[[Evidence], bool]:
     return matches
 
 
-def within(kind: type[T], find: Callable[[T], Iterable[object]]) -> Finds:
+def find_in_snapshot(kind: type[T], find: Callable[[T], Iterable[object]]) -> Finds:
     """Return a function that finds the affected objects in a snapshot of this type."""
     return lambda evidence: () if (snapshot := evidence.snapshot(kind)) is None else find(snapshot)
 
 
-def among(kind: type[T], is_affected: Callable[[T], object]) -> Finds:
+def find_in_facts(kind: type[T], is_affected: Callable[[T], object]) -> Finds:
     """Return a function that selects the affected objects from the observed values of this type."""
     return lambda evidence: filter(is_affected, evidence.facts(kind))
 
 
-def either(*matches: Callable[[Evidence], bool]) -> Callable[[Evidence], bool]:
+def match_any(*matches: Callable[[Evidence], bool]) -> Callable[[Evidence], bool]:
     """Return a predicate that is true if any of these predicates is."""
     return lambda evidence: any(predicate(evidence) for predicate in matches)
 
@@ -157,7 +157,7 @@ class KnownIssue:
 
     def __post_init__(self) -> None:
         if self.finds is not nothing:
-            predicate = either(self.matches, lambda evidence: bool(list(self.finds(evidence))))
+            predicate = match_any(self.matches, lambda evidence: bool(list(self.finds(evidence))))
             object.__setattr__(self, "matches", predicate)
 
     def format_message(self, observed: str = "") -> str:
@@ -168,7 +168,7 @@ class KnownIssue:
 
     def findings(self, evidence: Evidence, settings: Mapping[str, str]) -> tuple[ObjectFinding, ...]:
         """Return one finding per affected object. `settings` maps inventory keys to their values."""
-        pattern = filled(self.object, settings)
+        pattern = fill_template(self.object, settings)
         values_by_name = {_format_object_name(pattern, value): value for value in self.finds(evidence)} or {
             pattern.strip(" *"): ""
         }
@@ -189,7 +189,7 @@ class KnownIssue:
 
     def _hosts(self, value: object, settings: Mapping[str, str]) -> tuple[str, ...]:
         if self.host:
-            return (filled(self.host, settings).replace(EACH, str(value)),)
+            return (fill_template(self.host, settings).replace(EACH, str(value)),)
         return tuple(getattr(value, "hosts", ()))
 
     def as_suspect(self, finding: ObjectFinding, settings: Mapping[str, str]) -> ObjectFinding:
@@ -199,7 +199,7 @@ class KnownIssue:
             "name": finding.object.name,
             "describe": finding.object.kubectl("describe"),
         }
-        return replace(finding, suspect=True, remediation=filled(self.inspection, substitutions))
+        return replace(finding, suspect=True, remediation=fill_template(self.inspection, substitutions))
 
     def can_be_behind(self, traced: ObjectFinding) -> bool:
         """Return whether this issue can be the root cause of a traced finding."""
@@ -220,10 +220,12 @@ class KnownIssue:
         The result is 0 for its ID, 1 for its feature, `CHAPTER` for its category, `ANY_SCENARIO` for "*", and `NONE`
         for no match.
         """
-        return min((_breadth(pattern) for pattern in self.about if scenario.matches(pattern)), default=NONE)
+        return min(
+            (_rank_pattern(pattern) for pattern in self.about if scenario.matches(pattern)), default=NONE
+        )
 
 
-def of(default_object: str, *issues: KnownIssue, inspection: str = "") -> tuple[KnownIssue, ...]:
+def define_issues(default_object: str, *issues: KnownIssue, inspection: str = "") -> tuple[KnownIssue, ...]:
     """Return a category's known issues, with defaults filled in for `object` and `inspection`."""
     return tuple(
         replace(issue, object=issue.object or default_object, inspection=issue.inspection or inspection)
@@ -231,7 +233,7 @@ def of(default_object: str, *issues: KnownIssue, inspection: str = "") -> tuple[
     )
 
 
-def filled(pattern: str, settings: Mapping[str, str]) -> str:
+def fill_template(pattern: str, settings: Mapping[str, str]) -> str:
     """Replace the inventory keys in braces with their values."""
     return _KEY.sub(lambda key: settings.get(key[1]) or _get_default_value(key[1]), pattern)
 
@@ -248,7 +250,7 @@ def _format_object_name(pattern: str, resource: object) -> str:
     return f"{getattr(resource, 'kind', '')} {name}".strip() if pattern == "*" else pattern.replace("*", name)
 
 
-def _breadth(pattern: str) -> int:
+def _rank_pattern(pattern: str) -> int:
     selector = pattern.partition("[")[0]
     return ANY_SCENARIO if selector == "*" else CHAPTER if selector.endswith("*") else int("/" in selector)
 

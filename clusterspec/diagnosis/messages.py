@@ -7,7 +7,7 @@ from collections.abc import Callable
 from clusterspec.diagnosis.chapters import dns, identity, nodes
 from clusterspec.diagnosis.known_issue import Evidence, T
 from clusterspec.diagnosis.snapshot import value_or
-from clusterspec.text import listed
+from clusterspec.text import join_with_and
 
 
 def _use_snapshot(kind: type[T]) -> Callable[[Callable[[T], str]], Callable[[Evidence], str]]:
@@ -44,9 +44,7 @@ def describe_soa_primary(snapshot: dns.Observations) -> str:
     soa, plan = snapshot.soa(dns.PRIMARY), value_or(snapshot.plan, None)
     if not soa or not plan:
         return ""
-    return (
-        f"The SOA names {soa.mname} as the primary; the inventory lists {listed(sorted(plan.nameservers))}."
-    )
+    return f"The SOA names {soa.mname} as the primary; the inventory lists {join_with_and(sorted(plan.nameservers))}."
 
 
 @_use_snapshot(dns.Observations)
@@ -89,7 +87,7 @@ def describe_admin_groups(snapshot: identity.Observations) -> str:
     groups, plan = value_or(snapshot.gitea_groups, ()), value_or(snapshot.plan, None)
     if not groups or not plan:
         return ""
-    actual = listed([group or "not set" for group in groups])
+    actual = join_with_and([group or "not set" for group in groups])
     return (
         f"Gitea's admin group is {actual}; the inventory expects {plan.administrators.get('gitea', 'none')}."
     )
@@ -135,5 +133,7 @@ def describe_node_conditions(snapshot: nodes.Observations) -> str:
         f"Node {node.name} reports {condition.type}=True."
         for node in value_or(snapshot.nodes, ())
         for condition in node.conditions
-        if nodes.ready(node) == nodes.READY and condition.type != "Ready" and condition.status == "True"
+        if nodes.get_ready_status(node) == nodes.READY
+        and condition.type != "Ready"
+        and condition.status == "True"
     )

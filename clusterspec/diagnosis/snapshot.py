@@ -33,11 +33,11 @@ from clusterspec.probes.vantage import Vantage
 T = TypeVar("T")
 SECONDS = 30.0
 """Time limit for all snapshots together, in seconds."""
-QUICK = 3.0
+REQUEST_TIMEOUT_SECONDS = 3.0
 """Time limit of one request, in seconds."""
 API_SECONDS = 10.0
 """Time limit of one request to the API, in seconds; on a busy machine long lists need more than ``QUICK``."""
-ON_NODE = 12.0
+NODE_TIMEOUT_SECONDS = 12.0
 """Time limit of one command on a node or in a pod, in seconds; it includes `kubectl exec` on a busy machine."""
 _WORKER_COUNT = 24
 _TIMEOUT_PREFIX = "it took more than"
@@ -158,16 +158,18 @@ class Context:
     def _connect_api(self) -> Api:
         workstation = self.vantages["workstation"]
         for address in (None, *(str(node.address) for node in self.inventory.controlplanes)):
-            if kubernetes.api_health(workstation, self.kubeconfig, address, timeout=QUICK).answering:
+            if kubernetes.api_health(
+                workstation, self.kubeconfig, address, timeout=REQUEST_TIMEOUT_SECONDS
+            ).answering:
                 return _CachingApi(self.kubeconfig, workstation, address=address, timeout=API_SECONDS)
-        return _CachingApi(self.kubeconfig, workstation, timeout=QUICK)
+        return _CachingApi(self.kubeconfig, workstation, timeout=REQUEST_TIMEOUT_SECONDS)
 
 
 Collector = Callable[[Context], object]
 
 
 @cache
-def places() -> Mapping[str, Any]:
+def load_category_modules() -> Mapping[str, Any]:
     """Return the modules that define snapshot collectors, keyed by category name."""
     modules = (
         (module_info.name, importlib.import_module(f"{chapters.__name__}.{module_info.name}"))
@@ -178,12 +180,13 @@ def places() -> Mapping[str, Any]:
 
 def snapshots(context: Context) -> Mapping[str, Any]:
     """Collect the snapshot of every category within ``SECONDS``. Never raises."""
-    return _snapshots(
-        context, {name: (module.Observations, module.COLLECTORS) for name, module in places().items()}
+    return _collect_snapshots(
+        context,
+        {name: (module.Observations, module.COLLECTORS) for name, module in load_category_modules().items()},
     )
 
 
-def _snapshots(
+def _collect_snapshots(
     context: Context,
     categories: Mapping[str, tuple[type[Any], Mapping[str, Collector]]],
     within: float = SECONDS,
@@ -201,7 +204,7 @@ def _snapshots(
         with contextlib.suppress(queue.Empty):
             while True:
                 key, collector = pending.get_nowait()
-                collected[key] = tried(partial(_collect_field, key, collector, context))
+                collected[key] = try_observe(partial(_collect_field, key, collector, context))
 
     # Daemon threads, because one that hangs must not keep the process alive.
     workers = [threading.Thread(target=work, name="snapshot", daemon=True) for _ in range(_WORKER_COUNT)]
@@ -233,7 +236,7 @@ def ran_out_of_time(snapshot: Any) -> bool:
     )
 
 
-def tried(probe: Callable[[], T]) -> T | Unavailable:
+def try_observe(probe: Callable[[], T]) -> T | Unavailable:
     """Return the observation; an exception becomes `Unavailable`."""
     try:
         return probe()
@@ -241,7 +244,7 @@ def tried(probe: Callable[[], T]) -> T | Unavailable:
         return Unavailable(f"{type(error).__name__}: {error}")
 
 
-def described(snapshot: Any) -> str:
+def format_snapshot(snapshot: Any) -> str:
     """Return a snapshot as text, with one value per line below each field."""
     return "\n".join(
         line

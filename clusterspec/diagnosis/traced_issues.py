@@ -14,7 +14,7 @@ from functools import cache
 from pathlib import Path
 
 from clusterspec.diagnosis import signatures
-from clusterspec.diagnosis.known_issue import KnownIssue, contradicted, contradicted_in, never
+from clusterspec.diagnosis.known_issue import KnownIssue, has_violation, match_violation, never
 from clusterspec.reports.causes import finding_of
 from clusterspec.reports.model import Cause
 
@@ -34,7 +34,7 @@ def issues() -> tuple[KnownIssue, ...]:
 def _parse_issue(row: Mapping[str, str]) -> KnownIssue:
     return KnownIssue(
         *(row[column] for column in ("slug", "symptom", "cause", "remediation")),
-        matches={"": never, "*": contradicted}.get(row["rule"]) or contradicted_in(row["rule"]),
+        matches={"": never, "*": has_violation}.get(row["rule"]) or match_violation(row["rule"]),
         about=tuple(row["about"].split()),
         reproduce=row["fault"] and f"clusterspec lab run --profile conformance --fault {row['fault']}",
         unproven="" if row["fault"] else "No lab fault reproduces this issue.",

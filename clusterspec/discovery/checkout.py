@@ -15,7 +15,7 @@ from clusterspec.repository.rules.routes_cover_the_pools import routes
 from clusterspec.repository.values import get
 
 
-def of_repository(root: Path, within: IPv4Network) -> Iterator[Fact]:
+def discover_repository(root: Path, within: IPv4Network) -> Iterator[Fact]:
     """Yield the nodes' registry mirrors and DNS resolvers, and the advertised route.
 
     within: the smallest network with the load balancer addresses; a repository may describe several clusters.

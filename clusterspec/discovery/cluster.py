@@ -58,13 +58,13 @@ class Cluster:
         """Read the cluster, except Secrets. Raises CannotObserve if connecting or authenticating fails."""
         version = str((api.get("the API server's version", "/version") or {}).get("gitVersion", ""))
         identity, groups = _read_identity(api), frozenset(objects.versions(api))
-        return cls(snapshots.take_what_is_served(api, kinds), api.server, version, identity, groups)
+        return cls(snapshots.snapshot_served_kinds(api, kinds), api.server, version, identity, groups)
 
     @cached_property
     def published(self) -> Mapping[str, PublishedHost]:
         """The hosts of Ingresses and of routes, by name."""
         kinds = (kind for group_kinds in routes.PLURALS.values() for kind in group_kinds)
-        return hosts.of_objects(route for kind in kinds for route in self.snapshot.all(kind))
+        return hosts.find_hosts_in_objects(route for kind in kinds for route in self.snapshot.all(kind))
 
     def configmap(self, namespace: str, name: str) -> Mapping[str, str]:
         """Return the data of a ConfigMap; empty if it does not exist."""
@@ -72,7 +72,7 @@ class Cluster:
         return {key: str(value) for key, value in data.items()}
 
 
-def with_keys_of_secrets(cluster: Cluster, api: Api) -> Cluster:
+def add_secret_keys(cluster: Cluster, api: Api) -> Cluster:
     """Return the cluster with the names and keys of its Secrets, if they can be listed."""
     try:
         return replace(cluster, secrets=secrets.keys(api))

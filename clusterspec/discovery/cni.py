@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from clusterspec.discovery.fact import Fact
-from clusterspec.discovery.known import Known
+from clusterspec.discovery.known import DiscoveredCluster
 from clusterspec.discovery.workloads import Workload
 
 
-def of_cni(known: Known) -> Iterator[Fact]:
+def discover_cni(known: DiscoveredCluster) -> Iterator[Fact]:
     """Yield Cilium's settings, or for Calico only that NetworkPolicies are enforced."""
     if agent := _find_workload_with_container(known, "cilium-agent"):
         settings = known.cluster.configmap(agent.namespace, "cilium-config")
@@ -28,7 +28,7 @@ def of_cni(known: Known) -> Iterator[Fact]:
         yield Fact("cni.enforces_policies", value=True, source=str(calico))
 
 
-def _find_workload_with_container(known: Known, container: str) -> Workload | None:
+def _find_workload_with_container(known: DiscoveredCluster, container: str) -> Workload | None:
     matches = (
         workload
         for workload in known.workloads

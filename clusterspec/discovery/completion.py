@@ -14,7 +14,7 @@ from typing import Any
 from clusterspec import userfiles
 from clusterspec.discovery.toml_edits import KeyPath, add_key, add_table, parse_statements, value_at
 from clusterspec.inventory import Inventory, InventoryErrors
-from clusterspec.inventory.load import checked
+from clusterspec.inventory.load import validate_document
 from clusterspec.inventory.nightly import UNNAMED
 from clusterspec.state import atomic
 
@@ -85,7 +85,7 @@ def _apply_if_valid(text: str, additions: Iterable[_Addition], file: Path) -> st
     try:
         for addition in additions:
             text = addition.insert(text, addition.path, addition.source)
-        checked(tomllib.loads(text), file, destroyed=True)
+        validate_document(tomllib.loads(text), file, destroyed=True)
     except (tomllib.TOMLDecodeError, InventoryErrors):
         return ""
     return text
@@ -96,7 +96,7 @@ def rewrite_file(file: Path, text: str) -> None:
     file = file.resolve()
     with file.open("r+b") as opened:  # fails for a write-protected file, which a rename would replace
         content, status = opened.read(), file.stat()
-    previous = userfiles.decoded(content)
+    previous = userfiles.decode_text(content)
     encoding = next(
         name
         for name in _ENCODINGS

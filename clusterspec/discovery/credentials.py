@@ -8,7 +8,7 @@ from dataclasses import dataclass
 
 from clusterspec.applications.catalogue import APPLICATIONS
 from clusterspec.discovery.fact import Fact
-from clusterspec.discovery.known import Known
+from clusterspec.discovery.known import DiscoveredCluster
 from clusterspec.discovery.workloads import Workload
 from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube.fields import place
@@ -18,7 +18,7 @@ Reference = tuple[str, str, str]
 
 
 @dataclass(frozen=True, slots=True)
-class Sought:
+class CredentialSearch:
     """Search patterns for a credential. Patterns are regular expressions, best match first.
 
     product: the product whose namespace is searched. variable: patterns for environment variables that come from a
@@ -31,24 +31,30 @@ class Sought:
     used: bool = False
 
 
-SOUGHT = {
+CREDENTIAL_SEARCHES = {
     **{
-        app.credential: Sought(name, (f"({name}_)?admin_password",), (f"{name}.*admin.*/password",))
+        app.credential: CredentialSearch(name, (f"({name}_)?admin_password",), (f"{name}.*admin.*/password",))
         for name, app in APPLICATIONS.items()
         if app.administrator
     },
-    "powerdns-api": Sought("powerdns", ("(pdns|powerdns).*api_?key",), ("(pdns|powerdns).*api.*/.*key",)),
-    "keycloak": Sought(
+    "powerdns-api": CredentialSearch(
+        "powerdns", ("(pdns|powerdns).*api_?key",), ("(pdns|powerdns).*api.*/.*key",)
+    ),
+    "keycloak": CredentialSearch(
         "keycloak",
         ("KC_BOOTSTRAP_ADMIN_PASSWORD", "KEYCLOAK_ADMIN_PASSWORD"),
         ("(keycloak|identity).*/(admin-)?password",),
     ),
-    "authentik": Sought("authentik", ("AUTHENTIK_BOOTSTRAP_TOKEN",), (".*/AUTHENTIK_BOOTSTRAP_TOKEN",)),
-    "harbor-admin": Sought("harbor", ("harbor_admin_password",), (".*/harbor_admin_password",)),
-    "grafana-admin": Sought("grafana", ("gf_security_admin_password",), ("grafana.*/admin-password",)),
-    "vault-root": Sought("vault", (), (".*/vault-root", ".*/root[-_]?token")),
+    "authentik": CredentialSearch(
+        "authentik", ("AUTHENTIK_BOOTSTRAP_TOKEN",), (".*/AUTHENTIK_BOOTSTRAP_TOKEN",)
+    ),
+    "harbor-admin": CredentialSearch("harbor", ("harbor_admin_password",), (".*/harbor_admin_password",)),
+    "grafana-admin": CredentialSearch(
+        "grafana", ("gf_security_admin_password",), ("grafana.*/admin-password",)
+    ),
+    "vault-root": CredentialSearch("vault", (), (".*/vault-root", ".*/root[-_]?token")),
     # Synapse's chart generates its own value, so a Secret with a matching name may be unused.
-    "matrix-registration": Sought("matrix", (), (".*registration.*/.*",), used=True),
+    "matrix-registration": CredentialSearch("matrix", (), (".*registration.*/.*",), used=True),
 }
 """Search patterns by credential name. Identity provider admin credentials are keyed by product."""
 CLIENT_SECRET = (
@@ -59,10 +65,12 @@ CLIENT_SECRET = (
 _USERNAME_KEYS = frozenset({"username", "admin-user"})
 
 
-def of_credentials(known: Known) -> Iterator[Fact]:
+def discover_credentials(known: DiscoveredCluster) -> Iterator[Fact]:
     """The credentials that scenarios use."""
     references = {
-        name: reference for name, search in SOUGHT.items() if (reference := _find_credential(known, search))
+        name: reference
+        for name, search in CREDENTIAL_SEARCHES.items()
+        if (reference := _find_credential(known, search))
     }
     for name, reference in (references | _find_tokens(known)).items():
         yield _make_fact("identity-admin" if name == known.provider else name, reference)
@@ -75,13 +83,15 @@ def of_credentials(known: Known) -> Iterator[Fact]:
             )
 
 
-def _find_tokens(known: Known) -> dict[str, Reference]:
+def _find_tokens(known: DiscoveredCluster) -> dict[str, Reference]:
     """Prefer Gitea's admin token, which stays valid when the password Secret is regenerated."""
-    token = _find_credential(known, Sought("gitea", secret=("gitea.*admin.*/token",)))
+    token = _find_credential(known, CredentialSearch("gitea", secret=("gitea.*admin.*/token",)))
     return {"gitea-admin": token} if token else {}
 
 
-def _discover_admin_name(known: Known, name: str, default_name: str, reference: Reference) -> Iterator[Fact]:
+def _discover_admin_name(
+    known: DiscoveredCluster, name: str, default_name: str, reference: Reference
+) -> Iterator[Fact]:
     """Yield the admin user name if the password's ExternalSecret template has it in plain text."""
     for external_secret in known.snapshot.all("ExternalSecret", reference[0]):
         for key, text in _get_template_data(external_secret).items():
@@ -95,9 +105,9 @@ def _discover_admin_name(known: Known, name: str, default_name: str, reference: 
                 yield Fact(f"relying_parties.{name}.administrator", str(text), source)
 
 
-def client_secret(known: Known, name: str) -> Reference | None:
+def client_secret(known: DiscoveredCluster, name: str) -> Reference | None:
     """Return where the client secret of an application is."""
-    return _find_credential(known, Sought(name, *CLIENT_SECRET))
+    return _find_credential(known, CredentialSearch(name, *CLIENT_SECRET))
 
 
 def _make_fact(name: str, reference: Reference) -> Fact:
@@ -105,7 +115,7 @@ def _make_fact(name: str, reference: Reference) -> Fact:
     return Fact(f"credentials.{name}.kubernetes_secret", table)
 
 
-def _find_credential(known: Known, search: Sought) -> Reference | None:
+def _find_credential(known: DiscoveredCluster, search: CredentialSearch) -> Reference | None:
     workload = known.products.get(search.product)
     if workload is None:
         return None
@@ -143,7 +153,7 @@ def _list_mounted_secrets(workload: Workload) -> Iterator[str]:
         yield from (str(part(source, "secretRef").get("name")) for source in parts(container, "envFrom"))
 
 
-def _list_secret_keys(known: Known, namespace: str) -> Iterator[Reference]:
+def _list_secret_keys(known: DiscoveredCluster, namespace: str) -> Iterator[Reference]:
     """Yield every key of the Secrets of a namespace: those that exist, and those that External Secrets writes."""
     for (secret_namespace, name), keys in known.cluster.secrets.items():
         if secret_namespace == namespace:

@@ -8,9 +8,18 @@ from typing import Any, cast, get_args
 
 from clusterspec.discovery.fact import Fact
 from clusterspec.inventory import Inventory
-from clusterspec.inventory.grammar import REQUIRED, adapter, bare, hint_at, is_list, is_named, is_table, keys
-from clusterspec.inventory.reference import explained
-from clusterspec.text import listed
+from clusterspec.inventory.grammar import (
+    REQUIRED,
+    adapter,
+    hint_at,
+    is_list,
+    is_named,
+    is_table,
+    keys,
+    unwrap_type,
+)
+from clusterspec.inventory.reference import read_field_docs
+from clusterspec.text import join_with_and
 
 PLACES: Mapping[str, str] = {
     "cluster.domain": "the zone of your host names",
@@ -79,7 +88,7 @@ class Document:
 
     def _render_named_tables(self, section: str, hint: Any) -> Iterator[str]:
         """Yield the tables of a section with free names, such as [services.vault]."""
-        table = get_args(bare(hint))[1]
+        table = get_args(unwrap_type(hint))[1]
         names = [key.split(".")[1] for key in self._facts if key.startswith(f"{section}.")]
         for name in dict.fromkeys(names):
             yield from self._render_table(f"{section}.{name}", table, required=False)
@@ -89,7 +98,7 @@ class Document:
 
     def _render_table(self, place: str, hint: Any, *, required: bool) -> list[str]:
         """Render one table. An incomplete optional table is commented out entirely."""
-        table, has_facts = bare(hint), any(key.startswith(f"{place}.") for key in self._facts)
+        table, has_facts = unwrap_type(hint), any(key.startswith(f"{place}.") for key in self._facts)
         if not has_facts and place in self._refused:
             return [f"# [{place}]: {self._refused[place]}", ""]
         if not has_facts and not required:
@@ -118,13 +127,13 @@ class Document:
         name = path.rpartition(".")[2]
         if path in self._refused:
             return self._refused[path]
-        return PLACES.get(path) or explained(table)[name]
+        return PLACES.get(path) or read_field_docs(table)[name]
 
 
 def is_default(key: str, value: object) -> bool:
     """Return whether the value is the key's default."""
     *place, name = key.split(".")
-    table = bare(hint_at(tuple(place)))
+    table = unwrap_type(hint_at(tuple(place)))
     definition = keys(table)[name] if place else keys(Inventory)[name]
     if definition.default is REQUIRED or definition.default is None:
         return False
@@ -135,7 +144,7 @@ def _render_key(name: str, fact: Fact) -> list[str]:
     """Return a key with its value and its source; a long line gets the source above it. A guess is a comment."""
     remarks = (
         fact.source,
-        f"it could also be {listed(list(fact.others), _MAX_ALTERNATIVES)}" if fact.others else "",
+        f"it could also be {join_with_and(list(fact.others), _MAX_ALTERNATIVES)}" if fact.others else "",
     )
     source = f"{'check this: ' if fact.needs_review else ''}{one_line('; '.join(filter(None, remarks)))}"
     line = f"{'# ' if fact.guess else ''}{name} = {inline(fact.value)}"

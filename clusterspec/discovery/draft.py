@@ -27,15 +27,15 @@ from clusterspec.discovery import (
     reach,
     unsupported,
 )
-from clusterspec.discovery.cluster import Cluster, with_keys_of_secrets
+from clusterspec.discovery.cluster import Cluster, add_secret_keys
 from clusterspec.discovery.document import Document, is_default, one_line
 from clusterspec.discovery.fact import Fact
-from clusterspec.discovery.known import Known
+from clusterspec.discovery.known import DiscoveredCluster
 from clusterspec.inventory import InventoryErrors
-from clusterspec.inventory.load import checked
+from clusterspec.inventory.load import validate_document
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
 from clusterspec.provisioning import kubeconfig
 
@@ -47,25 +47,25 @@ _SNAPSHOT_FINDERS = (
     networks.pools,
     networks.vips,
     networks.ranges,
-    cni.of_cni,
-    names.of_resolvers,
-    names.of_certificates,
-    platform.of_ingress,
-    platform.of_storage,
-    platform.of_idle_workloads,
-    platform.of_vault,
-    platform.of_backups,
-    platform.of_registry,
-    platform.of_probe,
-    platform.of_services,
-    platform.of_websites,
-    observability.of_metrics,
-    observability.of_alerts,
-    observability.of_logs,
-    observability.of_traces,
-    observability.of_dashboards,
-    credentials.of_credentials,
-    gitops.of_flux,
+    cni.discover_cni,
+    names.discover_resolvers,
+    names.discover_certificates,
+    platform.discover_ingress,
+    platform.discover_storage,
+    platform.discover_idle_workloads,
+    platform.discover_vault,
+    platform.discover_backups,
+    platform.discover_registry,
+    platform.discover_probe,
+    platform.discover_services,
+    platform.discover_websites,
+    observability.discover_metrics,
+    observability.discover_alerts,
+    observability.discover_logs,
+    observability.discover_traces,
+    observability.discover_dashboards,
+    credentials.discover_credentials,
+    gitops.discover_flux,
 )
 
 
@@ -114,12 +114,12 @@ def draft(sources: Sources) -> Draft:
         CannotObserve: the API does not answer.
 
     """
-    kubeconfig.learn(sources.kubeconfig)
+    kubeconfig.register_secrets(sources.kubeconfig)
     notes = list[str]()
     api = Api(sources.kubeconfig, sources.workstation)
-    cluster = with_keys_of_secrets(Cluster.of(api), api)
-    rendered = written(facts_of(sources, cluster, notes), sources.path, notes)
-    unsupported_lines = tuple(map(one_line, unsupported.seen(Known.of(cluster))))
+    cluster = add_secret_keys(Cluster.of(api), api)
+    rendered = render_draft(facts_of(sources, cluster, notes), sources.path, notes)
+    unsupported_lines = tuple(map(one_line, unsupported.describe_unsupported(DiscoveredCluster.of(cluster))))
     footer = "".join(f"#   {line}\n" for line in unsupported_lines)
     return replace(
         rendered,
@@ -130,10 +130,10 @@ def draft(sources: Sources) -> Draft:
 
 def facts_of(sources: Sources, cluster: Cluster, notes: list[str]) -> list[Fact]:
     """Collect facts from all sources, and append a note for each source that fails."""
-    known = Known.of(cluster)
+    known = DiscoveredCluster.of(cluster)
     notes += [f"not readable: {kind} ({reason})" for kind, reason in cluster.snapshot.unread.items()]
     facts = [*given(sources, cluster)]
-    slow_results = at_once(_run_task, _looks(sources, known)).values()
+    slow_results = map_concurrently(_run_task, _list_slow_tasks(sources, known)).values()
     for new_facts, new_notes in (
         *slow_results,
         *(_run_task(partial(finder, known)) for finder in _SNAPSHOT_FINDERS),
@@ -164,7 +164,7 @@ def given(sources: Sources, cluster: Cluster) -> Iterator[Fact]:
 
 def _discover_access(path: Path) -> Iterator[Fact]:
     """The files and the context behind a kubeconfig, which may be a copy in memory."""
-    access = kubeconfig.of(path)
+    access = kubeconfig.load_context(path)
     yield Fact("cluster.context", access.context, "the kubeconfig")
     if len(access.files) == 1 and access.files[0].is_file():
         yield Fact(f"credentials.{_KUBECONFIG}.file", str(access.files[0].absolute()))
@@ -176,31 +176,33 @@ def _discover_access(path: Path) -> Iterator[Fact]:
         )
 
 
-Look = Callable[[], Iterable[Fact]]
+DiscoveryTask = Callable[[], Iterable[Fact]]
 
 
-def _looks(sources: Sources, known: Known) -> Iterator[Look]:
+def _list_slow_tasks(sources: Sources, known: DiscoveredCluster) -> Iterator[DiscoveryTask]:
     """Yield the slow discovery tasks, which run in parallel."""
-    yield partial(names.of_zone, known, sources.workstation)
-    yield partial(logins.of_logins, known, sources.workstation)
+    yield partial(names.discover_zone, known, sources.workstation)
+    yield partial(logins.discover_logins, known, sources.workstation)
     workstation = reach.Workstation(sources.workstation, sources.kubeconfig, sources.talosconfig)
-    yield partial(reach.of_places, known, workstation)
-    yield partial(reach.of_programs, known, workstation)
+    yield partial(reach.discover_unreachable_endpoints, known, workstation)
+    yield partial(reach.discover_missing_programs, known, workstation)
     addresses = networks.addresses(known)
     if not addresses:
         return
-    yield partial(machines.of_workstation, sources.workstation, addresses[0])
+    yield partial(machines.discover_local_network, sources.workstation, addresses[0])
     if sources.talosconfig:
-        yield partial(machines.of_machines, sources.workstation, sources.talosconfig, addresses[0])
+        yield partial(
+            machines.discover_talos_settings, sources.workstation, sources.talosconfig, addresses[0]
+        )
     if sources.vps:
-        yield partial(front.of_vps, sources.vps, names.zone(known))
+        yield partial(front.discover_vps, sources.vps, names.zone(known))
     if sources.repository:
         ingress_addresses = [IPv4Address(address) for _, address in known.balancers("ingress")]
-        within = networks.around(ingress_addresses or [IPv4Address(addresses[0])])
-        yield partial(checkout.of_repository, sources.repository, within)
+        within = networks.find_enclosing_network(ingress_addresses or [IPv4Address(addresses[0])])
+        yield partial(checkout.discover_repository, sources.repository, within)
 
 
-def _run_task(task: Look) -> tuple[list[Fact], list[str]]:
+def _run_task(task: DiscoveryTask) -> tuple[list[Fact], list[str]]:
     """Run a discovery task and return its facts and errors. A malformed object stops only this task."""
     facts = list[Fact]()
     try:
@@ -214,7 +216,7 @@ def _run_task(task: Look) -> tuple[list[Fact], list[str]]:
     return facts, []
 
 
-def written(facts: Iterable[Fact], path: Path, notes: Iterable[str] = ()) -> Draft:
+def render_draft(facts: Iterable[Fact], path: Path, notes: Iterable[str] = ()) -> Draft:
     """Write the best fact of each key. A guess, and a value that the loader refuses, become comments."""
     chosen = {
         key: fact
@@ -287,7 +289,7 @@ def _is_within(key: str, table: str) -> bool:
 def _validate_draft(text: str, path: Path) -> dict[str, str]:
     """Return the draft's validation errors by key."""
     try:
-        checked(tomllib.loads(text), path)
+        validate_document(tomllib.loads(text), path)
     except InventoryErrors as errors:
         return {error.key: f"found {error.found}; allowed: {error.allowed}" for error in errors.errors}
     return {}

@@ -31,7 +31,7 @@ _PORTS = {"name_server": 53, "proxy": 443}
 _TIMEOUT_SECONDS = 20.0
 
 
-def of_vps(vps: Vantage, domain: str) -> Iterator[Fact]:
+def discover_vps(vps: Vantage, domain: str) -> Iterator[Fact]:
     """The addresses and the services of the VPS. domain: the cluster's zone. Raises CannotObserve without ssh."""
     process = vps.run(["/bin/sh", "-c", SCRIPT], timeout=_TIMEOUT_SECONDS)
     if process.returncode:

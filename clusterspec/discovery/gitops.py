@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from clusterspec.discovery.fact import Fact
-from clusterspec.discovery.known import Known
+from clusterspec.discovery.known import DiscoveredCluster
 from clusterspec.jsonobjects import JsonObject, part
 from clusterspec.kube.fields import place
 from clusterspec.kube.flux import OWNER, branch
@@ -14,7 +14,7 @@ _CREDENTIAL_NAMES = {"identity": "git-key", "known_hosts": "git-known-hosts", "p
 """Maps the keys of Flux's Git Secret to inventory credential names."""
 
 
-def of_flux(known: Known) -> Iterator[Fact]:
+def discover_flux(known: DiscoveredCluster) -> Iterator[Fact]:
     """The table [gitops], and the credentials for the repository."""
     roots = _find_roots(known)
     for root, repository in roots[:1]:
@@ -26,12 +26,12 @@ def of_flux(known: Known) -> Iterator[Fact]:
         yield from _discover_git_source(known, repository)
 
 
-def url(known: Known) -> str:
+def url(known: DiscoveredCluster) -> str:
     """Return the address of the platform's repository; "" without Flux."""
     return next((str(part(repository, "spec").get("url", "")) for _, repository in _find_roots(known)), "")
 
 
-def _find_roots(known: Known) -> list[tuple[JsonObject, JsonObject]]:
+def _find_roots(known: DiscoveredCluster) -> list[tuple[JsonObject, JsonObject]]:
     """Return the Kustomizations that no other creates, each with its GitRepository; the most likely one first."""
     pairs = list[tuple[JsonObject, JsonObject]]()
     repositories = {place(repository): repository for repository in known.snapshot.all("GitRepository")}
@@ -56,7 +56,7 @@ def _is_root(kustomization: JsonObject) -> bool:
     return owner in {None, place(kustomization)[1]}
 
 
-def _discover_git_source(known: Known, repository: JsonObject) -> Iterator[Fact]:
+def _discover_git_source(known: DiscoveredCluster, repository: JsonObject) -> Iterator[Fact]:
     (namespace, name), spec = place(repository), part(repository, "spec")
     source = f"the GitRepository {namespace}/{name}"
     yield Fact("gitops.namespace", namespace, source)

@@ -8,7 +8,7 @@ from ipaddress import IPv4Address
 
 from clusterspec.discovery.cluster import Cluster
 from clusterspec.discovery.fact import Fact, first_of
-from clusterspec.discovery.products import PROVIDERS, recognised
+from clusterspec.discovery.products import PROVIDERS, detect_products
 from clusterspec.discovery.settings import Setting, settings, values
 from clusterspec.discovery.workloads import Workload, addresses_of, hosts_of, services_of, workloads
 from clusterspec.health.ingress.hosts import PublishedHost
@@ -17,7 +17,7 @@ from clusterspec.kube.objects import Objects
 
 
 @dataclass(frozen=True, slots=True)
-class Known:
+class DiscoveredCluster:
     """A cluster and its detected products. `products` maps names in `PRODUCTS` to workloads."""
 
     cluster: Cluster
@@ -25,10 +25,10 @@ class Known:
     workloads: tuple[Workload, ...]
 
     @classmethod
-    def of(cls, cluster: Cluster) -> Known:
+    def of(cls, cluster: Cluster) -> DiscoveredCluster:
         """Recognise the products of a cluster."""
         all_workloads = workloads(cluster)
-        return cls(cluster, recognised(all_workloads), all_workloads)
+        return cls(cluster, detect_products(all_workloads), all_workloads)
 
     @property
     def snapshot(self) -> Objects:

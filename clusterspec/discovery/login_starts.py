@@ -7,7 +7,7 @@ from urllib.parse import urlencode
 from clusterspec.applications.catalogue import APPLICATIONS
 from clusterspec.applications.matrix.api import CLIENT_PAGE
 from clusterspec.discovery.cluster import Cluster
-from clusterspec.discovery.known import Known
+from clusterspec.discovery.known import DiscoveredCluster
 from clusterspec.kube.objects import Objects
 
 _SCRIPTED_LOGINS = ("grafana", "harbor")
@@ -18,7 +18,7 @@ _MATRIX_SSO_PATH = "/_matrix/client/v3/login/sso/redirect"
 
 def by_host(snapshot: Objects) -> dict[str, tuple[str, ...]]:
     """Return the SSO entry paths by host. The paths lead to a login only if SSO is configured."""
-    known = Known.of(Cluster(snapshot))
+    known = DiscoveredCluster.of(Cluster(snapshot))
     starts = {known.host(name): APPLICATIONS[name].sign_in.start for name in _SCRIPTED_LOGINS}
     matrix = known.host("matrix")
     starts[matrix] = f"{_MATRIX_SSO_PATH}?{urlencode({'redirectUrl': f'https://{matrix}{CLIENT_PAGE}'})}"

@@ -13,20 +13,20 @@ from pathlib import Path
 
 from clusterspec.applications.application import Application
 from clusterspec.applications.catalogue import APPLICATIONS
-from clusterspec.applications.matrix.api import offers
+from clusterspec.applications.matrix.api import list_sso_providers
 from clusterspec.discovery.credentials import client_secret
 from clusterspec.discovery.fact import Fact
-from clusterspec.discovery.known import Known
-from clusterspec.discovery.names import trusted
+from clusterspec.discovery.known import DiscoveredCluster
+from clusterspec.discovery.names import find_ca_bundles
 from clusterspec.discovery.products import PROVIDERS
-from clusterspec.discovery.provider_host import of_provider
-from clusterspec.discovery.signin import of_sign_in
+from clusterspec.discovery.provider_host import discover_provider_host
+from clusterspec.discovery.signin import discover_sign_in
 from clusterspec.probes import memory
 from clusterspec.probes.network.pinned import Pinned
 from clusterspec.probes.oidc.relying_party import Start
 from clusterspec.probes.oidc.walk import Walker, host_of
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
 
 _SCOPES = ("openid", "email", "profile")
@@ -35,7 +35,7 @@ _REALM = re.compile(r"/realms/[^/\s\"']+")
 _TIMEOUT = 5.0
 
 
-Said = Mapping[str, tuple[tuple[str, ...], str]]
+ConfiguredValues = Mapping[str, tuple[tuple[str, ...], str]]
 """The values that an application's settings have for a key of the inventory, and their source."""
 _NOTHING: tuple[tuple[str, ...], str] = ((), "")
 
@@ -51,24 +51,24 @@ class Login:
     client_id: str
     login_start: str
     redirect_uri: str
-    said: Said
+    said: ConfiguredValues
     role: str | None = None
     started: Start | None = None
 
 
-def of_logins(known: Known, workstation: Vantage) -> Iterator[Fact]:
+def discover_logins(known: DiscoveredCluster, workstation: Vantage) -> Iterator[Fact]:
     """Yield `[sign_in]` for any provider, and `[identity]` and `[relying_parties]` for a supported one."""
-    sign_in_facts = list(of_sign_in(known, workstation))
+    sign_in_facts = list(discover_sign_in(known, workstation))
     yield from sign_in_facts
     if not known.hosts(known.provider):
         return
     ingress_address = next((address for _, address in known.balancers("ingress")), "")
     vantage = Pinned(workstation, ingress_address) if ingress_address else workstation
     names = [name for name in APPLICATIONS if known.host(name)]
-    logins = at_once(lambda name: _inspect_login(known, name, vantage), names)
+    logins = map_concurrently(lambda name: _inspect_login(known, name, vantage), names)
     redirects = [login.started for login in logins.values() if login and login.started]
     targets = {start.host for start in redirects} | set(_list_provider_hosts(sign_in_facts))
-    if (host_fact := of_provider(known, vantage, targets)) is None:
+    if (host_fact := discover_provider_host(known, vantage, targets)) is None:
         return
     yield host_fact
     host = str(host_fact.value)
@@ -87,7 +87,7 @@ def _list_provider_hosts(sign_in_facts: Iterable[Fact]) -> Iterator[str]:
             yield str(fact.value)
 
 
-def _discover_provider(known: Known, host: str, redirects: list[Start]) -> Iterator[Fact]:
+def _discover_provider(known: DiscoveredCluster, host: str, redirects: list[Start]) -> Iterator[Fact]:
     workload, running = known.products[known.provider], known.products.keys() & PROVIDERS
     yield Fact("identity.kind", known.provider, str(workload)).tied_with(running)
     if known.provider == "authentik":
@@ -109,7 +109,7 @@ def _discover_provider(known: Known, host: str, redirects: list[Start]) -> Itera
     yield from known.setting("identity.administrator", known.provider, "ADMIN_USERNAME|KEYCLOAK_ADMIN")
 
 
-def _inspect_login(known: Known, name: str, vantage: Vantage) -> Login | None:
+def _inspect_login(known: DiscoveredCluster, name: str, vantage: Vantage) -> Login | None:
     """Return how a login at an application begins; None if nothing shows that it uses an identity provider."""
     application, host = APPLICATIONS[name], known.host(name)
     configured = {key: _read_setting(known, application, key) for key in application.sign_in.settings}
@@ -128,7 +128,9 @@ def _inspect_login(known: Known, name: str, vantage: Vantage) -> Login | None:
     return replace(login, started=_start_login(known, application, vantage, login))
 
 
-def _discover_relying_party(known: Known, name: str, login: Login, provider: str) -> Iterator[Fact]:
+def _discover_relying_party(
+    known: DiscoveredCluster, name: str, login: Login, provider: str
+) -> Iterator[Fact]:
     application, key = APPLICATIONS[name], f"relying_parties.{name}"
     default_source = f"usual for {application.name}"
     if login.started is not None and login.started.host == provider:
@@ -149,7 +151,9 @@ def _discover_relying_party(known: Known, name: str, login: Login, provider: str
     yield Fact(f"{key}.username_claim", application.sign_in.username_claim, default_source, guess=True)
 
 
-def _read_setting(known: Known, application: Application, key: str) -> tuple[tuple[str, ...], str]:
+def _read_setting(
+    known: DiscoveredCluster, application: Application, key: str
+) -> tuple[tuple[str, ...], str]:
     """Return the values that the application's settings have for a key, and their source."""
     name, *value = application.sign_in.settings[key]
     settings = known.settings(application.name.lower(), name)
@@ -159,7 +163,9 @@ def _read_setting(known: Known, application: Application, key: str) -> tuple[tup
     return tuple(setting.value for setting in settings), settings[0].source if settings else ""
 
 
-def _start_login(known: Known, application: Application, vantage: Vantage, login: Login) -> Start | None:
+def _start_login(
+    known: DiscoveredCluster, application: Application, vantage: Vantage, login: Login
+) -> Start | None:
     """Return the request to which a login at the application redirects; None if it does not, or does not answer."""
     for roots in _list_ca_bundles(known):
         try:
@@ -171,20 +177,20 @@ def _start_login(known: Known, application: Application, vantage: Vantage, login
     return None
 
 
-def _find_matrix_provider(known: Known, vantage: Vantage, host: str) -> str:
+def _find_matrix_provider(known: DiscoveredCluster, vantage: Vantage, host: str) -> str:
     """Return the provider that Synapse offers to its clients, without its prefix; "" if it offers none."""
     for roots in _list_ca_bundles(known):
-        providers = offers(Walker(vantage, roots, timeout=_TIMEOUT), host)
+        providers = list_sso_providers(Walker(vantage, roots, timeout=_TIMEOUT), host)
         if isinstance(providers, tuple) and providers:
             return providers[0].removeprefix("oidc-")
     return ""
 
 
-def _list_ca_bundles(known: Known) -> Iterator[Path | None]:
+def _list_ca_bundles(known: DiscoveredCluster) -> Iterator[Path | None]:
     """Yield the CA bundles to try: this machine's trust store, then the cluster's bundles.
 
     The cluster's bundles include the roots of ACME staging environments and private CAs.
     """
     yield None
-    if content := "\n".join(dict.fromkeys(text for _, _, text in trusted(known))):
-        yield memory.kept("roots", content.encode())
+    if content := "\n".join(dict.fromkeys(text for _, _, text in find_ca_bundles(known))):
+        yield memory.get_cached_file("roots", content.encode())

@@ -15,7 +15,7 @@ from typing import Any
 
 from clusterspec.discovery.fact import Fact
 from clusterspec.discovery.known import is_ipv4
-from clusterspec.jsonobjects import JsonObject, listed, part
+from clusterspec.jsonobjects import JsonObject, part, require_object_list
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
 
@@ -24,7 +24,7 @@ _TIMEOUT = 10.0
 _REGISTRY = re.compile(r"^[a-z0-9-]+(\.[a-z0-9-]+)+$")
 
 
-def of_workstation(workstation: Vantage, node: str) -> Iterator[Fact]:
+def discover_local_network(workstation: Vantage, node: str) -> Iterator[Fact]:
     """Yield the node network and gateway, if this machine shares a network with the address `node`."""
     try:
         process = workstation.run(["ip", "-4", "-json", "route"], timeout=_TIMEOUT)
@@ -32,19 +32,21 @@ def of_workstation(workstation: Vantage, node: str) -> Iterator[Fact]:
         return
     routes = [
         Route("" if route.get("dst") == "default" else str(route.get("dst")), str(route.get("gateway") or ""))
-        for route in parsed_list(process.stdout)
+        for route in parse_json_array(process.stdout)
     ]
-    yield from of_routes(routes, node, "the routes of this machine")
+    yield from discover_node_network(routes, node, "the routes of this machine")
 
 
-def of_machines(workstation: Vantage, talosconfig: Path, node: str) -> Iterator[Fact]:
+def discover_talos_settings(workstation: Vantage, talosconfig: Path, node: str) -> Iterator[Fact]:
     """Yield the settings of the Talos node at the address `node`, assuming that all nodes are alike.
 
     Raises CannotObserve if the node does not respond.
     """
     source = f"talosctl, at {node}"
     yield Fact("credentials.talosconfig.file", str(talosconfig.absolute()))
-    for resource in parsed(_run_talosctl(workstation, talosconfig, node, "get", "resolvers", "-o", "json")):
+    for resource in parse_json_stream(
+        _run_talosctl(workstation, talosconfig, node, "get", "resolvers", "-o", "json")
+    ):
         resolvers = [
             str(address)
             for address in part(resource, "spec").get("dnsServers") or ()
@@ -54,13 +56,15 @@ def of_machines(workstation: Vantage, talosconfig: Path, node: str) -> Iterator[
             yield Fact("node.resolvers", resolvers, source)
     specs = [
         part(resource, "spec")
-        for resource in parsed(_run_talosctl(workstation, talosconfig, node, "get", "routes", "-o", "json"))
+        for resource in parse_json_stream(
+            _run_talosctl(workstation, talosconfig, node, "get", "routes", "-o", "json")
+        )
     ]
     routes = [
         Route(str(spec.get("dst") or ""), str(spec.get("gateway") or ""), str(spec.get("outLinkName") or ""))
         for spec in specs
     ]
-    yield from of_routes(routes, node, source)
+    yield from discover_node_network(routes, node, source)
     listing = _run_talosctl(workstation, talosconfig, node, "list", _MIRRORS)
     names = (line.split()[-1] for line in listing.splitlines() if line.split())
     if registries := sorted(name for name in names if _REGISTRY.match(name)):
@@ -76,7 +80,7 @@ class Route:
     interface: str = ""
 
 
-def of_routes(routes: Iterable[Route], node: str, source: str) -> Iterator[Fact]:
+def discover_node_network(routes: Iterable[Route], node: str, source: str) -> Iterator[Fact]:
     """The network of a node, its router and its interface."""
     ipv4_routes = tuple(route for route in routes if ":" not in route.target)
     for route in ipv4_routes:
@@ -91,15 +95,15 @@ def of_routes(routes: Iterable[Route], node: str, source: str) -> Iterator[Fact]
                 yield Fact("cluster.gateway", other.gateway, source)
 
 
-def parsed_list(text: str) -> list[JsonObject]:
+def parse_json_array(text: str) -> list[JsonObject]:
     """Parse a JSON array of objects. Return an empty list for any other text."""
     try:
-        return listed(json.loads(text))
+        return require_object_list(json.loads(text))
     except ValueError:
         return []
 
 
-def parsed(text: str) -> list[JsonObject]:
+def parse_json_stream(text: str) -> list[JsonObject]:
     """Parse a stream of concatenated JSON objects."""
     decoder, documents, offset = json.JSONDecoder(), list[Any](), 0
     while offset < len(text.rstrip()):

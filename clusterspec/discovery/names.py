@@ -10,13 +10,13 @@ from itertools import takewhile
 from urllib.parse import urlsplit
 
 from clusterspec.discovery.fact import Fact
-from clusterspec.discovery.known import Known, is_ipv4
+from clusterspec.discovery.known import DiscoveredCluster, is_ipv4
 from clusterspec.discovery.workloads import services_of
 from clusterspec.jsonobjects import part, parts
 from clusterspec.kube.fields import place
 from clusterspec.probes.nameservers import dns
 from clusterspec.probes.nameservers.dns import Answer
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
 
 _TIMEOUT = 2.0
@@ -27,12 +27,12 @@ _REFRESH, _RETRY = 3, 4
 _STAGING = re.compile(r"staging|test", re.IGNORECASE)
 
 
-def zone(known: Known) -> str:
+def zone(known: DiscoveredCluster) -> str:
     """Return the zone of the cluster's host names; "" if nothing names it."""
     return next(_list_configured_zones(known), "") or _find_common_domain(known)
 
 
-def _list_configured_zones(known: Known) -> Iterator[str]:
+def _list_configured_zones(known: DiscoveredCluster) -> Iterator[str]:
     """Yield the external-dns domain filters, or else the zones of cert-manager's solvers."""
     filters = known.settings("external-dns", "--domain-filter")
     solver_zones = (
@@ -44,7 +44,7 @@ def _list_configured_zones(known: Known) -> Iterator[str]:
     yield from [setting.value for setting in filters] or solver_zones
 
 
-def _find_common_domain(known: Known) -> str:
+def _find_common_domain(known: DiscoveredCluster) -> str:
     """Return the longest common parent domain of all published hosts; "" if it is only a TLD or none."""
     hosts = [name.split(".")[::-1] for name in known.published]
     if not hosts:
@@ -58,17 +58,17 @@ def _find_common_domain(known: Known) -> str:
     return ".".join(labels[::-1]) if labels[1:] else ""
 
 
-def of_zone(known: Known, workstation: Vantage) -> Iterator[Fact]:
+def discover_zone(known: DiscoveredCluster, workstation: Vantage) -> Iterator[Fact]:
     """The zone, its delegation, and the settings of its primary and of external-dns."""
     name = zone(known)
     if not name:
         return
     source = "external-dns, cert-manager's solvers or the published hosts"
     yield Fact("cluster.domain", name, source).tied_with(_list_configured_zones(known))
-    servers = at_once(
+    servers = map_concurrently(
         lambda server: dns.query(workstation, server, name, "SOA", timeout=_TIMEOUT), _list_dns_servers(known)
     )
-    lookup = Asked(
+    lookup = ZoneLookup(
         workstation, tuple(server for server, answer in servers.items() if isinstance(answer, Answer))
     )
     yield from lookup.timers(name)
@@ -90,7 +90,7 @@ def _to_cidr(address: str) -> str:
     return address if "/" in address else f"{address}/32"
 
 
-def resolvers(known: Known) -> tuple[str, ...]:
+def resolvers(known: DiscoveredCluster) -> tuple[str, ...]:
     """Return the public DNS resolvers that cert-manager uses for its self-check."""
     settings = known.settings("cert-manager", "--dns01-recursive-nameservers")
     addresses = (
@@ -101,7 +101,7 @@ def resolvers(known: Known) -> tuple[str, ...]:
     return tuple(address for address in addresses if is_ipv4(address))
 
 
-def of_resolvers(known: Known) -> Iterator[Fact]:
+def discover_resolvers(known: DiscoveredCluster) -> Iterator[Fact]:
     """Guess the nodes' DNS resolvers from cert-manager's settings."""
     if addresses := resolvers(known):
         yield Fact(
@@ -109,7 +109,7 @@ def of_resolvers(known: Known) -> Iterator[Fact]:
         )
 
 
-def _list_dns_servers(known: Known) -> tuple[str, ...]:
+def _list_dns_servers(known: DiscoveredCluster) -> tuple[str, ...]:
     """Return the servers to ask: this machine's resolver, the cluster's, and the zone's primary."""
     primary = (address for _, address in known.balancers("powerdns"))
     return tuple(dict.fromkeys((*_read_local_resolvers(), *resolvers(known), *primary)))
@@ -125,7 +125,7 @@ def _read_local_resolvers() -> Iterator[str]:
 
 
 @dataclass(frozen=True, slots=True)
-class Asked:
+class ZoneLookup:
     """Queries several name servers in order, and uses the first that returns records."""
 
     vantage: Vantage
@@ -169,7 +169,7 @@ def _format_duration(seconds: int) -> str:
     return f"{seconds // length}{unit}"
 
 
-def of_certificates(known: Known) -> Iterator[Fact]:
+def discover_certificates(known: DiscoveredCluster) -> Iterator[Fact]:
     """The ClusterIssuer of the Ingresses, its ACME environment, and the internal CA."""
     issuers = {place(issuer)[1]: part(issuer, "spec") for issuer in known.snapshot.all("ClusterIssuer")}
     referenced_issuers = [
@@ -197,13 +197,13 @@ def _discover_acme(issuer: str, directory: str, alternatives: list[str]) -> Iter
     yield Fact(f"acme.{environment}.directory", directory, source)
 
 
-def _discover_ca_bundle(known: Known) -> Iterator[Fact]:
+def _discover_ca_bundle(known: DiscoveredCluster) -> Iterator[Fact]:
     """The ConfigMap with the roots that programs trust: trust-manager's, or one that several namespaces have."""
     for bundle in known.snapshot.all("Bundle"):
         if key := part(bundle, "spec", "target", "configMap").get("key"):
             yield Fact("internal_ca.bundle", place(bundle)[1], "the Bundle of trust-manager")
             yield Fact("internal_ca.bundle_key", str(key), "the Bundle of trust-manager")
-    copies = Counter((name, key) for name, key, _ in trusted(known))
+    copies = Counter((name, key) for name, key, _ in find_ca_bundles(known))
     shared = [location for location, number in copies.items() if number > 1]
     for name, key in sorted(shared, key=lambda location: ("internal" not in location[0], location))[:1]:
         yield Fact(
@@ -212,7 +212,7 @@ def _discover_ca_bundle(known: Known) -> Iterator[Fact]:
         yield Fact("internal_ca.bundle_key", key, "the same ConfigMap", guess=True)
 
 
-def trusted(known: Known) -> Iterator[tuple[str, str, str]]:
+def find_ca_bundles(known: DiscoveredCluster) -> Iterator[tuple[str, str, str]]:
     """Yield the ConfigMaps with root certificates: name, key and content, without Kubernetes' own."""
     for configmap in known.snapshot.all("ConfigMap"):
         name, data = place(configmap)[1], part(configmap, "data")

@@ -9,7 +9,7 @@ from ipaddress import IPv4Address, IPv4Network
 from urllib.parse import urlsplit
 
 from clusterspec.discovery.fact import Fact
-from clusterspec.discovery.known import Known, is_ipv4
+from clusterspec.discovery.known import DiscoveredCluster, is_ipv4
 from clusterspec.health.nodes import roles
 from clusterspec.inventory import CONTROLPLANE, WORKER
 from clusterspec.jsonobjects import JsonObject, part, parts
@@ -46,16 +46,16 @@ _PATTERNS = {
 """Settings of kubeadm, kube-proxy and Cilium."""
 
 
-def addresses(known: Known) -> tuple[str, ...]:
+def addresses(known: DiscoveredCluster) -> tuple[str, ...]:
     """Return the address of each node, those of the control plane first."""
     return tuple(filter(None, map(address_of, _sort_nodes(known))))
 
 
-def _sort_nodes(known: Known) -> list[JsonObject]:
+def _sort_nodes(known: DiscoveredCluster) -> list[JsonObject]:
     return sorted(known.snapshot.all("Node"), key=lambda node: (not is_control_plane(node), place(node)[1]))
 
 
-def nodes(known: Known) -> Iterator[Fact]:
+def nodes(known: DiscoveredCluster) -> Iterator[Fact]:
     """The nodes, their roles and addresses, and what supervises their services."""
     sorted_nodes = _sort_nodes(known)
     tables = [
@@ -85,17 +85,17 @@ def nodes(known: Known) -> Iterator[Fact]:
         yield Fact("node.interface", name, "MetalLB's L2Advertisement")
 
 
-def runs_talos(known: Known) -> bool:
+def runs_talos(known: DiscoveredCluster) -> bool:
     """Return whether every node runs Talos."""
     return 0 < len(talos_nodes(known)) == len(known.snapshot.all("Node"))
 
 
-def talos_nodes(known: Known) -> list[JsonObject]:
+def talos_nodes(known: DiscoveredCluster) -> list[JsonObject]:
     """Return the nodes that run Talos."""
     return [node for node in known.snapshot.all("Node") if _get_os_image(node).startswith("Talos")]
 
 
-def optional_nodes(known: Known) -> Iterator[Fact]:
+def optional_nodes(known: DiscoveredCluster) -> Iterator[Fact]:
     """Suggest unreachable workers as optional nodes. Only the user knows whether they are broken."""
     workers = (node for node in _sort_nodes(known) if not is_control_plane(node))
     if unreachable := [
@@ -113,7 +113,7 @@ def _get_os_image(node: JsonObject) -> str:
     return str(part(node, "status", "nodeInfo").get("osImage", ""))
 
 
-def pools(known: Known) -> Iterator[Fact]:
+def pools(known: DiscoveredCluster) -> Iterator[Fact]:
     """Yield the MetalLB address pools that have IPv4 addresses."""
     sorted_pools = sorted(known.snapshot.all("IPAddressPool"), key=place)
     tables = [
@@ -129,7 +129,7 @@ def pools(known: Known) -> Iterator[Fact]:
         yield Fact("pools", tables, "the IPAddressPools")
 
 
-def vips(known: Known) -> Iterator[Fact]:
+def vips(known: DiscoveredCluster) -> Iterator[Fact]:
     """The virtual IP addresses, and the route that leads to them."""
     node_addresses = {address_of(node) for node in known.snapshot.all("Node")}
     api = urlsplit(known.cluster.server).hostname or ""
@@ -150,13 +150,13 @@ def vips(known: Known) -> Iterator[Fact]:
     if routed_addresses:
         yield Fact(
             "routes.advertised",
-            str(around(routed_addresses)),
+            str(find_enclosing_network(routed_addresses)),
             "the smallest network with these addresses",
             guess=True,
         )
 
 
-def ranges(known: Known) -> Iterator[Fact]:
+def ranges(known: DiscoveredCluster) -> Iterator[Fact]:
     """Yield the node, pod and Service networks.
 
     The pod network is not inferred from per-node CIDRs, because capacity checks would then rely on a guess.
@@ -164,7 +164,7 @@ def ranges(known: Known) -> Iterator[Fact]:
     cluster = known.cluster
     machines = [IPv4Address(address_of(node)) for node in cluster.snapshot.all("Node") if address_of(node)]
     if machines:
-        lan = usual(around([*machines, *_list_pool_bounds(known)]))
+        lan = widen_to_common_prefix(find_enclosing_network([*machines, *_list_pool_bounds(known)]))
         yield Fact("cluster.node_network", str(lan), "a usual network with all nodes and pools", guess=True)
     yield from (fact for fact in _discover_configured_networks(known) if _matches_pod_ips(known, fact))
     for service_cidr in cluster.snapshot.all("ServiceCIDR"):
@@ -174,7 +174,7 @@ def ranges(known: Known) -> Iterator[Fact]:
             )
 
 
-def _matches_pod_ips(known: Known, fact: Fact) -> bool:
+def _matches_pod_ips(known: DiscoveredCluster, fact: Fact) -> bool:
     """Check a pod CIDR against actual pod IPs: Calico, Cilium and cloud CNI plugins may ignore it."""
     if fact.key != "cluster.pod_network":
         return True
@@ -187,7 +187,7 @@ def _matches_pod_ips(known: Known, fact: Fact) -> bool:
     return all(IPv4Address(address) in network for address in addresses)
 
 
-def _discover_configured_networks(known: Known) -> Iterator[Fact]:
+def _discover_configured_networks(known: DiscoveredCluster) -> Iterator[Fact]:
     """Yield the networks in the configuration of the control plane, of kube-proxy and of the CNI."""
     for pod in known.snapshot.all("Pod", "kube-system"):
         words = (
@@ -211,7 +211,7 @@ def _make_network_fact(key: str, network: str, source: str) -> Iterator[Fact]:
         yield Fact(f"cluster.{key}", network, source)
 
 
-def around(addresses: Iterable[IPv4Address]) -> IPv4Network:
+def find_enclosing_network(addresses: Iterable[IPv4Address]) -> IPv4Network:
     """Return the smallest network with all these addresses."""
     ordered = sorted(addresses)
     network = IPv4Network(ordered[0])
@@ -220,7 +220,7 @@ def around(addresses: Iterable[IPv4Address]) -> IPv4Network:
     return network
 
 
-def usual(network: IPv4Network) -> IPv4Network:
+def widen_to_common_prefix(network: IPv4Network) -> IPv4Network:
     """Return the smallest network of a usual length that contains this one."""
     length = next(
         (prefix_length for prefix_length in _COMMON_PREFIX_LENGTHS if prefix_length <= network.prefixlen),
@@ -229,7 +229,7 @@ def usual(network: IPv4Network) -> IPv4Network:
     return network.supernet(new_prefix=length)
 
 
-def _list_pool_bounds(known: Known) -> Iterator[IPv4Address]:
+def _list_pool_bounds(known: DiscoveredCluster) -> Iterator[IPv4Address]:
     """Yield the first and the last address of each part of MetalLB's pools."""
     for pool in known.snapshot.all("IPAddressPool"):
         for address_range in _list_ipv4_ranges(pool):

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 
 from clusterspec.discovery.fact import Fact, first_of
-from clusterspec.discovery.known import Known
+from clusterspec.discovery.known import DiscoveredCluster
 from clusterspec.discovery.settings import Setting, settings, values
 from clusterspec.discovery.workloads import Workload, services_of
 from clusterspec.jsonobjects import JsonObject, part, parts
@@ -38,7 +38,7 @@ _LIVENESS = re.compile(r"alert: *(\w+)\s+expr:(?:(?!alert:).)*prober_probe_total
 class _Endpoint:
     """A workload with its Service and port. `others` lists the Services of equally likely workloads."""
 
-    known: Known
+    known: DiscoveredCluster
     workload: Workload
     service: JsonObject
     port: int
@@ -60,7 +60,7 @@ class _Endpoint:
         )
 
 
-def of_metrics(known: Known) -> Iterator[Fact]:
+def discover_metrics(known: DiscoveredCluster) -> Iterator[Fact]:
     """Yield the `[metrics]` settings for Prometheus."""
     if prometheus := _find_endpoint(known, "prometheus"):
         yield from prometheus.facts("metrics")
@@ -68,7 +68,7 @@ def of_metrics(known: Known) -> Iterator[Fact]:
         yield from prometheus.setting("metrics.retention", r"storage\.tsdb\.retention\.time")
 
 
-def of_alerts(known: Known) -> Iterator[Fact]:
+def discover_alerts(known: DiscoveredCluster) -> Iterator[Fact]:
     """Yield the `[alerts]` settings for Alertmanager, with or without Prometheus."""
     if (alertmanager := _find_endpoint(known, "alertmanager")) is None:
         return
@@ -81,13 +81,13 @@ def of_alerts(known: Known) -> Iterator[Fact]:
         yield from _discover_liveness_alert(known, prometheus.workload.namespace)
 
 
-def _discover_liveness_alert(known: Known, namespace: str) -> Iterator[Fact]:
+def _discover_liveness_alert(known: DiscoveredCluster, namespace: str) -> Iterator[Fact]:
     for configmap in known.snapshot.all("ConfigMap", namespace):
         for name in _LIVENESS.findall("\n".join(map(str, part(configmap, "data").values()))):
             yield Fact("alerts.failing_pod", name, f"the ConfigMap {'/'.join(place(configmap))}", guess=True)
 
 
-def of_logs(known: Known) -> Iterator[Fact]:
+def discover_logs(known: DiscoveredCluster) -> Iterator[Fact]:
     """The log store, and its collector."""
     loki = _find_endpoint(known, "loki")
     if (store := loki or _find_endpoint(known, "victoria-logs")) is None:
@@ -116,7 +116,7 @@ def of_logs(known: Known) -> Iterator[Fact]:
                 yield Fact(f"logs.{key}_label", f"kubernetes.{name}", str(collector))
 
 
-def of_traces(known: Known) -> Iterator[Fact]:
+def discover_traces(known: DiscoveredCluster) -> Iterator[Fact]:
     """Yield the trace store and the OTLP Service, preferring a separate collector to the store itself."""
     jaeger = _find_endpoint(known, "jaeger")
     store = jaeger or _find_endpoint(known, "tempo")
@@ -137,14 +137,14 @@ def of_traces(known: Known) -> Iterator[Fact]:
         yield replace(fact, guess=bool(fact.others))
 
 
-def of_dashboards(known: Known) -> Iterator[Fact]:
+def discover_dashboards(known: DiscoveredCluster) -> Iterator[Fact]:
     """Yield the `[dashboards]` settings for Grafana."""
     if grafana := _find_endpoint(known, "grafana"):
         yield from grafana.facts("dashboards")
         yield from grafana.setting("dashboards.administrator", "GF_SECURITY_ADMIN_USER")
 
 
-def _find_settings(known: Known, workload: Workload, pattern: str) -> tuple[Setting, ...]:
+def _find_settings(known: DiscoveredCluster, workload: Workload, pattern: str) -> tuple[Setting, ...]:
     return values(settings(known.cluster, workload), pattern)
 
 
@@ -152,7 +152,7 @@ def _list_product_names(workload: Workload) -> frozenset[str]:
     return workload.names | {_IMAGES[name] for name in workload.names & _IMAGES.keys() - workload.words}
 
 
-def _find_endpoint(known: Known, product: str) -> _Endpoint | None:
+def _find_endpoint(known: DiscoveredCluster, product: str) -> _Endpoint | None:
     """Return a product's Service: not a headless one, and that of a query frontend, if there is a choice."""
     endpoints = [
         _Endpoint(known, workload, service, port["port"])

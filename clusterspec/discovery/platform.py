@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterator, Mapping
 
 from clusterspec.discovery.fact import Fact, first_of
-from clusterspec.discovery.known import Known
+from clusterspec.discovery.known import DiscoveredCluster
 from clusterspec.discovery.products import PROVIDERS, candidates
 from clusterspec.discovery.workloads import Workload, hosts_of
 from clusterspec.jsonobjects import JsonObject, part, parts
@@ -23,7 +23,7 @@ _WEBSITES: Mapping[str, str] = {"vectorim/element-web": "element", "firecrawl/fi
 """Maps image names to inventory service names."""
 
 
-def of_services(known: Known) -> Iterator[Fact]:
+def discover_services(known: DiscoveredCluster) -> Iterator[Fact]:
     """The namespaces, host names and workloads of the services that were recognised."""
     services = {
         "identity" if name in PROVIDERS else name: (name, workload)
@@ -47,7 +47,7 @@ def of_services(known: Known) -> Iterator[Fact]:
         yield Fact("services.test-app.workload", workload.name)
 
 
-def _discover_host(known: Known, service: str) -> Iterator[Fact]:
+def _discover_host(known: DiscoveredCluster, service: str) -> Iterator[Fact]:
     # Clients reach the registry of Harbor through its core.
     product = "harbor" if service == "registry" and not known.host(service) else service
     if host := known.host(product):
@@ -55,13 +55,13 @@ def _discover_host(known: Known, service: str) -> Iterator[Fact]:
         yield Fact(f"services.{service}.host", host).tied_with(alternatives)
 
 
-def _serves_its_api(known: Known, product: str) -> bool:
+def _serves_its_api(known: DiscoveredCluster, product: str) -> bool:
     """Return False for metrics-server while its API is unregistered, and True for all other products."""
     groups = known.cluster.groups
     return groups is None or product != "metrics-server" or _METRICS_API in groups
 
 
-def of_websites(known: Known) -> Iterator[Fact]:
+def discover_websites(known: DiscoveredCluster) -> Iterator[Fact]:
     """Yield websites that labels do not identify: Matrix federation, and those recognised by image."""
     matrix = known.products.get("matrix")
     for host in hosts_of(known.cluster, matrix) if matrix else ():
@@ -82,7 +82,7 @@ def _make_website_facts(name: str, workload: Workload, host: str, *, public: boo
         yield Fact(f"services.{name}.public_paths", ["/"], "Matrix has a login of its own")
 
 
-def _find_test_websites(known: Known) -> Iterator[tuple[Workload, str]]:
+def _find_test_websites(known: DiscoveredCluster) -> Iterator[tuple[Workload, str]]:
     """Yield the workloads and hosts of websites that have "test" in a name and are not a known product."""
     products = {(product.namespace, product.name) for product in known.products.values()}
     for workload in known.workloads:
@@ -97,7 +97,7 @@ def _find_test_websites(known: Known) -> Iterator[tuple[Workload, str]]:
             yield from ((workload, host) for host in hosts)
 
 
-def of_ingress(known: Known) -> Iterator[Fact]:
+def discover_ingress(known: DiscoveredCluster) -> Iterator[Fact]:
     """The ingress controller's class, replicas and pods."""
     classes = [ingresses.ingress_class(manifest) for manifest in known.snapshot.all("IngressClass")]
     likely = [ingress_class for ingress_class in classes if ingress_class.default] or classes
@@ -115,7 +115,7 @@ def of_ingress(known: Known) -> Iterator[Fact]:
             yield Fact("ingress.pods", pods, str(workload))
 
 
-def of_storage(known: Known) -> Iterator[Fact]:
+def discover_storage(known: DiscoveredCluster) -> Iterator[Fact]:
     """Yield the default StorageClass, as a guess if there are several."""
     classes = map(storage.storage_class, known.snapshot.all("StorageClass"))
     defaults = [storage_class.name for storage_class in classes if storage_class.default]
@@ -123,7 +123,7 @@ def of_storage(known: Known) -> Iterator[Fact]:
         yield Fact("storage.class_name", name, "the default StorageClass", guess=len(defaults) > 1)
 
 
-def of_idle_workloads(known: Known) -> Iterator[Fact]:
+def discover_idle_workloads(known: DiscoveredCluster) -> Iterator[Fact]:
     """The workloads that their owner, or the provider of the cluster, keeps at zero replicas."""
     idle = [
         f"{workload.namespace}/{workload.name}"
@@ -134,7 +134,7 @@ def of_idle_workloads(known: Known) -> Iterator[Fact]:
         yield Fact("cluster.idle_workloads", sorted(idle), "scaled to 0 now; remove those that should run")
 
 
-def of_vault(known: Known) -> Iterator[Fact]:
+def discover_vault(known: DiscoveredCluster) -> Iterator[Fact]:
     """Vault's servers, and the mount of its secrets."""
     if workload := known.products.get("vault"):
         yield Fact("vault.workload", workload.name, str(workload))
@@ -144,7 +144,7 @@ def of_vault(known: Known) -> Iterator[Fact]:
             yield Fact("vault.engine", str(mount), f"the ClusterSecretStore {place(store)[1]}")
 
 
-def of_backups(known: Known) -> Iterator[Fact]:
+def discover_backups(known: DiscoveredCluster) -> Iterator[Fact]:
     """The CronJobs that take snapshots every day."""
     for cron_job in known.snapshot.all("CronJob"):
         if not _DAILY.fullmatch(str(part(cron_job, "spec").get("schedule", "")).strip()):
@@ -157,14 +157,14 @@ def of_backups(known: Known) -> Iterator[Fact]:
                 )
 
 
-def of_registry(known: Known) -> Iterator[Fact]:
+def discover_registry(known: DiscoveredCluster) -> Iterator[Fact]:
     """The registries that the platform's registry caches, where its configuration names one."""
     for setting in known.settings("registry", r"proxy\.remoteurl|REGISTRY_PROXY_REMOTEURL"):
         host = setting.value.partition("://")[2].partition("/")[0].rpartition("@")[2]
         yield Fact("registry.mirrored", ["docker.io" if host.endswith("docker.io") else host], setting.source)
 
 
-def of_probe(known: Known) -> Iterator[Fact]:
+def discover_probe(known: DiscoveredCluster) -> Iterator[Fact]:
     """The DaemonSet that runs a shell on each node."""
     for workload in known.workloads:
         idle = re.search(r"\bsleep\b", _join_commands(workload.pod))

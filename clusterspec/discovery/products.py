@@ -13,7 +13,7 @@ from clusterspec.discovery.workloads import Workload
 
 
 @dataclass(frozen=True, slots=True)
-class Looks:
+class ProductSignature:
     """The traits that identify a product.
 
     words: alternative sets of label values. images: image name suffixes. named: typical workload names.
@@ -30,11 +30,13 @@ class Looks:
         return 8 * label_matches + 4 * has_image + (workload.name in self.named)
 
 
-def _make_signature(*words: str, images: tuple[str, ...] = (), named: tuple[str, ...] = ()) -> Looks:
-    return Looks(tuple(frozenset(labels.split()) for labels in words), images, named or words[:1])
+def _make_signature(
+    *words: str, images: tuple[str, ...] = (), named: tuple[str, ...] = ()
+) -> ProductSignature:
+    return ProductSignature(tuple(frozenset(labels.split()) for labels in words), images, named or words[:1])
 
 
-PRODUCTS: Mapping[str, Looks] = {
+PRODUCTS: Mapping[str, ProductSignature] = {
     **{name: _make_signature(name, images=(name,)) for name in applications.NAMES},
     "coredns": _make_signature("coredns", "kube-dns", images=("coredns",)),
     "metallb": _make_signature(
@@ -76,7 +78,7 @@ PRODUCTS: Mapping[str, Looks] = {
 PROVIDERS = ("keycloak", "authentik")
 
 
-def recognised(workloads: Iterable[Workload]) -> dict[str, Workload]:
+def detect_products(workloads: Iterable[Workload]) -> dict[str, Workload]:
     """Return the best-matching workload of each detected product."""
     return {name: matches[0] for name, matches in candidates(workloads).items()}
 

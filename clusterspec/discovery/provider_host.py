@@ -6,12 +6,12 @@ import re
 from collections.abc import Collection, Iterator
 
 from clusterspec.discovery.fact import Fact
-from clusterspec.discovery.known import Known
+from clusterspec.discovery.known import DiscoveredCluster
 from clusterspec.discovery.settings import settings
 from clusterspec.discovery.workloads import services_of
 from clusterspec.kube.fields import place
 from clusterspec.probes.oidc.entrances import Stranger
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
 
 KEY = "services.identity.host"
@@ -23,13 +23,15 @@ _HOSTNAME_SETTINGS = "KC_HOSTNAME|KC_HOSTNAME_URL|AUTHENTIK_HOST|AUTHENTIK_HOST_
 _ISSUER = re.compile(r"https://([\w.-]+)(?::\d+)?(?:/auth)?/(?:realms|application/o)/")
 
 
-def of_provider(known: Known, vantage: Vantage, targets: Collection[str]) -> Fact | None:
+def discover_provider_host(
+    known: DiscoveredCluster, vantage: Vantage, targets: Collection[str]
+) -> Fact | None:
     """Return the provider's host, as a guess if ambiguous. `targets` are observed login redirect hosts."""
     hosts = [host for host in known.hosts(known.provider) if not _is_outpost_only(known, host)]
     if confirmed := [host for host in hosts if host in targets]:
         return Fact(KEY, confirmed[0], "logins lead there").tied_with(confirmed)
     client = Stranger(vantage, None, frozenset(known.published), _TIMEOUT_SECONDS)
-    redirects = at_once(
+    redirects = map_concurrently(
         lambda host: client.entrance(f"https://{host}/").provider, hosts, most=_MAX_CONCURRENCY
     )
     if confirmed := [host for host in hosts if host in redirects.values()]:
@@ -45,7 +47,7 @@ def of_provider(known: Known, vantage: Vantage, targets: Collection[str]) -> Fac
     return Fact(KEY, hosts[0], source, guess=len(hosts) > 1, assumed=True).tied_with(hosts)
 
 
-def _is_outpost_only(known: Known, host: str) -> bool:
+def _is_outpost_only(known: DiscoveredCluster, host: str) -> bool:
     workload = known.products[known.provider]
     provider_services = {place(service) for service in services_of(known.cluster, workload)}
     return all(
@@ -58,7 +60,7 @@ def _is_outpost_only(known: Known, host: str) -> bool:
     )
 
 
-def _find_configured_hosts(known: Known) -> Iterator[tuple[str, str]]:
+def _find_configured_hosts(known: DiscoveredCluster) -> Iterator[tuple[str, str]]:
     """Yield the hosts that settings give as the provider's, each with its source."""
     for setting in known.settings(known.provider, _HOSTNAME_SETTINGS):
         yield re.split("[:/]", setting.value.rpartition("://")[2])[0], setting.source

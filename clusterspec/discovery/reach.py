@@ -19,7 +19,7 @@ from urllib.parse import urlsplit
 from clusterspec import extras
 from clusterspec.discovery import gitops, networks
 from clusterspec.discovery.fact import Fact
-from clusterspec.discovery.known import Known
+from clusterspec.discovery.known import DiscoveredCluster
 from clusterspec.inventory.reach import Place, Program
 from clusterspec.jsonobjects import JsonObject, parts
 from clusterspec.kube.fields import place
@@ -30,7 +30,7 @@ from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.network import tcp
 from clusterspec.probes.nodes import talos_api
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
 
 PLACES_KEY, PROGRAMS_KEY = "out_of_reach.places", "out_of_reach.programs"
@@ -82,11 +82,11 @@ class Workstation:
         return False
 
 
-def of_places(known: Known, workstation: Workstation) -> Iterator[Fact]:
+def discover_unreachable_endpoints(known: DiscoveredCluster, workstation: Workstation) -> Iterator[Fact]:
     """Yield the unreachable endpoints. NotReady nodes are skipped, so they do not look like a firewall."""
     probes = dict(_list_probes(known, workstation))
     unreachable: set[Place] = {
-        name for name, works in at_once(lambda name: probes[name](), probes).items() if not works
+        name for name, works in map_concurrently(lambda name: probes[name](), probes).items() if not works
     }
     # If the node network is reachable, an unresponsive VIP or website is a cluster failure.
     if "kubelets" not in unreachable:
@@ -99,7 +99,9 @@ def of_places(known: Known, workstation: Workstation) -> Iterator[Fact]:
         )
 
 
-def _list_probes(known: Known, workstation: Workstation) -> Iterator[tuple[Place, Callable[[], bool]]]:
+def _list_probes(
+    known: DiscoveredCluster, workstation: Workstation
+) -> Iterator[tuple[Place, Callable[[], bool]]]:
     nodes = _ready_nodes(known)
     node_addresses, control_plane_addresses = (
         _addresses(nodes),
@@ -135,20 +137,22 @@ def _addresses(nodes: Iterable[JsonObject]) -> list[str]:
 
 def _can_reach_all(probe: Callable[[str], bool], addresses: Iterable[str]) -> bool:
     """Return whether all addresses respond. Loopback does not count: it is the workstation itself."""
-    answers = at_once(lambda address: not IPv4Address(address).is_loopback and probe(address), addresses)
+    answers = map_concurrently(
+        lambda address: not IPv4Address(address).is_loopback and probe(address), addresses
+    )
     return all(answers.values())
 
 
 def _can_reach_any_website(workstation: Workstation, hosts: Iterable[str]) -> bool:
     endpoints = product((_HTTPS_PORT, _HTTP_PORT), hosts)
-    return any(at_once(lambda endpoint: workstation.connects(*endpoint), endpoints).values())
+    return any(map_concurrently(lambda endpoint: workstation.connects(*endpoint), endpoints).values())
 
 
 def _has_kubelet_status(workstation: Workstation, nodes: Iterable[str], statuses: Iterable[int]) -> bool:
-    return not set(statuses).isdisjoint(at_once(workstation.kubelet_status, nodes).values())
+    return not set(statuses).isdisjoint(map_concurrently(workstation.kubelet_status, nodes).values())
 
 
-def _ready_nodes(known: Known) -> list[JsonObject]:
+def _ready_nodes(known: DiscoveredCluster) -> list[JsonObject]:
     def is_ready(node: JsonObject) -> bool:
         conditions = parts(node, "status", "conditions")
         return any(
@@ -168,19 +172,19 @@ def git_server(url: str) -> tuple[str, int] | None:
     return None
 
 
-def of_programs(known: Known, workstation: Workstation) -> Iterator[Fact]:
+def discover_missing_programs(known: DiscoveredCluster, workstation: Workstation) -> Iterator[Fact]:
     """Yield missing programs, including talosctl without access and Chromium without the browser extra."""
     probes: dict[Program, Callable[[], bool]] = {
         "certutil": partial(workstation.has, "certutil"),
         "chromium": lambda: (
-            not extras.lacking("browser") and workstation.has("chromium-headless-shell", "chromium")
+            not extras.describe_missing("browser") and workstation.has("chromium-headless-shell", "chromium")
         ),
         "git": partial(workstation.has, "git"),
         "kubectl": partial(workstation.has, "kubectl"),
     }
     if networks.runs_talos(known):
         addresses = _addresses(_ready_nodes(known)[:3])
-        probes["talosctl"] = lambda: any(at_once(workstation.can_reach_talos, addresses).values())
-    availability = at_once(lambda name: probes[name](), probes)
+        probes["talosctl"] = lambda: any(map_concurrently(workstation.can_reach_talos, addresses).values())
+    availability = map_concurrently(lambda name: probes[name](), probes)
     if missing := sorted(name for name, works in availability.items() if not works):
         yield Fact(PROGRAMS_KEY, missing, "not usable on this machine; remove what you install")

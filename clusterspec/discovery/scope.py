@@ -6,7 +6,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import TypeVar
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.probes.cluster.kubeapi import Api, is_forbidden
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.provisioning import kubeconfig
@@ -14,7 +14,7 @@ from clusterspec.provisioning import kubeconfig
 T = TypeVar("T")
 
 
-def as_far_as_visible(
+def read_permitted_scope(
     take: Callable[[str], T], api: Api, config: Path, namespace: str, *, otherwise: str = ""
 ) -> tuple[T, list[str]]:
     """Call `take` for a namespace ("" for all), and return its result with notes for the user.
@@ -34,21 +34,21 @@ def as_far_as_visible(
         except CannotObserve as error:
             if not is_forbidden(error):
                 raise
-        namespace = otherwise or str(kubeconfig.of(config).names.get("namespace") or "default")
+        namespace = otherwise or str(kubeconfig.load_context(config).names.get("namespace") or "default")
         if not otherwise:
             notes.append(f"the user may not list the pods of all namespaces, so only {namespace} is checked")
     if _is_absent(api, namespace):
-        raise Problem(f"the cluster has no namespace {namespace}", "`kubectl get namespaces` lists them")
+        raise UserError(f"the cluster has no namespace {namespace}", "`kubectl get namespaces` lists them")
     try:
         return take(namespace), notes
     except CannotObserve as error:
         if not is_forbidden(error):
             raise
         advice = "choose a readable namespace with --namespace, or another user with --context"
-        raise Problem(f"the namespace {namespace} is {error.because}", advice) from error
+        raise UserError(f"the namespace {namespace} is {error.because}", advice) from error
 
 
-def visible(api: Api, config: Path, namespace: str) -> tuple[str, list[str]]:
+def find_permitted_scope(api: Api, config: Path, namespace: str) -> tuple[str, list[str]]:
     """Return the readable namespace ("" for all) and notes, for commands that take a snapshot later."""
 
     def probe_access(namespace: str) -> str:
@@ -56,7 +56,7 @@ def visible(api: Api, config: Path, namespace: str) -> tuple[str, list[str]]:
         api.get("the pods", f"/api/v1{path_prefix}/pods?limit=1", metadata=True)
         return namespace
 
-    return as_far_as_visible(probe_access, api, config, namespace)
+    return read_permitted_scope(probe_access, api, config, namespace)
 
 
 def _is_absent(api: Api, namespace: str) -> bool:

@@ -12,13 +12,13 @@ from collections.abc import Iterable, Iterator
 
 from clusterspec.applications.catalogue import APPLICATIONS
 from clusterspec.discovery.fact import Fact, first_of
-from clusterspec.discovery.known import Known
+from clusterspec.discovery.known import DiscoveredCluster
 from clusterspec.discovery.settings import settings
 from clusterspec.probes.oidc import issuers
 from clusterspec.probes.oidc.discovery import Discovery
 from clusterspec.probes.oidc.entrances import Entrance, Stranger
-from clusterspec.probes.oidc.walk import bare, host_of
-from clusterspec.probes.together import at_once
+from clusterspec.probes.oidc.walk import host_of, strip_query
+from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
 from clusterspec.websites import entrances
 
@@ -29,11 +29,13 @@ _MAX_CONCURRENCY = 16
 _MAX_ISSUERS = 12
 
 
-def of_sign_in(known: Known, workstation: Vantage) -> Iterator[Fact]:
+def discover_sign_in(known: DiscoveredCluster, workstation: Vantage) -> Iterator[Fact]:
     """Yield `[sign_in]`. Hosts are probed as in a test run, so that a run can confirm the draft."""
     client = Stranger(workstation, None, frozenset(known.published), _TIMEOUT_SECONDS)
     login_pages = list(
-        at_once(client.entrance, entrances.addresses(known.published), most=_MAX_CONCURRENCY).values()
+        map_concurrently(
+            client.entrance, entrances.addresses(known.published), most=_MAX_CONCURRENCY
+        ).values()
     )
     sso_pages = [entrance for entrance in login_pages if entrance.provider in known.published]
     if sso_pages:
@@ -66,7 +68,7 @@ def _discover_from_redirects(client: Stranger, sso_pages: list[Entrance]) -> Ite
         )
 
 
-def _discover_from_settings(client: Stranger, known: Known, hosts: set[str]) -> list[Fact]:
+def _discover_from_settings(client: Stranger, known: DiscoveredCluster, hosts: set[str]) -> list[Fact]:
     sources = {
         issuer: setting.source
         for workload in known.workloads
@@ -74,7 +76,7 @@ def _discover_from_settings(client: Stranger, known: Known, hosts: set[str]) -> 
         if _PROVIDER_SETTING.search(setting.name)
         for url in _URL.findall(setting.value)[:1]
         if host_of(url) in hosts
-        for issuer in issuers.above(bare(url))
+        for issuer in issuers.list_parent_urls(strip_query(url))
     }
     served = _fetch_issuers(client, list(sources)[:_MAX_ISSUERS])
     return [*first_of("sign_in.issuer", ((issuer, sources[url]) for url, issuer in served.items()))]
@@ -88,8 +90,8 @@ def _discover_from_root_urls(client: Stranger, hosts: set[str]) -> list[Fact]:
 
 def _fetch_issuers(client: Stranger, candidates: Iterable[str]) -> dict[str, str]:
     """Map each candidate URL that serves a valid discovery document to its issuer."""
-    documents = at_once(
-        lambda url: issuers.described(client, url).document, candidates, most=_MAX_CONCURRENCY
+    documents = map_concurrently(
+        lambda url: issuers.fetch_provider(client, url).document, candidates, most=_MAX_CONCURRENCY
     )
     return {url: issuer for url, document in documents.items() if (issuer := _issuer_of(document))}
 

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 
 from clusterspec import text
 from clusterspec.discovery import networks
-from clusterspec.discovery.known import Known
+from clusterspec.discovery.known import DiscoveredCluster
 from clusterspec.discovery.workloads import hosts_of
 
 _ALTERNATIVES: Mapping[str, str] = {
@@ -25,7 +25,7 @@ _ALTERNATIVES: Mapping[str, str] = {
 """Image names or labels of alternatives to supported products, by explanation."""
 
 
-def seen(known: Known) -> Iterator[str]:
+def describe_unsupported(known: DiscoveredCluster) -> Iterator[str]:
     """Yield a line for each unsupported product, and one for the websites of all other applications."""
     explained = set(known.products.values())
     for explanation, programs in _ALTERNATIVES.items():
@@ -38,4 +38,4 @@ def seen(known: Known) -> Iterator[str]:
         yield f"Talos on {len(talos)} of {len(all_nodes)} nodes: its scenarios need it on every node"
     others = (workload for workload in known.workloads if workload not in explained)
     if hosts := sorted({host for workload in others for host in hosts_of(known.cluster, workload)}):
-        yield f"the applications at {text.listed(hosts)}: only the generic website checks apply"
+        yield f"the applications at {text.join_with_and(hosts)}: only the generic website checks apply"

@@ -12,10 +12,10 @@ from clusterspec.drills.scripts import Call
 from clusterspec.drills.site import Site
 from clusterspec.findings.ref import Ref
 from clusterspec.health.backups.model import CLAIM
-from clusterspec.health.fields import Pods, containers, created, template
+from clusterspec.health.fields import Pods, containers, get_creation_time, template
 from clusterspec.jsonobjects import JsonObject, part, parts
 
-GIVE_THE_COMMAND = "specify a restore command in the scenario"
+RESTORE_COMMAND_ADVICE = "specify a restore command in the scenario"
 
 
 @dataclass(frozen=True, slots=True)
@@ -67,7 +67,7 @@ class Access:
         ]
 
 
-def of_cron_job(site: Site, origin: Origin) -> Access:
+def derive_cron_job_access(site: Site, origin: Origin) -> Access:
     """Return the storage access of a CronJob, preferring the container that runs ``restic backup`` for the data."""
     plan = origin.backup.plan
     pod = template(site.live(plan, origin.snapshot))
@@ -115,7 +115,7 @@ def _with_namespace(env: JsonObject, namespace: str) -> JsonObject:
 
 def _reads_source(access: Access) -> bool:
     paths = (
-        [PurePosixPath(scripts.pattern(path, access.literals)) for path in access.call.paths]
+        [PurePosixPath(scripts.to_glob(path, access.literals)) for path in access.call.paths]
         if access.call
         else []
     )
@@ -137,12 +137,12 @@ def _find_restic_calls(site: Site, namespace: str, spec: JsonObject, container: 
         for key, text in part(site.get(Ref("ConfigMap", namespace, name)) or {}, "data").items()
         if key in " ".join(command) or len(part(volume, "configMap").get("items", ())) == 1
     ]
-    return scripts.calls(
+    return scripts.find_restic_calls(
         command, texts, is_restic="command" not in container and "restic" in container["image"]
     )
 
 
-def volumes(site: Site, origin: Origin, access: Access) -> tuple[list[JsonObject], JsonObject]:
+def adapt_volumes(site: Site, origin: Origin, access: Access) -> tuple[list[JsonObject], JsonObject]:
     """Return the tool's volumes, adapted to another namespace, and the node placement that they require.
 
     Raises:
@@ -193,5 +193,7 @@ def _get_volume_placement(origin: Origin, access: Access, volume: JsonObject) ->
         affinity = {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": terms}}
         return {**pods.placement(access.spec), "affinity": affinity}
     runs = [origin.snapshot.get(pod) for pod in origin.snapshot.derived(Pods).of.get(origin.backup.plan, ())]
-    node = part(max(runs, key=created, default={}), "spec").get("nodeName") or access.spec.get("nodeName")
+    node = part(max(runs, key=get_creation_time, default={}), "spec").get("nodeName") or access.spec.get(
+        "nodeName"
+    )
     return pods.on_node(access.spec, node or "")

@@ -9,7 +9,7 @@ from pathlib import PurePosixPath
 
 from clusterspec.drills import isolation, pods, rules, watch
 from clusterspec.drills.model import Files, Place, Watched
-from clusterspec.drills.site import Site, broken_container, is_running, statuses
+from clusterspec.drills.site import Site, broken_container, is_running, list_container_statuses
 from clusterspec.findings.ref import Ref
 from clusterspec.health.backups.model import CLAIM
 from clusterspec.health.fields import is_ready, labels, template
@@ -49,7 +49,7 @@ class Application:
         return f"a copy of {self.workload} is ready; {isolation_note}"
 
 
-def folder_of(files: Files) -> str:
+def get_mount_path(files: Files) -> str:
     """Return the additional mount path of a restored PVC in an application's pod."""
     return f"/clusterspec/{files.claim}"
 
@@ -87,7 +87,7 @@ def path_in_claim(workload: Ref, item: JsonObject, claim: Ref, path: str) -> Pur
     return PurePosixPath(mount.get("subPath", ""), wanted.relative_to(mount["mountPath"])) if mount else None
 
 
-def derived(item: JsonObject, claims: Mapping[str, str], *, initialised: bool = True) -> JsonObject:
+def build_pod_spec(item: JsonObject, claims: Mapping[str, str], *, initialised: bool = True) -> JsonObject:
     """Build the pod spec for a copy of a workload.
 
     claims: the restored PVCs by volume name. Other data volumes become emptyDirs. Containers that mount no restored
@@ -115,7 +115,7 @@ def derived(item: JsonObject, claims: Mapping[str, str], *, initialised: bool = 
     }
 
     def copy_container(container: JsonObject) -> JsonObject:
-        container_copy = pods.container(container)
+        container_copy = pods.sanitize_container(container)
         # The volume stays writable so that the disk watchdog can empty it.
         for mount in parts(container_copy, "volumeMounts"):
             if mount["name"] in read_only:
@@ -152,7 +152,7 @@ def start(
 ) -> Application:
     """Start a copy of a workload, and wait until it is ready.
 
-    claims: the replacement for each PVC. files: restored files to mount at `folder_of` as well.
+    claims: the replacement for each PVC. files: restored files to mount at `get_mount_path` as well.
     tools: provides an image with a shell. others: the copies that the workload may connect to.
     initialised: whether to run init containers. dedicated: the restored PVCs that have their own file system.
 
@@ -166,9 +166,9 @@ def start(
     by_volume = {
         name: claims[claim] for name, claim in claims_by_volume(workload, manifest, [*claims]).items()
     }
-    spec = derived(manifest, by_volume, initialised=initialised)
+    spec = build_pod_spec(manifest, by_volume, initialised=initialised)
     spec["imagePullSecrets"] = pods.pull_secrets(site, workload.namespace, source)
-    spec = pods.with_own_settings(site, workload.namespace, spec)
+    spec = pods.copy_referenced_config(site, workload.namespace, spec)
     main = spec["containers"][0]
     container_names = {
         container["name"]: container["name"] for container in (*spec["initContainers"], *spec["containers"])
@@ -189,10 +189,10 @@ def start(
     )
     site.scratch.discard_volumes()
     is_isolated = isolation.isolate(site, Place(name, _GATE), workload)
-    gate, user = site.shell(Place(name, _GATE)), pods.user_of(spec, main)
+    gate, user = site.shell(Place(name, _GATE)), pods.get_run_as_user(spec, main)
     for restored in files:
         if restored.owner and user not in {None, restored.owner}:
-            gate('chown -R "$1" "$2"', str(user), folder_of(restored))
+            gate('chown -R "$1" "$2"', str(user), get_mount_path(restored))
     # Delay opening the gate: the container then exits, which would interrupt this exec call.
     gate('(sleep 0.3; touch "$1") >/dev/null 2>&1 &', _GATE_OPEN_FILE)
     hold = 0.0 if "readinessProbe" in main else _STAYS_UP_SECONDS
@@ -202,7 +202,7 @@ def start(
     )
     ports = [port["containerPort"] for container in spec["containers"] for port in parts(container, "ports")]
     address = part(site.pod(name), "status").get("podIP", "")
-    names = tuple(names_of(snapshot, workload.namespace, labels(template(manifest))))
+    names = tuple(list_service_hostnames(snapshot, workload.namespace, labels(template(manifest))))
     return Application(workload, name, main["name"], address, next(iter(ports), 0), names, is_isolated)
 
 
@@ -228,7 +228,7 @@ def _add_tools(
     mounts: list[JsonObject] = []
     for number, restored in enumerate(files):
         volume = names.get(restored.claim, f"clusterspec-files-{number}")
-        mounts.append({"name": volume, "mountPath": folder_of(restored), "subPath": restored.sub_path})
+        mounts.append({"name": volume, "mountPath": get_mount_path(restored), "subPath": restored.sub_path})
         if restored.claim not in names:
             # This PVC holds a dump, which the client in the server's container must read.
             spec["volumes"].append({"name": volume, "persistentVolumeClaim": {"claimName": restored.claim}})
@@ -256,7 +256,7 @@ def _require_started(site: Site, workload: Ref, name: str, obstacle: str) -> Non
     if obstacle:
         pod = site.pod(name)
         unready_status = broken_container(pod) or next(
-            (status for status in statuses(pod) if not status.get("ready")), None
+            (status for status in list_container_statuses(pod) if not status.get("ready")), None
         )
         output = (site.log(Place(name, unready_status["name"])) if unready_status else "") or site.warnings()
         raise rules.failed(
@@ -267,7 +267,9 @@ def _require_started(site: Site, workload: Ref, name: str, obstacle: str) -> Non
         )
 
 
-def names_of(snapshot: Snapshot, namespace: str, pod_labels: Mapping[str, str]) -> Iterator[str]:
+def list_service_hostnames(
+    snapshot: Snapshot, namespace: str, pod_labels: Mapping[str, str]
+) -> Iterator[str]:
     """Yield the host names of the Services that select pods with these labels."""
     for service, item in snapshot.of("Service", namespace).items():
         if (selector := part(item, "spec", "selector")) and selector.items() <= pod_labels.items():

@@ -23,7 +23,7 @@ _VERSION = "barmancloud.cnpg.io/v1"
 _IDENTITIES = ("inheritFromIAMRole", "inheritFromAzureAD", "useDefaultAzureCredentials", "gkeEnvironment")
 
 
-def of_plugin(site: Site, source: JsonObject, plan: JsonObject, ref: Ref) -> JsonObject:
+def get_plugin_store(site: Site, source: JsonObject, plan: JsonObject, ref: Ref) -> JsonObject:
     """Return the spec of the ObjectStore of a Backup or ScheduledBackup; empty if it does not use the plugin.
 
     The plugin reads the ObjectStore name from the Cluster and ignores the Backup's parameters.
@@ -56,7 +56,7 @@ def _get_plugin_parameters(source: JsonObject) -> JsonObject:
 def object_store(
     source: JsonObject, plan: JsonObject, ref: Ref, plugin: JsonObject | None = None
 ) -> JsonObject:
-    """Return the destination of a Backup or ScheduledBackup. plugin: see `of_plugin`. Raises CannotDrill."""
+    """Return the destination of a Backup or ScheduledBackup. plugin: see `get_plugin_store`. Raises CannotDrill."""
     if plugin:
         store, server = part(plugin, "configuration"), _get_plugin_parameters(source).get("serverName")
     elif _get_backup_method(plan) != BUILT_IN:
@@ -80,7 +80,7 @@ def _list_credentials(store: JsonObject) -> list[JsonObject]:
     return [part(store, key) for key in store if key.endswith("Credentials")]
 
 
-def reachable(site: Site, namespace: str, store: JsonObject) -> JsonObject:
+def qualify_endpoint(site: Site, namespace: str, store: JsonObject) -> JsonObject:
     """Expand a short Service name in the endpoint URL so that it resolves from another namespace."""
     url = urlsplit(store.get("endpointURL", ""))
     if not url.hostname or "." in url.hostname or not site.get(Ref("Service", namespace, url.hostname)):
@@ -89,7 +89,7 @@ def reachable(site: Site, namespace: str, store: JsonObject) -> JsonObject:
     return {**store, "endpointURL": url._replace(netloc=netloc).geturl()}
 
 
-def newest(
+def find_latest_backup(
     backups: list[JsonObject], source: JsonObject, store: JsonObject, *, by_plugin: bool = False
 ) -> JsonObject:
     """Return the status of the latest completed Backup in this object store; empty if there is none."""
@@ -120,7 +120,7 @@ def newest(
 
 
 def copy_access(site: Site, namespace: str, external: JsonObject, plugin: JsonObject) -> None:
-    """Copy the credentials of an `externalClusters` entry and update its references. plugin: see `of_plugin`.
+    """Copy the credentials of an `externalClusters` entry and update its references. plugin: see `get_plugin_store`.
 
     The plugin only archives WAL and applies retention for Clusters that list it in `spec.plugins`.
     """
@@ -134,8 +134,11 @@ def copy_access(site: Site, namespace: str, external: JsonObject, plugin: JsonOb
     if not plugin:
         return
     sidecar_config = part(plugin, "instanceSidecarConfiguration")
-    sidecar = {"env": parts(sidecar_config, "env"), "resources": pods.container(sidecar_config)["resources"]}
-    (sidecar,) = pods.with_own_settings(site, namespace, {"containers": [sidecar]})["containers"]
+    sidecar = {
+        "env": parts(sidecar_config, "env"),
+        "resources": pods.sanitize_container(sidecar_config)["resources"],
+    }
+    (sidecar,) = pods.copy_referenced_config(site, namespace, {"containers": [sidecar]})["containers"]
     name = site.new_name("store")
     external["plugin"] = {
         "name": PLUGIN,

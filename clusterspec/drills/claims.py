@@ -32,7 +32,7 @@ _ARCHIVES_BY_DEFAULT = re.compile(r"nfs-subdir|nfs-client|fuseim\.pri/ifs")
 _BLOCK_FILE_SYSTEMS = frozenset({"ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs"})
 
 
-def storage_class(site: Site, of_source: str) -> str:
+def choose_storage_class(site: Site, of_source: str) -> str:
     """Choose a dynamic StorageClass for a restore: the inventory's, the source PVC's, or the default, in this order.
 
     Raises:
@@ -116,7 +116,7 @@ def create(site: Site, class_name: str, size_bytes: int, annotations: Mapping[st
     return name
 
 
-def space(shell: Shell, folder: str) -> tuple[int, int]:
+def measure_disk_space(shell: Shell, folder: str) -> tuple[int, int]:
     """Return the size and the free bytes of a folder's file system, as a kubelet counts them. Raises CannotObserve."""
     process = shell('df -Pk "$1"', folder)
     if not (match := re.search(r"\s(\d+)\s+\d+\s+(\d+)\s+\d+%", process.stdout)):
@@ -133,7 +133,7 @@ def is_dedicated(shell: Shell, folder: str, size_bytes: int) -> bool:
         mount, _, source = (half.split() for half in line.partition(" - "))
         if mount[4:5] == [folder]:
             is_whole = mount[3] == "/" and source[0] in _BLOCK_FILE_SYSTEMS
-            return is_whole and 0.8 * size_bytes <= space(shell, folder)[0] <= 1.05 * size_bytes
+            return is_whole and 0.8 * size_bytes <= measure_disk_space(shell, folder)[0] <= 1.05 * size_bytes
     return False
 
 
@@ -141,7 +141,7 @@ def require_room(
     shell: Shell, folder: str, class_name: str, needed_bytes: int, *, dedicated: bool = False, note: str = ""
 ) -> None:
     """Raise Found unless the data fits on the volume at this path without using a shared disk's reserve."""
-    total_bytes, free = space(shell, folder)
+    total_bytes, free = measure_disk_space(shell, folder)
     reserve = total_bytes * RESERVE_PERCENT / 100
     spare = free - reserve if free >= reserve else free * NEGLIGIBLE_PERCENT / 100
     usable = free if dedicated else spare

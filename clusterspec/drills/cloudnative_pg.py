@@ -23,11 +23,11 @@ from clusterspec.drills import (
     watch,
 )
 from clusterspec.drills.access import Access
-from clusterspec.drills.barman import newest, object_store
+from clusterspec.drills.barman import find_latest_backup, object_store
 from clusterspec.drills.model import Copy, Files, Origin, Place, Server
 from clusterspec.drills.recovery_network import CLUSTER_LABEL, policy
-from clusterspec.drills.site import Site, statuses
-from clusterspec.drills.workshop import Workshop
+from clusterspec.drills.site import Site, list_container_statuses
+from clusterspec.drills.workshop import RestorePods
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.jsonobjects import JsonObject, part, parts
@@ -83,22 +83,22 @@ def restore(site: Site, origin: Origin) -> Copy:
 
     """
     source, plan = (site.live(ref, origin.snapshot) for ref in (origin.data.ref, origin.backup.plan))
-    plugin = barman.of_plugin(site, source, plan, origin.backup.plan)
+    plugin = barman.get_plugin_store(site, source, plan, origin.backup.plan)
     store = object_store(source, plan, origin.backup.plan, plugin)
-    backup = newest(_list_backups(site, origin.data.ref), source, store, by_plugin=bool(plugin))
-    class_name = claims.storage_class(
+    backup = find_latest_backup(_list_backups(site, origin.data.ref), source, store, by_plugin=bool(plugin))
+    class_name = claims.choose_storage_class(
         site, part(source, "spec", "storage").get("storageClass") or _get_source_storage_class(origin)
     )
     used = _used_bytes(site, origin, source)
     trial = _check_space_and_isolation(site, origin, source, used)
     name, namespace = site.new_name("copy"), origin.data.ref.namespace
-    store = barman.reachable(site, namespace, store)
-    cluster = recovering(name, source, store, backup, class_name)
+    store = barman.qualify_endpoint(site, namespace, store)
+    cluster = build_recovery_cluster(name, source, store, backup, class_name)
     cluster["spec"]["affinity"]["nodeAffinity"] = part(trial.placement, "affinity", "nodeAffinity")
     # Create the NetworkPolicies and the owning Job before the Cluster that they constrain.
     site.create(policy(name, recovery_network.api_servers(site)))
     variables = [*parts(source, "spec", "env"), *parts(plugin, "instanceSidecarConfiguration", "env")]
-    to_the_store = recovery_network.to_the_store(site, name, store, variables)
+    to_the_store = recovery_network.build_storage_policy(site, name, store, variables)
     site.create(to_the_store)
     job = keeper.create(site, trial, _list_pvc_names(cluster), source["spec"].get("postgresUID", _USER))
     barman.copy_access(site.owned_by(job), namespace, cluster["spec"]["externalClusters"][0], plugin)
@@ -138,7 +138,7 @@ def _check_space_and_isolation(site: Site, origin: Origin, source: JsonObject, u
     )
     nodes = part(spec, "affinity")
     placement = pods.placement({**nodes, "affinity": nodes})
-    files, _ = Workshop(site, origin, access, placement).with_claim(used_bytes)
+    files, _ = RestorePods(site, origin, access, placement).with_claim(used_bytes)
     try:
         isolation.isolate(site, files.reader, origin.data.ref)
     finally:
@@ -160,7 +160,9 @@ def _list_pvc_names(cluster: JsonObject) -> list[str]:
 def _used_bytes(site: Site, origin: Origin, source: JsonObject) -> int:
     """Return the primary's disk usage, falling back to its volume sizes. Backup objects record no size."""
     primary = Place(part(source, "status").get("currentPrimary", ""), _CONTAINER)
-    if used := sizes.measured(site.for_namespace(origin.data.ref.namespace), primary, 'du -skL "$PGDATA"'):
+    if used := sizes.measure_disk_usage(
+        site.for_namespace(origin.data.ref.namespace), primary, 'du -skL "$PGDATA"'
+    ):
         return used
     spec = source["spec"]
     volumes = (
@@ -183,7 +185,7 @@ def _get_database_and_owner(source: JsonObject) -> JsonObject:
     return {key: method[key] for method in methods for key in ("database", "owner") if method.get(key)}
 
 
-def recovering(
+def build_recovery_cluster(
     name: str, source: JsonObject, store: JsonObject, backup: JsonObject, class_name: str
 ) -> JsonObject:
     """Build a single-instance recovery Cluster with only the source's settings that the data needs."""
@@ -212,7 +214,7 @@ def recovering(
         # The copy is disposable, so deleting the namespace need not wait for a clean shutdown.
         "smartShutdownTimeout": 0,
         "stopDelay": 15,
-        "inheritedMetadata": exclusions.marked({"labels": {pods.ROLE: "copy"}}, is_claim=True),
+        "inheritedMetadata": exclusions.exclude_from_backups({"labels": {pods.ROLE: "copy"}}, is_claim=True),
         "affinity": {
             key: value
             for key, value in part(spec, "affinity").items()
@@ -258,7 +260,7 @@ def _restricting_annotations(source: JsonObject) -> dict[str, str]:
 def _copy_references(site: Site, namespace: str, spec: JsonObject) -> None:
     """Copy the objects that a Cluster references into the test namespace and update the references."""
     variables = {key: spec[key] for key in ("env", "envFrom") if key in spec}
-    pod = pods.with_own_settings(
+    pod = pods.copy_referenced_config(
         site, namespace, {"containers": [variables], "imagePullSecrets": parts(spec, "imagePullSecrets")}
     )
     spec.update(pod["containers"][0], imagePullSecrets=pod["imagePullSecrets"])
@@ -287,9 +289,9 @@ def _wait_for(site: Site, origin: Origin, name: str, condition: str, expected: s
             f"/api/v1/namespaces/{site.namespace}/pods",
             labelSelector=f"{CLUSTER_LABEL}={name}",
         )
-        if stopped := watch.stopped(site):
+        if stopped := watch.find_stop_error(site):
             raise stopped
-        return instance_with(cluster_pods, condition), failed_container(cluster_pods)
+        return find_instance_pod(cluster_pods, condition), failed_container(cluster_pods)
 
     pod, failed = site.wait(poll_pods, any, expected)
     site.scratch.discard_volumes()
@@ -298,14 +300,14 @@ def _wait_for(site: Site, origin: Origin, name: str, condition: str, expected: s
     if failed:
         # With the plugin, barman-cloud's output appears only in the sidecar's log.
         places = dict.fromkeys((Place(failed.pod, barman.SIDECAR), failed))
-        raise failure(origin.backup.plan, "\n".join(site.log(place, _LOG_LINES) for place in places))
+        raise classify_failure(origin.backup.plan, "\n".join(site.log(place, _LOG_LINES) for place in places))
     status = part(site.get(Ref("Cluster", site.namespace, name), _VERSION) or {}, "status")
     phase = f"{status.get('phase', 'the operator has not begun')} {status.get('phaseReason', '')}".strip()
     reason = f'the timeout "restored" expired; the restored Cluster reports: {phase}\n{site.warnings()}'
     raise CannotObserve("the recovery", "the restore test's namespace", reason.strip())
 
 
-def instance_with(cluster_pods: list[JsonObject], condition: str) -> str:
+def find_instance_pod(cluster_pods: list[JsonObject], condition: str) -> str:
     """Return the name of the instance pod with this condition, ignoring the recovery Job's pod."""
     for pod in cluster_pods:
         is_instance = any(container["name"] == _CONTAINER for container in parts(pod, "spec", "containers"))
@@ -320,7 +322,7 @@ def instance_with(cluster_pods: list[JsonObject], condition: str) -> str:
 def failed_container(cluster_pods: list[JsonObject]) -> Place | None:
     """Return the first failed container. Recovery runs in a Job or, from 1.31, in a restarting init container."""
     for pod in cluster_pods:
-        for status in statuses(pod):
+        for status in list_container_statuses(pod):
             # The plugin's container is always terminated with its pod, even after a successful recovery.
             terminated = (status["name"] != barman.SIDECAR and part(status, "state", "terminated")) or (
                 "waiting" in part(status, "state") and part(status, "lastState", "terminated")
@@ -330,7 +332,7 @@ def failed_container(cluster_pods: list[JsonObject]) -> Place | None:
     return None
 
 
-def failure(plan: Ref, log: str) -> Exception:
+def classify_failure(plan: Ref, log: str) -> Exception:
     """Return the finding for the log of a recovery that has failed."""
     errors = "\n".join(dict.fromkeys(_extract_errors(log)))
     for error_text, rule, message in _RULES:

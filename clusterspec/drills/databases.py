@@ -73,7 +73,7 @@ def _run(
     )
 
 
-def engine_of(shell: Shell) -> Engine | None:
+def detect_engine(shell: Shell) -> Engine | None:
     """Detect the database engine from the executables in a container."""
     executable = shell(
         "command -v postgres || command -v psql || command -v mariadb || command -v mysql"

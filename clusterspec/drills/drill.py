@@ -21,7 +21,7 @@ from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import part
 from clusterspec.kube.quantities import quantity
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.text import listed
+from clusterspec.text import join_with_and
 
 _DUMP_EXPANSION_FACTOR = 20
 """Assumed ratio of a loaded database's size to the size of its compressed dump."""
@@ -53,7 +53,7 @@ class Drill:
         try:
             yield
         except (Found, CannotObserve, CannotDrill):
-            if stopped := watch.stopped(self.site):
+            if stopped := watch.find_stop_error(self.site):
                 self.is_refuted = True
                 raise stopped from None
             raise
@@ -99,7 +99,7 @@ class Drill:
         """Restore like `restore`, but with a script; see `restorers.by_command`."""
         origin = max(self._origins(name, plan, path), key=lambda origin: origin.backup.tool == "CronJob")
         with self.watched():
-            copy = restorers.by_command(self.site, origin, script, image, secrets)
+            copy = restorers.restore_with_command(self.site, origin, script, image, secrets)
         return self._register_copy(copy)
 
     def restore_in_place(self, name: str, variables: Mapping[str, str] | None = None) -> Copy:
@@ -109,7 +109,7 @@ class Drill:
         """
         snapshot = self._snapshot()
         stored = _find_data(snapshot, name)
-        return restorers.in_place(self.site, _origins(snapshot, stored, "", "")[0], variables or {})
+        return restorers.restore_in_place(self.site, _origins(snapshot, stored, "", "")[0], variables or {})
 
     def _origins(self, name: str, plan: str, path: str) -> list[Origin]:
         snapshot = self._snapshot()
@@ -135,7 +135,7 @@ class Drill:
         # The server's user must be able to read the dump.
         size = shell('chmod -R a+rX "$1"; wc -c <"$1/$2"', files.folder, dump.file).stdout
         source = part(origin.snapshot.get(origin.data.claims[0]), "spec")
-        class_name = claims.storage_class(site, source.get("storageClassName", ""))
+        class_name = claims.choose_storage_class(site, source.get("storageClassName", ""))
         max_bytes = int(quantity(part(source, "resources", "requests").get("storage")))
         needed = min(int(size) * _DUMP_EXPANSION_FACTOR, max_bytes) or int(size)
         if not files.is_dedicated:
@@ -156,7 +156,7 @@ class Drill:
         if ping.returncode:
             message = "a new server rejects the credentials in its environment variables"
             raise rules.failed(application.workload, rules.NOT_STARTING_ON_COPY, message, ping.stderr)
-        databases.load(server, origin.backup.plan, dump, applications.folder_of(files))
+        databases.load(server, origin.backup.plan, dump, applications.get_mount_path(files))
         self.copies[-1] = replace(
             self.copy, server=Server(application.pod, application.container, dump.engine, dump.database)
         )
@@ -164,7 +164,7 @@ class Drill:
     def _get_default_workload(self) -> Ref:
         origin = self.copy.origin
         if len(origin.applications) != 1:
-            users = listed([*map(str, origin.applications)]) if origin.applications else "no workload"
+            users = join_with_and([*map(str, origin.applications)]) if origin.applications else "no workload"
             raise ValueError(
                 f"{origin.data.ref} is mounted by {users}: "
                 'write `When the Deployment "NAMESPACE/NAME" is started on the copy`'
@@ -212,7 +212,7 @@ class Drill:
         )
         for number, files in mounted_files.items():
             moved = replace(
-                files, reader=Place(application.pod, READER), folder=applications.folder_of(files)
+                files, reader=Place(application.pod, READER), folder=applications.get_mount_path(files)
             )
             self.copies[number] = replace(self.copies[number], files=moved)
         self.applications.append(application)
@@ -221,8 +221,8 @@ class Drill:
 
 def _find_data(snapshot: Snapshot, name: str) -> Data:
     """Find a database or PVC by "NAMESPACE/NAME". A database takes precedence over a PVC of the same name."""
-    data_sets = sorted(all_data.every(snapshot), key=lambda stored: stored.ref not in stored.claims)
-    known = {all_data.place(stored.ref): stored for stored in data_sets if stored.claims}
+    data_sets = sorted(all_data.list_data(snapshot), key=lambda stored: stored.ref not in stored.claims)
+    known = {all_data.format_name(stored.ref): stored for stored in data_sets if stored.claims}
     if name in known:
         return known[name]
     namespace, slash, own_name = name.partition("/")

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from fnmatch import fnmatchcase
 
 from clusterspec.drills import rules
-from clusterspec.drills.access import GIVE_THE_COMMAND
+from clusterspec.drills.access import RESTORE_COMMAND_ADVICE
 from clusterspec.drills.model import CannotDrill, Dump, Engine
 from clusterspec.drills.site import NO_PROGRAM, Shell
 from clusterspec.findings.ref import Ref
@@ -39,7 +39,7 @@ _HEAD = '$1 <"$2" 2>/dev/null | head -c 2000'
 _TAIL = 'command -v "${1%% *}" >/dev/null || exit 127; { $1 <"$2" || echo failed >&2; } | tail -c 400'
 
 
-def newest(shell: Shell, plan: Ref, folder: str, pattern: str = "") -> tuple[str, int, int]:
+def find_newest_dump(shell: Shell, plan: Ref, folder: str, pattern: str = "") -> tuple[str, int, int]:
     """Return the relative path, Unix mtime and size in bytes of the newest dump in a folder.
 
     Raises:
@@ -64,7 +64,7 @@ def newest(shell: Shell, plan: Ref, folder: str, pattern: str = "") -> tuple[str
     return path.lstrip("/"), seconds, size
 
 
-def whole(shell: Shell, plan: Ref, folder: str, file: str) -> Dump:
+def verify_dump(shell: Shell, plan: Ref, folder: str, file: str) -> Dump:
     """Verify that a dump is complete and return its description.
 
     Raises:
@@ -94,5 +94,5 @@ def whole(shell: Shell, plan: Ref, folder: str, file: str) -> Dump:
             database = _DATABASE.search(head)
             return Dump(file, unpack, engine, database[1] if database else "", written=written)
     raise CannotDrill(
-        f"{file} is not a MariaDB, MySQL or PostgreSQL dump with a known end marker: {GIVE_THE_COMMAND}"
+        f"{file} is not a MariaDB, MySQL or PostgreSQL dump with a known end marker: {RESTORE_COMMAND_ADVICE}"
     )

@@ -13,17 +13,17 @@ from clusterspec.jsonobjects import JsonObject, part
 
 LABELS: Mapping[str, str] = {"velero.io/exclude-from-backup": "true"}
 ANNOTATIONS: Mapping[str, str] = {"k8up.io/backup": "false", "stork.libopenstorage.org/skip-resource": "true"}
-OF_A_CLAIM: Mapping[str, str] = {
+PVC_LABELS: Mapping[str, str] = {
     "recurring-job.longhorn.io/source": "enabled",
     "recurring-job-group.longhorn.io/clusterspec-no-jobs": "enabled",
 }
 """Additional PVC labels. Longhorn adds a volume to the "default" group unless it belongs to another group."""
 
 
-def marked(metadata: JsonObject, *, is_claim: bool = False) -> JsonObject:
+def exclude_from_backups(metadata: JsonObject, *, is_claim: bool = False) -> JsonObject:
     """Return the metadata with the exclusion labels and annotations added."""
     return {
         **metadata,
-        "labels": {**part(metadata, "labels"), **LABELS, **(OF_A_CLAIM if is_claim else {})},
+        "labels": {**part(metadata, "labels"), **LABELS, **(PVC_LABELS if is_claim else {})},
         "annotations": {**part(metadata, "annotations"), **ANNOTATIONS},
     }

@@ -10,12 +10,12 @@ from clusterspec.drills import pods
 from clusterspec.drills.model import CannotDrill, Place
 from clusterspec.drills.site import NO_PROGRAM, Site
 from clusterspec.findings.ref import Ref
-from clusterspec.health.backups.data import place
+from clusterspec.health.backups.data import format_name
 from clusterspec.health.fields import is_ready, labels, selects
 from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube.ports import KUBELET_PORT
 from clusterspec.probes.waiting import Timeouts
-from clusterspec.text import listed
+from clusterspec.text import join_with_and
 
 # Every pod has the API server's address in its environment, so no DNS is needed.
 _CONNECT = """
@@ -40,7 +40,9 @@ _OTHER_POLICIES = (
 
 def has_consent(site: Site, workload: Ref) -> bool:
     """Whether the inventory allows a copy of this workload to start without network isolation."""
-    return any(fnmatchcase(place(workload), pattern) for pattern in site.inventory.drills.without_isolation)
+    return any(
+        fnmatchcase(format_name(workload), pattern) for pattern in site.inventory.drills.without_isolation
+    )
 
 
 def require_consent(site: Site, workload: Ref, reason: str) -> None:
@@ -48,7 +50,7 @@ def require_consent(site: Site, workload: Ref, reason: str) -> None:
     if not has_consent(site, workload):
         raise CannotDrill(
             f"{reason}, so a copy of {workload} could reach production services; "
-            f'to allow that, add "{place(workload)}" to drills.without_isolation in the inventory'
+            f'to allow that, add "{format_name(workload)}" to drills.without_isolation in the inventory'
         )
 
 
@@ -91,11 +93,9 @@ def isolate(site: Site, gate: Place, workload: Ref) -> bool:
         if len(reached) == len(targets):
             reason = "the network does not enforce a NetworkPolicy"
         elif reached:
-            reason = f"despite its NetworkPolicy, a pod reaches {listed(reached)}"
+            reason = f"despite its NetworkPolicy, a pod reaches {join_with_and(reached)}"
         elif foreign := _foreign_policies(site, pod):
-            reason = (
-                f"network policies are additive, and the restore test's namespace also has {listed(foreign)}"
-            )
+            reason = f"network policies are additive, and the restore test's namespace also has {join_with_and(foreign)}"
         else:
             return True
     require_consent(site, workload, reason)

@@ -13,7 +13,7 @@ import itertools
 import json
 from collections.abc import Iterator, Sequence
 
-from clusterspec.drills.access import GIVE_THE_COMMAND, Access
+from clusterspec.drills.access import RESTORE_COMMAND_ADVICE, Access
 from clusterspec.drills.model import CannotDrill, Origin
 from clusterspec.drills.scripts import Call
 from clusterspec.drills.site import Site
@@ -65,7 +65,7 @@ class _Operator:
         self._site = site
         self.namespace, self.container = next(self._find_containers(origin), ("", {}))
         if not self.container:
-            raise CannotDrill(f"no K8up Deployment specifies the restic image: {GIVE_THE_COMMAND}")
+            raise CannotDrill(f"no K8up Deployment specifies the restic image: {RESTORE_COMMAND_ADVICE}")
 
     def _find_containers(self, origin: Origin) -> Iterator[tuple[str, JsonObject]]:
         def is_operator(container: JsonObject) -> bool:
@@ -120,7 +120,7 @@ class _Operator:
         return base64.b64decode(value).decode(errors="replace") if is_secret else value
 
 
-def of_k8up(site: Site, origin: Origin) -> Access:
+def derive_k8up_access(site: Site, origin: Origin) -> Access:
     """Return the storage access of a Schedule or Backup. Raises CannotDrill if it cannot be derived."""
     plan, operator = origin.backup.plan, _Operator(site, origin)
     backup_spec = _get_backup_spec(site, origin)
@@ -158,7 +158,7 @@ def of_k8up(site: Site, origin: Origin) -> Access:
         and not (secrets[_KEY] or _KEY in inherited or container["envFrom"])
     ):
         raise CannotDrill(
-            f"{plan} has no access key, and a restore test cannot use its ServiceAccount: {GIVE_THE_COMMAND}"
+            f"{plan} has no access key, and a restore test cannot use its ServiceAccount: {RESTORE_COMMAND_ADVICE}"
         )
     spec = {"securityContext": part(backup_spec, "podSecurityContext"), **pod}
     spec["volumes"] = [*parts(pod, "volumes"), *parts(backup_spec, "volumes")]
@@ -201,7 +201,7 @@ def _build_repository_url(plan: Ref, kind: str, store: JsonObject, operator: _Op
         fields["bucket"] = store.get("bucket") or operator.setting("globals3bucket")
         if not (fields["endpoint"] and fields["bucket"]):
             raise CannotDrill(
-                f"neither {plan} nor the operator's global settings name its repository: {GIVE_THE_COMMAND}"
+                f"neither {plan} nor the operator's global settings name its repository: {RESTORE_COMMAND_ADVICE}"
             )
     return _REPOSITORIES[kind].format(**fields)
 
@@ -210,14 +210,14 @@ def _build_connection_args(plan: Ref, backend: JsonObject, operator: _Operator) 
     tls = part(backend, "tlsOptions")
     if tls.get("clientCert") and tls.get("clientKey"):
         raise CannotDrill(
-            f"{plan} authenticates to its storage with a client certificate: {GIVE_THE_COMMAND}"
+            f"{plan} authenticates to its storage with a client certificate: {RESTORE_COMMAND_ADVICE}"
         )
     options = [("--option", option) for option in operator.setting("restic-options").split(",") if option]
     options += [("--cacert", tls["caCert"])] if tls.get("caCert") else []
     return tuple(word for option in options for word in option)
 
 
-def selecting(site: Site, origin: Origin) -> tuple[Access, str]:
+def read_backup_selection(site: Site, origin: Origin) -> tuple[Access, str]:
     """Return the settings that determine a backup's content: restic's exclusions and the dump command."""
     plan, claim = origin.backup.plan, origin.data.ref
     backup_spec = _get_backup_spec(site, origin)

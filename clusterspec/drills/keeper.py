@@ -34,12 +34,12 @@ def create(site: Site, trial: Files, claims: Sequence[str], user: int) -> JsonOb
     ]
     pod = {**trial.tools, **trial.placement, "containers": [container], "volumes": volumes}
     watch.add(pod, container, armed=True)
-    metadata = exclusions.marked({"labels": pods.labels_of(name, "keeper")})
+    metadata = exclusions.exclude_from_backups({"labels": pods.build_labels(name, "keeper")})
     spec = {
         "activeDeadlineSeconds": pods.deadline_seconds(site),
         "backoffLimit": 0,
         "ttlSecondsAfterFinished": 0,
-        "template": {"metadata": metadata, "spec": pods.transient(site, pod)},
+        "template": {"metadata": metadata, "spec": pods.make_transient(site, pod)},
     }
     site.create({"apiVersion": _VERSION, "kind": "Job", "metadata": {"name": name}, "spec": spec})
     if job := site.get(Ref("Job", site.namespace, name), _VERSION):

@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from clusterspec.drills.access import GIVE_THE_COMMAND, Access
-from clusterspec.drills.k8up import of_k8up
+from clusterspec.drills.access import RESTORE_COMMAND_ADVICE, Access
+from clusterspec.drills.k8up import derive_k8up_access
 from clusterspec.drills.model import CannotDrill, Origin
 from clusterspec.drills.scripts import Call
 from clusterspec.drills.site import Site
@@ -19,12 +19,12 @@ from clusterspec.jsonobjects import JsonObject, part, parts
 _GOOGLE = "GOOGLE_APPLICATION_CREDENTIALS"
 
 
-def of_volsync(site: Site, origin: Origin) -> Access:
+def derive_volsync_access(site: Site, origin: Origin) -> Access:
     """Return the storage access of a ReplicationSource. Raises CannotDrill unless it uses the restic mover."""
     plan = origin.backup.plan
     mover = part(site.live(plan, origin.snapshot), "spec", "restic")
     if not mover:
-        raise CannotDrill(f"{plan} does not use the restic mover: {GIVE_THE_COMMAND}")
+        raise CannotDrill(f"{plan} does not use the restic mover: {RESTORE_COMMAND_ADVICE}")
     secret, custom_ca = mover.get("repository", ""), part(mover, "customCA")
     files = {
         f"/mnt/{volume['mountPath']}": part(volume, "volumeSource") for volume in parts(mover, "moverVolumes")
@@ -56,7 +56,7 @@ def of_volsync(site: Site, origin: Origin) -> Access:
     return Access(plan.namespace, spec, container, Call({}, connection, "volsync", (), (".",)), "/data")
 
 
-BY_TOOL = {"VolSync": of_volsync, "K8up": of_k8up}
+BY_TOOL = {"VolSync": derive_volsync_access, "K8up": derive_k8up_access}
 
 
 def _find_mover_image(site: Site, origin: Origin) -> str:
@@ -69,7 +69,7 @@ def _find_mover_image(site: Site, origin: Origin) -> str:
                 "",
             ):
                 return image
-    raise CannotDrill(f"no VolSync Deployment specifies the restic image: {GIVE_THE_COMMAND}")
+    raise CannotDrill(f"no VolSync Deployment specifies the restic image: {RESTORE_COMMAND_ADVICE}")
 
 
 def _list_configured_images(container: JsonObject) -> Iterator[str]:

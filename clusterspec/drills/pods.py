@@ -84,7 +84,7 @@ def _pick_keys(item: JsonObject, keys: tuple[str, ...]) -> JsonObject:
     return {key: copy.deepcopy(item[key]) for key in keys if key in item}
 
 
-def _without(item: JsonObject, keys: frozenset[str]) -> JsonObject:
+def _omit_keys(item: JsonObject, keys: frozenset[str]) -> JsonObject:
     return _pick_keys(item, tuple(key for key in item if key not in keys))
 
 
@@ -98,7 +98,7 @@ def confinement(spec: JsonObject) -> JsonObject:
     """Return the fields of a pod's spec that a copy keeps as they are, such as its runtime and its user namespace."""
     kept = {
         key: value
-        for key, value in _without(spec, _DROPPED_POD_FIELDS).items()
+        for key, value in _omit_keys(spec, _DROPPED_POD_FIELDS).items()
         if not key.startswith("host") or (key, value) == ("hostUsers", False)
     }
     kept["securityContext"] = security_context(spec)
@@ -121,7 +121,7 @@ def restricting_annotations(item: JsonObject, names: Mapping[str, str]) -> dict[
 
 def security_context(owner: JsonObject) -> JsonObject:
     """Return a pod's or container's security context without privileges over the node or its network."""
-    context = _without(part(owner, "securityContext"), _DROPPED_SECURITY_FIELDS)
+    context = _omit_keys(part(owner, "securityContext"), _DROPPED_SECURITY_FIELDS)
     for key, types in _UNCONFINED.items():
         if part(context, key).get("type") in types:
             del context[key]
@@ -130,14 +130,14 @@ def security_context(owner: JsonObject) -> JsonObject:
     return context
 
 
-def user_of(spec: JsonObject, container: JsonObject) -> int | None:
+def get_run_as_user(spec: JsonObject, container: JsonObject) -> int | None:
     """Return a container's effective `runAsUser`."""
     return {**part(spec, "securityContext"), **part(container, "securityContext")}.get("runAsUser")
 
 
-def container(source: JsonObject) -> JsonObject:
+def sanitize_container(source: JsonObject) -> JsonObject:
     """Copy a container without devices, host ports, lifecycle hooks and resource requests."""
-    sanitized = _without(source, _DROPPED_CONTAINER_FIELDS) | {"securityContext": security_context(source)}
+    sanitized = _omit_keys(source, _DROPPED_CONTAINER_FIELDS) | {"securityContext": security_context(source)}
     sanitized["ports"] = [
         _pick_keys(port, ("name", "containerPort", "protocol")) for port in parts(source, "ports")
     ]
@@ -203,7 +203,7 @@ def _find_references(spec: JsonObject) -> Iterator[tuple[str, JsonObject, str]]:
             )
 
 
-def with_own_settings(site: Site, namespace: str, source: JsonObject) -> JsonObject:
+def copy_referenced_config(site: Site, namespace: str, source: JsonObject) -> JsonObject:
     """Copy the Secret and ConfigMap keys that a pod uses, and return a spec that references the copies."""
     spec = copy.deepcopy(source)
     for pod_container in (*parts(spec, "initContainers"), *parts(spec, "containers")):
@@ -232,7 +232,7 @@ def deadline_seconds(site: Site) -> int:
     return round(_DEADLINE_FACTOR * deadlines.compute_cap(site.inventory.timeouts["restored"].within))
 
 
-def transient(site: Site, spec: Mapping[str, object]) -> JsonObject:
+def make_transient(site: Site, spec: Mapping[str, object]) -> JsonObject:
     """Return the pod spec with a deadline, and without ServiceAccount token, Service links and restarts."""
     return {
         **spec,
@@ -244,7 +244,7 @@ def transient(site: Site, spec: Mapping[str, object]) -> JsonObject:
     }
 
 
-def labels_of(name: str, role: str) -> dict[str, str]:
+def build_labels(name: str, role: str) -> dict[str, str]:
     """Return the labels of a pod."""
     return {ROLE: role, "clusterspec/pod": name}
 
@@ -252,6 +252,6 @@ def labels_of(name: str, role: str) -> dict[str, str]:
 def create(
     site: Site, name: str, role: str, spec: Mapping[str, object], annotations: Mapping[str, str] | None = None
 ) -> None:
-    """Create a `transient` pod."""
-    metadata = {"name": name, "labels": labels_of(name, role), "annotations": dict(annotations or {})}
-    site.create({"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": transient(site, spec)})
+    """Create a `make_transient` pod."""
+    metadata = {"name": name, "labels": build_labels(name, role), "annotations": dict(annotations or {})}
+    site.create({"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": make_transient(site, spec)})

@@ -46,7 +46,7 @@ class OnePort(Forwarded):
 
 def _report_wrong_data(drill: Drill, message: str, output: str = "") -> list[Finding]:
     copy, drill.is_refuted = drill.copy, True
-    if stopped := watch.stopped(drill.site):
+    if stopped := watch.find_stop_error(drill.site):
         return [*stopped.findings]
     where = f"in the copy of {copy.origin.data.ref} from {copy.name or 'its newest backup'}"
     redacted_message = drill.site.without_secrets(message)
@@ -79,7 +79,7 @@ def _restored_path(drill: Drill, path: str) -> str:
     return str(PurePosixPath(files.folder, pvc_path.relative_to(files.sub_path))) if is_backed_up else ""
 
 
-def file(drill: Drill, path: str, text: str = "") -> list[Finding]:
+def check_file(drill: Drill, path: str, text: str = "") -> list[Finding]:
     """Check that a file contains the text or, if no text is given, is not empty."""
     process = drill.site.shell(_get_restored_files(drill).reader)(
         _CONTAINS_SCRIPT, _restored_path(drill, path), text
@@ -92,7 +92,9 @@ def file(drill: Drill, path: str, text: str = "") -> list[Finding]:
     return _report_wrong_data(drill, f"the file {path} {state}", process.stderr)
 
 
-def row(drill: Drill, statement: str, wanted: str, database: str = "", sqlite: str = "") -> list[Finding]:
+def check_row(
+    drill: Drill, statement: str, wanted: str, database: str = "", sqlite: str = ""
+) -> list[Finding]:
     """Check that a query returns a row, written with " | " between its columns.
 
     sqlite: the path of a database file. By default, the query goes to the restored server.
@@ -102,7 +104,7 @@ def row(drill: Drill, statement: str, wanted: str, database: str = "", sqlite: s
         return _report_wrong_data(drill, f"the query “{statement}” fails", process.stderr)
     rows = [line.replace("\t", _COLUMNS) for line in process.stdout.splitlines()]
     # A server may keep responding while the watchdog truncates its files.
-    if not watch.is_calm(drill.site) and (stopped := watch.stopped(drill.site)):
+    if not watch.is_untriggered(drill.site) and (stopped := watch.find_stop_error(drill.site)):
         drill.is_refuted = True
         return [*stopped.findings]
     if wanted in rows:
@@ -133,7 +135,7 @@ def _query_sqlite(drill: Drill, path: str, statement: str) -> Completed:
 def started_server(drill: Drill, running: Application) -> Server | None:
     """Return the application as a database server once it has replayed its log; None if it is not a server."""
     shell = drill.site.shell(Place(running.pod, running.container))
-    if not (engine := databases.engine_of(shell)):
+    if not (engine := databases.detect_engine(shell)):
         return None
     drill.site.wait(
         lambda: databases.ping(shell, engine).returncode,
@@ -165,7 +167,7 @@ def _query_server(drill: Drill, database: str, statement: str) -> Completed:
     return process
 
 
-def page(drill: Drill, path: str, text: str, port: int = 0) -> list[Finding]:
+def check_page(drill: Drill, path: str, text: str, port: int = 0) -> list[Finding]:
     """Check that the last started application serves a page containing the text.
 
     path: "/PATH", or "http://HOST/PATH" if the application needs its hostname. port: defaults to the first port.
@@ -190,7 +192,7 @@ def page(drill: Drill, path: str, text: str, port: int = 0) -> list[Finding]:
     if not isinstance(visit, pages.Page):
         message = f"the restored application does not respond on port {port or running.port}: {visit}"
         drill.is_refuted = True
-        if stopped := watch.stopped(site):
+        if stopped := watch.find_stop_error(site):
             return [*stopped.findings]
         log = site.log(Place(running.pod, running.container))
         return [rules.finding(running.workload, rules.NOT_STARTING_ON_COPY, message, log)]
@@ -202,7 +204,7 @@ def page(drill: Drill, path: str, text: str, port: int = 0) -> list[Finding]:
     return [] if visit.has(text) else _report_wrong_data(drill, f"the page {path} does not contain “{text}”")
 
 
-def age(drill: Drill, at_most: timedelta) -> list[Finding]:
+def check_age(drill: Drill, at_most: timedelta) -> list[Finding]:
     """Check the age of the restored backup, using the timestamp in backup storage."""
     copy = drill.copy
     if not copy.taken:

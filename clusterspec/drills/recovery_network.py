@@ -61,7 +61,7 @@ def _build_endpoint_rules(endpoints: JsonObject) -> Iterator[JsonObject]:
             yield {"to": blocks, "ports": [{"port": port}]}
 
 
-def to_the_store(site: Site, name: str, store: JsonObject, env: Sequence[JsonObject]) -> JsonObject:
+def build_storage_policy(site: Site, name: str, store: JsonObject, env: Sequence[JsonObject]) -> JsonObject:
     """Build the policy that allows DNS and object store traffic until the recovered server has started.
 
     env: the Cluster's environment variables, which may set a proxy.

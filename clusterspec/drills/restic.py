@@ -11,15 +11,15 @@ from fnmatch import fnmatchcase
 from pathlib import PurePosixPath
 
 from clusterspec.drills import rules, scripts
-from clusterspec.drills.access import GIVE_THE_COMMAND, Access
+from clusterspec.drills.access import RESTORE_COMMAND_ADVICE, Access
 from clusterspec.drills.model import CannotDrill
 from clusterspec.drills.scripts import UNKNOWN, Call
 from clusterspec.drills.site import NO_PROGRAM, Shell
 from clusterspec.findings.ref import Ref
-from clusterspec.jsonobjects import JsonObject, listed, parsed, part
+from clusterspec.jsonobjects import JsonObject, parse_json_object, part, require_object_list
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Completed
-from clusterspec.text import listed as in_words
+from clusterspec.text import join_with_and as in_words
 
 _NO_REPOSITORY, _WRONG_PASSWORD = 10, 12
 """Exit statuses of restic, since 0.17 and 0.17.1."""
@@ -39,7 +39,7 @@ _ROOT, _ITSELF = PurePosixPath("/"), PurePosixPath()
 
 
 @dataclass(frozen=True, slots=True)
-class Stored:
+class ResticSnapshot:
     """A restic snapshot and the location of the data in it.
 
     inside: the snapshot directory with the data. below: the corresponding directory of the source.
@@ -69,10 +69,12 @@ class Repository:
     def _run(self, *arguments: str, limit: str = "", output: str = "") -> Completed:
         """Run restic. The script is passed on stdin because it may contain a password."""
         if any(UNKNOWN in word for word in self._call.connection):
-            raise CannotDrill(f"{self.plan} determines its repository only at run time: {GIVE_THE_COMMAND}")
+            raise CannotDrill(
+                f"{self.plan} determines its repository only at run time: {RESTORE_COMMAND_ADVICE}"
+            )
         known = {name: value for name, value in self._call.variables.items() if UNKNOWN not in value}
-        lines = [f"export {name}={scripts.for_shell(value)}" for name, value in known.items()]
-        connection = " ".join(map(scripts.for_shell, self._call.connection))
+        lines = [f"export {name}={scripts.quote_for_shell(value)}" for name, value in known.items()]
+        connection = " ".join(map(scripts.quote_for_shell, self._call.connection))
         lines += [
             "unset RESTIC_HOST",
             *(
@@ -86,9 +88,9 @@ class Repository:
         process = self.shell('limit=; eval "$(cat)"', *arguments, stdin="\n".join(lines))
         if process.returncode == _MISSING_SETTING_EXIT_CODE:
             message = f"the variables and options of {self.plan} do not show its repository and password"
-            raise CannotDrill(f"{message}: {GIVE_THE_COMMAND}")
+            raise CannotDrill(f"{message}: {RESTORE_COMMAND_ADVICE}")
         if process.returncode == NO_PROGRAM:
-            raise CannotDrill(f"the image of {self.plan} has no restic on its PATH: {GIVE_THE_COMMAND}")
+            raise CannotDrill(f"the image of {self.plan} has no restic on its PATH: {RESTORE_COMMAND_ADVICE}")
         return process
 
     def _read(self, *arguments: str) -> str:
@@ -101,7 +103,7 @@ class Repository:
             name for name, value in self._call.variables.items() if _is_unresolved_setting(name, value)
         ):
             raise CannotDrill(
-                f"{self.plan} determines {in_words(unknown)} only at run time: {GIVE_THE_COMMAND}"
+                f"{self.plan} determines {in_words(unknown)} only at run time: {RESTORE_COMMAND_ADVICE}"
             )
         elif process.returncode == _NO_REPOSITORY:
             rule, message = rules.REPOSITORY_MISSING, "there is no repository at its address"
@@ -117,7 +119,7 @@ class Repository:
             )
         raise rules.failed(self.plan, rule, message, _extract_messages(process.stderr))
 
-    def newest(self, path: str = "") -> Stored:
+    def newest(self, path: str = "") -> ResticSnapshot:
         """Return the newest snapshot of this backup. path: a pattern for one of its paths.
 
         Raises:
@@ -126,7 +128,7 @@ class Repository:
 
         """
         try:
-            snapshots = listed(json.loads(self._read("snapshots")) or [])
+            snapshots = require_object_list(json.loads(self._read("snapshots")) or [])
         except ValueError as error:
             raise CannotObserve(
                 "the snapshots", "the restore test's pod", f"restic printed no list: {error}"
@@ -147,22 +149,22 @@ class Repository:
                 self.plan, rules.BACKUP_EMPTY, f"its newest snapshot, {name} of {taken}, has no data"
             )
         if not self.access.folder:
-            return Stored(name, taken, size)
-        lines = (parsed(line.encode()) or {} for line in self._read("ls", name, "/").splitlines())
+            return ResticSnapshot(name, taken, size)
+        lines = (parse_json_object(line.encode()) or {} for line in self._read("ls", name, "/").splitlines())
         top = [node for node in lines if node.get("struct_type", node.get("message_type")) == "node"]
         top = [node for node in top if PurePosixPath(node["path"]).parent == _ROOT]
         start, folder = _find_tree_root(snapshot["paths"], top, self._call), PurePosixPath(self.access.folder)
         if folder != start and folder.is_relative_to(start):
-            return Stored(name, taken, size, _ROOT / folder.relative_to(start))
+            return ResticSnapshot(name, taken, size, _ROOT / folder.relative_to(start))
         files = [node for node in top if node["name"] != "lost+found"]
         owner = f"{files[0].get('uid', 0)}:{files[0].get('gid', 0)}" if files else ""
-        return Stored(name, taken, size, _ROOT, start.relative_to(folder), owner)
+        return ResticSnapshot(name, taken, size, _ROOT, start.relative_to(folder), owner)
 
     def _select_snapshots(self, snapshots: Sequence[JsonObject], path: str) -> list[JsonObject]:
         """Select this backup's snapshots, because several backups may share a repository."""
         call, literals = self._call, self.access.literals
-        host = scripts.pattern(call.host or call.variables.get("RESTIC_HOST", "${RESTIC_HOST}"), literals)
-        tags = [scripts.pattern(tag, literals) for tag in call.tags]
+        host = scripts.to_glob(call.host or call.variables.get("RESTIC_HOST", "${RESTIC_HOST}"), literals)
+        tags = [scripts.to_glob(tag, literals) for tag in call.tags]
         matching_snapshots = [
             snapshot
             for snapshot in snapshots
@@ -188,7 +190,7 @@ class Repository:
         if self.access.folder:
             snapshot_path, folder = PurePosixPath(path), PurePosixPath(self.access.folder)
             return snapshot_path.is_relative_to(folder) or folder.is_relative_to(snapshot_path)
-        backup_paths = [scripts.pattern(word, literals).rstrip("/") for word in self._call.paths] or ["*"]
+        backup_paths = [scripts.to_glob(word, literals).rstrip("/") for word in self._call.paths] or ["*"]
         patterns = [word if word.startswith("/") else f"*{word.removeprefix('.')}" for word in backup_paths]
         is_stated = (
             not requested_pattern
@@ -197,7 +199,7 @@ class Repository:
         )
         return is_stated and any(fnmatchcase(path, pattern) for pattern in patterns)
 
-    def restore(self, stored: Stored, target: str) -> None:
+    def restore(self, stored: ResticSnapshot, target: str) -> None:
         """Restore the data of a snapshot; its tree begins in ``target``. Raises Found."""
         only = ("--include", str(stored.inside)) if stored.inside != _ROOT else ()
         process = self._run("restore", stored.id, "--target", target, *only)
@@ -209,7 +211,7 @@ class Repository:
         message = f"its snapshot {stored.id} can be read, but was not written to the new volume"
         raise rules.failed(self.plan, rules.RESTORE_FAILED, message, process.stderr)
 
-    def require_readable(self, stored: Stored) -> None:
+    def require_readable(self, stored: ResticSnapshot) -> None:
         """Read a whole snapshot without writing, to distinguish repository errors from volume errors. Raises Found."""
         # In restic 0.18.1, `dump` exits with 0 on a damaged directory tree, but `ls` fails.
         read = self._run("ls", stored.id, output=">/dev/null")
@@ -224,7 +226,7 @@ class Repository:
 def require_source(plan: Ref, access: Access) -> None:
     """Raise CannotDrill if the backup mounts the PVC but stores something else, such as an export of it."""
     backup_paths = (
-        [scripts.pattern(path, access.literals) for path in access.call.paths] if access.call else []
+        [scripts.to_glob(path, access.literals) for path in access.call.paths] if access.call else []
     )
     folder = PurePosixPath(access.folder)
     elsewhere = [
@@ -235,7 +237,7 @@ def require_source(plan: Ref, access: Access) -> None:
     ]
     if access.folder and backup_paths and len(elsewhere) == len(backup_paths):
         raise CannotDrill(
-            f"{plan} stores {elsewhere[0]} instead of the PVC mounted at {folder}: {GIVE_THE_COMMAND}"
+            f"{plan} stores {elsewhere[0]} instead of the PVC mounted at {folder}: {RESTORE_COMMAND_ADVICE}"
         )
 
 
@@ -251,7 +253,9 @@ def _get_snapshot_time(snapshot: JsonObject) -> datetime:
 
 def _extract_messages(stderr: str) -> str:
     """Extract the error messages, which restic prints as objects with ``--json``."""
-    return "\n".join(str((parsed(line.encode()) or {}).get("message", line)) for line in stderr.splitlines())
+    return "\n".join(
+        str((parse_json_object(line.encode()) or {}).get("message", line)) for line in stderr.splitlines()
+    )
 
 
 def _find_tree_root(paths: Sequence[str], top: Sequence[JsonObject], call: Call) -> PurePosixPath:

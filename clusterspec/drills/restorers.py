@@ -9,15 +9,15 @@ from pathlib import PurePosixPath
 
 from clusterspec.drills import access as accesses
 from clusterspec.drills import cloudnative_pg, dumps, movers, restic, rules, sizes, velero
-from clusterspec.drills.access import GIVE_THE_COMMAND, Access
+from clusterspec.drills.access import RESTORE_COMMAND_ADVICE, Access
 from clusterspec.drills.model import CannotDrill, Copy, Origin
 from clusterspec.drills.site import NO_PROGRAM, Site
-from clusterspec.drills.workshop import RESTORED, Workshop
+from clusterspec.drills.workshop import RESTORED, RestorePods
 from clusterspec.jsonobjects import JsonObject
 
 Restorer = Callable[[Site, Origin], Copy]
 ACCESSES: Mapping[str, Callable[[Site, Origin], Access]] = {
-    "CronJob": accesses.of_cron_job,
+    "CronJob": accesses.derive_cron_job_access,
     **movers.BY_TOOL,
 }
 """Functions that derive storage access, by backup tool."""
@@ -40,7 +40,7 @@ def _restore_with_access(site: Site, origin: Origin) -> Copy:
     if access.stores and not access.folder:
         return _restore_dump_file(site, origin, access)
     raise CannotDrill(
-        f"{origin.backup.plan} has no recognizable `restic backup` command and no dump on a volume: {GIVE_THE_COMMAND}"
+        f"{origin.backup.plan} has no recognizable `restic backup` command and no dump on a volume: {RESTORE_COMMAND_ADVICE}"
     )
 
 
@@ -63,7 +63,7 @@ def restore(site: Site, origin: Origin) -> Copy:
     tool = origin.backup.tool
     if tool not in RESTORERS:
         reason = _REFUSALS.get(tool, f"restore tests do not support {tool}")
-        raise CannotDrill(f"{reason}; {GIVE_THE_COMMAND}")
+        raise CannotDrill(f"{reason}; {RESTORE_COMMAND_ADVICE}")
     if tool in _NAMESPACE_WIDE_TOOLS:
         _require_claim_in_run(origin)
     return RESTORERS[tool](site, origin)
@@ -83,7 +83,7 @@ def _require_claim_in_run(origin: Origin) -> None:
 
 
 def _restore_restic_snapshot(site: Site, origin: Origin, access: Access) -> Copy:
-    plan, workshop = origin.backup.plan, Workshop(site, origin, access)
+    plan, workshop = origin.backup.plan, RestorePods(site, origin, access)
     restic.require_source(plan, access)
     with workshop.without_claim() as shell:
         stored = restic.Repository(plan, access, shell).newest(origin.path)
@@ -95,15 +95,15 @@ def _restore_restic_snapshot(site: Site, origin: Origin, access: Access) -> Copy
     copy = Copy(origin, stored.taken, f"the snapshot {stored.id}", files)
     if access.folder:
         return copy
-    file, _, _ = dumps.newest(shell, plan, files.folder, origin.path)
-    return replace(copy, dump=dumps.whole(shell, plan, files.folder, file))
+    file, _, _ = dumps.find_newest_dump(shell, plan, files.folder, origin.path)
+    return replace(copy, dump=dumps.verify_dump(shell, plan, files.folder, file))
 
 
 def _restore_dump_file(site: Site, origin: Origin, access: Access) -> Copy:
-    plan, workshop, store = origin.backup.plan, Workshop(site, origin, access), access.stores[0]
+    plan, workshop, store = origin.backup.plan, RestorePods(site, origin, access), access.stores[0]
     with workshop.without_claim() as shell:
-        file, seconds, size = dumps.newest(shell, plan, store, origin.path)
-        dump = dumps.whole(shell, plan, store, file)
+        file, seconds, size = dumps.find_newest_dump(shell, plan, store, origin.path)
+        dump = dumps.verify_dump(shell, plan, store, file)
     files, shell = workshop.with_claim(size)
     process = shell('cp "$1" "$2"', f"{store}/{file}", f"{files.folder}/dump")
     if process.returncode:
@@ -112,7 +112,9 @@ def _restore_dump_file(site: Site, origin: Origin, access: Access) -> Copy:
     return Copy(origin, taken, f"the file {file}", files, replace(dump, file="dump"))
 
 
-def by_command(site: Site, origin: Origin, script: str, image: str = "", secrets: Sequence[str] = ()) -> Copy:
+def restore_with_command(
+    site: Site, origin: Origin, script: str, image: str = "", secrets: Sequence[str] = ()
+) -> Copy:
     """Restore with a user-provided script that fills the directory $TARGET. Raises as `restore`.
 
     The script runs in the backup's container, or in `image` with variables from `secrets` in the data's namespace.
@@ -122,12 +124,12 @@ def by_command(site: Site, origin: Origin, script: str, image: str = "", secrets
         variables: list[JsonObject] = [{"secretRef": {"name": name}} for name in secrets]
         access = Access(namespace, {}, {"image": image, "envFrom": variables})
     elif origin.backup.tool == "CronJob":
-        access = accesses.of_cron_job(site, origin)
+        access = accesses.derive_cron_job_access(site, origin)
     else:
         raise ValueError(f'{plan} has no container of its own: add `in the image "IMAGE"` to the step')
-    workshop = Workshop(site, origin, access)
+    workshop = RestorePods(site, origin, access)
     # The restored size is unknown in advance, so assume the size of the source.
-    capacity, used = sizes.of_claim(origin), sizes.of_files(site, origin)
+    capacity, used = sizes.get_pvc_capacity(origin), sizes.measure_source_files(site, origin)
     files, shell = workshop.with_claim(
         capacity if used is None else used, size_bytes=capacity, is_assumed=used is None
     )
@@ -145,11 +147,11 @@ def by_command(site: Site, origin: Origin, script: str, image: str = "", secrets
     copy = Copy(origin, files=files)
     if not origin.path:
         return copy
-    file, _, _ = dumps.newest(shell, plan, files.folder, origin.path)
-    return replace(copy, dump=dumps.whole(shell, plan, files.folder, file))
+    file, _, _ = dumps.find_newest_dump(shell, plan, files.folder, origin.path)
+    return replace(copy, dump=dumps.verify_dump(shell, plan, files.folder, file))
 
 
-def in_place(site: Site, origin: Origin, variables: Mapping[str, str]) -> Copy:
+def restore_in_place(site: Site, origin: Origin, variables: Mapping[str, str]) -> Copy:
     """Overwrite the source PVC with its newest snapshot. Unlike a restore test, this destroys data.
 
     variables: overrides for the backup's environment, such as a previous cluster's repository. Raises as `restore`.
@@ -160,10 +162,12 @@ def in_place(site: Site, origin: Origin, variables: Mapping[str, str]) -> Copy:
         raise CannotDrill(f"{plan} does not back up a PVC's files with restic")
     access = replace(access, call=replace(access.call, variables={**access.call.variables, **variables}))
     restic.require_source(plan, access)
-    with Workshop(site, origin, access).without_claim() as shell:
+    with RestorePods(site, origin, access).without_claim() as shell:
         stored = restic.Repository(plan, access, shell).newest()
     folder = str(PurePosixPath(RESTORED, stored.inside.relative_to("/")))
-    with Workshop(site.for_namespace(origin.data.ref.namespace), origin, access).with_source(folder) as shell:
+    with RestorePods(site.for_namespace(origin.data.ref.namespace), origin, access).with_source(
+        folder
+    ) as shell:
         reader = restic.Repository(plan, access, shell)
         reader.require_readable(stored)
         emptied = shell('find "$1" -mindepth 1 -maxdepth 1 ! -name lost+found -exec rm -rf {} +', folder)

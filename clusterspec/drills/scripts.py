@@ -63,7 +63,9 @@ class Call:
     exclusions: tuple[tuple[str, str], ...] = ()
 
 
-def calls(command: Sequence[str], scripts: Sequence[str] = (), *, is_restic: bool = False) -> list[Call]:
+def find_restic_calls(
+    command: Sequence[str], scripts: Sequence[str] = (), *, is_restic: bool = False
+) -> list[Call]:
     """Return the calls in a container's command and arguments, and in its scripts.
 
     is_restic: the image's entry point is restic, and the command has only its arguments.
@@ -103,7 +105,7 @@ def _split_commands(script: str) -> Iterator[list[str]]:
 def _parse_calls(commands: Iterator[list[str]] | Sequence[list[str]]) -> Iterator[Call]:
     variables: dict[str, str] = {}
     for raw_words in commands:
-        words = [expanded(word, variables) for word in raw_words]
+        words = [expand_variables(word, variables) for word in raw_words]
         for word in words[1:] if words[:1] in (["export"], ["local"], ["readonly"]) else words:
             if not (assignment := _ASSIGNMENT.fullmatch(word)):
                 break
@@ -152,17 +154,17 @@ def _parse_call(words: Sequence[str], variables: Mapping[str, str]) -> Call | No
     )
 
 
-def expanded(word: str, variables: Mapping[str, str]) -> str:
+def expand_variables(word: str, variables: Mapping[str, str]) -> str:
     """Expand the given variables in a shell word, leaving other references unchanged."""
     return _VARIABLE.sub(lambda match: variables.get(match[1] or match[2], match[0]), word)
 
 
-def pattern(word: str, variables: Mapping[str, str]) -> str:
+def to_glob(word: str, variables: Mapping[str, str]) -> str:
     """Return an `fnmatch` pattern for all possible values of a shell word."""
-    return _FILE.sub("*", _VARIABLE.sub("*", expanded(word, variables))).replace(UNKNOWN, "*")
+    return _FILE.sub("*", _VARIABLE.sub("*", expand_variables(word, variables))).replace(UNKNOWN, "*")
 
 
-def for_shell(word: str) -> str:
+def quote_for_shell(word: str) -> str:
     """Return a word without `UNKNOWN` as shell code that only expands its variables and reads its files."""
     pieces = _VARIABLE_OR_FILE.split(word)
     return "".join(

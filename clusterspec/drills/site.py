@@ -106,7 +106,7 @@ class Site:
     def create(self, document: JsonObject) -> None:
         """Create an object that is excluded from backups. Raises CannotObserve."""
         is_claim = document["kind"] == "PersistentVolumeClaim"
-        document["metadata"] = exclusions.marked(document["metadata"], is_claim=is_claim)
+        document["metadata"] = exclusions.exclude_from_backups(document["metadata"], is_claim=is_claim)
         if self._owners:
             document["metadata"]["ownerReferences"] = self._owners
         if self.namespace == self.scratch.namespace:
@@ -254,7 +254,7 @@ class Site:
         def poll_pod() -> str:
             nonlocal latest
             latest = self.pod(name)
-            return "" if until(latest) and not has_failed(latest) else obstacle(latest)
+            return "" if until(latest) and not has_failed(latest) else describe_pod_problem(latest)
 
         return self.wait(
             poll_pod, not_, expected, timeouts, lambda reason: reason if has_failed(latest) else None
@@ -281,7 +281,7 @@ class Site:
         )
 
 
-def statuses(pod: JsonObject) -> list[JsonObject]:
+def list_container_statuses(pod: JsonObject) -> list[JsonObject]:
     """Return the statuses of a pod's containers, in the order in which they start."""
     return [*parts(pod, "status", "initContainerStatuses"), *parts(pod, "status", "containerStatuses")]
 
@@ -289,13 +289,14 @@ def statuses(pod: JsonObject) -> list[JsonObject]:
 def is_running(container: str) -> Callable[[JsonObject], bool]:
     """Return a predicate that tests whether this container of a pod is running."""
     return lambda pod: any(
-        status["name"] == container and "running" in part(status, "state") for status in statuses(pod)
+        status["name"] == container and "running" in part(status, "state")
+        for status in list_container_statuses(pod)
     )
 
 
 def broken_container(pod: JsonObject) -> JsonObject:
     """Return the status of the first container that has ended too early, or cannot start; empty if there is none."""
-    for status in statuses(pod):
+    for status in list_container_statuses(pod):
         terminated = part(status, "state", "terminated")
         is_main = status in parts(pod, "status", "containerStatuses")
         if (terminated and (is_main or terminated.get("exitCode"))) or (
@@ -310,7 +311,7 @@ def has_failed(pod: JsonObject) -> bool:
     return part(pod, "status").get("phase") == "Failed" or bool(broken_container(pod))
 
 
-def obstacle(pod: JsonObject) -> str:
+def describe_pod_problem(pod: JsonObject) -> str:
     """Describe why a pod is not ready."""
     if broken := broken_container(pod):
         if terminated := part(broken, "state", "terminated"):

@@ -13,14 +13,14 @@ _KIB = 2**10
 _DU = 'limit=; command -v timeout >/dev/null && limit="timeout 60"; $limit du -skx "$1"'
 
 
-def of_claim(origin: Origin) -> int:
+def get_pvc_capacity(origin: Origin) -> int:
     """Return the capacity of the source PVC in bytes."""
     claim = origin.snapshot.get(origin.data.claims[0])
     size = part(claim, "spec", "resources", "requests") or part(claim, "status", "capacity")
     return int(quantity(size.get("storage")))
 
 
-def of_files(site: Site, origin: Origin) -> int | None:
+def measure_source_files(site: Site, origin: Origin) -> int | None:
     """Return the source's disk usage in bytes, measured in a pod that mounts the whole PVC; None if unavailable."""
     claim = origin.data.claims[0]
     for pod in origin.snapshot.derived(Users).pods.get(claim, ())[:1]:
@@ -34,11 +34,13 @@ def of_files(site: Site, origin: Origin) -> int | None:
             for mount in parts(container, "volumeMounts"):
                 if mount["name"] in volumes and not (mount.get("subPath") or mount.get("subPathExpr")):
                     place = Place(pod.name, container["name"])
-                    return measured(site.for_namespace(pod.namespace), place, _DU, mount["mountPath"])
+                    return measure_disk_usage(
+                        site.for_namespace(pod.namespace), place, _DU, mount["mountPath"]
+                    )
     return None
 
 
-def measured(site: Site, place: Place, script: str, *arguments: str) -> int | None:
+def measure_disk_usage(site: Site, place: Place, script: str, *arguments: str) -> int | None:
     """Run a `du -k` script in a container and return the size in bytes; None on failure."""
     try:
         return int(site.shell(place)(script, *arguments).stdout.partition("\t")[0]) * _KIB

@@ -16,7 +16,7 @@ FORMAT = Format("turn of drills")
 _FAILING_VERDICTS = (Verdict.FAIL.value, Verdict.UNKNOWN.value)
 
 
-def taken(drills: Collection[str], known: Iterable[Drilled], number: int) -> list[str]:
+def select_tests(drills: Collection[str], known: Iterable[Drilled], number: int) -> list[str]:
     """Return the scenario IDs for one nightly run.
 
     Failing tests always run; otherwise the next run would pass without a fix. An unsupported test counts as having
@@ -34,8 +34,8 @@ def _get_state_path(out: Path, inventory: str) -> Path:
     return out / "nights" / f"{text.slug(inventory)}.drills.json"
 
 
-def resting(out: Path, inventory: str, night: str) -> list[str] | None:
-    """Return the restore tests that a nightly run skips; None until `decide` has been called for the run."""
+def read_skipped_tests(out: Path, inventory: str, night: str) -> list[str] | None:
+    """Return the restore tests that a nightly run skips; None until `choose_skipped_tests` has been called for the run."""
     try:
         document = FORMAT.read(_get_state_path(out, inventory), dict)
     except Unreadable:  # the file only matters for one nightly run
@@ -43,15 +43,19 @@ def resting(out: Path, inventory: str, night: str) -> list[str] | None:
     return document.get("resting") if document.get("night") == night else None
 
 
-def decide(out: Path, inventory: str, night: str, drills: Collection[str], number: int) -> list[str]:
+def choose_skipped_tests(
+    out: Path, inventory: str, night: str, drills: Collection[str], number: int
+) -> list[str]:
     """Choose the restore tests that a nightly run skips. The first worker decides for all workers.
 
     out: the directory of saved runs. inventory: the inventory's file name. Raises OSError.
     """
     file = _get_state_path(out, inventory)
     with locks.exclusive(file.with_suffix(".lock")):
-        skipped_ids = resting(out, inventory, night)
+        skipped_ids = read_skipped_tests(out, inventory, night)
         if skipped_ids is None:
-            skipped_ids = sorted(set(drills) - set(taken(drills, restores.every(out, inventory), number)))
+            skipped_ids = sorted(
+                set(drills) - set(select_tests(drills, restores.load_results(out, inventory), number))
+            )
             FORMAT.write(file, {"night": night, "resting": skipped_ids})
     return skipped_ids

@@ -12,10 +12,10 @@ from __future__ import annotations
 from dataclasses import replace
 
 from clusterspec.drills import dumps, rules, sizes, watch
-from clusterspec.drills.access import GIVE_THE_COMMAND, Access
+from clusterspec.drills.access import RESTORE_COMMAND_ADVICE, Access
 from clusterspec.drills.model import CannotDrill, Copy, Files, Origin
 from clusterspec.drills.site import Site
-from clusterspec.drills.workshop import Workshop
+from clusterspec.drills.workshop import RestorePods
 from clusterspec.findings.ref import Ref
 from clusterspec.health.backups.objects import uid_of
 from clusterspec.health.fields import labels
@@ -71,8 +71,8 @@ def restore(site: Site, origin: Origin) -> Copy:
         init_container=_WAIT_CONTAINER,
         claim_annotations=_NO_HOST_PATH,
     )
-    workshop, size = Workshop(site, origin, access), part(status, "progress").get("totalBytes")
-    files, shell = workshop.with_claim(size or sizes.of_claim(origin), is_assumed=not size)
+    workshop, size = RestorePods(site, origin, access), part(status, "progress").get("totalBytes")
+    files, shell = workshop.with_claim(size or sizes.get_pvc_capacity(origin), is_assumed=not size)
     _require_reachable(site, files)
     _download(site, plan, run.namespace, source, files)
     shell('rm -rf "$1/.velero"', files.folder)
@@ -81,8 +81,8 @@ def restore(site: Site, origin: Origin) -> Copy:
     copy = Copy(origin, taken, f"the run {run.name}" if run != plan else "the upload", files, began=began)
     if not origin.path:
         return copy
-    file, _, _ = dumps.newest(shell, plan, files.folder, origin.path)
-    return replace(copy, dump=dumps.whole(shell, plan, files.folder, file))
+    file, _, _ = dumps.find_newest_dump(shell, plan, files.folder, origin.path)
+    return replace(copy, dump=dumps.verify_dump(shell, plan, files.folder, file))
 
 
 def _newest_run(origin: Origin) -> tuple[Ref, str]:
@@ -144,7 +144,7 @@ def _build_source_fields(site: Site, origin: Origin, run: Ref, upload: JsonObjec
     uploader = spec.get("datamover", "").removeprefix("velero") or spec.get("uploaderType", "kopia")
     if uploader != "kopia":
         raise CannotDrill(
-            f"{run} was uploaded with {uploader or 'restic'} instead of Kopia: {GIVE_THE_COMMAND}"
+            f"{run} was uploaded with {uploader or 'restic'} instead of Kopia: {RESTORE_COMMAND_ADVICE}"
         )
     if part(origin.snapshot.get(claim), "spec").get("volumeMode") == "Block":
         raise CannotDrill(f"{claim} is a block volume, and a restore test reads only files")
@@ -198,7 +198,7 @@ def _download(site: Site, plan: Ref, namespace: str, source: JsonObject, files: 
     )
 
     def poll_status() -> JsonObject:
-        if stopped := watch.stopped(site):
+        if stopped := watch.find_stop_error(site):
             raise stopped
         return part(site.get(ref, _VERSION) or {}, "status")
 
@@ -213,14 +213,14 @@ def _download(site: Site, plan: Ref, namespace: str, source: JsonObject, files: 
     finally:
         site.scratch.delete(_KIND, ref.name)
     if status.get("phase") != "Completed":
-        raise failure(plan, status)
+        raise classify_failure(plan, status)
 
 
 def _is_accepted(status: JsonObject) -> bool:
     return status.get("phase", "") not in {"", "New"}
 
 
-def failure(plan: Ref, status: JsonObject) -> Exception:
+def classify_failure(plan: Ref, status: JsonObject) -> Exception:
     """Convert the status of an incomplete PodVolumeRestore to an exception."""
     phase, status_message = status.get("phase"), status.get("message", "")
     if phase != "Failed" or status_message.startswith("error to expose") or _CHECKED_AGAIN in status_message:

@@ -11,7 +11,7 @@ from collections.abc import Collection, Sequence
 
 from clusterspec.drills import claims, rules
 from clusterspec.drills.model import Place, Watched
-from clusterspec.drills.site import Site, statuses
+from clusterspec.drills.site import Site, list_container_statuses
 from clusterspec.findings.finding import Found
 from clusterspec.jsonobjects import JsonObject, part
 from clusterspec.probes.outcomes import CannotObserve
@@ -113,7 +113,7 @@ def hand_over(site: Site, place: Place) -> None:
     site.remove_pod(place.pod)
 
 
-def is_calm(site: Site) -> bool:
+def is_untriggered(site: Site) -> bool:
     """Whether the latest watchdog is running and has not triggered."""
     try:
         return all(
@@ -124,12 +124,12 @@ def is_calm(site: Site) -> bool:
         return False
 
 
-def stopped(site: Site) -> Found | None:
+def find_stop_error(site: Site) -> Found | None:
     """Return the finding of a watchdog that stopped its pod, if any. The stop explains all later failures."""
     for watched in site.watches:
         # An evicted pod has no log, and the kubelet may have dropped its Event among those of a failing probe.
         log, pod = site.log(watched.place), site.pod(watched.place.pod)
-        container_statuses = statuses(pod)
+        container_statuses = list_container_statuses(pod)
         termination_messages = (
             part(status, state, "terminated").get("message", "")
             for status in container_statuses

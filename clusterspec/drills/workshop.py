@@ -10,7 +10,7 @@ from clusterspec.drills import access as accesses
 from clusterspec.drills import claims, pods, rules, watch
 from clusterspec.drills.access import Access
 from clusterspec.drills.model import CannotDrill, Files, Origin, Place, Watched
-from clusterspec.drills.site import Shell, Site, is_running, statuses
+from clusterspec.drills.site import Shell, Site, is_running, list_container_statuses
 from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import template
 from clusterspec.jsonobjects import JsonObject, part, parts
@@ -24,7 +24,7 @@ _USER_FIELDS = ("runAsUser", "runAsGroup", "runAsNonRoot", "fsGroup", "supplemen
 _ANY_FILE = 'cd "$1" && find . -type f {} ! -path "./lost+found/*" | head -n 1'
 
 
-class Workshop:
+class RestorePods:
     """Starts the pods in which one backup is read."""
 
     def __init__(
@@ -44,16 +44,16 @@ class Workshop:
     def _spec(self) -> JsonObject:
         access, site = self._access, self._site
         site.hide_variables(access.call.variables if access.call else {})
-        volumes, required_placement = accesses.volumes(site, self._origin, access)
+        volumes, required_placement = accesses.adapt_volumes(site, self._origin, access)
         empty = {volume["name"] for volume in volumes if "emptyDir" in volume}
         mounts = [
             mount | {"readOnly": mount["name"] not in empty or mount.get("readOnly", False)}
-            for mount in parts(pods.container(access.container), "volumeMounts")
+            for mount in parts(pods.sanitize_container(access.container), "volumeMounts")
         ]
         if all(mount["mountPath"] != "/tmp" for mount in mounts):  # noqa: S108 - in the pod
             volumes.append({"name": "clusterspec-tmp", "emptyDir": {}})
             mounts.append({"name": "clusterspec-tmp", "mountPath": "/tmp"})  # noqa: S108
-        original, confined = pods.container(access.container), pods.confinement(access.spec)
+        original, confined = pods.sanitize_container(access.container), pods.confinement(access.spec)
         kept = ("image", "imagePullPolicy", "env", "envFrom", "resources", "securityContext")
         container = {key: original[key] for key in kept if key in original}
         container |= {"name": _CONTAINER, "command": pods.IDLE, "volumeMounts": mounts}
@@ -73,7 +73,7 @@ class Workshop:
             # The store may be a Service that the backup calls by its short name.
             "dnsConfig": {"searches": [f"{access.namespace}.svc.cluster.local"]},
         }
-        spec = pods.with_own_settings(site, access.namespace, spec)
+        spec = pods.copy_referenced_config(site, access.namespace, spec)
         spec["containers"][0].setdefault("env", []).extend(site.variables(access.confidential))
         return spec
 
@@ -145,7 +145,7 @@ class Workshop:
             return Place(name, container["name"])
         if any(
             status["name"] == container["name"] and part(status, "state", "terminated")
-            for status in statuses(site.pod(name))
+            for status in list_container_statuses(site.pod(name))
         ):
             raise CannotDrill(f"no shell runs in the image {container['image']}: {obstacle}")
         reason = f"the pod for the restore does not start: {obstacle}"
@@ -195,7 +195,7 @@ class Workshop:
         """
         site, origin = self._site, self._origin
         source = part(origin.snapshot.get(origin.data.claims[0]), "spec")
-        class_name = claims.storage_class(site, source.get("storageClassName", ""))
+        class_name = claims.choose_storage_class(site, source.get("storageClassName", ""))
         size_bytes = size_bytes or claims.size_for(needed_bytes)
         claim = claims.create(site, class_name, size_bytes, self._access.claim_annotations)
         place = self._start_pod(claim, folder, sub_path, is_copy=True)

@@ -18,7 +18,7 @@ def main(arguments: list[str] | None = None) -> int:
     parsing.add(parser, "--inventory", default=DEFAULT, help="inventory file (default: inventories/lab.toml)")
     commands = parser.add_subparsers(required=True, metavar="COMMAND")
     commands.add_parser("list", help="list the faults and the scenarios that fail with each").set_defaults(
-        handler=faults.listed
+        handler=faults.list_faults
     )
     commands.add_parser(
         "mend", aliases=["revert"], help="revert the faults left behind by a killed run"

@@ -8,7 +8,7 @@ from typing import Any
 
 from clusterspec.diagnosis.snapshot import API_SECONDS, Context, Once
 from clusterspec.faults import reach
-from clusterspec.faults.kinds.identity import keycloak
+from clusterspec.faults.kinds.identity import connect_keycloak
 from clusterspec.probes.nodes.supervised import NodeService, ServiceState
 from clusterspec.probes.vantage import Vantage
 from clusterspec.provisioning import vantages
@@ -17,9 +17,9 @@ from clusterspec.provisioning.lab.lab import Lab
 from clusterspec.provisioning.target import Target
 
 
-def of(target: Target) -> Context:
+def build_context(target: Target) -> Context:
     """Return a diagnosis context with all of the target's vantage points."""
-    lab = reach.lab_of(target)
+    lab = reach.find_lab(target)
     return Context(
         inventory=target.inventory,
         kubeconfig=target.kubeconfig,
@@ -48,10 +48,13 @@ def _make_node_vantage_lookup(target: Target) -> Callable[[str], Vantage]:
 
 
 def _list_node_services(lab: Lab) -> Mapping[str, tuple[NodeService, ...]]:
-    return {host.name: tuple(map(_program, supervisor.states(lab.root(host.name)))) for host in lab.machines}
+    return {
+        host.name: tuple(map(_to_node_service, supervisor.states(lab.root(host.name))))
+        for host in lab.machines
+    }
 
 
-def _program(state: supervisor.State) -> NodeService:
+def _to_node_service(state: supervisor.State) -> NodeService:
     inactive_state = ServiceState.FAILED if state.wanted else ServiceState.STOPPED
     return NodeService(
         state.name,
@@ -63,7 +66,7 @@ def _program(state: supervisor.State) -> NodeService:
 
 def _make_keycloak_reader(target: Target) -> Callable[[str], Any]:
     # Reuse one Keycloak client, because the client caches its access token.
-    get_client = cache(partial(keycloak, target))
+    get_client = cache(partial(connect_keycloak, target))
     return lambda path: (
         get_client().ask("GET", path) if path.startswith("/admin/") else get_client().call("GET", path)
     )

@@ -10,7 +10,7 @@ from clusterspec.provisioning.lab import machine, supervisor
 from clusterspec.provisioning.target import Target
 
 
-def unwell(target: Target) -> tuple[str, ...]:
+def find_health_problems(target: Target) -> tuple[str, ...]:
     """Return one message per health problem. An unreachable target also counts as a problem."""
     try:
         return (
@@ -26,7 +26,7 @@ def unwell(target: Target) -> tuple[str, ...]:
 def _check_api_servers(target: Target) -> list[str]:
     workstation, vip = target.vantages["workstation"], str(target.inventory.vips.api)
     names = [node.name for node in target.inventory.controlplanes]
-    addresses = {"its VIP": vip, **{name: hosts.address(target, name) for name in names}}
+    addresses = {"its VIP": vip, **{name: hosts.get_node_address(target, name) for name in names}}
     health_by_server = {
         name: kubernetes.api_health(workstation, target.kubeconfig, address, timeout=3.0)
         for name, address in addresses.items()
@@ -47,10 +47,10 @@ def _check_workloads(target: Target) -> list[str]:
 
 
 def _check_node_services(target: Target) -> list[str]:
-    lab = reach.lab_of(target)
+    lab = reach.find_lab(target)
     if lab is None:
         return []
-    running_hosts = {running_machine.host for running_machine in machine.running(lab.name)}
+    running_hosts = {running_machine.host for running_machine in machine.list_running(lab.name)}
     power_problems = [f"{host.name} is off" for host in lab.machines if host.name not in running_hosts]
     return power_problems + [
         f"{state.name} on {host.name} is down"
@@ -60,5 +60,5 @@ def _check_node_services(target: Target) -> list[str]:
     ]
 
 
-HEALTHY: Gate[Target] = Gate(unwell, "the target is healthy")
+HEALTHY: Gate[Target] = Gate(find_health_problems, "the target is healthy")
 """The required state of a target before and after a fault."""

@@ -33,7 +33,7 @@ def select(target: Target, selector: str) -> tuple[str, ...]:
     raise LookupError(f"{target.name} has no host {selector!r}")
 
 
-def one(target: Target, selector: str) -> str:
+def select_one(target: Target, selector: str) -> str:
     """Return the name of the single host that matches a selector. Raises LookupError otherwise."""
     names = select(target, selector)
     if len(names) != 1:
@@ -41,7 +41,7 @@ def one(target: Target, selector: str) -> str:
     return names[0]
 
 
-def address(target: Target, name: str) -> str:
+def get_node_address(target: Target, name: str) -> str:
     """Return a node's address from the inventory. Raises LookupError if the host is not a node."""
     for node in target.inventory.nodes:
         if node.name == name:
@@ -49,13 +49,13 @@ def address(target: Target, name: str) -> str:
     raise LookupError(f"{target.name} has no node {name!r}")
 
 
-def vip_holder(target: Target) -> str:
+def find_vip_holder(target: Target) -> str:
     """Return the control-plane node that holds the API VIP. Raises LookupError unless exactly one does."""
     vip = f" {target.inventory.vips.api}/"
     holders = [
         node.name
         for node in target.inventory.controlplanes
-        if vip in reach.within(target, node.name, "ip", "-4", "-oneline", "address")
+        if vip in reach.run_in_netns(target, node.name, "ip", "-4", "-oneline", "address")
     ]
     if len(holders) != 1:
         raise LookupError(f"the API VIP is held by {', '.join(holders) or 'no node'}")

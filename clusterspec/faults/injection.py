@@ -18,7 +18,7 @@ from clusterspec.faults.conditions import CONDITIONS
 from clusterspec.faults.fault import Fault, SavedState
 from clusterspec.faults.kinds.base import FaultKind
 from clusterspec.faults.kinds.together import Together
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import SILENT, NeverHappened, Progress, Timeouts, eventually
 from clusterspec.provisioning.target import Target
@@ -44,13 +44,13 @@ class Injected:
     memo: SavedState
 
 
-def journal_of(target: Target) -> Path:
+def get_journal_dir(target: Target) -> Path:
     """Return the target's journal directory, which is shared by all runs.
 
     A lab's journal is stored in layer 00, because faults in that layer survive a rebuild. All other faults disappear
     with the cluster.
     """
-    lab = reach.lab_of(target)
+    lab = reach.find_lab(target)
     if lab is not None:
         return lab.persistent / "faults"
     state = os.environ.get("XDG_STATE_HOME") or str(Path.home() / ".local/state")
@@ -58,7 +58,7 @@ def journal_of(target: Target) -> Path:
 
 
 @contextlib.contextmanager
-def injected(
+def inject_fault(
     fault: Fault, target: Target, journal: Path, *, progress: Progress = SILENT, again: Timeouts = _NO_RETRY
 ) -> Generator[Injected]:
     """Inject a fault for the duration of the block. The caller checks the target's health before and after.
@@ -74,7 +74,7 @@ def injected(
     memo = _retry_step(lambda: _prepare_injection(fault, target), f"{fault.slug} cannot be injected", again)
     with contextlib.ExitStack() as stack:
         try:
-            entry = stack.enter_context(journals.entry(journal, fault.slug, memo, target.identity))
+            entry = stack.enter_context(journals.write_entry(journal, fault.slug, memo, target.identity))
         except FileExistsError as error:
             raise CannotInject(f"{fault.slug} is already injected: see {error.filename2}") from error
         try:
@@ -91,7 +91,7 @@ def injected(
 
 
 @contextlib.contextmanager
-def all_injected(
+def inject_faults(
     faults: Sequence[Fault], target: Target, journal: Path, *, progress: Callable[[str], Progress]
 ) -> Generator[None]:
     """Inject faults that share no resources, for the duration of the block.
@@ -102,7 +102,7 @@ def all_injected(
     """
     retry_timeouts = _CONCURRENT_RETRY if len(faults) > 1 else _NO_RETRY
     injections = [
-        injected(fault, target, journal, progress=progress(fault.slug), again=retry_timeouts)
+        inject_fault(fault, target, journal, progress=progress(fault.slug), again=retry_timeouts)
         for fault in faults
     ]
     with ThreadPoolExecutor(max_workers=max(len(injections), 1)) as pool:
@@ -152,13 +152,13 @@ def revert(fault: Fault, target: Target, memo: SavedState, *, progress: Progress
     )
     if fault.shows is not None:
         eventually(
-            lambda: shows(fault, target),
+            lambda: has_symptom(fault, target),
             lambda is_present: not is_present,
             expected=f"the symptom has gone: {fault.shows.expected}",
             timeouts=REVERTS,
             progress=progress,
         )
-    reach.forget_deaths(target)
+    reach.clear_crash_records(target)
 
 
 def revert_leftovers(target: Target, journal: Path, *, progress: Progress = SILENT) -> tuple[str, ...]:
@@ -175,8 +175,8 @@ def revert_leftovers(target: Target, journal: Path, *, progress: Progress = SILE
     reverted_slugs: list[str] = []
     with contextlib.ExitStack() as stack:
         try:
-            entries = stack.enter_context(journals.abandoned(journal))
-        except Problem as problem:
+            entries = stack.enter_context(journals.lock_abandoned_entries(journal))
+        except UserError as problem:
             raise CannotInject(str(problem)) from None
         for entry in entries:
             fault = faults_by_slug.get(old_journals.SLUGS.get(entry.fault, entry.fault))
@@ -192,7 +192,7 @@ def revert_leftovers(target: Target, journal: Path, *, progress: Progress = SILE
 def _revert_leftover(fault: Fault, target: Target, entry: journals.Entry, progress: Progress) -> None:
     memo = entry.memo
     if isinstance(fault.kind, FaultKind | Together) and old_journals.is_former(memo):
-        migrated = old_journals.translated(memo)
+        migrated = old_journals.migrate_saved_state(memo)
         if migrated is None:
             raise CannotInject(
                 f"{fault.slug} was left behind by an earlier release, and only that release can revert it\n"
@@ -212,7 +212,7 @@ def _revert_leftover(fault: Fault, target: Target, entry: journals.Entry, progre
 def _prepare_injection(fault: Fault, target: Target) -> SavedState:
     if reason := fault.kind.available(target):
         raise LookupError(reason)
-    if fault.shows is not None and shows(fault, target):
+    if fault.shows is not None and has_symptom(fault, target):
         raise CannotInject(
             f"{fault.slug} would change nothing: its symptom exists already: {fault.shows.expected}"
         )
@@ -243,7 +243,7 @@ def _wait_for_symptom(fault: Fault, target: Target, progress: Progress) -> None:
         return
     try:
         eventually(
-            lambda: shows(fault, target),
+            lambda: has_symptom(fault, target),
             bool,
             expected=fault.shows.expected,
             timeouts=SHOWS,
@@ -253,7 +253,7 @@ def _wait_for_symptom(fault: Fault, target: Target, progress: Progress) -> None:
         raise CannotInject(f"{fault.slug} was injected, but had no effect: {error}") from error
 
 
-def shows(fault: Fault, target: Target) -> bool:
+def has_symptom(fault: Fault, target: Target) -> bool:
     """Return whether the target has the fault's symptom now. Raises CannotObserve."""
     try:
         return fault.shows is not None and fault.shows.holds(target)

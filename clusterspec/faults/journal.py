@@ -47,7 +47,7 @@ class Entry:
 
 
 @contextlib.contextmanager
-def entry(folder: Path, fault: str, memo: SavedState, identity: str = "") -> Generator[Entry]:
+def write_entry(folder: Path, fault: str, memo: SavedState, identity: str = "") -> Generator[Entry]:
     """Write one entry and hold its lock; the file remains until ``forget``.
 
     Raises:
@@ -76,7 +76,7 @@ def entry(folder: Path, fault: str, memo: SavedState, identity: str = "") -> Gen
 
 
 @contextlib.contextmanager
-def abandoned(folder: Path) -> Generator[tuple[Entry, ...]]:
+def lock_abandoned_entries(folder: Path) -> Generator[tuple[Entry, ...]]:
     """Lock and yield the entries of exited processes, newest first. Raises Problem if one is unreadable."""
     with contextlib.ExitStack() as locks:
         entries = [

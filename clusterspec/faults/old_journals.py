@@ -16,14 +16,14 @@ def is_former(memo: SavedState) -> bool:
     return any(map(is_former, memo["parts"])) if "parts" in memo else "was" not in memo
 
 
-def translated(memo: SavedState) -> tuple[Kind, SavedState] | None:
+def migrate_saved_state(memo: SavedState) -> tuple[Kind, SavedState] | None:
     """Convert legacy saved state to a fault kind and state that revert the same change.
 
     Return None if the change involves anything other than Kubernetes objects.
     """
     match memo:
         case {"parts": former}:
-            parts = [migrated for part_state in former if (migrated := translated(part_state))]
+            parts = [migrated for part_state in former if (migrated := migrate_saved_state(part_state))]
             if len(parts) == len(former):
                 return Together(tuple(kind for kind, _ in parts)), {
                     "parts": [part_state for _, part_state in parts]

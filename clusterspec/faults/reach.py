@@ -24,7 +24,7 @@ _CRASH_RECORD_LOCK = threading.Lock()
 """Serializes resets of crash records: faults are reverted concurrently, and s6 fails on concurrent writes."""
 
 
-def lab_of(target: Target) -> Lab | None:
+def find_lab(target: Target) -> Lab | None:
     """Return the local lab that matches the target's identity and inventory, or None."""
     if not os.access(HOME, os.R_OK):
         return None
@@ -46,7 +46,7 @@ def lab(target: Target) -> Lab:
         OSError: the target is not a local lab.
 
     """
-    local_lab = lab_of(target)
+    local_lab = find_lab(target)
     if local_lab is None:
         raise OSError(f"{target.name}: {NO_MACHINES}")
     return local_lab
@@ -56,7 +56,7 @@ def power(target: Target) -> Power | None:
     """Return the power controller for the target's machines, or None."""
     if target.power is not None:
         return target.power
-    local_lab = lab_of(target)
+    local_lab = find_lab(target)
     return None if local_lab is None else LabPower(local_lab)
 
 
@@ -64,7 +64,7 @@ def processes(target: Target) -> Processes | None:
     """Return the process controller for the target's machines, or None."""
     if target.processes is not None:
         return target.processes
-    local_lab = lab_of(target)
+    local_lab = find_lab(target)
     return None if local_lab is None else LabProcesses(local_lab)
 
 
@@ -73,10 +73,10 @@ def api(target: Target, address: str | None = None, *, timeout: float = 10.0) ->
     return Api(target.kubeconfig, target.vantages["workstation"], address=address, timeout=timeout)
 
 
-def within(target: Target, host: str, *argv: str) -> str:
+def run_in_netns(target: Target, host: str, *argv: str) -> str:
     """Run a short command in the network namespace of a lab's host. Raises OSError with its output."""
     local_lab = lab(target)
-    return network.within(network.namespace(local_lab.name, host), list(argv))
+    return network.run_in_namespace(network.namespace(local_lab.name, host), list(argv))
 
 
 def is_on(target: Target, host: str) -> bool:
@@ -88,25 +88,25 @@ def await_restart(target: Target, host: str, program: str) -> None:
     """Wait until a service on a lab machine has been up for 2 s, so that its port is open. Raises NeverHappened."""
     timeouts = Timeouts(within=30.0, every=0.25, hold=2.0)
     eventually(
-        lambda: runs(target, host, program),
+        lambda: is_service_running(target, host, program),
         bool,
         expected=f"{program} is running again on {host}",
         timeouts=timeouts,
     )
 
 
-def runs(target: Target, host: str, program: str) -> bool:
+def is_service_running(target: Target, host: str, program: str) -> bool:
     """Return whether a service is running on a lab machine."""
     states = {state.name: state for state in supervisor.states(lab(target).root(host))}
     return program in states and states[program].up and states[program].wanted
 
 
-def forget_deaths(target: Target, *only: str) -> None:
+def clear_crash_records(target: Target, *only: str) -> None:
     """Reset the supervisors' crash records on the given hosts, or on all hosts by default.
 
     Crashes during a fault must not count when the lab is checked later.
     """
-    local_lab = lab_of(target)
+    local_lab = find_lab(target)
     if local_lab is None:
         return
     with _CRASH_RECORD_LOCK:

@@ -15,8 +15,8 @@ from datetime import datetime
 from clusterspec.diagnosis.chapters import dns, identity, public_path
 from clusterspec.faults import context, hosts, reach
 from clusterspec.faults.kinds import etcd
-from clusterspec.faults.kinds.kubernetes import get, settled
-from clusterspec.faults.words import filled
+from clusterspec.faults.kinds.kubernetes import get, has_rolled_out
+from clusterspec.faults.words import expand_text
 from clusterspec.jsonobjects import part
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster.etcd import ETCD_PORT
@@ -63,7 +63,7 @@ def not_ready(on: str) -> Gate[Target]:
     return _make_gate(f"the {on} is not Ready", observe)
 
 
-def unmeasured(on: str) -> Gate[Target]:
+def detect_missing_node_metrics(on: str) -> Gate[Target]:
     """Detect that the Metrics API omits a node. The API serves stale values until its next scrape."""
 
     def observe(target: Target) -> bool:
@@ -73,11 +73,11 @@ def unmeasured(on: str) -> Gate[Target]:
     return _make_gate(f"the Metrics API does not list the {on}", observe)
 
 
-def admits_strangers(on: str, port: int) -> Gate[Target]:
+def detect_anonymous_access(on: str, port: int) -> Gate[Target]:
     """Detect that a server on a node responds without a client certificate."""
 
     def observe(target: Target) -> bool:
-        address = hosts.address(target, hosts.one(target, on))
+        address = hosts.get_node_address(target, hosts.select_one(target, on))
         response = anonymous.get(
             target.vantages["workstation"], f"https://{address}:{port}/version", timeout=3.0
         )
@@ -86,48 +86,48 @@ def admits_strangers(on: str, port: int) -> Gate[Target]:
     return _make_gate(f"port {port} of the {on} responds without a client certificate", observe)
 
 
-def alarmed(on: str) -> Gate[Target]:
+def detect_etcd_alarm(on: str) -> Gate[Target]:
     """Detect that a node's etcd member is listening and etcd has an active alarm."""
 
     def observe(target: Target) -> bool:
-        address = hosts.address(target, hosts.one(target, on))
+        address = hosts.get_node_address(target, hosts.select_one(target, on))
         response = tcp.connect(target.vantages["workstation"], address, ETCD_PORT)
-        return isinstance(response, Connected) and bool(etcd.alarms(target))
+        return isinstance(response, Connected) and bool(etcd.list_alarms(target))
 
     return _make_gate(f"the etcd member of the {on} listens, and etcd has an alarm", observe)
 
 
-def reports(on: str, condition: str) -> Gate[Target]:
+def detect_node_condition(on: str, condition: str) -> Gate[Target]:
     """Detect that a node condition is True."""
 
     def observe(target: Target) -> bool:
         conditions_by_node = {node.name: node.conditions for node in kubernetes.nodes(reach.api(target))}
         return any(
             (node_condition.type, node_condition.status) == (condition, "True")
-            for node_condition in conditions_by_node[hosts.one(target, on)]
+            for node_condition in conditions_by_node[hosts.select_one(target, on)]
         )
 
     return _make_gate(f"the {on} reports {condition}", observe)
 
 
-def public(host: str) -> Gate[Target]:
+def detect_public_website(host: str) -> Gate[Target]:
     """Detect that a website is reachable from the internet with a trusted certificate."""
 
     def observe(target: Target) -> bool:
         acme, vantage = target.inventory.acme, target.vantages["internet"]
         roots = acme.chosen.roots if acme else None
-        response = http.get(vantage, f"https://{filled(target, host)}/", verify=roots, timeout=3.0)
+        response = http.get(vantage, f"https://{expand_text(target, host)}/", verify=roots, timeout=3.0)
         return isinstance(response, Response)
 
     return _make_gate("the new website is reachable from the internet", observe)
 
 
-def served(host: str, path: str) -> Gate[Target]:
+def detect_unprotected_path(host: str, path: str) -> Gate[Target]:
     """Detect that an anonymous client can read a website path through the ingress VIP."""
 
     def observe(target: Target) -> bool:
         vip = Pinned(target.vantages["workstation"], str(target.inventory.vips.ingress))
-        response = exposure.visit(vip, filled(target, host), filled(target, path))
+        response = exposure.visit(vip, expand_text(target, host), expand_text(target, path))
         return isinstance(response, Visit) and response.served
 
     return _make_gate("the path is served without a login", observe)
@@ -145,11 +145,11 @@ API_SILENT: Gate[Target] = _make_gate(
 """The API does not respond at its VIP."""
 
 
-def silent(on: str) -> Gate[Target]:
+def detect_api_server_down(on: str) -> Gate[Target]:
     """Detect that the selected API servers are down while the API VIP still responds."""
 
     def observe(target: Target) -> bool:
-        addresses = [hosts.address(target, name) for name in hosts.select(target, on)]
+        addresses = [hosts.get_node_address(target, name) for name in hosts.select(target, on)]
         # The VIP must have moved before scenarios use the API.
         vip = str(target.inventory.vips.api)
         return not any(_is_api_responding(target, address) for address in addresses) and _is_api_responding(
@@ -161,17 +161,17 @@ def silent(on: str) -> Gate[Target]:
 
 def _list_active_pods(target: Target, namespace: str) -> list[kubernetes.Pod]:
     """Return the pods that have not terminated. Evicted pods remain listed next to their replacements."""
-    all_pods = kubernetes.pods(reach.api(target), filled(target, namespace))
+    all_pods = kubernetes.pods(reach.api(target), expand_text(target, namespace))
     return [pod for pod in all_pods if pod.phase not in {"Succeeded", "Failed"}]
 
 
-def pods(kind: str, namespace: str, name: str, number: int) -> Gate[Target]:
+def detect_ready_pods(kind: str, namespace: str, name: str, number: int) -> Gate[Target]:
     """Detect that a Deployment or DaemonSet has exactly ``number`` pods, all of them ready."""
 
     def observe(target: Target) -> bool:
         api = reach.api(target)
         get_workload = kubernetes.deployment if kind == "Deployment" else kubernetes.daemonset
-        workload_namespace, workload_name = filled(target, namespace), filled(target, name)
+        workload_namespace, workload_name = expand_text(target, namespace), expand_text(target, name)
         workload = get_workload(api, workload_namespace, workload_name)
         # Exclude workloads whose names begin with this one's.
         name_pattern = re.compile(rf"{re.escape(workload_name)}{_POD_NAME_SUFFIXES[kind]}")
@@ -183,13 +183,15 @@ def pods(kind: str, namespace: str, name: str, number: int) -> Gate[Target]:
     return _make_gate(f"the {kind} has {number} ready pods", observe)
 
 
-def gone(service: str, kind: str = "Deployment") -> Gate[Target]:
+def detect_no_pods(service: str, kind: str = "Deployment") -> Gate[Target]:
     """Detect that the Deployment or DaemonSet of an inventory service has no pods."""
     namespace, name = (f"{{services.{service}.{key}}}" for key in ("namespace", "workload"))
-    return replace(pods(kind, namespace, name, 0), expected=f"the {kind} of {service} has no pod")
+    return replace(
+        detect_ready_pods(kind, namespace, name, 0), expected=f"the {kind} of {service} has no pod"
+    )
 
 
-def chain(service: str, by: str) -> Gate[Target]:
+def detect_certificate_chain(service: str, by: str) -> Gate[Target]:
     """Detect that a website serves a certificate chain from the given CA at the ingress VIP.
 
     service: the website's name in the inventory.
@@ -218,33 +220,35 @@ def chain(service: str, by: str) -> Gate[Target]:
     return _make_gate(f"the website of {service} presents a chain from {by or 'an unknown CA'}", observe)
 
 
-def setting(key: str, value: str) -> Gate[Target]:
+def detect_powerdns_setting(key: str, value: str) -> Gate[Target]:
     """Detect that PowerDNS runs with a setting value. key: one of `probes.nameservers.powerdns.SETTINGS`."""
     return _make_gate(
-        f"PowerDNS has {key} = {value!r}", lambda target: dns.settings(context.of(target)).get(key) == value
+        f"PowerDNS has {key} = {value!r}",
+        lambda target: dns.settings(context.build_context(target)).get(key) == value,
     )
 
 
-def unprobed() -> Gate[Target]:
+def detect_mtu_probing_disabled() -> Gate[Target]:
     """Detect that TCP MTU probing is disabled in the PowerDNS pod."""
     return _make_gate(
-        "TCP MTU probing is off in PowerDNS' pod", lambda target: dns.probing(context.of(target)) == "0"
+        "TCP MTU probing is off in PowerDNS' pod",
+        lambda target: dns.read_mtu_probing(context.build_context(target)) == "0",
     )
 
 
-def open_to_proxies() -> Gate[Target]:
+def detect_missing_proxy_exemption() -> Gate[Target]:
     """Detect that the PowerDNS pod lacks the annotation that exempts it from DNS proxies."""
     return _make_gate(
         "the PowerDNS pod lacks the proxy exemption annotation",
-        lambda target: not dns.pod(context.of(target)).kept_from_proxies,
+        lambda target: not dns.pod(context.build_context(target)).kept_from_proxies,
     )
 
 
-def unanswered(which: str) -> Gate[Target]:
+def detect_dns_server_down(which: str) -> Gate[Target]:
     """Detect that a DNS server does not answer SOA queries. which: a field of `chapters.dns.Snapshot`."""
     return _make_gate(
         f"the {which} does not answer",
-        lambda target: serials.soa(dns.soa(context.of(target), which)) is None,
+        lambda target: serials.soa(dns.soa(context.build_context(target), which)) is None,
     )
 
 
@@ -255,37 +259,39 @@ def dns_vip_unreachable() -> Gate[Target]:
         vantages = (target.vantages["workstation"], target.vantages["vps"])
         vip = str(target.inventory.vips.dns)
         # Each connection refreshes the ARP entry for the VIP, so without a flush the entry would never expire.
-        for host in ("workstation", "gateway") if reach.lab_of(target) else ():
-            reach.within(target, host, "ip", "neighbour", "flush", "to", vip)
+        for host in ("workstation", "gateway") if reach.find_lab(target) else ():
+            reach.run_in_netns(target, host, "ip", "neighbour", "flush", "to", vip)
         return not any(isinstance(tcp.connect(vantage, vip, _DNS, 2.0), Connected) for vantage in vantages)
 
     return _make_gate("the DNS VIP is unreachable", observe)
 
 
-def passed_on() -> Gate[Target]:
+def detect_unknown_sni_forwarded() -> Gate[Target]:
     """Detect that the VPS serves the cluster's certificate for an unknown hostname."""
     return _make_gate(
         "the VPS serves the cluster's certificate for an unknown hostname",
-        lambda target: public_path.forwarded(public_path.unknown_sni(context.of(target))),
+        lambda target: public_path.is_forwarded_to_ingress(
+            public_path.unknown_sni(context.build_context(target))
+        ),
     )
 
 
-def provider_fails(status: int) -> Gate[Target]:
+def detect_provider_status(status: int) -> Gate[Target]:
     """Detect that the identity provider returns an HTTP status at its public hostname."""
 
     def observe(target: Target) -> bool:
-        responses = identity.described(context.of(target)).values()
+        responses = identity.fetch_discovery_documents(context.build_context(target)).values()
         return any(isinstance(response, Response) and response.status == status for response in responses)
 
     return _make_gate(f"the identity provider returns HTTP {status}", observe)
 
 
-def provider_calls_itself(host: str) -> Gate[Target]:
+def detect_provider_issuer(host: str) -> Gate[Target]:
     """Detect that the identity provider's public discovery document names ``host`` as the issuer."""
 
     def observe(target: Target) -> bool:
-        documents = identity.described(context.of(target)).values()
-        issuer_host = filled(target, host)
+        documents = identity.fetch_discovery_documents(context.build_context(target)).values()
+        issuer_host = expand_text(target, host)
         return any(
             isinstance(document, identity.Described) and host_of(document.issuer) == issuer_host
             for document in documents
@@ -294,7 +300,7 @@ def provider_calls_itself(host: str) -> Gate[Target]:
     return _make_gate("the identity provider's issuer is its cluster-internal hostname", observe)
 
 
-def unsynced(name: str, *, ready: bool, version: str = "v2") -> Gate[Target]:
+def detect_unsynced_secrets(name: str, *, ready: bool, version: str = "v2") -> Gate[Target]:
     """Detect that a ClusterSecretStore's ExternalSecrets have failed, which happens at their next refresh.
 
     ready: the store's expected state. A Ready store is the cause only if all its ExternalSecrets have failed.
@@ -302,7 +308,7 @@ def unsynced(name: str, *, ready: bool, version: str = "v2") -> Gate[Target]:
     """
 
     def observe(target: Target) -> bool:
-        api, expected = reach.api(target), (filled(target, name), ready, version)
+        api, expected = reach.api(target), (expand_text(target, name), ready, version)
         stores = [
             store
             for store in external_secrets.stores(api)
@@ -315,12 +321,12 @@ def unsynced(name: str, *, ready: bool, version: str = "v2") -> Gate[Target]:
     return _make_gate("ExternalSecrets cannot read their ClusterSecretStore", observe)
 
 
-def drawn(namespace: str, name: str, *, seconds: int) -> Gate[Target]:
+def detect_regenerated_secret(namespace: str, name: str, *, seconds: int) -> Gate[Target]:
     """Detect that an ExternalSecret was refreshed more than ``seconds`` after its creation."""
     path = f"/apis/external-secrets.io/v1beta1/namespaces/{namespace}/externalsecrets/{name}"
 
     def observe(target: Target) -> bool:
-        external_secret = get(target, filled(target, path)) or {}
+        external_secret = get(target, expand_text(target, path)) or {}
         created_at = part(external_secret, "metadata").get("creationTimestamp")
         refreshed_at = part(external_secret, "status").get("refreshTime")
         if not created_at or not refreshed_at:
@@ -332,7 +338,7 @@ def drawn(namespace: str, name: str, *, seconds: int) -> Gate[Target]:
     return _make_gate(f"ExternalSecret {name} is refreshed more than {seconds} s after its creation", observe)
 
 
-def rolling(name: str) -> Gate[Target]:
+def detect_outdated_pod(name: str) -> Gate[Target]:
     """Detect that a workload's status counts an outdated pod. A busy controller updates the status late."""
 
     def observe(target: Target) -> bool:
@@ -341,7 +347,7 @@ def rolling(name: str) -> Gate[Target]:
     return _make_gate(f"{name} has a pod of an earlier version", observe)
 
 
-def unscheduled(namespace: str, name: str) -> Gate[Target]:
+def detect_pending_pod(namespace: str, name: str) -> Gate[Target]:
     """Detect that one pod of a workload is Pending while another is Running."""
 
     def observe(target: Target) -> bool:
@@ -351,11 +357,14 @@ def unscheduled(namespace: str, name: str) -> Gate[Target]:
     return _make_gate(f"a pod of {name} is Pending while another one runs", observe)
 
 
-def waits(namespace: str, reason: str) -> Gate[Target]:
+def detect_waiting_container(namespace: str, reason: str) -> Gate[Target]:
     """Detect that a container in a namespace is waiting with the given reason."""
 
     def observe(target: Target) -> bool:
-        containers, expected = identity.waiting(context.of(target)), (filled(target, namespace), reason)
+        containers, expected = (
+            identity.list_waiting_pods(context.build_context(target)),
+            (expand_text(target, namespace), reason),
+        )
         return any((container.namespace, container.reason) == expected for container in containers)
 
     return _make_gate(f"a container is waiting with reason {reason}", observe)
@@ -372,22 +381,22 @@ def out_of_memory(pod: str) -> Gate[Target]:
     )
 
 
-def runs(path: str, words: str) -> Gate[Target]:
+def detect_rollout(path: str, words: str) -> Gate[Target]:
     """Detect that the Deployment at an API path has rolled out a pod template that contains the given text."""
 
     def observe(target: Target) -> bool:
-        deployment = get(target, filled(target, path)) or {}
-        return words in json.dumps(part(deployment, "spec", "template")) and settled(deployment)
+        deployment = get(target, expand_text(target, path)) or {}
+        return words in json.dumps(part(deployment, "spec", "template")) and has_rolled_out(deployment)
 
     return _make_gate(f"the pods run with {words}", observe)
 
 
-def troubled(kind: str, name: str, trouble: str) -> Gate[Target]:
+def detect_flux_failure(kind: str, name: str, trouble: str) -> Gate[Target]:
     """Detect that a Flux source or Kustomization is not Ready for a reason in `probes.gitops.flux_troubles`."""
     list_resources = flux.kustomizations if kind == "Kustomization" else flux.sources
 
     def observe(target: Target) -> bool:
-        expected = (filled(target, "{gitops.namespace}"), filled(target, name), trouble)
+        expected = (expand_text(target, "{gitops.namespace}"), expand_text(target, name), trouble)
         return any(
             (resource.namespace, resource.name, resource.trouble) == expected
             for resource in list_resources(reach.api(target))
@@ -396,7 +405,7 @@ def troubled(kind: str, name: str, trouble: str) -> Gate[Target]:
     return _make_gate(f"a {kind} is not Ready, because {trouble}", observe)
 
 
-def upgraded(name: str, status: str) -> Gate[Target]:
+def detect_helm_upgrade(name: str, status: str) -> Gate[Target]:
     """Detect that a HelmRelease has several revisions and the latest has the given Helm status."""
 
     def observe(target: Target) -> bool:
@@ -408,17 +417,17 @@ def upgraded(name: str, status: str) -> Gate[Target]:
     return _make_gate(f"the upgrade of a HelmRelease is {status}", observe)
 
 
-def shared(key: str) -> Gate[Target]:
+def detect_ownership_conflict(key: str) -> Gate[Target]:
     """Detect that several Kustomizations have applied one object. key: in the format of `flux.object_key`."""
 
     def observe(target: Target) -> bool:
-        conflicts = ownership.twice(flux.kustomizations(reach.api(target)))
-        return any(conflict.key == filled(target, key) for conflict in conflicts)
+        conflicts = ownership.find_shared_objects(flux.kustomizations(reach.api(target)))
+        return any(conflict.key == expand_text(target, key) for conflict in conflicts)
 
     return _make_gate("two Kustomizations have applied the same object", observe)
 
 
-def undelivered(name: str) -> Gate[Target]:
+def detect_undelivered_alert(name: str) -> Gate[Target]:
     """Detect that a Flux Alert was not delivered to its provider."""
 
     def observe(target: Target) -> bool:

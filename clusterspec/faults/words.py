@@ -25,7 +25,7 @@ _WORKLOAD = re.compile(r"services\.(.+)\.workload")
 _PODS_OF, _NAME_OF = "pods of ", "name of "
 
 
-def filled(target: Target, text: str, *, on: str = "", escaped: bool = False) -> str:
+def expand_text(target: Target, text: str, *, on: str = "", escaped: bool = False) -> str:
     """Return the text with its placeholders expanded.
 
     A placeholder is a dotted inventory key such as "{services.vault.namespace}", a key of `_DERIVED`, or one of:
@@ -55,15 +55,18 @@ def filled(target: Target, text: str, *, on: str = "", escaped: bool = False) ->
     return _PLACEHOLDER.sub(expand_match, text)
 
 
-def filled_in(target: Target, value: Any, *, on: str = "") -> Any:
+def expand_json(target: Target, value: Any, *, on: str = "") -> Any:
     """Expand the placeholders in all keys and strings of a JSON value. Raises the same errors as ``filled``."""
     if isinstance(value, str):
-        return filled(target, value, on=on)
+        return expand_text(target, value, on=on)
     if isinstance(value, Mapping):
         mapping = cast("Mapping[str, Any]", value)
-        return {filled(target, key, on=on): filled_in(target, child, on=on) for key, child in mapping.items()}
+        return {
+            expand_text(target, key, on=on): expand_json(target, child, on=on)
+            for key, child in mapping.items()
+        }
     if isinstance(value, list | tuple):
-        return [filled_in(target, child, on=on) for child in cast("Sequence[Any]", value)]
+        return [expand_json(target, child, on=on) for child in cast("Sequence[Any]", value)]
     return value
 
 
@@ -74,9 +77,9 @@ def _resolve_placeholder(target: Target, name: str, on: str) -> str:
     if name in _TARGET_LOOKUPS:
         return _TARGET_LOOKUPS[name](target, on)
     if name.startswith(_NAME_OF):
-        return hosts.one(target, name.removeprefix(_NAME_OF))
+        return hosts.select_one(target, name.removeprefix(_NAME_OF))
     if name.startswith(_PODS_OF):
-        return _get_pod_cidr(target, hosts.one(target, name.removeprefix(_PODS_OF)))
+        return _get_pod_cidr(target, hosts.select_one(target, name.removeprefix(_PODS_OF)))
     if service := _WORKLOAD.fullmatch(name):
         return _get_inventory_value(inventory, f"services.{service[1]}").workload or service[1]
     return str(_get_inventory_value(inventory, name))
@@ -223,7 +226,7 @@ _DERIVED: Mapping[str, Callable[[Strict], object]] = {
 }
 _TARGET_LOOKUPS: Mapping[str, Callable[[Target, str], str]] = {
     "node": lambda _target, on: on,
-    "address": hosts.address,
+    "address": hosts.get_node_address,
     "image": lambda target, _on: _get_probe_image(target),
     "secret store": lambda target, _on: _find_secret_store(target),
     "dns service": lambda target, _on: _find_dns_service(target),

@@ -22,12 +22,12 @@ def blaming(rule: Rule, subject: Ref, remediation: str | None = None) -> Generat
     try:
         yield
     except AssertionError as failure:
-        if not isinstance(failure, Found) and blamed(failure) is None:
+        if not isinstance(failure, Found) and get_attached_finding(failure) is None:
             message = str(failure).partition("\n")[0]
             setattr(failure, _FINDING, Finding.of(rule, subject, message, remediation=remediation))
         raise
 
 
-def blamed(failure: BaseException) -> Finding | None:
+def get_attached_finding(failure: BaseException) -> Finding | None:
     """Return the finding that `blaming` attached to a failure."""
     return getattr(failure, _FINDING, None)

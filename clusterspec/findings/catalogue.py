@@ -18,10 +18,10 @@ from clusterspec import paths
 from clusterspec.findings import slugs
 from clusterspec.findings.rule import Rule
 
-OF_OBJECTS = ("findings", "health")
+SNAPSHOT_PACKAGES = ("findings", "health")
 """The packages whose rules need only a snapshot, and no request or step."""
 PACKAGES = (
-    *OF_OBJECTS,
+    *SNAPSHOT_PACKAGES,
     *("diagnosis", "tracing", "websites", "changes", "reports"),
     *("probes", "applications", "resources", "drills", "steps", "fixtures"),
 )
@@ -74,9 +74,9 @@ def all_rules() -> Mapping[str, Rule]:
 
 
 @cache
-def about_objects() -> Mapping[str, Rule]:
+def load_snapshot_rules() -> Mapping[str, Rule]:
     """Return the rules that need only a snapshot, keyed by reason."""
-    return {declaration.reason: declaration.rule() for declaration in _iter_declarations(OF_OBJECTS)}
+    return {declaration.reason: declaration.rule() for declaration in _iter_declarations(SNAPSHOT_PACKAGES)}
 
 
 def by_topic(packages: Iterable[str] = PACKAGES) -> dict[str, tuple[Rule, ...]]:
@@ -95,7 +95,7 @@ def rule_of(reason: str) -> Rule | None:
     for declaration in _iter_declarations():
         if declaration.reason == reason:
             return declaration.rule()
-    candidates = (declaration.rule() for declaration in _find_mentions(reason, OF_OBJECTS))
+    candidates = (declaration.rule() for declaration in _find_mentions(reason, SNAPSHOT_PACKAGES))
     return next((rule for rule in candidates if reason in rule.own_reasons), None)
 
 
@@ -124,7 +124,7 @@ def former_reasons(reason: str) -> tuple[str, ...]:
     return next((candidate.rule().former_reasons for candidate in renamed if candidate.reason == reason), ())
 
 
-def called(word: str) -> list[Rule]:
+def find_rules_by_name(word: str) -> list[Rule]:
     """Return the rules that report or used to report a reason, ignoring case. An exact name comes first."""
     word = word.lower()
     rules = (declaration.rule() for declaration in _find_mentions(word, PACKAGES))

@@ -8,7 +8,7 @@ from clusterspec.health.analysis import settled
 from clusterspec.health.causes.graph import backends
 from clusterspec.health.causes.model import Cause, Change
 from clusterspec.health.causes.walk import explain, findings, roots, trace
-from clusterspec.health.scenarios.results import judge
+from clusterspec.health.scenarios.results import evaluate_scenario
 from clusterspec.health.settings.acceptance import Sorted, accept
 from clusterspec.health.snapshot import Log, Snapshot
 from clusterspec.health.snapshots.files import (
@@ -34,10 +34,10 @@ __all__ = [
     "Unreadable",
     "accept",
     "backends",
+    "evaluate_scenario",
     "explain",
     "findings",
     "from_json",
-    "judge",
     "load",
     "of_objects",
     "roots",

@@ -18,7 +18,7 @@ from pathlib import Path
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rules import NOT_FOUND
-from clusterspec.health.admission.quotas import with_quota
+from clusterspec.health.admission.quotas import add_suspected_quota
 from clusterspec.health.logs import controllers
 from clusterspec.health.snapshot import Snapshot
 
@@ -26,7 +26,7 @@ _MAX_EVIDENCE = 6
 
 
 @cache
-def analyzers(name: str) -> tuple[Callable[..., Iterable[Finding]], ...]:
+def discover_analyzers(name: str) -> tuple[Callable[..., Iterable[Finding]], ...]:
     """Return the functions with this name, in the order of their modules' names.
 
     The sources are searched first, so that only analyzers are imported.
@@ -37,13 +37,15 @@ def analyzers(name: str) -> tuple[Callable[..., Iterable[Finding]], ...]:
     return tuple(getattr(importlib.import_module(module), name) for module in modules)
 
 
-def by_object(snapshot: Snapshot) -> Mapping[Ref, list[Finding]]:
+def collect_findings(snapshot: Snapshot) -> Mapping[Ref, list[Finding]]:
     """Return all findings by object, most severe first.
 
     Includes findings within their grace period and findings that no scenario reports.
     """
-    first = [finding for analyze in analyzers("analyze") for finding in analyze(snapshot)]
-    further = [finding for analyze in analyzers("analyze_further") for finding in analyze(snapshot, first)]
+    first = [finding for analyze in discover_analyzers("analyze") for finding in analyze(snapshot)]
+    further = [
+        finding for analyze in discover_analyzers("analyze_further") for finding in analyze(snapshot, first)
+    ]
     merged: dict[Finding, Finding] = {}
     for finding in (*first, *further):
         if not snapshot.expectations.is_disabled(finding.reason, finding.rule):
@@ -52,8 +54,10 @@ def by_object(snapshot: Snapshot) -> Mapping[Ref, list[Finding]]:
     for finding in sorted(
         merged.values(), key=lambda finding: (finding.object, _rank_finding(finding), finding.reason)
     ):
-        from_operator = controllers.said_of(snapshot, finding.object) if finding.check == "conditions" else ()
-        annotated = with_quota(snapshot, finding) if finding.rule is NOT_FOUND else finding
+        from_operator = (
+            controllers.find_errors_about(snapshot, finding.object) if finding.check == "conditions" else ()
+        )
+        annotated = add_suspected_quota(snapshot, finding) if finding.rule is NOT_FOUND else finding
         findings_by_object[finding.object].append(
             replace(annotated, evidence=(*finding.evidence, *from_operator))
         )

@@ -14,7 +14,7 @@ from clusterspec.kube import selectors
 from clusterspec.kube.conditions import condition
 from clusterspec.kube.objects import kind_of
 from clusterspec.kube.rollouts import RolloutStatus
-from clusterspec.text import around_error
+from clusterspec.text import shorten_around_error
 
 WORKLOADS = ("Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "ReplicationController")
 SCRATCH = re.compile(r"clusterspec-[0-9a-f]{8}-")
@@ -24,31 +24,31 @@ _MAX_OWNER_DEPTH = 8
 """Maximum number of owner references to follow, because they may form a cycle."""
 
 
-def line(text: object) -> str:
+def to_single_line(text: object) -> str:
     """Collapse a message to one line. A long message keeps its error, or else its beginning and end."""
     collapsed = " ".join(str(text or "").split())
     half = _MAX_MESSAGE_LENGTH // 2
     if len(collapsed) <= _MAX_MESSAGE_LENGTH:
         return collapsed
-    return around_error(collapsed, _MAX_MESSAGE_LENGTH) or f"{collapsed[:half]} … {collapsed[-half:]}"
+    return shorten_around_error(collapsed, _MAX_MESSAGE_LENGTH) or f"{collapsed[:half]} … {collapsed[-half:]}"
 
 
-def of_condition(ref: Ref, status_condition: JsonObject) -> Evidence:
+def quote_condition(ref: Ref, status_condition: JsonObject) -> Evidence:
     """Return a status condition as evidence."""
     state = "=".join(str(status_condition[key]) for key in ("type", "status") if key in status_condition)
     return Evidence(f"condition {state} of {ref}", _format_reason_and_message(status_condition))
 
 
-def of_event(ref: Ref, event: JsonObject) -> Evidence:
+def quote_event(ref: Ref, event: JsonObject) -> Evidence:
     """Return an Event as evidence."""
     return Evidence(f"event of {ref}", _format_reason_and_message(event))
 
 
 def _format_reason_and_message(record: JsonObject) -> str:
-    return line(": ".join(str(record[key]) for key in ("reason", "message") if record.get(key)))
+    return to_single_line(": ".join(str(record[key]) for key in ("reason", "message") if record.get(key)))
 
 
-def created(item: JsonObject) -> str:
+def get_creation_time(item: JsonObject) -> str:
     """Return when an object was created."""
     return part(item, "metadata").get("creationTimestamp") or ""
 
@@ -173,7 +173,7 @@ class Pods:
         return ((ref, pod) for ref, pod in pods if is_alive(pod))
 
 
-def desired(ref: Ref, item: JsonObject) -> int:
+def get_desired_replicas(ref: Ref, item: JsonObject) -> int:
     """Return how many pods a workload should have."""
     return RolloutStatus(ref.kind, item).desired
 

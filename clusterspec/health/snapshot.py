@@ -16,7 +16,7 @@ from clusterspec.jsonobjects import JsonObject, part
 from clusterspec.kube.objects import Objects, kind_of
 
 
-def moment(stamp: object) -> datetime | None:
+def parse_timestamp(stamp: object) -> datetime | None:
     """Parse a Kubernetes timestamp; return None for any other value."""
     try:
         parsed = datetime.fromisoformat(str(stamp))
@@ -129,7 +129,7 @@ class Snapshot(Objects):
 
     def age(self, stamp: object) -> float:
         """Return the seconds from a time to the snapshot; infinite if there is no time."""
-        then = moment(stamp)
+        then = parse_timestamp(stamp)
         return (self.taken - then).total_seconds() if then else math.inf
 
 

@@ -14,7 +14,7 @@ import sys
 from pathlib import Path
 
 from clusterspec.cli import init, parsing, preflight, report
-from clusterspec.cli.output import Answer, Failure, Status, answered
+from clusterspec.cli.output import CommandResult, Failure, Status, run_handler
 
 
 def main(arguments: list[str] | None = None) -> int:
@@ -36,25 +36,25 @@ def main(arguments: list[str] | None = None) -> int:
         help="a new file; default: print the draft",
     )
     check = commands.add_parser("check", help="check that a run has what it needs")
-    check.set_defaults(command=preflight.tried)
+    check.set_defaults(command=preflight.run_preflight)
     rights = commands.add_parser(
         "rights", help="print a ServiceAccount with the minimal RBAC roles for a profile"
     )
     rights.add_argument("--profile", choices=report.ROLES, default=report.ROLES[0])
-    rights.set_defaults(command=report.rights, run=None, from_run=False, save=False)
+    rights.set_defaults(command=report.generate_rbac, run=None, from_run=False, save=False)
     for subparser in (check, rights):
         subparser.add_argument("inventory", type=parsing.path, metavar="FILE")
     args = parser.parse_args(arguments)
-    status = answered(args.command, args)
+    status = run_handler(args.command, args)
     return 2 if status in {Status.REFUSED, Status.USAGE} else status
 
 
-def _discover(args: argparse.Namespace) -> Answer:
+def _discover(args: argparse.Namespace) -> CommandResult:
     if args.file and args.file.exists():
         raise Failure(
             f"{args.file} exists, and may have your changes\n  to do: name a new file by --output=FILE"
         )
-    draft = init.drafted(args, args.file or Path("inventory.toml"))
+    draft = init.draft_inventory(args, args.file or Path("inventory.toml"))
     if args.file:
         args.file.write_text(draft.text, encoding="utf-8")
     next_steps = (
@@ -62,8 +62,8 @@ def _discover(args: argparse.Namespace) -> Answer:
         if args.file and not draft.missing
         else []
     )
-    print("\n".join([*init.remarks(draft), *next_steps]), file=sys.stderr)
-    return Answer("" if args.file else draft.text, status=1 if draft.missing else 0)
+    print("\n".join([*init.list_draft_notes(draft), *next_steps]), file=sys.stderr)
+    return CommandResult("" if args.file else draft.text, status=1 if draft.missing else 0)
 
 
 if __name__ == "__main__":

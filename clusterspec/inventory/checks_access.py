@@ -29,10 +29,10 @@ from clusterspec.probes.waiting import Timeouts
 LAB_MACHINES = ("gateway", "internet", "parent", "vps", "workstation")
 """The machines that the lab builds around the nodes; a node of a lab cannot have one of these names."""
 
-WAYS = ("namespace", "nameservers", "whole", "host", "user", "identity_file")
+CONNECTION_KEYS = ("namespace", "nameservers", "whole", "host", "user", "identity_file")
 """The connection keys of a vantage point. Each kind accepts only some of them."""
 
-PATIENCE = tuple(timeouts.DEFAULTS)
+TIMEOUT_NAMES = tuple(timeouts.DEFAULTS)
 """The names in [timeouts] that the specification uses."""
 
 _VARIABLE = re.compile(r"[A-Z_][A-Z0-9_]*")
@@ -114,7 +114,7 @@ def _check_vantages(cluster: Cluster, vantages: Mapping[VantageName, VantageSpec
         required_keys, optional_keys = _KEYS_BY_KIND[vantage.kind]
         for missing in sorted(key_ for key_ in required_keys if getattr(vantage, key_) is None):
             yield Mistake(f"{key}.{missing}", "nothing", f'a string, which kind "{vantage.kind}" needs')
-        for connection_key in WAYS:
+        for connection_key in CONNECTION_KEYS:
             if getattr(vantage, connection_key) and connection_key not in required_keys | optional_keys:
                 yield Mistake(
                     f"{key}.{connection_key}",
@@ -134,7 +134,7 @@ def _format_allowed_keys(kind: str) -> str:
 def _check_lab_vantage(key: str, vantage: VantageSpec) -> Iterator[Mistake]:
     if vantage.kind != "namespace":
         yield Mistake(f"{key}.kind", f'"{vantage.kind}"', '"namespace", for the provider "lab"')
-    for connection_key in WAYS:
+    for connection_key in CONNECTION_KEYS:
         if getattr(vantage, connection_key) and connection_key not in ("nameservers", "whole"):
             yield Mistake(
                 f"{key}.{connection_key}",
@@ -224,7 +224,9 @@ def _check_timeout_names(patience: Mapping[str, Timeouts], dns: Dns | None) -> I
     """Reject likely misspellings of timeout names. Lab units and custom steps may use any other name."""
     defaults = timeouts.defaults(dns)
     for name in (name for name in defaults if patience.get(name, defaults[name]) is defaults[name]):
-        for similar_name in difflib.get_close_matches(name, patience.keys() - {*PATIENCE}, n=1, cutoff=0.75):
+        for similar_name in difflib.get_close_matches(
+            name, patience.keys() - {*TIMEOUT_NAMES}, n=1, cutoff=0.75
+        ):
             yield Mistake(
                 f"patience.{similar_name}",
                 f'an unknown key (did you mean "{name}"?)',

@@ -271,7 +271,7 @@ class PowerCommands(Table):
     """prints `on` or `off`"""
 
 
-Patiences = Annotated[
+TimeoutSetting = Annotated[
     Waiting,
     BeforeValidator(
         lambda raw: {"within": raw} if isinstance(raw, str) else raw, json_schema_input_type=Waiting | str

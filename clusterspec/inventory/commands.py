@@ -19,7 +19,7 @@ _SAFE_WORDS = frozenset(
 )
 
 
-def shown(command: Sequence[str], root: Path) -> str:
+def redact_command(command: Sequence[str], root: Path) -> str:
     """Format a command, hiding all but the program, option names, checkout files and common verbs."""
     if not command:
         return ""

@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable
 from dataclasses import dataclass
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 
 _SECRET = re.compile(r"pass(word|wd|phrase)|token|secret|private_?key|api_?key", re.IGNORECASE)
 _PRIVATE_SECTION = "credentials"
@@ -31,7 +31,7 @@ class InventoryError:
         return f"{location}: found {self.found}; allowed: {self.allowed}"
 
 
-class InventoryErrors(Problem):
+class InventoryErrors(UserError):
     """Every error of one inventory, in the order of the file's sections."""
 
     def __init__(self, errors: Iterable[InventoryError]) -> None:
@@ -58,7 +58,7 @@ def looks_secret(key: str) -> bool:
     return _SECRET.search(key) is not None
 
 
-def shown(key: str, raw: object) -> str:
+def format_value(key: str, raw: object) -> str:
     """Format a value for an error: truncated, or reduced to its type if it may be a secret."""
     if looks_secret(key) or key.partition(".")[0] == _PRIVATE_SECTION:
         return f"{_describe_type(raw)} (not shown)"

@@ -45,7 +45,7 @@ def keys(table: type[Any]) -> dict[str, Key]:
     }
 
 
-def bare(hint: Any) -> Any:
+def unwrap_type(hint: Any) -> Any:
     """The type without its annotations and without None."""
     while get_origin(hint) in (Annotated, Union, types.UnionType):
         hint = next(arm for arm in get_args(hint) if arm is not types.NoneType)
@@ -54,36 +54,36 @@ def bare(hint: Any) -> Any:
 
 def is_table(hint: Any) -> bool:
     """Whether the type is a table with fixed keys."""
-    kind = bare(hint)
+    kind = unwrap_type(hint)
     return isinstance(kind, type) and issubclass(kind, Table)
 
 
 def is_list(hint: Any) -> bool:
     """Whether the type is a list."""
-    return get_origin(bare(hint)) is tuple
+    return get_origin(unwrap_type(hint)) is tuple
 
 
 def is_named(hint: Any) -> bool:
     """Whether the type is a mapping with user-chosen keys, such as `[services]`."""
-    return get_origin(bare(hint)) is collections.abc.Mapping
+    return get_origin(unwrap_type(hint)) is collections.abc.Mapping
 
 
 def hint_at(place: Place) -> Any:
     """The type of the value at a path of a document."""
     hint: Any = Inventory
     for step in place:
-        kind = bare(hint)
+        kind = unwrap_type(hint)
         hint = keys(kind)[str(step)].hint if is_table(kind) else get_args(kind)[-is_named(kind)]
     return hint
 
 
 def names_at(place: Place) -> list[str]:
     """Return the allowed keys of the table at a path."""
-    kind = bare(hint_at(place))
+    kind = unwrap_type(hint_at(place))
     return list(get_args(get_args(kind)[0])) if is_named(kind) else list(keys(kind))
 
 
-def item(place: Place) -> Place:
+def find_enclosing_item(place: Place) -> Place:
     """Return the path of the nearest enclosing list item, named table or section."""
     ends = [number for number in range(1, len(place) + 1) if _is_collection(place[: number - 1])]
     return place[: max(ends, default=1)]
@@ -101,7 +101,7 @@ def describe(hint: Any) -> str:
             annotation.description for annotation in get_args(hint) if isinstance(annotation, FieldInfo)
         ]
         return descriptions[-1] or "" if descriptions else describe(get_args(hint)[0])
-    kind = bare(hint)
+    kind = unwrap_type(hint)
     if kind is not hint:
         return describe(next(arm for arm in get_args(hint) if arm is not types.NoneType))
     if get_origin(kind) is Literal:

@@ -18,9 +18,9 @@ from clusterspec.inventory.kinds import Origin
 from clusterspec.inventory.mistake import Mistake
 from clusterspec.inventory.model import Inventory
 from clusterspec.inventory.nightly import UNNAMED
-from clusterspec.inventory.read import MOST, UNKNOWN_KEY, read, slips
+from clusterspec.inventory.read import MAX_ERRORS, UNKNOWN_KEY, find_key_errors, read
 from clusterspec.state.formats import KEY, Format
-from clusterspec.text import clean, listed
+from clusterspec.text import clean, join_with_and
 
 FORMAT = Format("inventory")
 _ALLOWED = "an inventory: a TOML file in UTF-8"
@@ -51,10 +51,10 @@ def load(path: Path, *, destroyed: bool = False, note: Callable[[str], object] =
     if spellings.EXPECTED in document:
         note(f"{path}: {_EXPECTED_IS_IGNORED}")
     _warn_about_extra(document, path, note)
-    return checked(document, path, destroyed=destroyed)
+    return validate_document(document, path, destroyed=destroyed)
 
 
-def checked(document: dict[str, object], path: Path, *, destroyed: bool = False) -> Inventory:
+def validate_document(document: dict[str, object], path: Path, *, destroyed: bool = False) -> Inventory:
     """Validate a parsed document as if it were stored at `path`. Raises InventoryErrors."""
     _refuse_newer(document, path)
     fields, duplicates = spellings.as_fields(FORMAT.add_version(_add_default_name(document)))
@@ -94,19 +94,19 @@ def _build_errors(mistakes: list[Mistake], document: dict[str, object], path: Pa
     mistakes = sorted(
         mistakes, key=lambda mistake: order.index(mistake.section) if mistake.section in order else -1
     )
-    if len(mistakes) > MOST:
-        mistakes[MOST:] = [Mistake("", f"more than these {MOST} errors", "an inventory")]
+    if len(mistakes) > MAX_ERRORS:
+        mistakes[MAX_ERRORS:] = [Mistake("", f"more than these {MAX_ERRORS} errors", "an inventory")]
     return InventoryErrors(
         InventoryError(str(path), *spellings.as_written(mistake, document)) for mistake in mistakes
     )
 
 
-def accepted(path: Path) -> tuple[Accepted, ...]:
+def load_accepted(path: Path) -> tuple[Accepted, ...]:
     """Return the tables ``[[accepted]]`` of a file. Raises InventoryErrors."""
-    return for_check(path).accepted
+    return load_for_check(path).accepted
 
 
-def for_check(path: Path, *, note: Callable[[str], object] = _print_note) -> Inventory:
+def load_for_check(path: Path, *, note: Callable[[str], object] = _print_note) -> Inventory:
     """Return an inventory with only what `clusterspec check` takes from a file. Raises InventoryErrors.
 
     A misspelt or misplaced key is an error anywhere, since it may be one of these. Other values are not validated:
@@ -115,7 +115,9 @@ def for_check(path: Path, *, note: Callable[[str], object] = _print_note) -> Inv
     document = _read_toml(path)
     _refuse_newer(document, path)
     cluster_table = _get_table(document, "cluster")
-    mistakes = slips(spellings.as_fields(document)[0], Origin(path.absolute().parent, destroyed=True))
+    mistakes = find_key_errors(
+        spellings.as_fields(document)[0], Origin(path.absolute().parent, destroyed=True)
+    )
     # These tables accept a string under any name.
     mistakes += [
         Mistake(f"{table}.ca_file", f'{UNKNOWN_KEY} (did you mean "cluster.ca_file"?)', "a timeout")
@@ -128,13 +130,15 @@ def for_check(path: Path, *, note: Callable[[str], object] = _print_note) -> Inv
         for mistake in mistakes
         if "name" not in cluster_table and _is_foreign_section(mistake, document)
     ]
-    if fatal_mistakes := [mistake for mistake in mistakes if mistake not in foreign or len(mistakes) > MOST]:
+    if fatal_mistakes := [
+        mistake for mistake in mistakes if mistake not in foreign or len(mistakes) > MAX_ERRORS
+    ]:
         raise _build_errors(fatal_mistakes, document, path)
     if foreign:
-        note(f"{path}: ignoring unknown keys: {listed([mistake.key for mistake in foreign])}")
+        note(f"{path}: ignoring unknown keys: {join_with_and([mistake.key for mistake in foreign])}")
     _warn_about_extra(document, path, note)
     check_settings = {key: cluster_table[key] for key in expectations.KEYS if key in cluster_table}
-    return checked({"cluster": check_settings, "accepted": document.get("accepted", [])}, path)
+    return validate_document({"cluster": check_settings, "accepted": document.get("accepted", [])}, path)
 
 
 def _is_foreign_section(mistake: Mistake, document: dict[str, object]) -> bool:

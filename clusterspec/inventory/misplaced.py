@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from difflib import get_close_matches
 from typing import Any, cast, get_args
 
-from clusterspec.inventory.grammar import Place, bare, is_list, is_named, is_table, keys, names_at
+from clusterspec.inventory.grammar import Place, is_list, is_named, is_table, keys, names_at, unwrap_type
 from clusterspec.inventory.model import Inventory
 from clusterspec.inventory.spellings import FIELD, TIMEOUTS
 
@@ -18,18 +18,18 @@ _MAX_SUGGESTIONS = 3
 _OTHER_FILE_HINTS = {"operator": "it belongs in a separate file, listed in cluster.operators"}
 
 
-def near(place: Place, cutoff: float = 0.6) -> list[str]:
+def suggest_similar_key(place: Place, cutoff: float = 0.6) -> list[str]:
     """Return the most similar key of the same table, if there is one."""
     allowed = names_at(place[:-1])
     return _find_closest(str(place[-1]), allowed if place[1:] else [*allowed, TIMEOUTS], cutoff)
 
 
-def elsewhere(place: Place, value: object) -> str:
+def suggest_other_table(place: Place, value: object) -> str:
     """Suggest another table for a key; return "" if none fits or a typo is more likely."""
     name = str(place[-1])
     if name in _OTHER_FILE_HINTS and isinstance(value, list) and _keys_of(cast("object", value)):
         return _OTHER_FILE_HINTS[name]
-    if near(place, _VERY_SIMILAR) and name not in _index_key_paths():
+    if suggest_similar_key(place, _VERY_SIMILAR) and name not in _index_key_paths():
         return ""
     # In quotes, a key with dots is one key.
     last_segment = name.rpartition(".")[2]
@@ -38,7 +38,7 @@ def elsewhere(place: Place, value: object) -> str:
         for similar_key in _find_closest(last_segment, [*_index_key_paths()], _VERY_SIMILAR)
         for path in _index_key_paths()[similar_key]
     ]
-    if last_segment not in _index_key_paths() and near(place):
+    if last_segment not in _index_key_paths() and suggest_similar_key(place):
         candidates = []
     candidates = candidates or _find_tables_by_keys(cast("object", value))
     if not 0 < len(candidates) <= _MAX_SUGGESTIONS:
@@ -77,7 +77,7 @@ def _index_key_paths() -> dict[str, list[str]]:
 
 
 def _walk_tables(hint: Any, path: str = "") -> Iterator[tuple[str, type[Any]]]:
-    kind = bare(hint)
+    kind = unwrap_type(hint)
     if is_table(kind):
         yield path, kind
         for name, key in keys(kind).items():

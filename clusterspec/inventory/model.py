@@ -19,12 +19,12 @@ from clusterspec.inventory.cluster import (
     Cluster,
     Node,
     NodeKind,
-    Patiences,
     Pool,
     PowerCommands,
     Probe,
     Routes,
     Table,
+    TimeoutSetting,
     VantageName,
     VantageSpec,
     Vips,
@@ -128,7 +128,7 @@ class Inventory(Table):
     """where each secret is stored"""
     probe: Probe | None = None
     """the DaemonSet that runs commands on individual nodes"""
-    patience: Mapping[str, Patiences] = field(default_factory=dict[str, Waiting])
+    patience: Mapping[str, TimeoutSetting] = field(default_factory=dict[str, Waiting])
     """how long the suite waits for each condition; each has a default"""
     capabilities: Capabilities = field(default_factory=Capabilities)
     """the disruptive actions that are allowed on this cluster"""
@@ -177,7 +177,7 @@ class Inventory(Table):
             object.__setattr__(self, section, Tables(section, getattr(self, section)))
 
     @property
-    def timeouts(self) -> Mapping[str, Patiences]:
+    def timeouts(self) -> Mapping[str, TimeoutSetting]:
         """The `[timeouts]` section; an alias of the `patience` field."""
         return self.patience
 

@@ -44,9 +44,9 @@ from functools import cache, partial
 from typing import Any, cast, get_args
 
 from clusterspec.applications.catalogue import APPLICATIONS
-from clusterspec.applications.support import lacking as application_lacks
+from clusterspec.applications.support import get_unsupported_reason as application_lacks
 from clusterspec.inventory.errors import HAS_NO, LeftOut
-from clusterspec.inventory.grammar import bare, is_list, is_named, is_table, keys, names_at
+from clusterspec.inventory.grammar import is_list, is_named, is_table, keys, names_at, unwrap_type
 from clusterspec.inventory.model import Inventory
 from clusterspec.inventory.reach import PLACES
 from clusterspec.inventory.services import ASSUMED_BACKUPS
@@ -93,7 +93,7 @@ class _Lacks(Exception):
     """A need is unmet for a reason other than an omitted key."""
 
 
-def declared(tags: Iterable[str], row: Mapping[str, str] | None = None) -> tuple[str, ...]:
+def parse_needs(tags: Iterable[str], row: Mapping[str, str] | None = None) -> tuple[str, ...]:
     """Return the needs among these tags, the most informative first. row: the values of an outline's row.
 
     Raises:
@@ -109,7 +109,7 @@ def declared(tags: Iterable[str], row: Mapping[str, str] | None = None) -> tuple
     return tuple(sorted(needs, key=_rank))
 
 
-def lacking(inventory: Inventory, needs: Iterable[str]) -> str:
+def explain_first_unmet(inventory: Inventory, needs: Iterable[str]) -> str:
     """Return the reason for the first unmet need, or "" if the inventory meets them all."""
     explicit_needs = tuple(needs)
     try:
@@ -123,13 +123,15 @@ def lacking(inventory: Inventory, needs: Iterable[str]) -> str:
     return ""
 
 
-def unmet(inventory: Inventory, needs: Iterable[str]) -> tuple[str, ...]:
+def explain_all_unmet(inventory: Inventory, needs: Iterable[str]) -> tuple[str, ...]:
     """Return the reasons for all unmet needs, including implied ones."""
     all_needs = (expanded for need in needs for expanded in (need, *_IMPLIED.get(need, ())))
-    return tuple(dict.fromkeys(reason for need in all_needs if (reason := lacking(inventory, [need]))))
+    return tuple(
+        dict.fromkeys(reason for need in all_needs if (reason := explain_first_unmet(inventory, [need])))
+    )
 
 
-def forbidden(capabilities: Collection[str], required: Iterable[str]) -> str:
+def explain_missing_capability(capabilities: Collection[str], required: Iterable[str]) -> str:
     """Return a message about the first capability that the target lacks, or "" if it has them all."""
     return next(
         (
@@ -141,7 +143,7 @@ def forbidden(capabilities: Collection[str], required: Iterable[str]) -> str:
     )
 
 
-def summed_up(reasons: Iterable[str]) -> list[tuple[str, int]]:
+def count_reasons(reasons: Iterable[str]) -> list[tuple[str, int]]:
     """Count the reasons for unsupported scenarios, merging all omitted keys into one reason."""
     counts = Counter(reasons)
     left_out = [reason for reason, _ in counts.most_common() if reason.startswith(HAS_NO)]
@@ -198,7 +200,7 @@ def _validate_key_path(need: str, place: tuple[str, ...]) -> None:
             raise UnknownNeed(
                 f"the tag @{TAG}{need} is not known; {suggestion or choices or f'{parent} has no such key'}"
             )
-        hint = keys(bare(hint))[name].hint if is_table(hint) else get_args(bare(hint))[1]
+        hint = keys(unwrap_type(hint))[name].hint if is_table(hint) else get_args(unwrap_type(hint))[1]
 
 
 def _require_key(place: tuple[str, ...], inventory: Inventory) -> None:
@@ -209,9 +211,9 @@ def _require_key(place: tuple[str, ...], inventory: Inventory) -> None:
         if hint is Any:
             value = cast("Any", value).get(name) if isinstance(value, dict) else None
         elif is_named(hint):
-            value, hint = value.get(name), get_args(bare(hint))[1]
+            value, hint = value.get(name), get_args(unwrap_type(hint))[1]
         else:
-            value, hint = getattr(value, name), keys(bare(hint))[name].hint
+            value, hint = getattr(value, name), keys(unwrap_type(hint))[name].hint
         if value is False:
             raise _Lacks(_DISABLED_REASONS.get(path, f"{path} is false in the inventory"))
         if _is_empty(value, hint) and not (is_named(hint) and place[depth:]):
@@ -220,7 +222,7 @@ def _require_key(place: tuple[str, ...], inventory: Inventory) -> None:
 
 def _is_empty(value: Any, hint: Any) -> bool:
     if value is not None and is_table(hint):
-        return all(getattr(value, name) is None for name in keys(bare(hint)))
+        return all(getattr(value, name) is None for name in keys(unwrap_type(hint)))
     return value in (None, (), {})
 
 
@@ -229,7 +231,7 @@ def _format_key(place: tuple[str, ...], hint: Any) -> str:
     path = ".".join(place)
     if is_table(hint) or is_named(hint):
         return f"[{path}]"
-    if is_list(hint) and is_table(get_args(bare(hint))[0]):
+    if is_list(hint) and is_table(get_args(unwrap_type(hint))[0]):
         return f"[[{path}]]"
     return f"{place[-1]} in [{'.'.join(place[:-1])}]" if place[2:] else path
 
@@ -264,8 +266,10 @@ def _require_git_login(inventory: Inventory) -> None:
 
 def _require_test_account(inventory: Inventory) -> None:
     """Require a test account, or identity provider credentials that can create one."""
-    absent = lacking(inventory, ["identity", "acme", "credentials.identity-admin", "relying_parties"])
-    if absent and lacking(inventory, ["sign_in.account"]):
+    absent = explain_first_unmet(
+        inventory, ["identity", "acme", "credentials.identity-admin", "relying_parties"]
+    )
+    if absent and explain_first_unmet(inventory, ["sign_in.account"]):
         raise LeftOut(f"sign_in.account (nor {absent.removeprefix(HAS_NO)} to create a user)")
 
 
@@ -357,7 +361,7 @@ def _require_program(name: str, inventory: Inventory) -> None:
 
 
 def _has_private_roots(inventory: Inventory) -> bool:
-    return not lacking(inventory, ["acme"]) and inventory.public_roots is not None
+    return not explain_first_unmet(inventory, ["acme"]) and inventory.public_roots is not None
 
 
 def _require_reachable(name: str, inventory: Inventory) -> None:
@@ -372,8 +376,8 @@ def _require_udp(place: str, inventory: Inventory) -> None:
         raise _Lacks(f"{_VANTAGE_LABELS[place]} can send DNS queries over TCP only")
 
 
-def _without(section: str, inventory: Inventory) -> None:
-    if not lacking(inventory, [section]):
+def _require_absent(section: str, inventory: Inventory) -> None:
+    if not explain_first_unmet(inventory, [section]):
         raise _Lacks(f"the inventory has [{section}], so it is not planned but built")
 
 
@@ -387,7 +391,7 @@ WITH_VALUE: Mapping[str, WithValue] = {
     "etcd-members": WithValue(lambda number, inventory: inventory.controlplanes.exactly(int(number))),
     "product": WithValue(_require_product, _PRODUCTS),
     "udp": WithValue(_require_udp, tuple(_VANTAGE_LABELS)),
-    "without": WithValue(_without, ("traces",)),
+    "without": WithValue(_require_absent, ("traces",)),
     "pod-nodes": WithValue(lambda least, inventory: inventory.pod_nodes[int(least) - 1]),
     "reach": WithValue(_require_reachable, PLACES),
     PROGRAM: WithValue(

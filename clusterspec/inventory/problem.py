@@ -8,7 +8,7 @@ from collections.abc import Generator
 from clusterspec.state.formats import Newer, Unreadable
 
 
-class Problem(Exception):
+class UserError(Exception):
     """An error that the user can correct; it is printed without a traceback.
 
     ``says`` states what is wrong; ``change`` states how to correct it. Neither contains a secret.
@@ -23,7 +23,7 @@ class Problem(Exception):
         return f"{self.says}\n  to do: {self.change}" if self.change else self.says
 
 
-class Refusal(Problem):
+class Refusal(UserError):
     """A deliberate refusal to act: missing consent, the wrong cluster, or another run in progress."""
 
 
@@ -33,6 +33,6 @@ def refusing_unreadable() -> Generator[None]:
     try:
         yield
     except Newer as error:
-        raise Problem(str(error), "use the release that wrote it, or a later one") from None
+        raise UserError(str(error), "use the release that wrote it, or a later one") from None
     except Unreadable as error:
-        raise Problem(str(error), "correct or restore it") from None
+        raise UserError(str(error), "correct or restore it") from None

@@ -14,27 +14,27 @@ from pydantic import ValidationError
 from pydantic_core import ErrorDetails
 
 from clusterspec.inventory import misplaced
-from clusterspec.inventory.errors import looks_secret, shown
+from clusterspec.inventory.errors import format_value, looks_secret
 from clusterspec.inventory.grammar import (
     REQUIRED,
     Place,
     adapter,
-    bare,
     describe,
+    find_enclosing_item,
     hint_at,
     is_list,
     is_named,
     is_table,
-    item,
     keys,
     names_at,
+    unwrap_type,
 )
 from clusterspec.inventory.kinds import Origin
 from clusterspec.inventory.mistake import Mistake
 from clusterspec.inventory.model import Inventory
 
 _REFERENCE = "a reference in [credentials]: file, environment, kubernetes_secret or command"
-MOST = 100
+MAX_ERRORS = 100
 """The maximum number of errors to report."""
 UNKNOWN_KEY = "an unknown key"
 _UNKNOWN = "unexpected_keyword_argument"
@@ -54,17 +54,17 @@ def read(document: Mapping[str, Any], origin: Origin) -> tuple[dict[str, Any], l
         return {name: getattr(inventory, name) for name in keys(Inventory)}, [
             *_find_duplicate_names(document)
         ]
-    if len(details) > MOST:
+    if len(details) > MAX_ERRORS:
         # Explaining them all would take minutes, and the cross-section checks would only add more.
-        return {}, _explain_errors(document, details[: MOST + 1])[1]
+        return {}, _explain_errors(document, details[: MAX_ERRORS + 1])[1]
     invalid_paths, mistakes = _explain_errors(document, details)
-    return _read_sections(_without(document, invalid_paths), origin), [
+    return _read_sections(_remove_paths(document, invalid_paths), origin), [
         *mistakes,
         *_find_duplicate_names(document),
     ]
 
 
-def slips(document: Mapping[str, Any], origin: Origin) -> list[Mistake]:
+def find_key_errors(document: Mapping[str, Any], origin: Origin) -> list[Mistake]:
     """Return only the errors of keys that are misspelt or misplaced; values may be wrong or missing."""
     try:
         adapter(Inventory).validate_python(document, context=origin)
@@ -74,7 +74,7 @@ def slips(document: Mapping[str, Any], origin: Origin) -> list[Mistake]:
             for detail in error.errors(include_url=False)
             if detail["type"] in {_UNKNOWN, *_NO_TABLE} or detail["loc"][-1] == _NAME
         ]
-        return _explain_errors(document, details[: MOST + 1])[1]
+        return _explain_errors(document, details[: MAX_ERRORS + 1])[1]
     return []
 
 
@@ -104,15 +104,18 @@ def _explain_errors(
         if any(place[: len(prefix)] == prefix for prefix in reported_paths):
             continue
         if detail["type"] != _UNKNOWN and detail["loc"] == place:
-            invalid_paths.add(item(place))
+            invalid_paths.add(find_enclosing_item(place))
             mistakes.append(_explain_invalid_value(document, detail))
             continue
         name, allowed = str(place[-1]), names_at(place[:-1])
-        hint = misplaced.elsewhere(place, _get_value(document, place))
-        suggestions = [] if hint else misplaced.near(place)
+        hint = misplaced.suggest_other_table(place, _get_value(document, place))
+        suggestions = [] if hint else misplaced.suggest_similar_key(place)
         is_secret = looks_secret(name) and isinstance(_get_value(document, place), str)
         # A key that resembles no other does not invalidate the rest of its table.
-        invalid_paths |= {place, *([item(place[:-1])] if place[1:] and (is_secret or suggestions) else [])}
+        invalid_paths |= {
+            place,
+            *([find_enclosing_item(place[:-1])] if place[1:] and (is_secret or suggestions) else []),
+        }
         reported_paths |= {
             place,
             *(
@@ -142,11 +145,13 @@ def _explain_invalid_value(document: Mapping[str, Any], detail: ErrorDetails) ->
             key, "a string (not shown, as it may hold a secret)", "a list of the command's arguments"
         )
     if is_list(hint):
-        tables = is_table(get_args(bare(hint))[0])
-        return Mistake(key, shown(key, raw), f"tables, each under [[{key}]]" if tables else "a list")
+        tables = is_table(get_args(unwrap_type(hint))[0])
+        return Mistake(key, format_value(key, raw), f"tables, each under [[{key}]]" if tables else "a list")
     if is_named(hint):
-        return Mistake(key, shown(key, raw), f"a table, under [{key}]")
-    return Mistake(key, context.get("found") or shown(key, raw), context.get("allowed") or describe(hint))
+        return Mistake(key, format_value(key, raw), f"a table, under [{key}]")
+    return Mistake(
+        key, context.get("found") or format_value(key, raw), context.get("allowed") or describe(hint)
+    )
 
 
 def _report_literal_secret(key: str) -> Mistake:
@@ -156,13 +161,13 @@ def _report_literal_secret(key: str) -> Mistake:
 def _find_duplicate_names(document: Mapping[str, Any]) -> Iterator[Mistake]:
     for section in ("nodes", "pools"):
         first_indexes: dict[str, int] = {}
-        for index, name in enumerate(_names(document.get(section))):
+        for index, name in enumerate(_list_table_names(document.get(section))):
             if name and first_indexes.setdefault(name, index) != index:
                 first = f"{section}[{first_indexes[name]}]"
                 yield Mistake(f"{section}[{index}].name", f'"{name}", which {first} has too', "a unique name")
 
 
-def _names(tables: object) -> list[str]:
+def _list_table_names(tables: object) -> list[str]:
     """The names of the tables of a list; "" for a table without a name."""
     return (
         [_get_table_name(table) for table in cast("list[object]", tables)] if isinstance(tables, list) else []
@@ -186,25 +191,25 @@ def _format_key(document: Mapping[str, Any], place: Place) -> str:
     key = ""
     for depth, step in enumerate(place):
         if isinstance(step, int):
-            names = _names(_get_value(document, place[:depth]))
+            names = _list_table_names(_get_value(document, place[:depth]))
             key += f"[{names[step] if names[step] and names.count(names[step]) == 1 else step}]"
         else:
             key += f".{step}" if key else step
     return key
 
 
-def _without(value: Any, invalid_paths: set[Place], place: Place = ()) -> Any:
+def _remove_paths(value: Any, invalid_paths: set[Place], place: Place = ()) -> Any:
     if isinstance(value, dict):
         tables = cast("dict[str, Any]", value).items()
         return {
-            name: _without(child, invalid_paths, (*place, name))
+            name: _remove_paths(child, invalid_paths, (*place, name))
             for name, child in tables
             if (*place, name) not in invalid_paths
         }
     if isinstance(value, list):
         items = enumerate(cast("list[Any]", value))
         return [
-            _without(child, invalid_paths, (*place, index))
+            _remove_paths(child, invalid_paths, (*place, index))
             for index, child in items
             if (*place, index) not in invalid_paths
         ]

@@ -123,7 +123,7 @@ class Rebuild(Table):
 
     def format_command(self, command: Sequence[str]) -> str:
         """Format a command for a message, redacting its arguments if `destroy` is set."""
-        return commands.shown(command, self.root) if self.destroy else shlex.join(command)
+        return commands.redact_command(command, self.root) if self.destroy else shlex.join(command)
 
     @property
     def ephemeral(self) -> tuple[RebuildLayer, ...]:

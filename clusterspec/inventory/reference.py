@@ -21,12 +21,12 @@ from clusterspec.inventory.grammar import (
     REQUIRED,
     Key,
     adapter,
-    bare,
     describe,
     is_list,
     is_named,
     is_table,
     keys,
+    unwrap_type,
 )
 from clusterspec.inventory.model import Inventory
 from clusterspec.inventory.spellings import FIELD, TIMEOUTS
@@ -35,7 +35,7 @@ FOLDER = paths.INVENTORIES
 _BLOCK = re.compile(r"(<!-- keys of (\w+), by `make reference` -->\n).*?(<!-- end -->)", re.DOTALL)
 
 
-def generated() -> dict[Path, str]:
+def generate_files() -> dict[Path, str]:
     """Every generated file and its content.
 
     Raises:
@@ -45,7 +45,7 @@ def generated() -> dict[Path, str]:
     readme = FOLDER / "README.md"
     tables_by_name = {table.__name__: table for table in tables()}
     text = _BLOCK.sub(
-        lambda block: f"{block[1]}{rows(tables_by_name[block[2]])}\n{block[3]}",
+        lambda block: f"{block[1]}{format_rows(tables_by_name[block[2]])}\n{block[3]}",
         readme.read_text(encoding="utf-8"),
     )
     return {
@@ -56,7 +56,7 @@ def generated() -> dict[Path, str]:
 
 def tables(hint: Any = Inventory) -> Iterator[type[Any]]:
     """Yield the classes of all tables, starting with the root."""
-    kind = bare(hint)
+    kind = unwrap_type(hint)
     if is_table(kind):
         yield kind
         for key in keys(kind).values():
@@ -65,9 +65,9 @@ def tables(hint: Any = Inventory) -> Iterator[type[Any]]:
         yield from tables(get_args(kind)[-is_named(kind)])
 
 
-def rows(table: type[Any]) -> str:
+def format_rows(table: type[Any]) -> str:
     """The keys of a table as Markdown rows."""
-    descriptions = explained(table)
+    descriptions = read_field_docs(table)
     lines = ["| key | | allowed | meaning |", "|---|---|---|---|"]
     for name, key in keys(table).items():
         toml_name = TIMEOUTS if (table, name) == (Inventory, FIELD) else name
@@ -80,7 +80,7 @@ def rows(table: type[Any]) -> str:
 
 
 @functools.cache
-def explained(table: type[Any]) -> Mapping[str, str]:
+def read_field_docs(table: type[Any]) -> Mapping[str, str]:
     """Return the docstring of each field. Raises KeyError if a field has none."""
     (body,) = ast.parse(inspect.getsource(table)).body
     docstrings: dict[str, str] = {}
@@ -120,7 +120,7 @@ def schema() -> dict[str, Any]:
                 else ""
             )
             allowed = "" if is_table(key.hint) or is_named(key.hint) else f" Allowed: {describe(key.hint)}."
-            description = f"{explained(table)[name]}.{allowed}{default}"
+            description = f"{read_field_docs(table)[name]}.{allowed}{default}"
             table_schema["properties"][name].pop("title", None)
             table_schema["properties"][name]["description"] = description
     json_schema["properties"][TIMEOUTS] = json_schema["properties"][FIELD]
@@ -131,7 +131,7 @@ def schema() -> dict[str, Any]:
 
 def main() -> None:
     """Write the generated files."""
-    for path, text in generated().items():
+    for path, text in generate_files().items():
         path.write_text(text, encoding="utf-8")
         sys.stdout.write(f"{path.relative_to(FOLDER.parent)}\n")
 

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any, cast
 
 from clusterspec import paths, userfiles
-from clusterspec.inventory.errors import shown
+from clusterspec.inventory.errors import format_value
 from clusterspec.inventory.mistake import Mistake
 from clusterspec.reports.model import Product, Roadmap, RoadmapLine, Roles
 from clusterspec.state.formats import KEY, Format, Unreadable
@@ -16,7 +16,7 @@ from clusterspec.state.formats import KEY, Format, Unreadable
 FORMAT = Format("roadmap")
 SHIPPED = "platform"
 """The name of the roadmap that comes with the specification."""
-MOST_LINES = 1000
+MAX_LINES = 1000
 _SHIPPED_FILE = paths.FEATURES / "roadmap.toml"
 _ALLOWED = "a roadmap: see docs/roadmap.md"
 _TEXT = "a string that is not empty"
@@ -77,8 +77,8 @@ def read(named: str | Path) -> Roadmap:
         for section in document["sections"]
         for line in section["lines"]
     )
-    if len(lines) > MOST_LINES:
-        raise Invalid(file, [Mistake("", f"{len(lines)} lines", f"at most {MOST_LINES}")])
+    if len(lines) > MAX_LINES:
+        raise Invalid(file, [Mistake("", f"{len(lines)} lines", f"at most {MAX_LINES}")])
     return Roadmap(document.get("title", "Roadmap"), lines, beyond=tuple(document.get("beyond", ())))
 
 
@@ -210,4 +210,4 @@ def _as_tables(value: object) -> list[dict[str, Any]]:
 
 
 def _describe_value(value: object) -> str:
-    return "nothing" if value is None else shown("", value)
+    return "nothing" if value is None else format_value("", value)

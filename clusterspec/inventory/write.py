@@ -26,7 +26,7 @@ def write(inventory: Inventory) -> str:
     return tomli_w.dumps(adapter(Inventory).dump_python(inventory, mode="json", exclude_none=True))
 
 
-def flattened(inventory: Inventory) -> dict[str, str]:
+def flatten_inventory(inventory: Inventory) -> dict[str, str]:
     """Flatten the inventory to strings by dotted key, such as ``nodes.worker0.address``, for comparison."""
     values = adapter(Inventory).dump_python(inventory, mode="json", exclude_none=True)
     values_by_key = dict(_flatten(values))

@@ -101,7 +101,7 @@ def hosts(item: JsonObject) -> list[str]:
     ]
 
 
-def published(item: JsonObject) -> list[str]:
+def list_status_addresses(item: JsonObject) -> list[str]:
     """Return the addresses in the status of a Service, an Ingress or a Gateway."""
     status = table(item, "status")
     entries = (*tables(table(status, "loadBalancer").get("ingress")), *tables(status.get("addresses")))

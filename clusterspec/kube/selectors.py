@@ -32,7 +32,7 @@ def meets(requirement: JsonObject, labels: Mapping[str, str]) -> bool:
     return holds == (operator in {"In", "Exists"})
 
 
-def of_request(labels: str, fields: str) -> Callable[[JsonObject], bool] | None:
+def compile_query(labels: str, fields: str) -> Callable[[JsonObject], bool] | None:
     """Return a predicate for `labelSelector` and `fieldSelector`; None beyond =, != and existence tests."""
     by_label, by_field = _parse_selector(labels), _parse_selector(fields)
     if by_label is None or by_field is None:

@@ -12,9 +12,9 @@ from pathlib import Path
 
 from clusterspec import paths
 from clusterspec.inventory import Inventory, load
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.nightly import command, own_pins
-from clusterspec.nightly.order import Order, with_fixed_context
+from clusterspec.nightly.order import NightlyConfig, with_fixed_context
 from clusterspec.nightly.outcome import Outcome
 from clusterspec.nightly.profiles import PROFILES
 from clusterspec.provisioning.credentials import refuse_outside_its_lab
@@ -33,17 +33,17 @@ def main(
     provide: Callable[[Inventory, Options], Provider] = provider_for,
 ) -> int:
     """Run one command; return its exit status. root: the checkout whose specification runs."""
-    args = _arguments(root, arguments)
-    command.prepare()
+    args = _parse_arguments(root, arguments)
+    command.prepare_process()
     try:
         original_inventory = load(args.inventory)
         inventory = with_fixed_context(original_inventory)
         refuse_outside_its_lab(inventory)
         provider = provide(inventory, Options())
-    except Problem as problem:
+    except UserError as problem:
         print(f"error: {problem}", file=sys.stderr)
         return Outcome.UNKNOWN
-    config = Order(
+    config = NightlyConfig(
         inventory=inventory,
         file=args.inventory.absolute(),
         tier=args.tier,
@@ -55,25 +55,27 @@ def main(
         implicit_context=not original_inventory.names_cluster,
     )
     if not args.test_channels:
-        ignoring.make(config.out)
+        ignoring.create_ignored_folder(config.out)
     with trust_ca(inventory.cluster.ca_file):
         if args.gate:
-            return gate.run(own_pins.used(config, making=False), args.gate).status
+            return gate.run(own_pins.configure_pins(config, making=False), args.gate).status
         return command.run(config, test=args.test_channels, first=args.first_heartbeat).status
 
 
-def _arguments(root: Path, arguments: list[str] | None) -> argparse.Namespace:
+def _parse_arguments(root: Path, arguments: list[str] | None) -> argparse.Namespace:
     """Parse the command line, and select this process's inventory, shard and run folder by its index."""
-    parser = _parser(root)
+    parser = _build_parser(root)
     args = parser.parse_args(arguments)
     try:
-        args.inventory, args.shard, args.run_dir = command.chosen(args.inventory, args.shard, args.run_dir)
+        args.inventory, args.shard, args.run_dir = command.select_inventory(
+            args.inventory, args.shard, args.run_dir
+        )
     except ValueError as error:
         parser.error(str(error))
     return args
 
 
-def _parser(root: Path) -> argparse.ArgumentParser:
+def _build_parser(root: Path) -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(
         prog="python -m nightly", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
     )
@@ -110,7 +112,7 @@ def _parser(root: Path) -> argparse.ArgumentParser:
     )
     parser.add_argument(
         "--shard",
-        type=command.shard,
+        type=command.parse_shard,
         metavar="I/N@NIGHT",
         help="run shard I of N; shard 0 waits for the others, merges their results and reports them. "
         "NIGHT is any name that is unique to this nightly run",

@@ -18,14 +18,22 @@ from requests.adapters import HTTPAdapter
 from requests.utils import get_environ_proxies, select_proxy
 
 from clusterspec.inventory import Bucket
-from clusterspec.nightly.delivery import AGAIN, SECONDS, NotDelivered, authorities, bounded, tried, unanswered
-from clusterspec.nightly.order import Order
+from clusterspec.nightly.delivery import (
+    ATTEMPT_TIMEOUT,
+    RETRY_POLICY,
+    NotDelivered,
+    convert_network_error,
+    get_ca_bundle,
+    run_with_deadline,
+    try_channel,
+)
+from clusterspec.nightly.order import NightlyConfig
 from clusterspec.reports import history, publish, store
 
 _OTHER_REGION = frozenset({"AuthorizationHeaderMalformed", "PermanentRedirect"})
 
 
-def copied(config: Order, run_id: str) -> Iterator[str]:
+def upload_reports(config: NightlyConfig, run_id: str) -> Iterator[str]:
     """Upload a run's reports under the cluster's name. Yield an error message if that fails."""
     cluster, bucket = config.inventory.cluster.name, config.inventory.nightly.bucket
     if bucket is None:
@@ -39,27 +47,27 @@ def copied(config: Order, run_id: str) -> Iterator[str]:
     objects = {
         f"{cluster}/{prefix}{name}": content for prefix in prefixes for name, content in documents.items()
     }
-    yield from tried("bucket", lambda: _upload_objects(config, bucket, objects))
+    yield from try_channel("bucket", lambda: _upload_objects(config, bucket, objects))
 
 
-def _is_repeat(config: Order, run_id: str) -> bool:
+def _is_repeat(config: NightlyConfig, run_id: str) -> bool:
     """Whether a run repeats the same day's previous result. Buckets are never pruned, so repeats add up."""
     target = config.inventory.cluster.name, config.file.stem
-    match history.consult(config.out, lambda index: index.runs(*target, limit=2)):
+    match history.query_index(config.out, lambda index: index.runs(*target, limit=2)):
         case [last, before] if last.id == run_id and store.day(before.id) == store.day(run_id):
             return (last.verdicts, last.findings) == (before.verdicts, before.findings)
         case _:
             return False
 
 
-def test(config: Order, bucket: Bucket) -> None:
+def test(config: NightlyConfig, bucket: Bucket) -> None:
     """Upload a test object. Raises ``NotDelivered`` or ``Problem``."""
     _upload_objects(
         config, bucket, {f"{config.inventory.cluster.name}/test.txt": b"A test of clusterspec.\n"}
     )
 
 
-def _upload_objects(config: Order, bucket: Bucket, objects: Mapping[str, bytes]) -> None:
+def _upload_objects(config: NightlyConfig, bucket: Bucket, objects: Mapping[str, bytes]) -> None:
     address = urlsplit(bucket.url)
     if address.path.strip("/") not in {"", bucket.name}:
         raise NotDelivered("nightly.bucket.url has a path, which the address of an S3 server cannot have")
@@ -69,15 +77,15 @@ def _upload_objects(config: Order, bucket: Bucket, objects: Mapping[str, bytes])
             address.netloc, *keys, secure=address.scheme == "https", region=bucket.region, http_client=pool
         )
         for name, content in objects.items():
-            bounded(partial(_put_object, client, bucket, name, content))
+            run_with_deadline(partial(_put_object, client, bucket, name, content))
 
 
 def _create_pool(url: str) -> urllib3.PoolManager:
     """Create a connection pool with the same CA bundle, proxy and retries as the other channels."""
-    ca_bundle = authorities()
+    ca_bundle = get_ca_bundle()
     settings: dict[str, Any] = {
-        "timeout": SECONDS,
-        "retries": AGAIN,
+        "timeout": ATTEMPT_TIMEOUT,
+        "retries": RETRY_POLICY,
         "ca_cert_dir" if Path(ca_bundle).is_dir() else "ca_certs": ca_bundle,
     }
     if proxy := select_proxy(url, get_environ_proxies(url)):
@@ -101,7 +109,7 @@ def _put_object(client: Minio, bucket: Bucket, name: str, content: bytes) -> Non
     except (MinioException, ParseError):
         raise NotDelivered("the server returned an error that is not in S3 format") from None
     except urllib3.exceptions.HTTPError as error:
-        raise unanswered(error) from None
+        raise convert_network_error(error) from None
     except ValueError:
         raise NotDelivered(f"S3 permits no bucket with the name {bucket.name!r}, or no such key") from None
     if not stored.etag:

@@ -11,12 +11,12 @@ from pathlib import Path
 
 from clusterspec.inventory import Issues
 from clusterspec.nightly import bucket, heartbeat, issues, memory, metrics, news, notifications, session
-from clusterspec.nightly.delivery import tried
-from clusterspec.nightly.memory import Memory
-from clusterspec.nightly.order import Order
-from clusterspec.nightly.outcome import Night, Outcome
+from clusterspec.nightly.delivery import try_channel
+from clusterspec.nightly.memory import NightlyState
+from clusterspec.nightly.order import NightlyConfig
+from clusterspec.nightly.outcome import NightlyRun, Outcome
 from clusterspec.provisioning.secret import Secret
-from clusterspec.reports.findings import Compared, Seen
+from clusterspec.reports.findings import FindingComparison, RunFinding
 
 WORKS = "works"
 _CHANNELS = ("notifications", "issues", "heartbeat")
@@ -31,58 +31,61 @@ class _Reporter:
     ``unread`` holds the errors from reading the state file. If there are any, the file must not be overwritten.
     """
 
-    order: Order
-    known: Memory
+    order: NightlyConfig
+    known: NightlyState
     unread: tuple[str, ...] = ()
 
     @classmethod
-    def load(cls, config: Order) -> _Reporter:
-        states = [Memory()]
-        unread = tuple(tried("memory", lambda: states.append(memory.read(config.memory))))
+    def load(cls, config: NightlyConfig) -> _Reporter:
+        states = [NightlyState()]
+        unread = tuple(try_channel("memory", lambda: states.append(memory.read(config.memory))))
         channels = [name for name in _CHANNELS if getattr(config.inventory.nightly, name)]
         return cls(config, states[-1].keep_channels(channels), unread)
 
-    def save_state(self, nightly_run: Night | None, due: float = 0.0) -> Iterator[str]:
+    def save_state(self, nightly_run: NightlyRun | None, due: float = 0.0) -> Iterator[str]:
         """Write the metrics and the state file, and yield any errors. ``due`` is the running run's deadline."""
         config, settings = self.order, self.order.inventory.nightly
         if folder := settings.metrics:
             destination = (folder, config.inventory.cluster.name, config.tier)
-            yield from tried(
+            yield from try_channel(
                 "metrics", lambda: metrics.write(*destination, self.known, settings.budgets, nightly_run, due)
             )
-        yield from self.unread or tried("memory", lambda: memory.write(config.memory, self.known))
+        yield from self.unread or try_channel("memory", lambda: memory.write(config.memory, self.known))
 
-    def deliver(self, channel: str, nightly_run: Night, send: Callable[[], object]) -> list[str]:
+    def deliver(self, channel: str, nightly_run: NightlyRun, send: Callable[[], object]) -> list[str]:
         """Send through a channel, record the delivery in the state, and return any errors."""
-        problems = [*tried(channel, send)]
+        problems = [*try_channel(channel, send)]
         state = self.known
         self.known = (
             state.with_failure(channel) if problems else state.with_delivery(channel, nightly_run.finished)
         )
         return problems
 
-    def notify(self, name: str, nightly_run: Night) -> None:
+    def notify(self, name: str, nightly_run: NightlyRun) -> None:
         """Notify each address that has not yet received this outcome, these findings or the pins reminder.
 
         Raises ``NotDelivered`` or ``Problem``.
         """
-        addresses, outcome = notifications.listed(self.order.read_credential(name)), nightly_run.outcome.word
+        addresses, outcome = (
+            notifications.parse_addresses(self.order.read_credential(name)),
+            nightly_run.outcome.word,
+        )
         last_outcomes = {
             address.fingerprint: self.known.get_last_outcome(address.fingerprint) for address in addresses
         }
         changes = {recipient: self._compare_findings(recipient, nightly_run) for recipient in last_outcomes}
-        due: dict[Compared[Seen], list[Secret]] = {}
+        due: dict[FindingComparison[RunFinding], list[Secret]] = {}
         for address in addresses:
             findings = changes[address.fingerprint]
             if last_outcomes[address.fingerprint] != outcome:
-                due.setdefault(Compared[Seen](), []).append(address)
+                due.setdefault(FindingComparison[RunFinding](), []).append(address)
             elif findings.new or findings.mended:
                 due.setdefault(findings, []).append(address)
             elif nightly_run.to_pin and nightly_run.to_pin != self.known.to_pin:
-                due.setdefault(Compared[Seen](), []).append(address)
+                due.setdefault(FindingComparison[RunFinding](), []).append(address)
         failed: dict[Secret, str] = {}
         for findings, recipients in due.items():
-            failed |= notifications.announce(recipients, news.told(nightly_run, findings))
+            failed |= notifications.announce(recipients, news.prepend_changes(nightly_run, findings))
         undelivered = {address.fingerprint for address in failed}
         kept_findings = {
             recipient: findings
@@ -104,30 +107,30 @@ class _Reporter:
                 if recipient not in undelivered
             },
         )
-        notifications.raise_for(failed)
+        notifications.raise_for_failures(failed)
 
-    def update_issue(self, tracker: Issues, nightly_run: Night) -> None:
+    def update_issue(self, tracker: Issues, nightly_run: NightlyRun) -> None:
         """Open, comment on or close the issue. Raises ``NotDelivered`` or ``Problem``."""
         changes = self._compare_findings(_ISSUE, nightly_run)
-        comment = news.told(nightly_run, changes) if changes.new or changes.mended else None
+        comment = news.prepend_changes(nightly_run, changes) if changes.new or changes.mended else None
         issues.update(tracker, self.order.read_credential(tracker.credential), nightly_run, comment)
         if nightly_run.outcome in {Outcome.RED, Outcome.GREEN}:
             self.known = replace(
                 self.known, findings={**self.known.findings, _ISSUE: news.still_open(changes)}
             )
 
-    def _compare_findings(self, recipient: str, nightly_run: Night) -> Compared[Seen]:
+    def _compare_findings(self, recipient: str, nightly_run: NightlyRun) -> FindingComparison[RunFinding]:
         """Compare the findings with those that a recipient already received.
 
         State files from earlier releases list no findings, so their recipients are assumed to know the current ones.
         """
-        return news.since(self.known.findings.get(recipient, nightly_run.findings), nightly_run)
+        return news.compare_with_known(self.known.findings.get(recipient, nightly_run.findings), nightly_run)
 
 
-def begin(config: Order, started: float | None = None) -> Iterator[str]:
+def report_start(config: NightlyConfig, started: float | None = None) -> Iterator[str]:
     """Report that a nightly run has started. Yield an error message for each channel that fails.
 
-    ``started`` is the Unix start time, by default now. It must equal `Night.started`, because Healthchecks matches
+    ``started`` is the Unix start time, by default now. It must equal `NightlyRun.started`, because Healthchecks matches
     the end of a run to its start.
     """
     reporter, settings = _Reporter.load(config), config.inventory.nightly
@@ -135,12 +138,13 @@ def begin(config: Order, started: float | None = None) -> Iterator[str]:
     reporter.known = reporter.known.with_start(now)
     yield from reporter.save_state(None, now + settings.deadline + session.GRACE)
     if monitor := settings.heartbeat:
-        yield from tried(
-            "heartbeat", lambda: heartbeat.begin(monitor, config.read_credential(monitor.credential), now)
+        yield from try_channel(
+            "heartbeat",
+            lambda: heartbeat.report_start(monitor, config.read_credential(monitor.credential), now),
         )
 
 
-def end(config: Order, nightly_run: Night) -> Iterator[str]:
+def report_outcome(config: NightlyConfig, nightly_run: NightlyRun) -> Iterator[str]:
     """Report the outcome of a nightly run. Yield an error message for each channel that fails.
 
     A run in a maintenance window is only recorded, and its heartbeat repeats the previous state.
@@ -164,13 +168,13 @@ def end(config: Order, nightly_run: Night) -> Iterator[str]:
         is_success = (
             not (previous_state.alarmed or channel_errors)
             if nightly_run.maintenance
-            else heartbeat.is_well(nightly_run, channel_errors)
+            else heartbeat.is_successful(nightly_run, channel_errors)
         )
         reporter.known = replace(reporter.known, alarmed=not is_success)
         problems += reporter.deliver(
             "heartbeat",
             nightly_run,
-            lambda: heartbeat.end(
+            lambda: heartbeat.report_outcome(
                 monitor,
                 config.read_credential(monitor.credential),
                 nightly_run,
@@ -181,7 +185,7 @@ def end(config: Order, nightly_run: Night) -> Iterator[str]:
     yield from dict.fromkeys([*problems, *reporter.save_state(nightly_run)])
 
 
-def test(config: Order) -> Mapping[str, str]:
+def test(config: NightlyConfig) -> Mapping[str, str]:
     """Send a test message through every channel, and return each channel's result."""
     results = _test_channels(config)
     if monitor := config.inventory.nightly.heartbeat:
@@ -195,7 +199,7 @@ def test(config: Order) -> Mapping[str, str]:
     return results
 
 
-def first_heartbeat(config: Order) -> Mapping[str, str]:
+def send_first_heartbeat(config: NightlyConfig) -> Mapping[str, str]:
     """Test every channel and, if all work, start the timers of the heartbeat monitor and the alerts.
 
     Return each channel's result. An alarm raised by an earlier run is not cleared.
@@ -230,7 +234,7 @@ def first_heartbeat(config: Order) -> Mapping[str, str]:
     return results
 
 
-def _test_channels(config: Order) -> dict[str, str]:
+def _test_channels(config: NightlyConfig) -> dict[str, str]:
     settings, tests = config.inventory.nightly, dict[str, Callable[[], object]]()
     if name := settings.notifications:
         title = f"Test message from the nightly runs of {config.inventory.cluster.name}"
@@ -245,7 +249,7 @@ def _test_channels(config: Order) -> dict[str, str]:
 
 
 def _try_channel(channel: str, send: Callable[[], object]) -> str:
-    return next(tried(channel, send), WORKS)
+    return next(try_channel(channel, send), WORKS)
 
 
 def _check_writable(folder: Path) -> None:

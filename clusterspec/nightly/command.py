@@ -16,11 +16,11 @@ from pathlib import Path
 from types import FrameType
 
 from clusterspec import text, userfiles
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.nightly import channels, night, own_pins, shards
-from clusterspec.nightly.order import Order, Refused, Shard
+from clusterspec.nightly.order import NightlyConfig, Refused, Shard
 from clusterspec.nightly.outcome import Outcome
-from clusterspec.runner.options import find_own_tools
+from clusterspec.runner.options import add_tools_to_path
 
 INTERRUPTED = 128 + signal.SIGTERM
 """The exit status of an interrupted shard or upgrade gate, which has no outcome and may be run again."""
@@ -34,7 +34,7 @@ class Result:
     data: Mapping[str, object] = field(default_factory=dict[str, object])
 
 
-def shard(written: str) -> Shard:
+def parse_shard(written: str) -> Shard:
     """Parse a shard in the form I/N@NIGHT. Raises ValueError."""
     match = re.fullmatch(r"(\d{1,4})/(\d{1,4})@([\w-]{1,200})", written)
     if match is None or not int(match[2]):
@@ -42,7 +42,9 @@ def shard(written: str) -> Shard:
     return Shard(int(match[1]), int(match[2]), match[3])
 
 
-def chosen(files: Sequence[Path], index: Shard | None, out: Path) -> tuple[Path, Shard | None, Path]:
+def select_inventory(
+    files: Sequence[Path], index: Shard | None, out: Path
+) -> tuple[Path, Shard | None, Path]:
     """Select this process's inventory, shard and run folder by its shard index. Raises ValueError."""
     file_index, own_shard = 0, index
     if index:
@@ -59,17 +61,17 @@ def chosen(files: Sequence[Path], index: Shard | None, out: Path) -> tuple[Path,
     return files[file_index], own_shard, out / files[file_index].stem if len(files) > 1 else out
 
 
-def prepare() -> None:
+def prepare_process() -> None:
     """Set up signals, credentials and tools for a nightly run, before the inventory is loaded."""
     signal.signal(signal.SIGTERM, _interrupt)
     if files := os.environ.get("KUBECONFIG"):  # pytest runs in another folder
         absolute_paths = (Path(file).expanduser().absolute() for file in files.split(os.pathsep) if file)
         os.environ["KUBECONFIG"] = os.pathsep.join(map(str, absolute_paths))
-    take_credentials()
-    find_own_tools()
+    export_credentials()
+    add_tools_to_path()
 
 
-def take_credentials() -> None:
+def export_credentials() -> None:
     """Export each upper-case file in $CREDENTIALS_DIRECTORY as an environment variable.
 
     A variable whose name ends in CONFIG gets the file's path instead of its content. The directory is either
@@ -89,9 +91,9 @@ def take_credentials() -> None:
             print(f"problem: The credential {name} cannot be read as text.", file=sys.stderr)
 
 
-def run(config: Order, *, test: bool = False, first: bool = False) -> Result:
+def run(config: NightlyConfig, *, test: bool = False, first: bool = False) -> Result:
     """Execute a nightly run or a shard, or only test the channels or send the first heartbeat."""
-    config = own_pins.used(config)
+    config = own_pins.configure_pins(config)
 
     def dispatch() -> Result:
         if test or first:
@@ -101,16 +103,16 @@ def run(config: Order, *, test: bool = False, first: bool = False) -> Result:
         with config.hold_lock():
             return _run_nightly(config)
 
-    return guarded(dispatch)
+    return run_with_error_handling(dispatch)
 
 
-def guarded(work: Callable[[], Result]) -> Result:
+def run_with_error_handling(work: Callable[[], Result]) -> Result:
     """Call ``work``, and convert a refusal, error or interruption into a result with an exit status."""
     try:
         return work()
     except Refused as refused:
         return _report_error("refused", refused, Outcome.REFUSED)
-    except (Problem, OSError) as problem:
+    except (UserError, OSError) as problem:
         return _report_error("error", problem, Outcome.UNKNOWN)
     except KeyboardInterrupt:
         return _report_error("interrupted", "there is no outcome", INTERRUPTED)
@@ -121,18 +123,18 @@ def _report_error(label: str, reason: object, status: int) -> Result:
     return Result(status, {"error": str(reason)})
 
 
-def _run_shard(config: Order, own_shard: Shard) -> Result:
+def _run_shard(config: NightlyConfig, own_shard: Shard) -> Result:
     evaluation = shards.run(config, own_shard)
     print(f"{own_shard} is {evaluation.outcome.word}", *map(text.clean, evaluation.reasons), sep="\n- ")
     return Result(evaluation.outcome, {"outcome": evaluation.outcome.word, "reasons": evaluation.reasons})
 
 
-def _run_nightly(config: Order) -> Result:
+def _run_nightly(config: NightlyConfig) -> Result:
     started = time.time()
-    problems = _print_problems(channels.begin(config, started))
+    problems = _print_problems(channels.report_start(config, started))
     nightly_run = night.run(config, started)
     print(text.clean(nightly_run.text), flush=True)
-    problems += _print_problems(channels.end(config, nightly_run))
+    problems += _print_problems(channels.report_outcome(config, nightly_run))
     run_data = {
         run_field.name: getattr(nightly_run, run_field.name)
         for run_field in dataclasses.fields(nightly_run)
@@ -154,11 +156,11 @@ def _print_problems(report: Iterable[str]) -> list[str]:
     return problems
 
 
-def _send_first_heartbeat(config: Order) -> Result:
+def _send_first_heartbeat(config: NightlyConfig) -> Result:
     if connection_errors := config.admit():
         return _report_error("error", connection_errors[0], Outcome.UNKNOWN)
     config.out.mkdir(parents=True, exist_ok=True)
-    return _report_channels(channels.first_heartbeat(config))
+    return _report_channels(channels.send_first_heartbeat(config))
 
 
 def _report_channels(results: Mapping[str, str]) -> Result:

@@ -15,23 +15,23 @@ import requests
 import urllib3
 from urllib3.util import Retry
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.probes.pki.authorities import extend_bundle, trusted
 from clusterspec.probes.waiting import SYSTEM
 
 T = TypeVar("T")
 
-SECONDS = 10.0
+ATTEMPT_TIMEOUT = 10.0
 """The socket timeout of one attempt, in seconds."""
 DEADLINE = 60.0
 """The maximum time for a request with all its attempts."""
-PASSING = frozenset({408, 429, 500, 502, 503, 504})
+RETRYABLE_STATUSES = frozenset({408, 429, 500, 502, 503, 504})
 """The statuses after which another attempt may succeed."""
-AGAIN = Retry(
+RETRY_POLICY = Retry(
     total=3,
     redirect=False,
     backoff_factor=1.0,
-    status_forcelist=PASSING,
+    status_forcelist=RETRYABLE_STATUSES,
     allowed_methods=None,
     raise_on_status=False,
 )
@@ -58,13 +58,13 @@ class Rejected(NotDelivered):
         self.status, self.body = status, body
 
 
-def tried(channel: str, send: Callable[[], object]) -> Iterator[str]:
+def try_channel(channel: str, send: Callable[[], object]) -> Iterator[str]:
     """Call ``send``, and yield an error message if the channel fails."""
     try:
         send()
     except NotDelivered as failure:
         yield f"The {channel} failed: {failure}."
-    except Problem as problem:
+    except UserError as problem:
         yield f"The {channel} failed: {problem.says}."
     except OSError as error:
         yield f"The {channel} could not be written: {error.strerror or type(error).__name__}."
@@ -72,7 +72,7 @@ def tried(channel: str, send: Callable[[], object]) -> Iterator[str]:
         yield f"The {channel} failed: {type(error).__name__}."
 
 
-def bounded(action: Callable[[], T]) -> T:
+def run_with_deadline(action: Callable[[], T]) -> T:
     """Return the result of an action, or raise ``NotDelivered`` after ``DEADLINE``.
 
     Socket timeouts do not limit a DNS lookup or a slowly trickling response.
@@ -91,9 +91,9 @@ def bounded(action: Callable[[], T]) -> T:
     return result.result()
 
 
-def retried(attempt: Callable[[], T]) -> T:
+def run_with_retries(attempt: Callable[[], T]) -> T:
     """Return the result of the first attempt that is not ``Busy``, within ``DEADLINE``. Raises ``NotDelivered``."""
-    policy, deadline = Retry.from_int(AGAIN), SYSTEM.now() + DEADLINE
+    policy, deadline = Retry.from_int(RETRY_POLICY), SYSTEM.now() + DEADLINE
 
     def run_attempts() -> T:
         for number in range(policy.total or 0):
@@ -106,16 +106,16 @@ def retried(attempt: Callable[[], T]) -> T:
                 SYSTEM.sleep(pause)
         return attempt()
 
-    return bounded(run_attempts)
+    return run_with_deadline(run_attempts)
 
 
-def authorities() -> str:
+def get_ca_bundle() -> str:
     """Return the CA bundle from REQUESTS_CA_BUNDLE or CURL_CA_BUNDLE, or else the default bundle."""
     configured_bundle = os.environ.get("REQUESTS_CA_BUNDLE") or os.environ.get("CURL_CA_BUNDLE")
     return str(extend_bundle(Path(configured_bundle)) if configured_bundle else trusted())
 
 
-def unanswered(error: Exception) -> NotDelivered:
+def convert_network_error(error: Exception) -> NotDelivered:
     """Convert a requests or urllib3 error, whose message contains the URL, into a safe one."""
     if "CERTIFICATE_VERIFY_FAILED" in str(error):
         return NotDelivered(
@@ -134,10 +134,12 @@ def request(
     json: Any = None,
 ) -> requests.Response:
     """Send a request with retries. Use this only for requests that are safe to repeat."""
-    return retried(lambda: once(method, url, headers=headers, query=query, text=text, json=json))
+    return run_with_retries(
+        lambda: request_once(method, url, headers=headers, query=query, text=text, json=json)
+    )
 
 
-def once(
+def request_once(
     method: str,
     url: str,
     *,
@@ -162,8 +164,8 @@ def once(
                 data=None if text is None else text.encode(),
                 json=json,
                 auth=lambda prepared_request: prepared_request,  # stops ~/.netrc from replacing the token
-                timeout=SECONDS,
-                verify=authorities(),
+                timeout=ATTEMPT_TIMEOUT,
+                verify=get_ca_bundle(),
                 stream=True,
             )
             with response:
@@ -171,7 +173,7 @@ def once(
         except (requests.exceptions.InvalidHeader, UnicodeError):
             raise NotDelivered("its credential has a character that HTTP does not permit") from None
         except (requests.RequestException, urllib3.exceptions.HTTPError) as error:
-            raise unanswered(error) from None
+            raise convert_network_error(error) from None
     response.raw = BytesIO(body)
     _check_status(response)
     return response
@@ -183,7 +185,7 @@ def _check_status(response: requests.Response) -> None:
     if response.is_redirect:
         host = urlsplit(urljoin(response.url, response.headers["Location"])).hostname
         raise NotDelivered(f"{message}, a redirect to {host}: write the final address into the inventory")
-    if status in PASSING:
+    if status in RETRYABLE_STATUSES:
         raise Busy(message, _parse_retry_after(response))
     if status // 100 != 2:  # noqa: PLR2004 - the class of success
         raise Rejected(message, status, response.content)

@@ -13,8 +13,8 @@ from urllib.parse import quote_plus
 
 from clusterspec.inventory import Heartbeat
 from clusterspec.nightly import messages
-from clusterspec.nightly.delivery import Busy, NotDelivered, Rejected, once, request, retried
-from clusterspec.nightly.outcome import Night, Outcome
+from clusterspec.nightly.delivery import Busy, NotDelivered, Rejected, request, request_once, run_with_retries
+from clusterspec.nightly.outcome import NightlyRun, Outcome
 from clusterspec.provisioning.secret import Secret
 
 _PING_BYTES = 10_000
@@ -28,7 +28,7 @@ _SHORT_GRACE = 30
 _OTHER_SERVER = "the response is not from Healthchecks: check nightly.heartbeat.url"
 
 
-def begin(heartbeat: Heartbeat, key: Secret, started: float) -> None:
+def report_start(heartbeat: Heartbeat, key: Secret, started: float) -> None:
     """Report that a run has started, so that Healthchecks also raises an alarm if it does not end.
 
     Gatus has no such message. Raises ``NotDelivered``.
@@ -37,10 +37,10 @@ def begin(heartbeat: Heartbeat, key: Secret, started: float) -> None:
         _ping_healthchecks(heartbeat, key, "start", query=_build_run_query(heartbeat, started))
 
 
-def end(
+def report_outcome(
     heartbeat: Heartbeat,
     key: Secret,
-    nightly_run: Night,
+    nightly_run: NightlyRun,
     problems: tuple[str, ...] = (),
     *,
     well: bool | None = None,
@@ -49,9 +49,9 @@ def end(
 
     ``well`` overrides whether a success is reported. Raises ``NotDelivered``.
     """
-    well = is_well(nightly_run, problems) if well is None else well
+    well = is_successful(nightly_run, problems) if well is None else well
     if heartbeat.kind == "healthchecks":
-        message = _format_message(nightly_run, problems, _PING_BYTES, messages.in_bytes)
+        message = _format_message(nightly_run, problems, _PING_BYTES, messages.count_bytes)
         _ping_healthchecks(
             heartbeat, key, "" if well else "fail", message, _build_run_query(heartbeat, nightly_run.started)
         )
@@ -64,7 +64,7 @@ def end(
         )
 
 
-def is_well(nightly_run: Night, problems: tuple[str, ...]) -> bool:
+def is_successful(nightly_run: NightlyRun, problems: tuple[str, ...]) -> bool:
     """Whether the run is green and all other channels worked."""
     return nightly_run.outcome is Outcome.GREEN and not problems
 
@@ -91,7 +91,7 @@ def test(heartbeat: Heartbeat, key: Secret) -> bool:
     return False
 
 
-def advice(heartbeat: Heartbeat, deadline: float, every: int | None = None) -> str:
+def recommend_settings(heartbeat: Heartbeat, deadline: float, every: int | None = None) -> str:
     """Recommend monitor settings that alert on the first failed run, but not on a slow one.
 
     ``every`` is the interval between runs in minutes, if they are not daily.
@@ -109,11 +109,16 @@ def advice(heartbeat: Heartbeat, deadline: float, every: int | None = None) -> s
     )
 
 
-def _format_message(nightly_run: Night, problems: tuple[str, ...], limit: int, size: messages.Size) -> str:
+def _format_message(
+    nightly_run: NightlyRun, problems: tuple[str, ...], limit: int, size: messages.Size
+) -> str:
     """Format a message that is safe to forward to chats. Always include the other channels' problems."""
     problem_lines = "".join(f"\n- {problem}" for problem in problems)
-    suffix = messages.fitted(messages.inert(problem_lines), limit // 2, size)
-    return messages.fitted(messages.inert(nightly_run.text), limit - size(suffix), size) + suffix
+    suffix = messages.truncate_message(messages.escape_mentions(problem_lines), limit // 2, size)
+    return (
+        messages.truncate_message(messages.escape_mentions(nightly_run.text), limit - size(suffix), size)
+        + suffix
+    )
 
 
 def _ping_healthchecks(
@@ -129,7 +134,7 @@ def _ping_healthchecks(
 
     def attempt() -> None:
         try:
-            response = once("POST", url, query=query, text=message)
+            response = request_once("POST", url, query=query, text=message)
         except Rejected as rejected:
             if rejected.status != HTTPStatus.NOT_FOUND:
                 raise
@@ -146,7 +151,7 @@ def _ping_healthchecks(
         if (response.status_code, body) not in _RECORDED:
             raise NotDelivered(_OTHER_SERVER)
 
-    retried(attempt)
+    run_with_retries(attempt)
 
 
 def _post_to_gatus(heartbeat: Heartbeat, key: Secret, error: str, seconds: float, *, well: bool) -> None:

@@ -10,9 +10,9 @@ import requests
 
 from clusterspec.inventory import Issues
 from clusterspec.nightly import messages
-from clusterspec.nightly.delivery import NotDelivered, Rejected, once, retried
-from clusterspec.nightly.outcome import Night, Outcome
-from clusterspec.nightly.profiles import covered
+from clusterspec.nightly.delivery import NotDelivered, Rejected, request_once, run_with_retries
+from clusterspec.nightly.outcome import NightlyRun, Outcome
+from clusterspec.nightly.profiles import list_covered_profiles
 from clusterspec.provisioning.secret import Secret
 
 _BODY_BYTES = 60_000
@@ -20,7 +20,7 @@ _MAX_PAGES = 200
 """The maximum number of pages to read, with 50 open issues per page."""
 
 
-def update(issues: Issues, token: Secret, nightly_run: Night, news: Night | None = None) -> None:
+def update(issues: Issues, token: Secret, nightly_run: NightlyRun, news: NightlyRun | None = None) -> None:
     """Open an issue after a red run if none is open, and close it after a green run.
 
     A run without a verdict changes nothing. A green run also closes the issues of the profiles that it covers.
@@ -28,15 +28,15 @@ def update(issues: Issues, token: Secret, nightly_run: Night, news: Night | None
     """
     title = _format_title(nightly_run.cluster, nightly_run.tier)
     body = (
-        messages.fenced(messages.fitted(nightly_run.text, _BODY_BYTES))
+        messages.wrap_in_code_fence(messages.truncate_message(nightly_run.text, _BODY_BYTES))
         if nightly_run.reasons
         else nightly_run.text
     )
     if nightly_run.outcome is Outcome.RED:
-        if news and (numbers := opened(issues, token, title)):
-            comment = {"body": messages.fenced(messages.fitted(news.text, _BODY_BYTES))}
+        if news and (numbers := find_open_issues(issues, token, title)):
+            comment = {"body": messages.wrap_in_code_fence(messages.truncate_message(news.text, _BODY_BYTES))}
             _require_created(
-                retried(lambda: _call_api(issues, token, "POST", f"/{numbers[0]}/comments", comment))
+                run_with_retries(lambda: _call_api(issues, token, "POST", f"/{numbers[0]}/comments", comment))
             )
         else:
             keep_open(issues, token, title, body)
@@ -44,7 +44,10 @@ def update(issues: Issues, token: Secret, nightly_run: Night, news: Night | None
         close(
             issues,
             token,
-            [_format_title(nightly_run.cluster, profile) for profile in covered(nightly_run.tier)],
+            [
+                _format_title(nightly_run.cluster, profile)
+                for profile in list_covered_profiles(nightly_run.tier)
+            ],
             body,
         )
 
@@ -52,26 +55,26 @@ def update(issues: Issues, token: Secret, nightly_run: Night, news: Night | None
 def keep_open(issues: Issues, token: Secret, title: str, body: str) -> None:
     """Open an issue unless one with this title is open. Raises ``NotDelivered``."""
     # Each attempt searches first, because the previous request may have succeeded with its response lost.
-    retried(lambda: _open_issue(issues, token, title, body))
+    run_with_retries(lambda: _open_issue(issues, token, title, body))
 
 
 def close(issues: Issues, token: Secret, titles: Collection[str], comment: str) -> None:
     """Close the open issues with these titles. Raises ``NotDelivered``."""
-    for number in retried(lambda: [*_iter_issue_numbers(issues, token, titles)]):
+    for number in run_with_retries(lambda: [*_iter_issue_numbers(issues, token, titles)]):
         _close_issue(issues, token, number, comment)
 
 
-def opened(issues: Issues, token: Secret, title: str) -> list[int]:
+def find_open_issues(issues: Issues, token: Secret, title: str) -> list[int]:
     """Return the numbers of the open issues with exactly this title. Raises ``NotDelivered``."""
-    return retried(lambda: [*_iter_issue_numbers(issues, token, [title])])
+    return run_with_retries(lambda: [*_iter_issue_numbers(issues, token, [title])])
 
 
 def test(issues: Issues, token: Secret) -> None:
     """Check that the token may list issues and open one, and change nothing. Raises ``NotDelivered``."""
-    opened(issues, token, "")
+    find_open_issues(issues, token, "")
     try:
         # Gitea checks permissions before it validates the form, which is invalid without a title.
-        retried(lambda: _call_api(issues, token, "POST", "", {"title": ""}))
+        run_with_retries(lambda: _call_api(issues, token, "POST", "", {"title": ""}))
     except Rejected as rejected:
         if rejected.status == HTTPStatus.UNPROCESSABLE_ENTITY:
             return
@@ -93,11 +96,11 @@ def _open_issue(issues: Issues, token: Secret, title: str, body: str) -> None:
 
 def _close_issue(issues: Issues, token: Secret, number: int, comment: str) -> None:
     # Close before commenting. Otherwise an issue that cannot be closed would get a comment on every run.
-    response = retried(lambda: _call_api(issues, token, "PATCH", f"/{number}", {"state": "closed"}))
+    response = run_with_retries(lambda: _call_api(issues, token, "PATCH", f"/{number}", {"state": "closed"}))
     if _require_created(response).get("state") != "closed":
         raise NotDelivered(f"issue {number} is still open")
     _require_created(
-        retried(lambda: _call_api(issues, token, "POST", f"/{number}/comments", {"body": comment}))
+        run_with_retries(lambda: _call_api(issues, token, "POST", f"/{number}/comments", {"body": comment}))
     )
 
 
@@ -143,4 +146,4 @@ def _call_api(
 ) -> requests.Response:
     url = f"{issues.url.rstrip('/')}/api/v1/repos/{issues.repository}/issues{path}"
     headers = {"Authorization": f"token {token.reveal().strip()}"}
-    return once(method, url, headers=headers, query=query, json=body)
+    return request_once(method, url, headers=headers, query=query, json=body)

@@ -8,21 +8,22 @@ from pathlib import Path
 
 from clusterspec import text
 from clusterspec.nightly import session
-from clusterspec.nightly.order import Order
+from clusterspec.nightly.order import NightlyConfig
 from clusterspec.nightly.outcome import Outcome
 from clusterspec.nightly.profiles import PROFILES
-from clusterspec.nightly.session import Ended
+from clusterspec.nightly.session import ProcessResult
 from clusterspec.reports import pins, store, summary
-from clusterspec.reports.digest import Digest, digest, unsupported
-from clusterspec.reports.judge import Judged, judge
+from clusterspec.reports.digest import Digest, digest, group_unsupported
+from clusterspec.reports.judge import RunEvaluation as Judged
+from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.model import Run, Verdict
-from clusterspec.reports.roots import own_reasons, roots
+from clusterspec.reports.roots import list_run_reasons, roots
 
 _UNPINNED = "No scenario is pinned, so that a missing one would not be noticed: run `clusterspec report pin`."
 
 
 @dataclass(frozen=True, slots=True)
-class Judgement:
+class RunEvaluation:
     """The outcome of one run, with its record if one was saved.
 
     ``reasons`` lists what is wrong, most important first. ``blind`` is the subset that says why the record is
@@ -49,9 +50,9 @@ class Judgement:
             return ()
         excused = [result for result in self.judged.results if pins.is_excused(self.run, result)]
         return (
-            *pins.outdated(self.run, self.judged.results),
+            *pins.describe_outdated(self.run, self.judged.results),
             *summary.remarks(digest(self.run, self.judged)),
-            *(f"not checked: {gap}" for gap in unsupported(excused)),
+            *(f"not checked: {gap}" for gap in group_unsupported(excused)),
         )
 
     @property
@@ -61,14 +62,14 @@ class Judgement:
 
 
 @dataclass(frozen=True, slots=True)
-class Shelf:
+class NewRunTracker:
     """Remembers which runs a folder contained, in order to find the run that is added next."""
 
     out: Path
     before: frozenset[str] = field(default_factory=frozenset[str])
 
     @classmethod
-    def now(cls, out: Path) -> Shelf:
+    def now(cls, out: Path) -> NewRunTracker:
         """Record the runs that exist now."""
         return cls(out, frozenset(folder.name for folder in store.folders(out)))
 
@@ -80,46 +81,51 @@ class Shelf:
         return store.load(new_folders[0])
 
 
-def specification(
-    config: Order, within: float, selection: Sequence[str] | None = None, how: Sequence[str] = ()
-) -> Judgement:
+def run_specification(
+    config: NightlyConfig, within: float, selection: Sequence[str] | None = None, how: Sequence[str] = ()
+) -> RunEvaluation:
     """Run the profile's scenarios for at most ``within`` seconds, and evaluate the saved run.
 
     ``selection`` replaces the profile's pytest selection options. ``how`` holds extra options that do not affect the
     selection.
     """
-    tracker, selected = Shelf.now(config.out), PROFILES[config.tier] if selection is None else selection
+    tracker, selected = (
+        NewRunTracker.now(config.out),
+        PROFILES[config.tier] if selection is None else selection,
+    )
     worker_count = config.inventory.nightly.workers
     workers = [f"--numprocesses={worker_count}"] if worker_count > 1 else []
     arguments = ["-q", "--no-header", *config.arguments(config.out), *workers, *selected, *how]
     ended = session.run(arguments, config.folder, within)
-    return judged(ended, tracker, " ".join(selected), needs_pins=config.own_pins is None)
+    return evaluate_session(ended, tracker, " ".join(selected), needs_pins=config.own_pins is None)
 
 
-def judged(ended: Ended, tracker: Shelf, selection: str, *, needs_pins: bool = True) -> Judgement:
+def evaluate_session(
+    ended: ProcessResult, tracker: NewRunTracker, selection: str, *, needs_pins: bool = True
+) -> RunEvaluation:
     """Evaluate the run that pytest just saved. ``selection`` holds the options allowed to narrow it."""
     blind = [ended.why_unknown] if ended.why_unknown else []
     try:
         run = tracker.load_new_run()
     except store.UnreadableRun as problem:
         return without_record([*blind, text.sentence(str(problem))])
-    return concluded(run, blind, selection, failed=ended.code == 1, needs_pins=needs_pins)
+    return evaluate_saved_run(run, blind, selection, failed=ended.code == 1, needs_pins=needs_pins)
 
 
-def without_record(blind: Sequence[str]) -> Judgement:
+def without_record(blind: Sequence[str]) -> RunEvaluation:
     """Return an unknown outcome, with these reasons, for a run that saved no record."""
-    return Judgement(Outcome.UNKNOWN, tuple(blind), blind=tuple(blind))
+    return RunEvaluation(Outcome.UNKNOWN, tuple(blind), blind=tuple(blind))
 
 
-def concluded(
+def evaluate_saved_run(
     run: Run, blind: Sequence[str], selection: str, *, failed: bool = False, needs_pins: bool = True
-) -> Judgement:
+) -> RunEvaluation:
     """Evaluate a saved run.
 
     ``blind`` lists reasons why the record is unreliable, and ``failed`` says whether pytest reported a failure.
     ``needs_pins`` is false for a run that creates the first pins file itself.
     """
-    verdicts = judge(run)
+    verdicts = evaluate_run(run)
     causes = roots(run, verdicts)
     run_digest = digest(run, verdicts)
     ranked_causes = [entry.root for entry in (*run_digest.problems, *run_digest.unobserved) if entry.root]
@@ -139,10 +145,10 @@ def concluded(
         *unknown,
         *map(summary.sentence, ranked_causes),
         *coverage_errors,
-        *own_reasons(verdicts, causes),
+        *list_run_reasons(verdicts, causes),
         *unpinned,
     )
-    return Judgement(
+    return RunEvaluation(
         _decide_outcome(verdicts, unknown, coverage_errors),
         tuple(dict.fromkeys(reasons)),
         run,

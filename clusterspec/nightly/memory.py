@@ -6,10 +6,10 @@ from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
-from clusterspec.inventory.problem import Problem
-from clusterspec.nightly.outcome import Night, Outcome
+from clusterspec.inventory.problem import UserError
+from clusterspec.nightly.outcome import NightlyRun, Outcome
 from clusterspec.reports import codec
-from clusterspec.reports.findings import Seen
+from clusterspec.reports.findings import RunFinding
 from clusterspec.state.formats import Document, Format, Newer
 
 MAINTENANCE = "maintenance"
@@ -17,7 +17,7 @@ MAINTENANCE = "maintenance"
 
 
 @dataclass(frozen=True, slots=True)
-class Memory:
+class NightlyState:
     """The state of the nightly runs for one cluster and profile. Times are Unix timestamps; 0 means never.
 
     Attributes:
@@ -40,29 +40,29 @@ class Memory:
     gate: str = ""
     told: Mapping[str, str] = field(default_factory=dict[str, str])
     alarmed: bool = False
-    findings: Mapping[str, tuple[Seen, ...]] = field(default_factory=dict[str, tuple[Seen, ...]])
+    findings: Mapping[str, tuple[RunFinding, ...]] = field(default_factory=dict[str, tuple[RunFinding, ...]])
     to_pin: str = ""
 
-    def with_start(self, at: float) -> Memory:
+    def with_start(self, at: float) -> NightlyState:
         """Record the start of a run. Until the first run finishes, its start counts as the last green finish."""
         ended = {Outcome.GREEN.word: at, **self.ended}
         return replace(self, started=at, finished=self.finished or at, ended=ended)
 
-    def after(self, nightly_run: Night) -> Memory:
+    def after(self, nightly_run: NightlyRun) -> NightlyState:
         """Record a finished run."""
         ended = dict.fromkeys((outcome.word for outcome in Outcome), 0.0) | dict(self.ended)
         ended[MAINTENANCE if nightly_run.maintenance else nightly_run.outcome.word] = nightly_run.finished
         return replace(self, finished=nightly_run.finished, ended=ended)
 
-    def with_delivery(self, channel: str, at: float) -> Memory:
+    def with_delivery(self, channel: str, at: float) -> NightlyState:
         """Record that a channel has accepted all pending messages."""
         return replace(self, delivered={**self.delivered, channel: at})
 
-    def with_failure(self, channel: str) -> Memory:
+    def with_failure(self, channel: str) -> NightlyState:
         """Record that a channel failed. A channel that has never worked gets the time 0."""
         return self.with_delivery(channel, self.delivered.get(channel, 0.0))
 
-    def keep_channels(self, channels: Collection[str]) -> Memory:
+    def keep_channels(self, channels: Collection[str]) -> NightlyState:
         """Drop the channels that are no longer in the inventory."""
         return replace(self, delivered={name: at for name, at in self.delivered.items() if name in channels})
 
@@ -80,14 +80,14 @@ def _migrate_v1(document: Document) -> Document:
 FORMAT = Format("memory of nights", 2, migrations={1: _migrate_v1})
 
 
-def read(file: Path) -> Memory:
+def read(file: Path) -> NightlyState:
     """Load the state, or an empty one if the file is missing or corrupt. Raises ``Problem`` if too new."""
     try:
-        return FORMAT.recall(file, lambda document: codec.from_json(Memory, document)) or Memory()
+        return FORMAT.recall(file, lambda document: codec.from_json(NightlyState, document)) or NightlyState()
     except Newer as error:
-        raise Problem(str(error), "upgrade clusterspec, or remove the file") from None
+        raise UserError(str(error), "upgrade clusterspec, or remove the file") from None
 
 
-def write(file: Path, memory: Memory) -> None:
+def write(file: Path, memory: NightlyState) -> None:
     """Replace the file. Raises OSError."""
     FORMAT.write(file, codec.to_json(memory))

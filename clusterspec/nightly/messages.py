@@ -17,23 +17,23 @@ _SHORTEST_PART = 80
 """A line is dropped instead of truncated if fewer than this many characters fit."""
 
 
-def in_bytes(message: str) -> int:
+def count_bytes(message: str) -> int:
     """The size of a text in UTF-8."""
     return len(message.encode())
 
 
-def inert(message: str) -> str:
+def escape_mentions(message: str) -> str:
     """Insert a zero-width space into each mention, hashtag and URL, so that chat services do not link it."""
     return _LINK_TRIGGERS.sub(lambda match: match[0] + _ZERO_WIDTH_SPACE, text.clean(message))
 
 
-def fenced(message: str) -> str:
+def wrap_in_code_fence(message: str) -> str:
     """Wrap text in a Markdown code fence that the text cannot close."""
     fence = "`" * max([3, *(len(run) + 1 for run in re.findall("`+", message))])
     return f"{fence}text\n{message}\n{fence}"
 
 
-def fitted(message: str, limit: int, size: Size = in_bytes) -> str:
+def truncate_message(message: str, limit: int, size: Size = count_bytes) -> str:
     """Keep the leading lines that fit within a limit, and add a line that counts the omitted ones."""
     message = text.clean(message)
     if size(message) <= limit:
@@ -46,7 +46,7 @@ def fitted(message: str, limit: int, size: Size = in_bytes) -> str:
             [
                 *kept,
                 *(
-                    [f"… and {text.counted(omitted_count, 'more line')} in the report"]
+                    [f"… and {text.pluralize(omitted_count, 'more line')} in the report"]
                     if omitted_count
                     else []
                 ),
@@ -62,10 +62,10 @@ def fitted(message: str, limit: int, size: Size = in_bytes) -> str:
     )
     if character_count >= _SHORTEST_PART:
         return join_with_footer([*kept, f"{line[:character_count]}…"])
-    return join_with_footer(kept) if kept else shortened(line, limit, size)
+    return join_with_footer(kept) if kept else truncate_line(line, limit, size)
 
 
-def shortened(line: str, limit: int, size: Size = in_bytes) -> str:
+def truncate_line(line: str, limit: int, size: Size = count_bytes) -> str:
     """Truncate a line to fit within a limit."""
     if size(line) <= limit:
         return line

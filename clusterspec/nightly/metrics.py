@@ -15,9 +15,9 @@ from pathlib import Path
 from prometheus_client import CollectorRegistry, Gauge, write_to_textfile
 
 from clusterspec.inventory.nightly import Budgets
-from clusterspec.nightly.memory import Memory
-from clusterspec.nightly.outcome import Night
-from clusterspec.nightly.profiles import PROFILES, covered
+from clusterspec.nightly.memory import NightlyState
+from clusterspec.nightly.outcome import NightlyRun
+from clusterspec.nightly.profiles import PROFILES, list_covered_profiles
 
 _PREFIX = "clusterspec_night"
 _COMMON_LABELS = ("cluster", "tier")
@@ -29,9 +29,9 @@ def write(
     folder: Path,
     cluster: str,
     tier: str,
-    memory: Memory,
+    memory: NightlyState,
     budgets: Budgets,
-    night: Night | None,
+    night: NightlyRun | None,
     due: float = 0.0,
 ) -> None:
     """Replace the metrics file of this cluster and profile. Raises OSError.
@@ -90,7 +90,10 @@ def _remove_superseded(folder: Path, cluster: str, profile: str) -> None:
     for other in PROFILES.keys() - {profile}:
         file = _get_metrics_file(folder, cluster, other)
         with suppress(FileNotFoundError):
-            if other in covered(profile) or time.time() - file.stat().st_mtime > _ABANDONED_SECONDS:
+            if (
+                other in list_covered_profiles(profile)
+                or time.time() - file.stat().st_mtime > _ABANDONED_SECONDS
+            ):
                 file.unlink()
 
 

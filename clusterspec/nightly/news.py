@@ -6,29 +6,29 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
 from clusterspec import text
-from clusterspec.nightly.outcome import Night
+from clusterspec.nightly.outcome import NightlyRun
 from clusterspec.reports import findings
-from clusterspec.reports.findings import Compared, Seen
-from clusterspec.reports.judge import Judged
+from clusterspec.reports.findings import FindingComparison, RunFinding
+from clusterspec.reports.judge import RunEvaluation
 from clusterspec.reports.model import Verdict
 
 _UNEXPLAINED = "fails without a known cause"
 
 
-def findings_of(judged: Judged) -> tuple[Seen, ...]:
+def findings_of(judged: RunEvaluation) -> tuple[RunFinding, ...]:
     """Return the findings of a run. A scenario that fails without one is itself a finding."""
-    run_findings = findings.of_results(result for result in judged.results if result.red)
+    run_findings = findings.extract_from_results(result for result in judged.results if result.red)
     explained = {scenario for finding in run_findings for scenario in finding.scenarios}
     failed = (
         result.scenario.id for result in judged.results if result.red and result.verdict is Verdict.FAIL
     )
     return (
         *run_findings,
-        *(Seen(f"Scenario {name}", _UNEXPLAINED, (name,)) for name in failed if name not in explained),
+        *(RunFinding(f"Scenario {name}", _UNEXPLAINED, (name,)) for name in failed if name not in explained),
     )
 
 
-def since(known: Sequence[Seen], nightly_run: Night) -> Compared[Seen]:
+def compare_with_known(known: Sequence[RunFinding], nightly_run: NightlyRun) -> FindingComparison[RunFinding]:
     """Compare a run's findings with known ones. A finding is resolved only if the run checked for it."""
     comparison = findings.compare_findings(known, nightly_run.findings)
     causes = [finding for finding in nightly_run.findings if finding.reason != _UNEXPLAINED]
@@ -46,12 +46,12 @@ def since(known: Sequence[Seen], nightly_run: Night) -> Compared[Seen]:
     )
 
 
-def still_open(news: Compared[Seen]) -> tuple[Seen, ...]:
+def still_open(news: FindingComparison[RunFinding]) -> tuple[RunFinding, ...]:
     """Return the findings that the recipient still considers open after this notification."""
     return (*news.new, *news.still_there, *news.unknown)
 
 
-def told(nightly_run: Night, news: Compared[Seen]) -> Night:
+def prepend_changes(nightly_run: NightlyRun, news: FindingComparison[RunFinding]) -> NightlyRun:
     """Prepend the new and resolved findings to a run's reasons, so that they appear in the title."""
     if not (news.new or news.mended):
         return nightly_run
@@ -60,5 +60,5 @@ def told(nightly_run: Night, news: Compared[Seen]) -> Night:
     return replace(nightly_run, reasons=(*lines, *nightly_run.reasons))
 
 
-def _format_findings(group: Iterable[Seen]) -> str:
-    return text.listed([str(finding) for finding in group])
+def _format_findings(group: Iterable[RunFinding]) -> str:
+    return text.join_with_and([str(finding) for finding in group])

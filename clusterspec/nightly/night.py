@@ -10,12 +10,12 @@ from datetime import date
 
 from clusterspec import text
 from clusterspec.faults.catalogue import discover
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.nightly import bucket, news, own_pins, planted_fault, session, shards
-from clusterspec.nightly.judged_run import Judgement, Shelf, specification
-from clusterspec.nightly.order import Order, Refused
-from clusterspec.nightly.outcome import Night, Outcome
-from clusterspec.nightly.publication import publication
+from clusterspec.nightly.judged_run import NewRunTracker, RunEvaluation, run_specification
+from clusterspec.nightly.order import NightlyConfig, Refused
+from clusterspec.nightly.outcome import NightlyRun, Outcome
+from clusterspec.nightly.publication import publish_reports
 from clusterspec.reports import archive, store
 
 PLANTED = "planted"
@@ -44,22 +44,22 @@ class _PhaseTimer:
             self.phases[name] = time.monotonic() - started
 
 
-def run(config: Order, started: float | None = None) -> Night:
+def run(config: NightlyConfig, started: float | None = None) -> NightlyRun:
     """Execute a nightly run and return its outcome. An internal error makes the outcome unknown.
 
     ``started`` is the Unix time that was reported as the start, by default now.
     """
     timer = _PhaseTimer(config.inventory.nightly.deadline, time.time() if started is None else started)
-    evaluation, fault = Judgement(Outcome.UNKNOWN, ()), ""
+    evaluation, fault = RunEvaluation(Outcome.UNKNOWN, ()), ""
     try:
         with _remove_lab_afterwards(config):
             with timer.phase("preflight"):
                 preflight_errors = config.preflight()
             with timer.phase("run"):
                 evaluation = (
-                    shards.joined(config, config.shard, timer.left)
+                    shards.join_shards(config, config.shard, timer.left)
                     if config.shard
-                    else specification(
+                    else run_specification(
                         config, timer.left, how=config.build_restore_test_options(str(timer.started))
                     )
                 )
@@ -72,18 +72,22 @@ def run(config: Order, started: float | None = None) -> Night:
                     fault, fault_errors = _run_fault_injection(config, evaluation, timer.left)
                 evaluation = _add_reasons(evaluation, fault_errors)
             if not _describe_maintenance(config, timer):
-                evaluation = _add_reasons(evaluation, own_pins.make(config, evaluation, timer.left))
+                evaluation = _add_reasons(
+                    evaluation, own_pins.write_first_pins(config, evaluation, timer.left)
+                )
         if evaluation.outcome is not Outcome.GREEN:
             evaluation = _add_reasons(evaluation, preflight_errors)
         if evaluation.run is not None:
-            publication_errors = publication(config.out, evaluation.run.id, config.inventory.nightly.pages)
-            evaluation = _add_reasons(
-                evaluation, (*publication_errors, *bucket.copied(config, evaluation.run.id))
+            publication_errors = publish_reports(
+                config.out, evaluation.run.id, config.inventory.nightly.pages
             )
-        archive.thin_out(config.out)
+            evaluation = _add_reasons(
+                evaluation, (*publication_errors, *bucket.upload_reports(config, evaluation.run.id))
+            )
+        archive.prune_runs(config.out)
     except Refused as refused:
-        evaluation = Judgement(Outcome.REFUSED, (str(refused),))
-    except Problem as problem:
+        evaluation = RunEvaluation(Outcome.REFUSED, (str(refused),))
+    except UserError as problem:
         evaluation = _add_reasons(evaluation, (str(problem),))
     except KeyboardInterrupt as interrupt:
         if config.shard:  # an evicted pod is restarted
@@ -94,7 +98,7 @@ def run(config: Order, started: float | None = None) -> Night:
     except Exception as error:  # noqa: BLE001 - every error must be reported to the user
         evaluation = _add_reasons(evaluation, (f"The nightly run crashed: {type(error).__name__}: {error}",))
     run_digest = evaluation.short
-    return Night(
+    return NightlyRun(
         cluster=config.inventory.cluster.name,
         tier=config.tier,
         outcome=evaluation.outcome,
@@ -106,7 +110,7 @@ def run(config: Order, started: float | None = None) -> Night:
         phases=timer.phases,
         fault=fault,
         maintenance=_describe_maintenance(config, timer),
-        remarks=(*own_pins.remarks(config, evaluation), *evaluation.remarks),
+        remarks=(*own_pins.describe_pins(config, evaluation), *evaluation.remarks),
         findings=news.findings_of(evaluation.judged) if evaluation.judged else (),
         verdicts={result.scenario.id: result.verdict for result in evaluation.judged.results}
         if evaluation.judged
@@ -116,7 +120,7 @@ def run(config: Order, started: float | None = None) -> Night:
     )
 
 
-def _describe_maintenance(config: Order, timer: _PhaseTimer) -> str:
+def _describe_maintenance(config: NightlyConfig, timer: _PhaseTimer) -> str:
     """Describe the maintenance window that the run has overlapped so far, or return ""."""
     now = time.time()
     overlapping = [
@@ -127,36 +131,38 @@ def _describe_maintenance(config: Order, timer: _PhaseTimer) -> str:
     return str(max(overlapping, key=lambda window: window.end)) if overlapping else ""
 
 
-def _add_reasons(evaluation: Judgement, reasons: tuple[str, ...]) -> Judgement:
+def _add_reasons(evaluation: RunEvaluation, reasons: tuple[str, ...]) -> RunEvaluation:
     """Add reasons to an evaluation. Any reason turns a green outcome into unknown."""
     outcome = Outcome.UNKNOWN if reasons and evaluation.outcome is Outcome.GREEN else evaluation.outcome
     new_reasons = [
         reason for reason in reasons if not any(reason.rstrip(".") in known for known in evaluation.reasons)
     ]
-    return Judgement(outcome, (*evaluation.reasons, *new_reasons), evaluation.run, evaluation.judged)
+    return RunEvaluation(outcome, (*evaluation.reasons, *new_reasons), evaluation.run, evaluation.judged)
 
 
-def _run_fault_injection(config: Order, evaluation: Judgement, within: float) -> tuple[str, tuple[str, ...]]:
+def _run_fault_injection(
+    config: NightlyConfig, evaluation: RunEvaluation, within: float
+) -> tuple[str, tuple[str, ...]]:
     """Inject today's fault. Return its name, and any reasons why the suite cannot be trusted."""
     target = config.provider.attach()
     faults = [fault for fault in discover().values() if config.is_lab or fault.harmless]
     if evaluation.judged is None or not (
-        plan := planted_fault.planned(faults, date.today(), evaluation.judged, target)  # noqa: DTZ011 - the local date
+        plan := planted_fault.plan_injection(faults, date.today(), evaluation.judged, target)  # noqa: DTZ011 - the local date
     ):
         return "", ("No fault could be injected that a scenario of this run would detect.",)
-    tracker = Shelf.now(config.out / PLANTED)
+    tracker = NewRunTracker.now(config.out / PLANTED)
     # Use no workers: a worker that attaches after the injection might not reach the cluster.
     arguments = [*config.arguments(tracker.out), f"--fault={plan.fault.slug}", *plan.tests]
     process_result = session.run(arguments, config.folder, within)
     try:
-        errors = planted_fault.unseen(plan, tracker.load_new_run())
+        errors = planted_fault.check_detection(plan, tracker.load_new_run())
     except store.UnreadableRun as problem:
         errors = (text.sentence(f"The fault {plan.fault.slug} could not be injected: {problem}"),)
     return plan.fault.slug, (*([process_result.why_unknown] if process_result.why_unknown else []), *errors)
 
 
 @contextlib.contextmanager
-def _remove_lab_afterwards(config: Order) -> Generator[None]:
+def _remove_lab_afterwards(config: NightlyConfig) -> Generator[None]:
     """Remove the lab at the end, unless one was there before."""
     generation = getattr(config.provider, "generation", None)
     should_destroy = generation is not None and not generation()

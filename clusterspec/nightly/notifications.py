@@ -16,7 +16,7 @@ from urllib3.util import Retry
 
 from clusterspec.nightly import delivery, messages
 from clusterspec.nightly.delivery import NotDelivered
-from clusterspec.nightly.outcome import Night, Outcome
+from clusterspec.nightly.outcome import NightlyRun, Outcome
 from clusterspec.provisioning.secret import Secret
 
 _KINDS = {Outcome.GREEN: apprise.NotifyType.SUCCESS, Outcome.RED: apprise.NotifyType.FAILURE}
@@ -27,19 +27,19 @@ _TITLE_SEPARATOR_BYTES = 20
 """The bytes that apprise adds when it merges the title into the body."""
 
 
-def notify(addresses: Secret, nightly_run: Night) -> None:
+def notify(addresses: Secret, nightly_run: NightlyRun) -> None:
     """Send the outcome of a nightly run to every address. Raises ``NotDelivered``."""
-    raise_for(announce(listed(addresses), nightly_run))
+    raise_for_failures(announce(parse_addresses(addresses), nightly_run))
 
 
 def send(
     addresses: Secret, title: str, body: str, kind: apprise.NotifyType = apprise.NotifyType.INFO
 ) -> None:
     """Send a message to every address, one per line. Raises ``NotDelivered`` after it has tried all."""
-    raise_for(_send_all(listed(addresses), title, body, kind))
+    raise_for_failures(_send_all(parse_addresses(addresses), title, body, kind))
 
 
-def listed(addresses: Secret) -> list[Secret]:
+def parse_addresses(addresses: Secret) -> list[Secret]:
     """Split a secret into numbered addresses, skipping # comment lines. Raises ``NotDelivered``."""
     lines = [line.strip() for line in addresses.reveal().lstrip("\ufeff").splitlines()]
     urls = [url for line in lines if not line.startswith("#") for url in line.split()]
@@ -48,7 +48,7 @@ def listed(addresses: Secret) -> list[Secret]:
     return [Secret(f"address {number} in {addresses.name}", url) for number, url in enumerate(urls, 1)]
 
 
-def announce(addresses: Iterable[Secret], nightly_run: Night) -> Mapping[Secret, str]:
+def announce(addresses: Iterable[Secret], nightly_run: NightlyRun) -> Mapping[Secret, str]:
     """Send a nightly run's outcome, and return an error message for each address that failed."""
     return _send_all(
         addresses,
@@ -58,7 +58,7 @@ def announce(addresses: Iterable[Secret], nightly_run: Night) -> Mapping[Secret,
     )
 
 
-def raise_for(failures: Mapping[Secret, str]) -> None:
+def raise_for_failures(failures: Mapping[Secret, str]) -> None:
     """Raise ``NotDelivered`` if an address has failed."""
     if failures:
         raise NotDelivered("; ".join(failures.values()))
@@ -95,18 +95,22 @@ def _send_all(
 
 def _send(service: apprise.NotifyBase, title: str, body: str, kind: apprise.NotifyType) -> bool:
     if not service.retry:  # apprise retries only the recipients that failed
-        policy = Retry.from_int(delivery.AGAIN)
+        policy = Retry.from_int(delivery.RETRY_POLICY)
         service.retry, service.wait = policy.total or 0, 2 * policy.backoff_factor
     if service.verify_certificate is True:
-        service.verify_certificate = delivery.authorities()  # pyright: ignore[reportAttributeAccessIssue] - as in requests
+        service.verify_certificate = delivery.get_ca_bundle()  # pyright: ignore[reportAttributeAccessIssue] - as in requests
     if service.overflow_mode == apprise.OverflowMode.UPSTREAM:
         service.overflow_mode = apprise.OverflowMode.TRUNCATE
-    title, body = _truncate_for_service(service, messages.inert(title), messages.inert(body))
+    title, body = _truncate_for_service(
+        service, messages.escape_mentions(title), messages.escape_mentions(body)
+    )
     notifier = apprise.Apprise(service, asset=service.asset)
     # apprise escapes a text for the service only if it is told that it is plain.
     plain = apprise.NotifyFormat.TEXT
     return bool(
-        delivery.bounded(lambda: notifier.notify(title=title, body=body, notify_type=kind, body_format=plain))
+        delivery.run_with_deadline(
+            lambda: notifier.notify(title=title, body=body, notify_type=kind, body_format=plain)
+        )
     )
 
 
@@ -116,14 +120,14 @@ def _truncate_for_service(service: apprise.NotifyBase, title: str, body: str) ->
 
     def size(message: str) -> int:
         escaped = convert_between(apprise.NotifyFormat.TEXT, output_format, message)
-        return messages.in_bytes(service.dialect_convert(escaped, output_format))
+        return messages.count_bytes(service.dialect_convert(escaped, output_format))
 
     limit = min(service.body_maxlen, _MAX_BODY_BYTES)
     if service.title_maxlen > 0:
-        title = messages.shortened(title, min(service.title_maxlen, _MAX_TITLE_BYTES))
+        title = messages.truncate_line(title, min(service.title_maxlen, _MAX_TITLE_BYTES))
     elif body.startswith(title):
         title = ""  # the service has no titles, and would show the first line twice
     if title and (service.title_maxlen <= 0 or service.overflow_amalgamate_title):
-        title = messages.shortened(title, limit // 3, size)
+        title = messages.truncate_line(title, limit // 3, size)
         limit -= size(title) + _TITLE_SEPARATOR_BYTES
-    return title, messages.fitted(body, limit, size)
+    return title, messages.truncate_message(body, limit, size)

@@ -10,12 +10,12 @@ from typing import NoReturn
 
 from clusterspec import suites
 from clusterspec.inventory import Inventory
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.nightly.profiles import PROFILES
 from clusterspec.preflight import checks
-from clusterspec.preflight.specification import Collecting
+from clusterspec.preflight.specification import ScenarioCollector
 from clusterspec.provisioning.consent import OPTION, require_consent
-from clusterspec.provisioning.credentials import access, directed, secret
+from clusterspec.provisioning.credentials import access, apply_kubeconfig_overrides, secret
 from clusterspec.provisioning.existing import WrongCluster
 from clusterspec.provisioning.provider import Provider
 from clusterspec.provisioning.secret import Secret
@@ -47,7 +47,7 @@ class Shard:
 
 
 @dataclass(frozen=True, slots=True)
-class Order:
+class NightlyConfig:
     """The configuration of one nightly run.
 
     Attributes:
@@ -78,7 +78,7 @@ class Order:
     @property
     def folder(self) -> Path:
         """Where pytest runs: the ids of the user's own scenarios are relative to their suite."""
-        return self.suite or suites.beside(self.file) or self.root
+        return self.suite or suites.find_inventory_suite(self.file) or self.root
 
     @property
     def is_lab(self) -> bool:
@@ -143,18 +143,18 @@ class Order:
             target = self.provider.attach()
         except WrongCluster as error:
             raise Refused(error.says) from error
-        except Problem as problem:
+        except UserError as problem:
             # An unreachable cluster is a finding of the run.
             return (problem.says,)
         if self.tier == "all" or self.plants:
             try:
                 require_consent(target, self.confirmed)
-            except Problem as problem:
+            except UserError as problem:
                 raise Refused(f"{problem.says}: {problem.change}") from problem
         return ()
 
     def _find_missing_prerequisites(self) -> Iterator[str]:
-        collector = Collecting(self.inventory, self.file, *PROFILES[self.tier])
+        collector = ScenarioCollector(self.inventory, self.file, *PROFILES[self.tier])
         results = checks.run(self.inventory)
         specification = collector.result()
         for result in results:
@@ -169,14 +169,14 @@ def with_fixed_context(inventory: Inventory, context: str | None = None) -> Inve
     """
     cluster = inventory.cluster
     if context or cluster.context or cluster.provider == "lab":
-        return directed(inventory, context=context)
+        return apply_kubeconfig_overrides(inventory, context=context)
     if cluster.kubeconfig is None:
         context = access(inventory).context
     elif not cluster.identity:
-        with contextlib.suppress(Problem):  # the run reports it
+        with contextlib.suppress(UserError):  # the run reports it
             context = access(inventory).context
-    return directed(inventory, context=context)
+    return apply_kubeconfig_overrides(inventory, context=context)
 
 
 def _reject_cluster_secret(_namespace: str, name: str) -> NoReturn:
-    raise Problem(f"the Secret {name} is in the cluster, which may be down", "use a file or a variable")
+    raise UserError(f"the Secret {name} is in the cluster, which may be down", "use a file or a variable")

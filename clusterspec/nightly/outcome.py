@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from enum import IntEnum
 
 from clusterspec import text
-from clusterspec.reports.findings import Seen
+from clusterspec.reports.findings import RunFinding
 from clusterspec.reports.model import Verdict
 
 
@@ -30,7 +30,7 @@ class Outcome(IntEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Night:
+class NightlyRun:
     """A finished nightly run. Times are Unix timestamps, and durations are seconds.
 
     Attributes:
@@ -58,7 +58,7 @@ class Night:
     fault: str = ""
     maintenance: str = ""
     remarks: tuple[str, ...] = ()
-    findings: tuple[Seen, ...] = ()
+    findings: tuple[RunFinding, ...] = ()
     verdicts: Mapping[str, Verdict] = field(default_factory=dict[str, Verdict])
     scope: str = ""
     to_pin: str = ""

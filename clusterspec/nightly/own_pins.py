@@ -9,13 +9,13 @@ from __future__ import annotations
 from dataclasses import replace
 
 from clusterspec.nightly import session
-from clusterspec.nightly.judged_run import Judgement
-from clusterspec.nightly.order import Order
+from clusterspec.nightly.judged_run import RunEvaluation
+from clusterspec.nightly.order import NightlyConfig
 from clusterspec.nightly.outcome import Outcome
 from clusterspec.reports import pins
 
 
-def used(config: Order, *, making: bool = True) -> Order:
+def configure_pins(config: NightlyConfig, *, making: bool = True) -> NightlyConfig:
     """Configure the automatic pins file, unless the inventory has its own.
 
     If ``making`` is false, the automatic file is used only if it already exists.
@@ -26,7 +26,7 @@ def used(config: Order, *, making: bool = True) -> Order:
     return replace(config, own_pins=file)
 
 
-def make(config: Order, evaluation: Judgement, within: float) -> tuple[str, ...]:
+def write_first_pins(config: NightlyConfig, evaluation: RunEvaluation, within: float) -> tuple[str, ...]:
     """Write the pins file after the first green run. Return an error message if that fails."""
     if (
         config.own_pins is None
@@ -43,7 +43,7 @@ def make(config: Order, evaluation: Judgement, within: float) -> tuple[str, ...]
     return ()
 
 
-def remarks(config: Order, evaluation: Judgement) -> tuple[str, ...]:
+def describe_pins(config: NightlyConfig, evaluation: RunEvaluation) -> tuple[str, ...]:
     """Return notes about the automatic pins file for the notification."""
     file, run = config.own_pins, evaluation.run
     if file is None or run is None or evaluation.judged is None:
@@ -52,7 +52,7 @@ def remarks(config: Order, evaluation: Judgement) -> tuple[str, ...]:
         if file.is_file():
             return ("Pinned: from now on, a scenario that goes missing makes the nightly run red.",)
         return ("Not pinned yet: the first green run records the expected results.",)
-    if pins.to_renew(run) or pins.compare(run, evaluation.judged.results)[0]:
+    if pins.summarize_outdated(run) or pins.compare(run, evaluation.judged.results)[0]:
         return (
             f"If the scenarios differ from their pins on purpose, remove {file}: the next green run recreates it.",
         )

@@ -14,12 +14,12 @@ from clusterspec.diagnosis.causes import name_of
 from clusterspec.faults.fault import Fault
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.provisioning.target import Target
-from clusterspec.reports.judge import Judged, Result
+from clusterspec.reports.judge import Result, RunEvaluation
 from clusterspec.reports.model import Run, Scenario, Verdict
 
-OBSERVERS = 8
+MAX_DETECTORS = 8
 """The maximum number of scenarios that must detect the fault. Each one waits for its full timeout."""
-WITNESSES = 3
+CONTROL_COUNT = 3
 """The number of unrelated control scenarios, which must still pass."""
 _NOTICED = frozenset({Verdict.FAIL, Verdict.UNKNOWN})
 
@@ -38,7 +38,7 @@ class Plan:
         return tuple(scenario.node for scenario in (*self.turned, *self.witnesses))
 
 
-def planned(faults: Iterable[Fault], day: date, green: Judged, target: Target) -> Plan | None:
+def plan_injection(faults: Iterable[Fault], day: date, green: RunEvaluation, target: Target) -> Plan | None:
     """Choose the next fault in the daily rotation that can be injected and that a passing scenario covers.
 
     Only conformance scenarios count, since the others disrupt the cluster themselves.
@@ -58,7 +58,7 @@ def planned(faults: Iterable[Fault], day: date, green: Judged, target: Target) -
             if not fault.alone and fault.must_pass(name_of(result.scenario))
         ]
         if detectors and _can_inject(fault, target):
-            return Plan(fault, tuple(detectors[:OBSERVERS]), tuple(controls[:WITNESSES]))
+            return Plan(fault, tuple(detectors[:MAX_DETECTORS]), tuple(controls[:CONTROL_COUNT]))
     return None
 
 
@@ -77,7 +77,7 @@ def _is_passing_conformance(result: Result) -> bool:
     return result.verdict is Verdict.PASS and "conformance" in result.scenario.tags
 
 
-def unseen(plan: Plan, run: Run) -> Sequence[str]:
+def check_detection(plan: Plan, run: Run) -> Sequence[str]:
     """Return error messages for scenarios that missed the fault and for controls that did not pass."""
     verdicts = {scenario.id: scenario.verdict for scenario in run.scenarios}
     undetected = [scenario.id for scenario in plan.turned if verdicts.get(scenario.id) not in _NOTICED]
@@ -85,12 +85,14 @@ def unseen(plan: Plan, run: Run) -> Sequence[str]:
         scenario.id for scenario in plan.witnesses if verdicts.get(scenario.id) is not Verdict.PASS
     ]
     errors = (
-        [f"The fault {plan.fault.slug} was injected, but not detected by {text.listed(undetected)}."]
+        [f"The fault {plan.fault.slug} was injected, but not detected by {text.join_with_and(undetected)}."]
         if undetected
         else []
     )
     errors += (
-        [f"The fault {plan.fault.slug} should not affect {text.listed(failed_controls)}, which did not pass."]
+        [
+            f"The fault {plan.fault.slug} should not affect {text.join_with_and(failed_controls)}, which did not pass."
+        ]
         if failed_controls
         else []
     )

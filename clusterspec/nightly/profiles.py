@@ -18,6 +18,6 @@ _INCLUDED_PROFILES = {"conformance": ("smoke", "readonly"), "all": ("smoke", "re
 """The smaller profiles that each profile includes."""
 
 
-def covered(profile: str) -> tuple[str, ...]:
+def list_covered_profiles(profile: str) -> tuple[str, ...]:
     """Return a profile together with the profiles that it includes."""
     return (*_INCLUDED_PROFILES.get(profile, ()), profile)

@@ -13,7 +13,7 @@ _ENDS = {".html": b"</html>", ".json": b"}", ".svg": b"</svg>", ".xml": b"</test
 """The last characters of a complete document."""
 
 
-def publication(out: Path, run_id: str, pages: Path | None) -> Iterator[str]:
+def publish_reports(out: Path, run_id: str, pages: Path | None) -> Iterator[str]:
     """Publish a run's reports. Yield an error for each that is missing, truncated or from another run.
 
     ``pages`` is an additional folder that receives a copy of each report.

@@ -27,7 +27,7 @@ _IGNORED_VARIABLES = ("PYTEST_ADDOPTS", "PYTEST_PLUGINS")
 
 
 @dataclass(frozen=True, slots=True)
-class Ended:
+class ProcessResult:
     """How pytest exited. ``code`` is negative for a signal. ``late`` means that the deadline stopped it."""
 
     code: int
@@ -47,7 +47,7 @@ class Ended:
         )
 
 
-def run(arguments: Sequence[str], root: Path, within: float) -> Ended:
+def run(arguments: Sequence[str], root: Path, within: float) -> ProcessResult:
     """Run pytest for at most ``within`` seconds, with this process's stdout and stderr.
 
     root: a checkout, the installed package, or the user's suite.
@@ -62,12 +62,12 @@ def run(arguments: Sequence[str], root: Path, within: float) -> Ended:
         subprocess.Popen(command, cwd=root, env=environment, start_new_session=True)
     ) as process:
         try:
-            return Ended(process.wait(max(within, 0.0)))
+            return ProcessResult(process.wait(max(within, 0.0)))
         except subprocess.TimeoutExpired:
             process.terminate()
             with contextlib.suppress(subprocess.TimeoutExpired):
                 process.wait(GRACE)
-            return Ended(process.poll() or -signal.SIGKILL, late=True, within=within)
+            return ProcessResult(process.poll() or -signal.SIGKILL, late=True, within=within)
 
 
 @contextlib.contextmanager

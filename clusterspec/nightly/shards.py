@@ -19,9 +19,14 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 from clusterspec import text
-from clusterspec.inventory.problem import Problem
-from clusterspec.nightly.judged_run import Judgement, concluded, specification, without_record
-from clusterspec.nightly.order import Order, Refused, Shard
+from clusterspec.inventory.problem import UserError
+from clusterspec.nightly.judged_run import (
+    RunEvaluation,
+    evaluate_saved_run,
+    run_specification,
+    without_record,
+)
+from clusterspec.nightly.order import NightlyConfig, Refused, Shard
 from clusterspec.nightly.profiles import PROFILES
 from clusterspec.probes.waiting import NeverHappened, Timeouts, eventually
 from clusterspec.reports import codec, merging, store
@@ -37,7 +42,7 @@ FORMAT = Format("result of a shard")
 
 
 @dataclass(frozen=True, slots=True)
-class Left:
+class ShardResult:
     """A shard's result: its run id ("" if nothing was saved), and any reasons why the run is unreliable."""
 
     run: str = ""
@@ -45,7 +50,7 @@ class Left:
     schema: int = FORMAT.version
 
 
-def run(config: Order, shard: Shard) -> Judgement:
+def run(config: NightlyConfig, shard: Shard) -> RunEvaluation:
     """Run one shard of the scenarios once.
 
     An interrupted shard writes no result, and may be run again. Raises ``Refused``.
@@ -62,7 +67,7 @@ def run(config: Order, shard: Shard) -> Judgement:
             config.inventory.nightly.deadline,
             config.build_restore_test_options(shard.night),
         )
-        evaluation = specification(
+        evaluation = run_specification(
             replace(config, out=folder),
             within,
             _build_selection(config, shard),
@@ -71,7 +76,7 @@ def run(config: Order, shard: Shard) -> Judgement:
     except Refused as refused:
         _write_result(folder, without_record([text.sentence(str(refused))]))
         raise
-    except Problem as problem:
+    except UserError as problem:
         evaluation = without_record([text.sentence(str(problem))])
     except Exception as error:  # noqa: BLE001 - every error must be reported to the user
         evaluation = without_record([text.sentence(f"The shard crashed: {type(error).__name__}: {error}")])
@@ -79,7 +84,7 @@ def run(config: Order, shard: Shard) -> Judgement:
     return evaluation
 
 
-def joined(config: Order, coordinator: Shard, within: float) -> Judgement:
+def join_shards(config: NightlyConfig, coordinator: Shard, within: float) -> RunEvaluation:
     """Wait for all shards, run the unsharded scenarios, and evaluate everything as one run.
 
     ``within`` is the total time limit in seconds. A shard that misses it is reported and makes the outcome unknown.
@@ -96,18 +101,18 @@ def joined(config: Order, coordinator: Shard, within: float) -> Judgement:
     if config.tier == "all" and not missing:
         remaining_seconds = within - (time.monotonic() - started)
         restore_options = config.build_restore_test_options(coordinator.night)
-        unsharded = specification(
+        unsharded = run_specification(
             replace(config, out=_get_folder(config, coordinator)),
             remaining_seconds,
             ("-m", _UNSHARDED_MARKERS),
             restore_options,
         )
-        results[coordinator] = Left(unsharded.run.id if unsharded.run else "", unsharded.blind)
+        results[coordinator] = ShardResult(unsharded.run.id if unsharded.run else "", unsharded.blind)
         errors += unsharded.blind
     return _merge_runs(config, coordinator, results, errors)
 
 
-def _wait_for_shards(config: Order, coordinator: Shard, within: float) -> list[Shard]:
+def _wait_for_shards(config: NightlyConfig, coordinator: Shard, within: float) -> list[Shard]:
     """Wait for every shard's result, and return the shards that did not finish in time."""
 
     def list_unfinished() -> list[Shard]:
@@ -127,8 +132,8 @@ def _wait_for_shards(config: Order, coordinator: Shard, within: float) -> list[S
 
 
 def _merge_runs(
-    config: Order, coordinator: Shard, results: Mapping[Shard, Left], errors: list[str]
-) -> Judgement:
+    config: NightlyConfig, coordinator: Shard, results: Mapping[Shard, ShardResult], errors: list[str]
+) -> RunEvaluation:
     parts, interrupted_runs = dict[Path, str](), list[Path]()
     for shard in (*coordinator.others, coordinator):
         # For a shard that did not finish, use whatever its last run recorded.
@@ -145,16 +150,16 @@ def _merge_runs(
     except store.UnreadableRun as problem:
         return without_record([*errors, text.sentence(str(problem))])
     _remove_old_shards(config, coordinator)
-    return concluded(merged, errors, tier, needs_pins=config.own_pins is None)
+    return evaluate_saved_run(merged, errors, tier, needs_pins=config.own_pins is None)
 
 
-def _build_selection(config: Order, shard: Shard) -> tuple[str, ...]:
+def _build_selection(config: NightlyConfig, shard: Shard) -> tuple[str, ...]:
     """The options of pytest and pytest-split that select the scenarios of a shard."""
     markers = " and ".join([*PROFILES[config.tier][1:], f"not ({_UNSHARDED_MARKERS})"])
     return ("-m", markers, "--splits", str(shard.of), "--group", str(shard.number))
 
 
-def _prepare_durations(config: Order, shard: Shard) -> Path:
+def _prepare_durations(config: NightlyConfig, shard: Shard) -> Path:
     """The file with the seconds of each test in the last run. The first shard writes it for all."""
     shards_dir = _get_folder(config, shard).parent
     file, temporary = shards_dir / "durations.json", shards_dir / f"durations-{shard.number}.json"
@@ -169,25 +174,25 @@ def _prepare_durations(config: Order, shard: Shard) -> Path:
     return file
 
 
-def _get_folder(config: Order, shard: Shard) -> Path:
+def _get_folder(config: NightlyConfig, shard: Shard) -> Path:
     return config.out / "shards" / shard.night / str(shard.number)
 
 
-def _write_result(folder: Path, evaluation: Judgement) -> None:
-    result = Left(evaluation.run.id if evaluation.run else "", evaluation.blind)
+def _write_result(folder: Path, evaluation: RunEvaluation) -> None:
+    result = ShardResult(evaluation.run.id if evaluation.run else "", evaluation.blind)
     FORMAT.write(folder / _RESULT_FILE, codec.to_json(result))
 
 
-def _read_result(folder: Path) -> Left:
+def _read_result(folder: Path) -> ShardResult:
     try:
-        return FORMAT.read(folder / _RESULT_FILE, lambda document: codec.from_json(Left, document))
+        return FORMAT.read(folder / _RESULT_FILE, lambda document: codec.from_json(ShardResult, document))
     except Newer:
-        return Left(blind=("It has a newer version of clusterspec.",))
+        return ShardResult(blind=("It has a newer version of clusterspec.",))
     except Unreadable as problem:
-        return Left(blind=(text.sentence(f"Its result cannot be read: {problem.why}"),))
+        return ShardResult(blind=(text.sentence(f"Its result cannot be read: {problem.why}"),))
 
 
-def _remove_old_shards(config: Order, coordinator: Shard) -> None:
+def _remove_old_shards(config: NightlyConfig, coordinator: Shard) -> None:
     """Remove the shard folders of earlier nightly runs."""
     shards_dir = _get_folder(config, coordinator).parent
     for folder in shards_dir.parent.iterdir():

@@ -17,13 +17,13 @@ from clusterspec.runner import rows
 _MISSING_PROGRAM_SUFFIX = "(out_of_reach.programs)"
 
 
-def best(inventory: Inventory) -> tuple[str, int] | None:
+def find_best_addition(inventory: Inventory) -> tuple[str, int] | None:
     """Return the missing item that alone blocks the most conformance scenarios, and their number.
 
     Only inventory keys and programs are considered. The number is an upper bound, because a new table may lack a key
     that some scenarios need.
     """
-    unmet = cache(partial(needs.unmet, inventory))
+    unmet = cache(partial(needs.explain_all_unmet, inventory))
     sole_blockers = Counter(
         reasons[0]
         for requirements in _iter_requirements(inventory)
@@ -41,7 +41,7 @@ def _iter_requirements(inventory: Inventory) -> Iterator[tuple[str, ...]]:
         for scenario in feature.scenarios.values():
             for tags, row in _iter_rows(scenario, inventory):
                 if "conformance" in tags and PLANNED not in tags:
-                    yield needs.declared(tags, row)
+                    yield needs.parse_needs(tags, row)
 
 
 def _iter_rows(scenario: ScenarioTemplate, inventory: Inventory) -> Iterator[tuple[set[str], dict[str, str]]]:

@@ -12,20 +12,20 @@ from functools import partial
 
 from clusterspec import rbac as rights
 from clusterspec.inventory import Inventory
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.preflight.specification import Specification
 from clusterspec.preflight.wanted import PROGRAMS, Program
-from clusterspec.probes.cluster.access import may
+from clusterspec.probes.cluster.access import can_perform
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.pki import tls
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
 from clusterspec.provisioning import credentials, vantages
 from clusterspec.provisioning.existing import ExistingProvider
 from clusterspec.provisioning.power import CommandPower
 from clusterspec.rbac import Right
-from clusterspec.text import listed
+from clusterspec.text import join_with_and
 
 _TIMEOUT_SECONDS = 8.0
 _API = "the Kubernetes API"
@@ -70,7 +70,7 @@ class Denied(Exception):
 
     def __init__(self, rights: frozenset[str]) -> None:
         names = {permission.partition(" in ")[0] for permission in rights}
-        super().__init__(f"the API server denies {listed(sorted(names))}")
+        super().__init__(f"the API server denies {join_with_and(sorted(names))}")
         self.rights = rights
 
 
@@ -85,7 +85,7 @@ class Result:
 
 def run(inventory: Inventory) -> tuple[Result, ...]:
     """Run all checks. Omit the results of checks that depend on a failed one."""
-    results = at_once(_run_check, tuple(_build_checks(inventory)))
+    results = map_concurrently(_run_check, tuple(_build_checks(inventory)))
     broken = {check.name for check, result in results.items() if result.wrong}
     return tuple(result for check, result in results.items() if check.after not in broken)
 
@@ -93,7 +93,7 @@ def run(inventory: Inventory) -> tuple[Result, ...]:
 def _run_check(check: Check) -> Result:
     try:
         check.attempt()
-    except Problem as problem:
+    except UserError as problem:
         return Result(check, problem.says, problem.change)
     except Denied as denied:
         return Result(replace(check, rights=denied.rights), str(denied), check.change)
@@ -122,7 +122,7 @@ def _build_checks(inventory: Inventory) -> Iterator[Check]:
         api = Api(
             credentials.access(inventory).path, vantage_points["workstation"], timeout=_TIMEOUT_SECONDS / 2
         )
-    except (Problem, CannotObserve):
+    except (UserError, CannotObserve):
         return  # the first check already reports this
     yield from _build_credential_checks(inventory, api)
     for (manifest, role), permissions in _group_permissions().items():
@@ -182,7 +182,7 @@ def _build_program_check(program: Program, vantage: Vantage) -> Check:
             ["sh", "-c", f"command -v {shlex.quote(program.name)}"], timeout=_TIMEOUT_SECONDS
         )
         if process.returncode:
-            raise Problem(f"it is not installed on {vantage.name}", f"install {program.package} there")
+            raise UserError(f"it is not installed on {vantage.name}", f"install {program.package} there")
 
     return Check(
         f"{program.name} on {vantage.name}",
@@ -211,25 +211,25 @@ def _group_permissions() -> Mapping[tuple[str, str], frozenset[str]]:
     Secrets are omitted because they are tested as credentials, and non-resource URLs because every user may request
     them.
     """
-    recorded, by_role = rights.committed(), dict[tuple[str, str], frozenset[str]]()
+    recorded, by_role = rights.load_recorded_permissions(), dict[tuple[str, str], frozenset[str]]()
     already_covered = frozenset[str]()
     for manifest in rights.PROFILES:
-        for permission in sorted(rights.of_profile(recorded, manifest) - already_covered):
+        for permission in sorted(rights.get_profile_permissions(recorded, manifest) - already_covered):
             right = Right.of(permission)
             if right.role != rights.SECRETS and not right.resource.startswith("/"):
                 key = manifest, right.role
                 by_role[key] = by_role.get(key, frozenset()) | {permission}
-        already_covered |= rights.of_profile(recorded, manifest)
+        already_covered |= rights.get_profile_permissions(recorded, manifest)
     return by_role
 
 
 def _require_permissions(api: Api, permissions: frozenset[str]) -> None:
     def is_allowed(permission: str) -> bool:
         right = Right.of(permission)
-        return may(api, right.verb, right.resource, right.group)
+        return can_perform(api, right.verb, right.resource, right.group)
 
     if denied := {
-        permission for permission, granted in at_once(is_allowed, permissions).items() if not granted
+        permission for permission, granted in map_concurrently(is_allowed, permissions).items() if not granted
     }:
         raise Denied(frozenset(denied))
 

@@ -16,8 +16,8 @@ from pathlib import Path
 
 from clusterspec import suites
 from clusterspec.inventory import Inventory, needs
-from clusterspec.inventory.problem import Problem
-from clusterspec.rbac import committed
+from clusterspec.inventory.problem import UserError
+from clusterspec.rbac import load_recorded_permissions
 from clusterspec.reports.requested import optional
 
 
@@ -47,7 +47,8 @@ class Specification:
     def _find_unsupported(self, inventory: Inventory) -> Mapping[str, str]:
         capabilities = inventory.capabilities.granted()
         reasons = {
-            name: needs.forbidden(capabilities, scenario.requires) or needs.lacking(inventory, scenario.needs)
+            name: needs.explain_missing_capability(capabilities, scenario.requires)
+            or needs.explain_first_unmet(inventory, scenario.needs)
             for name, scenario in self.scenarios.items()
         }
         return {name: reason for name, reason in reasons.items() if reason}
@@ -67,7 +68,11 @@ class Specification:
 
     def find_by_permissions(self, rights: Collection[str]) -> frozenset[str]:
         """Return the supported scenarios that required any of these permissions in the recorded run."""
-        recorded = {name: needed for profile in committed().values() for name, needed in profile.items()}
+        recorded = {
+            name: needed
+            for profile in load_recorded_permissions().values()
+            for name, needed in profile.items()
+        }
         return frozenset(
             name
             for name, scenario in self.scenarios.items()
@@ -87,7 +92,7 @@ class Specification:
         )
 
 
-class Collecting:
+class ScenarioCollector:
     """Collects the scenarios in a subprocess that starts immediately. ``selection`` holds pytest options."""
 
     def __init__(self, inventory: Inventory, file: Path, *selection: str) -> None:
@@ -107,7 +112,7 @@ class Collecting:
         with self._folder:
             output, _ = self._process.communicate()
             if self._process.returncode or not self._file.exists():
-                raise Problem("the specification cannot be collected", output.strip()[-1000:])
+                raise UserError("the specification cannot be collected", output.strip()[-1000:])
             collected = json.loads(self._file.read_text(encoding="utf-8"))
         return Specification(
             self._inventory,

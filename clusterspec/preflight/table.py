@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 
-from clusterspec.inventory.needs import summed_up
+from clusterspec.inventory.needs import count_reasons
 from clusterspec.preflight.checks import Result
 from clusterspec.preflight.specification import Specification
 from clusterspec.reports import columns, console
 from clusterspec.reports.columns import Column
-from clusterspec.text import counted
+from clusterspec.text import pluralize
 
 Row = tuple[str, str, str, str]
 _COLUMNS = (Column(colours={"MISSING": "red"}), *map(Column, ("what", "scenarios that need it", "to do")))
@@ -23,7 +23,7 @@ _DEFAULT_WIDTH = 100
 """The table width when output is not a terminal. Cells hold sentences, so they are always wrapped."""
 
 
-def needed(results: Iterable[Result], specification: Specification) -> tuple[Result, ...]:
+def filter_relevant(results: Iterable[Result], specification: Specification) -> tuple[Result, ...]:
     """Keep the results for prerequisites that a supported scenario uses or that the inventory names."""
     return tuple(
         result
@@ -34,11 +34,11 @@ def needed(results: Iterable[Result], specification: Specification) -> tuple[Res
 
 def rows(results: Iterable[Result], specification: Specification) -> Iterator[Row]:
     """Yield a row for each thing that is missing, and for each that the inventory leaves out."""
-    yield from missing(results, specification)
-    yield from left_out(specification)
+    yield from build_missing_rows(results, specification)
+    yield from build_unsupported_rows(specification)
 
 
-def missing(results: Iterable[Result], specification: Specification) -> Iterator[Row]:
+def build_missing_rows(results: Iterable[Result], specification: Specification) -> Iterator[Row]:
     """Yield a row for each failed prerequisite."""
     for result in results:
         if result.wrong:
@@ -48,16 +48,16 @@ def missing(results: Iterable[Result], specification: Specification) -> Iterator
             yield "MISSING", f"{result.check.name}: {result.wrong}", blocked_scenarios, result.change
 
 
-def left_out_in_short(specification: Specification) -> list[str]:
+def summarize_unsupported(specification: Specification) -> list[str]:
     """Return one line about the scenarios that the inventory does not support; none if it supports all."""
-    reasons = summed_up(specification.unsupported.values())
+    reasons = count_reasons(specification.unsupported.values())
     if not reasons:
         return []
-    count = counted(len(specification.unsupported), "scenario")
+    count = pluralize(len(specification.unsupported), "scenario")
     return [f"left out: {count}, most because {reasons[0][0].removesuffix('.')}; -v lists all reasons"]
 
 
-def left_out(specification: Specification) -> Iterator[Row]:
+def build_unsupported_rows(specification: Specification) -> Iterator[Row]:
     """Yield a row for each reason for which the inventory does not support scenarios."""
     for reason, names in _group_by_reason(specification.unsupported).items():
         change = next((change for start, change in _ADVICE.items() if reason.startswith(start)), "")
@@ -71,8 +71,8 @@ def _group_by_reason(unsupported: Mapping[str, str]) -> Mapping[str, list[str]]:
     return dict(sorted(groups.items(), key=lambda entry: -len(entry[1])))
 
 
-def lines(table: Iterable[Row], works: Iterable[str], style: console.Style) -> list[str]:
+def format_table(table: Iterable[Row], works: Iterable[str], style: console.Style) -> list[str]:
     """Format the table, preceded by the names of the checks that passed (``works``)."""
     style = replace(style, width=style.width or _DEFAULT_WIDTH)
     rows = columns.lines(_COLUMNS, [*map(columns.Row, table)], style)
-    return console.joined((style.paragraph(f"works: {', '.join(works)}", "", ""), rows))
+    return console.join_blocks((style.paragraph(f"works: {', '.join(works)}", "", ""), rows))

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from clusterspec.jsonobjects import JsonObject, listed
+from clusterspec.jsonobjects import JsonObject, require_object_list
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import LocalVantage
 
@@ -169,7 +169,8 @@ class _LeftoverScanner:
 
     def links(self) -> list[str]:
         interfaces: list[JsonObject] = (
-            self._run_and_parse(("ip", "-json", "link"), lambda text: listed(json.loads(text))) or []
+            self._run_and_parse(("ip", "-json", "link"), lambda text: require_object_list(json.loads(text)))
+            or []
         )
         if not interfaces and not self.unreadable:  # every machine has a loopback interface
             self.unreadable.append("`ip link` lists no interface")

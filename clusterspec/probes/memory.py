@@ -52,7 +52,7 @@ class File:
 
 
 @functools.cache
-def kept(name: str, content: bytes) -> Path:
+def get_cached_file(name: str, content: bytes) -> Path:
     """Return the path of a file with this content that lasts as long as this process."""
     return File(name, content).path
 
@@ -90,7 +90,7 @@ def read(place: Path) -> bytes:
 
 
 @contextlib.contextmanager
-def unshared(words: Sequence[str]) -> Generator[list[str]]:
+def use_private_pipes(words: Sequence[str]) -> Generator[list[str]]:
     """Yield a command line that uses private copies of the pipes. Two readers of one pipe would split its data."""
     arguments = list(words)
     with contextlib.ExitStack() as stack:

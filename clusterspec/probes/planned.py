@@ -74,7 +74,7 @@ LOGINS = {"Jellyfin": "/sso/OID/start/{provider}", "Paperless-ngx": "/accounts/o
 forward authentication, so it begins at "/"."""
 
 
-def inside(api: Api, pod: Running, name: str) -> tuple[Vantage, int]:
+def forward_to_product(api: Api, pod: Running, name: str) -> tuple[Vantage, int]:
     """Return the loopback of a product's pod, where no proxy asks for a login, and the port of its pages."""
     return Forwarded(api, pod.namespace, pod.name), pod.container(name).port or PORTS[name]
 
@@ -94,10 +94,10 @@ def product(
     """
     origin = f"https://{host}" if port is None else f"http://localhost:{port}"
     reply = http.get(vantage, origin + MARKS[name][0], verify=roots, headers={"Host": host}, timeout=timeout)
-    return reply if isinstance(reply, NetworkFailure) else answered(reply.status, reply.body, name)
+    return reply if isinstance(reply, NetworkFailure) else identify_response(reply.status, reply.body, name)
 
 
-def answered(status: int, body: bytes, name: str) -> Answered:
+def identify_response(status: int, body: bytes, name: str) -> Answered:
     """Check whether a response comes from the named product."""
     start = " ".join(body[:120].decode(errors="replace").split())
     marked = b"".join(MARKS[name][1].split()) in b"".join(body.split())
@@ -129,7 +129,7 @@ def send_span(
     )
 
 
-def printed(vantage: Vantage, command: Sequence[str], folder: Path) -> tuple[str, ...]:
+def read_command_output(vantage: Vantage, command: Sequence[str], folder: Path) -> tuple[str, ...]:
     """Return the lines that a command prints in a folder, in at most 30 s. Raises CannotObserve if it fails."""
     process = vantage.run(["sh", "-c", 'cd "$0" && exec "$@"', str(folder), *command])
     if process.returncode:

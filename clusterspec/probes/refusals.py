@@ -5,7 +5,7 @@ Every probe that presents a credential does so inside `attempt`; for HTTP, `web.
 * In a run, the first use of a credential has the server to itself, in all threads and workers. After a refusal, each
   later use gets that refusal without a request, and a wait that meets one ends (`waiting`).
 * Between runs, an account gets at most three refused passwords in five minutes: Grafana locks one after five.
-* A published default password that was refused is not tried again for 13 hours (`guess`).
+* A published default password that was refused is not tried again for 13 hours (`try_default_password`).
 
 The Kubernetes API is left out: it locks nothing, and its clients renew a token after a refusal.
 """
@@ -90,7 +90,7 @@ _refusal_messages: list[str] = []
 
 
 @contextmanager
-def recorded_in(ledger: Ledger | None) -> Generator[None]:
+def use_ledger(ledger: Ledger | None) -> Generator[None]:
     """Use a ledger for a block."""
     _ledgers.append(ledger)
     try:
@@ -100,21 +100,21 @@ def recorded_in(ledger: Ledger | None) -> Generator[None]:
 
 
 @contextmanager
-def expected() -> Generator[None]:
+def allow_retries() -> Generator[None]:
     """Allow refused credentials to be resent in a block that waits for its own new server to accept them."""
-    with recorded_in(None):
+    with use_ledger(None):
         yield
 
 
 @contextmanager
-def changing() -> Generator[Ledger | None]:
+def suspend_and_reset() -> Generator[Ledger | None]:
     """Allow retries while a block builds, breaks or repairs the platform, then forget the run's earlier results.
 
-    Yields the ledger that was in use, for `recorded_in`.
+    Yields the ledger that was in use, for `use_ledger`.
     """
     ledger = _ledgers[-1]
     try:
-        with expected():
+        with allow_retries():
             yield ledger
     finally:
         for file in ledger.run.glob("*") if ledger else ():
@@ -163,7 +163,7 @@ def attempt(credential: Credential) -> Generator[Attempt]:
             _write_state(file, _ACCEPTED)
 
 
-def guess(server: str, account: str, published: str, works: Callable[[], bool]) -> bool:
+def try_default_password(server: str, account: str, published: str, works: Callable[[], bool]) -> bool:
     """Return whether an account has a published password; False without trying if it was refused in the last 13 hours.
 
     Raises:

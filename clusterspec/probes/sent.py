@@ -12,7 +12,7 @@ from collections.abc import Callable, Iterator, Mapping
 from http.cookies import CookieError, SimpleCookie
 from urllib.parse import parse_qsl, unquote
 
-from clusterspec.jsonobjects import parsed
+from clusterspec.jsonobjects import parse_json_object
 
 Listener = Callable[[str, str], None]
 """Receives a secret's name and value."""
@@ -78,7 +78,7 @@ def _find_body_secrets(body: object) -> Iterator[tuple[str, str]]:
         body = body.encode()
     if not isinstance(body, bytes) or len(body) > _MAX_BODY_BYTES:
         return
-    fields = parsed(body) or dict(parse_qsl(body.decode(errors="replace")))
+    fields = parse_json_object(body) or dict(parse_qsl(body.decode(errors="replace")))
     for name, value in fields.items():
         if isinstance(value, str) and _FIELDS.fullmatch(name):
             yield f"the field {name}", value

@@ -12,7 +12,7 @@ K = TypeVar("K")
 V = TypeVar("V")
 
 
-def at_once(look: Callable[[K], V], places: Iterable[K], *, most: int = 1000) -> dict[K, V]:
+def map_concurrently(look: Callable[[K], V], places: Iterable[K], *, most: int = 1000) -> dict[K, V]:
     """Call `look` for each of `places` in up to `most` threads, and return the results in input order.
 
     If any calls fail, the exception for the earliest input is raised.

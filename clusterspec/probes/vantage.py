@@ -170,10 +170,10 @@ class ExecVantage:
 
     def run(self, argv: Sequence[str], *, timeout: float = 30.0, stdin: bytes | None = None) -> Completed:
         """See `Vantage.run`. It also raises CannotObserve if the prefix fails."""
-        wrapped = relay.wrapped(self.prefix, argv, joined=self.joined)
+        wrapped = relay.wrap_command(self.prefix, argv, joined=self.joined)
         completed = run(self.name, wrapped, timeout=timeout, stdin=stdin, called=argv)
         return replace(
-            completed, stderr=relay.unwrapped(completed.returncode, completed.stderr, argv, self.name)
+            completed, stderr=relay.unwrap_stderr(completed.returncode, completed.stderr, argv, self.name)
         )
 
     def dial(self, host: str, port: int, *, timeout: float = 5.0) -> socket.socket:
@@ -214,7 +214,7 @@ def run(
 
     Raises as `Vantage.run`.
     """
-    with memory.unshared(argv) as private_argv:
+    with memory.use_private_pipes(argv) as private_argv:
         return _run(vantage, private_argv, timeout, stdin, tuple(called or argv))
 
 

@@ -27,7 +27,7 @@ _SESSION = re.compile(r'"(?:jti|sid|session\w*|state_checker|\w*token)"\s*:\s*"(
 _TO_STANDARD = bytes.maketrans(b"-_", b"+/")
 
 
-def forms(value: str) -> Iterator[str]:
+def list_escaped_forms(value: str) -> Iterator[str]:
     """Yield the value, raw and cleaned, as it appears in JSON, Python literals, HTML, XML and URLs."""
     for plain in {value, words.clean(value)}:
         yield plain
@@ -67,7 +67,7 @@ def base64_forms(raw: bytes) -> Iterator[str]:
             yield quote(inner, safe="")
 
 
-def meanings(value: str) -> Iterator[str]:
+def extract_embedded_secrets(value: str) -> Iterator[str]:
     """Yield the secrets encoded inside a cookie value.
 
     For example, Keycloak's AUTH_SESSION_ID is "SESSION.SIGNATURE" in base64, followed by ".NODE".
@@ -91,7 +91,7 @@ def meanings(value: str) -> Iterator[str]:
             )
 
 
-def decoded(content: bytes, *, recurs: bool = True) -> bytes:
+def decode_nested(content: bytes, *, recurs: bool = True) -> bytes:
     """Return the content together with everything decoded from its nested URL, HTML, JSON and base64 encodings."""
     return (_join_layers_cached if recurs and len(content) in _CACHED_SIZES else _join_layers)(content)
 

@@ -23,7 +23,7 @@ _PICTURES = (_PNG, b"\xff\xd8\xff", b"GIF8", b"RIFF", b"wOFF", b"wOF2", b"\x00\x
 _PLACEHOLDER = "[redacted: {}]"
 
 
-def unpacked(content: bytes, depth: int = 0) -> Iterator[bytes]:
+def unpack_contents(content: bytes, depth: int = 0) -> Iterator[bytes]:
     """Yield the contents of a zip or gzip file, including nested archives, and the text chunks of a PNG.
 
     Raises ValueError, or the format reader's exception, if the file is too large or corrupt.
@@ -48,10 +48,10 @@ def unpacked(content: bytes, depth: int = 0) -> Iterator[bytes]:
         parts = [_inflate_chunk(data) for kind, data in _read_chunks(content) if kind in _COMPRESSED]
     for part in parts:
         yield part
-        yield from unpacked(part, depth + 1)
+        yield from unpack_contents(part, depth + 1)
 
 
-def rewritten(content: bytes, text: Callable[[str], str], document: Callable[[str], str]) -> bytes | None:
+def redact_file(content: bytes, text: Callable[[str], str], document: Callable[[str], str]) -> bytes | None:
     """Return a zip with every member redacted, a PNG without text chunks, or None for other formats.
 
     JSON, JSON Lines and text members are redacted, and images and fonts are kept. Any other member is replaced with a

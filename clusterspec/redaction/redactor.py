@@ -57,8 +57,8 @@ class SecretFound(Exception):
     def __init__(self, file: str, names: Iterable[str], where: Iterable[str]) -> None:
         self.file, self.names, self.where = file, tuple(names), tuple(where)
         super().__init__(
-            f"{file} was not written because it contains a secret ({words.listed(list(self.names))}), "
-            f"from {words.listed(list(self.where)) if self.where else 'an unknown part of the run'}."
+            f"{file} was not written because it contains a secret ({words.join_with_and(list(self.names))}), "
+            f"from {words.join_with_and(list(self.where)) if self.where else 'an unknown part of the run'}."
         )
 
 
@@ -94,7 +94,7 @@ class Redactor:
     def __init__(self, secrets: Iterable[tuple[str, str]] = (), cookies: Iterable[str] = ()) -> None:
         """Register (name, value) pairs of secrets. `cookies` names the applications' session cookies."""
         self._cookies = frozenset(cookies)
-        self._cookie_pattern = shapes.of_cookies(self._cookies)
+        self._cookie_pattern = shapes.compile_cookie_pattern(self._cookies)
         self._strong = Needles()
         self._weak: dict[str, str] = {}
         self._long: dict[str, str] = {}
@@ -126,7 +126,7 @@ class Redactor:
         An empty value, a certificate and ssh's host keys are ignored. A value shorter than ``STRONG`` is only replaced
         where it is a whole word, and is listed in ``weak``.
         """
-        secret, _ = words.decoded(value) if isinstance(value, bytes) else (value, True)
+        secret, _ = words.decode_utf8(value) if isinstance(value, bytes) else (value, True)
         raw = value if isinstance(value, bytes) else value.encode("utf-8", "surrogatepass")
         if not secret.strip() or _is_public(secret):
             return
@@ -141,7 +141,7 @@ class Redactor:
             if len(part) < STRONG:
                 weak.setdefault(part, name)
                 continue
-            for form in encodings.forms(part):
+            for form in encodings.list_escaped_forms(part):
                 strong.add(form.encode("utf-8", "surrogatepass"), name)
             for variant in (part, words.clean(part), part.replace(" ", "+")):
                 plain.add(variant.encode("utf-8", "surrogatepass"), name)
@@ -200,7 +200,7 @@ class Redactor:
         """Return the known secrets in a file, including inside zip and gzip. An unreadable archive counts as a leak."""
         names = set(self.leaks(content))
         try:
-            for part in packed.unpacked(content):
+            for part in packed.unpack_contents(content):
                 names.update(self.leaks(part))
         except Exception:  # noqa: BLE001 - a broken or oversized archive cannot be checked: fail closed
             names.add("an archive that could not be checked")
@@ -208,13 +208,13 @@ class Redactor:
 
     def redact_archive(self, content: bytes) -> bytes | None:
         """Return a redacted copy of a zip or PNG file, or None for other formats."""
-        return packed.rewritten(content, self.text, self.document)
+        return packed.redact_file(content, self.text, self.document)
 
     def document(self, value: str) -> str:
         """Redact a JSON document like ``text``, and also replace the values of fields such as ``password``."""
         try:
             before = json.loads(value)
-            after = shapes.document(before, self.text, self._cookies)
+            after = shapes.redact_document(before, self.text, self._cookies)
         except ValueError:
             return self.text(value)
         except Exception:  # noqa: BLE001 - as in ``text``
@@ -224,7 +224,7 @@ class Redactor:
     def data(self, value: Any) -> Any:
         """Redact all strings and keys in a parsed JSON value. Never raises."""
         try:
-            after = shapes.document(value, self.text, self._cookies)
+            after = shapes.redact_document(value, self.text, self._cookies)
             return (
                 WITHHELD
                 if self.leaks(json.dumps(after, ensure_ascii=False).encode("utf-8", "backslashreplace"))
@@ -251,7 +251,7 @@ class Redactor:
                 if weak
                 else value
             )
-        value = self._cookie_pattern.sub(r"\g<keep>[redacted: cookie]", shapes.redacted(value))
+        value = self._cookie_pattern.sub(r"\g<keep>[redacted: cookie]", shapes.redact_patterns(value))
         if self._find_encoded_leaks(value.encode("utf-8", "backslashreplace")):
             value = _ENCODED_SPANS.sub(self._redact_leaking_match, value)
             if self._find_encoded_leaks(value.encode("utf-8", "backslashreplace")):
@@ -274,7 +274,7 @@ class Redactor:
         """Decode the content, and return the names of the known secrets in it, skipping the ``first`` oldest."""
         if len(self._plain) <= first:
             return set()
-        return set(self._plain.within(encodings.decoded(content, recurs=recurs), first).values())
+        return set(self._plain.within(encodings.decode_nested(content, recurs=recurs), first).values())
 
     def _redact_leaking_match(self, match: re.Match[str]) -> str:
         names = self._find_encoded_leaks(match[0].encode("utf-8", "backslashreplace"))
@@ -304,7 +304,7 @@ def _is_public(value: str) -> bool:
 
 def _split_secret(secret: str) -> list[str]:
     """Return the value and the parts of it that must also be treated as secrets."""
-    parts = [secret, secret.strip(), *encodings.meanings(secret)]
+    parts = [secret, secret.strip(), *encodings.extract_embedded_secrets(secret)]
     lines = [line.strip() for line in secret.splitlines()]
     if len(lines) > 1:
         # A PEM key is often indented or folded; its first and last lines are not secret.

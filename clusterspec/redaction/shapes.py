@@ -147,7 +147,7 @@ _NAMES = re.compile(rf"(?i)(?:{_KEYS}|{_HEADERS}|{_COOKIES})")
 _SECRET_DATA_KEYS = frozenset({"data", "stringData"})
 
 
-def redacted(text: str) -> str:
+def redact_patterns(text: str) -> str:
     """Replace everything that looks like a secret, preserving line breaks and quotation marks."""
     for name, pattern, keep in PATTERNS:
         text = pattern.sub(f"{keep}[redacted: {name}]", text)
@@ -160,7 +160,7 @@ def redacted(text: str) -> str:
     return _BASE64_PEM.sub(_redact_private_pem, text)
 
 
-def of_cookies(names: Iterable[str]) -> re.Pattern[str]:
+def compile_cookie_pattern(names: Iterable[str]) -> re.Pattern[str]:
     """Return a pattern that matches cookies with these names. Its ``keep`` group is the text before the value."""
     alternatives = "|".join(map(re.escape, names)) or r"(?!)"
     return re.compile(
@@ -168,12 +168,12 @@ def of_cookies(names: Iterable[str]) -> re.Pattern[str]:
     )
 
 
-def document(value: Any, text: Callable[[str], str], cookies: Collection[str] = ()) -> Any:
+def redact_document(value: Any, text: Callable[[str], str], cookies: Collection[str] = ()) -> Any:
     """Return parsed JSON with ``text`` applied to every string and the values of secret fields replaced."""
     if isinstance(value, str):
         return text(value)
     if isinstance(value, list):
-        return [document(child, text, cookies) for child in cast("list[Any]", value)]
+        return [redact_document(child, text, cookies) for child in cast("list[Any]", value)]
     if not isinstance(value, Mapping):
         return value
     mapping = cast("Mapping[str, Any]", value)
@@ -191,11 +191,11 @@ def document(value: Any, text: Callable[[str], str], cookies: Collection[str] = 
                 or "expires" in mapping
                 or "httpOnly" in mapping
             )
-            cleaned[key] = "[redacted: value]" if is_sensitive else document(child, text, cookies)
+            cleaned[key] = "[redacted: value]" if is_sensitive else redact_document(child, text, cookies)
         elif isinstance(child, str) and child and (_NAMES.fullmatch(key) or key in cookies):
             cleaned[key] = child if child.startswith("[redacted") else "[redacted: value]"
         else:
-            cleaned[text(key)] = document(child, text, cookies)
+            cleaned[text(key)] = redact_document(child, text, cookies)
     return cleaned
 
 

@@ -28,7 +28,7 @@ _TYPED = frozenset({"arg", "postData", "storageState", "text", "value"})
 _REMOVED = "[removed]"
 
 
-def scrubbed(trace: bytes, redactor: Redactor) -> bytes:
+def redact_trace(trace: bytes, redactor: Redactor) -> bytes:
     """Return a copy of the trace without secrets. Raises ValueError if it is not a zip file."""
     buffer = io.BytesIO()
     try:

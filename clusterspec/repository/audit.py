@@ -18,7 +18,7 @@ from clusterspec.repository import baseline
 from clusterspec.repository.decision import Decision, Unsure, Violation
 from clusterspec.repository.reading import limits
 from clusterspec.repository.reading.hcl import Block
-from clusterspec.repository.reading.paths import NOT_APPLIED, within
+from clusterspec.repository.reading.paths import NOT_APPLIED, is_within
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.values import Document, Object, Place, Unread
 from clusterspec.repository.waivers import UNREAD, Waiver, WaiverProblem, Waivers
@@ -127,11 +127,12 @@ class _WaiverMatcher:
             self.used.add(waiver)
             return waiver
         if any(
-            fnmatchcase(finding.place.file, pattern) or within(finding.place.file, pattern.rstrip("/") or "/")
+            fnmatchcase(finding.place.file, pattern)
+            or is_within(finding.place.file, pattern.rstrip("/") or "/")
             for pattern in self._waivers.excluded
         ):
             return Waiver(finding.place, rule, finding.object, EXCLUDED, date.max)
-        if self.left and self.left[entry := baseline.entry(rule, finding)] > 0:
+        if self.left and self.left[entry := baseline.build_entry(rule, finding)] > 0:
             self.left[entry] -= 1
             return Waiver(finding.place, rule, finding.object, IN_BASELINE, date.max)
         return Waiver(finding.place, rule, finding.object, EARLIER, date.max) if was_there else None

@@ -38,12 +38,15 @@ class Entry(NamedTuple):
     digest: str
 
 
-def entry(rule: str, finding: Violation | Unsure | Unread) -> Entry:
+def build_entry(rule: str, finding: Violation | Unsure | Unread) -> Entry:
     """Return the baseline entry that matches a finding."""
     message = _VOLATILE_TEXT.sub("", finding.found if isinstance(finding, Violation) else finding.why)
-    digest = hashlib.sha256(paths.shown(message).encode()).hexdigest()[:12]
+    digest = hashlib.sha256(paths.to_printable(message).encode()).hexdigest()[:12]
     return Entry(
-        rule, paths.shown(finding.place.file), paths.shown(_VOLATILE_TEXT.sub("", finding.object)), digest
+        rule,
+        paths.to_printable(finding.place.file),
+        paths.to_printable(_VOLATILE_TEXT.sub("", finding.object)),
+        digest,
     )
 
 
@@ -52,10 +55,10 @@ def identity(rule: str, finding: Violation | Unsure | Unread) -> Entry:
 
     Unreadable input gets a new key when its text changes, because the change itself was then not checked.
     """
-    baseline_entry = entry(rule, finding)
+    baseline_entry = build_entry(rule, finding)
     if isinstance(finding, Unread):
         return baseline_entry._replace(
-            file=hashlib.sha256(paths.shown(finding.text or "").encode()).hexdigest()
+            file=hashlib.sha256(paths.to_printable(finding.text or "").encode()).hexdigest()
         )
     return baseline_entry._replace(file="")
 

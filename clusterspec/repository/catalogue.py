@@ -11,7 +11,7 @@ from clusterspec import paths
 FEATURES = paths.FEATURES / "decisions/repository"
 _DECISION = re.compile(r"Scenario: (.+)\n +(.+)\n +Then the repository has no violation of (\S+)")
 _NOT_COVERED = re.compile(r"Not covered: (.+)")
-OF_A_CHANGE = {
+CHANGE_RULES = {
     "data-is-kept": (
         "A change deletes no PVC, database or namespace",
         "Flux, Argo CD and Helm delete objects that are removed from Git, and a revert does not restore the data.",
@@ -39,9 +39,9 @@ def decisions() -> Mapping[str, tuple[str, str]]:
     }
 
 
-def described(rule: str) -> tuple[str, str]:
+def describe_rule(rule: str) -> tuple[str, str]:
     """Return the title and rationale of a rule, including the rules of ``--against``."""
-    return OF_A_CHANGE.get(rule) or decisions()[rule]
+    return CHANGE_RULES.get(rule) or decisions()[rule]
 
 
 def not_covered(rule: str) -> str:

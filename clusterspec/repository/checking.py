@@ -23,7 +23,7 @@ _FORMER_DEFAULT_RULES = {"jobs-run-once", "timeouts-nest", "tls-is-verified", "w
 
 
 @dataclass(frozen=True, slots=True)
-class Terms:
+class AuditConfig:
     """The configuration of an audit: all rules, enabled or not, and the accepted findings."""
 
     root: Path
@@ -46,19 +46,21 @@ class Terms:
         return audit(repository, self.rules, self.waivers, datetime.now(UTC).date())
 
 
-def terms(root: Path, waivers_file: Path, baseline_file: Path | None, enable: Iterable[str] = ()) -> Terms:
+def load_audit_config(
+    root: Path, waivers_file: Path, baseline_file: Path | None, enable: Iterable[str] = ()
+) -> AuditConfig:
     """Load the settings, waivers and baseline, where they exist. Raises ``stored.BadFile``."""
     settings_file = root / settings.NAME
     repo_settings = settings.load(settings_file, discover()) if settings_file.exists() else Settings()
     allowed = (
         waivers.load(waivers_file, _display_path(root, waivers_file)) if waivers_file.exists() else Waivers()
     )
-    enable = (*enable, *held_by(baseline_file))
+    enable = (*enable, *rules_enabled_by_baseline(baseline_file))
     # A waiver for a rule implicitly enables that rule.
     repo_settings = replace(
         repo_settings, enable=(*repo_settings.enable, *enable, *(waiver.rule for waiver in allowed.waivers))
     )
-    config = Terms(
+    config = AuditConfig(
         root,
         repo_settings.configure_rules(discover().values()),
         replace(allowed, excluded=repo_settings.exclude),
@@ -71,7 +73,7 @@ def terms(root: Path, waivers_file: Path, baseline_file: Path | None, enable: It
     )
 
 
-def held_by(baseline_file: Path | None) -> set[str]:
+def rules_enabled_by_baseline(baseline_file: Path | None) -> set[str]:
     """Return the optional rules that stay enabled because the baseline has entries for them."""
     try:
         entries = baseline.load(baseline_file, baseline.NAME) if baseline_file else ()
@@ -80,7 +82,7 @@ def held_by(baseline_file: Path | None) -> set[str]:
     return {entry.rule for entry in entries} & _FORMER_DEFAULT_RULES
 
 
-def with_baseline(config: Terms, file: Path) -> Terms:
+def with_baseline(config: AuditConfig, file: Path) -> AuditConfig:
     """Return a copy of the configuration with the baseline from ``file``. Raises ``stored.BadFile``."""
     return replace(
         config,
@@ -95,4 +97,4 @@ def _display_path(root: Path, file: Path) -> str:
 def decisions(checked: Audit) -> Iterator[model.Decision]:
     """Convert the audited rules to the report model."""
     for slug, rule_result in checked.judgements.items():
-        yield model.Decision(slug, *catalogue.described(slug), rule_result.rule.incident)
+        yield model.Decision(slug, *catalogue.describe_rule(slug), rule_result.rule.incident)

@@ -41,7 +41,7 @@ class Graph:
     seconds: float
 
 
-def of(cluster: Cluster) -> Graph:
+def build_graph(cluster: Cluster) -> Graph:
     """Build the dependency graph of a cluster, without its root Kustomization."""
     members = {
         kustomization.key: kustomization

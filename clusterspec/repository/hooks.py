@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 
 import yaml
 
-from clusterspec.text import truncated
+from clusterspec.text import truncate_middle
 
 if TYPE_CHECKING:
     from clusterspec.repository.operator import Operator
@@ -55,7 +55,7 @@ class Commit:
         return "accepted" if self.accepted else f"refused: {self.said}"
 
 
-def model(repository: Repository) -> FluxKustomization | None:
+def find_template_kustomization(repository: Repository) -> FluxKustomization | None:
     """Return a Kustomization to use as a template for new ones: Flux applies it, and it has no children."""
     parents = {kustomization.object.renderer for kustomization in repository.kustomizations}
     candidates = (
@@ -71,7 +71,7 @@ def model(repository: Repository) -> FluxKustomization | None:
 
 
 @dataclass(frozen=True, slots=True)
-class Copy:
+class ScratchCheckout:
     """A scratch copy of the repository. All methods may raise CannotObserve.
 
     ``beside`` is the template for the two Kustomizations that the test commits add.
@@ -142,7 +142,7 @@ class Copy:
     def _try_commit(self) -> Commit:
         self._git("add", "--all")
         process = self.operator.run(["git", "commit", "--quiet", f"--message={_MESSAGE}"], self.folder)
-        output, _ = truncated(process.stdout + process.stderr, _MAX_OUTPUT_CHARS)
+        output, _ = truncate_middle(process.stdout + process.stderr, _MAX_OUTPUT_CHARS)
         return Commit(process.returncode == 0, " ".join(output.split()))
 
     def _git(self, *args: str) -> str:

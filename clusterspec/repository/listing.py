@@ -12,7 +12,7 @@ from clusterspec.repository.decision import Unsure, Violation
 from clusterspec.repository.reading import paths
 from clusterspec.repository.values import Unread
 from clusterspec.repository.waivers import WaiverProblem
-from clusterspec.text import listed
+from clusterspec.text import join_with_and
 
 WAIVERS = "waivers"
 WARNING = "warning"
@@ -26,24 +26,24 @@ _MAX_EXAMPLES = 3
 _HABIT_THRESHOLD = 5
 """From this many cases, a practice counts as deliberate and is listed once, so it hides no other finding."""
 
-Each = Violation | Unsure | Unread | WaiverProblem
+AuditFinding = Violation | Unsure | Unread | WaiverProblem
 
 
-def everything(checked: Audit, *, together: bool = True) -> list[model.Violation]:
+def list_findings(checked: Audit, *, together: bool = True) -> list[model.Violation]:
     """All findings by file and line, the waived ones too."""
     findings = [
         finding
         for rule_result in checked.judgements.values()
-        for finding in of_rule(rule_result, together=together)
+        for finding in list_rule_findings(rule_result, together=together)
     ]
-    findings += (*of_unread(checked, together=together), *of_waivers(checked))
+    findings += (*list_unread_files(checked, together=together), *list_waiver_problems(checked))
     return sorted(
         findings,
         key=lambda finding: (finding.file, finding.line, finding.rule, finding.object, finding.found),
     )
 
 
-def of_rule(judgement: Judgement, *, together: bool = True) -> Iterator[model.Violation]:
+def list_rule_findings(judgement: Judgement, *, together: bool = True) -> Iterator[model.Violation]:
     """Yield a rule's violations and the objects that it could not check."""
     slug = judgement.rule.slug
     for finding in _group_by_cause(slug, (*judgement.findings, *judgement.unsure), together=together):
@@ -51,7 +51,7 @@ def of_rule(judgement: Judgement, *, together: bool = True) -> Iterator[model.Vi
     yield from (record(slug, finding, waiver.reason) for finding, waiver in judgement.waived)
 
 
-def of_unread(checked: Audit, *, together: bool = True) -> Iterator[model.Violation]:
+def list_unread_files(checked: Audit, *, together: bool = True) -> Iterator[model.Violation]:
     """The files that were not read."""
     explained = {
         finding.unread for rule_result in checked.judgements.values() for finding in rule_result.findings
@@ -61,12 +61,12 @@ def of_unread(checked: Audit, *, together: bool = True) -> Iterator[model.Violat
     yield from (record(waivers.UNREAD, finding, waiver.reason) for finding, waiver in checked.waived)
 
 
-def of_waivers(checked: Audit) -> Iterator[model.Violation]:
+def list_waiver_problems(checked: Audit) -> Iterator[model.Violation]:
     """The waivers to correct."""
     return (record(WAIVERS, finding) for finding in checked.problems)
 
 
-def outside(checked: Audit) -> list[model.Violation]:
+def list_out_of_scope(checked: Audit) -> list[model.Violation]:
     """Return the out-of-scope references, sorted by file and line. They affect no verdict."""
     findings = (
         record(slug, unsure)
@@ -76,24 +76,25 @@ def outside(checked: Audit) -> list[model.Violation]:
     return sorted(findings, key=lambda finding: (finding.file, finding.line))
 
 
-def unjudged(checked: Audit) -> dict[str, str]:
+def explain_incomplete_rules(checked: Audit) -> dict[str, str]:
     """Why a rule could not be checked in full, by its name."""
     reasons: dict[str, str] = {}
     for slug, rule_result in checked.judgements.items():
         files = list(
             dict.fromkeys(
-                paths.shown(finding.place.file) for finding in (*rule_result.unread, *rule_result.unsure)
+                paths.to_printable(finding.place.file)
+                for finding in (*rule_result.unread, *rule_result.unsure)
             )
         )
         if files:
-            reasons[slug] = f"{slug} could not be checked in full, because of {listed(files)}"
+            reasons[slug] = f"{slug} could not be checked in full, because of {join_with_and(files)}"
     return reasons
 
 
 def _group_by_cause(
     rule: str, findings: Iterable[Violation | Unsure | Unread], *, together: bool
 ) -> Iterator[model.Violation]:
-    causes: dict[Hashable, list[Each]] = {}
+    causes: dict[Hashable, list[AuditFinding]] = {}
     for finding in findings:
         message = finding.found if isinstance(finding, Violation) else finding.why
         causes.setdefault(
@@ -112,8 +113,8 @@ def _group_by_cause(
         yield entry
 
 
-def _merge_habits(causes: list[list[Each]]) -> Iterator[list[Each]]:
-    habits: dict[str, list[list[Each]]] = {}
+def _merge_habits(causes: list[list[AuditFinding]]) -> Iterator[list[AuditFinding]]:
+    habits: dict[str, list[list[AuditFinding]]] = {}
     for cause in causes:
         habits.setdefault(cause[0].habit if isinstance(cause[0], Violation) else "", []).append(cause)
     for habit, habit_causes in habits.items():
@@ -123,16 +124,18 @@ def _merge_habits(causes: list[list[Each]]) -> Iterator[list[Each]]:
             yield from habit_causes
 
 
-def record(rule: str, finding: Each, waived: str = "") -> model.Violation:
+def record(rule: str, finding: AuditFinding, waived: str = "") -> model.Violation:
     """Convert one finding to the report model."""
     violation = finding if isinstance(finding, Violation) else None
     return model.Violation(
         rule=rule,
-        file=paths.shown(finding.place.file),
+        file=paths.to_printable(finding.place.file),
         line=finding.place.line,
-        object=paths.shown(finding.object),
-        found=paths.shown(finding.found if isinstance(finding, Violation) else finding.why),
-        would_satisfy=paths.shown(violation.would_satisfy) if violation else _EXPECTED_BY_TYPE[type(finding)],
+        object=paths.to_printable(finding.object),
+        found=paths.to_printable(finding.found if isinstance(finding, Violation) else finding.why),
+        would_satisfy=paths.to_printable(violation.would_satisfy)
+        if violation
+        else _EXPECTED_BY_TYPE[type(finding)],
         level="violation" if isinstance(finding, Violation | WaiverProblem) else "unknown",
         waived=waived,
         aspect=violation.aspect if violation else "",

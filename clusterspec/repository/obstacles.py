@@ -25,18 +25,18 @@ RULES = (
 """Rules whose violation makes the bootstrap script, or an object that Flux applies, wait forever."""
 
 
-def of(root: Path) -> list[str]:
+def find_bootstrap_blockers(root: Path) -> list[str]:
     """Return the violations of `RULES`, whether the repository has switched these on or not.
 
     Waivers count. The baseline does not: it only says that a violation is old.
     """
-    if missing := extras.lacking("repository"):
+    if missing := extras.describe_missing("repository"):
         return [f"not checked: {missing}"]
     # These modules need the optional `repository` extra.
     from clusterspec.repository import checking, stored, waivers  # noqa: PLC0415
 
     try:
-        terms = checking.terms(root, root / waivers.NAME, None, RULES)
+        terms = checking.load_audit_config(root, root / waivers.NAME, None, RULES)
     except stored.BadFile as error:
         return [f"not checked: {error}"]
     terms = replace(terms, rules=tuple(rule for rule in terms.rules if rule.slug in RULES))

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from clusterspec.inventory import commands
-from clusterspec.jsonobjects import JsonObject, parsed, part, parts
+from clusterspec.jsonobjects import JsonObject, parse_json_object, part, parts
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.repository.reading import files
 
@@ -93,7 +93,9 @@ class Operator:
                 *self.repository.plan,
             ]
         )
-        events = [event for line in process.stdout.splitlines() if (event := parsed(line.encode()))]
+        events = [
+            event for line in process.stdout.splitlines() if (event := parse_json_object(line.encode()))
+        ]
         if process.returncode or not any(event.get("type") == "change_summary" for event in events):
             errors = "; ".join(
                 str(event.get("@message")) for event in events if event.get("@level") == "error"
@@ -124,7 +126,7 @@ class Operator:
         settings = self.repository.path.absolute() / SETTINGS
         config_args = [f"--config={settings}"] if settings.is_file() else []
         process = self.run([*self.repository.tflint, *config_args, "--format=json", option])
-        report = parsed(process.stdout.encode()) or {}
+        report = parse_json_object(process.stdout.encode()) or {}
         if "issues" not in report or parts(report, "errors"):
             errors = "; ".join(str(error.get("message")) for error in parts(report, "errors"))
             raise self._build_error(self.repository.tflint, process, errors or process.stderr)
@@ -135,7 +137,7 @@ class Operator:
         return CannotObserve(self._format_command(command), self.workstation.name, reason)
 
     def _format_command(self, command: Sequence[str]) -> str:
-        return f"`{commands.shown(command, self.repository.path)}`"
+        return f"`{commands.redact_command(command, self.repository.path)}`"
 
 
 def _parse_issue(raw_issue: JsonObject) -> Issue:

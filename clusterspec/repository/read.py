@@ -12,10 +12,10 @@ from clusterspec.repository.reading.clusters import Clusters
 from clusterspec.repository.reading.flux import Cluster, FluxKustomization
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.reading.helm_template import Charts
-from clusterspec.repository.reading.kubernetes import scopes, written
+from clusterspec.repository.reading.kubernetes import parse_objects, scopes
 from clusterspec.repository.reading.kustomizations import DATA, Index
 from clusterspec.repository.reading.kustomize import Renderer
-from clusterspec.repository.reading.others import Others
+from clusterspec.repository.reading.others import NonFluxReader
 from clusterspec.repository.reading.paths import NOT_APPLIED, join
 from clusterspec.repository.reading.rendering import Rendering
 from clusterspec.repository.reading.sources import Sources, path_of
@@ -36,9 +36,9 @@ def read(
     documents, unparsed = manifests.read(repo_files)
     terraform = hcl.read(repo_files)
     scripts = shell.read(repo_files, terraform.blocks)
-    texts, unopened = markdown.opened(repo_files) if "markdown" in kinds else ((), ())
+    texts, unopened = markdown.read_with_errors(repo_files) if "markdown" in kinds else ((), ())
     parsed = time.perf_counter()
-    objects = tuple(obj for obj in written(documents) if obj.group != "kustomize.config.k8s.io")
+    objects = tuple(obj for obj in parse_objects(documents) if obj.group != "kustomize.config.k8s.io")
     known_scopes = scopes(objects)
     objects = tuple(map(known_scopes.normalize_namespace, objects))
     index = Index(repo_files, documents, unparsed)
@@ -48,7 +48,10 @@ def read(
         rendering = Rendering(renderer, index, objects, known_scopes)
         cluster_builder = Clusters(rendering, objects, sources)
         clusters = tuple(
-            map(cluster_builder.cluster, roots.located(objects, documents, terraform.blocks, index, sources))
+            map(
+                cluster_builder.cluster,
+                roots.locate_roots(objects, documents, terraform.blocks, index, sources),
+            )
         )
         helm = Charts(rendering, {chart.folder: chart for chart in local_charts})
         flux_objects = [obj for cluster in clusters for obj in cluster.objects]
@@ -59,7 +62,7 @@ def read(
         ]
         releases = list(helm.render_releases(releases))
         rendering.unread += _find_missing_charts(releases, sources)
-        others = Others(rendering, helm, objects, sources.own)
+        others = NonFluxReader(rendering, helm, objects, sources.own)
         others.read(flux_objects, tell=not clusters)
         unused = [obj for obj in others.unused if not NOT_APPLIED.search(obj.file)]
         releases += (
@@ -108,7 +111,7 @@ def read(
         if rendering.used.get(unreadable.place.file) != DATA or _may_be_values(unreadable)
     ]
     unread += (*repo_files.refused.values(), *rendering.unread, *terraform.unread, *scripts.unread, *unopened)
-    unread += shapes.wrong(repository.manifests)
+    unread += shapes.find_type_errors(repository.manifests)
     if not (unread or objects or repository.manifests or repository.releases or terraform.blocks):
         reason = "there is nothing to judge: no manifest, no chart and no file of Terraform"
         unread.append(Unread(Place("."), "yaml", reason))

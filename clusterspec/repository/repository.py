@@ -8,7 +8,7 @@ from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Any, TypeVar
 
-from clusterspec.repository.reading.argo import Source, Synced
+from clusterspec.repository.reading.argo import Source, SourceOutput
 from clusterspec.repository.reading.deliveries import Supply
 from clusterspec.repository.reading.files import Files
 from clusterspec.repository.reading.flux import Cluster, FluxKustomization
@@ -59,7 +59,7 @@ class Repository:
     unused_releases: tuple[HelmRelease, ...] = field(default=(), kw_only=True)
     foreign: tuple[Source, ...] = field(default=(), kw_only=True)
     addresses: frozenset[str] = field(default=frozenset(), kw_only=True)
-    synced: tuple[Synced, ...] = field(default=(), kw_only=True, compare=False, repr=False)
+    synced: tuple[SourceOutput, ...] = field(default=(), kw_only=True, compare=False, repr=False)
     supplies: tuple[Supply, ...] = field(default=(), kw_only=True, compare=False, repr=False)
     earlier: Repository | None = field(default=None, kw_only=True, compare=False, repr=False)
     provided: tuple[str, ...] = field(default=(), kw_only=True)

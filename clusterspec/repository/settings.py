@@ -61,7 +61,7 @@ def load(path: Path, rules: Collection[str]) -> Settings:
     """Read the settings. Raises ``stored.BadFile``."""
     document = stored.toml(path, NAME, FORMAT)[0]
     errors = [
-        f"the key {key!r} is not known; valid keys are {', '.join(_LISTS)}{stored.meant(key, _LISTS)}"
+        f"the key {key!r} is not known; valid keys are {', '.join(_LISTS)}{stored.suggest_key(key, _LISTS)}"
         for key in document
         if key not in _LISTS
     ]
@@ -76,13 +76,15 @@ def load(path: Path, rules: Collection[str]) -> Settings:
                 if " " not in entry
             )
         elif key != "exclude":
-            errors += unknown([entry for entry in entries if (key, entry) != ("enable", ALL)], rules)
+            errors += report_unknown_rules(
+                [entry for entry in entries if (key, entry) != ("enable", ALL)], rules
+            )
     if errors:
         raise stored.BadFile("\n".join(f"{NAME}: {error}" for error in errors))
     return Settings(**{key: tuple(value) for key, value in document.items()})
 
 
-def unknown(names: Iterable[str], rules: Collection[str]) -> Iterator[str]:
+def report_unknown_rules(names: Iterable[str], rules: Collection[str]) -> Iterator[str]:
     """Yield an error message for each unknown rule name."""
     for name in names:
         if name not in rules:

@@ -19,7 +19,7 @@ class BadFile(ValueError):
 
 
 def toml(
-    path: Path, shown: str, schema: Format, limit: int = userfiles.LARGEST
+    path: Path, shown: str, schema: Format, limit: int = userfiles.MAX_FILE_BYTES
 ) -> tuple[dict[str, Any], str]:
     """The tables of a file without ``schema``, and its text; ``shown`` is its name in messages. Raises ``BadFile``."""
     try:
@@ -33,6 +33,6 @@ def toml(
     return document, text
 
 
-def meant(key: str, known: Sequence[str]) -> str:
+def suggest_key(key: str, known: Sequence[str]) -> str:
     """Return a "did you mean" suffix with the closest known key, or "" if none is close."""
     return "".join(f"; did you mean {near}?" for near in difflib.get_close_matches(key[:100], known, n=1))

@@ -32,7 +32,7 @@ from clusterspec.state.formats import Format
 NAME = "clusterspec-waivers.toml"
 FORMAT = Format("file of waivers")
 UNREAD = "unread"
-OF_A_CHANGE = ("data-is-kept", "fields-can-change")
+CHANGE_RULES = ("data-is-kept", "fields-can-change")
 """The rules of ``--against``. Their waivers are needed for one change, and may stay until they expire."""
 _KEYS = ("rule", "object", "reason", "expires")
 _HEADER = re.compile(r"^\s*\[\[\s*[\"']?waiver[\"']?\s*\]\]")
@@ -96,7 +96,7 @@ class Waivers:
     ) -> Iterator[WaiverProblem]:
         for waiver in self.waivers:
             name = f"{waiver.rule} for {waiver.object}"
-            if waiver.rule not in (UNREAD, *OF_A_CHANGE, *known):
+            if waiver.rule not in (UNREAD, *CHANGE_RULES, *known):
                 yield WaiverProblem(waiver.place, name, "names a rule that does not exist")
             elif waiver.expires < today:
                 yield WaiverProblem(
@@ -104,7 +104,7 @@ class Waivers:
                     name,
                     f"expired on {waiver.expires}: fix the violation, or extend the waiver",
                 )
-            elif waiver not in used and waiver.rule not in OF_A_CHANGE:
+            elif waiver not in used and waiver.rule not in CHANGE_RULES:
                 yield WaiverProblem(waiver.place, name, "is not needed any more: remove it")
 
 
@@ -113,7 +113,7 @@ def load(path: Path, shown: str) -> Waivers:
     document, text = stored.toml(path, shown, FORMAT)
     lines = [number for number, line in enumerate(text.split("\n"), 1) if _HEADER.match(line)]
     errors = [
-        f"{shown}: the key {key!r} is not known{stored.meant(key, ['waiver'])}"
+        f"{shown}: the key {key!r} is not known{stored.suggest_key(key, ['waiver'])}"
         for key in document
         if key != "waiver"
     ]
@@ -138,7 +138,7 @@ def load(path: Path, shown: str) -> Waivers:
 def _validate_waiver(table: dict[str, Any]) -> Iterator[str]:
     for key in table:
         if key not in _KEYS:
-            yield f"the key {key!r} is not known; a waiver has {', '.join(_KEYS)}{stored.meant(key, _KEYS)}"
+            yield f"the key {key!r} is not known; a waiver has {', '.join(_KEYS)}{stored.suggest_key(key, _KEYS)}"
     for key in _KEYS[:-1]:
         if not isinstance(table.get(key), str) or not table[key].strip():
             yield f"{key!r} is missing, or is not a string"

@@ -14,7 +14,7 @@ from typing import Any
 from clusterspec.applications.application import Administration, Application
 from clusterspec.applications.catalogue import APPLICATIONS
 from clusterspec.inventory import Inventory, LeftOut, RelyingParty
-from clusterspec.jsonobjects import ANY, Shape, shaped
+from clusterspec.jsonobjects import ANY, Shape, require_shape
 from clusterspec.probes.oidc.relying_party import NOT_FOUND, Access
 from clusterspec.probes.oidc.walk import host_of
 from clusterspec.probes.outcomes import CannotObserve
@@ -55,14 +55,14 @@ class _Administration:
         shape: Shape = ANY,
     ) -> tuple[int, Any]:
         url = f"https://{self.host}{path}"
-        status, document = web.ask(
+        status, document = web.request_json(
             self.vantage, method, url, body, headers, roots=self.roots, timeout=_TIMEOUT_SECONDS
         )
         # An application's own 404 response is JSON; any other 404 comes from a proxy.
         if status not in expected or (status == NOT_FOUND and document is None):
             raise OSError(f"HTTP {status}: {str(document)[:200]}")
         try:
-            return status, shaped(document, shape)
+            return status, require_shape(document, shape)
         except ValueError as error:
             raise CannotObserve(url, self.vantage.name, str(error)) from None
 

@@ -11,11 +11,11 @@ from clusterspec.probes.oidc.walk import Page, Walker
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.vantage import Vantage
 from clusterspec.resources import web
-from clusterspec.resources.base import Named
+from clusterspec.resources.base import NamedResourceFactory
 from clusterspec.resources.run import Run
 
 
-class Buckets(Named[tuple[str, Page | NetworkFailure]]):
+class Buckets(NamedResourceFactory[tuple[str, Page | NetworkFailure]]):
     """Creates buckets as a signed-in user, and deletes them through ActivityWatch's localhost port.
 
     place: returns the vantage point and port at which ActivityWatch currently listens.
@@ -46,7 +46,7 @@ class Buckets(Named[tuple[str, Page | NetworkFailure]]):
 
     def _call_api(self, method: str, path: str) -> Any:
         vantage, port = self._place()
-        status, body = web.ask(
+        status, body = web.request_json(
             vantage, method, f"http://localhost:{port}/api/0/buckets/{path}", None, {}, timeout=10.0
         )
         if status not in {HTTPStatus.OK, HTTPStatus.NOT_FOUND}:

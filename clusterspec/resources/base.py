@@ -16,7 +16,7 @@ REMOVED = Timeouts(within=90.0, every=1.0)
 ONCE = Timeouts(within=0.0)
 
 
-class Maker(ABC, Generic[T]):
+class ResourceFactory(ABC, Generic[T]):
     """Creates temporary resources of one kind, and removes them afterwards."""
 
     @abstractmethod
@@ -42,7 +42,7 @@ class Maker(ABC, Generic[T]):
         """
 
 
-class Named(Maker[T]):
+class NamedResourceFactory(ResourceFactory[T]):
     """Base class for resources that are identified by name. Subclasses implement creation, listing and deletion."""
 
     gone: str

@@ -11,12 +11,12 @@ from pydantic import TypeAdapter, ValidationError
 
 from clusterspec import userfiles
 from clusterspec.inventory import LeftOut
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.settings.holdings import HOLDINGS
 from clusterspec.probes.settings.recorded import Settings
-from clusterspec.provisioning.secret import heard_by
+from clusterspec.provisioning.secret import notify_of_secrets
 from clusterspec.provisioning.target import Target
 from clusterspec.resources.products import SOURCES, Products
 from clusterspec.state.formats import Format
@@ -29,7 +29,7 @@ _MAX_FILE_BYTES = 16 * 2**20
 
 
 @dataclass(frozen=True, slots=True)
-class Present:
+class CurrentSettings:
     """The current settings of each source, and the error for each source that could not be read.
 
     Sources that the inventory does not configure appear in neither mapping.
@@ -59,7 +59,7 @@ def read(file: Path) -> dict[str, Settings]:
             else error
         )
         advice = "correct or restore the file, or remove it and accept the settings again"
-        raise Problem(f"{file} cannot be read: {reason}", advice) from None
+        raise UserError(f"{file} cannot be read: {reason}", advice) from None
 
 
 def _locate_error(error: ValidationError) -> str:
@@ -75,10 +75,10 @@ def write(file: Path, settings: Mapping[str, Settings]) -> None:
     FORMAT.write(file, {"settings": settings})
 
 
-def present(target: Target, sources: Iterable[str] = _ALL) -> Present:
+def read_current_settings(target: Target, sources: Iterable[str] = _ALL) -> CurrentSettings:
     """Read the current settings of all accessible sources. A source that contains a known secret is not recorded."""
-    current, secrets = Present(), dict[str, str]()
-    with ExitStack() as stack, heard_by(lambda name, value: secrets.update({value: name})):
+    current, secrets = CurrentSettings(), dict[str, str]()
+    with ExitStack() as stack, notify_of_secrets(lambda name, value: secrets.update({value: name})):
         products = Products(
             target, Api(target.kubeconfig, target.vantages["workstation"], recorded=False), stack
         )
@@ -103,5 +103,5 @@ def present(target: Target, sources: Iterable[str] = _ALL) -> Present:
 def accept_first(target: Target, inventory: Path) -> None:
     """Record the settings of a newly built lab as the baseline, for each source that has no baseline yet."""
     accepted = read(file := file_of(inventory))
-    if new := present(target, (source for source in _ALL if source not in accepted)).settings:
+    if new := read_current_settings(target, (source for source in _ALL if source not in accepted)).settings:
         write(file, {**accepted, **new})

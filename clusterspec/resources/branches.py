@@ -9,7 +9,7 @@ from clusterspec.probes.gitops import git
 from clusterspec.probes.gitops.git import Remote
 from clusterspec.probes.vantage import Vantage
 from clusterspec.provisioning import git_repository
-from clusterspec.resources.base import Named
+from clusterspec.resources.base import NamedResourceFactory
 from clusterspec.resources.run import PREFIX, Run
 
 
@@ -29,7 +29,7 @@ class Branch:
         return git_repository.push(self.vantage, self.remote, self.name, files)
 
 
-class Branches(Named[Branch]):
+class Branches(NamedResourceFactory[Branch]):
     """Creates branches, and removes them from the server."""
 
     gone = "the scenarios' branches are removed from the Git server"

@@ -11,13 +11,13 @@ from clusterspec.probes.browser.session import Browser
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import SILENT, NeverHappened, Progress
 from clusterspec.resources import process_locks
-from clusterspec.resources.base import Maker
+from clusterspec.resources.base import ResourceFactory
 from clusterspec.resources.run import Run
 
 KIND = "browsers"
 
 
-class Browsers(Maker[Browser]):
+class Browsers(ResourceFactory[Browser]):
     """Keeps one browser running, and restarts it when different root CAs must be trusted."""
 
     def __init__(self, run: Run) -> None:
@@ -48,7 +48,7 @@ class Browsers(Maker[Browser]):
         Raises CannotObserve if a browser does not exit, after removing all the others.
         """
         failures: list[str] = []
-        for orphaned_folder in process_locks.dead(KIND):
+        for orphaned_folder in process_locks.find_orphaned_folders(KIND):
             try:
                 process_locks.remove(orphaned_folder)
             except NeverHappened as timeout:

@@ -25,7 +25,7 @@ from clusterspec.provisioning import vantages
 from clusterspec.provisioning.secret import Secret
 from clusterspec.provisioning.target import Target
 from clusterspec.resources import objects
-from clusterspec.resources.base import Named, retry_cleanup
+from clusterspec.resources.base import NamedResourceFactory, retry_cleanup
 from clusterspec.resources.run import Run
 from clusterspec.resources.vault import VaultServers
 
@@ -56,7 +56,7 @@ _UNSEALER, _AUTO = ["bank-vaults", "unseal"], "--auto"
 _SHAMIR = "shamir"
 
 
-class Drill(Named[str]):
+class Drill(NamedResourceFactory[str]):
     """Creates Jobs from the platform's CronJobs. Their snapshots are not removed."""
 
     gone = "the API accepts the deletion of the restore test Jobs"
@@ -113,7 +113,7 @@ class Drill(Named[str]):
         objects.delete(self._api, f"{self._jobs}/{name}", f"the removal of the restore test Job {name}")
 
 
-def idle(template: Mapping[str, Any]) -> JsonObject:
+def build_idle_pod_spec(template: Mapping[str, Any]) -> JsonObject:
     """Return a copy of a pod spec that only sleeps, without host networking and with a scratch volume."""
     spec = copy.deepcopy(dict(template))
     spec.pop("hostNetwork", None)
@@ -128,7 +128,9 @@ def idle(template: Mapping[str, Any]) -> JsonObject:
     return spec
 
 
-def alone(stateful_set: JsonObject, job: Mapping[str, Any], environment: Mapping[str, str]) -> JsonObject:
+def build_standalone_pod_spec(
+    stateful_set: JsonObject, job: Mapping[str, Any], environment: Mapping[str, str]
+) -> JsonObject:
     """Return a standalone pod spec based on a StatefulSet's template.
 
     The pod gets empty data volumes, the backup Job's snapshot volume and the given environment variables. Only the
@@ -193,7 +195,7 @@ class EtcdDrill(Drill):
 
     def begin(self) -> str:
         """Start an idle pod that mounts the snapshots; return the name of its Job."""
-        return self.make({"template": {"spec": idle(part(self._job(), "template", "spec"))}})
+        return self.make({"template": {"spec": build_idle_pod_spec(part(self._job(), "template", "spec"))}})
 
     def restore(self, place: Vantage, snapshot: Snapshot) -> None:
         """Restore a snapshot into a single-member etcd in the idle pod, and start it. Raises CannotObserve."""
@@ -215,7 +217,9 @@ class VaultDrill(Drill):
         settings = {"RAFT_NODE_ID": "drill", "CLUSTER_ADDR": f"https://127.0.0.1:{vault.PORT + 1}"}
         path = f"/apis/apps/v1/namespaces/{self.namespace}/statefulsets/{self._servers.workload}"
         stateful_set = self._api.get(f"the StatefulSet {self.namespace}/{self._servers.workload}", path) or {}
-        pod = alone(stateful_set, part(self._job(), "template", "spec"), _prefix_variables(settings))
+        pod = build_standalone_pod_spec(
+            stateful_set, part(self._job(), "template", "spec"), _prefix_variables(settings)
+        )
         return self.make({"template": {"spec": pod}})
 
     def client(self, job: str, *, anonymous: bool = False) -> VaultClient:
@@ -231,7 +235,7 @@ class VaultDrill(Drill):
         seal = _call_vault(
             self._servers.client(anonymous=True), place, lambda api: api.sys.read_seal_status()
         )
-        token = initialized(
+        token = initialize_vault(
             replace(self.client(job, anonymous=True), timeout=_INIT_TIMEOUT_SECONDS), place, seal
         )
         retry_cleanup(lambda: self._require_active(job), "the restore test server is active")
@@ -250,7 +254,7 @@ class VaultDrill(Drill):
             raise CannotObserve("a new Vault", self._servers.place.name, str(member))
 
 
-def initialized(client: VaultClient, place: Vantage, seal: JsonObject) -> Secret:
+def initialize_vault(client: VaultClient, place: Vantage, seal: JsonObject) -> Secret:
     """Initialize and unseal a new server; return its root token. Raises CannotObserve.
 
     seal: the seal status of the server whose snapshot will be restored. Its keys are refused by a server that was

@@ -9,7 +9,7 @@ from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import eventually
 from clusterspec.provisioning.target import Target
-from clusterspec.resources.drills import Drill, idle
+from clusterspec.resources.drills import Drill, build_idle_pod_spec
 from clusterspec.resources.run import Run
 
 _SOURCE = re.compile(r"\b(?:sync|copy)\s+(?:-\S+\s+)*[\"']?([\w.-]+:[^\s\"']*)")
@@ -66,7 +66,9 @@ class DriveBackup(Drill):
 
     def put(self, text: str) -> None:
         """Start the idle pod, and upload the test file to the Drive. Raises CannotObserve."""
-        self._idle = self.make({"template": {"spec": idle(part(self._spec, "template", "spec"))}})
+        self._idle = self.make(
+            {"template": {"spec": build_idle_pod_spec(part(self._spec, "template", "spec"))}}
+        )
         eventually(
             lambda: self._run_in_pod(self._idle, "echo"),
             bool,

@@ -9,13 +9,13 @@ from clusterspec.kube.flux import OWNER
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.gitops import ownership
 from clusterspec.resources import objects
-from clusterspec.resources.base import Named
+from clusterspec.resources.base import NamedResourceFactory
 from clusterspec.resources.run import Run
 
 _MERGE = "application/merge-patch+json"
 
 
-class OwnerEdits(Named[None]):
+class OwnerEdits(NamedResourceFactory[None]):
     """Edits labels, and restores those that Flux did not restore."""
 
     gone = "the edited labels have their original value"
@@ -37,6 +37,6 @@ class OwnerEdits(Named[None]):
     def _set_label(self, key: str, value: str) -> None:
         subject, path = f"the label {OWNER} of {key}", ownership.place(self._api, key)
         patch = {"metadata": {"labels": {OWNER: value}}}
-        objects.must_be_taken(
-            self._api, objects.answer(self._api, "PATCH", path, subject, patch, _MERGE), subject
+        objects.require_success(
+            self._api, objects.send_request(self._api, "PATCH", path, subject, patch, _MERGE), subject
         )

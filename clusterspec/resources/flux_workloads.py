@@ -17,7 +17,7 @@ _MERGE = "application/merge-patch+json"
 
 
 @contextlib.contextmanager
-def stopped(api: Api, namespace: str, name: str, timeouts: Timeouts) -> Generator[None]:
+def scale_down_temporarily(api: Api, namespace: str, name: str, timeouts: Timeouts) -> Generator[None]:
     """Scale a Deployment to zero for the duration of the block. Raises CannotObserve or NeverHappened.
 
     Flux scales it back up and so regains ownership of `replicas`, which would otherwise count as a manual edit.
@@ -56,4 +56,4 @@ def _reconcile(api: Api, resource: JsonObject) -> None:
 
 def _patch(api: Api, path: str, patch: JsonObject) -> None:
     subject = f"a change of {path}"
-    objects.must_be_taken(api, objects.answer(api, "PATCH", path, subject, patch, _MERGE), subject)
+    objects.require_success(api, objects.send_request(api, "PATCH", path, subject, patch, _MERGE), subject)

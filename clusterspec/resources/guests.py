@@ -8,10 +8,10 @@ from dataclasses import dataclass
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts, eventually
-from clusterspec.resources.base import Named
+from clusterspec.resources.base import NamedResourceFactory
 from clusterspec.resources.run import Run
 
-_FOLDERS = "/tmp"  # noqa: S108 - mkdir fails if the name exists
+_PARENT_DIRECTORY = "/tmp"  # noqa: S108 - mkdir fails if the name exists
 _MAX_RUNTIME_SECONDS = 1800
 _STARTUP_TIMEOUTS = Timeouts(within=60.0, every=1.0)
 _ENTER = 'PATH=$PATH:$HOME/.local/bin; cd "$0" || exit; '
@@ -35,7 +35,7 @@ class Guest:
     @property
     def folder(self) -> str:
         """The path of the working directory on the machine."""
-        return f"{_FOLDERS}/{self.name}"
+        return f"{_PARENT_DIRECTORY}/{self.name}"
 
     def write(self, path: str, content: bytes) -> None:
         """Create a file below the folder."""
@@ -69,7 +69,7 @@ class Guest:
         return process.stdout
 
 
-class Guests(Named[Guest]):
+class Guests(NamedResourceFactory[Guest]):
     """Creates and removes the working directories of helper programs on one machine."""
 
     gone = "the scenario's programs have exited"
@@ -87,7 +87,7 @@ class Guests(Named[Guest]):
         return guest
 
     def _found(self) -> Iterable[str]:
-        return self.machine.run(["ls", _FOLDERS]).stdout.splitlines()
+        return self.machine.run(["ls", _PARENT_DIRECTORY]).stdout.splitlines()
 
     def _take_away(self, name: str) -> None:
         guest = Guest(self.machine, name, name)

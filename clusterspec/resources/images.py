@@ -20,13 +20,13 @@ from urllib.parse import urlsplit
 from clusterspec.findings.finding import Finding, Found
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import listed, parsed
+from clusterspec.jsonobjects import parse_json_object, require_object_list
 from clusterspec.probes.oidc.relying_party import Access, basic
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import http
 from clusterspec.probes.web.http import Response
-from clusterspec.resources.base import Named
+from clusterspec.resources.base import NamedResourceFactory
 from clusterspec.resources.objects import Denied
 from clusterspec.resources.run import PREFIX, Run
 
@@ -71,7 +71,7 @@ def _build_descriptor(kind: str, content: bytes) -> dict[str, object]:
     return {"mediaType": f"{_OCI}.{kind}", "digest": digest(content), "size": len(content)}
 
 
-class Images(Named[str]):
+class Images(NamedResourceFactory[str]):
     """Pushes test images, which contain only random data."""
 
     gone = "the registry has removed the scenario's image"
@@ -89,7 +89,7 @@ class Images(Named[str]):
         system_info = http.get(self._vantage, f"{self._origin}{_HARBOR}/systeminfo", verify=self._roots)
         if isinstance(system_info, NetworkFailure) or system_info.status >= HTTPStatus.INTERNAL_SERVER_ERROR:
             raise CannotObserve(f"the registry {self._host}", self._vantage.name, str(system_info))
-        return "auth_mode" in (parsed(system_info.body) or {})
+        return "auth_mode" in (parse_json_object(system_info.body) or {})
 
     def make(self, megabytes: int, architecture: str) -> str:
         """Push an image, and return its reference by digest. Raises Found if it is rejected, or CannotObserve."""
@@ -138,9 +138,9 @@ class Images(Named[str]):
             projects = self._request_expecting(
                 "GET", f"{_HARBOR}/projects?name={PREFIX}&page_size=100", (HTTPStatus.OK,)
             )
-            return [str(project["name"]) for project in listed(projects.json() or [])]
+            return [str(project["name"]) for project in require_object_list(projects.json() or [])]
         tags = self._request_expecting("GET", f"/v2/{SHARED}/{IMAGE}/tags/list", _REMOVED)
-        return (parsed(tags.body) or {}).get("tags") or ()
+        return (parse_json_object(tags.body) or {}).get("tags") or ()
 
     def _take_away(self, name: str) -> None:
         if self._is_harbor:

@@ -7,7 +7,7 @@ from typing import Any
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, TimedOut
 from clusterspec.probes.secret_stores import vault
 from clusterspec.probes.secret_stores.vault import VaultRefused
-from clusterspec.resources.base import Named
+from clusterspec.resources.base import NamedResourceFactory
 from clusterspec.resources.run import Run
 from clusterspec.resources.vault import VaultServers
 
@@ -52,7 +52,7 @@ class ScratchKv:
         return reply if isinstance(reply, NetworkFailure) else int(reply["data"]["version"])
 
 
-class KvFolders(Named[ScratchKv]):
+class KvFolders(NamedResourceFactory[ScratchKv]):
     """Creates folders for secrets; removes them with all versions of their secrets."""
 
     gone = "the scenarios' secrets are removed from Vault"

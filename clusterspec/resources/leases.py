@@ -11,9 +11,9 @@ from clusterspec.jsonobjects import JsonObject, part
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.cluster.rights import Right
 from clusterspec.resources import objects
-from clusterspec.resources.run import OLD, PREFIX, Run
+from clusterspec.resources.run import ABANDONED_AFTER_SECONDS, PREFIX, Run
 
-EVERY, LASTS = 60.0, 600
+RENEWAL_SECONDS, DURATION_SECONDS = 60.0, 600
 """The renewal interval and the duration of the Lease, in seconds."""
 _PATH = "/apis/coordination.k8s.io/v1/namespaces/default/leases"
 _SUBJECT = "the Leases of runs"
@@ -50,14 +50,14 @@ class RunLease:
         """Tell whether a process of another run renews its Lease. Raises CannotObserve."""
         return any(
             part(lease, "metadata", "labels")[objects.RUN].endswith(f"-{nonce}")
-            and _get_age_seconds(lease) < LASTS
+            and _get_age_seconds(lease) < DURATION_SECONDS
             for lease in self._list_leases()
         )
 
     def sweep(self) -> None:
         """Remove the Leases of killed runs. Raises CannotObserve."""
         for lease in self._list_leases():
-            if _get_age_seconds(lease) > OLD:
+            if _get_age_seconds(lease) > ABANDONED_AFTER_SECONDS:
                 objects.delete(
                     self._api(), f"{_PATH}/{lease['metadata']['name']}", "the removal of an old Lease"
                 )
@@ -70,12 +70,12 @@ class RunLease:
             # A scenario may have taken down the API or removed the target. The Lease outlasts a missed renewal.
             with contextlib.suppress(Exception):
                 self._write()
-            self._ended.wait(EVERY)
+            self._ended.wait(RENEWAL_SECONDS)
 
     def _write(self) -> None:
         spec = {
             "holderIdentity": self._run.id,
-            "leaseDurationSeconds": LASTS,
+            "leaseDurationSeconds": DURATION_SECONDS,
             "renewTime": f"{datetime.now(UTC):%Y-%m-%dT%H:%M:%S.%fZ}",
         }
         metadata = {"name": self._path.rpartition("/")[2], "labels": objects.labels(self._run)}

@@ -18,11 +18,11 @@ from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import SILENT, Progress, Timeouts, eventually
 from clusterspec.resources import objects, volumes
-from clusterspec.resources.base import Named, retry_cleanup
+from clusterspec.resources.base import NamedResourceFactory, retry_cleanup
 from clusterspec.resources.run import Run, host_label
 
 SETTLED = Timeouts(within=60.0, every=0.1)
-TAKEN = Timeouts(within=30.0, every=0.5)
+APPLY_TIMEOUTS = Timeouts(within=30.0, every=0.5)
 _NAMESPACES = "/api/v1/namespaces"
 
 
@@ -80,8 +80,10 @@ class Scratch:
         """
         action, kind = f"marking the namespace {self.namespace}", "application/merge-patch+json"
         patch = {"metadata": {"labels": dict(labels), "annotations": dict(annotations)}}
-        reply = objects.answer(self._api, "PATCH", f"{_NAMESPACES}/{self.namespace}", action, patch, kind)
-        objects.must_be_taken(self._api, reply, action)
+        reply = objects.send_request(
+            self._api, "PATCH", f"{_NAMESPACES}/{self.namespace}", action, patch, kind
+        )
+        objects.require_success(self._api, reply, action)
         self._marks |= labels
 
     def discard_volumes(self) -> None:
@@ -109,13 +111,13 @@ class Scratch:
         action, content_type = f"applying {kind} {name}", "application/apply-patch+yaml"
 
         def send_patch() -> BaseHTTPResponse:
-            return objects.answer(self._api, "PATCH", path + query, action, document, content_type)
+            return objects.send_request(self._api, "PATCH", path + query, action, document, content_type)
 
         expected = f"the API responds to {action}"
         reply = eventually(
-            send_patch, lambda _: True, expected=expected, timeouts=TAKEN, progress=self._progress
+            send_patch, lambda _: True, expected=expected, timeouts=APPLY_TIMEOUTS, progress=self._progress
         )
-        objects.must_be_taken(self._api, reply, action)
+        objects.require_success(self._api, reply, action)
 
     def delete(self, kind: str, name: str) -> None:
         """Delete a previously applied object, ignoring a missing one. `kind` is case-insensitive."""
@@ -141,7 +143,7 @@ class Scratch:
         return self._plurals[version, kind]
 
 
-class Namespaces(Named[Scratch]):
+class Namespaces(NamedResourceFactory[Scratch]):
     """Creates namespaces. Cleanup returns once the API accepts the deletion, without waiting for it to finish."""
 
     gone = "the API accepts the removal of the scenarios' namespaces"
@@ -197,7 +199,10 @@ class Namespaces(Named[Scratch]):
             for namespace in namespaces
             if namespace["metadata"].get("deletionTimestamp")
         ]
-        return [*filter(self.run.has_named, terminating), *volumes.being_deleted(self._api, self.run)]
+        return [
+            *filter(self.run.has_named, terminating),
+            *volumes.list_pending_deletions(self._api, self.run),
+        ]
 
     def _found(self) -> Iterator[str]:
         for namespace in self._api.list(

@@ -32,7 +32,7 @@ def labels(run: Run) -> dict[str, str]:
     return {_MANAGED_BY: MANAGER, RUN: run.id}
 
 
-def answer(
+def send_request(
     api: Api, method: str, path: str, what: str, body: Mapping[str, Any] | None, content: str = JSON
 ) -> BaseHTTPResponse:
     """Send a request, and return the response. Raises CannotObserve for a network failure or a server error."""
@@ -44,7 +44,7 @@ def answer(
     return reply
 
 
-def must_be_taken(api: Api, reply: BaseHTTPResponse, what: str, *allowed_statuses: int) -> None:
+def require_success(api: Api, reply: BaseHTTPResponse, what: str, *allowed_statuses: int) -> None:
     """Raise CannotObserve or ``Denied`` unless the response is a success or has one of the allowed statuses."""
     if reply.status not in {*_OK, *allowed_statuses}:
         error_type = Denied if reply.status in _DENIALS else CannotObserve
@@ -55,14 +55,14 @@ def send(
     api: Api, method: str, path: str, what: str, body: Mapping[str, Any], *allowed_statuses: int
 ) -> None:
     """Send a request that must succeed or return one of the allowed statuses. Raises CannotObserve."""
-    must_be_taken(api, answer(api, method, path, what, body), what, *allowed_statuses)
+    require_success(api, send_request(api, method, path, what, body), what, *allowed_statuses)
 
 
 def apply(api: Api, path: str, what: str, document: Mapping[str, Any]) -> None:
     """Create or change an object. Raises CannotObserve."""
     content = "application/apply-patch+yaml"
-    reply = answer(api, "PATCH", f"{path}?fieldManager={MANAGER}&force=true", what, document, content)
-    must_be_taken(api, reply, what)
+    reply = send_request(api, "PATCH", f"{path}?fieldManager={MANAGER}&force=true", what, document, content)
+    require_success(api, reply, what)
 
 
 def delete(api: Api, path: str, what: str) -> None:

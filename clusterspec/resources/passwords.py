@@ -15,7 +15,7 @@ from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.secret_stores import external_secrets, vault
 from clusterspec.provisioning.secret import Secret
 from clusterspec.resources import objects
-from clusterspec.resources.base import Named
+from clusterspec.resources.base import NamedResourceFactory
 from clusterspec.resources.run import Run
 from clusterspec.resources.vault import VaultServers
 
@@ -26,7 +26,7 @@ _MERGE = "application/merge-patch+json"
 
 
 @dataclass(frozen=True, slots=True)
-class Stored:
+class PasswordLocation:
     """The location of a password in Vault. `namespace` and `name` identify the ExternalSecret that syncs it."""
 
     mount: str
@@ -44,12 +44,12 @@ def _extract_run_name(password: str) -> str:
     return password.rpartition("_")[0].rpartition("_")[2]
 
 
-class PasswordChange(Named[Secret]):
+class PasswordChange(NamedResourceFactory[Secret]):
     """Changes a password and later reverts it, triggering an immediate ExternalSecret refresh each time."""
 
     gone = "the original password is restored in Vault"
 
-    def __init__(self, servers: VaultServers, stored: Stored, run: Run) -> None:
+    def __init__(self, servers: VaultServers, stored: PasswordLocation, run: Run) -> None:
         super().__init__(run)
         self._servers, self.stored, self._former = servers, stored, _FORMER + stored.property
 
@@ -111,4 +111,6 @@ class PasswordChange(Named[Secret]):
         api, namespace, name = self._servers.api, self.stored.namespace, self.stored.name
         path = f"/apis/{external_secrets.version(api)}/namespaces/{namespace}/externalsecrets/{name}"
         subject, patch = f"a refresh of {namespace}/{name}", {"metadata": {"annotations": {_REFRESH: mark}}}
-        objects.must_be_taken(api, objects.answer(api, "PATCH", path, subject, patch, _MERGE), subject)
+        objects.require_success(
+            api, objects.send_request(api, "PATCH", path, subject, patch, _MERGE), subject
+        )

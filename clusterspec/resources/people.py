@@ -15,7 +15,7 @@ from clusterspec.provisioning.identity.administration import Administration, Per
 from clusterspec.provisioning.identity.keycloak import Keycloak
 from clusterspec.provisioning.secret import Secret
 from clusterspec.resources.accounts import MAIL, Accounts
-from clusterspec.resources.base import REMOVED, Named
+from clusterspec.resources.base import REMOVED, NamedResourceFactory
 from clusterspec.resources.run import PREFIX, Run
 
 T = TypeVar("T")
@@ -24,7 +24,7 @@ _TRIES = 3
 """Maximum attempts after a connection reset. Only setup requests are retried this way, never observations."""
 
 
-class People(Named[Person]):
+class People(NamedResourceFactory[Person]):
     """Creates users and changes their groups. Raises CannotObserve where the identity provider fails."""
 
     gone = "the users of this run are removed"
@@ -137,7 +137,7 @@ class People(Named[Person]):
             raise CannotObserve(description, self._vantage.name, str(error)) from None
 
 
-def people(
+def create_user_factory(
     inventory: Inventory,
     vantage: Vantage,
     credential: Callable[[str], Path],

@@ -10,13 +10,13 @@ from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.provisioning.target import Power
-from clusterspec.resources.base import Named
+from clusterspec.resources.base import NamedResourceFactory
 from clusterspec.resources.run import Run
 
 _ROUTER = "gateway"
 
 
-class RestoringPower(Named[None]):
+class RestoringPower(NamedResourceFactory[None]):
     """Powers machines off. Cleanup powers them on and waits until their status in the API is up to date.
 
     Without that wait, the next scenario would see dead pods that are still reported as Ready.
@@ -64,7 +64,7 @@ class RestoringPower(Named[None]):
         return self._recovery_timeouts
 
     def _find_stale_status(self, node: str) -> tuple[str, ...]:
-        return stale_status.of(self._api, node, self._powered_off_at[node])
+        return stale_status.find_stale_status(self._api, node, self._powered_off_at[node])
 
 
 @dataclass(frozen=True, slots=True)

@@ -29,7 +29,7 @@ _PS = ("ps", "xeww", "-o", "pid=", "-o", "command=")
 """Command that lists this user's processes with their environments, on systems without /proc."""
 
 
-def place(kind: str) -> Path:
+def get_parent_directory(kind: str) -> Path:
     """Return the parent of this user's folders of one kind."""
     return Path(tempfile.gettempdir()) / f"clusterspec-{kind}-{os.getuid()}"
 
@@ -48,15 +48,15 @@ def folder(kind: str, nonce: str) -> Generator[Path]:
     """Create a folder for this process, readable only for this user, and remove it at the end."""
     name = f"{nonce}-{os.getpid()}"
     with contextlib.suppress(FileExistsError):
-        place(kind).mkdir(parents=True, mode=0o700)
-    if not _is_owned_directory(place(kind)):
+        get_parent_directory(kind).mkdir(parents=True, mode=0o700)
+    if not _is_owned_directory(get_parent_directory(kind)):
         with tempfile.TemporaryDirectory(
-            prefix=f"{place(kind).name}-", ignore_cleanup_errors=True
+            prefix=f"{get_parent_directory(kind).name}-", ignore_cleanup_errors=True
         ) as fallback:
             yield Path(fallback)
         return
-    own_folder = place(kind) / name
-    hidden_folder = Path(tempfile.mkdtemp(prefix=f"{_HIDDEN_PREFIX}{name}-", dir=place(kind)))
+    own_folder = get_parent_directory(kind) / name
+    hidden_folder = Path(tempfile.mkdtemp(prefix=f"{_HIDDEN_PREFIX}{name}-", dir=get_parent_directory(kind)))
     with (hidden_folder / ALIVE).open("w") as file:
         fcntl.flock(file, fcntl.LOCK_EX)
         shutil.rmtree(own_folder, ignore_errors=True)  # left over from an earlier failed cleanup
@@ -67,13 +67,13 @@ def folder(kind: str, nonce: str) -> Generator[Path]:
             shutil.rmtree(own_folder, ignore_errors=True)
 
 
-def dead(kind: str) -> tuple[Path, ...]:
+def find_orphaned_folders(kind: str) -> tuple[Path, ...]:
     """Return the directories whose owning processes have exited."""
-    if not _is_owned_directory(place(kind)):
+    if not _is_owned_directory(get_parent_directory(kind)):
         return ()
     candidates = (
         directory
-        for directory in sorted(place(kind).glob("*-*"))
+        for directory in sorted(get_parent_directory(kind).glob("*-*"))
         if not directory.name.startswith(_HIDDEN_PREFIX)
     )
     return tuple(directory for directory in candidates if not _is_locked(directory))

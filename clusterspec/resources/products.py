@@ -15,10 +15,10 @@ from clusterspec.probes.capacity.levels import Expiry
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.nameservers import powerdns
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.secret_stores.vault_reader import Reader, reading
+from clusterspec.probes.secret_stores.vault_reader import Reader, open_reader
 from clusterspec.probes.settings import platform, providers
 from clusterspec.probes.settings.holdings import HOLDINGS
-from clusterspec.probes.settings.recorded import Settings, of_the_platform
+from clusterspec.probes.settings.recorded import Settings, exclude_scenario_objects
 from clusterspec.probes.vantage import Vantage
 from clusterspec.provisioning import credential_files, vantages
 from clusterspec.provisioning.identity.administration import administration
@@ -63,12 +63,12 @@ class Products:
         servers = vault.servers(
             self._inventory, self._api, vantages.on_node(self._target, node, pod), token, folder
         )
-        return self._stack.enter_context(reading(servers.client()))
+        return self._stack.enter_context(open_reader(servers.client()))
 
     def settings(self, source: str) -> Settings:
         """Return the settings of one of `SOURCES`, or `HOLDINGS`."""
         read = {
-            VAULT: lambda: platform.of_vault(self.vault()),
+            VAULT: lambda: platform.read_vault_settings(self.vault()),
             IDENTITY: self._read_identity_settings,
             APPLICATION: self._read_application_settings,
             ZONE: self._read_zone_settings,
@@ -76,13 +76,13 @@ class Products:
             HOLDINGS: lambda: held(self._api),
         }[source]
         with self._translate_errors(f"the settings of {source}"):
-            return of_the_platform(read())
+            return exclude_scenario_objects(read())
 
     def ends(self, source: str) -> list[Expiry]:
         """Return the expiry dates of the credentials in Vault, the identity provider or the applications."""
         with self._translate_errors(f"the expiry dates in {source}"):
             if source == VAULT:
-                return list(credentials.in_vault(self.vault()))
+                return list(credentials.list_vault_expiries(self.vault()))
             if source == APPLICATION:
                 readers = ((APPLICATIONS[name].ends, name) for name in self._list_accessible_applications())
                 return [
@@ -94,7 +94,7 @@ class Products:
             provider = self._connect_provider()
             if isinstance(provider, Keycloak):
                 return list(providers.ends_in_keycloak(provider.ask, provider.realm_name))
-            return list(providers.ends_in_authentik(provider.listed))
+            return list(providers.list_authentik_expiries(provider.listed))
 
     def enrollments(self) -> list[str]:
         """Return the slugs of authentik's enrollment flows, or an empty list without an administrator token."""
@@ -157,7 +157,7 @@ class Products:
         provider = self._connect_provider()
         if isinstance(provider, Keycloak):
             return providers.of_keycloak(provider.ask, provider.realm_name)
-        return providers.of_authentik(provider.listed)
+        return providers.read_authentik_settings(provider.listed)
 
     def _accounts(self) -> Accounts:
         inventory = self._target.inventory
@@ -183,6 +183,6 @@ class Products:
     def _read_zone_settings(self) -> Settings:
         inventory = self._inventory
         pod = powerdns.pod(self._api, inventory.services["powerdns"].namespace, str(inventory.vips.dns))
-        return platform.of_zone(
+        return platform.read_zone_settings(
             vantages.in_pod(self._target, pod.namespace, pod.name), inventory.cluster.domain
         )

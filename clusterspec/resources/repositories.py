@@ -18,13 +18,13 @@ from clusterspec.findings.rule import Rule
 from clusterspec.probes import deadlines, memory
 from clusterspec.probes.browser.socks import Relay
 from clusterspec.probes.gitops import git
-from clusterspec.probes.oidc.pages import elements, written
+from clusterspec.probes.oidc.pages import elements, extract_text
 from clusterspec.probes.oidc.walk import Page, Walker, host_of
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import LocalVantage, Vantage
 from clusterspec.provisioning.secret import Secret
 from clusterspec.resources import web
-from clusterspec.resources.base import Named
+from clusterspec.resources.base import NamedResourceFactory
 from clusterspec.resources.images import PUSH_REFUSED
 from clusterspec.resources.run import Run
 
@@ -120,7 +120,7 @@ class Repository:
             self._build_command(git.Remote(self.url, roots=self.roots), *arguments), timeout=60.0
         )
         if process.returncode:
-            raise CannotObserve("a commit", "this machine", git.said(process))
+            raise CannotObserve("a commit", "this machine", git.get_error_message(process))
         return process.stdout.strip()
 
     def _transfer(self, rule: Rule, *arguments: str) -> None:
@@ -154,7 +154,7 @@ class Repository:
         return ("env", *isolated_environment, *remote.command(*settings, *arguments))
 
 
-class Repositories(Named[Repository]):
+class Repositories(NamedResourceFactory[Repository]):
     """Creates repositories as a signed-in user."""
 
     gone = "Gitea has removed the scenario's repository"
@@ -193,10 +193,14 @@ class Repositories(Named[Repository]):
         self, vantage: Vantage, token: Secret, method: str, url: str, body: object = None
     ) -> tuple[int, Any]:
         headers = {"Authorization": f"token {token.reveal()}"}
-        return web.ask(vantage, method, url, body, headers, roots=self._roots, timeout=_API_TIMEOUT_SECONDS)
+        return web.request_json(
+            vantage, method, url, body, headers, roots=self._roots, timeout=_API_TIMEOUT_SECONDS
+        )
 
 
-def existing(visitor: Walker, url: str, token_name: str, roots: Path | None, folder: Path) -> Repository:
+def open_existing_repository(
+    visitor: Walker, url: str, token_name: str, roots: Path | None, folder: Path
+) -> Repository:
     """Return a client for one of the user's existing repositories, with a new token. Raises Found or CannotObserve."""
     return Repository(url, _create_token(visitor, host_of(url), token_name), visitor.vantage, roots, folder)
 
@@ -212,7 +216,7 @@ def _create_token(visitor: Walker, host: str, name: str) -> Secret:
         }
         response = visitor.post(url, {"name": name, **_SCOPES, **csrf_fields})
         page = visitor.follow(response, lambda location: location != url)
-    if isinstance(page, Page) and (token := written(page.text, "flash-info")):
+    if isinstance(page, Page) and (token := extract_text(page.text, "flash-info")):
         return Secret("gitea-token", token)
-    reason = (isinstance(page, Page) and written(page.text, "flash-error")) or str(page)
+    reason = (isinstance(page, Page) and extract_text(page.text, "flash-error")) or str(page)
     raise Found([Finding.of(TOKEN_REFUSED, _GITEA, f"{_TOKENS} shows no new token: {reason}")])

@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 
 PREFIX = "clusterspec-"
-OLD = 3600.0
+ABANDONED_AFTER_SECONDS = 3600.0
 """Age in seconds after which another machine's resources count as abandoned, unless its Lease is being renewed."""
 _NAME = re.compile(rf"{PREFIX}(?P<born>[0-9a-f]{{8}})-(?P<nonce>[0-9a-z]+)-(?P<rest>.+)")
 
@@ -64,4 +64,6 @@ class Run:
         has_finished = self.is_over(match["nonce"])
         if has_finished is not None:
             return has_finished
-        return time.time() - int(match["born"], 16) > OLD and not self.is_renewed(match["nonce"])
+        return time.time() - int(match["born"], 16) > ABANDONED_AFTER_SECONDS and not self.is_renewed(
+            match["nonce"]
+        )

@@ -8,12 +8,12 @@ from dataclasses import dataclass
 from http import HTTPStatus
 from typing import Any
 
-from clusterspec.jsonobjects import listed
+from clusterspec.jsonobjects import require_object_list
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
 from clusterspec.provisioning.secret import Secret
 from clusterspec.resources import web
-from clusterspec.resources.base import Named
+from clusterspec.resources.base import NamedResourceFactory
 from clusterspec.resources.guests import Guest, Guests
 
 CREDENTIAL = "syncthing-api"
@@ -49,7 +49,7 @@ class Client:
         """Send a request, and return the JSON response, or None if not found. Raises CannotObserve."""
         vantage, port = self.place()
         url, headers = f"http://localhost:{port}/rest/{path}", {"X-API-Key": self.key.reveal()}
-        status, response = web.ask(vantage, method, url, body, headers, timeout=20.0)
+        status, response = web.request_json(vantage, method, url, body, headers, timeout=20.0)
         if status not in {HTTPStatus.OK, HTTPStatus.NOT_FOUND}:
             raise CannotObserve(f"{path} of Syncthing", vantage.name, f"HTTP {status}")
         return response
@@ -80,7 +80,7 @@ class Laptop:
         self.guest.stop()
 
 
-class Folders(Named[str]):
+class Folders(NamedResourceFactory[str]):
     """Creates folders and devices in the cluster's Syncthing. shell: returns the vantage point in its container."""
 
     gone = "Syncthing has removed the scenario's folder"
@@ -130,13 +130,13 @@ class Folders(Named[str]):
         return f"{parent.rstrip('/')}/{folder}"
 
     def _found(self) -> Iterable[str]:
-        return {device["name"] for device in listed(self._cluster.ask("GET", "config/devices"))}
+        return {device["name"] for device in require_object_list(self._cluster.ask("GET", "config/devices"))}
 
     def _take_away(self, name: str) -> None:
         self._cluster.ask("DELETE", f"config/folders/{name}")
         shell = self._shell()
         if (process := shell.run(["rm", "-rf", self._resolve_path(name)])).returncode:
             raise CannotObserve(f"the removal of the folder {name}", shell.name, str(process))
-        for device in listed(self._cluster.ask("GET", "config/devices")):
+        for device in require_object_list(self._cluster.ask("GET", "config/devices")):
             if device["name"] == name:
                 self._cluster.ask("DELETE", f"config/devices/{device['deviceID']}")

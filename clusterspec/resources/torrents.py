@@ -13,11 +13,11 @@ from urllib.parse import quote
 
 from urllib3 import encode_multipart_formdata
 
-from clusterspec.jsonobjects import JsonObject, listed, part
+from clusterspec.jsonobjects import JsonObject, part, require_object_list
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import http
-from clusterspec.resources.base import Named
+from clusterspec.resources.base import NamedResourceFactory
 from clusterspec.resources.guests import Guests
 
 TRACKER, PEER = 6969, 6899
@@ -74,7 +74,7 @@ class Client:
 
     def torrents(self) -> dict[str, JsonObject]:
         """Return the client's torrents, keyed by name. Raises CannotObserve."""
-        return {torrent["name"]: torrent for torrent in listed(self.ask("torrents/info").json())}
+        return {torrent["name"]: torrent for torrent in require_object_list(self.ask("torrents/info").json())}
 
 
 @dataclass(frozen=True, slots=True)
@@ -131,7 +131,7 @@ class Swarm:
         return frozenset(str(IPv4Address(packed[offset : offset + 4])) for offset in range(0, len(packed), 6))
 
 
-class Torrents(Named[Swarm]):
+class Torrents(NamedResourceFactory[Swarm]):
     """Adds test torrents to the cluster's qBittorrent, and deletes them along with their files."""
 
     gone = "qBittorrent has deleted the scenario's torrent"

@@ -9,11 +9,11 @@ from clusterspec.probes.workloads.products import Running
 from clusterspec.provisioning import vantages
 from clusterspec.provisioning.target import Target
 from clusterspec.resources import objects
-from clusterspec.resources.base import Named
+from clusterspec.resources.base import NamedResourceFactory
 from clusterspec.resources.run import Run
 
 
-class Cuts(Named[str]):
+class TunnelOutages(NamedResourceFactory[str]):
     """Takes down tunnel interfaces in pods. If the run is killed, the VPN client's health check restores the tunnel."""
 
     gone = "the pod with the cut tunnel is deleted"

@@ -19,7 +19,7 @@ from clusterspec.probes.pki import internal_ca
 from clusterspec.probes.secret_stores import vault
 from clusterspec.probes.secret_stores.vault import VaultClient
 from clusterspec.probes.vantage import Vantage
-from clusterspec.resources.base import Named
+from clusterspec.resources.base import NamedResourceFactory
 from clusterspec.resources.run import Run
 
 CREDENTIAL = "vault-root"
@@ -93,7 +93,7 @@ def servers(inventory: Planned, api: Api, place: Vantage, token: Path | None, fo
     )
 
 
-class Seals(Named[None]):
+class Seals(NamedResourceFactory[None]):
     """Seals servers. Afterwards, a server that is still sealed is restarted and unseals itself."""
 
     gone = "sealed servers are restarted"

@@ -18,7 +18,7 @@ def sweep(api: Api, run: Run) -> Iterator[str]:
     yield from discard(api, run.is_left)
 
 
-def being_deleted(api: Api, run: Run) -> Iterator[str]:
+def list_pending_deletions(api: Api, run: Run) -> Iterator[str]:
     """Yield this run's volumes whose PVCs are gone, but that the provisioner has not deleted yet."""
     for volume in api.list("the volumes of scenarios", _VOLUMES):
         is_ours = run.has_named(part(volume, "spec", "claimRef").get("namespace", ""))
@@ -50,7 +50,7 @@ def discard(api: Api, is_chosen: Callable[[str], bool], labels: Mapping[str, str
             and is_chosen(claim_ref.get("namespace", ""))
         ):
             subject, content_type = f"the removal of the volume {name}", "application/merge-patch+json"
-            reply = objects.answer(api, "PATCH", f"{_VOLUMES}/{name}", subject, patch, content_type)
-            objects.must_be_taken(api, reply, subject)
+            reply = objects.send_request(api, "PATCH", f"{_VOLUMES}/{name}", subject, patch, content_type)
+            objects.require_success(api, reply, subject)
             changed.append(name)
     return changed

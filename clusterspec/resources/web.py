@@ -13,7 +13,7 @@ from clusterspec.probes.web import http
 from clusterspec.probes.web.http import Response
 
 
-def ask(
+def request_json(
     vantage: Vantage,
     method: str,
     url: str,

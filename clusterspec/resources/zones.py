@@ -14,7 +14,7 @@ from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
 from clusterspec.provisioning.secret import Secret
 from clusterspec.resources import web
-from clusterspec.resources.base import Named
+from clusterspec.resources.base import NamedResourceFactory
 from clusterspec.resources.run import Run
 
 CREDENTIAL = "powerdns-api"
@@ -43,7 +43,7 @@ class ScratchZone:
         return records
 
 
-class Zones(Named[ScratchZone]):
+class Zones(NamedResourceFactory[ScratchZone]):
     """Creates zones."""
 
     gone = "the scenarios' zones are removed"
@@ -72,7 +72,7 @@ class Zones(Named[ScratchZone]):
     def _send(self, method: str, path: str, body: object = None, *allowed_statuses: int) -> Any:
         """Send a request, and return its JSON body. Raises CannotObserve unless the status is 2xx or allowed."""
         key = {"X-API-Key": self._key.reveal()}
-        status, response = web.ask(
+        status, response = web.request_json(
             self._vantage, method, self._base + path, body, key, timeout=_TIMEOUT_SECONDS
         )
         if status not in {*_OK, *allowed_statuses}:
@@ -81,7 +81,7 @@ class Zones(Named[ScratchZone]):
         return response
 
 
-def zones(inventory: Planned, api: Api, node: Vantage, key: Secret, run: Run) -> Zones:
+def create_zone_factory(inventory: Planned, api: Api, node: Vantage, key: Secret, run: Run) -> Zones:
     """Return a zone factory that calls PowerDNS from a node, because its API is internal. Raises CannotObserve."""
     namespace = inventory.services["powerdns"].namespace
     service = kubernetes.service(api, namespace, inventory.dns.api_service)

@@ -11,15 +11,15 @@ import pytest
 
 from clusterspec.reports.model import Cause
 from clusterspec.runner import checking
-from clusterspec.runner.progress import say
-from clusterspec.runner.shared import Shared
-from clusterspec.text import clean, listed
+from clusterspec.runner.progress import print_progress
+from clusterspec.runner.shared import SharedRunState
+from clusterspec.text import clean, join_with_and
 
 _TOPIC = "causes"
 _MAX_ANNOUNCEMENTS = 10
 
 
-def announce(config: pytest.Config, shared_state: Shared, causes: Iterable[Cause]) -> None:
+def announce(config: pytest.Config, shared_state: SharedRunState, causes: Iterable[Cause]) -> None:
     """Print newly confirmed root causes, except in `clusterspec check`, which has its own output."""
     for cause in () if checking.is_check(config) else causes:
         # A digest, because this file is not redacted.
@@ -34,10 +34,10 @@ def announce(config: pytest.Config, shared_state: Shared, causes: Iterable[Cause
             continue
         with contextlib.suppress(OSError):  # progress is optional
             shared_state.add_record(_TOPIC, {"key": key, "at": time.time()})
-        outage_prefix = f"{listed(list(cause.affects))} down: " if cause.affects else ""
-        say(config, clean(f"CAUSE {outage_prefix}{cause.headline}"))
+        outage_prefix = f"{join_with_and(list(cause.affects))} down: " if cause.affects else ""
+        print_progress(config, clean(f"CAUSE {outage_prefix}{cause.headline}"))
 
 
-def first(shared_state: Shared) -> float:
+def get_first_cause_time(shared_state: SharedRunState) -> float:
     """Return the Unix time at which the first root cause was printed, or 0 if there was none."""
     return min((record["at"] for record in shared_state.records(_TOPIC)), default=0.0)

@@ -31,10 +31,10 @@ def pytest_assertrepr_compare(config: pytest.Config, op: str, left: object, righ
     """Keep the compared values of a failed assertion, except truth values, which say nothing alone."""
     operands = cast("tuple[object, ...]", left) if isinstance(left, tuple) else (left,)
     if not any(isinstance(operand, bool) for operand in operands):
-        config.stash[COMPARED] = compared(op, left, right)
+        config.stash[COMPARED] = format_comparison(op, left, right)
 
 
-def compared(op: str, left: object, right: object) -> tuple[str, str]:
+def format_comparison(op: str, left: object, right: object) -> tuple[str, str]:
     """Format the observed and expected values. For two sets or mappings, show only the difference."""
     if op == "==" and isinstance(left, Mapping) and isinstance(right, Mapping):
         observed_mapping, expected_mapping = (
@@ -50,7 +50,7 @@ def compared(op: str, left: object, right: object) -> tuple[str, str]:
     return _format_value(left), _OPERATOR_PHRASES.get(op, "") + _format_value(right)
 
 
-def failing(value: object, until: Callable[[Any], bool]) -> object:
+def find_failing_elements(value: object, until: Callable[[Any], bool]) -> object:
     """Return the elements of a collection that individually fail a condition, or else the whole value."""
 
     def meets(part: object) -> bool:
@@ -77,7 +77,7 @@ def failing(value: object, until: Callable[[Any], bool]) -> object:
     return value
 
 
-def in_words(value: object) -> str:
+def format_observation(value: object) -> str:
     """Format an observed value for a message, without Python's brackets and quotation marks."""
     if isinstance(value, Mapping):
         return _format_differing_entries(cast("Mapping[Any, object]", value), {})

@@ -6,13 +6,13 @@ from collections.abc import Mapping
 from dataclasses import replace
 from pathlib import Path
 
-from clusterspec.diagnosis.causes import Naming, discover
-from clusterspec.faults.catalogue import relation
+from clusterspec.diagnosis.causes import RootCauseMatcher, discover
+from clusterspec.faults.catalogue import map_causes_to_scenarios
 from clusterspec.findings.slugs import RULE_NAMES
 from clusterspec.reports import attachments
 from clusterspec.reports.causes import finding_of
 from clusterspec.reports.model import Attachment, Cause, Incident, Run, Scenario
-from clusterspec.tracing.arbitration import named
+from clusterspec.tracing.arbitration import assign_causes
 
 
 def with_causes(run: Run, folder: Path) -> Run:
@@ -21,12 +21,12 @@ def with_causes(run: Run, folder: Path) -> Run:
     def read(attachment: Attachment) -> str:
         return (attachments.content(folder, attachment) or b"").decode("utf-8", "replace")
 
-    naming = Naming(relation(), read)
+    naming = RootCauseMatcher(map_causes_to_scenarios(), read)
     failed = [scenario for scenario in run.scenarios if scenario.verdict.red]
     reanalysed: dict[str, Scenario] = {}
     for scenario in sorted(failed, key=lambda scenario: (scenario.started, scenario.id)):
         # Analyse every failed scenario, because later scenarios reuse its snapshots.
-        reanalysed[scenario.id] = named(scenario, naming, run.settings)
+        reanalysed[scenario.id] = assign_causes(scenario, naming, run.settings)
         # Neither a trace nor the run's --disable and [[accepted]] can be applied again.
         if scenario.accepted or any(cause.accepted or not cause.blamed for cause in scenario.diagnosis):
             causes = tuple(_add_rule(_with_safe_advice(cause, run.settings)) for cause in scenario.diagnosis)

@@ -45,7 +45,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     )
 
 
-def scope(config: pytest.Config) -> tuple[str, Secrets, bool]:
+def get_snapshot_scope(config: pytest.Config) -> tuple[str, Secrets, bool]:
     """Return the snapshot's namespace, its level of access to Secrets, and whether it reads logs."""
     secrets: Secrets = config.getoption("read_secrets") or ("names" if is_check(config) else "keys")
     return config.getoption("as_check") or "", secrets, not config.getoption("without_logs")
@@ -56,14 +56,14 @@ def is_check(config: pytest.Config) -> bool:
     return config.getoption("as_check") is not None
 
 
-def api(config: pytest.Config, kubeconfig: Path, vantage: Vantage) -> Api:
+def create_api(config: pytest.Config, kubeconfig: Path, vantage: Vantage) -> Api:
     """Create the Kubernetes API client for this run."""
     if not is_check(config):
         return Api(kubeconfig, vantage)
-    return Narrowed(kubeconfig, vantage, str(config.getoption("as_check")))
+    return NamespaceLimitedApi(kubeconfig, vantage, str(config.getoption("as_check")))
 
 
-class Narrowed(Api):
+class NamespaceLimitedApi(Api):
     """An API client limited to one namespace ("" for all). Inaccessible lists raise ``Unsupported``."""
 
     def __init__(self, kubeconfig: Path, vantage: Vantage, namespace: str) -> None:

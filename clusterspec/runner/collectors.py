@@ -17,7 +17,7 @@ from clusterspec.probes.nameservers import dns, transfer, zone
 from clusterspec.probes.nameservers.dns import Answer
 from clusterspec.probes.nameservers.transfer import Record, Transferred
 from clusterspec.probes.outcomes import NetworkFailure
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.waiting import SYSTEM
 from clusterspec.provisioning.lab import supervisor
 from clusterspec.provisioning.target import Target
@@ -52,7 +52,7 @@ def _collect_events(target: Target) -> str:
 
 def _collect_failed_programs(target: Target) -> str:
     """List crashed or stopped programs on lab machines with their log tails. Works without the API server."""
-    lab = reach.lab_of(target)
+    lab = reach.find_lab(target)
     if lab is None:
         return f"not collected: {reach.NO_MACHINES}"
     lines: list[str] = []
@@ -62,11 +62,11 @@ def _collect_failed_programs(target: Target) -> str:
             if not state.up or state.deaths:
                 log = supervisor.log_of(root, state.name)
                 text = log.read_text(errors="replace") if log.exists() else "no log"
-                lines += [f"{host.name}: {state}", *(f"  {line}" for line in telling_lines(text))]
+                lines += [f"{host.name}: {state}", *(f"  {line}" for line in excerpt_log(text))]
     return _join_lines(lines) or "all programs run and none has died"
 
 
-def telling_lines(log: str) -> list[str]:
+def excerpt_log(log: str) -> list[str]:
     """Return the tail of a log, preceded by the start of the last panic if that lies before the tail."""
     lines = log.splitlines()
     end = max(len(lines) - _PROGRAM_LINES, 0)
@@ -80,7 +80,7 @@ def _collect_logs(target: Target) -> str:
     namespaces = {services[name].namespace for name in _LOGGED_SERVICES if name in services}
     pods = [pod for pod in kubernetes.pods(_create_api(target, _LIST_SECONDS)) if pod.namespace in namespaces]
     # Each pod of a dead node costs a timeout.
-    logs = at_once(partial(_read_log_tail, api), pods, most=_LOGS_AT_ONCE)
+    logs = map_concurrently(partial(_read_log_tail, api), pods, most=_LOGS_AT_ONCE)
     return _join_lines(line for pod, end in logs.items() for line in (f"== {pod}", *end))
 
 

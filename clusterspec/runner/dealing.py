@@ -19,13 +19,13 @@ from xdist.scheduler import LoadScheduling
 from clusterspec.runner import durations, forks, options, places
 from clusterspec.runner.durations import Task
 from clusterspec.runner.redactor import redactor
-from clusterspec.runner.shared import Shared
+from clusterspec.runner.shared import SharedRunState
 from clusterspec.text import first_line
 
 _WORKER_INPUT_KEY = "clusterspec_dealt"
 
 
-class Dealer(LoadScheduling):
+class ScenarioScheduler(LoadScheduling):
     """Dispatches scenarios one at a time, in collection order.
 
     Scenarios of the same `Task.group` run consecutively on one worker, which holds their browser or snapshot.
@@ -33,8 +33,8 @@ class Dealer(LoadScheduling):
 
     def __init__(self, config: pytest.Config, log: Any = None) -> None:
         super().__init__(config, log)
-        self._limiter = places.Places(
-            places.usual(config), places.processors(), is_adaptive=places.is_automatic(config)
+        self._limiter = places.ConcurrencyLimiter(
+            places.get_base_concurrency(config), places.count_cpus(), is_adaptive=places.is_automatic(config)
         )
         self._group_workers: dict[str, Any] = {}
         self._lock = threading.RLock()
@@ -83,7 +83,7 @@ class Dealer(LoadScheduling):
         self._dispatch()
 
     def _poll_for_capacity(self) -> None:
-        while self.pending and not self._ended.wait(places.SAMPLE):
+        while self.pending and not self._ended.wait(places.SAMPLE_SECONDS):
             with contextlib.suppress(OSError):  # a worker has died, which xdist is about to learn
                 self._dispatch()
 
@@ -141,20 +141,20 @@ class Dealer(LoadScheduling):
     @cached_property
     def _tasks(self) -> list[Task | None]:
         """Tasks by collection index; None for a test that is not a scenario."""
-        selected = Shared(options.settings(self.config).folder / "turns").selection()
+        selected = SharedRunState(options.settings(self.config).folder / "turns").selection()
         tasks = {entry.scenario.node: durations.task_of(self.config, entry) for entry in selected}
         return [tasks.get(node) for node in self.collection or ()]
 
 
-def deals(config: pytest.Config) -> bool:
+def is_enabled(config: pytest.Config) -> bool:
     """Return whether this scheduler applies. Choosing another ``--dist`` mode disables it."""
-    return options.asks_for_the_specification(config) and config.getvalue("dist") == "load"
+    return options.is_specification_run(config) and config.getvalue("dist") == "load"
 
 
 @pytest.hookimpl(optionalhook=True)
 def pytest_configure_node(node: Any) -> None:
     """Tell each worker whether its scenarios arrive one at a time."""
-    node.workerinput[_WORKER_INPUT_KEY] = deals(node.config)
+    node.workerinput[_WORKER_INPUT_KEY] = is_enabled(node.config)
 
 
 @pytest.hookimpl(tryfirst=True)

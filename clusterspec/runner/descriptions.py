@@ -46,13 +46,15 @@ class Dropped:
         return f"{problem}: begin it with {begin}; if it is prose, begin it with another word"
 
 
-def plain(text: str) -> str:
+def normalize_text(text: str) -> str:
     """Return a text with single ordinary spaces, and without invisible characters."""
     visible = "".join(char for char in text if unicodedata.category(char) != "Cf" or char == "\u200b")
     return " ".join(unicodedata.normalize("NFKC", visible.replace("\u200b", " ")).split())
 
 
-def dropped(document: GherkinDocument, source: str, is_step: Callable[[str], bool]) -> Iterator[Dropped]:
+def find_dropped_lines(
+    document: GherkinDocument, source: str, is_step: Callable[[str], bool]
+) -> Iterator[Dropped]:
     """Yield the description lines that look like steps or headings.
 
     ``source`` is the text of the file. ``is_step`` tells whether a text has a step definition.
@@ -63,14 +65,18 @@ def dropped(document: GherkinDocument, source: str, is_step: Callable[[str], boo
     keywords, lines = _Keywords.of(dialect), source.split("\n")
     for section in _iter_sections(document.feature):
         description_lines = _read_description(section, lines)
-        texts, number = [plain(line) for line in description_lines], section.location.line
+        texts, number = [normalize_text(line) for line in description_lines], section.location.line
         takes_steps = isinstance(section, Background | Scenario)
         for index, text in enumerate(texts):
             if not text:
                 continue
             # Gherkin keeps no line numbers of a description, and leaves out its comments.
             number = next(
-                (position + 1 for position in range(number, len(lines)) if plain(lines[position]) == text),
+                (
+                    position + 1
+                    for position in range(number, len(lines))
+                    if normalize_text(lines[position]) == text
+                ),
                 number,
             )
             intended = keywords.heading(text) or _guess_step_keyword(
@@ -80,12 +86,12 @@ def dropped(document: GherkinDocument, source: str, is_step: Callable[[str], boo
                 yield Dropped(number, text, intended, outside=not takes_steps)
 
 
-def meant_keyword(text: str) -> str:
+def guess_keyword(text: str) -> str:
     """Return the English keyword that an unparsable line probably misspells, or ""."""
     dialect = Dialect.for_name("en")
     if dialect is None:
         return ""
-    keywords, line = _Keywords.of(dialect), plain(text)
+    keywords, line = _Keywords.of(dialect), normalize_text(text)
     others = tuple(
         f"{name}:" for name in (*dialect.examples_keywords[:1], *dialect.feature_keywords[:1], "Rule")
     )

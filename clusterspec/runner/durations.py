@@ -22,11 +22,11 @@ import pytest
 from clusterspec.health.scenarios.definitions import FURTHER, SCENARIOS
 from clusterspec.provisioning.lab.artifacts import cache
 from clusterspec.provisioning.terminal import reference
-from clusterspec.provisioning.terminal.forecast import stretched
+from clusterspec.provisioning.terminal.forecast import compute_slowdown
 from clusterspec.reports.model import Run, Verdict
 from clusterspec.runner import lab_subset, options, places, scenarios
 from clusterspec.runner.scenarios import PHASES
-from clusterspec.runner.shared import Selected
+from clusterspec.runner.shared import SelectedScenario
 from clusterspec.state import atomic
 
 BUILD = "the lab is built"
@@ -85,7 +85,7 @@ class Task:
                 yield other
 
 
-def task_of(config: pytest.Config, selected: Selected) -> Task:
+def task_of(config: pytest.Config, selected: SelectedScenario) -> Task:
     """Create the task for a selected scenario."""
     return task(config, selected.scenario.node, selected.scenario.id, selected.phase, selected.scenario.tags)
 
@@ -100,7 +100,7 @@ def task(config: pytest.Config, node: str, scenario_id: str, phase: str, tags: C
         node,
         phase,
         touches,
-        expected(config, scenario_id),
+        estimate_seconds(config, scenario_id),
         group,
         is_urgent=is_conformance and "smoke" in tags,
         # A second apply may harm an owner's nodes, so nothing else runs then.
@@ -203,7 +203,7 @@ class Forecast:
         return f"{self.over} of {len(self.tasks)} scenarios finished, {rest} left"
 
 
-def known(config: pytest.Config) -> Mapping[str, float]:
+def load_durations(config: pytest.Config) -> Mapping[str, float]:
     """Return seconds by scenario id as the xdist controller read them: measured, or else the defaults."""
     if _KNOWN not in config.stash:
         from_controller = getattr(config, "workerinput", {}).get(_WORKER_INPUT_KEY)
@@ -215,17 +215,17 @@ def known(config: pytest.Config) -> Mapping[str, float]:
     return config.stash[_KNOWN]
 
 
-def expected(config: pytest.Config, scenario_id: str) -> float:
+def estimate_seconds(config: pytest.Config, scenario_id: str) -> float:
     """Seconds that a scenario is expected to take."""
-    return known(config).get(scenario_id, _DEFAULT_SECONDS)
+    return load_durations(config).get(scenario_id, _DEFAULT_SECONDS)
 
 
 def workers(config: pytest.Config) -> int:
     """The usual number of scenarios at once."""
-    return places.usual(config)
+    return places.get_base_concurrency(config)
 
 
-def learn(config: pytest.Config, run: Run, build: float) -> None:
+def save_durations(config: pytest.Config, run: Run, build: float) -> None:
     """Store the mean of this run's durations and the earlier ones. build: seconds of the first build, or 0."""
     if options.settings(config).faults:
         return
@@ -248,13 +248,13 @@ def learn(config: pytest.Config, run: Run, build: float) -> None:
 @pytest.hookimpl(optionalhook=True)
 def pytest_configure_node(node: Any) -> None:
     """Send the durations to every worker."""
-    if options.asks_for_the_specification(node.config):
-        node.workerinput[_WORKER_INPUT_KEY] = dict(known(node.config))
+    if options.is_specification_run(node.config):
+        node.workerinput[_WORKER_INPUT_KEY] = dict(load_durations(node.config))
 
 
 def _load_reference_durations(config: pytest.Config) -> Mapping[str, float]:
     """Return the reference durations, scaled to the speed of this machine."""
-    timings, factor = reference.load(), stretched(_IDLE_FRACTION, reference.slowness())
+    timings, factor = reference.load(), compute_slowdown(_IDLE_FRACTION, reference.slowness())
     if subset := lab_subset.find_subset(config):
         factor *= subset.relative_duration
     return {name: seconds * factor for name, seconds in {BUILD: timings.build, **timings.scenarios}.items()}

@@ -28,14 +28,14 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 @pytest.hookimpl(tryfirst=True)
 def pytest_sessionstart(session: pytest.Session) -> None:
     """Reject an invalid operator description file before anything is built."""
-    if options.asks_for_the_specification(session.config):
+    if options.is_specification_run(session.config):
         try:
-            descriptions.load(of(session.config).operator_files)
+            descriptions.load(get_expectations(session.config).operator_files)
         except descriptions.BadOperatorFile as error:
             raise pytest.UsageError(str(error)) from None
 
 
-def of(config: pytest.Config) -> Expectations:
+def get_expectations(config: pytest.Config) -> Expectations:
     """Return the inventory's expectations with the command-line options applied."""
     configured = expectations_of(options.inventory(config).cluster)
     return replace(

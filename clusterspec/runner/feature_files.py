@@ -24,7 +24,7 @@ def encoding_of(file: Path) -> str:
     return {0: "utf-16-be", 1: "utf-16-le"}.get(start.find(0), "utf-8-sig")
 
 
-def misnamed(folder: Path) -> Iterator[tuple[Path, str]]:
+def find_misnamed_files(folder: Path) -> Iterator[tuple[Path, str]]:
     """Yield the files that are meant as features and that no run would read, each with its right name."""
     for file in sorted(folder.rglob("[!.]*")):
         if file.suffix == SUFFIX or file.name.endswith(("~", "#")) or not file.is_file():

@@ -72,7 +72,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     )
 
 
-def are_possible(config: pytest.Config) -> bool:
+def is_enabled(config: pytest.Config) -> bool:
     """Whether the workers of this run are forks."""
     return config.pluginmanager.hasplugin(_Forks.NAME)
 
@@ -154,7 +154,7 @@ class _Forks:
     def create_io(self, spec: Any, execmodel: Any) -> Any:
         """Replace execnet's ``create_io``: connect to a fork instead of starting a new process."""
         self._program = None
-        if not (options.asks_for_the_specification(self._config) or self._config.getoption("forks")):
+        if not (options.is_specification_run(self._config) or self._config.getoption("forks")):
             return self._start(spec, execmodel)
         if not self._workers:
             self._program = _FIRST_WORKER_SOURCE

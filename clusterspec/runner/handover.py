@@ -34,10 +34,12 @@ class Handover:
     def pytest_collection_modifyitems(self, items: list[pytest.Item]) -> None:
         """Remove the scenarios that already have a verdict."""
         decided = {scenario.id for scenario in self.decided}
-        left_out = {item for item in scenarios.among(items) if str(scenarios.name(item)) in decided}
+        left_out = {
+            item for item in scenarios.filter_scenarios(items) if str(scenarios.name(item)) in decided
+        }
         items[:] = [item for item in items if item not in left_out]
 
 
-def of(config: pytest.Config) -> Handover | None:
+def get_handover(config: pytest.Config) -> Handover | None:
     """Return the data passed by ``clusterspec check --network``, or None in any other run."""
     return config.stash.get(_KEY, None)

@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 
 import pytest
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab import variants
 from clusterspec.reports.judge import profiles
 from clusterspec.reports.model import Pin
@@ -18,7 +18,7 @@ def find_subset(config: pytest.Config) -> variants.Subset | None:
     """Return the description of the run's smaller lab, or None for any other target."""
     try:
         return variants.find_subset(options.inventory(config).cluster.variants)
-    except Problem as problem:
+    except UserError as problem:
         raise pytest.UsageError(str(problem)) from None
 
 
@@ -31,8 +31,10 @@ def derive_pins(config: pytest.Config) -> dict[str, Pin]:
         return {}
     return {
         str(name): Pin(next(iter(profiles(tags)), ""), "" if suite.own else RUN)
-        for suite in layout.of(config)
-        for name, tags in scenarios.named(suite.features, lambda: options.inventory(config)).items()
+        for suite in layout.get_suites(config)
+        for name, tags in scenarios.load_tags_by_name(
+            suite.features, lambda: options.inventory(config)
+        ).items()
         if suite.own or any(map(name.matches, subset.scenarios))
     }
 
@@ -43,7 +45,9 @@ def deselect_unsupported(
     """Deselect the scenarios that need the full lab. requested: the scenarios of each ``--scenario`` option."""
     if not (supported := derive_pins(config)):
         return
-    unsupported = {item for item in scenarios.among(items) if str(scenarios.name(item)) not in supported}
+    unsupported = {
+        item for item in scenarios.filter_scenarios(items) if str(scenarios.name(item)) not in supported
+    }
     for name, matches in requested.items():
         if unsupported.issuperset(matches):
             raise pytest.UsageError(f"{name} needs the full lab: run it without --variant")

@@ -31,7 +31,7 @@ _SETTINGS = {"strict_markers": True, "truncation_limit_lines": 0, "truncation_li
 """The pyproject.toml settings that affect verdicts and their messages."""
 
 
-def of(config: pytest.Config) -> tuple[Suite, ...]:
+def get_suites(config: pytest.Config) -> tuple[Suite, ...]:
     """The specification, and the user's suite if there is one. Raises ``pytest.UsageError``."""
     if SUITES not in config.stash:
         own = _find_user_suite(config)
@@ -40,19 +40,19 @@ def of(config: pytest.Config) -> tuple[Suite, ...]:
     return config.stash[SUITES]
 
 
-def containing(config: pytest.Config, path: Path) -> Suite | None:
+def find_suite(config: pytest.Config, path: Path) -> Suite | None:
     """The suite of a feature or step module."""
-    return next((suite for suite in of(config) if suite.has(path)), None)
+    return next((suite for suite in get_suites(config) if suite.has(path)), None)
 
 
 def root_of(config: pytest.Config, path: Path) -> Path:
     """Return the folder that paths in messages and records are relative to."""
-    return (containing(config, path) or of(config)[0]).root
+    return (find_suite(config, path) or get_suites(config)[0]).root
 
 
-def usual_inventory(config: pytest.Config) -> Path:
+def get_default_inventory(config: pytest.Config) -> Path:
     """Return the default inventory: the one in the user's suite, or else the lab's."""
-    last = of(config)[-1]
+    last = get_suites(config)[-1]
     return last.root / (suites.INVENTORY if last.own else "inventories/lab.toml")
 
 
@@ -69,13 +69,15 @@ def _find_user_suite(config: pytest.Config) -> Path | None:
             )
         return suite_option
     loaded = (Path(str(conftest.__file__)).parent for conftest in config.pluginmanager._conftest_plugins)
-    return (inventory and suites.beside(inventory)) or min(filter(suites.is_own, loaded), default=None)
+    return (inventory and suites.find_inventory_suite(inventory)) or min(
+        filter(suites.is_own, loaded), default=None
+    )
 
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_configure(config: pytest.Config) -> None:
     """Supply what a checkout has in pyproject.toml, and turn the paths of the command line into those to collect."""
-    all_suites = of(config)
+    all_suites = get_suites(config)
     config.option.importmode = "importlib"
     for suite in all_suites:
         config.addinivalue_line("python_files", f"{glob.escape(str(suite.steps))}/*.py")
@@ -102,7 +104,7 @@ def _find_selected_features(config: pytest.Config) -> list[Path]:
     """
     words: list[str] = config.getoption("scenario") or []
     files_per_name = [
-        [file for suite in of(config) for file in suites.features_of(word, suite)] for word in words
+        [file for suite in get_suites(config) for file in suites.features_of(word, suite)] for word in words
     ]
     return (
         list(dict.fromkeys(file for files in files_per_name for file in files)) if all(files_per_name) else []
@@ -113,12 +115,12 @@ def _resolve_argument(config: pytest.Config, argument: str) -> Iterable[str]:
     """Return the paths to collect for a command-line argument. A feature maps to its step module, if any."""
     file, colons, test = argument.partition("::")
     path = (config.invocation_params.dir / os.path.expanduser(file)).resolve()  # noqa: PTH111 - it never fails
-    specification = of(config)[0]
+    specification = get_suites(config)[0]
     if not path.exists():
         # Outside a checkout, resolve "steps/dns" and pytest node ids against the installed package.
         inside = specification.root / file.removeprefix("clusterspec/")
         path = inside if specification.has(inside) and inside.exists() else path
-    suite = containing(config, path)
+    suite = find_suite(config, path)
     if suite is None or not path.exists():
         return [argument]
     if path.is_relative_to(suite.steps):
@@ -139,7 +141,7 @@ def _load_conftest(config: pytest.Config, root: Path) -> None:
     plugins = config.pluginmanager
     plugins._noconftest = False
     # pytest would also read the folders, and load the conftests, that lie between the suites.
-    roots = [*(suite.root for suite in of(config)), *filter(None, [plugins._confcutdir])]
+    roots = [*(suite.root for suite in get_suites(config)), *filter(None, [plugins._confcutdir])]
     plugins._is_in_confcutdir = lambda path: any(map(path.is_relative_to, roots))
     # Without this flag, pytest rejects a conftest with pytest_plugins once configuration has begun.
     plugins._using_pyargs = True
@@ -153,12 +155,12 @@ def _load_conftest(config: pytest.Config, root: Path) -> None:
 
 def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
     """Shared steps are plugins, not test modules."""
-    return True if collection_path == of(config)[0].steps / "vocabulary" else None
+    return True if collection_path == get_suites(config)[0].steps / "vocabulary" else None
 
 
 def pytest_pycollect_makemodule(module_path: Path, parent: pytest.Collector) -> pytest.Module | None:
     """A step module, with an id that does not depend on where its suite is."""
-    suite = containing(parent.config, module_path)
+    suite = find_suite(parent.config, module_path)
     if suite is None:
         return None
     return pytest.Module.from_parent(
@@ -168,7 +170,7 @@ def pytest_pycollect_makemodule(module_path: Path, parent: pytest.Collector) -> 
 
 def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> pytest.Module | None:
     """Collect a user's feature file that has no step module."""
-    suite = containing(parent.config, file_path)
+    suite = find_suite(parent.config, file_path)
     if suite is None or not suite.own or file_path.suffix != ".feature":
         return None
     if not file_path.is_relative_to(suite.features) or suite.get_step_module(file_path).is_file():
@@ -184,7 +186,7 @@ def _make_node_id(config: pytest.Config, suite: Suite, path: Path) -> NodeId:
 
 def pytest_collectstart(collector: pytest.Collector) -> None:
     """Let ``scenarios("dns/zone.feature")`` mean the feature in the suite of the module that is about to be read."""
-    if isinstance(collector, pytest.Module) and (suite := containing(collector.config, collector.path)):
+    if isinstance(collector, pytest.Module) and (suite := find_suite(collector.config, collector.path)):
         collector.config._inicache["bdd_features_base_dir"] = str(suite.features)
 
 

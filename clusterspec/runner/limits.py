@@ -16,7 +16,7 @@ _DEBIAN = frozenset({"docker-registry", "nginx", "pdns-server"})
 _OUTSIDE = "internet"
 
 
-def of_a_cluster(provider: str, root: Path | None = None) -> tuple[str, ...]:
+def describe_provider_limits(provider: str, root: Path | None = None) -> tuple[str, ...]:
     """Return the limitations that are known before a run. ``root`` is ignored."""
     del root
     tested = tomllib.loads(TESTED.read_text(encoding="utf-8"))
@@ -35,7 +35,7 @@ def of_a_cluster(provider: str, root: Path | None = None) -> tuple[str, ...]:
     )
 
 
-def of_a_target(target: Target) -> tuple[str, ...]:
+def describe_vantage_limits(target: Target) -> tuple[str, ...]:
     """Return the limitations that result from missing vantage points."""
     client = target.vantages.get(_OUTSIDE)
     if client is None or _OUTSIDE in target.inventory.vantages:

@@ -7,11 +7,11 @@ from datetime import UTC, datetime
 
 import pytest
 
-from clusterspec.provisioning.events import Listener, Outcome, PhaseEvent, Silence, Wait
+from clusterspec.provisioning.events import Listener, NullListener, Outcome, PhaseEvent, Wait
 from clusterspec.provisioning.terminal import units
 from clusterspec.reports.model import Phase
 from clusterspec.runner import options
-from clusterspec.runner.progress import note, say, waits
+from clusterspec.runner.progress import note, print_progress, report_wait
 from clusterspec.text import timestamp
 
 SINK = pytest.StashKey[Callable[[Phase], None]]()
@@ -22,7 +22,7 @@ PENDING = pytest.StashKey[list[Phase]]()
 """Phases of a build that a scenario started in a worker; sent with the scenario's report."""
 
 
-class BuildListener(Silence):
+class BuildListener(NullListener):
     """The provisioning listener of one process."""
 
     def __init__(self, config: pytest.Config) -> None:
@@ -33,7 +33,7 @@ class BuildListener(Silence):
         if WATCH in self._config.stash:
             self._config.stash[WATCH].waiting(wait)
         else:
-            waits(self._config, wait.unit, wait.expected, wait.observed, wait.elapsed, wait.within)
+            report_wait(self._config, wait.unit, wait.expected, wait.observed, wait.elapsed, wait.within)
 
     def finished(self, event: PhaseEvent) -> None:
         """Show and record the outcome of a unit."""
@@ -42,7 +42,7 @@ class BuildListener(Silence):
         elif event.outcome is Outcome.READY and options.inventory(self._config).cluster.provider == "lab":
             note(self._config, units.line(event))  # the first build has shown each unit
         else:
-            say(self._config, units.line(event))
+            print_progress(self._config, units.line(event))
         sink = self._config.stash.get(SINK, pending(self._config).append)
         sink(phase(event))
 

@@ -15,7 +15,7 @@ from pytest_bdd.parser import Step as BddStep
 
 from clusterspec import text
 from clusterspec.diagnosis import facts
-from clusterspec.findings.blame import blamed
+from clusterspec.findings.blame import get_attached_finding
 from clusterspec.findings.finding import Finding, Found
 from clusterspec.health.settings.acceptance import ACCEPTED, Sorted
 from clusterspec.probes.outcomes import CannotObserve
@@ -134,7 +134,7 @@ class Log:
 
     def _add_error(self, error: BaseException, compared: tuple[str, str] | None) -> None:
         details: dict[str, Any] = {}
-        message = verdicts.described(error)
+        message = verdicts.describe_error(error)
         if finding := overload.get_finding(error):
             self._update_step(verdict=Verdict.UNKNOWN, error=message)
             self.scenario = replace(self.scenario, diagnosis=(cause_of(finding),))
@@ -152,11 +152,11 @@ class Log:
             details = {"observed": _format_truncated(error.findings), "fact": facts.encode(error.findings)}
         elif isinstance(error, AssertionError):
             details, message = self._describe_assertion(verdicts.message_of(error), compared)
-        self._update_step(verdict=verdicts.of(error), error=message, **details)
-        if finding := blamed(error):
+        self._update_step(verdict=verdicts.classify_error(error), error=message, **details)
+        if finding := get_attached_finding(error):
             cause = cause_of(replace(finding, message=_summarize_step(self.current)))
             self._update_step(blamed=replace(cause, blamed=True))
-        if not isinstance(error, AssertionError) and verdicts.of(error) is Verdict.UNKNOWN:
+        if not isinstance(error, AssertionError) and verdicts.classify_error(error) is Verdict.UNKNOWN:
             # Only an error of the suite's own code needs its traceback.
             self.attach("traceback", "".join(traceback.format_exception(error)))
 
@@ -232,9 +232,9 @@ def log_of(item: pytest.Item) -> Log:
     return item.stash[LOG]
 
 
-def skeleton(item: pytest.Item) -> Scenario:
+def make_initial_record(item: pytest.Item) -> Scenario:
     """The record of a scenario before it runs: the contents of its feature file."""
-    scenario = scenarios.rendered(item)
+    scenario = scenarios.render_scenario(item)
     file = scenarios.file_of(item)
     tags = tuple(sorted(tag for tag in scenarios.tags(item) if not tag.startswith(scenarios.ID)))
     return Scenario(
@@ -268,7 +268,7 @@ def _summarize_step(step: Step) -> str:
 
 
 def _format_truncated(observed: object) -> str:
-    words = asserted.in_words(observed)
+    words = asserted.format_observation(observed)
     return words if len(words) <= _MAX_OBSERVED_LENGTH else f"{words[: _MAX_OBSERVED_LENGTH - 4]} ..."
 
 

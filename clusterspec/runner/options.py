@@ -22,7 +22,7 @@ import pytest
 from clusterspec import paths, plugin, suites
 from clusterspec.compat import table as former
 from clusterspec.inventory import Inventory, InventoryErrors, load
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.probes.waiting import pause
 from clusterspec.provisioning import credentials
 from clusterspec.provisioning.consent import PLAN_OPTION, Consent
@@ -193,7 +193,7 @@ def pytest_configure(config: pytest.Config) -> None:
     # Workers and other child processes inherit the lab's name.
     if name := config.getoption("lab_name"):
         os.environ["CLUSTERSPEC_LAB_NAME"] = name
-    find_own_tools()
+    add_tools_to_path()
     if worker_input:
         die_with_the_parent()
     inventory_file = _choose_inventory(config)
@@ -218,7 +218,7 @@ def pytest_configure(config: pytest.Config) -> None:
 
 def _choose_inventory(config: pytest.Config) -> Path:
     """Return the run's inventory file, with the lab variants of the command line applied."""
-    file: Path = config.getoption("inventory") or layout.usual_inventory(config)
+    file: Path = config.getoption("inventory") or layout.get_default_inventory(config)
     if not (variants := config.getoption("lab_variants")):
         return file
     try:
@@ -227,7 +227,7 @@ def _choose_inventory(config: pytest.Config) -> Path:
                 f"--variant applies only to the lab, but {file} describes another cluster"
             )
         return composition.inventory(variants, file)
-    except (Problem, InventoryErrors) as error:
+    except (UserError, InventoryErrors) as error:
         raise pytest.UsageError(str(error)) from None
 
 
@@ -243,10 +243,10 @@ def pytest_configure_node(node: Any) -> None:
 def pytest_sessionstart(session: pytest.Session) -> None:
     """Read the inventory before a worker starts, if the specification is to run."""
     config = session.config
-    if asks_for_the_specification(config):
+    if is_specification_run(config):
         inventory(config)
         if settings(config).keeps_report and not config.option.collectonly:
-            ignoring.make(settings(config).out)
+            ignoring.create_ignored_folder(settings(config).out)
         # --lf would collect only files with failures; it still deselects what passed.
         if config.pluginmanager.hasplugin(_PARTIAL_COLLECTION):
             config.pluginmanager.unregister(name=_PARTIAL_COLLECTION)
@@ -286,7 +286,7 @@ def die_with_the_parent() -> None:
     threading.Thread(target=watch, daemon=True, name="parent watchdog").start()
 
 
-def find_own_tools() -> None:
+def add_tools_to_path() -> None:
     """Add the programs of this Python's packages (kubectl) and of the lab to PATH, after the operator's own."""
     tools = str(Path(sys.executable).parent)
     search = os.environ.get("PATH", "")
@@ -334,7 +334,7 @@ def _trust_inventory_ca(config: pytest.Config, loaded: Inventory) -> None:
     config.add_cleanup(stack.close)
     try:
         stack.enter_context(trust_ca(loaded.cluster.ca_file))
-    except Problem as problem:
+    except UserError as problem:
         raise pytest.UsageError(str(problem)) from None
 
 
@@ -347,48 +347,49 @@ def _apply_kubeconfig_options(config: pytest.Config, loaded: Inventory) -> Inven
     """The inventory with the kubeconfig and the context of the command line, which must exist."""
     file, context = config.getoption("kubeconfig"), config.getoption("context")
     if not (file or context):
-        return credentials.directed(loaded)
+        return credentials.apply_kubeconfig_overrides(loaded)
     if loaded.cluster.provider == "lab":
         raise pytest.UsageError(
             "--kubeconfig and --context need the inventory of your cluster: this is the lab's"
         )
     try:
-        directed = credentials.directed(loaded, file, context)
+        directed = credentials.apply_kubeconfig_overrides(loaded, file, context)
         credentials.access(directed)
-    except Problem as problem:
+    except UserError as problem:
         raise pytest.UsageError(str(problem)) from None
     return directed
 
 
-def asks_for_the_specification(config: pytest.Config) -> bool:
+def is_specification_run(config: pytest.Config) -> bool:
     """Whether the command line selects scenarios."""
     return any(
         requested.is_relative_to(folder) or folder.is_relative_to(requested)
         for folder in _list_suite_folders(config)
-        for requested in asked(config)
+        for requested in list_requested_paths(config)
     )
 
 
-def asks_for_all(config: pytest.Config) -> bool:
+def is_full_collection(config: pytest.Config) -> bool:
     """Whether the whole specification is collected, even if a part is then deselected."""
     left_out = config.getoption("ignore") or config.getoption("ignore_glob")
     return not left_out and all(
-        any(map(folder.is_relative_to, asked(config))) for folder in _list_suite_folders(config)
+        any(map(folder.is_relative_to, list_requested_paths(config)))
+        for folder in _list_suite_folders(config)
     )
 
 
 def _list_suite_folders(config: pytest.Config) -> list[Path]:
-    return [folder.resolve() for suite in layout.of(config) for folder in suite.folders]
+    return [folder.resolve() for suite in layout.get_suites(config) for folder in suite.folders]
 
 
-def asked(config: pytest.Config) -> list[Path]:
+def list_requested_paths(config: pytest.Config) -> list[Path]:
     """The files and folders on the command line; a single test counts as a path inside its file."""
     return [
         (config.invocation_params.dir / argument.partition("::")[0]).resolve() for argument in config.args
     ]
 
 
-def narrowed(config: pytest.Config) -> str:
+def describe_selection(config: pytest.Config) -> str:
     """Return the options that restrict the selection, or the whole command line if none is recognised."""
     # The last two are those of pytest-split.
     value_options = {"-m": "markexpr", "-k": "keyword", "--splits": "splits", "--group": "group"}
@@ -403,12 +404,12 @@ def narrowed(config: pytest.Config) -> str:
     words += [f"--ignore={argument}" for argument in config.getoption("ignore") or ()]
     words += [f"--ignore-glob={argument}" for argument in config.getoption("ignore_glob") or ()]
     words += [f"--deselect {argument}" for argument in config.getoption("deselect") or ()]
-    if not asks_for_all(config) and config.args_source is config.ArgsSource.ARGS:
+    if not is_full_collection(config) and config.args_source is config.ArgsSource.ARGS:
         words += config.args
-    return " ".join(words) or shlex.join(typed(config)) or "by a plugin"
+    return " ".join(words) or shlex.join(get_user_arguments(config)) or "by a plugin"
 
 
-def typed(config: pytest.Config) -> list[str]:
+def get_user_arguments(config: pytest.Config) -> list[str]:
     """Return pytest's arguments without the ones that the clusterspec command adds."""
     words, start = [str(argument) for argument in config.invocation_params.args], suites.pytest_options()
     return words[len(start) :] if words[: len(start)] == start else words
@@ -420,7 +421,9 @@ def command(config: pytest.Config) -> str:
         "clusterspec",
         "__main__.py",
     )
-    return shlex.join(["clusterspec", *sys.argv[1:]] if is_clusterspec else ["pytest", *typed(config)])
+    return shlex.join(
+        ["clusterspec", *sys.argv[1:]] if is_clusterspec else ["pytest", *get_user_arguments(config)]
+    )
 
 
 @pytest.fixture(scope="session")

@@ -36,7 +36,7 @@ _READ_TEXT_SCRIPT = """([fields, covered]) => {
 _TIMEOUT_MS = 5000.0
 
 
-def taken(page: Page, redactor: Redactor) -> bytes | str:
+def take_screenshot(page: Page, redactor: Redactor) -> bytes | str:
     """A screenshot of the page (PNG), or the reason why there is none."""
     try:
         page_text = "\n".join(

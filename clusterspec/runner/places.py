@@ -21,11 +21,11 @@ import pytest
 from clusterspec.probes import deadlines
 from clusterspec.runner import forks, options
 
-ON_A_CLUSTER = 6
+MAX_REMOTE_CONCURRENCY = 6
 """Maximum concurrency on a cluster other than the lab, which bounds API requests and test pods."""
 _SCENARIOS_PER_CPU, _WORKERS_PER_CPU, _MAX_WORKERS = 3, 8, 32
 """Base concurrency per CPU, workers per CPU, and the maximum number of workers."""
-SAMPLE = 0.4
+SAMPLE_SECONDS = 0.4
 """Seconds over which CPU usage is sampled before an additional scenario starts."""
 _MIN_IDLE_CORES = 0.25
 """Minimum idle CPU, in cores, before an additional scenario may start."""
@@ -38,7 +38,7 @@ _AUTOMATIC = pytest.StashKey[bool]()
 _BASE_CONCURRENCY = pytest.StashKey[int]()
 
 
-def processors(cgroups: Path = Path("/sys/fs/cgroup")) -> int:
+def count_cpus(cgroups: Path = Path("/sys/fs/cgroup")) -> int:
     """Return the number of CPUs available to this process, respecting a cgroup quota."""
     cpu_count = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
     for files in (("cpu.max",), ("cpu/cpu.cfs_quota_us", "cpu/cpu.cfs_period_us")):
@@ -56,16 +56,16 @@ def busy_seconds() -> float:
     return sum(map(int, (user, nice, system, *interrupts))) / os.sysconf("SC_CLK_TCK")
 
 
-def numbers(cpu_count: int, *, lab: bool, forked: bool) -> tuple[int, int]:
+def compute_worker_limits(cpu_count: int, *, lab: bool, forked: bool) -> tuple[int, int]:
     """Return the base concurrency and the number of workers for a CPU count."""
     if not lab:
-        return min(cpu_count, ON_A_CLUSTER), min(cpu_count, ON_A_CLUSTER)
+        return min(cpu_count, MAX_REMOTE_CONCURRENCY), min(cpu_count, MAX_REMOTE_CONCURRENCY)
     usual = min(_SCENARIOS_PER_CPU * cpu_count, _MAX_WORKERS // 2)
     return usual, min(_WORKERS_PER_CPU * cpu_count, _MAX_WORKERS) if forked else usual
 
 
 @dataclass(slots=True)
-class Places:
+class ConcurrencyLimiter:
     """Allows ``usual`` concurrent scenarios, plus one for each sample that shows an idle CPU.
 
     With ``is_adaptive``, the base concurrency is divided by the slowdown of a starved lab host.
@@ -84,7 +84,7 @@ class Places:
             slowdown = deadlines.measure_slowdown(_LOAD_WINDOW) if self.is_adaptive else 1.0
             return running < max(self.usual / slowdown, _MIN_CONCURRENCY)
         now = self.clock()
-        if self._since is not None and now - self._since[0] < SAMPLE:
+        if self._since is not None and now - self._since[0] < SAMPLE_SECONDS:
             return False
         before, self._since = self._since, (now, self.busy())
         if before is None:
@@ -102,14 +102,12 @@ def pytest_xdist_auto_num_workers(config: pytest.Config) -> Generator[None, int,
 def pytest_sessionstart(session: pytest.Session) -> None:
     """Decide the number of workers, before xdist starts them."""
     config = session.config
-    if (
-        config.stash.get(_AUTOMATIC, False)
-        and config.option.tx
-        and options.asks_for_the_specification(config)
-    ):
+    if config.stash.get(_AUTOMATIC, False) and config.option.tx and options.is_specification_run(config):
         lab = options.inventory(config).cluster.provider == "lab"
-        uses_forks = forks.are_possible(config) and config.getvalue("dist") == "load"
-        config.stash[_BASE_CONCURRENCY], workers = numbers(processors(), lab=lab, forked=uses_forks)
+        uses_forks = forks.is_enabled(config) and config.getvalue("dist") == "load"
+        config.stash[_BASE_CONCURRENCY], workers = compute_worker_limits(
+            count_cpus(), lab=lab, forked=uses_forks
+        )
         config.option.numprocesses = min(workers, config.option.maxprocesses or workers)
         config.option.tx = ["popen"] * config.option.numprocesses
 
@@ -117,7 +115,7 @@ def pytest_sessionstart(session: pytest.Session) -> None:
 @pytest.hookimpl(optionalhook=True)
 def pytest_configure_node(node: Any) -> None:
     """Send the base concurrency to every worker, because all must sort the scenarios identically."""
-    node.workerinput[_WORKER_INPUT_KEY] = usual(node.config)
+    node.workerinput[_WORKER_INPUT_KEY] = get_base_concurrency(node.config)
 
 
 def is_automatic(config: pytest.Config) -> bool:
@@ -125,7 +123,7 @@ def is_automatic(config: pytest.Config) -> bool:
     return _BASE_CONCURRENCY in config.stash
 
 
-def usual(config: pytest.Config) -> int:
+def get_base_concurrency(config: pytest.Config) -> int:
     """The number of scenarios that run at once on a host that is neither idle nor starved."""
     workers = len(getattr(config.option, "tx", None) or ()) or 1
     from_controller = getattr(config, "workerinput", {}).get(_WORKER_INPUT_KEY)

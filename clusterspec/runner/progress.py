@@ -13,9 +13,9 @@ from typing import Any
 
 import pytest
 
-from clusterspec.runner.asserted import in_words
+from clusterspec.runner.asserted import format_observation
 from clusterspec.runner.redactor import redactor
-from clusterspec.runner.shared import Shared
+from clusterspec.runner.shared import SharedRunState
 
 TOPIC = "progress"
 SILENT = -2
@@ -42,7 +42,7 @@ class Message:
 SINK = pytest.StashKey[Callable[[Message], None]]()
 
 
-def say(config: pytest.Config, line: str) -> None:
+def print_progress(config: pytest.Config, line: str) -> None:
     """Print a line now, even during a test."""
     _send(config, Message(line))
 
@@ -52,24 +52,24 @@ def note(config: pytest.Config, line: str) -> None:
     _send(config, Message(line, is_detail=True))
 
 
-def waits(
+def report_wait(
     config: pytest.Config, what: str, expected: str, observed: object, elapsed: float, within: float
 ) -> None:
     """Show what a scenario, a unit or a fault waits for. Times in seconds."""
     # Redact before truncating, because a partial secret may not be recognised.
     redact = redactor(config).text
-    expected, now = redact(expected), " ".join(redact(in_words(observed)).split())
+    expected, now = redact(expected), " ".join(redact(format_observation(observed)).split())
     awaited = f"{_truncate(expected)} (at most {within:.0f} s); now: {_truncate(now, _MAX_LINE_LENGTH)}"
     line = _format_wait_line(redact(what), expected, now, elapsed, within)
     _send(config, Message(line, is_detail=True, what=what, awaited=awaited, elapsed=elapsed))
 
 
-def waiting(what: str, expected: str, observed: object, elapsed: float, within: float) -> str:
+def format_wait(what: str, expected: str, observed: object, elapsed: float, within: float) -> str:
     """The state of a wait in one line. Times in seconds."""
-    return _format_wait_line(what, expected, " ".join(in_words(observed).split()), elapsed, within)
+    return _format_wait_line(what, expected, " ".join(format_observation(observed).split()), elapsed, within)
 
 
-def send_to_the_controller(config: pytest.Config, shared_state: Shared) -> None:
+def send_to_the_controller(config: pytest.Config, shared_state: SharedRunState) -> None:
     """In a worker: leave all messages from now on in the shared folder."""
 
     def leave(message: Message) -> None:

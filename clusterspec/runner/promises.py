@@ -22,7 +22,7 @@ from clusterspec.changes.dependencies import CONTROLLING
 from clusterspec.changes.model import Fingerprint
 from clusterspec.changes.paths import Start
 from clusterspec.diagnosis import causes
-from clusterspec.diagnosis.known_issue import filled
+from clusterspec.diagnosis.known_issue import fill_template
 from clusterspec.faults import catalogue, fault
 from clusterspec.findings.ref import Ref
 from clusterspec.inventory import needs
@@ -44,7 +44,7 @@ _ALL_WEBSITES = re.compile(
 )
 
 
-class Promises:
+class ScenarioDependencies:
     """Finds the objects that scenarios depend on in one cluster.
 
     ``settings`` is the flattened inventory. ``before`` is an earlier fingerprint, whose objects may have been deleted
@@ -220,7 +220,7 @@ class Promises:
     def _find_fault_targets(self, scenario: Scenario) -> Iterator[Ref]:
         name = causes.name_of(scenario)
         patterns = {
-            filled(pattern, self._settings)
+            fill_template(pattern, self._settings)
             for outage, pattern in _list_fault_patterns()
             if outage.is_expected_to_fail(name)
         }
@@ -254,5 +254,7 @@ def _list_fault_patterns() -> Sequence[tuple[fault.Fault, str]]:
 def _load_recorded_permissions() -> Mapping[str, Iterable[str]]:
     """Return the API permissions that each shipped scenario uses, by scenario id."""
     return {
-        name: permissions for of_phase in rbac.committed().values() for name, permissions in of_phase.items()
+        name: permissions
+        for of_phase in rbac.load_recorded_permissions().values()
+        for name, permissions in of_phase.items()
     }

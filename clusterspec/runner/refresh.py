@@ -7,9 +7,9 @@ from collections.abc import Sequence
 import pytest
 
 from clusterspec.runner import options
-from clusterspec.runner.progress import say
-from clusterspec.runner.shared import Selected
-from clusterspec.text import counted, duration
+from clusterspec.runner.progress import print_progress
+from clusterspec.runner.shared import SelectedScenario
+from clusterspec.text import duration, pluralize
 
 FIXTURE = "within_refresh"
 """The fixture with the time limit of such a wait; a scenario that uses it waits."""
@@ -34,10 +34,12 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
         config.hook.pytest_deselected(items=waiting)
 
 
-def announce(config: pytest.Config, selected: Sequence[Selected]) -> None:
+def announce(config: pytest.Config, selected: Sequence[SelectedScenario]) -> None:
     """Print how many scenarios wait, and how long, before the first one starts."""
     dns, waiting = options.inventory(config).dns, sum(entry.refresh for entry in selected)
     if dns is not None and waiting:
-        number, pronoun = counted(waiting, "scenario"), "it" if waiting == 1 else "them"
+        number, pronoun = pluralize(waiting, "scenario"), "it" if waiting == 1 else "them"
         wait = f"{duration(dns.refresh)} or more for a refresh of the zone"
-        say(config, f"{number} may wait {wait}; `clusterspec run --without-refresh` omits {pronoun}")
+        print_progress(
+            config, f"{number} may wait {wait}; `clusterspec run --without-refresh` omits {pronoun}"
+        )

@@ -18,18 +18,18 @@ from clusterspec.reports.model import Roadmap, RoadmapLine, Roles
 from clusterspec.runner import layout, options, scenarios
 
 
-def recorded(config: pytest.Config) -> Roadmap | None:
+def build_record(config: pytest.Config) -> Roadmap | None:
     """The roadmap for the record of a run; None if the inventory names none."""
     inventory = options.inventory(config)
     if inventory.cluster.roadmap is None:
         return None
-    resolved_roadmap = resolved(
+    resolved_roadmap = resolve_selectors(
         _read_roadmap(config), _load_scenario_tags(config), inventory.cluster.planned, inventory.cluster.built
     )
     return replace(resolved_roadmap, conventions=inventory.conventions)
 
 
-def resolved(
+def resolve_selectors(
     written: Roadmap,
     named: Mapping[Name, frozenset[str]],
     planned: tuple[str, ...] = (),
@@ -78,7 +78,7 @@ def resolved(
     )
 
 
-def unknown(config: pytest.Config) -> Iterator[tuple[RoadmapLine, str]]:
+def find_unknown_selectors(config: pytest.Config) -> Iterator[tuple[RoadmapLine, str]]:
     """Yield the selectors in a user's roadmap that match no scenario.
 
     The shipped roadmap is exempt: a line that names an example row missing from this inventory is reported as not
@@ -109,8 +109,8 @@ def _read_roadmap(config: pytest.Config) -> Roadmap:
 
 def _load_scenario_tags(config: pytest.Config) -> dict[Name, frozenset[str]]:
     tags_by_name: dict[Name, frozenset[str]] = {}
-    for suite in layout.of(config):
-        tags_by_name |= scenarios.named(suite.features, lambda: options.inventory(config))
+    for suite in layout.get_suites(config):
+        tags_by_name |= scenarios.load_tags_by_name(suite.features, lambda: options.inventory(config))
     return tags_by_name
 
 

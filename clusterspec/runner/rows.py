@@ -37,7 +37,7 @@ def _make_application_kind(predicate: Callable[[Application], bool]) -> Kind:
     return Kind(frozenset({"party"}), lambda _inventory: row_values)
 
 
-def _pools(inventory: Inventory) -> list[Values]:
+def _list_pool_rows(inventory: Inventory) -> list[Values]:
     when = {True: "automatically", False: "only on request"}
     row_values: list[Values] = [
         {"pool": pool.name, "when": when[pool.auto_assign]} for pool in inventory.pools
@@ -54,7 +54,7 @@ def _list_ordinal_rows(nodes: Sequence[Node]) -> list[Values]:
 KINDS: Mapping[str, Kind] = {
     "relying-party": _make_application_kind(lambda _application: True),
     "audience-checking-party": _make_application_kind(lambda application: application.checks_audience),
-    "pool": Kind(frozenset({"pool", "when"}), _pools),
+    "pool": Kind(frozenset({"pool", "when"}), _list_pool_rows),
     "control-plane-node": Kind(
         frozenset({"nth"}), lambda inventory: _list_ordinal_rows(inventory.controlplanes)
     ),
@@ -90,7 +90,7 @@ def expand(
     ]
 
 
-def complaint(tags: Iterable[str], rows: Sequence[Sequence[str]]) -> str:
+def validate_table(tags: Iterable[str], rows: Sequence[Sequence[str]]) -> str:
     """Return the error in an ``@each:`` table, or "" if the table is valid."""
     kind = kind_of(tags)
     if kind is None:

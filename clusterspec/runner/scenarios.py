@@ -51,12 +51,12 @@ def prepare(file: Path, inventory: Callable[[], Inventory]) -> None:
         features[str(file)] = feature
 
 
-def promised(folder: Path, inventory: Callable[[], Inventory]) -> dict[str, frozenset[str]]:
+def load_tags_by_id(folder: Path, inventory: Callable[[], Inventory]) -> dict[str, frozenset[str]]:
     """The tags of every scenario that the feature files have for this inventory, by id."""
-    return {str(name): tags for name, tags in named(folder, inventory).items()}
+    return {str(name): tags for name, tags in load_tags_by_name(folder, inventory).items()}
 
 
-def named(folder: Path, inventory: Callable[[], Inventory]) -> dict[Name, frozenset[str]]:
+def load_tags_by_name(folder: Path, inventory: Callable[[], Inventory]) -> dict[Name, frozenset[str]]:
     """Return the tags of every scenario in the feature files, by full name."""
     tags_by_name: dict[Name, frozenset[str]] = {}
     for file in sorted(folder.rglob("*.feature")):
@@ -99,7 +99,7 @@ def template(item: pytest.Item) -> ScenarioTemplate | None:
     return registry_get_safe(scenario_wrapper_template_registry, getattr(item, "function", None))
 
 
-def among(items: Iterable[pytest.Item]) -> list[pytest.Item]:
+def filter_scenarios(items: Iterable[pytest.Item]) -> list[pytest.Item]:
     """Return the collected tests that are scenarios."""
     return [item for item in items if template(item) is not None]
 
@@ -110,7 +110,7 @@ def row(item: pytest.Item) -> Mapping[str, str]:
     return callspec.params.get("_pytest_bdd_example", {}) if callspec else {}
 
 
-def rendered(item: pytest.Item) -> Scenario:
+def render_scenario(item: pytest.Item) -> Scenario:
     """The scenario with the values of its row. Raises LookupError for another test."""
     scenario = template(item)
     if scenario is None:
@@ -120,14 +120,14 @@ def rendered(item: pytest.Item) -> Scenario:
 
 def title(item: pytest.Item) -> str:
     """The scenario's name, with the values of its row that the name does not contain."""
-    scenario = rendered(item)
+    scenario = render_scenario(item)
     values = [value for value in row(item).values() if value not in scenario.name]
     return f"{scenario.name} ({', '.join(values)})" if values else scenario.name
 
 
 def name(item: pytest.Item) -> Name:
     """The name by which faults, incidents and pins refer to a scenario. Without a tag ``@id:…`` its id is empty."""
-    scenario = rendered(item)
+    scenario = render_scenario(item)
     feature = file_of(item).removeprefix("features/").removesuffix(".feature")
     ids = [tag.removeprefix(ID) for tag in scenario.tags if tag.startswith(ID)]
     return Name(feature, min(ids, default=""), ", ".join(row(item).values()))

@@ -38,7 +38,7 @@ STOPPED = "! "
 
 
 @dataclass(frozen=True, slots=True)
-class Selected:
+class SelectedScenario:
     """A scenario that is going to run: its record so far, its phase, and whether it needs the target.
 
     refresh: whether it waits until the VPS has refreshed the zone.
@@ -51,12 +51,12 @@ class Selected:
 
 
 @dataclass(frozen=True, slots=True)
-class Shared:
+class SharedRunState:
     """The files of one run. Safe to use from several processes at once."""
 
     folder: Path
 
-    def select(self, selected: Sequence[Selected]) -> None:
+    def select(self, selected: Sequence[SelectedScenario]) -> None:
         """Write the collected scenarios. Every worker writes the same."""
         entries = [
             {
@@ -70,12 +70,12 @@ class Shared:
         self._create_folder()
         atomic.write(self.folder / "selection.json", json.dumps(entries).encode(), private=True)
 
-    def selection(self) -> tuple[Selected, ...]:
+    def selection(self) -> tuple[SelectedScenario, ...]:
         """The collected scenarios; empty before ``select``."""
         with contextlib.suppress(FileNotFoundError):
             entries = json.loads((self.folder / "selection.json").read_bytes())
             return tuple(
-                Selected(**{**entry, "scenario": codec.from_json(Scenario, entry["scenario"])})
+                SelectedScenario(**{**entry, "scenario": codec.from_json(Scenario, entry["scenario"])})
                 for entry in entries
             )
         return ()

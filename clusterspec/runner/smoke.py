@@ -26,19 +26,19 @@ def is_selected(config: pytest.Config) -> bool:
     return config.getoption("markexpr") == "smoke"
 
 
-def adopted(config: pytest.Config, check: Check) -> list[Check]:
+def list_extra_checks(config: pytest.Config, check: Check) -> list[Check]:
     """Return extra checks for this scenario to report, because their own scenarios lack inventory keys."""
     if check != _ANY_OBJECT or config.getoption("markexpr") not in _LIKE_A_CHECK:
         return []
-    inventory, scenarios_by_id = options.inventory(config), verdicts.written()
+    inventory, scenarios_by_id = options.inventory(config), verdicts.load_health_scenarios()
     return [
         other
         for other, subject in SCENARIOS.items()
-        if needs.lacking(inventory, needs.declared(scenarios_by_id[subject.id].tags))
+        if needs.explain_first_unmet(inventory, needs.parse_needs(scenarios_by_id[subject.id].tags))
     ]
 
 
-def refused(config: pytest.Config, snapshot: Snapshot, kinds: Iterable[str]) -> list[str]:
+def list_forbidden_kinds(config: pytest.Config, snapshot: Snapshot, kinds: Iterable[str]) -> list[str]:
     """Return the kinds that RBAC forbids in a smoke run. The installed role may predate the scenario."""
     forbidden = [kind for kind in kinds if snapshot.unread.get(kind, "").startswith("forbidden")]
     return forbidden if is_selected(config) else []

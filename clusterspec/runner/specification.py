@@ -36,7 +36,7 @@ class Complaint:
     sentence: str
 
 
-def of_text(
+def check_feature_files(
     features: Path,
     root: Path,
     places: dict[str, str] | None = None,
@@ -48,7 +48,7 @@ def of_text(
     ``is_step`` tells whether a text has a step definition, which reveals steps that were parsed as a description.
     """
     places = {} if places is None else places
-    for file, name in feature_files.misnamed(features):
+    for file, name in feature_files.find_misnamed_files(features):
         yield Complaint(
             file.relative_to(root).as_posix(),
             f"this file is ignored because of its extension: rename it to {name}",
@@ -69,7 +69,7 @@ def of_text(
             # pytest-bdd raises it for a file with only comments.
             yield Complaint(place, "there is no feature in it")
             continue
-        for line in descriptions.dropped(document, source, is_step or (lambda _sentence: False)):
+        for line in descriptions.find_dropped_lines(document, source, is_step or (lambda _sentence: False)):
             yield Complaint(f"{place}:{line.line}", str(line))
         yield from _check_document(place, document)
         yield from _check_ids(place, document, places)
@@ -78,11 +78,11 @@ def of_text(
 def _describe_parse_error(place: str, source: str, error: exceptions.GherkinParseError) -> Complaint:
     line = "".join(source.split("\n")[error.line - 1 : error.line])
     advice = (
-        f"write “{keyword}”" if (keyword := descriptions.meant_keyword(line)) else str(error).splitlines()[0]
+        f"write “{keyword}”" if (keyword := descriptions.guess_keyword(line)) else str(error).splitlines()[0]
     )
     if keyword and not keyword.endswith(":"):
         advice += " and an ordinary space"
-    quoted = f"“{descriptions.plain(line)[:_QUOTED_CHARACTERS]}”: " if line.strip() else ""
+    quoted = f"“{descriptions.normalize_text(line)[:_QUOTED_CHARACTERS]}”: " if line.strip() else ""
     return Complaint(f"{place}:{error.line}", f"it cannot be read as Gherkin: {quoted}{advice}")
 
 
@@ -92,27 +92,29 @@ def _parse_document(file: Path, _content: str) -> GherkinDocument:
     return get_gherkin_document(str(file), feature_files.encoding_of(file))
 
 
-def of_twins(features: Path, steps: Path, root: Path) -> Iterator[Complaint]:
+def check_step_modules(features: Path, steps: Path, root: Path) -> Iterator[Complaint]:
     """Features without the step module of the same name."""
     for file in sorted(features.rglob("*.feature")):
-        step_module = twin_of(file, features, steps)
+        step_module = get_step_module(file, features, steps)
         if not step_module.is_file():
             place = file.relative_to(root).as_posix()
             yield Complaint(place, f"no test is bound to it: {step_module.relative_to(root)} does not exist")
 
 
-def twin_of(feature: Path, features: Path, steps: Path) -> Path:
+def get_step_module(feature: Path, features: Path, steps: Path) -> Path:
     """The path of a feature's step module."""
     return steps / feature.relative_to(features).with_suffix(".py")
 
 
-def of_bindings(items: Iterable[pytest.Item], features: Path, steps: Path, root: Path) -> Iterator[Complaint]:
+def check_bindings(
+    items: Iterable[pytest.Item], features: Path, steps: Path, root: Path
+) -> Iterator[Complaint]:
     """Scenarios that are bound in another module than their feature's, or more than once."""
     bound: Counter[tuple[str, str]] = Counter()
     for item in items:
-        scenario = scenarios.rendered(item)
+        scenario = scenarios.render_scenario(item)
         place = _get_feature_path(item, root)
-        step_module = twin_of(Path(scenario.feature.filename), features, steps)
+        step_module = get_step_module(Path(scenario.feature.filename), features, steps)
         bound[place, scenarios.title(item)] += 1
         if item.path not in {step_module, Path(scenario.feature.filename)}:
             actual_module, expected_module = (
@@ -126,7 +128,9 @@ def of_bindings(items: Iterable[pytest.Item], features: Path, steps: Path, root:
             yield Complaint(place, f"“{name}” is bound {count} times")
 
 
-def of_unbound(items: Iterable[pytest.Item], features: Path, steps: Path, root: Path) -> Iterator[Complaint]:
+def check_unbound_scenarios(
+    items: Iterable[pytest.Item], features: Path, steps: Path, root: Path
+) -> Iterator[Complaint]:
     """Report scenarios that their step module does not bind. Requires a full collection."""
     bound: dict[Path, set[str]] = {}
     declared: dict[Path, set[str]] = {}
@@ -135,7 +139,7 @@ def of_unbound(items: Iterable[pytest.Item], features: Path, steps: Path, root: 
         bound.setdefault(file, set()).add(template.name)
         declared[file] = set(template.feature.scenarios)
     for file in sorted(features.rglob("*.feature")):
-        step_module = twin_of(file, features, steps)
+        step_module = get_step_module(file, features, steps)
         place, module = file.relative_to(root).as_posix(), step_module.relative_to(root)
         if file not in bound and step_module.is_file():
             yield Complaint(place, f"no test is bound to it: {module} does not name it in scenarios(…)")
@@ -143,11 +147,13 @@ def of_unbound(items: Iterable[pytest.Item], features: Path, steps: Path, root: 
             yield Complaint(place, f"no test is bound to “{name}”: {module} does not take all scenarios")
 
 
-def of_sentences(items: Iterable[pytest.Item], definitions: Definitions, root: Path) -> Iterator[Complaint]:
+def check_step_definitions(
+    items: Iterable[pytest.Item], definitions: Definitions, root: Path
+) -> Iterator[Complaint]:
     """Steps without exactly one definition, and a Then that cannot fail."""
     reported: set[Complaint] = set()
     for item in items:
-        scenario = scenarios.rendered(item)
+        scenario = scenarios.render_scenario(item)
         for step in scenario.steps:
             defined = definitions.find_matching(item, step)
             place = f"{_get_feature_path(item, root)}:{step.line_number}"
@@ -178,18 +184,18 @@ def of_sentences(items: Iterable[pytest.Item], definitions: Definitions, root: P
                 yield complaint
 
 
-def of_needs(items: Iterable[pytest.Item], root: Path) -> Iterator[Complaint]:
+def check_needs_tags(items: Iterable[pytest.Item], root: Path) -> Iterator[Complaint]:
     """Report each ``@needs:…`` tag that names an unknown inventory key."""
     complaints: dict[Complaint, None] = {}
     for item in items:
         try:
-            needs.declared(scenarios.tags(item), scenarios.row(item))
+            needs.parse_needs(scenarios.tags(item), scenarios.row(item))
         except needs.UnknownNeed as unknown:
             complaints[Complaint(_get_feature_path(item, root), str(unknown))] = None
     yield from complaints
 
 
-def of_pins(items: Iterable[pytest.Item], pins: Mapping[str, Pin], source: str) -> Iterator[Complaint]:
+def check_pins(items: Iterable[pytest.Item], pins: Mapping[str, Pin], source: str) -> Iterator[Complaint]:
     """Report differences between the scenarios and the pins file. Requires a full collection."""
     profiles_by_id = {str(scenarios.name(item)): scenarios.profile(item) for item in items}
     moved = sorted(
@@ -217,14 +223,14 @@ def _check_document(place: str, document: GherkinDocument) -> Iterator[Complaint
     background = [step for child in feature.children if child.background for step in child.background.steps]
     known = {text for step in background for text in PARAM_RE.findall(step.text)}
     for rule_tags, scenario in all_scenarios:
-        yield from _check_scenario(place, scenario, {*_names(feature.tags), *rule_tags}, known)
+        yield from _check_scenario(place, scenario, {*_get_tag_names(feature.tags), *rule_tags}, known)
 
 
 def _check_ids(place: str, document: GherkinDocument, places: dict[str, str]) -> Iterator[Complaint]:
     """Scenarios without exactly one id, or with the id of another scenario. ``places``: locations of earlier ids."""
     for _, scenario in _scenarios(document):
         location = f"{place}:{scenario.location.line}"
-        tags = sorted(_names(scenario.tags))
+        tags = sorted(_get_tag_names(scenario.tags))
         ids = [tag.removeprefix(scenarios.ID) for tag in tags if tag.startswith(scenarios.ID)]
         if len(ids) != 1 or not _SLUG.fullmatch(ids[0]):
             actual_tags = " and ".join(f"@{scenarios.ID}{tag}" for tag in ids) or "none"
@@ -253,12 +259,12 @@ def _check_scenario(
             yield Complaint(location, f"“{scenario.name}” uses <{name}>, which its table does not have")
         for name in sorted(columns - used - _find_title_placeholders(scenario)):
             yield Complaint(location, f"“{scenario.name}” has the column <{name}> and never uses it")
-        if error := rows.complaint(_names(table.tags), _cells(table)):
+        if error := rows.validate_table(_get_tag_names(table.tags), _cells(table)):
             yield Complaint(location, f"“{scenario.name}”: {error}")
-        tags = {*inherited, *_names(scenario.tags), *_names(table.tags)}
+        tags = {*inherited, *_get_tag_names(scenario.tags), *_get_tag_names(table.tags)}
         yield from _check_phase_tags(location, scenario.name, tags)
     if not scenario.examples:
-        yield from _check_phase_tags(location, scenario.name, {*inherited, *_names(scenario.tags)})
+        yield from _check_phase_tags(location, scenario.name, {*inherited, *_get_tag_names(scenario.tags)})
 
 
 def _check_phase_tags(location: str, name: str, tags: set[str]) -> Iterator[Complaint]:
@@ -276,7 +282,7 @@ def _scenarios(document: GherkinDocument) -> Iterator[tuple[set[str], Scenario]]
             yield set(), child.scenario
         for inner in child.rule.children if child.rule else ():
             if inner.scenario and child.rule:
-                yield _names(child.rule.tags), inner.scenario
+                yield _get_tag_names(child.rule.tags), inner.scenario
 
 
 def _placeholders(scenario: Scenario) -> set[str]:
@@ -304,9 +310,9 @@ def _cells(table: ExamplesTable) -> list[list[str]]:
     return [[cell.value for cell in row.cells] for row in table.table_body or ()]
 
 
-def _names(tags: Iterable[Tag]) -> set[str]:
+def _get_tag_names(tags: Iterable[Tag]) -> set[str]:
     return {tag.name.removeprefix("@") for tag in tags}
 
 
 def _get_feature_path(item: pytest.Item, root: Path) -> str:
-    return scenarios.feature_file(scenarios.rendered(item), root)
+    return scenarios.feature_file(scenarios.render_scenario(item), root)

@@ -46,7 +46,7 @@ class _LineForwarder(io.TextIOBase):
 
 
 @contextlib.contextmanager
-def beside(reporter: Any) -> Generator[TextIO]:
+def open_uncaptured(reporter: Any) -> Generator[TextIO]:
     """A stream to the reporter's terminal that pytest does not capture. Open it while nothing is captured."""
     file = reporter._tw._file
     with contextlib.ExitStack() as stack:
@@ -61,7 +61,7 @@ def beside(reporter: Any) -> Generator[TextIO]:
 
 
 @contextlib.contextmanager
-def diverted(reporter: Any, say: Callable[[str], None]) -> Generator[None]:
+def redirect_output(reporter: Any, say: Callable[[str], None]) -> Generator[None]:
     """Redirect the output of pytest and its plugins to ``say``, so that it does not corrupt a live display."""
     writer = reporter._tw
     if writer.width_of_current_line:
@@ -74,12 +74,12 @@ def diverted(reporter: Any, say: Callable[[str], None]) -> Generator[None]:
         writer._file = file
 
 
-def without_letters(reporter: Any) -> None:
+def hide_test_progress(reporter: Any) -> None:
     """Print no file name and no percentage; the letters themselves come from ``pytest_report_teststatus``."""
     reporter.showfspath = reporter._show_progress_info = False
 
 
-def end_with(reporter: Any, words: str, begun: float) -> None:
+def append_to_summary(reporter: Any, words: str, begun: float) -> None:
     """Append text to pytest's summary line, which must stay last because scripts parse it."""
 
     def summary_stats() -> None:

@@ -9,7 +9,7 @@ from collections.abc import Iterator, Sequence
 from pytest_bdd.parser import Step
 from pytest_bdd.steps import StepFunctionContext
 
-from clusterspec.runner.descriptions import plain
+from clusterspec.runner.descriptions import normalize_text
 
 _STRAIGHT = str.maketrans("“”„‟«»‘’", '""""""\'\'')  # noqa: RUF001 - curly quotes
 _QUOTED_OR_WORD = re.compile(r'"[^"]*"|(?P<word>[A-Za-z]{2,})')
@@ -24,7 +24,7 @@ def advice(step: Step, defined: Sequence[StepFunctionContext]) -> str:
     nearest = _correct_step(step, defined) or _nearest_pattern(step, defined)
     suggestion = f"did you mean “{nearest}”? " if nearest else ""
     quotes = "quotes must be straight; " if step.name.translate(_STRAIGHT) != step.name else ""
-    spaces = "it has an unusual or a double space; " if plain(step.name) != step.name else ""
+    spaces = "it has an unusual or a double space; " if normalize_text(step.name) != step.name else ""
     return f"{quotes}{spaces}{suggestion}`clusterspec explain --steps` lists the shared steps"
 
 
@@ -34,7 +34,7 @@ def _correct_step(step: Step, defined: Sequence[StepFunctionContext]) -> str:
         {word for context in defined for word in re.findall(r"[A-Za-z]{2,}", context.parser.name)}
     )
     same_first = sorted(defined, key=lambda context: context.type not in {None, step.type})
-    for sentence in _generate_variants(plain(step.name).translate(_STRAIGHT), vocabulary):
+    for sentence in _generate_variants(normalize_text(step.name).translate(_STRAIGHT), vocabulary):
         for context in same_first:
             if context.parser.is_matching(sentence):
                 return f"{(context.type or step.type).capitalize()} {sentence}"
@@ -57,7 +57,7 @@ def _nearest_pattern(step: Step, defined: Sequence[StepFunctionContext]) -> str:
     patterns = [
         _simplify_pattern(context.parser.name) for context in defined if context.type in {None, step.type}
     ]
-    sentence = re.sub(r'"[^"]*"', '"<name>"', plain(step.name).translate(_STRAIGHT))
+    sentence = re.sub(r'"[^"]*"', '"<name>"', normalize_text(step.name).translate(_STRAIGHT))
     near = difflib.get_close_matches(sentence, patterns, n=1)
     return f"{step.type.capitalize()} {near[0]}" if near else ""
 

@@ -6,7 +6,7 @@ from collections.abc import Callable, Mapping
 from functools import partial
 
 from clusterspec import changes
-from clusterspec.diagnosis.snapshot import tried, value_or
+from clusterspec.diagnosis.snapshot import try_observe, value_or
 from clusterspec.health.snapshots.live import Secrets
 from clusterspec.probes.cluster import edits
 from clusterspec.probes.kubernetes import Api
@@ -19,14 +19,17 @@ _LIST_SECONDS = 10.0
 """Timeout for listing complete objects."""
 
 
-def of(target: Target, *, secrets: bool, objects: bool) -> tuple[Mapping[str, str], Mapping[str, str]]:
+def read_images_and_objects(
+    target: Target, *, secrets: bool, objects: bool
+) -> tuple[Mapping[str, str], Mapping[str, str]]:
     """Return the image versions and each object's last change. Either is empty if it cannot be read.
 
     ``objects`` enables reading objects, and ``secrets`` includes Secret metadata. For the lab only object names are
     kept, because it was built for this run.
     """
     images = {
-        f"image {name}": version for name, version in _run_probe(workload_images.running, target).items()
+        f"image {name}": version
+        for name, version in _run_probe(workload_images.list_running_images, target).items()
     }
     last_changes = _run_probe(partial(edits.edits, secrets=secrets), target) if objects else {}
     return images, dict.fromkeys(
@@ -41,7 +44,7 @@ def fingerprint(target: Target, namespace: str, secrets: Secrets) -> changes.Fin
         api = Api(target.kubeconfig, target.vantages["workstation"], timeout=_LIST_SECONDS, recorded=False)
         return changes.take(api, namespace, secrets=secrets)[1]
 
-    return value_or(tried(take), None)
+    return value_or(try_observe(take), None)
 
 
 def _run_probe(probe: Callable[[Api], Mapping[str, str]], target: Target) -> Mapping[str, str]:

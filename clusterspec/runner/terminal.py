@@ -18,7 +18,7 @@ from clusterspec.runner import durations, listening, options, progress, scenario
 from clusterspec.runner.durations import BUILD, Forecast, Task
 from clusterspec.runner.progress import Message
 from clusterspec.runner.redactor import redactor
-from clusterspec.runner.shared import Selected, Shared
+from clusterspec.runner.shared import SelectedScenario, SharedRunState
 from clusterspec.text import first_line
 
 DETAILS = "progress.log"
@@ -63,7 +63,9 @@ def phases(tasks: Sequence[Task], workers: int) -> dict[str, _Phase]:
 class Terminal:
     """Shows a run from its first line to its last scenario and its clean-up. Its hooks work while it is open."""
 
-    def __init__(self, config: pytest.Config, selected: Sequence[Selected], shared_state: Shared) -> None:
+    def __init__(
+        self, config: pytest.Config, selected: Sequence[SelectedScenario], shared_state: SharedRunState
+    ) -> None:
         self._config = config
         self._selected = {entry.scenario.node: entry for entry in selected}
         self._phases = phases(
@@ -85,7 +87,7 @@ class Terminal:
         outlook.guessed = self._is_guessed()
         self._exit_stack.callback(self._redact_again)
         display = Display(
-            enter(streams.beside(reporter)) if prints else None,
+            enter(streams.open_uncaptured(reporter)) if prints else None,
             outlook,
             # A live display would overwrite uncaptured output and prompts.
             live=self._verbosity <= 0 and config.getoption("capture", "no") != "no",
@@ -95,9 +97,9 @@ class Terminal:
             poll=self._poll_workers,
         )
         if prints and self._verbosity <= 0:
-            streams.without_letters(reporter)
+            streams.hide_test_progress(reporter)
         if display.is_live:
-            enter(streams.diverted(reporter, display.say))
+            enter(streams.redirect_output(reporter, display.say))
         config.stash[progress.SINK] = self._show_message
         self._exit_stack.callback(config.stash.__delitem__, progress.SINK)
         self._exit_stack.callback(
@@ -108,7 +110,7 @@ class Terminal:
 
     def _is_guessed(self) -> bool:
         """Whether most durations are unknown, of the run or of a long phase, and too few of them were observed."""
-        known = durations.known(self._config)
+        known = durations.load_durations(self._config)
         unknown = Counter(entry.phase for entry in self._selected.values() if entry.scenario.id not in known)
         if unknown.total() > len(self._selected) / 2:
             return sum(phase.forecast.over for phase in self._phases.values()) < _MIN_SAMPLES
@@ -129,14 +131,14 @@ class Terminal:
 
         stage = Units("using the running lab", 0.0, {}, total)
         if from_nothing:
-            stage = units.stage(total, durations.known(self._config)[BUILD])
+            stage = units.stage(total, durations.load_durations(self._config)[BUILD])
         with self.display.lock:
             self.display.outlook.ahead += [self._removal] if removed else []
             self.display.stage(stage)
         self._config.stash[listening.WATCH] = units.Watch(self.display, stage, verbose=self._verbosity > 0)
         try:
             variants = options.inventory(self._config).cluster.variants
-            with watching.on(self.display, reference.slowness(), variants):
+            with watching.report_to_display(self.display, reference.slowness(), variants):
                 yield
         finally:
             del self._config.stash[listening.WATCH]

@@ -9,9 +9,9 @@ from pathlib import Path
 import pytest
 
 from clusterspec import changes, paths
-from clusterspec.inventory.write import flattened
+from clusterspec.inventory.write import flatten_inventory
 from clusterspec.runner import durations, log, options, scenarios
-from clusterspec.runner.promises import Promises
+from clusterspec.runner.promises import ScenarioDependencies
 from clusterspec.state import atomic
 from clusterspec.websites.promises import ANSWER, CERTIFICATES, LOGINS, RESOLVE
 
@@ -36,7 +36,7 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
     if files := config.getoption("touched"):
         selected = _select_affected(config, selected, files)
     if seconds := config.getoption("slow_from"):
-        slow = [item for item in scenarios.among(selected) if _is_slow(item, seconds)]
+        slow = [item for item in scenarios.filter_scenarios(selected) if _is_slow(item, seconds)]
         selected = [item for item in selected if item not in slow]
         if file := config.getoption("slow_ones"):
             atomic.write(file, "".join(f"{scenarios.name(item)}\n" for item in slow).encode())
@@ -48,9 +48,11 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
 def _is_slow(item: pytest.Item, seconds: float) -> bool:
     """Return whether a scenario is too slow to run. Smoke scenarios and the user's own are exempt."""
     is_shipped = (
-        Path(scenarios.rendered(item).feature.filename).resolve().is_relative_to(paths.FEATURES.resolve())
+        Path(scenarios.render_scenario(item).feature.filename)
+        .resolve()
+        .is_relative_to(paths.FEATURES.resolve())
     )
-    is_long = durations.expected(item.config, str(scenarios.name(item))) > seconds
+    is_long = durations.estimate_seconds(item.config, str(scenarios.name(item))) > seconds
     return is_shipped and is_long and "smoke" not in scenarios.tags(item)
 
 
@@ -63,8 +65,8 @@ def _select_affected(config: pytest.Config, items: list[pytest.Item], files: lis
         before, after = map(changes.load, files)
     except changes.Unreadable as error:
         raise pytest.UsageError(str(error)) from None
-    records = {item: log.skeleton(item) for item in scenarios.among(items)}
-    dependencies = Promises(after, flattened(options.inventory(config)), before)
+    records = {item: log.make_initial_record(item) for item in scenarios.filter_scenarios(items)}
+    dependencies = ScenarioDependencies(after, flatten_inventory(options.inventory(config)), before)
     changed = (difference.object for difference in changes.differences(before, after))
     touched = {scenario.node for scenario in dependencies.touched(records.values(), changed)}
     always = _WEBSITE_SCENARIOS if config.getoption("with_websites") else ()

@@ -24,7 +24,7 @@ def pytest_runtest_makereport(item: pytest.Item, call: pytest.CallInfo[None]) ->
     report: pytest.TestReport = yield
     if call.excinfo is not None and scenarios.template(item) is not None:
         files = [Path(str(entry.path)) for entry in call.excinfo.traceback]
-        user_roots = [suite.root for suite in layout.of(item.config) if suite.own]
+        user_roots = [suite.root for suite in layout.get_suites(item.config) if suite.own]
         report.__dict__[_IN_THE_DIGEST] = not any(
             _is_user_code(file, root) for file in files for root in user_roots
         )

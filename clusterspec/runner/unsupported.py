@@ -19,9 +19,13 @@ from clusterspec.runner import scenarios, verdicts
 def pytest_runtest_makereport(item: pytest.Item, call: pytest.CallInfo[None]) -> Generator[None, Any, Any]:
     """Replace the traceback with the reason, except for errors during teardown."""
     error = call.excinfo.value if call.excinfo and call.when != "teardown" else None
-    if error is None or verdicts.of(error) is not Verdict.UNSUPPORTED or scenarios.template(item) is None:
+    if (
+        error is None
+        or verdicts.classify_error(error) is not Verdict.UNSUPPORTED
+        or scenarios.template(item) is None
+    ):
         return (yield)
     with pytest.MonkeyPatch.context() as patch:
         for method in ("repr_failure", "_repr_failure_py"):  # for the call, and for the setup
-            patch.setitem(vars(item), method, lambda *_, **__: verdicts.described(error))
+            patch.setitem(vars(item), method, lambda *_, **__: verdicts.describe_error(error))
         return (yield)

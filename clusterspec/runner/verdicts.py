@@ -58,11 +58,11 @@ class Outcome:
             return
         if when == "teardown":
             # A failed clean-up only invalidates a pass.
-            self.clean_up = described(error)
+            self.clean_up = describe_error(error)
             if self.verdict is Verdict.PASS:
-                self.verdict, self.reason = Verdict.UNKNOWN, f"its clean-up failed: {described(error)}"
+                self.verdict, self.reason = Verdict.UNKNOWN, f"its clean-up failed: {describe_error(error)}"
             return
-        self.verdict, self.reason = of(error), first_line(described(error))
+        self.verdict, self.reason = classify_error(error), first_line(describe_error(error))
         self.broken = not isinstance(error, _EXPECTED_ERRORS)
         if when == "setup" and self.verdict is Verdict.FAIL:
             # The assertion of a fixture is not an observation of the cluster.
@@ -85,7 +85,7 @@ NOT_RUN = pytest.StashKey[str]()
 """Why a scenario must not run."""
 
 
-def of(error: BaseException) -> Verdict:
+def classify_error(error: BaseException) -> Verdict:
     """The verdict for an exception."""
     if overload.get_finding(error):
         return Verdict.UNKNOWN
@@ -102,7 +102,7 @@ def of(error: BaseException) -> Verdict:
             return Verdict.UNKNOWN
 
 
-def described(error: BaseException) -> str:
+def describe_error(error: BaseException) -> str:
     """The message of an exception; an unexpected one has its type too."""
     if finding := overload.get_finding(error):
         return f"{finding.message}\n{error}"

@@ -12,14 +12,14 @@ from clusterspec.diagnosis.request_rules import ERROR_ANSWER
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.rule import Rule
 from clusterspec.health import Evidence, Ref, Snapshot
-from clusterspec.health.analysis import by_object
+from clusterspec.health.analysis import collect_findings
 from clusterspec.health.causes.graph import routes
-from clusterspec.health.fields import Pods, line
+from clusterspec.health.fields import Pods, to_single_line
 from clusterspec.health.ingress.ingresses import CLASS_NOT_SERVED, NO_INGRESS_CLASS, UNKNOWN_INGRESS_CLASS
 from clusterspec.health.logs import errors
 from clusterspec.health.references.index import References
 from clusterspec.jsonobjects import table
-from clusterspec.probes.oidc.pages import written
+from clusterspec.probes.oidc.pages import extract_text
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.web.http import Response
 from clusterspec.tracing.hops import Trace
@@ -30,7 +30,7 @@ _INGRESS_CLASS_RULES = (NO_INGRESS_CLASS, UNKNOWN_INGRESS_CLASS, CLASS_NOT_SERVE
 _QUOTED_CHARACTERS = 4000
 
 
-def finding(url: str, trace: Trace, snapshot: Snapshot, ask: Ask) -> Finding | None:
+def compare_with_pod(url: str, trace: Trace, snapshot: Snapshot, ask: Ask) -> Finding | None:
     """Repeat a request directly at a ready pod and compare responses. Raises CannotObserve or LookupError."""
     parts = urlsplit(trace.url or url)
     pod, address, port = health.backends(snapshot, parts.geturl())[0]
@@ -55,12 +55,14 @@ def ingress_class_findings(snapshot: Snapshot, host: str) -> list[Finding]:
         replace(finding, suspect=False)
         for route in routes(snapshot, host)
         if not table(snapshot.get(route), "status", "loadBalancer").get("ingress")
-        for finding in snapshot.derived(by_object).get(route, ())
+        for finding in snapshot.derived(collect_findings).get(route, ())
         if finding.rule in _INGRESS_CLASS_RULES
     ]
 
 
-def of_pod(snapshot: Snapshot, pod: Ref, message: str, *evidence: str, rule: Rule = ERROR_ANSWER) -> Finding:
+def build_pod_finding(
+    snapshot: Snapshot, pod: Ref, message: str, *evidence: str, rule: Rule = ERROR_ANSWER
+) -> Finding:
     """Build the finding for a workload whose ready pod returns the error, quoting the pod's log."""
     logged = errors.last_logged(snapshot, pod)
     advice = f"Read its log: `{pod.kubectl('logs')}`" if rule is ERROR_ANSWER else None
@@ -79,7 +81,7 @@ def _blame_pod(
         return replace(logged, message=f"{message}; {logged.message}", evidence=evidence, level="problem")
     # A 404 may only mean that the request was routed to the wrong application.
     is_uncertain = not isinstance(response, Response) or response.status == HTTPStatus.NOT_FOUND
-    return replace(of_pod(snapshot, pod, message, direct), suspect=is_uncertain)
+    return replace(build_pod_finding(snapshot, pod, message, direct), suspect=is_uncertain)
 
 
 def _describe_response(response: Response | NetworkFailure) -> str:
@@ -88,14 +90,16 @@ def _describe_response(response: Response | NetworkFailure) -> str:
     if response.status < HTTPStatus.BAD_REQUEST:
         return f"redirects in a loop, to {response.headers.get('location', '').partition('?')[0]}"
     # The body may be plain text. Add spaces so that the text of adjacent elements stays separate.
-    page = line(written(f"<html>{response.text[:_QUOTED_CHARACTERS].replace('<', ' <')}", "html"))
+    page = to_single_line(
+        extract_text(f"<html>{response.text[:_QUOTED_CHARACTERS].replace('<', ' <')}", "html")
+    )
     return f"answers HTTP {response.status}: {page}" if page else f"answers HTTP {response.status}"
 
 
 def _blame_route(snapshot: Snapshot, route: Ref, trace: Trace, direct: Evidence) -> Finding:
     # A gateway's error may also come from the network between the controller and the pod.
     is_uncertain = not trace.status or trace.status >= HTTPStatus.BAD_GATEWAY
-    for finding in snapshot.derived(by_object).get(route, ()):
+    for finding in snapshot.derived(collect_findings).get(route, ()):
         if finding.suspect and not is_uncertain:
             return replace(finding, suspect=False, evidence=(*finding.evidence, direct))
     annotations = table(snapshot.get(route), "metadata", "annotations")

@@ -16,8 +16,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from clusterspec.diagnosis import facts, signatures
-from clusterspec.diagnosis.causes import Naming, discover
-from clusterspec.diagnosis.known_issue import EACH, filled, never
+from clusterspec.diagnosis.causes import RootCauseMatcher, discover
+from clusterspec.diagnosis.known_issue import EACH, fill_template, never
 from clusterspec.diagnosis.request_rules import ERROR_ANSWER
 from clusterspec.findings.finding import Finding
 from clusterspec.health.references.missing import KEY_NOT_FOUND, covers
@@ -30,7 +30,9 @@ _MAX_LOCATIONS = 20
 _HOST_SPECIFIC_KINDS = ("Ingress", "Certificate")
 
 
-def named(scenario: Scenario, naming: Naming, settings: Mapping[str, str] | None = None) -> Scenario:
+def assign_causes(
+    scenario: Scenario, naming: RootCauseMatcher, settings: Mapping[str, str] | None = None
+) -> Scenario:
     """Return a failed scenario with its causes: traced findings, the step's findings and known issues.
 
     A scenario without a cause of its own may be marked as a consequence of a known issue. settings: the inventory's
@@ -42,13 +44,15 @@ def named(scenario: Scenario, naming: Naming, settings: Mapping[str, str] | None
     slugs = naming.causes(scenario)
     if not slugs and _must_keep_saved_causes(scenario):
         return scenario
-    traced = [finding_of(cause) for cause in scenario.diagnosis if not cause.blamed] or failed_by(scenario)
+    traced = [finding_of(cause) for cause in scenario.diagnosis if not cause.blamed] or get_failing_findings(
+        scenario
+    )
     traced = [replace(cause, slug=signatures.slug_of(cause)) for cause in traced]
     root = "" if slugs else naming.root(scenario)
     issues = naming.issues(scenario, [root] if root and traced else slugs, settings)
     issues = [issue for issue in issues if not _is_for_other_host(issue, scenario)]
     causes = _summarize_violations(scenario, slugs) or [
-        cause_of(cause) for cause in decide(traced, issues, settings)
+        cause_of(cause) for cause in merge_causes(traced, issues, settings)
     ]
     if not root and all(cause.suspect for cause in causes):
         causes += (step.blamed for step in scenario.steps if step.blamed)
@@ -60,11 +64,11 @@ def named(scenario: Scenario, naming: Naming, settings: Mapping[str, str] | None
         causes=tuple(dict.fromkeys(names)),
         root=names[0] if names else root,
         diagnosis=tuple(causes),
-        tls_failed_at=failed_step.hosts_of_a_tls_failure(scenario),
+        tls_failed_at=failed_step.find_tls_failure_hosts(scenario),
     )
 
 
-def failed_by(scenario: Scenario) -> tuple[Finding, ...]:
+def get_failing_findings(scenario: Scenario) -> tuple[Finding, ...]:
     """Return the findings that failed a step: from its error or wait, or else from its observations."""
     for step in (step for step in scenario.steps if step.error):
         recorded = facts.facts([observation.fact for observation in step.observations], Finding)
@@ -78,11 +82,13 @@ def failed_by(scenario: Scenario) -> tuple[Finding, ...]:
     return ()
 
 
-def decide(
+def merge_causes(
     traced: Sequence[Finding], issues: Sequence[Finding], settings: Mapping[str, str]
 ) -> list[Finding]:
     """Merge traced findings with matching known issues, by the rules in the module docstring."""
-    hidden = [filled(pattern, settings) for issue in issues for pattern in discover()[issue.slug].hides]
+    hidden = [
+        fill_template(pattern, settings) for issue in issues for pattern in discover()[issue.slug].hides
+    ]
     symptoms = [cause for cause in traced if cause.shallow or cause.object.is_among(hidden)]
     issue_of = {issue.object: issue for issue in issues}
     findings = [

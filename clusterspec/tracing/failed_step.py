@@ -16,8 +16,8 @@ from urllib.parse import urlsplit
 from clusterspec.diagnosis import facts
 from clusterspec.findings.finding import Finding
 from clusterspec.health import Ref, Snapshot
-from clusterspec.health.analysis import by_object
-from clusterspec.health.ingress.hosts import ROUTE_KINDS, paths_of
+from clusterspec.health.analysis import collect_findings
+from clusterspec.health.ingress.hosts import ROUTE_KINDS, list_route_paths
 from clusterspec.probes.browser.outcomes import Refused
 from clusterspec.probes.describe import describe
 from clusterspec.probes.oidc.relying_party import Refusal
@@ -27,9 +27,9 @@ from clusterspec.probes.web.http import Response
 from clusterspec.reports.model import Observation, Scenario, Step
 
 Asked = Literal["page", "certificate", "name"]
-OURS = "clusterspec-"
+SCENARIO_NAME_MARKER = "clusterspec-"
 """Substring in the name of every object that a scenario creates."""
-MOST = 20
+MAX_TARGETS = 20
 """Maximum number of hosts, and of objects, to trace."""
 THE_PROVIDER = "the identity provider"
 _URL = re.compile(r"https?://[\w.-]+(?::\d+)?(?:/[^\s\"'“”,;()?#]*)?")  # https://wiki.example.org:8443/health
@@ -150,10 +150,10 @@ def urls(failure: Failure, snapshot: Snapshot | None) -> list[str]:
     step_urls: list[str] = _URL.findall(f"{failure.step.expected} {failure.step.text}")
     if requested := next((url for url in step_urls if not url.endswith(".")), None):
         by_host[urlsplit(requested).hostname or ""] = requested
-    return list(by_host.values())[:MOST]
+    return list(by_host.values())[:MAX_TARGETS]
 
 
-def hosts_of_a_tls_failure(scenario: Scenario) -> tuple[str, ...]:
+def find_tls_failure_hosts(scenario: Scenario) -> tuple[str, ...]:
     """Return the hostnames in the failed step, if its last observation was a TLS failure."""
     step = next((step for step in scenario.steps if step.error), None)
     if step is None:
@@ -168,21 +168,26 @@ def hosts_of_a_tls_failure(scenario: Scenario) -> tuple[str, ...]:
     return tuple(dict.fromkeys(_HOST.findall(" ".join(words))))
 
 
-def is_ours(ref: Ref) -> bool:
+def is_scenario_object(ref: Ref) -> bool:
     """Tell whether a scenario has made an object, or its namespace."""
-    return OURS in ref.namespace or OURS in ref.name
+    return SCENARIO_NAME_MARKER in ref.namespace or SCENARIO_NAME_MARKER in ref.name
 
 
-def names_the_platform(failure: Failure) -> bool:
+def mentions_platform_object(failure: Failure) -> bool:
     """Tell without a snapshot whether the step names a host or an object that is not the scenario's own."""
     mentioned = (Ref(*groups) for groups in _NAMESPACED_OBJECT.findall(failure.words) if groups[0])
     refs = (*_find_refs_in_value(failure.value), *mentioned)
-    return any(OURS not in url for url in urls(failure, None)) or not all(map(is_ours, refs))
+    return any(SCENARIO_NAME_MARKER not in url for url in urls(failure, None)) or not all(
+        map(is_scenario_object, refs)
+    )
 
 
 def _routed_hosts(snapshot: Snapshot) -> Iterator[str]:
     return (
-        host for kind in ROUTE_KINDS for route in snapshot.of(kind) for host, _ in paths_of(snapshot, route)
+        host
+        for kind in ROUTE_KINDS
+        for route in snapshot.of(kind)
+        for host, _ in list_route_paths(snapshot, route)
     )
 
 
@@ -191,7 +196,7 @@ def objects(failure: Failure, snapshot: Snapshot) -> list[Ref]:
     observed = [ref for ref in _find_refs_in_value(failure.value) if ref in snapshot.objects]
     refs = dict.fromkeys(observed or _find_refs_in_text(failure, snapshot))
     # A step may name many healthy objects before the broken one.
-    return sorted(refs, key=lambda ref: ref not in snapshot.derived(by_object))[:MOST]
+    return sorted(refs, key=lambda ref: ref not in snapshot.derived(collect_findings))[:MAX_TARGETS]
 
 
 def _find_refs_in_text(failure: Failure, snapshot: Snapshot) -> Iterator[Ref]:
@@ -234,7 +239,7 @@ def _find_refs_in_value(value: object, depth: int = _DEEPEST_NESTING) -> Iterato
         yield from _find_refs_in_value(member, depth - 1)
 
 
-def refusals(failure: Failure) -> list[tuple[str, str]]:
+def find_login_rejections(failure: Failure) -> list[tuple[str, str]]:
     """Return who rejected the scenario's last login, with the message; nothing if rejection was expected."""
     if _EXPECTS_A_REFUSAL.search(f"{failure.scenario.name} {failure.step.text}"):
         return []

@@ -11,10 +11,10 @@ from clusterspec.health.ingress import listeners
 from clusterspec.health.ingress.hosts import PublishedHost
 from clusterspec.kube import routes
 from clusterspec.kube.routes import declared_listeners
-from clusterspec.text import listed
+from clusterspec.text import join_with_and
 
 
-def unaccepted(snapshot: Snapshot, host: PublishedHost, route: Ref) -> Finding | None:
+def check_route_accepted(snapshot: Snapshot, host: PublishedHost, route: Ref) -> Finding | None:
     """Return a finding if no listener accepts a Gateway API route for a host; None if one does or may."""
     parents = [parent for parent, _ in routes.parents(route, snapshot.get(route))]
     is_known = all(parent in snapshot.objects or snapshot.lacks(parent) for parent in parents)
@@ -32,9 +32,9 @@ def _explain_rejections(snapshot: Snapshot, host: str, route: Ref) -> Iterator[s
             yield f"{parent} does not exist"
         elif not referenced:
             section = reference.get("sectionName") or f"on port {reference.get('port')}"
-            names = listed([str(listener.get("name")) for listener in declared])
+            names = join_with_and([str(listener.get("name")) for listener in declared])
             yield f"{parent} has no listener {section}, only {names}"
         for listener in referenced:
-            refusal = listeners.refusal(snapshot, route, parent, listener)
+            refusal = listeners.explain_rejection(snapshot, route, parent, listener)
             reason = refusal or f"is for {listener.get('hostname')}, not for {host}"
             yield f"the listener {listener.get('name')} of {parent} {reason}"

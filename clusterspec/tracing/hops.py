@@ -24,7 +24,7 @@ from clusterspec.probes.web import http, pages
 from clusterspec.probes.web.http import Response
 
 T = TypeVar("T")
-SECONDS = 4.0
+ATTEMPT_TIMEOUT_SECONDS = 4.0
 """Time limit of each attempt."""
 _DOCUMENTATION_ADDRESS = "192.0.2.1"
 _RESOLVER = Ref("Resolver", "", "")
@@ -101,7 +101,7 @@ def _follow_redirects(request_trace: Trace, url: str, address: str, way: Way) ->
     """Return the trace of a website whose redirects loop or end in an error, or else the given one."""
     if request_trace.status not in http.REDIRECTS:
         return request_trace
-    end = pages.follow(Pinned(way.client, address), url, way.roots, timeout=SECONDS)
+    end = pages.follow(Pinned(way.client, address), url, way.roots, timeout=ATTEMPT_TIMEOUT_SECONDS)
     if not isinstance(end, pages.Page) or not end.dead_end:
         return request_trace
     last = replace(request_trace.hops[-1], state=AFFECTED, note=str(end))
@@ -119,7 +119,7 @@ def _check_outside_zone(host: str, way: Way) -> Trace | None:
     The cluster may serve additional zones, so its DNS server must confirm that it has no record for the host.
     """
     queries = ((way.home, way.primary), (way.client, way.public))
-    answers = [lookup.at_server(vantage, host, server) for vantage, server in queries if server]
+    answers = [lookup.resolve_at_server(vantage, host, server) for vantage, server in queries if server]
     if not way.domain or () not in answers or any(isinstance(answer, tuple) and answer for answer in answers):
         return None
     message = (
@@ -144,7 +144,7 @@ def _find_missing_record(host: str, way: Way) -> Trace:
             symptom="dns",
             inside=True,
         )
-    secondary = lookup.at_server(way.client, host, way.public)
+    secondary = lookup.resolve_at_server(way.client, host, way.public)
     if isinstance(secondary, NetworkFailure):
         return _build_failed_trace(
             resolver, _SECONDARY, rules.NAME_SERVER_SILENT, f"{way.public}: {secondary}"
@@ -153,7 +153,7 @@ def _find_missing_record(host: str, way: Way) -> Trace:
         return _build_failed_trace(
             (), Ref("Name", "", host), rules.NAME_NOT_RESOLVED, f"{message}, although the VPS resolves it"
         )
-    primary = lookup.at_server(way.home, host, way.primary)
+    primary = lookup.resolve_at_server(way.home, host, way.primary)
     if isinstance(primary, tuple) and primary:
         return _build_failed_trace(
             resolver, _SECONDARY, rules.ZONE_OUTDATED, f"it lacks {host}, which the primary has"
@@ -249,21 +249,25 @@ def _is_served(answer: Response | NetworkFailure) -> bool:
 
 def _connect(client: Vantage, address: str, url: str) -> Connected | NetworkFailure:
     parts = urlsplit(url)
-    return tcp.connect(client, address, parts.port or (80 if parts.scheme == "http" else 443), SECONDS)
+    return tcp.connect(
+        client, address, parts.port or (80 if parts.scheme == "http" else 443), ATTEMPT_TIMEOUT_SECONDS
+    )
 
 
 def _get(client: Vantage, address: str, url: str, way: Way) -> Response | NetworkFailure:
-    return http.get(Pinned(client, address), url, verify=way.roots, timeout=SECONDS)
+    return http.get(Pinned(client, address), url, verify=way.roots, timeout=ATTEMPT_TIMEOUT_SECONDS)
 
 
-def as_proxy(node: Vantage, address: str, port: int, url: str) -> Response | NetworkFailure:
+def request_as_proxy(node: Vantage, address: str, port: int, url: str) -> Response | NetworkFailure:
     """Request a URL at a pod, with the headers of an ingress controller."""
     parts = urlsplit(url)
     at_pod = parts._replace(netloc=f"{parts.hostname}:{port}").geturl()
     headers = {"Host": parts.netloc, "X-Forwarded-Host": parts.netloc, "X-Forwarded-Proto": "https"}
     # A server that does not trust its proxy refuses only requests that name a client.
     headers |= dict.fromkeys(("X-Forwarded-For", "X-Real-IP"), _DOCUMENTATION_ADDRESS)
-    return http.get(Pinned(node, address), at_pod, verify=False, headers=headers, timeout=SECONDS)
+    return http.get(
+        Pinned(node, address), at_pod, verify=False, headers=headers, timeout=ATTEMPT_TIMEOUT_SECONDS
+    )
 
 
 def _try_observe(observe: Callable[[], T]) -> T | None:

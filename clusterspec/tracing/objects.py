@@ -16,7 +16,7 @@ from clusterspec.tracing import failed_step
 from clusterspec.tracing.failed_step import Failure
 
 
-def behind_named_objects(failure: Failure, snapshot: Snapshot) -> Iterator[health.Cause]:
+def trace_named_objects(failure: Failure, snapshot: Snapshot) -> Iterator[health.Cause]:
     """Yield the causes behind the objects that the failed step names."""
     for ref in failed_step.objects(failure, snapshot):
         if snapshot.lacks(ref):
@@ -25,19 +25,19 @@ def behind_named_objects(failure: Failure, snapshot: Snapshot) -> Iterator[healt
             )
             yield health.Cause(ref, "cause", missing, (ref,))
         else:
-            yield from flattened(health.trace(snapshot, ref))
+            yield from flatten_causes(health.trace(snapshot, ref))
 
 
-def behind_needed_objects(snapshot: Snapshot, needed: Sequence[str]) -> Iterator[health.Cause]:
+def trace_needed_objects(snapshot: Snapshot, needed: Sequence[str]) -> Iterator[health.Cause]:
     """Yield why objects that the scenario needs do not work; a workload works while it has a ready pod."""
     for ref in snapshot.objects:
         if ref.is_among(needed) and not (ref.kind in WORKLOADS and _count_ready_pods(snapshot, ref)):
-            for cause in flattened(health.trace(snapshot, ref)):
+            for cause in flatten_causes(health.trace(snapshot, ref)):
                 if cause.certainty == "cause" and cause.finding and not cause.finding.latent:
                     yield cause
 
 
-def flattened(root_cause: health.Cause) -> list[health.Cause]:
+def flatten_causes(root_cause: health.Cause) -> list[health.Cause]:
     """Return all causes of an analysis, omitting those that only repeat that another object is missing."""
     by_finding = {cause.finding: cause for cause in (root_cause, *root_cause.others) if cause.finding}
     # Kubernetes quotes the name: secret "wiki" not found
@@ -49,7 +49,7 @@ def flattened(root_cause: health.Cause) -> list[health.Cause]:
     ]
 
 
-def traced(snapshot: Snapshot, root_cause: health.Cause, hops: Sequence[Link] = ()) -> Finding:
+def convert_cause(snapshot: Snapshot, root_cause: health.Cause, hops: Sequence[Link] = ()) -> Finding:
     """Convert a root cause to a finding. `hops` are the network hops before the first object.
 
     A warning counts like any other finding here, because the failure on its path confirms it.
@@ -72,16 +72,19 @@ def traced(snapshot: Snapshot, root_cause: health.Cause, hops: Sequence[Link] = 
     ).with_evidence(*{str(quote): quote for link in quoting for quote in link.evidence}.values())
 
 
-def behind(
+def find_causes_behind(
     snapshot: Snapshot, start: Ref | str, symptom: Symptom = "", hops: Sequence[Link] = ()
 ) -> list[Finding]:
     """Return the causes and the suspects behind an object or a URL."""
-    return [traced(snapshot, cause, hops) for cause in flattened(health.trace(snapshot, start, symptom))]
+    return [
+        convert_cause(snapshot, cause, hops)
+        for cause in flatten_causes(health.trace(snapshot, start, symptom))
+    ]
 
 
-def explained(snapshot: Snapshot, finding: Finding, hops: Sequence[Link] = ()) -> Finding:
+def find_deepest_cause(snapshot: Snapshot, finding: Finding, hops: Sequence[Link] = ()) -> Finding:
     """Return the deepest cause of a finding, which may be the finding itself."""
-    return traced(snapshot, health.explain(snapshot, finding), hops)
+    return convert_cause(snapshot, health.explain(snapshot, finding), hops)
 
 
 def path_of(snapshot: Snapshot, root_cause: health.Cause, hops: Sequence[Link]) -> tuple[Link, ...]:
@@ -104,7 +107,7 @@ def path_of(snapshot: Snapshot, root_cause: health.Cause, hops: Sequence[Link]) 
     return tuple(path)
 
 
-def inspection(snapshot: Snapshot, suspect: Finding) -> str:
+def suggest_inspection(snapshot: Snapshot, suspect: Finding) -> str:
     """Return read-only advice for inspecting a suspect, or the object that refers to it if it is missing."""
     nearest_first = (suspect.object, *(link.subject for link in reversed(suspect.path)))
     ref = next((ref for ref in nearest_first if ref in snapshot.objects), None)

@@ -11,7 +11,7 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.path import AFFECTED, BROKEN, OK, Link, Symptom
 from clusterspec.health import Ref, Snapshot
 from clusterspec.health.ingress.hosts import Path, PublishedHost
-from clusterspec.health.ingress.routes import entrances
+from clusterspec.health.ingress.routes import find_controller_services
 from clusterspec.health.references.index import References
 from clusterspec.probes.web.exchange import Endpoint
 from clusterspec.tracing import gateways, objects
@@ -41,51 +41,51 @@ class FailedRequest:
         return f"{self.url} at {self.endpoint}, from {self.endpoint.vantage.name}: {self.seen}"
 
 
-def in_the_objects(snapshot: Snapshot, failure: FailedRequest) -> list[Finding]:
+def find_object_causes(snapshot: Snapshot, failure: FailedRequest) -> list[Finding]:
     """Return the confirmed causes among the objects on a request's path, as the health checks name them."""
-    unaccepted = gateways.unaccepted(snapshot, failure.host, failure.path.route)
+    unaccepted = gateways.check_route_accepted(snapshot, failure.host, failure.path.route)
     reached = () if unaccepted else [backend.service for backend in failure.path.backends]
     # Root-cause analysis follows every backend of a Gateway API route, regardless of the path.
     other_backends = {service for service in failure.host.services if service not in reached}
     candidates = _find_confirmed_causes(snapshot, failure.url, failure.symptom)
     causes = [cause for cause in candidates if other_backends.isdisjoint(link.subject for link in cause.path)]
     if not causes and unaccepted:
-        causes = [objects.explained(snapshot, unaccepted)]
+        causes = [objects.find_deepest_cause(snapshot, unaccepted)]
     if not causes and failure.symptom in {"http", "timeout"}:
         causes = [
             cause
             for needed in _list_auth_services(snapshot, failure.path)
             for cause in _find_confirmed_causes(snapshot, needed)
         ]
-    return [with_way(cause, failure) for cause in causes]
+    return [attach_request_path(cause, failure) for cause in causes]
 
 
-def at_the_entrance(snapshot: Snapshot, failure: FailedRequest) -> list[Finding]:
+def find_gateway_causes(snapshot: Snapshot, failure: FailedRequest) -> list[Finding]:
     """Return the confirmed causes at a host's Gateways or at its controller's load balancers."""
     gateway_refs = [gateway for gateway in failure.host.gateways if gateway.kind == "Gateway"]
     services = [
         service
         for entry_point in (*gateway_refs, failure.path.route)
-        for service in entrances(snapshot, entry_point)
+        for service in find_controller_services(snapshot, entry_point)
     ]
     causes = [
         cause
         for start in dict.fromkeys((*gateway_refs, *services))
         for cause in _find_confirmed_causes(snapshot, start)
     ]
-    if not causes and gateways.unaccepted(snapshot, failure.host, failure.path.route):
-        return in_the_objects(snapshot, failure)
-    return [with_way(cause, failure, connected=False) for cause in causes]
+    if not causes and gateways.check_route_accepted(snapshot, failure.host, failure.path.route):
+        return find_object_causes(snapshot, failure)
+    return [attach_request_path(cause, failure, connected=False) for cause in causes]
 
 
 def suspects(snapshot: Snapshot, failure: FailedRequest) -> list[Finding]:
     """Return unconfirmed possible causes of a failed request, such as a NetworkPolicy."""
-    candidates = objects.flattened(health.trace(snapshot, failure.url, failure.symptom))
-    return [objects.traced(snapshot, cause) for cause in candidates if cause.certainty == "suspect"]
+    candidates = objects.flatten_causes(health.trace(snapshot, failure.url, failure.symptom))
+    return [objects.convert_cause(snapshot, cause) for cause in candidates if cause.certainty == "suspect"]
 
 
 def _find_confirmed_causes(snapshot: Snapshot, start: Ref | str, symptom: Symptom = "") -> list[Finding]:
-    return [cause for cause in objects.behind(snapshot, start, symptom) if not cause.suspect]
+    return [cause for cause in objects.find_causes_behind(snapshot, start, symptom) if not cause.suspect]
 
 
 def _list_auth_services(snapshot: Snapshot, path: Path) -> Iterator[Ref]:
@@ -97,7 +97,9 @@ def _list_auth_services(snapshot: Snapshot, path: Path) -> Iterator[Ref]:
                 yield reference.target
 
 
-def with_way(cause: Finding, failure: FailedRequest, *behind: Ref, connected: bool = True) -> Finding:
+def attach_request_path(
+    cause: Finding, failure: FailedRequest, *behind: Ref, connected: bool = True
+) -> Finding:
     """Add the failed request and its path to a cause. `behind` lists the objects after the route."""
     endpoint, path = failure.endpoint, failure.path
     network_links = [

@@ -13,7 +13,7 @@ from clusterspec.findings.finding import Finding
 from clusterspec.health import Ref, Snapshot
 from clusterspec.health.operators.reconciliation import NOT_RECONCILED
 from clusterspec.health.settings.acceptance import Acceptance
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 from clusterspec.tracing import failed_step, objects, websites
 from clusterspec.tracing.failed_step import Failure
 from clusterspec.tracing.websites import Network
@@ -37,7 +37,7 @@ def trace(
     causes = [*_refused_logins(failure)]
     if network is not None:
         urls = failed_step.urls(failure, snapshot)
-        by_url = at_once(lambda url: websites.causes(url, failure, snapshot, network), urls)
+        by_url = map_concurrently(lambda url: websites.causes(url, failure, snapshot, network), urls)
         causes += (cause for url_causes in by_url.values() for cause in url_causes)
     if snapshot is not None:
         causes += _trace_objects(failure, snapshot, needed)
@@ -48,7 +48,8 @@ def trace(
 def with_paths(step_findings: Iterable[Finding], snapshot: Snapshot) -> tuple[Finding, ...]:
     """Return the findings of a step, each with the path from its symptoms and the change before it, if it has them."""
     roots = {
-        root: root for root in (objects.traced(snapshot, root) for root in snapshot.derived(health.roots))
+        root: root
+        for root in (objects.convert_cause(snapshot, root) for root in snapshot.derived(health.roots))
     }
 
     def with_path(finding: Finding) -> Finding:
@@ -60,7 +61,7 @@ def with_paths(step_findings: Iterable[Finding], snapshot: Snapshot) -> tuple[Fi
     return tuple(map(with_path, step_findings))
 
 
-def beyond_the_visitor(
+def deepen_host_findings(
     causes: Sequence[Finding], failure: Failure, snapshot: Snapshot | None, network: Network | None
 ) -> tuple[Finding, ...]:
     """Return the findings about published hosts, each replaced by its deeper causes if it has any.
@@ -97,18 +98,20 @@ def other_problems(
     return tuple(Finding(other.object, other.reason, other.message, rule=other.rule) for other in others)
 
 
-def for_good(failure: Failure, snapshot: Snapshot, needed: Sequence[str], within: float) -> str | None:
+def find_permanent_failure(
+    failure: Failure, snapshot: Snapshot, needed: Sequence[str], within: float
+) -> str | None:
     """Return why a wait of `within` seconds cannot succeed; None if it still can."""
     causes = [
-        *objects.behind_needed_objects(snapshot, needed),
-        *objects.behind_named_objects(failure, snapshot),
+        *objects.trace_needed_objects(snapshot, needed),
+        *objects.trace_named_objects(failure, snapshot),
     ]
     if failure.asked == "page" and not failure.signs_in:
         for url in failed_step.urls(failure, snapshot):
-            causes += objects.flattened(health.trace(snapshot, url, "http"))
+            causes += objects.flatten_causes(health.trace(snapshot, url, "http"))
     for cause in causes:
         # The scenario's own objects may be meant to fail.
-        is_from_scenario = any(map(failed_step.is_ours, cause.path))
+        is_from_scenario = any(map(failed_step.is_scenario_object, cause.path))
         if (
             cause.finding
             and cause.certainty == "cause"
@@ -136,9 +139,11 @@ def _will_persist(finding: Finding, snapshot: Snapshot, wait_seconds: float) -> 
 
 
 def _trace_objects(failure: Failure, snapshot: Snapshot, needed: Sequence[str]) -> list[Finding]:
-    outages = [objects.traced(snapshot, cause) for cause in objects.behind_needed_objects(snapshot, needed)]
+    outages = [
+        objects.convert_cause(snapshot, cause) for cause in objects.trace_needed_objects(snapshot, needed)
+    ]
     step_causes = [
-        objects.traced(snapshot, cause) for cause in objects.behind_named_objects(failure, snapshot)
+        objects.convert_cause(snapshot, cause) for cause in objects.trace_named_objects(failure, snapshot)
     ]
     # An unreconciled object is not a separate cause while its controller is down.
     return [*outages, *(cause for cause in step_causes if not (outages and cause.rule is NOT_RECONCILED))]
@@ -146,7 +151,7 @@ def _trace_objects(failure: Failure, snapshot: Snapshot, needed: Sequence[str]) 
 
 def _refused_logins(failure: Failure) -> Iterator[Finding]:
     """Yield the error that an application or the identity provider has shown at a login."""
-    for party, page in failed_step.refusals(failure):
+    for party, page in failed_step.find_login_rejections(failure):
         # A page's first line may be a mere heading, and a summary shows only that line.
         message = " ".join(page.split())
         if party == failed_step.THE_PROVIDER:
@@ -164,7 +169,7 @@ def _with_safe_advice(cause: Finding, snapshot: Snapshot) -> Finding:
     """Replace a suspect's remediation with read-only advice, since it might delete or expose something."""
     if not cause.suspect or cause.rule is ERROR_ANSWER:
         return cause
-    return replace(cause, remediation=objects.inspection(snapshot, cause))
+    return replace(cause, remediation=objects.suggest_inspection(snapshot, cause))
 
 
 def _drop_explained(causes: list[Finding]) -> list[Finding]:

@@ -20,7 +20,7 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.path import AFFECTED, BROKEN, Link
 from clusterspec.health import Ref, Snapshot
 from clusterspec.health.causes.graph import routes
-from clusterspec.health.ingress.hosts import host_named, published_hosts
+from clusterspec.health.ingress.hosts import find_host, published_hosts
 from clusterspec.jsonobjects import part
 from clusterspec.probes.network.tcp import Connected
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, Refused
@@ -118,7 +118,9 @@ def _trace_in_cluster(request: _Request, snapshot: Snapshot) -> tuple[list[Findi
     trace, broken_hop = request.trace, request.broken_hop
     root_cause = health.trace(snapshot, request.url, trace.symptom)
     path = objects.path_of(snapshot, root_cause, request.hops)
-    findings = [objects.traced(snapshot, cause, request.hops) for cause in objects.flattened(root_cause)]
+    findings = [
+        objects.convert_cause(snapshot, cause, request.hops) for cause in objects.flatten_causes(root_cause)
+    ]
     if (
         request.down
         and _has_only_suspects(findings)
@@ -132,7 +134,7 @@ def _trace_in_cluster(request: _Request, snapshot: Snapshot) -> tuple[list[Findi
         # The DNS servers responded, so their Services are not suspects.
         findings = [cause for cause in findings if not cause.suspect]
         for finding in answers.ingress_class_findings(snapshot, request.host):
-            findings.append(objects.explained(snapshot, finding, request.hops))
+            findings.append(objects.find_deepest_cause(snapshot, finding, request.hops))
     elif request.down and trace.symptom not in {"dns", "tls"} and _has_only_suspects(findings):
         findings = _test_pod_connections(request, snapshot, findings, path)
         if _has_only_suspects(findings):
@@ -142,10 +144,10 @@ def _trace_in_cluster(request: _Request, snapshot: Snapshot) -> tuple[list[Findi
 
 def _check_route_accepted(request: _Request, snapshot: Snapshot) -> list[Finding]:
     """Return the route that would get the request, if no listener accepts it."""
-    host = host_named(published_hosts(snapshot), request.host)
+    host = find_host(published_hosts(snapshot), request.host)
     rule = host.path_for(urlsplit(request.url).path or "/") if host else None
-    finding = gateways.unaccepted(snapshot, host, rule.route) if host and rule else None
-    return [objects.explained(snapshot, finding, request.hops)] if finding else []
+    finding = gateways.check_route_accepted(snapshot, host, rule.route) if host and rule else None
+    return [objects.find_deepest_cause(snapshot, finding, request.hops)] if finding else []
 
 
 def _has_only_suspects(findings: list[Finding]) -> bool:
@@ -210,7 +212,7 @@ def _test_pod_response(
     finding = None
     if request.network.ask:
         with contextlib.suppress(CannotObserve, LookupError):
-            finding = answers.finding(request.url, request.trace, snapshot, request.network.ask)
+            finding = answers.compare_with_pod(request.url, request.trace, snapshot, request.network.ask)
     if finding is None or (suspects and finding.suspect):
         return suspects
     before = path[: path.index(finding.object)] if finding.object in path else ()
@@ -218,7 +220,7 @@ def _test_pod_response(
     is_uncertain = bool(suspects) and finding.rule is ERROR_ANSWER
     root_cause = health.explain(snapshot, replace(finding, suspect=finding.suspect or is_uncertain))
     findings = [
-        objects.traced(snapshot, replace(cause, path=(*before, *cause.path)), request.hops)
-        for cause in objects.flattened(root_cause)
+        objects.convert_cause(snapshot, replace(cause, path=(*before, *cause.path)), request.hops)
+        for cause in objects.flatten_causes(root_cause)
     ]
     return [*suspects, *findings] if is_uncertain else findings

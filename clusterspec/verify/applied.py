@@ -9,12 +9,12 @@ from clusterspec.kube import argocd
 from clusterspec.reports.model import NotJudged
 from clusterspec.verify.change import Change
 from clusterspec.verify.consumers import Delivery
-from clusterspec.verify.watch import Look
+from clusterspec.verify.watch import ClusterObservation
 
 
 @dataclass(frozen=True, slots=True)
 class Outcome:
-    """How much of a change was applied. Consumers that are still in progress are in `Look.pending`.
+    """How much of a change was applied. Consumers that are still in progress are in `ClusterObservation.pending`.
 
     Attributes:
         applied: the consumers that are known to have applied the change.
@@ -28,7 +28,7 @@ class Outcome:
     gaps: tuple[NotJudged, ...] = ()
 
 
-def outcome(observation: Look) -> Outcome:
+def classify_deliveries(observation: ClusterObservation) -> Outcome:
     """Classify the consumers by their state in the last observation."""
     stopped = [delivery for delivery in observation.deliveries if delivery.stage in {"failed", "held"}]
     applied = [delivery for delivery in observation.deliveries if delivery.stage in {"applied", "checking"}]
@@ -63,7 +63,7 @@ def outcome(observation: Look) -> Outcome:
     )
 
 
-def _is_redeclared(observation: Look, delivery: Delivery) -> bool:
+def _is_redeclared(observation: ClusterObservation, delivery: Delivery) -> bool:
     """Whether the commit changed an Application's own spec. For Flux, `Delivery.files` covers this."""
     return delivery.object.kind in argocd.KINDS and any(
         difference.object == delivery.object and difference.range

@@ -8,14 +8,14 @@ from datetime import datetime
 
 from clusterspec.changes.checkout import GitFailed
 from clusterspec.findings.ref import Ref
-from clusterspec.health.snapshot import Snapshot, moment
+from clusterspec.health.snapshot import Snapshot, parse_timestamp
 from clusterspec.jsonobjects import JsonObject, table
 from clusterspec.kube import argocd
 from clusterspec.kube.gitops import AppliedObject, Stage, commit_of, repository
-from clusterspec.text import listed
+from clusterspec.text import join_with_and
 from clusterspec.verify import argo_files, argo_sets, argo_times, flux_sources
 from clusterspec.verify.change import Change, Files
-from clusterspec.verify.consumers import Delivery, Source, Wanted
+from clusterspec.verify.consumers import CommitPredicate, Delivery, Source
 
 
 def applications(snapshot: Snapshot) -> Iterator[tuple[Ref, JsonObject]]:
@@ -35,7 +35,7 @@ def sources(snapshot: Snapshot) -> Iterator[Source]:
             yield Source(name, source.target, _list_commits(application, source), name, has_failed=has_failed)
 
 
-def deliveries(snapshot: Snapshot, wanted: Wanted | None, change: Change) -> Iterator[Delivery]:
+def deliveries(snapshot: Snapshot, wanted: CommitPredicate | None, change: Change) -> Iterator[Delivery]:
     """Yield the stage of each Application, and of each ApplicationSet that reads the branch of the change."""
     try:
         yield from [*_compute_deliveries(snapshot, wanted, change)]
@@ -43,7 +43,9 @@ def deliveries(snapshot: Snapshot, wanted: Wanted | None, change: Change) -> Ite
         yield from _compute_deliveries(snapshot, wanted, Change())
 
 
-def _compute_deliveries(snapshot: Snapshot, wanted: Wanted | None, change: Change) -> Iterator[Delivery]:
+def _compute_deliveries(
+    snapshot: Snapshot, wanted: CommitPredicate | None, change: Change
+) -> Iterator[Delivery]:
     by_ref = {ref: argocd.Application(item) for ref, item in applications(snapshot)}
     if wanted is None:
         for ref, application in by_ref.items():
@@ -69,7 +71,7 @@ def _compute_deliveries(snapshot: Snapshot, wanted: Wanted | None, change: Chang
             generated_applications = [
                 candidate.item for candidate in by_ref.values() if argo_sets.owns(ref, candidate.item)
             ]
-            stage, reason, files = argo_sets.stage(item, generators, generated_applications, change)
+            stage, reason, files = argo_sets.determine_stage(item, generators, generated_applications, change)
             yield Delivery(ref, _format_source(generators[0]), stage, reason, files=files)
 
 
@@ -99,7 +101,7 @@ class _Branches:
         self,
         snapshot: Snapshot,
         all_applications: Iterable[argocd.Application],
-        wanted: Wanted,
+        wanted: CommitPredicate,
         change: Change,
     ) -> None:
         self.wanted, self.change, self._applications = wanted, change, list(all_applications)
@@ -160,7 +162,7 @@ class _Branches:
                     times += (
                         sync.get("deployedAt") for sync in application.syncs[:1] if application.has_synced_all
                     )
-        return min(filter(None, map(moment, times)), default=None)
+        return min(filter(None, map(parse_timestamp, times)), default=None)
 
     def _get_remote_tips(self, branch: str) -> list[str]:
         return self.change.history.list_remote_tips(branch) if self.change.history else []
@@ -183,11 +185,11 @@ def _evaluate_application(ref: Ref, application: argocd.Application, branches: _
     followed = [
         source for source in _list_git_sources(application) if branches.has_change(source.url, source.target)
     ]
-    files = argo_files.of_application(application, followed, change) if followed else frozenset[str]()
+    files = argo_files.find_application_files(application, followed, change) if followed else frozenset[str]()
     lags = not all(_has_compared(application, source, branches) for source in followed)
     stage, reason = application.stage(lags=lags)
     if stage == "applied" and files and argo_files.is_passed_over(application, followed, change):
-        stage, reason = "held", f"its manifest-generate-paths do not cover {listed(sorted(files))}"
+        stage, reason = "held", f"its manifest-generate-paths do not cover {join_with_and(sorted(files))}"
     elif stage == "applied" and followed and files != frozenset():
         stage, reason = _check_removals_and_hooks(application, followed, files, change)
     return _build_delivery(ref, application, followed, stage, reason, files)
@@ -199,12 +201,18 @@ def _has_compared(application: argocd.Application, source: argocd.Source, branch
         return True
     if not (error := application.comparison_error):
         return False
-    began, compared = moment(error.get("lastTransitionTime")), moment(application.compared_at)
-    earliest = argo_times.earliest(branches.change, source.target)
+    began, compared = (
+        parse_timestamp(error.get("lastTransitionTime")),
+        parse_timestamp(application.compared_at),
+    )
+    earliest = argo_times.get_earliest_arrival(branches.change, source.target)
     if began and earliest and began >= earliest.replace(microsecond=0):
         return True
     # The error's transition time does not change while its message stays the same.
-    fetched_by_times = (argo_times.surely_seen(branches.change, source.target), branches.first_seen(source))
+    fetched_by_times = (
+        argo_times.get_latest_arrival(branches.change, source.target),
+        branches.first_seen(source),
+    )
     return any(compared and time and compared > time for time in fetched_by_times)
 
 
@@ -217,7 +225,7 @@ def _check_removals_and_hooks(
         unpruned = [] if has_synced else left_over
     else:
         folders = [source.path for source in followed if source.path]
-        unpruned = argo_files.removed(left_over, files, folders, change) if left_over else []
+        unpruned = argo_files.find_removed_objects(left_over, files, folders, change) if left_over else []
         # An object that chart values disable does not appear in any changed manifest.
         if not (unpruned or has_synced) and any(
             "helm" in entry.fields or entry.chart for entry in application.compared
@@ -235,12 +243,12 @@ def _check_removals_and_hooks(
             "",
         )
         if hooks := argo_files.changed_hooks(files, last, change):
-            return "held", f"only a hook differs ({listed(hooks)}), which does not trigger a sync"
+            return "held", f"only a hook differs ({join_with_and(hooks)}), which does not trigger a sync"
     return "applied", f"it does not prune, and still has {_format_objects(left_over)}" if left_over else ""
 
 
 def _format_objects(objects: Iterable[AppliedObject]) -> str:
-    return listed([str(Ref(resource.kind, resource.namespace, resource.name)) for resource in objects])
+    return join_with_and([str(Ref(resource.kind, resource.namespace, resource.name)) for resource in objects])
 
 
 def _build_delivery(

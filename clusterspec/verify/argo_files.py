@@ -12,7 +12,7 @@ from clusterspec.changes.manifests import Inputs
 from clusterspec.jsonobjects import JsonObject, table, tables
 from clusterspec.kube import argocd
 from clusterspec.kube.gitops import AppliedObject
-from clusterspec.verify.change import Change, Files, together
+from clusterspec.verify.change import Change, Files, union_files
 from clusterspec.verify.revision import History
 
 GENERATE_PATHS = f"argocd.{argocd.GROUP}/manifest-generate-paths"
@@ -25,7 +25,7 @@ _HOOK = re.compile(
 _KIND = re.compile(r"(?m)^kind: *['\"]?(\w+)")
 
 
-def of_application(
+def find_application_files(
     application: argocd.Application, followed: Sequence[argocd.Source], change: Change
 ) -> Files:
     """Return the changed files that affect an Application. ``followed`` lists its sources with the change."""
@@ -42,7 +42,7 @@ def of_application(
         for source in followed
         if source.path or not source.fields.get("ref")
     )
-    return together((*source_files, change.within(*values) if values else frozenset()))
+    return union_files((*source_files, change.within(*values) if values else frozenset()))
 
 
 def _find_source_files(source: argocd.Source, change: Change) -> Files:
@@ -54,10 +54,10 @@ def _find_source_files(source: argocd.Source, change: Change) -> Files:
         return change.within(folder) or None
     if _resolve_path(folder, "Chart.yaml") in tree:
         values = (_resolve_path(folder, path) for path in _value_files(source) if not path.startswith("$"))
-        return together((change.built_from(folder), change.within(*values), overrides))
+        return union_files((change.built_from(folder), change.within(*values), overrides))
     if any(_resolve_path(folder, name) in tree for name in _KUSTOMIZATIONS):
         components = table(source.fields, "kustomize").get("components") or ()
-        return together(
+        return union_files(
             (
                 change.built_from(folder, *(_resolve_path(folder, component) for component in components)),
                 overrides,
@@ -141,7 +141,7 @@ def _get_annotations(manifest: JsonObject) -> JsonObject:
     return table(manifest, "metadata", "annotations")
 
 
-def removed(
+def find_removed_objects(
     left_over: Sequence[AppliedObject], files: frozenset[str], folders: Iterable[str], change: Change
 ) -> list[AppliedObject]:
     """Return the unpruned objects whose manifests this change removed."""

@@ -10,12 +10,12 @@ from fnmatch import fnmatchcase
 
 from clusterspec.changes import globs
 from clusterspec.findings.ref import Ref
-from clusterspec.health.snapshot import moment
+from clusterspec.health.snapshot import parse_timestamp
 from clusterspec.jsonobjects import JsonObject, table, tables
 from clusterspec.kube import argocd
 from clusterspec.kube.conditions import condition
 from clusterspec.kube.gitops import Stage
-from clusterspec.text import listed
+from clusterspec.text import join_with_and
 from clusterspec.verify import argo_times
 from clusterspec.verify.change import Change, Files
 
@@ -30,7 +30,7 @@ def owns(ref: Ref, application: JsonObject) -> bool:
     )
 
 
-def stage(
+def determine_stage(
     item: JsonObject,
     generators: Sequence[argocd.GitGenerator],
     applications: Sequence[JsonObject],
@@ -63,7 +63,7 @@ def stage(
     )
     if not files:
         return "applied", "", files
-    since = max(filter(None, (argo_times.committed(change, files), change.earlier)), default=None)
+    since = max(filter(None, (argo_times.get_commit_time(change, files), change.earlier)), default=None)
     # Any write to an Application since then means that the controller has read the whole revision.
     has_reconciled = _has_written(applications, since)
     stale = [
@@ -83,7 +83,11 @@ def stage(
     if (stale and policy in {"create-only", "create-update"}) or (
         rewritten and policy in {"create-only", "create-delete"}
     ):
-        return "held", f"its policy is {policy}, so {listed(sorted(stale or rewritten))} has no effect", files
+        return (
+            "held",
+            f"its policy is {policy}, so {join_with_and(sorted(stale or rewritten))} has no effect",
+            files,
+        )
     # A deletion leaves no timestamp, so it is visible only if Application paths match the generator's paths.
     unverifiable = (
         before - after
@@ -91,7 +95,7 @@ def stage(
         else set[str]()
     )
     if awaited := sorted({*stale, *(() if has_reconciled else (*not_created, *rewritten, *unverifiable))}):
-        return "behind", f"no Application shows that it has read {listed(awaited)}", files
+        return "behind", f"no Application shows that it has read {join_with_and(awaited)}", files
     return "applied", "", files
 
 
@@ -155,5 +159,5 @@ def _is_controller_write(write: JsonObject) -> bool:
 
 
 def _is_after(stamp: object, since: datetime | None) -> bool:
-    time = moment(stamp)
+    time = parse_timestamp(stamp)
     return bool(time and since and time >= since.replace(microsecond=0))

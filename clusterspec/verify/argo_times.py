@@ -17,20 +17,20 @@ _REVISION_CACHE_TTL = timedelta(minutes=3)
 """How long the repo server caches the last revision that it resolved."""
 
 
-def earliest(change: Change, branch: str) -> datetime | None:
+def get_earliest_arrival(change: Change, branch: str) -> datetime | None:
     """Return the earliest time at which a status could reflect the change, or None if unknown."""
     if pushed := _get_push_time(change, branch):
-        return max(filter(None, (pushed - _WEBHOOK_LEAD, committed(change))))
-    return max(filter(None, (committed(change), change.earlier)), default=change.asked)
+        return max(filter(None, (pushed - _WEBHOOK_LEAD, get_commit_time(change))))
+    return max(filter(None, (get_commit_time(change), change.earlier)), default=change.asked)
 
 
-def surely_seen(change: Change, branch: str) -> datetime | None:
+def get_latest_arrival(change: Change, branch: str) -> datetime | None:
     """Return the time after which every comparison includes the change, or None if unknown."""
     pushed = _get_push_time(change, branch) or change.asked
     return pushed + _REVISION_CACHE_TTL if pushed else None
 
 
-def committed(change: Change, files: Iterable[str] = ()) -> datetime | None:
+def get_commit_time(change: Change, files: Iterable[str] = ()) -> datetime | None:
     """Return the time of the change's last commit, or of its last commit that touched these files."""
     paths = (f":(top,literal){file}" for file in sorted(files))
     options = ("--max-count=1", "--no-show-signature", "--format=%ct", change.commit, "--", *paths)

@@ -115,7 +115,7 @@ class Attribution:
         then, now = (
             {
                 response.seen
-                for response in served.recalled(record)
+                for response in served.load_served_entries(record)
                 if response.part == "login" and response.host in websites
             }
             for record in records
@@ -137,9 +137,12 @@ class Attribution:
     def _find_commit_by_revision(self, before: Fingerprint) -> Blame:
         """Find the commit from the applied revisions, for invisible changes such as a Secret's value."""
         now = self.comparison.now
-        moved = ((revision.applier, diff.moved(before, now, revision.applier)) for revision in now.revisions)
+        moved = (
+            (revision.applier, diff.find_revision_change(before, now, revision.applier))
+            for revision in now.revisions
+        )
         blames = (
-            commits.of_folder(Difference(applier, "changed", revisions=revisions), self.checkout)
+            commits.blame_folder(Difference(applier, "changed", revisions=revisions), self.checkout)
             for applier, revisions in moved
             if revisions
         )
@@ -173,7 +176,7 @@ def _with_change(cause: Cause, changes: Sequence[Difference], blame: Blame, firs
     descriptions = [f"{difference.object}: {difference.what}" for difference in changes]
     when = changes[0].when if len(changes) == 1 and not blame.range else ""
     rest = (
-        [text.counted(len(descriptions) - _CHANGES_SHOWN, "more object")]
+        [text.pluralize(len(descriptions) - _CHANGES_SHOWN, "more object")]
         if descriptions[_CHANGES_SHOWN:]
         else []
     )
@@ -189,7 +192,7 @@ def _blame_changed_side(cause: Cause, changes: Sequence[Difference]) -> Cause:
     """Point a login mismatch at the side that changed. Adapting the other side would entrench the mistake."""
     if not changes or origin.as_ref(cause.object).kind not in _LOGIN_MISMATCH_KINDS:
         return cause
-    names = text.listed([str(difference.object) for difference in changes], _CHANGES_SHOWN)
+    names = text.join_with_and([str(difference.object) for difference in changes], _CHANGES_SHOWN)
     advice = f"Correct or revert the change to {names}. If it is intended, update the other side of the login to match."
     message = f"{cause.object}: {cause.message}"
     return replace(cause, object=str(changes[0].object), message=message, remediation=advice)

@@ -13,7 +13,15 @@ from clusterspec.health.snapshot import Snapshot
 from clusterspec.reports import store
 from clusterspec.reports.model import Run, Verdict
 from clusterspec.verify.comparison import Comparison
-from clusterspec.verify.earlier import COMPARED_WITH, DECIDED, NO_RUN, VERIFIED, Earlier, of_cluster, uid_of
+from clusterspec.verify.earlier import (
+    COMPARED_WITH,
+    DECIDED,
+    NO_RUN,
+    VERIFIED,
+    BaselineRun,
+    load_cluster_run,
+    uid_of,
+)
 from clusterspec.verify.revision import Target
 
 _MAX_RUNS = 60
@@ -27,7 +35,9 @@ class Baseline:
     ``before`` is the run from just before a verified command. If given, it is the baseline.
     """
 
-    def __init__(self, out: Path, cluster: str, target: Target | None, before: Earlier | None = None) -> None:
+    def __init__(
+        self, out: Path, cluster: str, target: Target | None, before: BaselineRun | None = None
+    ) -> None:
         self._out, self._cluster, self._target = out, cluster, target
         self._earlier, self._is_chosen = before, before is not None
 
@@ -39,7 +49,7 @@ class Baseline:
         committed = target.history.get_commit_time(target.commit) if target else ""
         return Comparison(self._earlier, now, is_of_a_commit=target is not None, committed=committed)
 
-    def _choose_baseline(self, snapshot: Snapshot, now: Fingerprint) -> Earlier | None:
+    def _choose_baseline(self, snapshot: Snapshot, now: Fingerprint) -> BaselineRun | None:
         candidates = self._iter_candidates(snapshot)
         if target := self._target:
             return next((candidate for candidate in candidates if not _has_tried(candidate, target)), None)
@@ -53,15 +63,15 @@ class Baseline:
             else next((candidate for candidate in candidates if candidate.run.id <= baseline_id), None)
         )
 
-    def _iter_candidates(self, snapshot: Snapshot) -> Iterator[Earlier]:
+    def _iter_candidates(self, snapshot: Snapshot) -> Iterator[BaselineRun]:
         """Yield the saved runs that checked this cluster's objects, newest first."""
         uid = uid_of(snapshot)
         folders = store.folders(self._out)[:_MAX_RUNS]
         for index, folder in enumerate(folders):
-            run = of_cluster(folder, uid, self._cluster)
+            run = load_cluster_run(folder, uid, self._cluster)
             if run and run.namespace in {"", snapshot.namespace} and _has_checked_objects(run):
                 fingerprint = changes.of_run(folder)
-                yield Earlier(
+                yield BaselineRun(
                     run,
                     fingerprint,
                     (*_find_runs_with_same_state(folders[:index], fingerprint), *folders[index:]),
@@ -85,7 +95,7 @@ def _is_same(first: Fingerprint | None, second: Fingerprint | None) -> bool:
     )
 
 
-def _has_tried(earlier: Earlier, target: Target) -> bool:
+def _has_tried(earlier: BaselineRun, target: Target) -> bool:
     """Whether a run already included the target commit.
 
     The run's own target is checked first, because an Application that cannot read a commit does not report it.

@@ -24,7 +24,7 @@ NOTHING = frozenset[str]()
 
 
 @dataclass(frozen=True, slots=True)
-class Reading:
+class BuildInputs:
     """The files from which a Kustomization, HelmRelease or Application is built, before or after the change.
 
     Attributes:
@@ -56,7 +56,7 @@ class Change:
         self.history, self.since, self.commit = history, since, commit
         differing = history.files(since, commit) if history and since and commit else None
         self.files: Files = None if differing is None else frozenset(differing)
-        self._readings: dict[object, Reading | None] = {}
+        self._readings: dict[object, BuildInputs | None] = {}
         self._artifacts: dict[tuple[Route, ...], Artifact] = {}
 
     @classmethod
@@ -90,7 +90,7 @@ class Change:
 
     def find_inputs(
         self, places: tuple[str, ...], routes: tuple[Route, ...] = ((),), *, whole: bool = False
-    ) -> Reading | None:
+    ) -> BuildInputs | None:
         """Return the inputs of folders, charts or files in an artifact. ``whole`` includes all its files."""
         key = places, routes, whole
         if key not in self._readings:
@@ -101,7 +101,7 @@ class Change:
                     self._readings[key] = self._read(artifact, places, len(routes), whole=whole)
         return self._readings[key]
 
-    def _read(self, artifact: Artifact, places: tuple[str, ...], routes: int, *, whole: bool) -> Reading:
+    def _read(self, artifact: Artifact, places: tuple[str, ...], routes: int, *, whole: bool) -> BuildInputs:
         read, generated = [set[str]() for _ in range(routes)], dict[str, set[str]]()
         present = set[str]()
         for commit in (self.since, self.commit):
@@ -116,7 +116,7 @@ class Change:
                             generated.setdefault(file, set()).update(inputs.generated[path])
         changed = tuple(frozenset(files.intersection(self.files or ())) for files in read)
         all_files = NOTHING.union(*read)
-        return Reading(all_files, changed, generated, all_files - present)
+        return BuildInputs(all_files, changed, generated, all_files - present)
 
     def find_variable_users(self, variables: Iterable[str]) -> set[str]:
         """Return the files that refer to any of these variables as ${NAME}, with or without a default."""
@@ -158,7 +158,7 @@ class Change:
 UNKNOWN = Change()
 
 
-def together(file_sets: Iterable[Files]) -> Files:
+def union_files(file_sets: Iterable[Files]) -> Files:
     """Return the union of file sets. The result is unknown if one set is unknown and the rest are empty."""
     parts = list(file_sets)
     known = frozenset(file for files in parts for file in files or ())

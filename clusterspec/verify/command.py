@@ -7,7 +7,7 @@ import subprocess
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.probes.cluster.kubeconfig import Kubeconfig
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.provisioning.guard import contexts, isolation
@@ -26,7 +26,7 @@ def require_current_cluster(access: Kubeconfig, inventory: Path) -> None:
     """Raise ``Problem`` if kubectl's current cluster differs from an implicitly loaded inventory's."""
     current = contexts.read_context(Command((), os.environ, Path.cwd()).resolve_paths())
     if current and not Identities(_WORKSTATION).is_same_cluster(current, access):
-        raise Problem(
+        raise UserError(
             f"the command would run in the current context {current.context} ({current.server}), "
             f"but {inventory} describes the context {access.context} ({access.server})",
             f"switch the context, or name the cluster for both: --inventory={inventory}",
@@ -49,7 +49,7 @@ def run(words: Sequence[str], access: Kubeconfig, identity: str | None = None) -
     command, identities = Command(words, os.environ, Path.cwd()), Identities(_WORKSTATION)
     if identity and (actual := identities.query(access)) != identity:
         observed = f"leads to the cluster {actual}" if isinstance(actual, str) else f"failed: {actual}"
-        raise Problem(
+        raise UserError(
             f"the command is for the cluster {identity}, but the context {access.context} {observed}",
             "use the right kubeconfig and context; after a rebuild, update cluster.identity",
         )
@@ -71,7 +71,7 @@ def _check_overrides(command: Command, access: Kubeconfig, identities: Identitie
     overrides = list(command.find_overrides(access.files))
     for setting, other in overrides:
         if not identities.is_same_cluster(other, access):
-            raise Problem(
+            raise UserError(
                 f"{setting} leads {Path(command.words[0]).name} to the context {other.context} "
                 f"({other.server}), but the context {access.context} ({access.server}) would be verified, "
                 "and the two do not report the same cluster identity",

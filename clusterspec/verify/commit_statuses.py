@@ -10,7 +10,7 @@ from typing import Literal
 from urllib.parse import urlsplit
 
 from clusterspec import text
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.nightly import delivery
 from clusterspec.nightly.delivery import NotDelivered, Rejected
 from clusterspec.provisioning.secret import Secret
@@ -54,14 +54,14 @@ class Forge:
             environment.get(name, "") for name in ("GITHUB_SERVER_URL", "GITHUB_REPOSITORY")
         )
         if not address and not environment.get("GITHUB_REPOSITORY"):
-            raise Problem(
+            raise UserError(
                 "no workflow names the repository for the commit status",
                 "name it: --commit-status=https://git.example.org/ops/cluster",
             )
         server, repository = _split_url(address or workflow_url)
         token = environment.get(TOKEN_VARIABLE, "").strip()
         if not token:
-            raise Problem(f"the commit status needs a token in ${TOKEN_VARIABLE}", "set this variable")
+            raise UserError(f"the commit status needs a token in ${TOKEN_VARIABLE}", "set this variable")
         in_own_workflow = f"{server}/{repository}" == workflow_url
         api = (in_own_workflow and environment.get("GITHUB_API_URL")) or _get_api_url(server)
         # A workflow run's URL contains the run number on Gitea and Forgejo, but the run id on GitHub.
@@ -97,12 +97,12 @@ def _split_url(address: str) -> tuple[str, str]:
     except ValueError:
         parts = urlsplit("")
     if "@" in parts.netloc:
-        raise Problem(
+        raise UserError(
             "the address for the commit status contains credentials", f"put the token into ${TOKEN_VARIABLE}"
         )
     *prefix, owner, name = ["", *parts.path.strip("/").removesuffix(".git").split("/")]
     if parts.scheme not in {"http", "https"} or not parts.netloc or not _SLUG.fullmatch(f"{owner}/{name}"):
-        raise Problem(
+        raise UserError(
             "the address for the commit status is not a repository URL",
             "write it like https://git.example.org/ops/cluster",
         )

@@ -13,9 +13,9 @@ from clusterspec.findings.ref import Ref
 from clusterspec.health.scenarios.definitions import SCENARIOS
 from clusterspec.reports import findings
 from clusterspec.reports.findings import identity
-from clusterspec.reports.judge import Judged, judge
+from clusterspec.reports.judge import RunEvaluation, evaluate_run
 from clusterspec.reports.model import Cause, Run, Scenario, Verdict
-from clusterspec.verify.earlier import Earlier
+from clusterspec.verify.earlier import BaselineRun
 from clusterspec.websites import promises
 
 Age = Literal["new", "still there", "older"]
@@ -35,20 +35,25 @@ class Comparison:
     """
 
     def __init__(
-        self, earlier: Earlier | None, now: Fingerprint, *, is_of_a_commit: bool = False, committed: str = ""
+        self,
+        earlier: BaselineRun | None,
+        now: Fingerprint,
+        *,
+        is_of_a_commit: bool = False,
+        committed: str = "",
     ) -> None:
         self.earlier, self.now, self._is_of_a_commit = earlier, now, is_of_a_commit
         self._committed = text.moment(committed)
         self.before = earlier.fingerprint if earlier else None
-        self.repeated: Judged | None = None
+        self.repeated: RunEvaluation | None = None
         self._old = {identity(cause): cause for cause in (earlier.causes if earlier else ())}
         self._failing = {name for cause in self._old.values() for name in (cause.object, *cause.effects)}
 
     @classmethod
     def of_repetition(cls, run: Run) -> Comparison:
         """Compare with a run whose scenarios are repeated. The change need not be visible in any object."""
-        comparison = cls(Earlier(run, None), Fingerprint(run.started))
-        comparison.repeated = judge(run)
+        comparison = cls(BaselineRun(run, None), Fingerprint(run.started))
+        comparison.repeated = evaluate_run(run)
         return comparison
 
     @cached_property
@@ -64,8 +69,8 @@ class Comparison:
         if self.repeated is None:
             return True
         verdicts = {result.scenario.id: result.verdict for result in self.repeated.results}
-        seen = findings.Seen(cause.object, cause.reason, scenarios)
-        return findings.would_have_shown(seen, findings.of_results(self.repeated.results), verdicts)
+        seen = findings.RunFinding(cause.object, cause.reason, scenarios)
+        return findings.would_have_shown(seen, findings.extract_from_results(self.repeated.results), verdicts)
 
     @cached_property
     def differences(self) -> tuple[Difference, ...]:
@@ -124,7 +129,7 @@ class Comparison:
             for side in (self.before, self.now)
         ]
         return attempted_revisions[0] != attempted_revisions[1] or any(
-            map(_is_active, origin.changed_for(self.before, self.now, cause))
+            map(_is_active, origin.find_changes(self.before, self.now, cause))
         )
 
     def _began_before_the_change(self, cause: Cause) -> bool:

@@ -10,7 +10,7 @@ from clusterspec.changes.model import SHORT_COMMIT
 from clusterspec.findings.ref import Ref
 from clusterspec.kube.gitops import Stage
 
-Wanted = Callable[[str], bool]
+CommitPredicate = Callable[[str], bool]
 """A predicate for the commit under verification and its descendants."""
 
 

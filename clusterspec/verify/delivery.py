@@ -10,9 +10,9 @@ from clusterspec.health.snapshot import Snapshot
 from clusterspec.verify import argo_delivery, flux_delivery, flux_sources
 from clusterspec.verify.argo_delivery import applications
 from clusterspec.verify.change import UNKNOWN, Change
-from clusterspec.verify.consumers import Delivery, Source, Wanted, short
+from clusterspec.verify.consumers import CommitPredicate, Delivery, Source, short
 
-__all__ = ["Delivery", "Source", "Wanted", "applications", "deliveries", "short", "sources"]
+__all__ = ["CommitPredicate", "Delivery", "Source", "applications", "deliveries", "short", "sources"]
 
 
 def sources(snapshot: Snapshot) -> list[Source]:
@@ -29,7 +29,10 @@ def sources(snapshot: Snapshot) -> list[Source]:
 
 
 def deliveries(
-    snapshot: Snapshot, wanted: Wanted | None, unhealthy: Collection[Ref] = (), change: Change = UNKNOWN
+    snapshot: Snapshot,
+    wanted: CommitPredicate | None,
+    unhealthy: Collection[Ref] = (),
+    change: Change = UNKNOWN,
 ) -> list[Delivery]:
     """Return the stage of each consumer.
 

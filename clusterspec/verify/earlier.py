@@ -27,7 +27,7 @@ _MAX_RUNS_SEARCHED = 20
 
 
 @dataclass(frozen=True)
-class Earlier:
+class BaselineRun:
     """The last run that checked the cluster's objects before a change, and the folders of all prior runs."""
 
     run: Run
@@ -43,7 +43,7 @@ class Earlier:
     def last_result(self, scenario: str, hosts: tuple[str, ...] = ()) -> Scenario | None:
         """Return a scenario's latest pass or failure. If ``hosts`` are given, it must cover one of them."""
         decided = (result for result in self._iter_results(scenario) if result.verdict in DECIDED)
-        return next((result for result in decided if has_asked(result, hosts)), None)
+        return next((result for result in decided if has_checked_host(result, hosts)), None)
 
     def has_tried(self, scenario: str) -> bool:
         """Whether any run has this scenario, with whatever verdict."""
@@ -80,14 +80,15 @@ class Earlier:
 
     def _load(self, folder: Path) -> Run | None:
         if folder not in self._loaded:
-            self._loaded[folder] = of_cluster(folder, self.run.identity, self.run.cluster)
+            self._loaded[folder] = load_cluster_run(folder, self.run.identity, self.run.cluster)
         return self._loaded[folder]
 
 
 def last_served(out: Path, snapshot: Snapshot, cluster: str) -> Scenario | None:
     """Return the newest record of what the websites of a cluster have served."""
     runs = (
-        of_cluster(folder, uid_of(snapshot), cluster) for folder in store.folders(out)[:_MAX_RUNS_SEARCHED]
+        load_cluster_run(folder, uid_of(snapshot), cluster)
+        for folder in store.folders(out)[:_MAX_RUNS_SEARCHED]
     )
     results = (
         result for run in runs if run for result in run.scenarios if result.id == promises.STILL_SERVED
@@ -104,15 +105,15 @@ def _list_findings(scenario: Scenario) -> tuple[Cause, ...]:
     return (*scenario.diagnosis, *scenario.warnings, *scenario.accepted)
 
 
-def has_asked(result: Scenario, hosts: tuple[str, ...]) -> bool:
+def has_checked_host(result: Scenario, hosts: tuple[str, ...]) -> bool:
     """Whether a scenario covered any of these hosts. Only website scenarios can cover a subset."""
     observed = {observation.what for step in result.steps for observation in step.observations}
     affected_hosts = {host for cause in _list_findings(result) for host in cause.affects}
-    is_of_hosts = result.id in promises.OF_HOSTS
+    is_of_hosts = result.id in promises.HOST_SCENARIOS
     return not (hosts and is_of_hosts) or not (observed | affected_hosts).isdisjoint(hosts)
 
 
-def of_cluster(folder: Path, uid: str, name: str) -> Run | None:
+def load_cluster_run(folder: Path, uid: str, name: str) -> Run | None:
     """Load a saved run, unless it is unfinished, had injected faults, or is from another cluster build."""
     with suppress(store.UnreadableRun):
         run = store.load(folder)

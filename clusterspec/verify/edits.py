@@ -28,7 +28,9 @@ class Edit:
     files: Files = frozenset()
 
 
-def edit(change: Change, ref: Ref, files: Collection[str], generated: Mapping[str, Collection[str]]) -> Edit:
+def find_edit(
+    change: Change, ref: Ref, files: Collection[str], generated: Mapping[str, Collection[str]]
+) -> Edit:
     """Return the keys that changed in an object, according to the checkout or else the baseline run.
 
     ``files`` are the changed files of the object's Kustomization. ``generated`` maps each input file of a Kustomize

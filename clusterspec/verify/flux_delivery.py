@@ -13,8 +13,8 @@ from clusterspec.jsonobjects import table
 from clusterspec.kube import flux
 from clusterspec.kube.gitops import commit_of
 from clusterspec.verify import flux_omissions, flux_releases
-from clusterspec.verify.change import NOTHING, Change, together
-from clusterspec.verify.consumers import Delivery, Source, Wanted
+from clusterspec.verify.change import NOTHING, Change, union_files
+from clusterspec.verify.consumers import CommitPredicate, Delivery, Source
 from clusterspec.verify.edits import ANY
 from clusterspec.verify.flux_inputs import Content, Inputs, Setting
 from clusterspec.verify.flux_sources import Progress
@@ -24,7 +24,7 @@ _STATUS_PRECISION = timedelta(seconds=1)
 
 def deliveries(
     snapshot: Snapshot,
-    wanted: Wanted | None,
+    wanted: CommitPredicate | None,
     change: Change,
     unhealthy: Collection[Ref],
     sources: Sequence[Source],
@@ -52,7 +52,7 @@ def deliveries(
         - {file for delivery in all_deliveries for file in delivery.files or ()}
         - tracked_files
     )
-    return [flux_omissions.unless_left_undone(inputs, delivery, unread) for delivery in all_deliveries]
+    return [flux_omissions.hold_if_incomplete(inputs, delivery, unread) for delivery in all_deliveries]
 
 
 def _is_pinned(inputs: Inputs, content: Content) -> bool:
@@ -103,7 +103,7 @@ def _apply_change(inputs: Inputs, delivery: Delivery) -> Delivery:
     edited_settings = inputs.settings((ref, "") for ref in kustomization.substitutes_from)
     settings = [setting for setting in edited_settings if _may_use(inputs.change, content, setting)]
     source_files, source_lag = inputs.find_source_edits(kustomization.source)
-    files = together(
+    files = union_files(
         (
             content.files,
             source_files,

@@ -14,9 +14,9 @@ from clusterspec.health.gitops import appliers
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.kube import flux
 from clusterspec.verify import edits, flux_sources
-from clusterspec.verify.change import NOTHING, Change, Files, Reading, together
+from clusterspec.verify.change import NOTHING, BuildInputs, Change, Files, union_files
 from clusterspec.verify.edits import ANY, Edit
-from clusterspec.verify.flux_sources import Lag, Progress, Way
+from clusterspec.verify.flux_sources import Lag, Progress, SourceChain
 
 
 @dataclass(frozen=True, slots=True)
@@ -27,16 +27,16 @@ class Content:
     input files, or None if they are unknown or partly come from another repository.
     """
 
-    changed: tuple[tuple[Way, Files], ...] = ()
-    reading: Reading | None = None
+    changed: tuple[tuple[SourceChain, Files], ...] = ()
+    reading: BuildInputs | None = None
 
     @property
     def files(self) -> Files:
         """The changed files of all source chains."""
-        return together(files for _, files in self.changed)
+        return union_files(files for _, files in self.changed)
 
     @property
-    def ways(self) -> list[Way]:
+    def ways(self) -> list[SourceChain]:
         """The source chains through which the change may arrive."""
         return [chain for chain, files in self.changed if files != NOTHING]
 
@@ -70,7 +70,7 @@ class Inputs:
 
     def content(self, source: Ref, places: Sequence[str]) -> Content:
         """Return the part of the change that affects these folders and files of a source."""
-        all_chains = [*flux_sources.ways(self.snapshot, source)]
+        all_chains = [*flux_sources.find_source_chains(self.snapshot, source)]
         own_chains = [
             chain for chain in all_chains if self.progress.classify_source(chain.links[0]) != "foreign"
         ]
@@ -105,9 +105,11 @@ class Inputs:
 
     def find_source_edits(self, source: Ref) -> tuple[Files, Lag | None]:
         """Return the files that edited a consumer's sources, and the first such source not yet reconciled."""
-        links = {link for chain in flux_sources.ways(self.snapshot, source) for link in chain.links}
+        links = {
+            link for chain in flux_sources.find_source_chains(self.snapshot, source) for link in chain.links
+        }
         edited = {link: files for link in sorted(links) if (files := self.find_spec_edits(link)) != NOTHING}
-        return together(edited.values()), next(self._find_unreconciled(edited), None)
+        return union_files(edited.values()), next(self._find_unreconciled(edited), None)
 
     def settings(self, named: Iterable[tuple[Ref, str]]) -> Iterator[Setting]:
         """Yield the edited ConfigMaps and Secrets. ``named`` pairs each with the key in use, or "" for all."""
@@ -132,7 +134,7 @@ class Inputs:
     def _find_edit(self, ref: Ref) -> Edit:
         content = self.contents.get(self._find_applier(ref) or Ref("", "", ""), Content())
         generated = content.reading.generated if content.reading else {}
-        return edits.edit(self.change, ref, content.files or NOTHING, generated)
+        return edits.find_edit(self.change, ref, content.files or NOTHING, generated)
 
     def _find_applier(self, ref: Ref) -> Ref | None:
         return self._appliers.get(ref) or flux.applier(self.snapshot.get(ref))

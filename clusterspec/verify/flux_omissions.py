@@ -12,7 +12,7 @@ from clusterspec.findings.ref import Ref
 from clusterspec.health.gitops import appliers
 from clusterspec.jsonobjects import JsonObject, table
 from clusterspec.kube import flux
-from clusterspec.verify.change import Change, Reading
+from clusterspec.verify.change import BuildInputs, Change
 from clusterspec.verify.consumers import Delivery
 from clusterspec.verify.flux_inputs import Inputs
 
@@ -20,7 +20,7 @@ _NAMES_SHOWN = 3
 _AFFIXES = ("namePrefix", "nameSuffix")
 
 
-def unless_left_undone(inputs: Inputs, delivery: Delivery, unread: Collection[str]) -> Delivery:
+def hold_if_incomplete(inputs: Inputs, delivery: Delivery, unread: Collection[str]) -> Delivery:
     """Mark a delivery as held if Flux ignored a new file or an edited object, or kept a deleted object.
 
     ``unread`` holds the changed files that no consumer uses.
@@ -43,7 +43,7 @@ def unless_left_undone(inputs: Inputs, delivery: Delivery, unread: Collection[st
 
 def _format_names(names: Sequence[str]) -> str:
     rest = len(names) - _NAMES_SHOWN
-    return text.listed([*names[:_NAMES_SHOWN], *([f"{rest:,} more"] if rest > 0 else ())])
+    return text.join_with_and([*names[:_NAMES_SHOWN], *([f"{rest:,} more"] if rest > 0 else ())])
 
 
 def _find_unlisted_files(change: Change, read: Collection[str], unread: Collection[str]) -> Iterator[str]:
@@ -68,10 +68,10 @@ def _find_unlisted_files(change: Change, read: Collection[str], unread: Collecti
 class _ChangedObjects:
     """The objects of a Kustomization whose manifests are in the changed files."""
 
-    def __init__(self, inputs: Inputs, applier: Ref, files: frozenset[str], reading: Reading) -> None:
+    def __init__(self, inputs: Inputs, applier: Ref, files: frozenset[str], reading: BuildInputs) -> None:
         self._snapshot, self._change, self._reading = inputs.snapshot, inputs.change, reading
         self._item, self._files = inputs.snapshot.get(applier), files
-        self._live = appliers.applied(inputs.snapshot, applier, self._item)
+        self._live = appliers.list_applied_objects(inputs.snapshot, applier, self._item)
         self._before = self._manifests(self._change.since, files | reading.dropped)
         self._now = self._manifests(self._change.commit, files - reading.dropped)
 

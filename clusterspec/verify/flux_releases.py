@@ -8,7 +8,7 @@ from collections.abc import Iterator, Sequence
 from clusterspec.findings.ref import Ref
 from clusterspec.kube import flux
 from clusterspec.kube.flux_artifacts import Derived
-from clusterspec.verify.change import NOTHING, together
+from clusterspec.verify.change import NOTHING, union_files
 from clusterspec.verify.consumers import Delivery
 from clusterspec.verify.flux_inputs import Content, Inputs, Setting
 from clusterspec.verify.flux_sources import Lag
@@ -26,7 +26,7 @@ def deliveries(inputs: Inputs) -> Iterator[Delivery]:
         content = Content() if is_packed else inputs.content(release.chart, chart_paths)
         settings = [*inputs.settings(release.values_from)]
         source_files, source_lag = inputs.find_source_edits(release.chart)
-        files = together(
+        files = union_files(
             (
                 content.files,
                 source_files,

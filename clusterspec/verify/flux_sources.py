@@ -13,7 +13,7 @@ from clusterspec.kube import flux
 from clusterspec.kube.flux_artifacts import GENERATOR, Derived, Generator
 from clusterspec.kube.gitops import Stage, commit_of, repository
 from clusterspec.verify.change import Change
-from clusterspec.verify.consumers import Source, Wanted, short
+from clusterspec.verify.consumers import CommitPredicate, Source, short
 
 Standing = Literal["has it", "follows", "elsewhere", "foreign"]
 """How a source relates to a commit.
@@ -25,21 +25,21 @@ Lag = tuple[Stage, str]
 
 
 @dataclass(frozen=True, slots=True)
-class Way:
+class SourceChain:
     """A chain of sources: the one that fetches, any that copy or package, and the one a consumer uses."""
 
     links: tuple[Ref, ...]
     route: Route = ()
 
 
-def ways(snapshot: Snapshot, ref: Ref, seen: tuple[Ref, ...] = ()) -> Iterator[Way]:
+def find_source_chains(snapshot: Snapshot, ref: Ref, seen: tuple[Ref, ...] = ()) -> Iterator[SourceChain]:
     """Yield the source chains that end at a source."""
     inputs = [*_list_upstreams(snapshot, ref)]
     if not inputs or ref.kind == "GitRepository":
-        yield Way((ref,))
+        yield SourceChain((ref,))
     for origin, step in inputs:
-        for chain in ways(snapshot, origin, (*seen, ref)) if origin not in seen else ():
-            yield Way((*chain.links, ref), (*chain.route, *step))
+        for chain in find_source_chains(snapshot, origin, (*seen, ref)) if origin not in seen else ():
+            yield SourceChain((*chain.links, ref), (*chain.route, *step))
 
 
 def _list_upstreams(snapshot: Snapshot, ref: Ref) -> Iterator[tuple[Ref, Route]]:
@@ -58,11 +58,11 @@ def sources(snapshot: Snapshot) -> Iterator[Source]:
     """Yield the root sources of all Kustomizations, and the GitRepositories from which charts are built."""
     for item in snapshot.of("Kustomization").values():
         kustomization = flux.Kustomization(item)
-        for chain in ways(snapshot, kustomization.source):
+        for chain in find_source_chains(snapshot, kustomization.source):
             applied = (entry.origin for entry in kustomization.history if len(chain.links) == 1)
             yield _build_source(snapshot, chain.links[0], *applied)
     for item in snapshot.of("HelmRelease").values():
-        roots = (chain.links[0] for chain in ways(snapshot, flux.HelmRelease(item).chart))
+        roots = (chain.links[0] for chain in find_source_chains(snapshot, flux.HelmRelease(item).chart))
         yield from (_build_source(snapshot, root) for root in roots if root.kind == "GitRepository")
 
 
@@ -77,7 +77,11 @@ class Progress:
     """Tracks a commit through the sources. The list of sources also includes Argo CD's."""
 
     def __init__(
-        self, snapshot: Snapshot, wanted: Wanted | None, change: Change, all_sources: Sequence[Source]
+        self,
+        snapshot: Snapshot,
+        wanted: CommitPredicate | None,
+        change: Change,
+        all_sources: Sequence[Source],
     ) -> None:
         self._snapshot, self._wanted, self._change = snapshot, wanted, change
         self._sources = {source.name: source for source in all_sources}
@@ -116,7 +120,7 @@ class Progress:
             else "elsewhere"
         )
 
-    def lag(self, chain: Way) -> Lag | None:
+    def lag(self, chain: SourceChain) -> Lag | None:
         """Return where the commit is delayed in a source chain, if anywhere."""
         root, source = chain.links[0], flux.Source(self._snapshot.get(chain.links[0]))
         standing, current_commit = self.classify_source(root), short(commit_of(source.origin)) or "no commit"

@@ -8,13 +8,13 @@ from dataclasses import replace
 from clusterspec import text
 from clusterspec.findings.slugs import format_reason
 from clusterspec.nightly import command, memory
-from clusterspec.nightly.judged_run import specification
-from clusterspec.nightly.order import Order
+from clusterspec.nightly.judged_run import run_specification
+from clusterspec.nightly.order import NightlyConfig
 from clusterspec.nightly.outcome import Outcome
 from clusterspec.reports import store
 from clusterspec.reports.digest import Entry, digest
-from clusterspec.reports.findings import of_results
-from clusterspec.reports.judge import Judged, judge
+from clusterspec.reports.findings import extract_from_results
+from clusterspec.reports.judge import RunEvaluation, evaluate_run
 from clusterspec.reports.model import Cause, Run, Verdict
 from clusterspec.verify import verdict
 from clusterspec.verify.comparison import Comparison
@@ -23,31 +23,31 @@ from clusterspec.verify.verdict import Verification
 STEPS = ("before", "after")
 
 
-def run(config: Order, step: str) -> command.Result:
+def run(config: NightlyConfig, step: str) -> command.Result:
     """Run the "before" or "after" step and print its outcome. In a sharded Job, only shard 0 does this."""
     if config.shard and config.shard.number:
         return command.run(config)
 
     def run_locked() -> command.Result:
         with config.hold_lock():
-            outcome, reason = before(config) if step == "before" else after(config)
+            outcome, reason = run_before_upgrade(config) if step == "before" else run_after_upgrade(config)
         print(f"{config.inventory.cluster.name}: {text.clean(reason)}")  # noqa: T201 - a command prints
         return command.Result(outcome, {"outcome": outcome.word, "reasons": [reason]})
 
-    return command.guarded(run_locked)
+    return command.run_with_error_handling(run_locked)
 
 
-def before(config: Order) -> tuple[Outcome, str]:
+def run_before_upgrade(config: NightlyConfig) -> tuple[Outcome, str]:
     """Run the profile and remember the run. Scenarios may be red, but they must have been observed."""
     then, error = _run_profile(config)
     if then is None:
         return Outcome.UNKNOWN, f"do not upgrade: {error}"
     memory.write(config.memory, replace(memory.read(config.memory), gate=then.id))
     passed = len(Comparison.of_repetition(then).must_pass)
-    return Outcome.GREEN, f"upgrade: {text.counted(passed, 'scenario')} that pass now must pass afterwards"
+    return Outcome.GREEN, f"upgrade: {text.pluralize(passed, 'scenario')} that pass now must pass afterwards"
 
 
-def after(config: Order) -> tuple[Outcome, str]:
+def run_after_upgrade(config: NightlyConfig) -> tuple[Outcome, str]:
     """Run the profile again, and compare it with the remembered run."""
     name = memory.read(config.memory).gate
     try:
@@ -57,12 +57,12 @@ def after(config: Order) -> tuple[Outcome, str]:
     now, error = _run_profile(config)
     if now is None:
         return Outcome.UNKNOWN, f"nothing is known about the upgrade: {error}"
-    return advice(then, now)
+    return evaluate_upgrade(then, now)
 
 
-def advice(then: Run, now: Run) -> tuple[Outcome, str]:
+def evaluate_upgrade(then: Run, now: Run) -> tuple[Outcome, str]:
     """Compare two runs as ``verify`` does, and advise whether to keep the upgrade."""
-    comparison, judged = Comparison.of_repetition(then), judge(now)
+    comparison, judged = Comparison.of_repetition(then), evaluate_run(now)
     verification = verdict.compare(comparison, [digest(now, judged)], now.scenarios)
     if verification.colour == "red":
         return Outcome.RED, f"undo the upgrade: {_describe_regressions(verification, comparison.must_pass)}"
@@ -75,10 +75,10 @@ def advice(then: Run, now: Run) -> tuple[Outcome, str]:
     return Outcome.GREEN, f"the upgrade may stay: {'; '.join((passed, *_list_notes(verification, judged)))}"
 
 
-def _run_profile(config: Order) -> tuple[Run | None, str]:
+def _run_profile(config: NightlyConfig) -> tuple[Run | None, str]:
     """Run the profile. Return the run if it finished, or else the reason why it did not."""
     missing = config.preflight()
-    evaluation = specification(config, config.inventory.nightly.deadline)
+    evaluation = run_specification(config, config.inventory.nightly.deadline)
     if evaluation.run and evaluation.run.finished and not evaluation.run.interrupted:
         return evaluation.run, ""
     return None, next(iter((*evaluation.reasons, *missing)), "the run has no verdict")
@@ -90,7 +90,7 @@ def _describe_regressions(verification: Verification, passed: Mapping[str, str])
     if not breaking:
         return f"it introduced {other_problems}"
     causes = [*dict.fromkeys(entry.cause.name for entry in breaking if entry.cause.name)]
-    cause_note = f" ({text.listed(causes)})" if causes else ""
+    cause_note = f" ({text.join_with_and(causes)})" if causes else ""
     return (
         "it broke "
         f"{_format_entry_titles(breaking, passed)}{cause_note}{other_problems and f'; also new: {other_problems}'}"
@@ -110,8 +110,10 @@ def _describe_unknowns(verification: Verification, names: Mapping[str, str]) -> 
     return f"nothing is known about the upgrade: {verification.flaws[0]}"
 
 
-def _list_notes(verification: Verification, judged: Judged) -> list[str]:
-    explained = {scenario for finding in of_results(judged.results) for scenario in finding.scenarios}
+def _list_notes(verification: Verification, judged: RunEvaluation) -> list[str]:
+    explained = {
+        scenario for finding in extract_from_results(judged.results) for scenario in finding.scenarios
+    }
     failed = (result.scenario for result in judged.results if result.verdict is Verdict.FAIL)
     unexplained = [scenario.name for scenario in failed if scenario.id not in explained]
     remarks = {
@@ -131,7 +133,7 @@ def _format_causes(causes: Iterable[Cause]) -> str:
         f"{cause.object}: {format_reason(cause.reason)}" if cause.object else cause.message
         for cause in causes
     ]
-    return text.listed(names) if names else ""
+    return text.join_with_and(names) if names else ""
 
 
 def _format_entry_titles(entries: Iterable[Entry], names: Mapping[str, str]) -> str:
@@ -140,5 +142,5 @@ def _format_entry_titles(entries: Iterable[Entry], names: Mapping[str, str]) -> 
 
 
 def _format_titles(names: list[str]) -> str:
-    joined_names = text.listed([f"“{name}”" for name in names], 4)
+    joined_names = text.join_with_and([f"“{name}”" for name in names], 4)
     return joined_names if len(names) == 1 else f"{len(names)} scenarios: {joined_names}"

@@ -11,7 +11,7 @@ import apprise
 
 from clusterspec.inventory import Inventory, Issues
 from clusterspec.nightly import issues, messages, notifications
-from clusterspec.nightly.delivery import tried
+from clusterspec.nightly.delivery import try_channel
 from clusterspec.provisioning.secret import Secret
 from clusterspec.reports import console
 from clusterspec.reports.model import Cause
@@ -32,27 +32,30 @@ def announce(
     settings, title = inventory.nightly, f"{verification.place}: {verification.summary}"
     if (name := settings.notifications) and (verification.colour != "green" or verification.mended):
         kind = _KINDS.get(verification.colour, apprise.NotifyType.WARNING)
-        yield from tried("notifications", lambda: notifications.send(key(name), title, body, kind))
+        yield from try_channel("notifications", lambda: notifications.send(key(name), title, body, kind))
     if tracker := settings.issues:
         cluster = inventory.cluster.name
-        yield from tried(
+        yield from try_channel(
             "issues", lambda: _update_issues(tracker, key(tracker.credential), cluster, verification)
         )
 
 
 def _update_issues(tracker: Issues, token: Secret, cluster: str, verification: Verification) -> None:
     def title(cause: Cause) -> str:
-        return messages.inert(f"{cluster}: {cause.object}: {cause.reason}")
+        return messages.escape_mentions(f"{cluster}: {cause.object}: {cause.reason}")
 
     # Without a baseline, no finding is known to be new, and there may be very many.
     for entry in verification.problems if verification.compared_with else ():
         if entry.cause.object:
-            body = "\n".join((verification.place, *console.of_problem(entry)))
+            body = "\n".join((verification.place, *console.format_problem(entry)))
             # Use the cause as it is saved in the run, so that a later verification can close the issue.
             cause = (entry.root and entry.root.cause) or entry.cause
             issues.keep_open(
-                tracker, token, title(cause), messages.fenced(messages.fitted(body, _BODY_BYTES))
+                tracker,
+                token,
+                title(cause),
+                messages.wrap_in_code_fence(messages.truncate_message(body, _BODY_BYTES)),
             )
     if verification.mended:
-        comment = messages.fenced(f"Resolved: {verification.place}")
+        comment = messages.wrap_in_code_fence(f"Resolved: {verification.place}")
         issues.close(tracker, token, [title(cause) for cause in verification.mended], comment)

@@ -13,7 +13,9 @@ from clusterspec.verify.earlier import DECIDED
 from clusterspec.websites import promises
 
 
-def line(snapshot: Snapshot, scenarios: Sequence[Scenario], left_out: Sequence[NotJudged] = ()) -> str:
+def summarize_coverage(
+    snapshot: Snapshot, scenarios: Sequence[Scenario], left_out: Sequence[NotJudged] = ()
+) -> str:
     """Return "observed 412 objects, 7 hosts, 3 logins and 12 scenarios; left out: 2 slow scenarios"."""
     results = {result.id: result for result in scenarios}
     published = {
@@ -25,7 +27,7 @@ def line(snapshot: Snapshot, scenarios: Sequence[Scenario], left_out: Sequence[N
         for name, result in results.items()
         if result.verdict in DECIDED
         and not Comparison.has_snapshot_check([name])
-        and name not in {*promises.OF_HOSTS, promises.URGENT_ALERTS}
+        and name not in {*promises.HOST_SCENARIOS, promises.URGENT_ALERTS}
     ]
     counts = {
         "object": sum(ref.kind != "Event" for ref in snapshot.objects),
@@ -35,20 +37,20 @@ def line(snapshot: Snapshot, scenarios: Sequence[Scenario], left_out: Sequence[N
     }
     missing = [gap.what for gap in left_out]
     if published - hosts:
-        missing.append(text.counted(len(published - hosts), "host"))
+        missing.append(text.pluralize(len(published - hosts), "host"))
     if promises.SIGN_IN not in results and published:
         missing.append("the --network checks")
     elif (logins := results.get(promises.SIGN_IN)) and logins.not_judged:
         unchecked_hosts = {name for gap in logins.not_judged for name in gap.names}
-        missing.append(f"some or all login checks of {text.counted(len(unchecked_hosts), 'host')}")
+        missing.append(f"some or all login checks of {text.pluralize(len(unchecked_hosts), 'host')}")
     if snapshot.unread:
-        missing.append(f"{text.counted(len(snapshot.unread), 'kind')} of objects")
-    summary = _join_words(text.counted(count, noun) for noun, count in counts.items())
+        missing.append(f"{text.pluralize(len(snapshot.unread), 'kind')} of objects")
+    summary = _join_words(text.pluralize(count, noun) for noun, count in counts.items())
     return f"observed {summary}; left out: {_join_words(missing)}" if missing else f"observed {summary}"
 
 
 def _join_words(words: Iterable[str]) -> str:
-    return text.listed([*words])
+    return text.join_with_and([*words])
 
 
 def _get_checked_hosts(result: Scenario | None) -> set[str]:

@@ -11,7 +11,7 @@ from clusterspec.kube import argocd, flux, rollouts
 from clusterspec.probes.cluster import objects
 from clusterspec.probes.cluster.kubeapi import Api, is_forbidden
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 
 _KINDS = {
     "apps": rollouts.KINDS,
@@ -39,7 +39,9 @@ class Poller:
 
     def __call__(self) -> Snapshot:
         """List all polled kinds in parallel. Raises CannotObserve."""
-        items_by_kind = at_once(self._list_objects, self._kinds, most=objects.AT_ONCE)
+        items_by_kind = map_concurrently(
+            self._list_objects, self._kinds, most=objects.MAX_CONCURRENT_REQUESTS
+        )
         return Snapshot((item for items in items_by_kind.values() for item in items), datetime.now(UTC), {})
 
     def _list_objects(self, kind: objects.Kind) -> list[JsonObject]:

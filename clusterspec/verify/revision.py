@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 
 from clusterspec.changes.checkout import Checkout, GitFailed
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.verify.consumers import Source
 
 _SHA = re.compile(r"[0-9a-f]{7,64}")
@@ -63,7 +63,7 @@ class Target:
         """Return the target of ``--revision``. Raises ``Problem``."""
         commit = history.resolve_commit(name) or name.lower()
         if not _SHA.fullmatch(commit):
-            raise Problem(
+            raise UserError(
                 f"--revision {name!r} is neither a commit SHA nor a Git ref in {history.folder}",
                 "give at least 7 digits of the SHA, or pass the checkout with --repository",
             )

@@ -13,10 +13,10 @@ from clusterspec.jsonobjects import JsonObject, table, tables
 from clusterspec.kube import flux
 from clusterspec.kube.conditions import condition
 from clusterspec.kube.rollouts import KINDS, RolloutStatus
-from clusterspec.text import counted
+from clusterspec.text import pluralize
 
 
-def unfinished(snapshot: Snapshot) -> Iterator[tuple[Ref, str]]:
+def find_unfinished(snapshot: Snapshot) -> Iterator[tuple[Ref, str]]:
     """Yield workloads that are replacing pods, running standalone Jobs, and HelmReleases in progress.
 
     Unready pods are left to the health rules, which know when that state is intended.
@@ -44,11 +44,11 @@ def _describe_progress(snapshot: Snapshot, ref: Ref, item: JsonObject) -> str:
     if not rollout.is_observed:
         return "its controller has not seen the change yet"
     if rollout.remaining and rollout.remaining > absent_pods.excused_count(snapshot, ref):
-        return f"{counted(rollout.remaining, 'pod')} still to be replaced"
+        return f"{pluralize(rollout.remaining, 'pod')} still to be replaced"
     return ""
 
 
-def is_of_former_pods(snapshot: Snapshot, defect: Finding) -> bool:
+def is_about_outdated_pods(snapshot: Snapshot, defect: Finding) -> bool:
     """Whether a finding concerns only old pods that a rollout, such as a fix, is about to replace."""
     pods = [ref for ref in defect.related if ref.kind == "Pod"]
     return bool(pods) and all(_is_outdated_pod(snapshot, defect.object, pod) for pod in pods)

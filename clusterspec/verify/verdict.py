@@ -13,15 +13,15 @@ from clusterspec.findings.slugs import format_reason
 from clusterspec.reports import brief
 from clusterspec.reports.digest import Digest, Entry
 from clusterspec.reports.findings import CHANGED, identity
-from clusterspec.reports.judge import judge_scenario
+from clusterspec.reports.judge import evaluate_scenario
 from clusterspec.reports.model import Cause, NotJudged, Scenario, Verdict
 from clusterspec.verify import applied, observed
 from clusterspec.verify.attribution import Attribution
 from clusterspec.verify.comparison import Age, Comparison
 from clusterspec.verify.delivery import short
-from clusterspec.verify.earlier import DECIDED, has_asked
+from clusterspec.verify.earlier import DECIDED, has_checked_host
 from clusterspec.verify.revision import History, Target
-from clusterspec.verify.watch import Look
+from clusterspec.verify.watch import ClusterObservation
 
 _NAMES_SHOWN = 5
 _WEBSITE_KINDS = frozenset({"Host", "Name"})
@@ -58,7 +58,7 @@ class Verification(Digest):
     def headline(self) -> str:
         """The verdict in a few words, such as "1 new problem"."""
         if self.problems:
-            return text.counted(len(self.problems), "new problem" if self.compared_with else "problem")
+            return text.pluralize(len(self.problems), "new problem" if self.compared_with else "problem")
         if self.failed_command:
             return self.failed_command
         if self.colour == "green":
@@ -84,9 +84,9 @@ class Verification(Digest):
             **document,
             "revision": self.revision,
             "compared_with": self.compared_with,
-            "mended": _names(self.mended),
-            "still_there": _names(self.still_there),
-            "unrelated": _names(self.unrelated),
+            "mended": _format_causes(self.mended),
+            "still_there": _format_causes(self.still_there),
+            "unrelated": _format_causes(self.unrelated),
             "observed": self.observed,
             "pending": list(self.pending[:_NAMES_SHOWN]),
         }
@@ -98,14 +98,16 @@ class Verification(Digest):
             "still there": self.still_there,
             "not caused by this change": self.unrelated,
         }
-        yield from (f"{label}: {'; '.join(_names(causes))}" for label, causes in kinds.items() if causes)
+        yield from (
+            f"{label}: {'; '.join(_format_causes(causes))}" for label, causes in kinds.items() if causes
+        )
         label = "not applied" if self.has_settled else "not settled"
         yield from (f"{label}: {pending}" for pending in self.pending[:_NAMES_SHOWN])
         if rest := self.pending[_NAMES_SHOWN:]:
             yield f"{label}: {len(rest):,} more"
 
 
-def _names(causes: Sequence[Cause]) -> list[str]:
+def _format_causes(causes: Sequence[Cause]) -> list[str]:
     names = [
         f"{cause.object}: {format_reason(cause.reason)}" if cause.object else cause.message
         for cause in causes
@@ -122,7 +124,7 @@ class Evidence:
     dependency path begins. ``left_out`` lists affected scenarios that were not run.
     """
 
-    look: Look
+    look: ClusterObservation
     digests: Sequence[Digest]
     scenarios: Sequence[Scenario]
     history: History
@@ -138,7 +140,7 @@ def decide(evidence: Evidence) -> Verification:
     verification = compare(observation.comparison, evidence.digests, evidence.scenarios, observation.pending)
     attribution = Attribution(observation.comparison, evidence.history, evidence.scenarios, evidence.starts)
     new_problems = _merge_by_change(map(attribution.attribute, verification.problems))
-    outcome = applied.outcome(observation)
+    outcome = applied.classify_deliveries(observation)
     pending = (
         *(f"{name}: {reason}" for name, reason in observation.pending.items()),
         *(() if new_problems else outcome.unapplied),
@@ -158,7 +160,7 @@ def decide(evidence: Evidence) -> Verification:
         revision=target.commit if target else "",
         pending=pending,
         failed_command=failed_command,
-        observed=observed.line(observation.snapshot, evidence.scenarios, evidence.left_out),
+        observed=observed.summarize_coverage(observation.snapshot, evidence.scenarios, evidence.left_out),
         has_settled=not observation.pending,
     )
 
@@ -245,7 +247,7 @@ def _find_lost_results(
     comparison: Comparison, scenarios: Sequence[Scenario], unobserved: Sequence[Entry]
 ) -> Iterator[Entry]:
     """Report scenarios that passed before but were skipped or unsupported now, and so prove nothing."""
-    decided = {result.id for result in scenarios if judge_scenario(result).verdict in DECIDED}
+    decided = {result.id for result in scenarios if evaluate_scenario(result).verdict in DECIDED}
     decided.update(scenario for entry in unobserved for scenario in entry.scenarios)
     if lost := tuple(scenario for scenario in comparison.must_pass if scenario not in decided):
         yield Entry(Cause("", "", "The scenario passed before the change, but has no result after it."), lost)
@@ -308,7 +310,7 @@ def _was_decided(comparison: Comparison, entry: Entry) -> bool:
 def _convert_to_gap(entry: Entry) -> NotJudged:
     count = len(entry.scenarios)
     return NotJudged(
-        count, text.counted(count, "scenario"), text.first_line(entry.cause.statement), entry.scenarios
+        count, text.pluralize(count, "scenario"), text.first_line(entry.cause.statement), entry.scenarios
     )
 
 
@@ -329,7 +331,7 @@ def _find_resolved(
         )
         for cause in last.diagnosis if last else ():
             is_gone = cause.reason != CHANGED and identity(cause)[0] not in {*failing, *moving}
-            if is_gone and identity(cause) not in doubtful and has_asked(result, cause.affects):
+            if is_gone and identity(cause) not in doubtful and has_checked_host(result, cause.affects):
                 resolved.setdefault(identity(cause), cause)
     yield from resolved.values()
 
@@ -337,8 +339,8 @@ def _find_resolved(
 def _describe_baseline(comparison: Comparison) -> str:
     if comparison.earlier is None:
         return "there is no run from before the change, so all problems are reported"
-    compared = f"compared with the run of {text.shown_time(comparison.earlier.run.started)}"
+    compared = f"compared with the run of {text.format_display_time(comparison.earlier.run.started)}"
     if comparison.before is None:
         return f"{compared} (which objects differ is not known)"
     count = len(comparison.differences)
-    return f"{compared} ({text.counted(count, 'object') if count else 'no object'} changed)"
+    return f"{compared} ({text.pluralize(count, 'object') if count else 'no object'} changed)"

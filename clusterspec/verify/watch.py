@@ -49,7 +49,7 @@ Pending = Mapping[str, str]
 
 
 @dataclass(frozen=True, slots=True)
-class Cluster:
+class ClusterReader:
     """Two ways to read a cluster: ``poll`` lists GitOps objects and workloads, ``take`` lists everything."""
 
     poll: Callable[[], Snapshot]
@@ -57,7 +57,7 @@ class Cluster:
 
 
 @dataclass(frozen=True, slots=True)
-class Look:
+class ClusterObservation:
     """A full snapshot of the cluster with its evaluation.
 
     Attributes:
@@ -104,7 +104,7 @@ class Watch:
 
     def __init__(
         self,
-        cluster: Cluster,
+        cluster: ClusterReader,
         target: Target | None,
         compare: Callable[[Snapshot, Fingerprint], Comparison],
         accepted: Sequence[Acceptance] = (),
@@ -115,7 +115,7 @@ class Watch:
     ) -> None:
         self._cluster, self._target, self._compare, self._accepted = cluster, target, compare, accepted
         self._any_start, self._clock = any_start, clock
-        self._observation: Look | None = None
+        self._observation: ClusterObservation | None = None
         self._history, self._change, self._deadline = history, Change(), 0.0
         self._observed_at = 0.0
         self._progress: object = None
@@ -126,7 +126,7 @@ class Watch:
 
     def settle(
         self, seconds: float, progress: Progress = SILENT, meanwhile: Callable[[], object] | None = None
-    ) -> Look:
+    ) -> ClusterObservation:
         """Wait, and return the last observation, which is not final after a timeout. Raises CannotObserve.
 
         ``meanwhile`` is called after the first poll, so that its duration counts towards the wait.
@@ -229,7 +229,7 @@ class Watch:
             replace(
                 state,
                 stage="held",
-                why=f"{state.why}; it reconciles again at {text.shown_time(state.due.isoformat())}",
+                why=f"{state.why}; it reconciles again at {text.format_display_time(state.due.isoformat())}",
             )
             if state.stage == "behind" and state.due and state.due > deadline
             else state
@@ -249,10 +249,10 @@ class Watch:
                 )
                 or (state.stage == "behind" and state.may_be_concerned and is_fetched)
             },
-            **{str(ref): reason for ref, reason in rollouts.unfinished(snapshot) if ref not in stuck},
+            **{str(ref): reason for ref, reason in rollouts.find_unfinished(snapshot) if ref not in stuck},
         }
 
-    def _take_observation(self, unfetched: Pending) -> Look:
+    def _take_observation(self, unfetched: Pending) -> ClusterObservation:
         snapshot, fingerprint = self._cluster.take()
         comparison = self._compare(snapshot, fingerprint)
         self._update_change(snapshot, comparison)
@@ -267,7 +267,7 @@ class Watch:
         self._moved_at.update(dict.fromkeys(pending, self._clock.now()))
         pending |= self._find_unlisted_kinds(snapshot, comparison)
         deliveries = self._list_deliveries(snapshot, stuck)
-        observation = Look(
+        observation = ClusterObservation(
             snapshot, comparison, scenarios, pending, stuck, tuple(deliveries), change=self._change
         )
         problems = [cause for cause in comparison.new(scenarios) if cause.object not in pending]
@@ -291,7 +291,7 @@ class Watch:
             if kind in listed_before and now - self._failed_at.setdefault(kind, now) < _RETRY_SECONDS
         }
 
-    def _may_recover(self, observation: Look, cause: Cause) -> bool:
+    def _may_recover(self, observation: ClusterObservation, cause: Cause) -> bool:
         """Whether a failure may still recover. After waiting for a dependency, back-off can last as long again."""
         now, own_objects = self._clock.now(), {cause.object, *cause.effects}
         others_ended = max(
@@ -319,7 +319,7 @@ def _ends_a_rollout(snapshot: Snapshot, finding: Finding) -> bool:
     is_own_failure = (
         finding.check in {"workloads", "jobs", "conditions"} and finding.object.kind not in _APPLIERS
     )
-    return is_failure and is_own_failure and not rollouts.is_of_former_pods(snapshot, finding)
+    return is_failure and is_own_failure and not rollouts.is_about_outdated_pods(snapshot, finding)
 
 
 def _find_starting(snapshot: Snapshot) -> Iterator[tuple[Ref, str]]:
@@ -330,7 +330,7 @@ def _find_starting(snapshot: Snapshot) -> Iterator[tuple[Ref, str]]:
             yield finding.object, text.first_line(finding.message or finding.reason, 160)
     for pod, workload in snapshot.derived(Pods).workload.items():
         ends = (
-            restarts.last_end(status)
+            restarts.get_last_termination(status)
             for status in restarts.statuses(snapshot.get(pod))
             if status.get("restartCount")
         )
@@ -342,7 +342,7 @@ def _find_starting(snapshot: Snapshot) -> Iterator[tuple[Ref, str]]:
 
 def _is_permanent(snapshot: Snapshot, cause: Cause) -> bool:
     rule = findings_catalogue.rule_of(cause.reason)
-    object_findings = snapshot.derived(analysis.by_object).get(Ref.read(cause.object), ())
+    object_findings = snapshot.derived(analysis.collect_findings).get(Ref.read(cause.object), ())
     # A finding about a condition has the controller's own reason, which no rule is named after.
     matching = (
         finding for finding in object_findings if finding.rule is rule or finding.reason == cause.reason

@@ -9,16 +9,18 @@ from clusterspec.health.ingress.hosts import ROUTE_KINDS
 from clusterspec.probes.waiting import SILENT, NeverHappened, Progress, Timeouts, eventually
 from clusterspec.reports.model import Cause, Scenario
 from clusterspec.verify.comparison import Comparison
-from clusterspec.verify.watch import Look
+from clusterspec.verify.watch import ClusterObservation
 
-_OF_A_ROLLOUT = Timeouts(within=10, every=3)
+_ROLLOUT_TIMEOUTS = Timeouts(within=10, every=3)
 """A proxy learns of new pods a moment after they are ready."""
 _NEW_HOST_TIMEOUTS = Timeouts(within=180, every=10)
 """A DNS controller publishes a new hostname within a minute, and resolvers cache its earlier absence."""
 
 
-def settled(
-    observation: Look, check_websites: Callable[[], Iterable[Scenario]], progress: Progress = SILENT
+def check_until_stable(
+    observation: ClusterObservation,
+    check_websites: Callable[[], Iterable[Scenario]],
+    progress: Progress = SILENT,
 ) -> tuple[Scenario, ...]:
     """Repeat the website checks until new failures clear or time runs out. Return the last results."""
     comparison, attempts = observation.comparison, [tuple(check_websites())]
@@ -47,7 +49,7 @@ def settled(
                     progress=progress,
                 )
 
-    wait(_OF_A_ROLLOUT, lambda causes: all(map(affects_only_new_hosts, causes)))
+    wait(_ROLLOUT_TIMEOUTS, lambda causes: all(map(affects_only_new_hosts, causes)))
     if all(map(affects_only_new_hosts, comparison.new(attempts[-1]))):
         wait(_NEW_HOST_TIMEOUTS, lambda causes: not causes)
     return attempts[-1]

@@ -14,7 +14,7 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.health import Snapshot
-from clusterspec.health.fields import desired
+from clusterspec.health.fields import get_desired_replicas
 from clusterspec.health.ingress.hosts import Path, PublishedHost
 from clusterspec.health.network.services import Service
 from clusterspec.health.workloads import idle
@@ -25,10 +25,17 @@ from clusterspec.probes.web.exchange import Endpoint
 from clusterspec.probes.web.http import REDIRECTS, Response
 from clusterspec.probes.web.pages import Page
 from clusterspec.tracing import answers, gateways, requests
-from clusterspec.tracing.requests import FailedRequest, with_way
-from clusterspec.websites.browser import Answer, alike, described, fails, leads_inside, looks_like_a_proxy
+from clusterspec.tracing.requests import FailedRequest, attach_request_path
+from clusterspec.websites.browser import (
+    Answer,
+    describe_response,
+    has_internal_redirect,
+    is_similar_page,
+    is_unusable,
+    looks_like_a_proxy,
+)
 from clusterspec.websites.outcome import Kept, Result, Undecided
-from clusterspec.websites.pods import NOT_ASKED, Pod
+from clusterspec.websites.pods import POD_NOT_COMPARED, Pod
 from clusterspec.websites.survey import Survey
 from clusterspec.websites.visitor import is_private
 from clusterspec.websites.visits import CONNECT_SECONDS, Visit, front_page, has_route
@@ -37,7 +44,7 @@ _MAX_EXTRA_PATHS = 8
 _REFUSALS = {HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN, HTTPStatus.TOO_MANY_REQUESTS}
 
 
-def judge(survey: Survey, host: PublishedHost) -> Iterator[Result]:
+def check_responses(survey: Survey, host: PublishedHost) -> Iterator[Result]:
     """Yield the results of each address of a host, and of its paths that lead to other Services."""
     name, visits = survey.names[host.name], survey.visits[host.name]
     if not name.addresses:
@@ -71,11 +78,11 @@ def _report_failing_address(
 ) -> Finding:
     """Blame one IP address: while another address serves the host, the route and pods are not at fault."""
     endpoint = visit.endpoint
-    observed = described(visit.failure or visit.answer or TimedOut())
+    observed = describe_response(visit.failure or visit.answer or TimedOut())
     rule = NO_CONNECTION if visit.no_connection else ERROR_ANSWER if visit.failure else DEFAULT_PAGE
     message = f"{host.name} works at {', '.join(working)}, but not at {endpoint}: {observed}"
     finding = Finding.of(rule, Ref("Address", "", endpoint.address), message, *cause.evidence[-1:])
-    finding = with_way(finding, FailedRequest(host, endpoint, host.served[0], observed))
+    finding = attach_request_path(finding, FailedRequest(host, endpoint, host.served[0], observed))
     advice = "Serve the host at this address too, or take the address out of its DNS records."
     return replace(finding, remediation=advice, evidence=tuple(dict.fromkeys(finding.evidence)))
 
@@ -106,13 +113,13 @@ def _check_visit(survey: Survey, host: PublishedHost, visit: Visit) -> Iterator[
             host.name, "only the connection was tested, because no plain GET reaches the application"
         )
     if visit.earlier is not None and visit.failure is None:
-        message = f"the first of two requests to {endpoint} failed: {described(visit.earlier)}"
+        message = f"the first of two requests to {endpoint} failed: {describe_response(visit.earlier)}"
         yield Finding.of(FAILS_SOMETIMES, Ref("Host", "", host.name), message)
 
 
 def _explain_connection_failure(survey: Survey, failure: FailedRequest) -> Iterator[Result]:
     host, endpoint = failure.host, failure.endpoint
-    if causes := requests.at_the_entrance(survey.snapshot, failure):
+    if causes := requests.find_gateway_causes(survey.snapshot, failure):
         yield from causes
         return
     may_be_elsewhere = is_private(endpoint.address) and not ip_address(endpoint.address).is_loopback
@@ -129,7 +136,7 @@ def _explain_connection_failure(survey: Survey, failure: FailedRequest) -> Itera
             message=f"{message}; the cluster itself accepts connections at {balancer_address}",
             remediation=advice,
         )
-    yield with_way(cause, failure, connected=False)
+    yield attach_request_path(cause, failure, connected=False)
 
 
 def _find_working_balancer(survey: Survey, failure: FailedRequest) -> str:
@@ -151,7 +158,7 @@ def _check_response(
         path = host.path_for(last.path) or path
     is_silent = isinstance(answer, TimedOut) or status == HTTPStatus.GATEWAY_TIMEOUT
     symptom = "tls" if isinstance(answer, TlsFailed) else "timeout" if is_silent else "http"
-    failure = FailedRequest(host, endpoint, path, described(answer), symptom)
+    failure = FailedRequest(host, endpoint, path, describe_response(answer), symptom)
     passed = Kept(host.name, str(failure))
     wants_certificate = isinstance(answer, TlsFailed) and "CERTIFICATE_REQUIRED" in answer.reason
     demands = {guard.demands for guard in path.guards}
@@ -164,11 +171,11 @@ def _check_response(
     elif isinstance(answer, Page) and urlsplit(answer.url).hostname != host.name and not answer.loops:
         # The host that the redirect leads to is checked separately.
         yield passed
-    elif not isinstance(answer, Page) or fails(answer):
+    elif not isinstance(answer, Page) or is_unusable(answer):
         yield from _explain_error(survey, failure, answer)
     elif path.logins and (answer.barrier.description or status in REDIRECTS):
         # The login hides the application, so only its objects can tell that it is down.
-        yield from requests.in_the_objects(survey.snapshot, failure) or [passed]
+        yield from requests.find_object_causes(survey.snapshot, failure) or [passed]
     else:
         yield from list(_check_response_origin(survey, failure, answer)) or [passed]
 
@@ -177,20 +184,21 @@ def is_idle(snapshot: Snapshot, path: Path) -> bool:
     """Whether the workloads behind a path are meant to have no pod."""
     workloads = [ref for backend in path.backends for ref in Service(snapshot, backend.service).workloads()]
     return bool(workloads) and all(
-        not desired(workload, snapshot.get(workload)) and idle.zero_is_meant(snapshot, workload)
+        not get_desired_replicas(workload, snapshot.get(workload))
+        and idle.is_zero_intended(snapshot, workload)
         for workload in workloads
     )
 
 
 def _explain_error(survey: Survey, failure: FailedRequest, answer: Answer) -> Iterator[Result]:
     snapshot, path = survey.snapshot, failure.path
-    if causes := requests.in_the_objects(snapshot, failure):
+    if causes := requests.find_object_causes(snapshot, failure):
         yield from causes
         return
     pod = survey.pod(failure.endpoint, path) if path.protocol == "http" and failure.symptom != "tls" else None
-    has_bad_redirect = isinstance(answer, Page) and (answer.loops or leads_inside(answer))
+    has_bad_redirect = isinstance(answer, Page) and (answer.loops or has_internal_redirect(answer))
     direct = _request_from_pod(pod, answer) if pod else None
-    evidence = [f"{pod}, requested directly: {described(direct or pod.front)}"] if pod else []
+    evidence = [f"{pod}, requested directly: {describe_response(direct or pod.front)}"] if pod else []
     rule = REDIRECT_LOOP if has_bad_redirect else ERROR_ANSWER
     if (
         pod
@@ -198,17 +206,17 @@ def _explain_error(survey: Survey, failure: FailedRequest, answer: Answer) -> It
         and (direct.status in REDIRECTS if has_bad_redirect else _has_status(answer, direct.status))
     ):
         message = f"its ready pod itself answers {failure.seen}"
-        cause = answers.of_pod(snapshot, pod.ref, message, *evidence, rule=rule)
+        cause = answers.build_pod_finding(snapshot, pod.ref, message, *evidence, rule=rule)
         # Only the front page is required to accept a plain GET.
         cause = replace(cause, level="problem" if path.sample == "/" else "warning")
-        yield with_way(cause, failure, pod.service, pod.ref)
+        yield attach_request_path(cause, failure, pod.service, pod.ref)
     elif pod and not direct and _has_status(answer, HTTPStatus.BAD_GATEWAY):
         message = f"its ready pods do not respond to HTTP on its targetPort {pod.endpoint.port}"
-        yield with_way(Finding.of(TARGET_PORT_CLOSED, pod.service, message, *evidence), failure)
+        yield attach_request_path(Finding.of(TARGET_PORT_CLOSED, pod.service, message, *evidence), failure)
     elif suspects := list(_evaluate_suspects(snapshot, failure, pod_answers=direct is not None)):
-        yield from (with_way(cause.with_evidence(*evidence), failure) for cause in suspects)
+        yield from (attach_request_path(cause.with_evidence(*evidence), failure) for cause in suspects)
     else:
-        pod_note = f", although its pod answers {described(direct)}" if direct else ""
+        pod_note = f", although its pod answers {describe_response(direct)}" if direct else ""
         cause = Finding.of(rule, path.route, f"{failure.url} returns {failure.seen}{pod_note}", *evidence)
         if direct or not path.backends:
             advice = "Check its filters and annotations, and read the log of its controller."
@@ -217,9 +225,9 @@ def _explain_error(survey: Survey, failure: FailedRequest, answer: Answer) -> It
                     "The pod was tested on its loopback address; make sure that it listens on all "
                     f"addresses. {advice}"
                 )
-            yield with_way(replace(cause, remediation=advice), failure)
+            yield attach_request_path(replace(cause, remediation=advice), failure)
         else:
-            yield with_way(replace(cause, suspect=True), failure)
+            yield attach_request_path(replace(cause, suspect=True), failure)
 
 
 def _evaluate_suspects(snapshot: Snapshot, failure: FailedRequest, *, pod_answers: bool) -> Iterator[Finding]:
@@ -244,17 +252,17 @@ def _check_response_origin(survey: Survey, failure: FailedRequest, page: Page) -
     """Report a response that comes from a server other than the application, such as a default backend."""
     snapshot, host, path, response = survey.snapshot, failure.host, failure.path, page.response
     is_refusal = response.status >= HTTPStatus.BAD_REQUEST
-    if gateways.unaccepted(snapshot, host, path.route):
-        yield from requests.in_the_objects(snapshot, failure)
+    if gateways.check_route_accepted(snapshot, host, path.route):
+        yield from requests.find_object_causes(snapshot, failure)
         return
     if not path.backends or (page.redirects and not is_refusal):
         return
     pod = survey.pod(failure.endpoint, path)
     direct = _request_from_pod(pod, page) if pod and not path.rewrites else None
-    if direct and alike(direct, response):
+    if direct and is_similar_page(direct, response):
         return
     is_suspicious = looks_like_a_proxy(response) or _is_shared(survey, host, response)
-    if (is_refusal or is_suspicious) and (causes := requests.in_the_objects(snapshot, failure)):
+    if (is_refusal or is_suspicious) and (causes := requests.find_object_causes(snapshot, failure)):
         yield from causes
     elif pod is None or direct is None:
         # Two instances of one application have the same page too.
@@ -263,16 +271,16 @@ def _check_response_origin(survey: Survey, failure: FailedRequest, page: Page) -
         )
         if is_default and not path.rewrites and path.sample == "/":
             message = f"{failure.url} returns {failure.seen}, with what looks like the proxy's own page"
-            yield with_way(Finding.of(DEFAULT_PAGE, path.route, message, level="warning"), failure)
-            yield Undecided(host.name, NOT_ASKED)
+            yield attach_request_path(Finding.of(DEFAULT_PAGE, path.route, message, level="warning"), failure)
+            yield Undecided(host.name, POD_NOT_COMPARED)
     elif response.status in _REFUSALS:
         yield Undecided(host.name, "a proxy or firewall in front of the application rejects this client")
     elif is_suspicious or (is_refusal and direct.status < HTTPStatus.BAD_REQUEST) or _is_static(pod, direct):
-        other = "another page" if direct.status == response.status else described(direct)
+        other = "another page" if direct.status == response.status else describe_response(direct)
         message = f"{failure.url} returns {failure.seen}, but its pod answers {other}"
         rule = DEFAULT_PAGE if response.status in {HTTPStatus.OK, HTTPStatus.NOT_FOUND} else ERROR_ANSWER
         is_sure = is_suspicious or (is_refusal and direct.status < HTTPStatus.BAD_REQUEST)
-        yield with_way(
+        yield attach_request_path(
             Finding.of(
                 rule,
                 path.route,

@@ -31,7 +31,7 @@ def held(api: Api) -> Settings:
         if item["kind"] in watched and not parts(item, "metadata", "ownerReferences"):
             baseline[str(Ref(item["kind"], *place(item)))] = {}
     by_route = defaultdict[str, defaultdict[str, set[str]]](lambda: defaultdict(set))
-    for host in hosts.of_objects(routing.items).values():
+    for host in hosts.find_hosts_in_objects(routing.items).values():
         for path in host.served:
             route_settings, location = (
                 by_route[str(path.route)],

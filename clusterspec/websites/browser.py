@@ -13,7 +13,7 @@ from clusterspec.probes.outcomes import Malformed, NetworkFailure
 from clusterspec.probes.web import exchange, redirects
 from clusterspec.probes.web.exchange import Endpoint
 from clusterspec.probes.web.http import REDIRECTS, Response
-from clusterspec.probes.web.pages import MOST_REDIRECTS, Page
+from clusterspec.probes.web.pages import MAX_REDIRECTS, Page
 
 Answer = Page | NetworkFailure
 AddressOf = Callable[[str], str]
@@ -33,7 +33,7 @@ _MIN_SIMILARITY = 0.4
 def browse(endpoint: Endpoint, path: str, address_of: AddressOf) -> Answer:
     """Request a path, and follow its redirects up to a sign-in, a foreign host, or a request that was made before."""
     browser = _Browser(endpoint, path, address_of)
-    last = redirects.last_hop(endpoint.url(path), browser.ask, browser.turn_to, requests=MOST_REDIRECTS + 1)
+    last = redirects.last_hop(endpoint.url(path), browser.ask, browser.turn_to, requests=MAX_REDIRECTS + 1)
     if not isinstance(last, NetworkFailure):
         page = replace(Page.at(last), url=browser.url)
         return replace(page, repeats=True) if last.target and (browser.repeats or page.loops) else page
@@ -42,7 +42,7 @@ def browse(endpoint: Endpoint, path: str, address_of: AddressOf) -> Answer:
     # Another host that does not respond is checked separately.
     if urlsplit(browser.page.url).hostname != browser.endpoint.name:
         return browser.page
-    return Malformed(f"it redirects to {bare(browser.url)}: {last}")
+    return Malformed(f"it redirects to {strip_query(browser.url)}: {last}")
 
 
 class _Browser:
@@ -67,7 +67,9 @@ class _Browser:
         cookie_header = "; ".join(f"{name}={value}" for name, value in cookies.items())
         self.repeats = (self.url, cookie_header) in self._requests
         self._requests.add((self.url, cookie_header))
-        response = exchange.ask(self.endpoint, self._path, {"Cookie": cookie_header} if cookie_header else {})
+        response = exchange.send_request(
+            self.endpoint, self._path, {"Cookie": cookie_header} if cookie_header else {}
+        )
         if isinstance(response, Response):
             cookies.update(_COOKIE.findall(response.headers.get("set-cookie", "")))
         return response
@@ -89,12 +91,12 @@ class _Browser:
         return True
 
 
-def bare(url: str) -> str:
+def strip_query(url: str) -> str:
     """Return a URL without its query, which may contain an OAuth state or code."""
     return url.partition("?")[0]
 
 
-def leads_inside(page: Page) -> bool:
+def has_internal_redirect(page: Page) -> bool:
     """Whether a page ends with a redirect to a cluster-internal hostname."""
     location = urlsplit(page.redirects[-1] if page.response.status in REDIRECTS and page.redirects else "")
     name = location.hostname or ""
@@ -102,9 +104,9 @@ def leads_inside(page: Page) -> bool:
     return location.scheme in {"http", "https"} and is_inner and ":" not in name
 
 
-def fails(answer: Answer) -> bool:
+def is_unusable(answer: Answer) -> bool:
     """Whether a response is unusable for any visitor, regardless of which server sent it."""
-    return not isinstance(answer, Page) or answer.dead_end or leads_inside(answer)
+    return not isinstance(answer, Page) or answer.dead_end or has_internal_redirect(answer)
 
 
 def looks_like_a_proxy(response: Response) -> bool:
@@ -114,21 +116,21 @@ def looks_like_a_proxy(response: Response) -> bool:
     return response.status == HTTPStatus.NOT_FOUND and _PROXY_DEFAULT_PAGE.search(response.body) is not None
 
 
-def alike(first: Response, second: Response) -> bool:
+def is_similar_page(first: Response, second: Response) -> bool:
     """Whether two responses are the same page, allowing for nonces, timestamps and CDN-injected scripts."""
     words = [_WORD.findall(response.body)[:_MAX_WORDS] for response in (first, second)]
     similarity = difflib.SequenceMatcher(None, *words, autojunk=False).ratio()
     return first.status == second.status and similarity >= _MIN_SIMILARITY
 
 
-def described(answer: Answer | Response) -> str:
+def describe_response(answer: Answer | Response) -> str:
     """Describe a response without its content, which may be private."""
     if isinstance(answer, NetworkFailure):
         return str(answer)
     if isinstance(answer, Response):
         location = answer.headers.get("location", "") if answer.status in REDIRECTS else ""
-        return f"HTTP {answer.status}" + (f" to {bare(location)}" if location else "")
-    redirect_chain = " → ".join(map(bare, answer.redirects[-_LAST_REDIRECTS_SHOWN:]))
+        return f"HTTP {answer.status}" + (f" to {strip_query(location)}" if location else "")
+    redirect_chain = " → ".join(map(strip_query, answer.redirects[-_LAST_REDIRECTS_SHOWN:]))
     if answer.loops:
         return f"a redirect loop: {redirect_chain}"
     return f"HTTP {answer.response.status}" + (

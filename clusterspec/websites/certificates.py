@@ -15,13 +15,13 @@ from clusterspec.findings.finding import Finding
 from clusterspec.health import Ref, Snapshot
 from clusterspec.health.ingress.hosts import PublishedHost
 from clusterspec.health.references.index import References
-from clusterspec.health.snapshot import moment
+from clusterspec.health.snapshot import parse_timestamp
 from clusterspec.jsonobjects import JsonObject, table
 from clusterspec.kube.routes import covers
 from clusterspec.probes.pki.tls import Handshake
 from clusterspec.probes.web.exchange import Endpoint
 from clusterspec.tracing import requests
-from clusterspec.tracing.requests import FailedRequest, with_way
+from clusterspec.tracing.requests import FailedRequest, attach_request_path
 from clusterspec.websites.outcome import NO_ANSWER, Kept, Result, Undecided
 from clusterspec.websites.survey import Survey
 from clusterspec.websites.visitor import is_private
@@ -30,7 +30,7 @@ from clusterspec.websites.visits import front_page
 _MIN_VALIDITY = timedelta(days=10)
 
 
-def judge(survey: Survey, host: PublishedHost) -> Iterator[Result]:
+def check_certificates(survey: Survey, host: PublishedHost) -> Iterator[Result]:
     """Yield the result of each address of a host."""
     visits = survey.visits[host.name].values()
     handshakes = {
@@ -76,9 +76,11 @@ def _check_handshake(
                 "Serve the full certificate chain. For a private CA, set cluster.ca_file in inventory.toml."
             )
             cause = replace(cause, remediation=advice)
-        causes = [] if is_alone else requests.in_the_objects(snapshot, failure)
+        causes = [] if is_alone else requests.find_object_causes(snapshot, failure)
         affects = () if is_alone else (host.name,)
-        yield from (replace(cause, affects=affects) for cause in causes or [with_way(cause, failure)])
+        yield from (
+            replace(cause, affects=affects) for cause in causes or [attach_request_path(cause, failure)]
+        )
         return
     if not handshake.verified:
         yield Finding.of(
@@ -92,7 +94,9 @@ def _check_handshake(
         yield Kept(host.name, f"{endpoint}: {handshake}")
     else:
         message = f"the certificate of {host.name} at {endpoint} expires at {handshake.not_after:%Y-%m-%d %H:%M} UTC"
-        yield replace(with_way(Finding.of(SERVED_CERTIFICATE_ENDING, subject, message), failure), latent=True)
+        yield replace(
+            attach_request_path(Finding.of(SERVED_CERTIFICATE_ENDING, subject, message), failure), latent=True
+        )
 
 
 def _find_certificates(snapshot: Snapshot, host: str) -> dict[Ref, JsonObject]:
@@ -114,5 +118,9 @@ def _has_private_issuer(snapshot: Snapshot, certificate: Ref) -> bool:
 def _is_renewal_scheduled(certificate: JsonObject, handshake: Handshake, now: datetime) -> bool:
     """Whether the served certificate is cert-manager's current one and its renewal is still ahead."""
     status = table(certificate, "status")
-    renewal = moment(status.get("renewalTime"))
-    return moment(status.get("notAfter")) == handshake.not_after and renewal is not None and renewal > now
+    renewal = parse_timestamp(status.get("renewalTime"))
+    return (
+        parse_timestamp(status.get("notAfter")) == handshake.not_after
+        and renewal is not None
+        and renewal > now
+    )

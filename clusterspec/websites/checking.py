@@ -22,24 +22,24 @@ from clusterspec.websites.survey import Survey
 _FEATURE = "networking/websites.feature"
 
 
-def of_websites(survey: Survey, accepted: Sequence[Acceptance]) -> Iterator[Scenario]:
+def check_websites(survey: Survey, accepted: Sequence[Acceptance]) -> Iterator[Scenario]:
     """Yield a scenario record for each website requirement."""
     records = verdicts.of_feature(_FEATURE)
     for requirement in checks.PROMISES:
         outcome = checks.outcome(survey, requirement)
         if not outcome.is_decided:
             verdict = Verdict.UNKNOWN if outcome.obstacle else Verdict.UNSUPPORTED
-            reason = outcome.obstacle or checks.why_unsupported(survey, requirement, outcome)
+            reason = outcome.obstacle or checks.explain_unsupported(survey, requirement, outcome)
             yield _with_verdict(records[requirement], verdict, reason)
             continue
         observations = [Observation(kept.host, kept.seen) for kept in outcome.kept]
         scenario = _apply_findings(
             records[requirement], outcome.findings, observations, survey.snapshot, accepted
         )
-        yield replace(scenario, not_judged=(*outcome.gaps, *checks.stand_in(survey)))
+        yield replace(scenario, not_judged=(*outcome.gaps, *checks.list_internet_gaps(survey)))
 
 
-def of_visitors(
+def check_websites_and_logins(
     survey: Survey,
     accepted: Sequence[Acceptance],
     starts: Mapping[str, Sequence[str]],
@@ -49,13 +49,13 @@ def of_visitors(
 
     starts: additional login paths, by host. earlier: the previous record of `promises.STILL_SERVED`.
     """
-    website_records = tuple(of_websites(survey, accepted))
+    website_records = tuple(check_websites(survey, accepted))
     basic = (result for result in website_records if result.id in {promises.RESOLVE, promises.ANSWER})
     down = {
         host for result in basic for cause in (*result.diagnosis, *result.accepted) for host in cause.affects
     }
-    flows = sign_in.ways(survey, starts, down)
-    compared = losses.compare(survey, flows, [*served.recalled(earlier)], down)
+    flows = sign_in.follow_logins(survey, starts, down)
+    compared = losses.compare(survey, flows, [*served.load_served_entries(earlier)], down)
     logins = Outcome.of(result for flow in flows for result in flow.results)
     login_record = _build_check_scenario(
         promises.SIGN_IN, "every login leads to a provider that accepts it, and back to its callback"
@@ -99,7 +99,7 @@ def _build_check_scenario(name: str, requirement: str) -> Scenario:
     )
 
 
-def of_alerts(api: Api, snapshot: Snapshot, accepted: Sequence[Acceptance]) -> Scenario:
+def check_alerts(api: Api, snapshot: Snapshot, accepted: Sequence[Acceptance]) -> Scenario:
     """Return the record of the scenario about the alerts that fire now."""
     # The feature's own scenario needs an inventory, and demands that there are critical rules.
     step = Step("Then", "no urgent alert fires", Verdict.NOT_RUN)
@@ -149,10 +149,15 @@ def _apply_findings(
     )
 
 
-def with_answers(applications: Sequence[Application], scenarios: Sequence[Scenario]) -> Iterator[Application]:
+def mark_down_websites(
+    applications: Sequence[Application], scenarios: Sequence[Scenario]
+) -> Iterator[Application]:
     """Yield the report's applications, marking a website down if requests to it failed."""
     causes = (
-        cause for scenario in scenarios if scenario.id in promises.OF_HOSTS for cause in scenario.diagnosis
+        cause
+        for scenario in scenarios
+        if scenario.id in promises.HOST_SCENARIOS
+        for cause in scenario.diagnosis
     )
     down = {host: cause for cause in causes for host in cause.affects}
     for application in applications:

@@ -9,7 +9,7 @@ from clusterspec.findings.finding import Finding
 from clusterspec.health import Snapshot
 from clusterspec.health.ingress.hosts import ROUTE_KINDS, PublishedHost
 from clusterspec.reports.model import NotJudged
-from clusterspec.text import counted, listed
+from clusterspec.text import join_with_and, pluralize
 from clusterspec.websites import answers, certificates, internal, logins, names, passthrough, promises
 from clusterspec.websites.outcome import Outcome, Result, Undecided
 from clusterspec.websites.survey import Survey
@@ -20,11 +20,11 @@ __all__ = [
     "Promise",
     "Survey",
     "Visitor",
+    "check_all_requirements",
+    "explain_unsupported",
     "findings",
-    "of_all_promises",
+    "list_internet_gaps",
     "outcome",
-    "stand_in",
-    "why_unsupported",
 ]
 _ANY_HOST = "published host"
 
@@ -38,16 +38,16 @@ class Promise:
 
 
 PROMISES: Mapping[str, Promise] = {
-    promises.RESOLVE: Promise(names.judge),
-    promises.ANSWER: Promise(answers.judge),
-    promises.CERTIFICATES: Promise(certificates.judge, "host with TLS"),
-    promises.ENCODED_PATHS: Promise(passthrough.encoded_paths, "website"),
-    promises.UPLOADS: Promise(passthrough.uploads, "website without a login"),
+    promises.RESOLVE: Promise(names.check_dns),
+    promises.ANSWER: Promise(answers.check_responses),
+    promises.CERTIFICATES: Promise(certificates.check_certificates, "host with TLS"),
+    promises.ENCODED_PATHS: Promise(passthrough.check_encoded_paths, "website"),
+    promises.UPLOADS: Promise(passthrough.check_uploads, "website without a login"),
     promises.WEBSOCKETS: Promise(
-        passthrough.websockets, "website that accepts anonymous WebSocket connections"
+        passthrough.check_websockets, "website that accepts anonymous WebSocket connections"
     ),
-    promises.LOGINS: Promise(logins.judge, "route with a login at the proxy"),
-    promises.INTERNAL_HOSTS: Promise(internal.judge, "internal host beside a public address"),
+    promises.LOGINS: Promise(logins.check_login_required, "route with a login at the proxy"),
+    promises.INTERNAL_HOSTS: Promise(internal.check_internal_host, "internal host beside a public address"),
 }
 """The requirements, keyed by scenario id in ``features/networking/websites.feature``."""
 
@@ -55,29 +55,30 @@ PROMISES: Mapping[str, Promise] = {
 def outcome(survey: Survey, scenario: str) -> Outcome:
     """Evaluate one of `PROMISES`. Raises CannotObserve if a vantage point is lost."""
     # Fill the cached properties first, because the hosts are checked in threads that share them.
-    _ = survey.names if PROMISES[scenario].judge is names.judge else survey.visits
+    _ = survey.names if PROMISES[scenario].judge is names.check_dns else survey.visits
     results = survey.check_each_host(PROMISES[scenario].judge)
     results += (Undecided(name, "wildcard hosts are not requested") for name in survey.wildcards)
     unread = [kind for kind in ROUTE_KINDS if kind in survey.snapshot.unread]
     results += (
-        Undecided(f"{kind} hosts", f"{listed(unread)} could not be listed", blocked=True) for kind in unread
+        Undecided(f"{kind} hosts", f"{join_with_and(unread)} could not be listed", blocked=True)
+        for kind in unread
     )
     return Outcome.of(results)
 
 
 def findings(snapshot: Snapshot, hosts: Iterable[str] | None, visitor: Visitor) -> tuple[Finding, ...]:
     """Check all requirements on the given hosts (None for all); return the distinct problems and warnings."""
-    return of_all_promises(Survey(snapshot, visitor, hosts))
+    return check_all_requirements(Survey(snapshot, visitor, hosts))
 
 
-def of_all_promises(survey: Survey) -> tuple[Finding, ...]:
+def check_all_requirements(survey: Survey) -> tuple[Finding, ...]:
     """Return the problems and warnings of the hosts of a survey, each once."""
     return Outcome.of(
         finding for scenario in PROMISES for finding in outcome(survey, scenario).findings
     ).findings
 
 
-def why_unsupported(survey: Survey, scenario: str, undecided: Outcome) -> str:
+def explain_unsupported(survey: Survey, scenario: str, undecided: Outcome) -> str:
     """Explain why a requirement applies to no host."""
     noun = PROMISES[scenario].noun if survey.hosts else _ANY_HOST
     return "; ".join(
@@ -85,7 +86,7 @@ def why_unsupported(survey: Survey, scenario: str, undecided: Outcome) -> str:
     )
 
 
-def stand_in(survey: Survey) -> tuple[NotJudged, ...]:
+def list_internet_gaps(survey: Survey) -> tuple[NotJudged, ...]:
     """Return a "not checked" entry for possibly public hosts that were requested only from the workstation."""
     hostnames = [
         name
@@ -93,5 +94,5 @@ def stand_in(survey: Survey) -> tuple[NotJudged, ...]:
         if resolution.vantage is not survey.visitor.internet and not survey.hosts[name].internal
     ]
     reason = f"the requests were sent from {survey.visitor.workstation.name}"
-    subject = f"access from the internet to {counted(len(hostnames), 'host')}"
+    subject = f"access from the internet to {pluralize(len(hostnames), 'host')}"
     return (NotJudged(len(hostnames), subject, reason, tuple(hostnames)),) if hostnames else ()

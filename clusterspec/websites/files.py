@@ -10,7 +10,7 @@ from urllib.parse import urljoin, urlsplit
 from clusterspec.probes.web.pages import Page
 
 
-def of_page(page: Page) -> list[str]:
+def list_asset_paths(page: Page) -> list[str]:
     """Return the paths, including queries, of a page's same-host scripts and style sheets."""
     reader = _Reader(page.url)
     # The parser of Python 3.11 raises an error at a marked section that it does not know.
@@ -18,7 +18,7 @@ def of_page(page: Page) -> list[str]:
     return list(dict.fromkeys(reader.paths))
 
 
-def named_below(prefix: str, page: Page) -> list[str]:
+def find_quoted_paths(prefix: str, page: Page) -> list[str]:
     """Return the quoted paths in a page or script that are at or below a prefix."""
     quoted = rf"""["'`]({re.escape(prefix.rstrip("/"))}(?:/[\w./-]{{0,200}})?)["'`?]"""
     return list(dict.fromkeys(re.findall(quoted, page.response.text, re.ASCII)))

@@ -18,22 +18,22 @@ from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.web import exchange
 from clusterspec.probes.web.exchange import Endpoint
 from clusterspec.probes.web.http import REDIRECTS, Response
-from clusterspec.tracing.requests import FailedRequest, with_way
-from clusterspec.websites.browser import alike, described, looks_like_a_proxy
+from clusterspec.tracing.requests import FailedRequest, attach_request_path
+from clusterspec.websites.browser import describe_response, is_similar_page, looks_like_a_proxy
 from clusterspec.websites.outcome import NO_ANSWER, Kept, Result, Undecided
 from clusterspec.websites.survey import Survey
 from clusterspec.websites.visitor import is_private
-from clusterspec.websites.visits import front_page, is_for_the_inside
+from clusterspec.websites.visits import front_page, is_internal_only
 
 _MAX_ADDRESSES = 6
 _MAX_PATHS = 3
 
 
-def judge(survey: Survey, host: PublishedHost) -> Iterator[Result]:
+def check_internal_host(survey: Survey, host: PublishedHost) -> Iterator[Result]:
     """Yield one result per public endpoint for an internal host; nothing for other hosts."""
     rule = front_page(host)[0]
-    is_on_both = not is_for_the_inside(host) and _has_only_an_internal_name(survey, host)
-    if rule is None or not (is_for_the_inside(host) or is_on_both):
+    is_on_both = not is_internal_only(host) and _has_only_an_internal_name(survey, host)
+    if rule is None or not (is_internal_only(host) or is_on_both):
         return
     if not (host.internal or is_on_both) and survey.visitor.internet is None:
         why = "testing an allowlist of private addresses needs a vantage point on the internet"
@@ -44,8 +44,8 @@ def judge(survey: Survey, host: PublishedHost) -> Iterator[Result]:
     if not entrances:
         yield Undecided(host.name, "the host is internal, and no public address of the cluster responds")
     for entrance, is_sure in list(entrances.items())[:_MAX_ADDRESSES]:
-        response = exchange.ask(entrance, rule.sample)
-        failure = FailedRequest(host, entrance, rule, described(response))
+        response = exchange.send_request(entrance, rule.sample)
+        failure = FailedRequest(host, entrance, rule, describe_response(response))
         if (
             internal_response
             and _is_application_response(response)
@@ -62,7 +62,7 @@ def judge(survey: Survey, host: PublishedHost) -> Iterator[Result]:
                 INTERNAL_HOST_PUBLIC, rule.route, message, level="warning" if is_doubtful else "problem"
             )
             advice = "Take the public Gateway out of its parentRefs, unless it is meant to be public."
-            yield with_way(replace(cause, remediation=advice) if is_on_both else cause, failure)
+            yield attach_request_path(replace(cause, remediation=advice) if is_on_both else cause, failure)
         elif internal_response:
             yield Kept(host.name, str(failure))
         else:
@@ -81,7 +81,7 @@ def _fetch_control_response(survey: Survey, host: PublishedHost) -> tuple[Path, 
     rules = [path for path in host.served if path.protocol == "http" and path.sample]
     for endpoint in survey.answering(host)[:1]:
         for rule in sorted(rules, key=lambda path: len(path.sample))[:_MAX_PATHS]:
-            if _is_application_response(response := exchange.ask(endpoint, rule.sample)):
+            if _is_application_response(response := exchange.send_request(endpoint, rule.sample)):
                 return rule, response
     return None
 
@@ -90,7 +90,7 @@ def _public_entrances(survey: Survey, host: PublishedHost) -> dict[Endpoint, boo
     """Return the endpoints of public hosts, each with whether it is known to be internet-reachable."""
     visitor = survey.visitor
     entrances: dict[Endpoint, bool] = {}
-    for other in (other for other in survey.hosts.values() if not is_for_the_inside(other)):
+    for other in (other for other in survey.hosts.values() if not is_internal_only(other)):
         for endpoint in survey.answering(other):
             is_public = any(listener.public for listener in other.listeners)
             # An IPv6 address that the workstation reaches locally may be firewalled from the internet.
@@ -115,7 +115,7 @@ def _is_application_response(response: Response | NetworkFailure) -> TypeGuard[R
 def _is_same_response(response: Response, internal_response: Response) -> bool:
     """Whether the public response matches the internal one, rather than being a default backend's page."""
     return (
-        described(response) == described(internal_response)
+        describe_response(response) == describe_response(internal_response)
         if response.status in REDIRECTS
-        else alike(response, internal_response)
+        else is_similar_page(response, internal_response)
     )

@@ -14,15 +14,15 @@ from clusterspec.probes.web.barriers import NO_BARRIER, Barrier, classify_extern
 from clusterspec.probes.web.exchange import Endpoint
 from clusterspec.probes.web.http import REDIRECTS, Response
 from clusterspec.probes.web.pages import Page
-from clusterspec.tracing.requests import FailedRequest, with_way
-from clusterspec.websites.browser import described, fails, looks_like_a_proxy
+from clusterspec.tracing.requests import FailedRequest, attach_request_path
+from clusterspec.websites.browser import describe_response, is_unusable, looks_like_a_proxy
 from clusterspec.websites.outcome import NO_ANSWER, Kept, Result, Undecided
 from clusterspec.websites.survey import Survey
 
 _MAX_PATHS = 20
 
 
-def judge(survey: Survey, host: PublishedHost) -> Iterator[Result]:
+def check_login_required(survey: Survey, host: PublishedHost) -> Iterator[Result]:
     """Yield a result for each protected path of a host, and for each rule that bypasses a protected path."""
     public = [Path(host.routes[0], path) for path in survey.visitor.public_paths.get(host.name, ())]
     paths = [
@@ -69,20 +69,24 @@ def _list_endpoints(survey: Survey, host: PublishedHost, path: Path) -> Iterator
 
 def _check_path(survey: Survey, host: PublishedHost, endpoint: Endpoint, path: Path) -> Iterator[Result]:
     page = survey.page(endpoint, path.sample)
-    failure = FailedRequest(host, endpoint, path, described(page))
+    failure = FailedRequest(host, endpoint, path, describe_response(page))
     bypassed = _find_bypassed_rule(host, path)
     barrier = _find_barrier(page, host.name) if isinstance(page, Page) else NO_BARRIER
     if barrier.evidence:
         yield Kept(host.name, f"{failure.url} at {endpoint}: {barrier.evidence}")
     elif barrier.doubt:
         yield Undecided(host.name, f"a protected path returns {barrier.doubt}", blocked=True)
-    elif not isinstance(page, Page) or fails(page) or not _is_served(survey, endpoint, path, page.response):
+    elif (
+        not isinstance(page, Page)
+        or is_unusable(page)
+        or not _is_served(survey, endpoint, path, page.response)
+    ):
         yield from () if bypassed else [Undecided(host.name, NO_ANSWER, blocked=True)]
     elif bypassed:
         message = f"{failure.url} is served without a login, although {bypassed.logins[0]} protects {bypassed.value}"
         # A separate route for one path is the usual way to make a deliberate exception.
         is_intended = bypassed.route != path.route and path.sample != bypassed.sample
-        yield with_way(
+        yield attach_request_path(
             Finding.of(
                 PATH_WITHOUT_LOGIN, path.route, message, level="warning" if is_intended else "problem"
             ),
@@ -93,7 +97,7 @@ def _check_path(survey: Survey, host: PublishedHost, endpoint: Endpoint, path: P
     else:
         guard = path.logins[0]
         message = f"{failure.url} returns {failure.seen} to an anonymous user, despite its {guard.setting}"
-        yield with_way(Finding.of(LOGIN_NOT_ASKED, guard.object, message), failure)
+        yield attach_request_path(Finding.of(LOGIN_NOT_ASKED, guard.object, message), failure)
 
 
 def _find_barrier(page: Page, host: str) -> Barrier:

@@ -15,14 +15,14 @@ from clusterspec.diagnosis.website_rules import LOGIN_ADDED, LOGIN_GONE, NO_LONG
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.health.ingress.hosts import ROUTE_KINDS, PublishedHost
-from clusterspec.probes.oidc.walk import bare, host_of
+from clusterspec.probes.oidc.walk import host_of, strip_query
 from clusterspec.probes.outcomes import NetworkFailure
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.web.exchange import Endpoint
 from clusterspec.probes.web.http import REDIRECTS
 from clusterspec.probes.web.pages import Page
 from clusterspec.websites import answers, files, served, sign_in
-from clusterspec.websites.browser import Answer, described
+from clusterspec.websites.browser import Answer, describe_response
 from clusterspec.websites.served import Served, State
 from clusterspec.websites.sign_in import Way
 from clusterspec.websites.survey import Survey
@@ -59,7 +59,7 @@ def compare(survey: Survey, ways: Sequence[Way], before: Sequence[Served], down:
         if name not in down
         for endpoint in survey.answering(host)[:1]
     }
-    comparisons = at_once(
+    comparisons = map_concurrently(
         lambda name: _Host(survey, endpoints[name], ways, before).compared(), endpoints, most=_HOSTS_AT_ONCE
     )
     snapshot = survey.snapshot
@@ -143,25 +143,28 @@ class _Host:
             state = "login"
         services = " ".join(sorted(str(backend.service) for backend in (rule.backends if rule else ())))
         yield Served(
-            self._host.name, path, "page", state, seen, services, served.title_of(answer) if is_own else ""
+            self._host.name, path, "page", state, seen, services, served.hash_title(answer) if is_own else ""
         )
         if path == self._front and is_own and isinstance(answer, Page):
             yield from self._check_assets(answer)
 
     def _classify_response(self, answer: Answer) -> tuple[State, str]:
         """Classify a response. Redirects to unpublished sibling hosts are followed, since they may be broken."""
-        state, anonymous_client = served.state_of(answer), sign_in.stranger_at(self._survey, self._host)
+        state, anonymous_client = (
+            served.classify_response(answer),
+            sign_in.create_anonymous_client(self._survey, self._host),
+        )
         if isinstance(answer, Page) and state == "open" and answer.response.status in REDIRECTS:
             target = answer.redirects[-1] if answer.redirects else ""
             if host_of(target) not in self._survey.hosts and anonymous_client.may_ask(host_of(target)):
                 end = anonymous_client.page(target)
-                state = "fails" if isinstance(end, NetworkFailure) else served.of_status(end.status)
-                return state, f"a redirect to {bare(target)}, and there {end}"
-        return state, described(answer)
+                state = "fails" if isinstance(end, NetworkFailure) else served.classify_status(end.status)
+                return state, f"a redirect to {strip_query(target)}, and there {end}"
+        return state, describe_response(answer)
 
     def _check_assets(self, page: Page) -> Iterator[Served]:
         """Check the scripts and style sheets that the page uses now, since their names change with each version."""
-        paths = files.of_page(page)[:_MAX_FILES]
+        paths = files.list_asset_paths(page)[:_MAX_FILES]
         failures = [failure for path in paths if (failure := self._describe_asset_failure(path))]
         if failures:
             # A working application may refer to a single missing file.
@@ -172,26 +175,31 @@ class _Host:
 
     def _describe_asset_failure(self, path: str) -> str:
         answer = self._survey.page(self._endpoint, path)
-        if served.state_of(answer) not in {"open", "unclear"}:
-            return f"{bare(path)} returns {described(answer)}"
-        is_page = served.title_of(answer) and path.partition("?")[0].endswith((".js", ".css"))
-        return f"{bare(path)} returns an HTML page" if is_page else ""
+        if served.classify_response(answer) not in {"open", "unclear"}:
+            return f"{strip_query(path)} returns {describe_response(answer)}"
+        is_page = served.hash_title(answer) and path.partition("?")[0].endswith((".js", ".css"))
+        return f"{strip_query(path)} returns an HTML page" if is_page else ""
 
     def _record_login(self, way: Way) -> Iterator[Served]:
         entrance, request, callback = way.entrance, way.entrance.request, way.callback
         place = self._host.name, urlsplit(entrance.url).path
         is_reported = any(isinstance(result, Finding) for result in way.results)
         if entrance.login:
-            client = f" as {request.client_id}, back to {bare(request.redirect_uri)}" if request else ""
-            yield Served(*place, "login", "login", f"{bare(entrance.login)}{client}")
+            client = (
+                f" as {request.client_id}, back to {strip_query(request.redirect_uri)}" if request else ""
+            )
+            yield Served(*place, "login", "login", f"{strip_query(entrance.login)}{client}")
         elif (*place, "login") in self._before and not (
             is_reported or isinstance(entrance.answer, NetworkFailure)
         ):
             yield Served(*place, "login", "missing", str(entrance))
         if request and callback and not isinstance(callback, NetworkFailure):
-            state = "unclear" if is_reported else served.of_status(callback.status)
+            state = "unclear" if is_reported else served.classify_status(callback.status)
             yield Served(
-                *place, "callback", state, f"{bare(request.redirect_uri)} returns HTTP {callback.status}"
+                *place,
+                "callback",
+                state,
+                f"{strip_query(request.redirect_uri)} returns HTTP {callback.status}",
             )
 
     def _find_regression(self, previous: Served, latest: Served) -> Finding | None:
@@ -268,16 +276,20 @@ class _Host:
         front = self._survey.page(self._endpoint, self._front or "/")
         if not (isinstance(front, Page) and front.served):
             return ""
-        scripts = (self._survey.page(self._endpoint, path) for path in files.of_page(front)[:_MAX_FILES])
+        scripts = (
+            self._survey.page(self._endpoint, path) for path in files.list_asset_paths(front)[:_MAX_FILES]
+        )
         for source in (page for page in (front, *scripts) if isinstance(page, Page) and page.served):
-            for path in files.named_below(previous.path, source)[:1]:
+            for path in files.find_quoted_paths(previous.path, source)[:1]:
                 answer = self._survey.page(self._endpoint, path)
                 # A single-page application returns its front page for every path, which is not an API response.
                 is_front = isinstance(answer, Page) and answer.response.body == front.response.body
-                if served.state_of(answer) in {"missing", "fails"} or (is_front and not previous.title):
+                if served.classify_response(answer) in {"missing", "fails"} or (
+                    is_front and not previous.title
+                ):
                     return (
-                        f"no route leads from {previous.path} to {previous.services} any more, but {bare(source.url)} "
-                        f"requests {path}, which returns {'the front page' if is_front else described(answer)}"
+                        f"no route leads from {previous.path} to {previous.services} any more, but {strip_query(source.url)} "
+                        f"requests {path}, which returns {'the front page' if is_front else describe_response(answer)}"
                     )
         return ""
 

@@ -14,10 +14,10 @@ from clusterspec.health.ingress.hosts import PublishedHost
 from clusterspec.tracing import answers, gateways, objects
 from clusterspec.websites.outcome import Kept, Result, Undecided
 from clusterspec.websites.survey import Survey
-from clusterspec.websites.visits import is_for_the_inside
+from clusterspec.websites.visits import is_internal_only
 
 
-def judge(survey: Survey, host: PublishedHost) -> Iterator[Result]:
+def check_dns(survey: Survey, host: PublishedHost) -> Iterator[Result]:
     """Yield the result of one host."""
     name = survey.names[host.name]
     vantage_name = name.vantage.name
@@ -26,7 +26,7 @@ def judge(survey: Survey, host: PublishedHost) -> Iterator[Result]:
         yield Kept(host.name, f"{', '.join(name.addresses)} for {vantage_name}")
     elif not (name.denied or resolving):
         yield Undecided(host.name, f"the resolver of {vantage_name} does not answer", blocked=True)
-    elif is_for_the_inside(host) and not (survey.visitor.at_home or any(map(is_for_the_inside, resolving))):
+    elif is_internal_only(host) and not (survey.visitor.at_home or any(map(is_internal_only, resolving))):
         yield Undecided(
             host.name, f"the host is internal, and {vantage_name} resolves no internal name", blocked=True
         )
@@ -40,10 +40,10 @@ def _explain_missing_record(
     snapshot: health.Snapshot, host: PublishedHost, observed: str
 ) -> Iterator[Result]:
     """Explain a missing DNS record. Records come from a route's status address, which unserved routes lack."""
-    unaccepted = filter(None, (gateways.unaccepted(snapshot, host, route) for route in host.routes))
+    unaccepted = filter(None, (gateways.check_route_accepted(snapshot, host, route) for route in host.routes))
     findings = [*answers.ingress_class_findings(snapshot, host.name), *(() if host.listeners else unaccepted)]
     for finding in findings:
-        cause = objects.explained(snapshot, finding)
+        cause = objects.find_deepest_cause(snapshot, finding)
         yield replace(cause, affects=(host.name,)).with_evidence(observed)
     if not findings:
         cause = Finding.of(

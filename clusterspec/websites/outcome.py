@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.reports.model import NotJudged
-from clusterspec.text import counted, listed
+from clusterspec.text import join_with_and, pluralize
 
 
 @dataclass(frozen=True, slots=True)
@@ -73,7 +73,7 @@ class Outcome:
     def obstacle(self) -> str:
         """The reason why applicable hosts could not be checked; "" if all were checked."""
         blocked = [entry for entry in self.undecided if entry.blocked]
-        hosts = listed(list(dict.fromkeys(entry.host for entry in blocked)), 3)
+        hosts = join_with_and(list(dict.fromkeys(entry.host for entry in blocked)), 3)
         return f"{hosts}: {'; '.join(dict.fromkeys(entry.why for entry in blocked))}" if blocked else ""
 
     @property
@@ -83,6 +83,6 @@ class Outcome:
         for entry in self.undecided:
             by_reason[entry.why].append(entry.host)
         return tuple(
-            NotJudged(len(hosts), counted(len(hosts), "host"), reason, tuple(hosts))
+            NotJudged(len(hosts), pluralize(len(hosts), "host"), reason, tuple(hosts))
             for reason, hosts in by_reason.items()
         )

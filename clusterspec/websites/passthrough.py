@@ -16,20 +16,20 @@ from clusterspec.diagnosis.website_rules import ENCODED_PATH_REFUSED, UPLOAD_REF
 from clusterspec.findings.finding import Finding
 from clusterspec.health import Ref, Snapshot
 from clusterspec.health.ingress.hosts import Path, PublishedHost
-from clusterspec.health.ingress.routes import entrances
+from clusterspec.health.ingress.routes import find_controller_services
 from clusterspec.health.network.services import Service
 from clusterspec.jsonobjects import table
 from clusterspec.probes.outcomes import NetworkFailure, TimedOut
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.web import exchange
 from clusterspec.probes.web.exchange import Endpoint
 from clusterspec.probes.web.http import REDIRECTS, Response
 from clusterspec.probes.web.pages import Page
-from clusterspec.text import listed
-from clusterspec.tracing.requests import FailedRequest, with_way
-from clusterspec.websites.browser import described, fails
+from clusterspec.text import join_with_and
+from clusterspec.tracing.requests import FailedRequest, attach_request_path
+from clusterspec.websites.browser import describe_response, is_unusable
 from clusterspec.websites.outcome import NO_ANSWER, Kept, Result, Undecided
-from clusterspec.websites.pods import NOT_ASKED
+from clusterspec.websites.pods import POD_NOT_COMPARED
 from clusterspec.websites.survey import Survey
 
 UPLOAD_BYTES = 5_000_000
@@ -79,7 +79,7 @@ def _select_target(survey: Survey, host: PublishedHost) -> _Way | Undecided:
 def _is_served(survey: Survey, endpoint: Endpoint, path: Path) -> bool:
     """Whether requests reach the application. A response from the proxy's default page would prove nothing."""
     page = survey.page(endpoint, path.sample)
-    if not isinstance(page, Page) or fails(page):
+    if not isinstance(page, Page) or is_unusable(page):
         return False
     if page.response.status != HTTPStatus.NOT_FOUND or page.redirects or path.rewrites:
         return True
@@ -91,15 +91,15 @@ def _get_status(response: Response | NetworkFailure | None) -> int:
     return response.status if isinstance(response, Response) else 0
 
 
-def encoded_paths(survey: Survey, host: PublishedHost) -> Iterator[Result]:
+def check_encoded_paths(survey: Survey, host: PublishedHost) -> Iterator[Result]:
     """Yield whether the proxy passes encoded characters. They are tried one by one only if it refuses them together."""
     if isinstance(target := _select_target(survey, host), Undecided):
         yield target
         return
-    plain = exchange.ask(target.endpoint, f"{target.unused}-a")
+    plain = exchange.send_request(target.endpoint, f"{target.unused}-a")
 
     def refusal(code: str) -> Response | NetworkFailure | None:
-        response = exchange.ask(target.endpoint, f"{target.unused}{code}a")
+        response = exchange.send_request(target.endpoint, f"{target.unused}{code}a")
         is_usual = _get_status(response) in {_get_status(plain), HTTPStatus.OK, *_RATE_LIMITS}
         return None if is_usual else response
 
@@ -120,7 +120,7 @@ def encoded_paths(survey: Survey, host: PublishedHost) -> Iterator[Result]:
             survey, target, plain, refused, is_witnessed=any(map(direct.get, refused))
         )
     else:
-        yield Kept(host.name, f"{listed(list(_ENCODED))} pass the proxy at {target.endpoint}")
+        yield Kept(host.name, f"{join_with_and(list(_ENCODED))} pass the proxy at {target.endpoint}")
 
 
 def _report_rejected_encoding(
@@ -131,14 +131,14 @@ def _report_rejected_encoding(
     *,
     is_witnessed: bool,
 ) -> Result:
-    observed = described(next(iter(refused.values())))
+    observed = describe_response(next(iter(refused.values())))
     # Envoy Gateway redirects %2F to / by default, which few applications notice.
     only_redirects = all(_get_status(response) in REDIRECTS for response in refused.values())
     # Some application servers reject %2F, %25 or %3B, but none rejects %23.
     is_sure = (
         is_witnessed or _get_status(refused.get("%23")) == HTTPStatus.BAD_REQUEST
     ) and not only_redirects
-    codes = listed(list(refused))
+    codes = join_with_and(list(refused))
     message = (
         f"a path of {target.host.name} with {codes} gets {observed}, and one without gets HTTP {plain.status}"
     )
@@ -147,7 +147,7 @@ def _report_rejected_encoding(
     cause = Finding.of(
         ENCODED_PATH_REFUSED, subject, message, pod_evidence, level="problem" if is_sure else "warning"
     )
-    return with_way(cause, target.failure(observed))
+    return attach_request_path(cause, target.failure(observed))
 
 
 def _find_proxy_object(survey: Survey, target: _Way, setting: str) -> Ref:
@@ -168,7 +168,9 @@ def _find_proxy_object(survey: Survey, target: _Way, setting: str) -> Ref:
         entry_points += (
             entry_point for host in same_address_hosts for entry_point in (*host.routes, *host.gateways)
         )
-    services = (service for entry_point in entry_points for service in entrances(snapshot, entry_point))
+    services = (
+        service for entry_point in entry_points for service in find_controller_services(snapshot, entry_point)
+    )
     workloads = (workload for service in services for workload in Service(snapshot, service).workloads())
     gateways = (
         entry_point
@@ -178,7 +180,7 @@ def _find_proxy_object(survey: Survey, target: _Way, setting: str) -> Ref:
     return next(workloads, None) or next(gateways, target.path.route)
 
 
-def uploads(survey: Survey, host: PublishedHost) -> Iterator[Result]:
+def check_uploads(survey: Survey, host: PublishedHost) -> Iterator[Result]:
     """Yield whether the proxy passes a large request. A visitor that may not write only announces one."""
     if isinstance(target := _select_target(survey, host), Undecided):
         yield target
@@ -188,7 +190,9 @@ def uploads(survey: Survey, host: PublishedHost) -> Iterator[Result]:
         return exchange.announce(endpoint, target.unused, UPLOAD_BYTES, _ANNOUNCE_SECONDS)
 
     def send(endpoint: Endpoint) -> Response | NetworkFailure:
-        return exchange.ask(endpoint, target.unused, body=bytes(UPLOAD_BYTES), timeout=_UPLOAD_SECONDS)
+        return exchange.send_request(
+            endpoint, target.unused, body=bytes(UPLOAD_BYTES), timeout=_UPLOAD_SECONDS
+        )
 
     upload = send if survey.visitor.may_write else announce
     response = upload(target.endpoint)
@@ -213,7 +217,7 @@ def uploads(survey: Survey, host: PublishedHost) -> Iterator[Result]:
     pod_evidence = f"{pod} does not refuse it" if pod else "its pod could not be tested directly"
     # The default of ingress-nginx is 1 MB, which does no harm to an application that takes no uploads.
     subject = limit or _find_proxy_object(survey, target, "buffering")
-    yield with_way(
+    yield attach_request_path(
         Finding.of(UPLOAD_REFUSED, subject, message, pod_evidence, level="problem" if limit else "warning"),
         target.failure("HTTP 413"),
     )
@@ -227,7 +231,7 @@ def _evaluate_upload(target: _Way, response: Response | NetworkFailure, *, is_se
     if is_waiting or 0 < _get_status(response) < HTTPStatus.BAD_GATEWAY:
         return Kept(
             target.host.name,
-            f"{UPLOAD_BYTES:,} bytes {'sent' if is_sent else 'announced'}: {described(response)}",
+            f"{UPLOAD_BYTES:,} bytes {'sent' if is_sent else 'announced'}: {describe_response(response)}",
         )
     return Undecided(target.host.name, "the upload timed out or was interrupted", blocked=True)
 
@@ -246,7 +250,7 @@ def _find_body_size_limit(snapshot: Snapshot, path: Path) -> Ref | None:
     return None
 
 
-def websockets(survey: Survey, host: PublishedHost) -> Iterator[Result]:
+def check_websockets(survey: Survey, host: PublishedHost) -> Iterator[Result]:
     """Yield whether the proxy passes a WebSocket, at a path at which the application accepts one."""
     endpoints = survey.answering(host)
     rules = [path for path in host.served if path.protocol == "http" and path.backends and path.sample]
@@ -262,13 +266,13 @@ def websockets(survey: Survey, host: PublishedHost) -> Iterator[Result]:
     targets = {path: _Way(host, endpoints[0], rule) for path, rule in unguarded[:_MAX_SOCKET_PATHS]}
     pods = {path: survey.pod(target.endpoint, target.path) for path, target in targets.items()}
     # A forwarded port is closed a second after the pod has answered.
-    results = at_once(
+    results = map_concurrently(
         lambda path: _test_websocket(survey, targets[path], path), targets, most=len(_USUAL_SOCKETS) + 1
     )
     if result := next(filter(None, results.values()), None):
         yield result
     elif targets and not any(pods.values()):
-        yield Undecided(host.name, NOT_ASKED)
+        yield Undecided(host.name, POD_NOT_COMPARED)
 
 
 def _test_websocket(survey: Survey, target: _Way, path: str) -> Result | None:
@@ -287,7 +291,7 @@ def _test_websocket(survey: Survey, target: _Way, path: str) -> Result | None:
         else path != target.path.sample
     ):
         return None
-    response = exchange.ask(target.endpoint, path, upgrade)
+    response = exchange.send_request(target.endpoint, path, upgrade)
     if _get_status(response) == HTTPStatus.SWITCHING_PROTOCOLS:
         return Kept(target.host.name, f"{target.endpoint.url(path)} opens a WebSocket")
     if pod is None:
@@ -301,7 +305,9 @@ def _test_websocket(survey: Survey, target: _Way, path: str) -> Result | None:
         and _get_status(response) != HTTPStatus.BAD_REQUEST
     ):
         return Undecided(target.host.name, _BEHIND_A_LOGIN)
-    message = f"a WebSocket at {target.endpoint.url(path)} gets {described(response)}, but {pod} accepts it"
-    return with_way(
-        Finding.of(WEBSOCKET_REFUSED, target.path.route, message), target.failure(described(response))
+    message = (
+        f"a WebSocket at {target.endpoint.url(path)} gets {describe_response(response)}, but {pod} accepts it"
+    )
+    return attach_request_path(
+        Finding.of(WEBSOCKET_REFUSED, target.path.route, message), target.failure(describe_response(response))
     )

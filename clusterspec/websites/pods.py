@@ -16,7 +16,9 @@ from clusterspec.probes.web.exchange import Endpoint
 from clusterspec.probes.web.http import Response
 from clusterspec.websites.visitor import Visitor
 
-NOT_ASKED = "the response could not be compared with the pod's own, which needs port-forward permission"
+POD_NOT_COMPARED = (
+    "the response could not be compared with the pod's own, which needs port-forward permission"
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -34,7 +36,9 @@ class Pod:
 
     def ask(self, path: str, headers: Mapping[str, str] | None = None) -> Response | None:
         """Send a GET to the pod; return None if there is no response."""
-        return self.attempt(lambda: exchange.ask(self.endpoint, path, {**self.headers, **(headers or {})}))
+        return self.attempt(
+            lambda: exchange.send_request(self.endpoint, path, {**self.headers, **(headers or {})})
+        )
 
     @staticmethod
     def attempt(request: Callable[[], Response | NetworkFailure]) -> Response | None:
@@ -49,7 +53,7 @@ class Pod:
         return f"{self.ref} at port {self.endpoint.port}"
 
 
-def behind(snapshot: Snapshot, visitor: Visitor, front: Endpoint, path: Path) -> Pod | None:
+def probe_backend_pod(snapshot: Snapshot, visitor: Visitor, front: Endpoint, path: Path) -> Pod | None:
     """Request a path from one of its backend pods. Return None if none is ready or access is denied."""
     ready = (
         (pod, backend.service, port)
@@ -63,11 +67,11 @@ def behind(snapshot: Snapshot, visitor: Visitor, front: Endpoint, path: Path) ->
     headers = {"Host": front.authority, "X-Forwarded-Host": front.authority, "X-Forwarded-Proto": scheme}
     endpoint = Endpoint(visitor.in_pod(pod), front.name, "127.0.0.1", port, tls=False)
     try:
-        response = exchange.ask(endpoint, path.sample, headers)
+        response = exchange.send_request(endpoint, path.sample, headers)
         # A TLS server closes a plain HTTP connection, or returns 400.
         if not isinstance(response, Response) or response.status == HTTPStatus.BAD_REQUEST:
             secure = replace(endpoint, tls=True)
-            if isinstance(tls_response := exchange.ask(secure, path.sample, headers), Response):
+            if isinstance(tls_response := exchange.send_request(secure, path.sample, headers), Response):
                 endpoint, response = secure, tls_response
     except CannotObserve:
         return None

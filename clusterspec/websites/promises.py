@@ -10,7 +10,7 @@ LOGINS = "protected-paths-ask-for-login"
 INTERNAL_HOSTS = "internal-hosts-not-public"
 SIGN_IN = "logins-lead-back"
 STILL_SERVED = "still-served"
-OF_HOSTS = frozenset(
+HOST_SCENARIOS = frozenset(
     {
         RESOLVE,
         ANSWER,

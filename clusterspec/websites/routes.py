@@ -13,13 +13,13 @@ from clusterspec.probes.web import ingresses, routes
 from clusterspec.probes.web.ingresses import Ingress, Route
 
 
-def every(api: Api, selector: str = NOT_OURS) -> tuple[Ingress, ...]:
+def list_http_routes(api: Api, selector: str = NOT_OURS) -> tuple[Ingress, ...]:
     """Return the Ingresses with these labels, then the routes that serve HTTP. Raises CannotObserve."""
-    hosts = published.of_objects(routes.listed(api)).values()
-    return (*ingresses.ingresses(api, selector=selector), *of_hosts(hosts))
+    hosts = published.find_hosts_in_objects(routes.list_routing_objects(api)).values()
+    return (*ingresses.ingresses(api, selector=selector), *collect_host_routes(hosts))
 
 
-def of_hosts(hosts: Iterable[PublishedHost]) -> list[Route]:
+def collect_host_routes(hosts: Iterable[PublishedHost]) -> list[Route]:
     """Return the HTTPRoutes and IngressRoutes of these hosts, excluding HTTP-to-HTTPS redirects."""
     by_route = defaultdict[Ref, list[tuple[str, Path]]](list)
     for host in hosts:
@@ -27,10 +27,10 @@ def of_hosts(hosts: Iterable[PublishedHost]) -> list[Route]:
             is_catch_all = host.is_wildcard and not path.backends
             if path.route.kind != "Ingress" and path.protocol == "http" and not is_catch_all:
                 by_route[path.route].append((host.name, path))
-    return [_route(route, by_route[route]) for route in sorted(by_route)]
+    return [_build_route(route, by_route[route]) for route in sorted(by_route)]
 
 
-def _route(route: Ref, paths: list[tuple[str, Path]]) -> Route:
+def _build_route(route: Ref, paths: list[tuple[str, Path]]) -> Route:
     hosts = tuple(dict.fromkeys(host for host, _ in paths))
     listeners = [(host, listener) for host, path in paths for listener in path.listeners]
     return Route(

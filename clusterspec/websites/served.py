@@ -14,7 +14,7 @@ from clusterspec.jsonobjects import table
 from clusterspec.probes.web.http import REDIRECTS
 from clusterspec.probes.web.pages import Page
 from clusterspec.reports.model import Observation, Scenario
-from clusterspec.websites.browser import Answer, leads_inside
+from clusterspec.websites.browser import Answer, has_internal_redirect
 
 State = Literal["open", "login", "refused", "answers", "missing", "fails", "unclear"]
 """The state of a URL. "answers" means an application error, such as for a missing parameter."""
@@ -63,7 +63,7 @@ class Served:
         return Observation(self.host, f"{self.part} at {self.path}: {description}", fact=asdict(self))
 
 
-def recalled(scenario: Scenario | None) -> Iterator[Served]:
+def load_served_entries(scenario: Scenario | None) -> Iterator[Served]:
     """Yield the entries stored in an earlier run's scenario record."""
     names = {member.name for member in fields(Served)}
     for step in scenario.steps if scenario else ():
@@ -74,23 +74,23 @@ def recalled(scenario: Scenario | None) -> Iterator[Served]:
                 )
 
 
-def state_of(answer: Answer) -> State:
+def classify_response(answer: Answer) -> State:
     """Classify a response from a visitor's point of view."""
-    if not isinstance(answer, Page) or answer.loops or leads_inside(answer):
+    if not isinstance(answer, Page) or answer.loops or has_internal_redirect(answer):
         return "fails"
     # A page with a password field is still the application's own page.
     is_sent_to_a_provider = answer.asks and answer.response.status in REDIRECTS
-    return "login" if is_sent_to_a_provider else of_status(answer.response.status)
+    return "login" if is_sent_to_a_provider else classify_status(answer.response.status)
 
 
-def of_status(status: int) -> State:
+def classify_status(status: int) -> State:
     """Classify an HTTP status code."""
     if status < HTTPStatus.BAD_REQUEST:
         return "open"
     return _STATES.get(status, "fails" if status >= HTTPStatus.BAD_GATEWAY else "answers")
 
 
-def title_of(answer: Answer) -> str:
+def hash_title(answer: Answer) -> str:
     """Return a digest of the page title, because page content may be private."""
     title_match = _TITLE.search(answer.response.body) if isinstance(answer, Page) and answer.served else None
     return hashlib.sha256(title_match[1]).hexdigest()[:8] if title_match else ""

@@ -15,10 +15,10 @@ from clusterspec.findings.rule import Rule
 from clusterspec.health.ingress.hosts import PublishedHost
 from clusterspec.probes.oidc import authorization
 from clusterspec.probes.oidc.authorization import Reply
-from clusterspec.probes.oidc.entrances import Entrance, Stranger, is_of_a_cluster
-from clusterspec.probes.oidc.walk import Page, bare, host_of
+from clusterspec.probes.oidc.entrances import Entrance, Stranger, is_cluster_internal
+from clusterspec.probes.oidc.walk import Page, host_of, strip_query
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, TlsFailed
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 from clusterspec.websites import entrances
 from clusterspec.websites.outcome import Kept, Result, Undecided
 from clusterspec.websites.survey import Survey
@@ -61,7 +61,7 @@ class Way:
     callback: Page | NetworkFailure | None = None
 
 
-def ways(survey: Survey, starts: Mapping[str, Sequence[str]], down: Collection[str]) -> list[Way]:
+def follow_logins(survey: Survey, starts: Mapping[str, Sequence[str]], down: Collection[str]) -> list[Way]:
     """Follow the logins of the responding hosts. `starts` lists additional login paths by host."""
     start_points = [
         (host, endpoint.url(path), route)
@@ -71,7 +71,7 @@ def ways(survey: Survey, starts: Mapping[str, Sequence[str]], down: Collection[s
         if endpoint.tls
         for path, route in _list_start_paths(host, starts.get(host.name, ())).items()
     ]
-    flows = at_once(
+    flows = map_concurrently(
         lambda start: _follow_login(survey, *start_points[start], down),
         range(len(start_points)),
         most=_MAX_CONCURRENT_LOGINS,
@@ -79,7 +79,7 @@ def ways(survey: Survey, starts: Mapping[str, Sequence[str]], down: Collection[s
     return list(flows.values())
 
 
-def stranger_at(survey: Survey, host: PublishedHost) -> Stranger:
+def create_anonymous_client(survey: Survey, host: PublishedHost) -> Stranger:
     """Return an anonymous client at the vantage point used for a host."""
     return Stranger(survey.names[host.name].vantage, survey.visitor.roots, frozenset(survey.hosts))
 
@@ -94,22 +94,22 @@ def rejection(entrance: Entrance, reply: Reply) -> Finding:
     """Return the finding of a provider's refusal."""
     request = entrance.request
     sent = (f"redirect_uri={request.redirect_uri} scope={' '.join(request.scopes)}",) if request else ()
-    message = f"{entrance.provider} rejects the login of {bare(entrance.url)} with {reply}"
+    message = f"{entrance.provider} rejects the login of {strip_query(entrance.url)} with {reply}"
     return Finding.of(LOGIN_REJECTED, client_of(entrance), message, *sent, affects=(entrance.host,))
 
 
 def is_internal(entrance: Entrance) -> bool:
     """Whether a browser is sent to a login that only the cluster reaches, or that has no TLS."""
-    return is_of_a_cluster(entrance.provider) or not entrance.login.startswith("https://")
+    return is_cluster_internal(entrance.provider) or not entrance.login.startswith("https://")
 
 
 def _list_start_paths(host: PublishedHost, starts: Sequence[str]) -> dict[str, Ref]:
-    rules = ((start, host.path_for(bare(start))) for start in starts)
+    rules = ((start, host.path_for(strip_query(start))) for start in starts)
     return entrances.paths(host) | {start: rule.route if rule else host.routes[0] for start, rule in rules}
 
 
 def _follow_login(survey: Survey, host: PublishedHost, url: str, route: Ref, down: Collection[str]) -> Way:
-    anonymous_client = stranger_at(survey, host)
+    anonymous_client = create_anonymous_client(survey, host)
     entrance = anonymous_client.entrance(url)
     if isinstance(entrance.answer, TlsFailed) and not entrance.login:
         reason = "the login was not followed because a certificate is not trusted"
@@ -170,7 +170,7 @@ def _attach_login_path(entrance: Entrance, finding: Finding) -> Finding:
 
 
 def _get_callback_url(entrance: Entrance) -> str:
-    address = bare(entrance.request.redirect_uri) if entrance.request else ""
+    address = strip_query(entrance.request.redirect_uri) if entrance.request else ""
     try:
         return address if urlsplit(address).scheme in {"http", "https"} and host_of(address) else ""
     except ValueError:
@@ -199,7 +199,7 @@ def _check_callback(
         return
     host = survey.hosts.get(host_of(address))
     returns = f"the login of {entrance.host} returns to {address}"
-    if response is None and is_of_a_cluster(host_of(address)):
+    if response is None and is_cluster_internal(host_of(address)):
         yield Finding.of(
             CALLBACK_NOT_SERVED, route, f"{returns}, which is not a public address", affects=(entrance.host,)
         )

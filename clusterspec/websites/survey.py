@@ -7,7 +7,7 @@ from functools import cached_property
 
 from clusterspec.health import Snapshot
 from clusterspec.health.ingress.hosts import Path, PublishedHost, published_hosts
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.web.exchange import Endpoint
 from clusterspec.probes.web.pages import Page
 from clusterspec.websites import browser, pods, visits
@@ -42,7 +42,7 @@ class Survey:
 
     def check_each_host(self, judge: Callable[[Survey, PublishedHost], Iterable[Result]]) -> list[Result]:
         """Run a check on all hosts concurrently and return the results."""
-        results_by_host = at_once(
+        results_by_host = map_concurrently(
             lambda name: list(judge(self, self.hosts[name])), self.hosts, most=_HOSTS_AT_ONCE
         )
         return [result for results in results_by_host.values() for result in results]
@@ -50,7 +50,7 @@ class Survey:
     @cached_property
     def names(self) -> Mapping[str, Name]:
         """The addresses of each host."""
-        return at_once(
+        return map_concurrently(
             lambda name: visits.resolve(self.hosts[name], self.visitor), self.hosts, most=_HOSTS_AT_ONCE
         )
 
@@ -58,7 +58,7 @@ class Survey:
     def visits(self) -> Mapping[str, Mapping[str, Visit]]:
         """The first visit per host and IP address, omitting addresses that the vantage point cannot route to."""
         names = self.names
-        return at_once(
+        return map_concurrently(
             lambda name: visits.visit_all(self.hosts[name], names[name], self.visitor, self.address_of),
             self.hosts,
             most=_HOSTS_AT_ONCE,
@@ -97,7 +97,7 @@ class Survey:
         if (endpoint, path) not in self._pages:
             answer = browser.browse(endpoint, path, self.address_of)
             final_response = (
-                browser.browse(endpoint, path, self.address_of) if browser.fails(answer) else answer
+                browser.browse(endpoint, path, self.address_of) if browser.is_unusable(answer) else answer
             )
             self._pages[endpoint, path] = final_response
         return self._pages[endpoint, path]
@@ -105,5 +105,7 @@ class Survey:
     def pod(self, endpoint: Endpoint, path: Path) -> Pod | None:
         """Return a ready backend pod of a path with its direct response; None if none is reachable."""
         if (endpoint.name, path) not in self._pods:
-            self._pods[endpoint.name, path] = pods.behind(self.snapshot, self.visitor, endpoint, path)
+            self._pods[endpoint.name, path] = pods.probe_backend_pod(
+                self.snapshot, self.visitor, endpoint, path
+            )
         return self._pods[endpoint.name, path]

@@ -55,7 +55,7 @@ class Visitor:
             api.vantage,
             roots,
             in_pod=lambda pod: Forwarded(api, pod.namespace, pod.name, recorded=False),
-            at_home=any(map(is_of_a_lan, servers)),
+            at_home=any(map(is_lan_address, servers)),
         )
 
 
@@ -64,6 +64,6 @@ def is_private(address: str) -> bool:
     return any(ip_address(address) in network for network in _PRIVATE)
 
 
-def is_of_a_lan(address: str) -> bool:
+def is_lan_address(address: str) -> bool:
     """Whether an address is reachable only from its LAN. Loopback is excluded, since it may be a tunnel."""
     return is_private(address) and not ip_address(address).is_loopback and ip_address(address) not in _SHARED

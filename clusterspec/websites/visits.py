@@ -18,12 +18,12 @@ from clusterspec.probes.network.tcp import Connected
 from clusterspec.probes.outcomes import CannotResolve, NetworkFailure
 from clusterspec.probes.pki import tls
 from clusterspec.probes.pki.tls import Handshake
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import DatagramVantage, LocalVantage, Vantage
 from clusterspec.probes.waiting import pause
 from clusterspec.probes.web.exchange import Endpoint
 from clusterspec.probes.web.pages import Page
-from clusterspec.websites.browser import AddressOf, Answer, browse, fails
+from clusterspec.websites.browser import AddressOf, Answer, browse, is_unusable
 from clusterspec.websites.visitor import Visitor, is_private
 
 CONNECT_SECONDS = 4.0
@@ -65,10 +65,10 @@ class Visit:
             return self.no_connection or (
                 self.handshake if isinstance(self.handshake, NetworkFailure) else None
             )
-        return self.answer if fails(self.answer) else None
+        return self.answer if is_unusable(self.answer) else None
 
 
-def is_for_the_inside(host: PublishedHost) -> bool:
+def is_internal_only(host: PublishedHost) -> bool:
     """Whether a host is internal, or admits only private addresses at every path."""
     return host.internal or all(any(map(_admits_only_private, path.guards)) for path in host.served)
 
@@ -83,7 +83,7 @@ def _admits_only_private(guard: Guard) -> bool:
 
 def resolve(host: PublishedHost, visitor: Visitor) -> Name:
     """Resolve a host from the internet, or from the workstation if the host is not public."""
-    if visitor.internet and not is_for_the_inside(host):
+    if visitor.internet and not is_internal_only(host):
         name = _resolve_at(visitor.internet, host.name)
         is_public = bool(host.listeners) and all(listener.public for listener in host.listeners)
         if is_public or not all(map(is_private, name.addresses)):
@@ -136,7 +136,9 @@ def visit_all(
         pause(_RETRY_SECONDS)
         return replace(visit(host, first.endpoint, visitor, address_of), earlier=first.failure)
 
-    return at_once(twice, (address for address in name.addresses if has_route(name.vantage, address)))
+    return map_concurrently(
+        twice, (address for address in name.addresses if has_route(name.vantage, address))
+    )
 
 
 def visit(host: PublishedHost, at: Endpoint, visitor: Visitor, address_of: AddressOf) -> Visit:

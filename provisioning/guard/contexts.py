@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.jsonobjects import JsonObject
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster.kubeconfig import Contexts, Kubeconfig
@@ -111,7 +111,7 @@ def read_context(files: Sequence[Path], name: str | None = None) -> Kubeconfig |
     """Return a context, by default the current one, if the files have it. Pipes are left for their reader."""
     try:
         return kubeconfig.find([file for file in files if file.is_file()], name)
-    except (Problem, OSError):
+    except (UserError, OSError):
         return None
 
 

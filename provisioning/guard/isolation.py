@@ -12,7 +12,7 @@ from collections.abc import Callable, Generator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.jsonobjects import JsonObject
 from clusterspec.probes import memory
 from clusterspec.probes.cluster.kubeconfig import Kubeconfig
@@ -108,7 +108,7 @@ class _Copy:
                 merging.merge_changes(self.config, files, origin["digests"], origin["current"])
             except (OSError, Unusable) as error:
                 # This may be the only credential of a new cluster.
-                raise Problem(
+                raise UserError(
                     f"the command changed its kubeconfig {self.config}, which cannot be merged: {error}",
                     f"repair {files[0]}, or merge the two files yourself and remove {self.directory}",
                 ) from None

@@ -63,7 +63,7 @@ def merge_changes(private: Path, files: Sequence[Path], digests: Mapping[str, st
         return
     existing = [file for file in files if file.is_file()] or files[:1]
     originals: dict[Path, JsonObject] = {
-        file: kubefiles.parsed(file) if file.exists() else {} for file in existing
+        file: kubefiles.parse_file(file) if file.exists() else {} for file in existing
     }
     documents = [dict(copy.deepcopy(document)) for document in originals.values()]
     endpoints = {context.context: context for context in contexts.read_contexts(files)}
@@ -88,7 +88,7 @@ def merge_changes(private: Path, files: Sequence[Path], digests: Mapping[str, st
 
 def _parse_leniently(private: Path) -> JsonObject:
     try:
-        return kubefiles.parsed(private)
+        return kubefiles.parse_file(private)
     except kubefiles.Unusable:
         return {}
 

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Protocol
 from urllib.parse import urlsplit
 
 from clusterspec.provisioning.identity.authentik import Authentik
-from clusterspec.provisioning.identity.common import SECONDS, Person, Server, unanswered
+from clusterspec.provisioning.identity.common import SECONDS, Person, Server, build_connection_error
 from clusterspec.provisioning.identity.keycloak import Keycloak
 from clusterspec.provisioning.secret import Secret
 
@@ -23,9 +23,9 @@ __all__ = [
     "Person",
     "Server",
     "administration",
+    "build_connection_error",
     "origin",
     "realm_of",
-    "unanswered",
 ]
 
 

@@ -10,7 +10,7 @@ import json
 from typing import TYPE_CHECKING, Any, cast
 from urllib.parse import parse_qsl, urlencode
 
-from clusterspec.jsonobjects import shaped
+from clusterspec.jsonobjects import require_shape
 from clusterspec.provisioning.identity.common import Server
 
 if TYPE_CHECKING:
@@ -92,7 +92,7 @@ class Authentik:
     def listed(self, path: str) -> list[JsonObject]:
         """Return all objects at a path below /api/v3, which may have a query."""
         endpoint, _, query = path.partition("?")
-        return shaped(list(self._paginate(endpoint, **dict(parse_qsl(query)))), [dict])
+        return require_shape(list(self._paginate(endpoint, **dict(parse_qsl(query)))), [dict])
 
     def _find_user(self, username: str) -> JsonObject | None:
         users = self._paginate("/core/users/", username=username)

@@ -41,7 +41,7 @@ class Server:
     timeout: float = SECONDS
 
     def send(self, method: str, path: str, headers: Mapping[str, str], body: bytes | None) -> Response:
-        """Return the response, with any status. Raises ConnectionError if there is none, as `unanswered`."""
+        """Return the response, with any status. Raises ConnectionError if there is none, as `build_connection_error`."""
         try:
             reply = http.request(
                 self.vantage,
@@ -55,11 +55,11 @@ class Server:
         except CannotObserve as error:
             raise ConnectionError(str(error)) from None
         if isinstance(reply, NetworkFailure):
-            raise unanswered(self.base, self.vantage, reply)
+            raise build_connection_error(self.base, self.vantage, reply)
         return reply
 
 
-def unanswered(base: str, vantage: Vantage, failure: NetworkFailure) -> ConnectionError:
+def build_connection_error(base: str, vantage: Vantage, failure: NetworkFailure) -> ConnectionError:
     """Return the error of a request without a response; ConnectionResetError if its open connection was closed."""
     kind = ConnectionResetError if isinstance(failure, Reset | Truncated) else ConnectionError
     return kind(f"{base} from {vantage.name}: {failure}")

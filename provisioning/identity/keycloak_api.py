@@ -11,7 +11,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 from urllib.parse import quote, urlencode
 
-from clusterspec.jsonobjects import parsed
+from clusterspec.jsonobjects import parse_json_object
 from clusterspec.provisioning.identity.common import Server
 from clusterspec.provisioning.secret import Secret
 
@@ -100,7 +100,7 @@ class KeycloakApi:
             path = "/realms/master/protocol/openid-connect/token"
             headers = {"Content-Type": "application/x-www-form-urlencoded"}
             reply = self._server.send("POST", path, headers, urlencode(form).encode())
-            token = (parsed(reply.body) or {}).get("access_token")
+            token = (parse_json_object(reply.body) or {}).get("access_token")
             if reply.status not in _OK or not token:
                 raise OSError(
                     f"Keycloak rejects the login of '{self._administrator}': {_describe_error(reply)}"
@@ -111,6 +111,6 @@ class KeycloakApi:
 
 def _describe_error(reply: Response) -> str:
     """Describe a response by its status and error fields, without any other content."""
-    body = parsed(reply.body) or {}
+    body = parse_json_object(reply.body) or {}
     errors = [str(body[key]) for key in ("error", "error_description", "errorMessage") if body.get(key)]
     return f"HTTP {reply.status}" + (f" ({'; '.join(errors)})" if errors else "")

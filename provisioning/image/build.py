@@ -14,7 +14,7 @@ from clusterspec import paths
 from clusterspec.provisioning.image import layers
 from clusterspec.provisioning.image.layers import Layer
 from clusterspec.provisioning.lab.artifacts import cache, processes, tools
-from clusterspec.provisioning.lab.artifacts.places import Place, obtain
+from clusterspec.provisioning.lab.artifacts.places import CacheLayout, obtain
 from clusterspec.provisioning.lab.artifacts.progress import Progress, State, Task, silent
 from clusterspec.provisioning.lab.images import definitions, layout
 
@@ -25,7 +25,7 @@ _RECIPE = b"1"  # increase it when this module's output changes for the same inp
 
 
 @dataclass(frozen=True, slots=True)
-class Built:
+class BuiltImage:
     """A built image. layout: the cached OCI layout directory that contains the image as `TAG`."""
 
     layout: Path
@@ -42,7 +42,7 @@ class Built:
         return sum(layer["size"] for layer in manifest["layers"])
 
 
-def build(progress: Progress = silent, root: Path | None = None) -> Built:
+def build(progress: Progress = silent, root: Path | None = None) -> BuiltImage:
     """Return the image of this checkout; the first build takes minutes. root: the cache folder.
 
     Raises Problem if Debian's mirrors do not answer, or a build fails.
@@ -61,10 +61,12 @@ def build(progress: Progress = silent, root: Path | None = None) -> Built:
         f"--config.user={layers.USER}",
         f"--config.workingdir=/{layers.CHECKOUT}",
     )
-    return stacked(stack, configuration, Place(root or cache.default_root()), progress)
+    return stack_layers(stack, configuration, CacheLayout(root or cache.default_root()), progress)
 
 
-def stacked(stack: Sequence[Layer], configuration: Sequence[str], place: Place, progress: Progress) -> Built:
+def stack_layers(
+    stack: Sequence[Layer], configuration: Sequence[str], place: CacheLayout, progress: Progress
+) -> BuiltImage:
     """Return an image of these layers, the lowest first. configuration: the options of `umoci config`."""
     below: Path | None = None
     for number, layer in enumerate(stack, start=1):
@@ -76,7 +78,7 @@ def stacked(stack: Sequence[Layer], configuration: Sequence[str], place: Place, 
         below = obtain(name, cache.key(inputs | {"configuration": repr(last).encode()}), make, place, task)
     if below is None:
         raise ValueError("an image needs a layer")
-    return Built(below / _LAYOUT)
+    return BuiltImage(below / _LAYOUT)
 
 
 def _add_layer(

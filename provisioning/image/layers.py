@@ -9,7 +9,7 @@ from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab.artifacts import conda, pins, processes, pythons, system, tools
 from clusterspec.provisioning.lab.artifacts.pins import PythonTree
 from clusterspec.provisioning.lab.artifacts.progress import State, Task
@@ -92,7 +92,7 @@ def debian() -> Layer:
     )
     versions = sorted(set(_INSTALLED.findall(process.stdout + process.stderr)))
     if process.returncode or not versions:
-        raise Problem(f"Debian's packages cannot be determined:\n{process.stderr[-1000:]}", "try it again")
+        raise UserError(f"Debian's packages cannot be determined:\n{process.stderr[-1000:]}", "try it again")
 
     def fill(root: Path, log: Path, task: Task) -> None:
         processes.run(
@@ -111,7 +111,7 @@ def debian() -> Layer:
 
 def packages(lock: str) -> Layer:
     """The Python packages that a run imports, with kubectl."""
-    needed = without(lock, _LOCK_WITHOUT)
+    needed = remove_from_lock(lock, _LOCK_WITHOUT)
 
     def fill(root: Path, log: Path, task: Task) -> None:
         file = root.with_name("requirements.lock")
@@ -134,11 +134,11 @@ def packages(lock: str) -> Layer:
     )
 
 
-def without(lock: str, left_out: Collection[str]) -> str:
+def remove_from_lock(lock: str, left_out: Collection[str]) -> str:
     """Return a lock without these packages, and without those that only they need."""
     entries = {match[1]: match[0] for match in _REQUIREMENT.finditer(lock)}
     if unknown := left_out - entries.keys():
-        raise Problem(f"requirements.lock has no {', '.join(sorted(unknown))}", "correct the list")
+        raise UserError(f"requirements.lock has no {', '.join(sorted(unknown))}", "correct the list")
     removed = set(left_out)
     while orphans := {
         name

@@ -19,7 +19,7 @@ _KINDS = ("ConfigMap", "Secret")
 _LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 
 
-def plain(manifest: str) -> list[JsonObject]:
+def parse_config_objects(manifest: str) -> list[JsonObject]:
     """Parse a manifest that has only ConfigMaps and Secrets with explicit namespaces; otherwise return []."""
     objects: list[JsonObject] = []
     try:

@@ -23,22 +23,22 @@ _BACKDATE = dt.timedelta(minutes=5)
 """How long before its creation a certificate is already valid."""
 
 
-def authority(base: Path, name: str) -> None:
+def create_ca(base: Path, name: str) -> None:
     """Create the certificate authority `name` at `base`.crt and `base`.key, unless it exists."""
     if base.with_suffix(".crt").exists():
         return
     key = ec.generate_private_key(ec.SECP256R1())
-    subject = named(name)
+    subject = make_subject(name)
     usage = {"digital_signature": True, "key_cert_sign": True, "crl_sign": True}
     builder = (
-        begun(subject, subject, key)
+        start_certificate(subject, subject, key)
         .add_extension(x509.BasicConstraints(ca=True, path_length=0), critical=True)
         .add_extension(x509.KeyUsage(**{**dict.fromkeys(_KEY_USAGES, False), **usage}), critical=True)
     )
     write(base, builder.sign(key, hashes.SHA256()), key)
 
 
-def name_the_lab(base: Path, lab: str) -> None:
+def add_lab_to_subject(base: Path, lab: str) -> None:
     """Add the lab's name to the subject of the CA at `base`.crt, before the CA signs anything. See `labs.Guard`."""
     old = x509.load_pem_x509_certificate(base.with_suffix(".crt").read_bytes())
     subject = x509.Name(
@@ -71,7 +71,7 @@ def sign(
     if group:
         names.insert(0, x509.NameAttribute(NameOID.ORGANIZATION_NAME, group))
     use = ExtendedKeyUsageOID.SERVER_AUTH if serves else ExtendedKeyUsageOID.CLIENT_AUTH
-    builder = begun(x509.Name(names), issuer.subject, key).add_extension(
+    builder = start_certificate(x509.Name(names), issuer.subject, key).add_extension(
         x509.ExtendedKeyUsage([use]), critical=False
     )
     if serves:
@@ -93,12 +93,12 @@ _KEY_USAGES = (
 )
 
 
-def named(name: str) -> x509.Name:
+def make_subject(name: str) -> x509.Name:
     """Return a subject with this common name."""
     return x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, name)])
 
 
-def begun(
+def start_certificate(
     subject: x509.Name, issuer: x509.Name, key: Key, valid: dt.timedelta = VALID
 ) -> x509.CertificateBuilder:
     """Return a certificate builder with subject, issuer, key and validity set, but no extensions."""

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from clusterspec.inventory import Inventory, load
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab.artifacts import pins
 from clusterspec.provisioning.lab.lab import REPOSITORY
 from clusterspec.provisioning.lab.variants import composition
@@ -20,7 +20,7 @@ def check(inventory: Inventory) -> None:
         if pin.name == "kubernetes"
     ]
     if inventory.cluster.kubernetes_version not in versions:
-        raise Problem(
+        raise UserError(
             f"the lab has no Kubernetes {inventory.cluster.kubernetes_version}",
             f"set cluster.kubernetes_version to one of {', '.join(versions)}",
         )
@@ -28,7 +28,7 @@ def check(inventory: Inventory) -> None:
     if mismatches := [
         f"{key} must be {value}" for key, value in expected.items() if actual.get(key) != value
     ]:
-        raise Problem(
+        raise UserError(
             f"the lab is built from platform/k8s, so {'; '.join(mismatches)}",
             "correct the inventory, or change platform/k8s together with inventories/lab.toml",
         )

@@ -5,7 +5,7 @@ from __future__ import annotations
 import subprocess
 from pathlib import Path
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab import host_check
 
 
@@ -27,7 +27,7 @@ def _load_bridge_filter() -> None:
         check=False,
     )
     if not (setting := Path("/", host_check.BRIDGE_FILTER)).exists():
-        raise Problem(
+        raise UserError(
             f"the kernel module br_netfilter cannot be loaded: {process.stderr.strip() or 'it is disabled'}",
             "install kmod, allow it in /etc/modprobe.d, or load it outside the container",
         )

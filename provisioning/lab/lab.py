@@ -92,7 +92,7 @@ class Lab:
     @property
     def _manifests(self) -> list[Path]:
         """The template folders, in order of precedence."""
-        return [*reversed(variants.having(self.variants, MANIFESTS.name)), MANIFESTS]
+        return [*reversed(variants.find_paths(self.variants, MANIFESTS.name)), MANIFESTS]
 
     @property
     def git_storage(self) -> Path:
@@ -117,27 +117,27 @@ class Lab:
     @property
     def dns(self) -> Dns:
         """The section `[dns]`; the inventory of a lab always has it and the following ones."""
-        return needed(self.inventory.dns, "dns")
+        return require_section(self.inventory.dns, "dns")
 
     @property
     def ingress(self) -> Ingress:
         """The section `[ingress]`."""
-        return needed(self.inventory.ingress, "ingress")
+        return require_section(self.inventory.ingress, "ingress")
 
     @property
     def storage(self) -> Storage:
         """The section `[storage]`."""
-        return needed(self.inventory.storage, "storage")
+        return require_section(self.inventory.storage, "storage")
 
     @property
     def acme(self) -> Acme:
         """The section `[acme]`."""
-        return needed(self.inventory.acme, "acme")
+        return require_section(self.inventory.acme, "acme")
 
     @property
     def front(self) -> Vps:
         """The section `[vps]`."""
-        return needed(self.inventory.vps, "vps")
+        return require_section(self.inventory.vps, "vps")
 
     @property
     def controlplanes(self) -> tuple[Host, ...]:
@@ -177,7 +177,7 @@ class Lab:
 
     def power_on(self, host: Host) -> None:
         """Connect a host to its networks and boot it."""
-        network.plug(self.name, self.topology, host)
+        network.connect_host(self.name, self.topology, host)
         git = self.git_storage if host.role == "parent" and not self.is_subset else None
         # One folder on all nodes simulates disks that the hypervisor can attach to any of them.
         disks = self.workspace / "disks" if host in self.nodes else None
@@ -208,7 +208,7 @@ class Lab:
         for path, text in files.items():
             self.write(host, path, text, mode=0o600 if path.endswith(".key") else 0o644)
         if not self.declare(host, name, *argv, **environment) and changed:
-            supervisor.order(self.root(host), name, "-r")
+            supervisor.send_command(self.root(host), name, "-r")
 
     def _has_content(self, host: str, path: str, text: str) -> bool:
         file = self.root(host) / path.lstrip("/")
@@ -282,7 +282,7 @@ class Lab:
     def apply(self, manifest: str) -> str:
         """Apply a manifest by server-side apply as the field manager `bootstrap`; return kubectl's output."""
         # Errors propagate to the calling unit; they are neither ignored nor retried here.
-        if objects := applying.plain(manifest):
+        if objects := applying.parse_config_objects(manifest):
             return "\n".join(applying.apply(self.api(), resource) for resource in objects)
         process = self.kubectl(
             "apply",
@@ -341,7 +341,7 @@ def _cached_api(kubeconfig: Path, vantage: NamespaceVantage, _modified_ns: int) 
     return Api(kubeconfig, vantage)
 
 
-def needed(section: T | None, name: str) -> T:
+def require_section(section: T | None, name: str) -> T:
     """Return a section of the inventory.
 
     Raises:

@@ -39,7 +39,7 @@ _EXIT_TIMEOUTS = Timeouts(within=30.0, every=0.02)
 
 
 @dataclass(frozen=True, slots=True)
-class Running:
+class RunningMachine:
     """A running lab machine; `pid` is the host PID of the machine's init process."""
 
     host: str
@@ -150,7 +150,7 @@ def _remove_tree_of_groups(top: Path) -> str:
     return first_error
 
 
-def marks(pid: int) -> tuple[str, str] | None:
+def read_process_markers(pid: int) -> tuple[str, str] | None:
     """Return (lab, host) from a process's environment, or None for a process of no lab."""
     try:
         environment = Path(f"/proc/{pid}/environ").read_bytes()
@@ -177,16 +177,16 @@ def _is_init(pid: int) -> bool:
 
 def processes(lab: str) -> tuple[int, ...]:
     """Return the PIDs of processes that have the lab's name in their environment; those in containers do not."""
-    return tuple(pid for pid in _pids() if (mark := marks(pid)) is not None and mark[0] == lab)
+    return tuple(pid for pid in _pids() if (mark := read_process_markers(pid)) is not None and mark[0] == lab)
 
 
-def running(lab: str) -> tuple[Running, ...]:
+def list_running(lab: str) -> tuple[RunningMachine, ...]:
     """Return the running machines of `lab`, identified by the environment of their PID 1."""
-    machines: list[Running] = []
+    machines: list[RunningMachine] = []
     for pid in _pids():
-        mark = marks(pid)
+        mark = read_process_markers(pid)
         if mark is not None and mark[0] == lab and _is_init(pid) and mark[1]:
-            machines.append(Running(mark[1], pid))
+            machines.append(RunningMachine(mark[1], pid))
     return tuple(sorted(machines, key=lambda machine: machine.host))
 
 
@@ -267,12 +267,12 @@ def power_on(
 
 def power_off(lab: str, host: Host) -> None:
     """Cut the power of one machine: all its processes have ended when this returns; its disk remains."""
-    for machine in running(lab):
+    for machine in list_running(lab):
         if machine.host == host.name:
             kill([machine.pid])
     # Remove the cgroups before the next boot: the kubelet spends 3 s on each one left by a dead container.
     remove_cgroups(lab, host.name)
-    network.unplug(lab, host)
+    network.disconnect_host(lab, host)
 
 
 def kill(pids: list[int]) -> None:

@@ -65,7 +65,7 @@ def _run_ip_batch(lines: Iterable[str], within: str | None = None) -> None:
         raise OSError(msg)
 
 
-def lay(lab: str, network: Network) -> None:
+def create_segment(lab: str, network: Network) -> None:
     """Create one segment: a namespace with a bridge."""
     netns = namespace(lab, network.name)
     _run_ip_batch([f"netns add {netns}"])
@@ -79,7 +79,7 @@ def lay(lab: str, network: Network) -> None:
     )
 
 
-def plug(lab: str, topology: Topology, host: Host) -> None:
+def connect_host(lab: str, topology: Topology, host: Host) -> None:
     """Create a host's namespace, interfaces, addresses, routes and kernel settings."""
     netns = namespace(lab, host.name)
     _run_ip_batch([f"netns add {netns}"])
@@ -87,7 +87,7 @@ def plug(lab: str, topology: Topology, host: Host) -> None:
     settings = [*_HOST_SETTINGS, *(_NODE_SETTINGS if host.forwards else ())]
     if any(nic.ipv6 for nic in host.nics):
         settings += ["net.ipv6.conf.all.disable_ipv6=0", "net.ipv6.conf.default.disable_ipv6=0"]
-    within(netns, ["sysctl", "-q", "-w", *settings])
+    run_in_namespace(netns, ["sysctl", "-q", "-w", *settings])
     for nic in host.nics:
         network = topology.network(nic.network)
         length = ipaddress.ip_network(network.prefix).prefixlen
@@ -108,19 +108,21 @@ def plug(lab: str, topology: Topology, host: Host) -> None:
             ],
             netns,
         )
-    _run_ip_batch(["link set lo up", *map(_route, host.routes)], netns)
+    _run_ip_batch(["link set lo up", *map(_route_command, host.routes)], netns)
     if host.hides_behind:
-        within(netns, ["iptables-restore"], stdin=_MASQUERADE_RULES.format(card=host.hides_behind))
+        run_in_namespace(netns, ["iptables-restore"], stdin=_MASQUERADE_RULES.format(card=host.hides_behind))
     for port in host.open_ports:
-        within(netns, ["iptables", "-I", "INPUT", "-p", "tcp", "--dport", str(port), "-j", "ACCEPT"])
+        run_in_namespace(
+            netns, ["iptables", "-I", "INPUT", "-p", "tcp", "--dport", str(port), "-j", "ACCEPT"]
+        )
 
 
-def _route(route: Route) -> str:
+def _route_command(route: Route) -> str:
     limit = f" advmss {route.advmss}" if route.advmss else ""
     return f"route add {route.to} via {route.via}{limit}"
 
 
-def unplug(lab: str, host: Host) -> None:
+def disconnect_host(lab: str, host: Host) -> None:
     """Remove a host's links and its namespace. Missing ones are ignored."""
     for nic in host.nics:
         # The kernel keeps a namespace, and its links, while anything refers to it, such as a closing socket. Removing
@@ -141,7 +143,7 @@ def remove(netns: str) -> None:
         (NETNS / netns).unlink(missing_ok=True)
 
 
-def within(netns: str, argv: list[str], *, stdin: str = "") -> str:
+def run_in_namespace(netns: str, argv: list[str], *, stdin: str = "") -> str:
     """Run a short command in a namespace and return its output; OSError contains its error output."""
     # nsenter, because `ip netns exec` remounts /sys and hides the cgroup mounts.
     process = subprocess.run(

@@ -6,7 +6,7 @@ import os
 import shutil
 from pathlib import Path
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab import host_check
 from clusterspec.provisioning.lab.artifacts import cache
 from clusterspec.provisioning.lab.host_check import ROOM, Obstacle
@@ -38,7 +38,7 @@ def check(state: Path, *, minimal: bool = False) -> None:
     if obstacles:
         message = "; ".join(message for message, _ in obstacles)
         unique_advice = dict.fromkeys(advice for _, advice in obstacles)
-        raise Problem(f"the lab cannot be built here: {message}", "; ".join(unique_advice))
+        raise UserError(f"the lab cannot be built here: {message}", "; ".join(unique_advice))
 
 
 def _check_tools() -> list[Obstacle]:

@@ -16,11 +16,11 @@ from typing import TYPE_CHECKING
 
 from clusterspec import paths
 from clusterspec.inventory import Credential, Inventory, Strict, as_existing, with_roots, write
-from clusterspec.inventory.problem import Problem, Refusal
+from clusterspec.inventory.problem import Refusal, UserError
 from clusterspec.probes import deadlines, kubernetes
 from clusterspec.provisioning import vantages
-from clusterspec.provisioning.converge import Lacking, all_there, at_rest
-from clusterspec.provisioning.events import Everyone, Pauses, PhaseLog
+from clusterspec.provisioning.converge import Lacking, no_missing_artifacts, wait_for_unit_threads
+from clusterspec.provisioning.events import ListenerGroup, Pauses, PhaseLog
 from clusterspec.provisioning.graph import plan
 from clusterspec.provisioning.lab import (
     fixed,
@@ -66,7 +66,7 @@ def lab_name() -> str:
     checkout = paths.ROOT
     name = os.environ.get(NAME_VARIABLE) or f"cs-{hashlib.sha256(str(checkout).encode()).hexdigest()[:6]}"
     if not _NAME.fullmatch(name) or name == "persistent":
-        raise Problem(
+        raise UserError(
             f"{name!r} is not a valid name for a lab",
             f"set {NAME_VARIABLE} to 2 to 21 lower-case letters, digits and hyphens, beginning with a letter",
         )
@@ -91,13 +91,13 @@ class LabPower:
         if host in self.lab.machines:
             self.lab.power_on(host)
         else:
-            network.plug(self.lab.name, self.lab.topology, host)
+            network.connect_host(self.lab.name, self.lab.topology, host)
 
     def is_on(self, node: str) -> bool:
         """Return whether the machine runs or, for a host without processes such as the gateway, is connected."""
         if self.lab.topology.host(node) not in self.lab.machines:
             return network.namespace(self.lab.name, node) in network.namespaces(self.lab.name)
-        return any(running_machine.host == node for running_machine in machine.running(self.lab.name))
+        return any(running_machine.host == node for running_machine in machine.list_running(self.lab.name))
 
     def hosts(self) -> tuple[str, ...]:
         """The names of the machines."""
@@ -112,19 +112,19 @@ class LabProcesses:
 
     def pause(self, node: str, service: str) -> None:
         """Freeze the program (SIGSTOP): its sockets stay open, but nothing answers."""
-        supervisor.order(self.lab.root(node), service, "-p")
+        supervisor.send_command(self.lab.root(node), service, "-p")
 
     def resume(self, node: str, service: str) -> None:
         """Resume a paused program."""
-        supervisor.order(self.lab.root(node), service, "-c")
+        supervisor.send_command(self.lab.root(node), service, "-c")
 
     def stop(self, node: str, service: str) -> None:
         """Stop the program until it is started again."""
-        supervisor.order(self.lab.root(node), service, "-d")
+        supervisor.send_command(self.lab.root(node), service, "-d")
 
     def start(self, node: str, service: str) -> None:
         """Start the program."""
-        supervisor.order(self.lab.root(node), service, "-u")
+        supervisor.send_command(self.lab.root(node), service, "-u")
 
 
 class LabProvider:
@@ -150,7 +150,7 @@ class LabProvider:
             },
             credentials={**inventory.credentials, **self._credentials(inventory)},
         )
-        for complete in discovery.of_variants("completed", self.variants):
+        for complete in discovery.collect_from_variants("completed", self.variants):
             self.inventory = complete(self.inventory, self.persistent / WORKSPACE)
 
     def _credentials(self, inventory: Inventory) -> dict[str, Credential]:
@@ -181,7 +181,7 @@ class LabProvider:
     @property
     def stand_ins(self) -> dict[str, tuple[str, str]]:
         """The lab's substitutes, each with the product that it replaces and the reason."""
-        return stand_ins.of(self.variants)
+        return stand_ins.for_variants(self.variants)
 
     @property
     def variants(self) -> tuple[str, ...]:
@@ -213,7 +213,7 @@ class LabProvider:
         running_variants = file.read_text().split() if file.exists() else []
         if self.generation() and running_variants != list(self.variants):
             options = " ".join(f"--variant={name}" for name in running_variants)
-            raise Problem(
+            raise UserError(
                 f"the lab {self.name} runs with {options or 'no variant'}",
                 (
                     f"use the same variants, run `clusterspec lab down` first, or set {NAME_VARIABLE} to "
@@ -248,7 +248,9 @@ class LabProvider:
         """
         version, supply = self.inventory.cluster.kubernetes_version, None
         try:
-            with artifacts.begun(progress.Console(), kubernetes=version, niceness=_NICENESS) as (
+            with artifacts.build_in_background(
+                progress.Console(), kubernetes=version, niceness=_NICENESS
+            ) as (
                 pending_artifacts,
                 supply,
             ):
@@ -259,7 +261,7 @@ class LabProvider:
                 sweep.sweep(self.name)
             raise
 
-    def begin_rebuild(self, say: rehearsal.Say = rehearsal.unsaid) -> None:
+    def begin_rebuild(self, say: rehearsal.Say = rehearsal.discard_message) -> None:
         """Destroy the running lab as an owner's cluster is destroyed: by saved plans of its layers."""
         self.attach()
         with self.open_rehearsal() as rebuild:
@@ -290,13 +292,13 @@ class LabProvider:
 
     def _check_layers(self) -> None:
         if not self.has_layers:
-            raise Problem(
+            raise UserError(
                 f"the variant {self.variants[0]} is not built by OpenTofu and bootstrap.sh",
                 "recreate it with `clusterspec lab down` and `clusterspec lab up`",
             )
 
     def _operations(
-        self, pending_artifacts: artifacts.Artifacts | None = None, lacking: Lacking = all_there
+        self, pending_artifacts: artifacts.Artifacts | None = None, lacking: Lacking = no_missing_artifacts
     ) -> Operations:
         """Prepare this machine for the layers, and check the graph of all units.
 
@@ -308,7 +310,7 @@ class LabProvider:
         deadlines.set_compensation(enabled=True)
         self._artifacts = pending_artifacts or self._artifacts
         lab, pauses, started_at = self._lab(verified=not pending_artifacts), Pauses(), time.time()
-        listener = Everyone((PhaseLog(self.state / "phases.jsonl"), pauses, self.options.listener))
+        listener = ListenerGroup((PhaseLog(self.state / "phases.jsonl"), pauses, self.options.listener))
 
         def complete() -> None:
             self._mark_complete(lab, time.time() - started_at - pauses.after(started_at))
@@ -371,10 +373,10 @@ class LabProvider:
             processes=LabProcesses(lab) if "processes" in self.capabilities else None,
         )
 
-    def not_running_error(self) -> Problem:
+    def not_running_error(self) -> UserError:
         """Return the error for a command that needs the lab."""
         options = "".join(f" --variant={name}" for name in self.variants)
-        return Problem(f"the lab {self.name} is not running", f"build it: `clusterspec lab up{options}`")
+        return UserError(f"the lab {self.name} is not running", f"build it: `clusterspec lab up{options}`")
 
     def destroy(self) -> None:
         """Remove the lab, complete or not, except layer 00; does nothing if there is no lab."""
@@ -405,7 +407,7 @@ class LabProvider:
                     variants=self.variants,
                 )
             )
-        lay_out = next(discovery.of_variants("topology", self.variants), topology.from_inventory)
+        lay_out = next(discovery.collect_from_variants("topology", self.variants), topology.from_inventory)
         lab = Lab(self.name, self.inventory, lay_out(self.inventory), self._artifacts)
         return replace(
             lab, forgiven={program_key: crashes for program_key, (crashes, _) in lab.crashes().items()}
@@ -417,7 +419,7 @@ class LabProvider:
 
     @contextlib.contextmanager
     def _lock_lab(self) -> Generator[None]:
-        at_rest()
+        wait_for_unit_threads()
         self.persistent.mkdir(parents=True, exist_ok=True, mode=0o700)
         with (self.persistent / "lock").open("w") as lock:
             try:

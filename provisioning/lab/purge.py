@@ -32,15 +32,15 @@ def folders() -> list[Path]:
     return [folder for folder in (HOME, cache.default_root()) if folder.exists()]
 
 
-def doomed() -> list[Path]:
+def paths_to_remove() -> list[Path]:
     """Return the paths that `purge` removes: whole folders, or only the cache's entries in a shared folder."""
     root = cache.default_root()
-    if kept():
+    if paths_to_keep():
         return [*([HOME] if HOME.exists() else []), *_find_cache_entries(root)]
     return folders()
 
 
-def kept() -> list[Path]:
+def paths_to_keep() -> list[Path]:
     """Return the entries of the cache folder that may belong to the user, which `purge` keeps."""
     root = cache.default_root()
     cache_entries = _find_cache_entries(root)
@@ -94,7 +94,7 @@ def purge() -> None:
 
     """
     root = cache.default_root()
-    for folder in doomed():
+    for folder in paths_to_remove():
         cache.refuse_mounts(folder)
     cache_entries = _find_cache_entries(root)
     locks = [

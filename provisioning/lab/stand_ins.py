@@ -131,7 +131,7 @@ _DEFAULT_SUBSTITUTES = (
 )
 
 
-def of(variant_names: Sequence[str]) -> dict[str, tuple[str, str]]:
+def for_variants(variant_names: Sequence[str]) -> dict[str, tuple[str, str]]:
     """Return the substitutes of a lab with these variants, each with the product it replaces and the reason."""
     defaults = () if variants.standalone(variant_names) else _DEFAULT_SUBSTITUTES
     substitutes = {stand_in.name: (stand_in.stands_for, stand_in.why) for stand_in in defaults}
@@ -147,7 +147,7 @@ def of(variant_names: Sequence[str]) -> dict[str, tuple[str, str]]:
 
 def complete_run(run: Run, attached_variants: Sequence[str] | None) -> Run:
     """Add the kind of each stand-in. With variants, also add the stand-ins that an attached run lacks."""
-    entries = {} if attached_variants is None else of(attached_variants)
+    entries = {} if attached_variants is None else for_variants(attached_variants)
     stand_ins = {name: StandIn(name, *entry) for name, entry in sorted(entries.items())}
     stand_ins |= {stand_in.name: stand_in for stand_in in run.stand_ins}
     classified = (

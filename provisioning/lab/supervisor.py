@@ -77,7 +77,7 @@ def declare(root: Path, program: Program) -> bool:
     was_declared = service_folder.exists()
     shutil.copytree(definition, service_folder, dirs_exist_ok=True)
     if was_declared:
-        order(root, program.name, "-r")
+        send_command(root, program.name, "-r")
     else:
         _run_command("s6-svscanctl", "-a", str(root / "run/service"))
     return True
@@ -89,7 +89,7 @@ def _write_script(file: Path, text: str) -> None:
     file.chmod(0o755)
 
 
-def order(root: Path, name: str, *flags: str) -> None:
+def send_command(root: Path, name: str, *flags: str) -> None:
     """Send a command to the supervisor of one program, as an option of s6-svc.
 
     -u up, -d down, -p pause, -c continue, -r restart.

@@ -26,7 +26,7 @@ def sweep(lab: str) -> None:
     # From now on the lab does not count as running, even if the sweep is interrupted.
     (HOME / lab / "generation").unlink(missing_ok=True)
     # PID 1 of each machine first: the kernel then kills the rest of the machine.
-    machine.kill([running_machine.pid for running_machine in machine.running(lab)])
+    machine.kill([running_machine.pid for running_machine in machine.list_running(lab)])
     # Then kill the lab's processes outside the machines; a machine's launcher exits by itself. Skip this process and
     # its ancestors, in case the user exported the marker variable. Repeat, because the script of a killed build may
     # start another process meanwhile.

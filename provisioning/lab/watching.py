@@ -18,15 +18,19 @@ from clusterspec.redaction.redactor import Redactor
 
 
 @contextlib.contextmanager
-def shown(provider: LabProvider) -> Generator[Path]:
+def show_lab_progress(provider: LabProvider) -> Generator[Path]:
     """Show the provider's progress on standard error during this block, and yield the path of the detailed log."""
     total, is_running, redactor = len(provider.units()), bool(provider.generation()), Redactor()
     stage = Units("converging the running lab", 0.0, {}, total) if is_running else units.stage(total)
     outlook = Outlook(slowness=reference.slowness())
     outlook.guessed = is_running
-    details = artifacts.emptied(f"{provider.name}.log")
+    details = artifacts.create_empty_log(f"{provider.name}.log")
     display = Display(sys.stderr, outlook, details=details, redact=redactor.text)
     provider.options = replace(provider.options, listener=units.Watch(display, stage))
-    with secret.heard_by(redactor.know), display, artifacts.on(display, variants=provider.variants):
+    with (
+        secret.notify_of_secrets(redactor.know),
+        display,
+        artifacts.report_to_display(display, variants=provider.variants),
+    ):
         display.stage(stage)
         yield details

@@ -10,14 +10,14 @@ from pathlib import Path
 from typing import Any
 
 from clusterspec.inventory import Inventory
-from clusterspec.inventory.problem import Problem, Refusal, refusing_unreadable
+from clusterspec.inventory.problem import Refusal, UserError, refusing_unreadable
 from clusterspec.provisioning.consent import OPTION, PLAN_OPTION
 from clusterspec.provisioning.rebuild import commands, gate, recoverability, sentinels, shell
 from clusterspec.provisioning.rebuild.gate import Deletion
 from clusterspec.provisioning.rebuild.journal import Journal
 from clusterspec.provisioning.rebuild.site import Site
 from clusterspec.provisioning.rebuild.states import Layer
-from clusterspec.provisioning.rebuild.tool import sealed
+from clusterspec.provisioning.rebuild.tool import seal_plan
 from clusterspec.state.formats import Format
 
 FORMAT = Format("agreement", indented=True, private=True)
@@ -86,12 +86,12 @@ def propose(site: Site, identity: str, obstacles: Obstacles | None = None) -> Ag
     journal, kept = Journal.new(site.name), site.verify_persistent_layers()
     layers, plans = _plan_layers(site, journal)
     if site.rebuild.machines and (spared := gate.missing_machines(plans, site.rebuild.machines)):
-        raise Problem(
+        raise UserError(
             f"no plan deletes the machines {', '.join(spared)}, which the inventory names",
             "correct rebuild.machines, or import the machines into their layer",
         )
     if not any(layer["deletes"] for layer in layers.values()):
-        raise Problem("no ephemeral layer has resources", "run your procedure: there is nothing to destroy")
+        raise UserError("no ephemeral layer has resources", "run your procedure: there is nothing to destroy")
     site.verify_persistent_layers(kept)
     content = {
         "cluster": site.name,
@@ -99,25 +99,25 @@ def propose(site: Site, identity: str, obstacles: Obstacles | None = None) -> Ag
         "commit": site.checkout.require_pushed_commit(),
         "kept": kept,
         "layers": layers,
-        "untested": sentinels.missing(site.rebuild),
+        "untested": sentinels.list_untested_kinds(site.rebuild),
         "procedure": shell.remarks(site.rebuild, site.tool.environment),
         "obstacles": list(obstacles(site.checkout.root)) if obstacles else [],
         **recoverability.assess(site.inventory),
     }
-    return saved(journal, content)
+    return save_agreement(journal, content)
 
 
 def renew(site: Site, journal: Journal) -> Agreement:
     """Replace a rebuild's agreement with a plan for the remaining resources. Raises as `propose`."""
     layers, _ = _plan_layers(site, journal)
     # The user has already confirmed the sections about the old cluster.
-    before = {key: value for key, value in of(journal).content.items() if key not in HEADINGS}
+    before = {key: value for key, value in load_agreement(journal).content.items() if key not in HEADINGS}
     for name, layer in layers.items():
         layer["refresh"] |= before["layers"].get(name, {}).get("refresh", False)
-    return saved(journal, {**before, "layers": layers})
+    return save_agreement(journal, {**before, "layers": layers})
 
 
-def still_true(site: Site, agreed: Agreement) -> None:
+def require_unchanged(site: Site, agreed: Agreement) -> None:
     """Raise Refusal if more would be lost than was agreed to, or something else would be built."""
     changed = [
         f"the state of {layer.name} has changed"
@@ -149,31 +149,31 @@ def _plan_layers(site: Site, journal: Journal) -> tuple[dict[str, Any], list[Map
         state, file = layer.state(), plan_file(journal, layer)
         with site.guard_tool(journal if journal.applied else None) as tool:
             tool.plan_destroy(layer, file)
-        with sealed(file) as plan:
+        with seal_plan(file) as plan:
             plan_json = site.tool.show(layer, plan)
-            deletes = gate.judge(plan_json, site.rules(layer))
+            deletes = gate.validate_destroy_plan(plan_json, site.rules(layer))
             digest = plan.digest
         if layer.state() != state:
-            raise Problem(f"the state of {layer.name} changed while it was planned", "try again")
+            raise UserError(f"the state of {layer.name} changed while it was planned", "try again")
         plans.append(plan_json)
         layers[layer.name] = {
             "state": state.digest,
             "plan": digest,
             "deletes": [[deletion.address, deletion.id] for deletion in deletes],
-            "uncovered": list(gate.uncovered(plan_json)),
+            "uncovered": list(gate.list_unchecked_commands(plan_json)),
             "refresh": layer.refreshes,
         }
     return layers, plans
 
 
-def saved(journal: Journal, content: Mapping[str, Any]) -> Agreement:
+def save_agreement(journal: Journal, content: Mapping[str, Any]) -> Agreement:
     """Store an agreement, in place of any that the journal has."""
     data = FORMAT.write(journal.folder / _FILE, content)
     journal.write("planned")
     return Agreement(hashlib.sha256(data).hexdigest(), content)
 
 
-def of(journal: Journal) -> Agreement:
+def load_agreement(journal: Journal) -> Agreement:
     """Return the agreement of a rebuild that has begun."""
     data = (journal.folder / _FILE).read_bytes()
     return Agreement(hashlib.sha256(data).hexdigest(), _parse_content(journal.folder / _FILE, data))
@@ -210,7 +210,7 @@ def find(site: Site, digest: str) -> tuple[Journal, Agreement]:
     )
 
 
-def successor(inventory: Inventory) -> str | None:
+def resolve_current_identity(inventory: Inventory) -> str | None:
     """Return the cluster's current identity: the pinned identity, followed through all later rebuilds."""
     identity = inventory.cluster.identity
     for journal in Journal.all(inventory.cluster.name):
@@ -221,7 +221,7 @@ def successor(inventory: Inventory) -> str | None:
     return identity
 
 
-def ask(site: Site, agreement: Agreement) -> Problem:
+def request_confirmation(site: Site, agreement: Agreement) -> UserError:
     """Build the Refusal that ends a planning run. It shows the plan and how to confirm it."""
     return Refusal(
         f"nothing was destroyed yet. This is the plan for {site.name}:\n{agreement}",

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from clusterspec.inventory.problem import Problem, Refusal
+from clusterspec.inventory.problem import Refusal, UserError
 from clusterspec.jsonobjects import JsonObject, table
 from clusterspec.kube import argocd, flux
 from clusterspec.kube.objects import ref_of
-from clusterspec.probes.cluster.api_discovery import listable
+from clusterspec.probes.cluster.api_discovery import discover_listable_kinds
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.waiting import NeverHappened, Progress, Timeouts, eventually
 from clusterspec.provisioning.rebuild import live
@@ -25,7 +25,7 @@ _GITOPS_KINDS = {
 _POLL_SECONDS = 2.0
 
 
-def ready(items: Iterable[JsonObject]) -> list[str]:
+def list_ready_resources(items: Iterable[JsonObject]) -> list[str]:
     """List the Kustomizations, HelmReleases and Applications that have reconciled successfully."""
     return sorted(str(ref_of(item)) for item in items if _is_ready(item))
 
@@ -40,9 +40,9 @@ def _is_ready(item: JsonObject) -> bool:
     return flux.Resource(item).is_ready and not flux.Resource(item).is_suspended
 
 
-def converged(site: Site, journal: Journal, agreed: Agreement) -> str:
+def wait_for_new_cluster(site: Site, journal: Journal, agreed: Agreement) -> str:
     """Wait for the nodes; return the identity. Raises Problem, also for a cluster from before the rebuild."""
-    identity = live.converged(site.inventory, at_least=min(agreed.content["nodes"], 1))
+    identity = live.wait_for_nodes(site.inventory, at_least=min(agreed.content["nodes"], 1))
     if identity != agreed.content["identity"]:
         refuse_an_older_cluster(site, journal)
     return identity
@@ -57,7 +57,7 @@ def refuse_an_older_cluster(site: Site, journal: Journal) -> None:
         )
 
 
-def delivered(site: Site, agreed: Agreement, progress: Progress) -> None:
+def wait_for_gitops(site: Site, agreed: Agreement, progress: Progress) -> None:
     """Wait for the old cluster's GitOps resources, because an empty cluster would look healthy. Raises Problem."""
     wanted, seconds = set(agreed.content["delivered"]), site.rebuild.deadline
     if not wanted:
@@ -71,16 +71,16 @@ def delivered(site: Site, agreed: Agreement, progress: Progress) -> None:
             progress=progress,
         )
     except NeverHappened as error:
-        raise Problem(
+        raise UserError(
             f"after {seconds:g} s these are not ready as in the old cluster: {error.history[-1].value}",
             "fix these resources, and commit manually created ones to Git",
         ) from error
 
 
 def _fetch_ready_resources(api: Api) -> list[str]:
-    return ready(
+    return list_ready_resources(
         {**item, "kind": served.kind, "apiVersion": served.version}
-        for served in listable(api)[0]
+        for served in discover_listable_kinds(api)[0]
         if (served.group, served.kind) in _GITOPS_KINDS
         for item in api.list(f"the {served.plural}", served.collection())
     )

@@ -55,7 +55,7 @@ class Backend:
     settings: Mapping[str, Any] = field(repr=False)
 
 
-def every(rebuild: Rebuild, environment: Mapping[str, str]) -> list[Backend]:
+def find_backends(rebuild: Rebuild, environment: Mapping[str, str]) -> list[Backend]:
     """Return the backends that the rebuild commands may use. Raises Refusal if one cannot be determined."""
     root = rebuild.root.resolve()
     folders = (

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Literal
 
-from clusterspec.inventory.problem import Problem, Refusal
+from clusterspec.inventory.problem import Refusal, UserError
 from clusterspec.provisioning.consent import PLAN_OPTION, Consent
 from clusterspec.provisioning.rebuild import agreement, arrival, journal, live, onward, site, teardown, terms
 from clusterspec.provisioning.rebuild.agreement import Agreement, Obstacles
@@ -20,25 +20,25 @@ def begin(
     """Return a rebuild that may begin, or continue. Raises as `start.rebuild`."""
     if consent.resume and not _was_only_agreed(rebuild_site, consent):
         return _resume_rebuild(rebuild_site, consent, agrees)
-    if interrupted := journal.absent(rebuild_site.name):
+    if interrupted := journal.find_unconverged(rebuild_site.name):
         began = f"the rebuild that began at {interrupted.entries[0]['at'][:16]} is not complete"
-        raise onward.explained(Problem(began, ""), rebuild_site, interrupted, consent.inventory)
+        raise onward.add_recovery_advice(UserError(began, ""), rebuild_site, interrupted, consent.inventory)
     digest = consent.plan
     if digest is None:
         current_terms = {
             **_check_preconditions(rebuild_site),
             "obstacles": list(obstacles(rebuild_site.checkout.root)) if obstacles else [],
         }
-        proposed = agreement.saved(Journal.new(rebuild_site.name), current_terms)
+        proposed = agreement.save_agreement(Journal.new(rebuild_site.name), current_terms)
         if not agrees(proposed):
-            raise agreement.ask(rebuild_site, proposed)
+            raise agreement.request_confirmation(rebuild_site, proposed)
         digest = proposed.digest
     record, agreed = agreement.find(rebuild_site, digest)
     if record.applied:
         raise Refusal(
             f"this plan has already destroyed {rebuild_site.name}", f"leave out {PLAN_OPTION} for a new one"
         )
-    terms.still_true(agreed, _check_preconditions(rebuild_site, agreed.content["salt"]))
+    terms.require_unchanged(agreed, _check_preconditions(rebuild_site, agreed.content["salt"]))
     record.write(
         "consent", plan=digest, server=live.server(rebuild_site.inventory, agreed.content["identity"])
     )
@@ -47,7 +47,7 @@ def begin(
 
 def _check_preconditions(rebuild_site: Site, salt: str = "") -> terms.Terms:
     """Run the preflight checks and return the current terms. The caller has already checked the confirmed name."""
-    return terms.now(rebuild_site, site.refuse(rebuild_site, rebuild_site.name), salt)
+    return terms.collect_terms(rebuild_site, site.run_preflight(rebuild_site, rebuild_site.name), salt)
 
 
 def _was_only_agreed(rebuild_site: Site, consent: Consent) -> bool:
@@ -59,12 +59,14 @@ def _was_only_agreed(rebuild_site: Site, consent: Consent) -> bool:
 
 
 def _resume_rebuild(rebuild_site: Site, consent: Consent, agrees: Callable[[Agreement], bool]) -> Run:
-    interrupted = journal.unfinished(rebuild_site.name)
+    interrupted = journal.find_unfinished(rebuild_site.name)
     if interrupted is None or not interrupted.last(teardown.BEGUN):
-        raise Problem(f"no rebuild of {rebuild_site.name} was interrupted", "leave out --resume")
+        raise UserError(f"no rebuild of {rebuild_site.name} was interrupted", "leave out --resume")
 
-    def build_refusal(message: str, advice: str = "") -> Problem:
-        return onward.explained(Problem(message, advice), rebuild_site, interrupted, consent.inventory)
+    def build_refusal(message: str, advice: str = "") -> UserError:
+        return onward.add_recovery_advice(
+            UserError(message, advice), rebuild_site, interrupted, consent.inventory
+        )
 
     if group := interrupted.working:
         raise build_refusal(
@@ -74,15 +76,15 @@ def _resume_rebuild(rebuild_site: Site, consent: Consent, agrees: Callable[[Agre
     digest = consent.plan or _renew_agreement(
         rebuild_site, interrupted, consent, agrees, destroys=present == "old"
     )
-    if digest != agreement.of(interrupted).digest:
+    if digest != agreement.load_agreement(interrupted).digest:
         raise build_refusal(f"{PLAN_OPTION} does not name the plan of the interrupted rebuild")
     record, agreed = agreement.find(rebuild_site, digest)
     again = teardown.may_run(record, agreed) and present != "by hand"
     if again and not present:
         gone = onward.Outdated("the old cluster does not answer, so no command was run", "")
-        raise onward.explained(gone, rebuild_site, interrupted, consent.inventory)
+        raise onward.add_recovery_advice(gone, rebuild_site, interrupted, consent.inventory)
     if again:
-        terms.still_true(agreed, _check_preconditions(rebuild_site, agreed.content["salt"]))
+        terms.require_unchanged(agreed, _check_preconditions(rebuild_site, agreed.content["salt"]))
     _correct_journal(record, present, again=again)
     if (consented := record.last("consent") or {}).get("plan") != digest:
         record.write("consent", plan=digest, server=consented.get("server", ""))
@@ -102,7 +104,7 @@ def _identify_cluster(
     rebuild_site: Site, interrupted: Journal, consent: Consent
 ) -> Literal["old", "by hand", ""]:
     """Identify the cluster that is reachable before the procedure starts. Raises Refusal for an unrelated cluster."""
-    old = agreement.of(interrupted).content["identity"]
+    old = agreement.load_agreement(interrupted).content["identity"]
     if rebuild_site.inventory.cluster.identity not in {
         old,
         (interrupted.last("built") or {"identity": old})["identity"],
@@ -138,11 +140,14 @@ def _renew_agreement(
     """Return the hash of a new agreement. destroys: the old cluster is still reachable and must be destroyed."""
     if destroys:
         # Keep the original expectations, because a partly destroyed cluster has fewer nodes and resources.
-        before, current_terms = agreement.of(interrupted).content, _check_preconditions(rebuild_site)
+        before, current_terms = (
+            agreement.load_agreement(interrupted).content,
+            _check_preconditions(rebuild_site),
+        )
         content = {**current_terms, "nodes": before["nodes"], "delivered": before["delivered"]}
     else:
         content = terms.without_destroy(rebuild_site, interrupted)
-    proposed = agreement.saved(interrupted, content)
+    proposed = agreement.save_agreement(interrupted, content)
     if not agrees(proposed):
         raise Refusal(
             f"remaining steps in the rebuild of {rebuild_site.name}:\n{proposed}",

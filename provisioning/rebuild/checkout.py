@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from clusterspec.health.snapshots import free_text
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.text import clean
 
 _TIMEOUT_SECONDS = 120
@@ -29,14 +29,14 @@ class Checkout:
     def require_pushed_commit(self) -> str:
         """Return the commit. Raises Problem unless nothing is uncommitted and the upstream branch is at this commit."""
         if self._git("status", "--porcelain"):
-            raise Problem(
+            raise UserError(
                 f"{self.root} has files that are not committed",
                 "commit or remove them: the cluster is built from Git, and a rebuild must not depend on them",
             )
         self._fetch()
         local_commit, upstream_commit = self._git("rev-parse", "HEAD"), self._git("rev-parse", _UPSTREAM)
         if local_commit != upstream_commit:
-            raise Problem(
+            raise UserError(
                 f"{self.root} is at {local_commit[:9]}, and its upstream branch at {upstream_commit[:9]}",
                 "push, or pull: Flux builds the cluster from what is pushed",
             )
@@ -67,7 +67,11 @@ class Checkout:
     def list_unmerged(self) -> list[str]:
         """Return the hash and subject of each fetched commit that the checkout lacks. Raises Problem."""
         lines = self._git("log", "--reverse", "--format=%H %s", f"HEAD..{_UPSTREAM}").split("\n")
-        return [f"{line[:9]} ({clean(free_text.of_git(line.partition(' ')[2]))})" for line in lines if line]
+        return [
+            f"{line[:9]} ({clean(free_text.redact_git_text(line.partition(' ')[2]))})"
+            for line in lines
+            if line
+        ]
 
     def _fetch(self) -> None:
         self._git("fetch", "--quiet")
@@ -84,9 +88,9 @@ class Checkout:
                 check=False,
             )
         except (OSError, subprocess.TimeoutExpired) as error:
-            raise Problem(f"`git {arguments[0]}` did not work in {self.root}", "try it there") from error
+            raise UserError(f"`git {arguments[0]}` did not work in {self.root}", "try it there") from error
         if process.returncode != 0:
-            raise Problem(
+            raise UserError(
                 f"`git {arguments[0]}` failed in {self.root}",
                 "run it there to see why; the checkout needs an upstream branch",
             )

@@ -11,7 +11,7 @@ from datetime import datetime, timedelta
 from pathlib import Path
 
 from clusterspec.inventory import Inventory
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.jsonobjects import part
 from clusterspec.probes.cluster.kubeapi import Api, is_forbidden
 from clusterspec.probes.cluster.kubeconfig import Contexts, Kubeconfig
@@ -111,7 +111,7 @@ class ClusterGuard:
         server = former_server(self.inventory.cluster.name) if self.journal else ""
         try:
             return credentials.access(self.inventory, server=server)
-        except Problem:  # the destroy may have removed the file
+        except UserError:  # the destroy may have removed the file
             return None
 
     def _check_contexts(

@@ -8,11 +8,11 @@ import os
 from collections.abc import Callable, Sequence
 from pathlib import Path
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.rebuild import watch
 from clusterspec.provisioning.rebuild.journal import Journal
 from clusterspec.provisioning.rebuild.site import Site
-from clusterspec.provisioning.rebuild.watch import Ended, Limits
+from clusterspec.provisioning.rebuild.watch import CommandExit, Limits
 
 # This wrapper waits for a line on the pipe $1, survives interrupts and this process, and writes the exit status to
 # $0.
@@ -29,13 +29,13 @@ def run(
     log: Path,
     limits: Limits,
     begins: Callable[[], None] = lambda: None,
-) -> Ended:
+) -> CommandExit:
     """Run a command with output to the log. begins: called just before. Raises WrongCluster, or as `watch.run`."""
     file = log.with_suffix(".status")
     read_fd, write_fd = os.pipe()
 
     def started(group: int) -> None:
-        journal.write("process", group=group, status=file.name, boot=watch.boot())
+        journal.write("process", group=group, status=file.name, boot=watch.read_boot_id())
         begins()
         os.write(write_fd, b"\n")
 
@@ -54,7 +54,7 @@ def run(
         os.close(read_fd)
         os.close(write_fd)
     if group := journal.working:  # only the shell around it was killed
-        raise Problem(
+        raise UserError(
             f"the process group {group} of this rebuild is still running",
             "wait until it has finished; do not kill it",
         )

@@ -57,7 +57,7 @@ _DESTRUCTIVE_FLAG = re.compile(
 )
 
 
-def effect(resource_type: str, before: JsonObject) -> Effect:
+def classify_deletion(resource_type: str, before: JsonObject) -> Effect:
     """Return what is lost with a resource that has these attributes."""
     name = valuables.without_version(resource_type)
     # siderolabs/terraform-provider-talos, docs/resources/machine_configuration_apply.md, 6d1a91c
@@ -78,7 +78,7 @@ def effect(resource_type: str, before: JsonObject) -> Effect:
 
 
 def _classify_by_type(name: str, before: JsonObject) -> Effect:
-    if category := valuables.what(name, before):
+    if category := valuables.classify_resource(name, before):
         return Effect(category)
     if name == "helm_release":
         return Effect(why="Helm deletes the PVCs of its chart, which a plan does not show", judged=False)

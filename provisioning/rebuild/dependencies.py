@@ -14,12 +14,12 @@ from clusterspec.health.backups.model import Backup
 from clusterspec.health.backups.objects import is_redacted, text_at, texts_at
 from clusterspec.health.network.addresses import addresses
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.kube import argocd, flux
 from clusterspec.provisioning.rebuild import backends, live
 from clusterspec.provisioning.rebuild.backends import Backend
 from clusterspec.provisioning.rebuild.site import Site
-from clusterspec.provisioning.rebuild.whereabouts import Map, Place
+from clusterspec.provisioning.rebuild.whereabouts import AddressMap, Place
 from clusterspec.text import clean
 
 _REQUIRED_KINDS = (
@@ -42,7 +42,7 @@ class Dependency:
     place: Place
 
 
-def of(site: Site, snapshot: Snapshot, states: Sequence[Backend]) -> list[Dependency]:
+def find_dependencies(site: Site, snapshot: Snapshot, states: Sequence[Backend]) -> list[Dependency]:
     """Return all dependencies with their locations. Raises Problem or CannotObserve."""
     required_kinds = {
         *own_addresses.KINDS,
@@ -51,11 +51,11 @@ def of(site: Site, snapshot: Snapshot, states: Sequence[Backend]) -> list[Depend
         *(kind for _, kind in tools.kinds()),
     }
     if unread := sorted(kind for kind in snapshot.unread if kind.partition(".")[0] in required_kinds):
-        raise Problem(
+        raise UserError(
             f"the cluster does not list {', '.join(unread)}, so its contents are unknown",
             "repair its API, or use a kubeconfig that may list everything",
         )
-    address_map = Map(snapshot, site.inventory, live.api(site.inventory).server)
+    address_map = AddressMap(snapshot, site.inventory, live.api(site.inventory).server)
     dependencies = (
         Dependency("this machine", "this machine", address_map.this_machine()),
         *(dependency for backend in states for dependency in _locate_state(site, address_map, backend)),
@@ -69,20 +69,20 @@ def of(site: Site, snapshot: Snapshot, states: Sequence[Backend]) -> list[Depend
     return [*dict.fromkeys(dependencies)]
 
 
-def problems(site: Site, dependencies: Sequence[Dependency]) -> Iterator[Problem]:
+def find_problems(site: Site, dependencies: Sequence[Dependency]) -> Iterator[UserError]:
     """Yield a Problem for each dependency that may be destroyed with the cluster."""
     for dependency in dependencies:
         description = clean(f"{dependency.what} {dependency.place.why}")
         if dependency.place.side == "inside":
-            yield Problem(f"{description}: the destroy would delete it", "move it out of the cluster")
+            yield UserError(f"{description}: the destroy would delete it", "move it out of the cluster")
         elif dependency.place.side == "doubt" and dependency.name not in (site.rebuild.outside or ()):
-            yield Problem(
+            yield UserError(
                 f"{description}: it may be destroyed with the cluster",
                 f"if you know that it survives, add {json.dumps(dependency.name)} to rebuild.outside",
             )
 
 
-def told(dependencies: Sequence[Dependency]) -> list[str]:
+def describe_dependencies(dependencies: Sequence[Dependency]) -> list[str]:
     """Return one line per dependency for the plan, assuming that none is a problem."""
     suffixes = {"doubt": "; NOT CHECKED: listed in rebuild.outside"}
     return [
@@ -91,7 +91,7 @@ def told(dependencies: Sequence[Dependency]) -> list[str]:
     ]
 
 
-def _locate_state(site: Site, address_map: Map, backend: Backend) -> Iterator[Dependency]:
+def _locate_state(site: Site, address_map: AddressMap, backend: Backend) -> Iterator[Dependency]:
     subject = f"the state of {backend.folder} ({backend.type}, workspace {backend.workspace})"
     if backend.type == "local":
         yield Dependency(subject, backend.folder, Place("outside", "is on this machine"))
@@ -112,7 +112,7 @@ def _locate_state(site: Site, address_map: Map, backend: Backend) -> Iterator[De
         )
 
 
-def _locate_git_servers(site: Site, address_map: Map) -> Iterator[Dependency]:
+def _locate_git_servers(site: Site, address_map: AddressMap) -> Iterator[Dependency]:
     remote = site.checkout.remote()
     # As for Git, it is a path unless a colon comes before the first slash.
     if remote.startswith("file://") or ":" not in remote.partition("/")[0]:
@@ -136,7 +136,7 @@ def _locate_git_servers(site: Site, address_map: Map) -> Iterator[Dependency]:
 
 
 def _locate_address(
-    subject: str, name: str, address: str, address_map: Map, namespace: str
+    subject: str, name: str, address: str, address_map: AddressMap, namespace: str
 ) -> Iterator[Dependency]:
     # A snapshot keeps the recognized hostnames of a redacted value.
     hosts = [host for host, _ in addresses(address)] if is_redacted(address) else backends.hosts_in(address)
@@ -144,8 +144,8 @@ def _locate_address(
         yield Dependency(subject, host or name, address_map.place(host, namespace))
 
 
-def _locate_backup_store(address_map: Map, backup: Backup) -> Iterator[Dependency]:
-    store, name = stores.of(address_map.snapshot, backup), str(backup.plan)
+def _locate_backup_store(address_map: AddressMap, backup: Backup) -> Iterator[Dependency]:
+    store, name = stores.locate_store(address_map.snapshot, backup), str(backup.plan)
     if store.is_snapshot:  # it has no store; the table of losses does not count it
         return
     subject = f"the backup store of the {backup.plan}"

@@ -7,17 +7,17 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.events import Listener, Outcome
 from clusterspec.provisioning.rebuild import gate, live, streams
 from clusterspec.provisioning.rebuild.agreement import Agreement, plan_file
 from clusterspec.provisioning.rebuild.gate import Deletion, Refused
 from clusterspec.provisioning.rebuild.journal import APPLIES, Journal
-from clusterspec.provisioning.rebuild.onward import Outdated, stopped
+from clusterspec.provisioning.rebuild.onward import Outdated, record_command_end
 from clusterspec.provisioning.rebuild.site import Site
 from clusterspec.provisioning.rebuild.states import Layer
 from clusterspec.provisioning.rebuild.streams import Stream
-from clusterspec.provisioning.rebuild.tool import Sealed, sealed
+from clusterspec.provisioning.rebuild.tool import SealedPlan, seal_plan
 from clusterspec.provisioning.rebuild.watch import Limits
 
 
@@ -39,7 +39,7 @@ class Destroy:
         # Each unsuccessful iteration removes at least one resource from the state.
         for _ in range(len(self.agreement.deletions(layer)) + 1):
             file = self._plan(layer)
-            with sealed(file) as plan:
+            with seal_plan(file) as plan:
                 if file == plan_file(self.journal, layer) and plan.digest != self._get_agreed_value(
                     layer, "plan"
                 ):
@@ -59,12 +59,12 @@ class Destroy:
                 if gate.matches(address, layer.spec.forgets)
             )
             self._report(layer, stream, failed if self._may_forget(layer) else ())
-            stopped(self.journal, ended, layer.name, [stream])
+            record_command_end(self.journal, ended, layer.name, [stream])
             if ended.code == 0 and layer.state().empty:
                 return f"{len(deletes)} deleted"
             self.site.require_idle()
             self._forget(layer, failed, stream, log)
-        raise Problem(f"{layer.name} could not be destroyed", f"read the streams in {self.journal.folder}")
+        raise UserError(f"{layer.name} could not be destroyed", f"read the streams in {self.journal.folder}")
 
     def _get_agreed_value(self, layer: Layer, key: str) -> str:
         return self.agreement.content["layers"][layer.name][key]
@@ -79,7 +79,7 @@ class Destroy:
         """Plan later layers that need a refresh now, so that a failure leaves the cluster intact."""
         for layer in self.site.ephemeral_layers:
             if layer != first and layer.refreshes:
-                with sealed(self._plan(layer)) as plan:
+                with seal_plan(self._plan(layer)) as plan:
                     self._validate_plan(layer, plan)
 
     def _plan(self, layer: Layer) -> Path:
@@ -93,9 +93,9 @@ class Destroy:
             tool.plan_destroy(layer, file, refresh=refresh)
         return file
 
-    def _validate_plan(self, layer: Layer, plan: Sealed) -> tuple[Deletion, ...]:
+    def _validate_plan(self, layer: Layer, plan: SealedPlan) -> tuple[Deletion, ...]:
         """Return a plan's deletions. Raises Problem for an unconfirmed deletion or a machine missing from the plan."""
-        deletes = gate.judge(self.site.tool.show(layer, plan), self.site.rules(layer))
+        deletes = gate.validate_destroy_plan(self.site.tool.show(layer, plan), self.site.rules(layer))
         allowed, machines = self.agreement.deletions(layer), self.site.rebuild.machines
         if unconfirmed := sorted(set(deletes) - allowed):
             raise Refused(layer.name, [f"{deletion.address} was not agreed to" for deletion in unconfirmed])
@@ -105,7 +105,7 @@ class Destroy:
             if missing_machines := [
                 address for address in undeleted if gate.matches(address, (machines.resources,))
             ]:
-                raise Problem(
+                raise UserError(
                     f"the refresh of {layer.name} does not find {', '.join(missing_machines)}, which would stay",
                     "fix the connection to the hypervisor; if the machine is gone, set the layer's `refresh = false`",
                 )
@@ -134,9 +134,9 @@ class Destroy:
         """Remove command-only resources whose command failed from the state. Raises Problem if there are none."""
         if not failed:
             errors = "; ".join(streams.errors(stream)) or "the tool gave no reason"
-            raise Problem(f"{layer.name} was not destroyed: {errors}", f"read {log}, and repair the cause")
+            raise UserError(f"{layer.name} was not destroyed: {errors}", f"read {log}, and repair the cause")
         if not self._may_forget(layer):
-            raise Problem(
+            raise UserError(
                 f"{', '.join(failed)} failed while the cluster's API did not answer, so it may have left volumes",
                 "restore access to the API, or set rebuild.residue.volumes to find them",
             )

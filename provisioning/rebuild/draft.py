@@ -12,11 +12,11 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.inventory.rebuild import Rebuild, RebuildLayer
 from clusterspec.provisioning.rebuild import gate, journal, shell, states
 from clusterspec.provisioning.rebuild.states import Layer
-from clusterspec.provisioning.rebuild.tool import Tool, sealed
+from clusterspec.provisioning.rebuild.tool import Tool, seal_plan
 from clusterspec.text import slug
 
 _MACHINES = {
@@ -52,7 +52,7 @@ def draft(root: Path, ephemeral: Sequence[str], known: Rebuild | None = None) ->
     lines = [*_format_header(rebuild)]
     deleted: list[Change] = []
     with (
-        journal.alone(root),
+        journal.lock_directory(root),
         TemporaryDirectory(prefix="draft-", dir=journal.private_home("drafts")) as folder,
     ):
         for layer in states.resolve(rebuild):
@@ -70,7 +70,7 @@ def draft(root: Path, ephemeral: Sequence[str], known: Rebuild | None = None) ->
 def _discover_layers(root: Path, ephemeral: Sequence[str]) -> tuple[RebuildLayer, ...]:
     folders = sorted(_find_state_folders(root))
     if not folders:
-        raise Problem(
+        raise UserError(
             f"no folder below {root} has a state", "name the checkout from which you built the cluster"
         )
     folder_list = "".join(f"\n  {folder}" for folder in folders)
@@ -79,10 +79,10 @@ def _discover_layers(root: Path, ephemeral: Sequence[str]) -> tuple[RebuildLayer
         for name in ephemeral
     }
     if invalid_names := [name for name, matches in chosen.items() if len(matches) != 1]:
-        raise Problem(f"{invalid_names[0]} is not one of these layers:{folder_list}", "correct --ephemeral")
+        raise UserError(f"{invalid_names[0]} is not one of these layers:{folder_list}", "correct --ephemeral")
     ephemeral_folders = {folder for (folder,) in chosen.values()}
     if not ephemeral_folders or ephemeral_folders == set(folders):
-        raise Problem(
+        raise UserError(
             f"these layers have a state:{folder_list}",
             "pass --ephemeral=FOLDER for each layer that a rebuild destroys; at least one must survive",
         )
@@ -115,7 +115,9 @@ def _guess_settings(root: Path) -> Rebuild:
         procedure=(f"./{script}",) if script else (),
         layers=(),
         binary=called[1] if called else "tofu" if shutil.which("tofu") else "terraform",
-        environment=next((words for name, words in shell.USUAL.items() if (root / name).is_file()), ()),
+        environment=next(
+            (words for name, words in shell.ENVIRONMENT_WRAPPERS.items() if (root / name).is_file()), ()
+        ),
         check=_HOOKS if " ".join(_HOOKS) in text else (),
     )
 
@@ -138,9 +140,9 @@ def _format_header(rebuild: Rebuild) -> Iterator[str]:
 def _plan_layer(tool: Tool, layer: Layer, file: Path, deleted: list[Change]) -> list[str]:
     """Return the keys of an ephemeral layer, and add what it deletes to the list."""
     if layer.state().empty:
-        raise Problem(f"the layer {layer.name} has no resources", "draft while the cluster runs")
+        raise UserError(f"the layer {layer.name} has no resources", "draft while the cluster runs")
     tool.plan_destroy(layer, file)
-    with sealed(file) as plan:
+    with seal_plan(file) as plan:
         plan_json = tool.show(layer, plan)
     changes = [
         change
@@ -149,7 +151,7 @@ def _plan_layer(tool: Tool, layer: Layer, file: Path, deleted: list[Change]) -> 
     ]
     managed_changes = [change for change in changes if change["mode"] == "managed"]
     deleted += managed_changes
-    lines = [*(f"# {remark}" for remark in gate.uncovered(plan_json))]
+    lines = [*(f"# {remark}" for remark in gate.list_unchecked_commands(plan_json))]
     lines += _format_keys(
         deletes=globs(change["address"] for change in managed_changes), most=len(managed_changes)
     )

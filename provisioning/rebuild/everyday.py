@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any, cast
 
 from clusterspec import userfiles
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.jsonobjects import JsonObject, table, tables
 from clusterspec.provisioning.rebuild import deletions, gate, updates, valuables
 
@@ -54,7 +54,7 @@ class Loss:
 
 
 @dataclass(frozen=True, slots=True)
-class Judged:
+class PlanEvaluation:
     """The result of checking a plan.
 
     changes: the number of changed resources. doubts: why it may do more than shown.
@@ -70,20 +70,22 @@ def load(file: Path) -> JsonObject:
     with file.open("rb") as stream:
         content = stream.read(_LARGEST_BYTES + 1)
     if content.startswith(_ZIP):
-        raise Problem(f"{file} is a binary plan", _SHOW_JSON_ADVICE)
+        raise UserError(f"{file} is a binary plan", _SHOW_JSON_ADVICE)
     if len(content) > _LARGEST_BYTES:
-        raise Problem(f"{file} is above the limit of {_LARGEST_BYTES >> 20} MiB", "plan fewer resources")
+        raise UserError(f"{file} is above the limit of {_LARGEST_BYTES >> 20} MiB", "plan fewer resources")
     try:
-        plan = table(json.loads(userfiles.decoded(content)))
+        plan = table(json.loads(userfiles.decode_text(content)))
     except (ValueError, RecursionError):
-        raise Problem(f"{file} is not one JSON document", _SHOW_JSON_ADVICE) from None
+        raise UserError(f"{file} is not one JSON document", _SHOW_JSON_ADVICE) from None
     # The JSON of a state has a format_version too, and would pass as a plan without changes.
     if "format_version" not in plan or plan.keys().isdisjoint(("planned_values", "resource_changes")):
-        raise Problem(f"{file} is not a plan", _SHOW_JSON_ADVICE)
+        raise UserError(f"{file} is not a plan", _SHOW_JSON_ADVICE)
     return plan
 
 
-def judge(plan: JsonObject, protected: Sequence[str] = (), machines: Sequence[str] = ()) -> Judged:
+def evaluate_plan(
+    plan: JsonObject, protected: Sequence[str] = (), machines: Sequence[str] = ()
+) -> PlanEvaluation:
     """Return what a plan destroys. protected, machines: globs of addresses that count whatever their type."""
     doubts = list(_list_doubts(plan))
     losses: list[Loss] = []
@@ -108,7 +110,7 @@ def judge(plan: JsonObject, protected: Sequence[str] = (), machines: Sequence[st
             )
         elif "update" in action_names:
             losses += _evaluate_update(resource, declared)
-    return Judged(changes, tuple(sorted(set(losses))), tuple(dict.fromkeys(doubts)))
+    return PlanEvaluation(changes, tuple(sorted(set(losses))), tuple(dict.fromkeys(doubts)))
 
 
 def _list_doubts(plan: JsonObject) -> Iterator[str]:
@@ -148,7 +150,7 @@ def _evaluate_deletion(
     declared: str,
     runs_commands: bool,  # noqa: FBT001
 ) -> Loss:
-    effect = deletions.effect(str(resource["type"]), table(resource, "change", "before"))
+    effect = deletions.classify_deletion(str(resource["type"]), table(resource, "change", "before"))
     category = declared if declared == valuables.MACHINE else effect.what or declared
     if runs_commands and not category:
         effect = deletions.Effect(why="the effect of its provisioners is unknown", judged=False)
@@ -162,12 +164,12 @@ def _evaluate_update(resource: JsonObject, declared: str) -> Iterator[Loss]:
     category = (
         declared
         if declared == valuables.MACHINE
-        else valuables.what(str(resource["type"]), table(change, "before"))
+        else valuables.classify_resource(str(resource["type"]), table(change, "before"))
     )
     if deletions.scales_claims_away(change):
         reason = "its retention policy deletes the PVCs of removed replicas"
         yield Loss(resource["address"], valuables.DISK, "shrinks", reason)
-    for harm in updates.harms(change) if category or declared else ():
+    for harm in updates.find_harms(change) if category or declared else ():
         yield Loss(resource["address"], category or declared, harm.action, harm.why, harm.judged)
 
 

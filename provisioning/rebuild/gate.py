@@ -13,9 +13,9 @@ from dataclasses import dataclass
 from functools import cache
 from typing import Any, cast
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.inventory.rebuild import Machines, RebuildLayer
-from clusterspec.provisioning.rebuild.states import Thing
+from clusterspec.provisioning.rebuild.states import ManagedObject
 
 FORMATS = ("1.0", "1.1", "1.2")
 KEPT = (["no-op"], ["read"], ["open"])
@@ -24,7 +24,7 @@ _DELETED = ["delete"]
 _SHOWN = 10
 
 
-class Refused(Problem):
+class Refused(UserError):
     """A plan would do something that is not allowed; nothing was applied."""
 
     def __init__(self, layer: str, reasons: Sequence[str]) -> None:
@@ -54,11 +54,11 @@ class Rules:
 
     layer: RebuildLayer
     protected: tuple[str, ...] = ()
-    kept: frozenset[Thing] = frozenset()
+    kept: frozenset[ManagedObject] = frozenset()
     machines: Machines | None = None
 
 
-def judge(plan: object, rules: Rules) -> tuple[Deletion, ...]:
+def validate_destroy_plan(plan: object, rules: Rules) -> tuple[Deletion, ...]:
     """Return what a destroy plan deletes, sorted.
 
     Raises:
@@ -117,7 +117,7 @@ def _validate_change(change: object, rules: Rules) -> tuple[list[str], Deletion 
     if not isinstance(before, dict):
         return [*reasons, f"{address} has no earlier value"], None
     values = cast("Mapping[str, object]", before)
-    managed_object = Thing(kind, str(values.get("id")))
+    managed_object = ManagedObject(kind, str(values.get("id")))
     if managed_object in rules.kept:
         reasons.append(f"{address} is an object that a persistent layer holds")
     if rules.machines and matches(address, (rules.machines.resources,)):
@@ -148,7 +148,7 @@ def missing_machines(plans: Iterable[Mapping[str, Any]], machines: Machines) -> 
     return [machine_id for machine_id in machines.ids if machine_id not in deleted]
 
 
-def uncovered(plan: Mapping[str, Any]) -> Iterator[str]:
+def list_unchecked_commands(plan: Mapping[str, Any]) -> Iterator[str]:
     """Yield the parts of a plan that cannot be validated: provisioners and external data sources."""
     module = plan.get("configuration", {}).get("root_module", {})
     yield from sorted(_find_commands(module, ""))

@@ -12,7 +12,7 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any, cast
 
-from clusterspec.inventory.problem import Problem, refusing_unreadable
+from clusterspec.inventory.problem import UserError, refusing_unreadable
 from clusterspec.provisioning.rebuild import watch
 from clusterspec.state.formats import Format
 
@@ -89,9 +89,9 @@ class Journal:
         entry = self.last("process") or {"group": 0}
         # Processes left by a finished command are daemons. After a reboot, the group ID belongs to another process.
         ended = "status" in entry and (self.folder / entry["status"]).exists()
-        if ended or entry.get("boot", watch.boot()) != watch.boot():
+        if ended or entry.get("boot", watch.read_boot_id()) != watch.read_boot_id():
             return 0
-        return entry["group"] if entry["group"] and watch.alive(entry["group"]) else 0
+        return entry["group"] if entry["group"] and watch.is_group_running(entry["group"]) else 0
 
     def write(self, what: str, **more: Any) -> None:
         """Append an entry; it is on disk when this returns."""
@@ -99,7 +99,7 @@ class Journal:
         entry = {**version, "what": what, "at": datetime.now(UTC).isoformat(), **more}
         path = self.folder / "journal.jsonl"
         is_truncated = path.exists() and not path.read_bytes().endswith(b"\n")
-        with watch.private(path) as file:
+        with watch.open_private(path) as file:
             os.write(file, b"\n" * is_truncated + json.dumps(entry).encode() + b"\n")
             os.fsync(file)
         self.entries.append(entry)
@@ -138,15 +138,15 @@ class Journal:
         return {entry["phase"]: entry["seconds"] for entry in self.entries if entry["what"] == "done"}
 
 
-def unfinished(cluster: str) -> Journal | None:
+def find_unfinished(cluster: str) -> Journal | None:
     """The last rebuild, if it can be resumed."""
     newest = next((journal for journal in reversed(Journal.all(cluster)) if journal.applied), None)
     return newest if newest and newest.incomplete else None
 
 
-def absent(cluster: str) -> Journal | None:
+def find_unconverged(cluster: str) -> Journal | None:
     """Return the rebuild that destroyed the cluster, if the new cluster's nodes are not all ready yet."""
-    interrupted = unfinished(cluster)
+    interrupted = find_unfinished(cluster)
     return None if interrupted is None or interrupted.done("converge") else interrupted
 
 
@@ -157,13 +157,13 @@ def server(cluster: str) -> str:
 
 
 @contextlib.contextmanager
-def alone(root: Path) -> Generator[None]:
+def lock_directory(root: Path) -> Generator[None]:
     """Hold the lock on the user's checkout; the kernel releases it with this process. Raises Problem."""
     folder = os.open(root, os.O_RDONLY | os.O_DIRECTORY | os.O_CLOEXEC)
     try:
         fcntl.flock(folder, fcntl.LOCK_EX | fcntl.LOCK_NB)
         yield
     except BlockingIOError:
-        raise Problem(f"another rebuild uses {root}", "wait until it has finished") from None
+        raise UserError(f"another rebuild uses {root}", "wait until it has finished") from None
     finally:
         os.close(folder)

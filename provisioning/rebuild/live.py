@@ -13,7 +13,7 @@ from clusterspec.health.backups import restores, table
 from clusterspec.health.gitops import settling
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.inventory import Inventory
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.inventory.rebuild import Rebuild
 from clusterspec.inventory.services import ASSUMED_BACKUPS
 from clusterspec.jsonobjects import part
@@ -41,7 +41,7 @@ _DUPLICATES = 5
 _DEFAULT = Timeouts(within=900.0, every=2.0, hold=5.0)
 
 
-def identified(inventory: Inventory, confirmed: str | None) -> str:
+def require_confirmed_identity(inventory: Inventory, confirmed: str | None) -> str:
     """Return the identity of the cluster, if the user named it and the inventory pins it. Raises Problem."""
     target = ExistingProvider(inventory).attach()
     require_consent(target, confirmed)
@@ -51,20 +51,20 @@ def identified(inventory: Inventory, confirmed: str | None) -> str:
 def server(inventory: Inventory, identity: str) -> str:
     """Return the URL of the API server of the cluster with this identity. Raises Problem."""
     pinned = replace(inventory, cluster=replace(inventory.cluster, identity=identity))
-    return kubeconfig.of(ExistingProvider(pinned).attach().kubeconfig).server
+    return kubeconfig.load_context(ExistingProvider(pinned).attach().kubeconfig).server
 
 
-def same_or_gone(inventory: Inventory) -> None:
+def require_same_or_unreachable(inventory: Inventory) -> None:
     """Raise WrongCluster if the reachable cluster is not the one being destroyed."""
     try:
         ExistingProvider(inventory).check()
     except WrongCluster:
         raise
-    except Problem:
+    except UserError:
         return
 
 
-def risks(inventory: Inventory, rebuild: Rebuild, rebuilt: Sequence[datetime]) -> Iterator[Problem]:
+def risks(inventory: Inventory, rebuild: Rebuild, rebuilt: Sequence[datetime]) -> Iterator[UserError]:
     """Yield risks to the cluster's data and certificates. rebuilt: the times of earlier rebuilds.
 
     Raises:
@@ -84,7 +84,7 @@ def risks(inventory: Inventory, rebuild: Rebuild, rebuilt: Sequence[datetime]) -
         recent = certificate.not_after is not None and certificate.not_after - _LIFETIME > now - _WEEK
         issued = earlier + (certificate.revision if created_at > now - _WEEK else int(recent))
         if certificate.issuer == f"ClusterIssuer/{inventory.acme.issuer}" and issued >= _DUPLICATES:
-            yield Problem(
+            yield UserError(
                 (
                     f"{certificate.namespace}/{certificate.name} was issued {issued} times in a week: the "
                     "ACME server will refuse it"
@@ -94,20 +94,20 @@ def risks(inventory: Inventory, rebuild: Rebuild, rebuilt: Sequence[datetime]) -
             return
 
 
-def _check_backup_ages(api: Api, inventory: Inventory, rebuild: Rebuild) -> Iterator[Problem]:
+def _check_backup_ages(api: Api, inventory: Inventory, rebuild: Rebuild) -> Iterator[UserError]:
     """Yield problems with etcd and Vault backups. They are optional, but must be recent if configured."""
     for store in _STORES:
         namespace, name = inventory.backups.job(store)
         job = backups.cron_job(api, namespace, name)
         if job is None:
             if (namespace, name) != ASSUMED_BACKUPS.job(store):
-                yield Problem(
+                yield UserError(
                     f"there is no CronJob {namespace}/{name}",
                     f"correct backups.{store}, or leave it out if {store} has no backup",
                 )
         elif job.last is None or (datetime.now(UTC) - job.last).total_seconds() > rebuild.backup_age:
             when = f"is from {job.last:%Y-%m-%d %H:%M}" if job.last else "does not exist"
-            yield Problem(
+            yield UserError(
                 f"the newest snapshot of {store} by {namespace}/{name} {when}",
                 f"take one: `kubectl --namespace={namespace} create job --from=cronjob/{name} before-the-rebuild`",
             )
@@ -125,7 +125,7 @@ def losses(inventory: Inventory) -> dict[str, list[str]]:
             ],
         }
     except CannotObserve as error:
-        raise Problem(str(error), "repair the cluster first: the data at risk cannot be listed") from error
+        raise UserError(str(error), "repair the cluster first: the data at risk cannot be listed") from error
 
 
 def volume_backups(inventory: Inventory) -> list[str]:
@@ -140,12 +140,12 @@ def volume_backups(inventory: Inventory) -> list[str]:
 
 def backups_in(snapshot: Snapshot, inventory: Inventory) -> list[str]:
     """Describe backups like `volume_backups`, from an existing snapshot."""
-    return [clean("; ".join(_of_row(row))) for row in list_backup_rows(snapshot, inventory)]
+    return [clean("; ".join(_describe_row(row))) for row in list_backup_rows(snapshot, inventory)]
 
 
 def list_backup_rows(snapshot: Snapshot, inventory: Inventory) -> list[table.Row]:
     """Return the rows of `clusterspec backups`, with the saved results of restore tests."""
-    saved = restores.every(paths.runs(Path.cwd()))
+    saved = restores.load_results(paths.runs(Path.cwd()))
     drills = tuple(drilled for drilled in saved if drilled.cluster == inventory.cluster.identity)
     return table.rows(snapshot.with_expectations(replace(snapshot.expectations, drills=drills)))
 
@@ -155,7 +155,7 @@ def name_row(row: table.Row) -> str:
     return f"{row.kind} {row.namespace}/{row.name}"
 
 
-def _of_row(row: table.Row) -> Iterator[str]:
+def _describe_row(row: table.Row) -> Iterator[str]:
     successful_backups = [copy for copy in row.backups if copy.last_success]
     best = [copy for copy in successful_backups if not copy.part] or successful_backups
     is_in_cluster = best and all(copy.is_in_cluster for copy in best)
@@ -177,15 +177,17 @@ def _describe_backup(copy: table.Copy) -> str:
     return f"the last copy by {copy.tool}: {', '.join(filter(None, details))}"
 
 
-def old_drill(rebuild: Rebuild) -> Problem | None:
+def check_restore_test_age(rebuild: Rebuild) -> UserError | None:
     """Return a Problem if the inventory names a restore test record that is too old."""
     drill = rebuild.restore_drill
     if drill is None or time.time() - drill.stat().st_mtime <= rebuild.drill_age:
         return None
-    return Problem(f"the last restore test ({drill}) is too old", "restore a backup somewhere, and try again")
+    return UserError(
+        f"the last restore test ({drill}) is too old", "restore a backup somewhere, and try again"
+    )
 
 
-def still_there(inventory: Inventory) -> list[str]:
+def list_reachable_nodes(inventory: Inventory) -> list[str]:
     """The nodes whose kubelet still accepts connections."""
     workstation = vantages.open_all(inventory)["workstation"]
     return [node.name for node in inventory.nodes if _is_kubelet_reachable(workstation, str(node.address))]
@@ -210,7 +212,7 @@ def state(inventory: Inventory) -> str:
     return f"the cluster's API answers, and {ready} of {len(inventory.nodes)} nodes are Ready"
 
 
-def converged(inventory: Inventory, *, at_least: int | None = None) -> str:
+def wait_for_nodes(inventory: Inventory, *, at_least: int | None = None) -> str:
     """Wait until every node is Ready; return the identity of the new cluster.
 
     at_least: allow nodes that are not in the inventory, and require this many Ready nodes in total.
@@ -238,10 +240,10 @@ def converged(inventory: Inventory, *, at_least: int | None = None) -> str:
         _require_own_nodes(api, inventory)
         return kubernetes.identity(api)
     except (NeverHappened, CannotObserve) as error:
-        raise Problem(f"the cluster was built and is not healthy: {error}", "repair it") from error
+        raise UserError(f"the cluster was built and is not healthy: {error}", "repair it") from error
 
 
-def settled(inventory: Inventory, seconds: float, progress: Progress = SILENT) -> str:
+def wait_for_workloads(inventory: Inventory, seconds: float, progress: Progress = SILENT) -> str:
     """Wait until all Flux resources are Ready and all workloads are available; return a summary.
 
     Raises:
@@ -259,7 +261,7 @@ def settled(inventory: Inventory, seconds: float, progress: Progress = SILENT) -
             progress=progress,
         )
     except NeverHappened as error:
-        raise Problem(
+        raise UserError(
             f"after {seconds:g} s the cluster has not settled: {error.history[-1].value}",
             "fix these resources",
         ) from error
@@ -292,7 +294,7 @@ def _api(inventory: Inventory) -> Api:
     """Connect with the current kubeconfig, which a rebuild replaces, preferring a context with the previous server."""
     try:
         context = credentials.access(inventory, server=journal.server(inventory.cluster.name))
-    except Problem as error:
+    except UserError as error:
         raise CannotObserve("the API", "the operator's workstation", str(error)) from error
     return Api(context.path, vantages.open_all(inventory)["workstation"])
 

@@ -6,7 +6,7 @@ import shlex
 from collections.abc import Sequence
 from pathlib import Path
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.provisioning.consent import OPTION, PLAN_OPTION
 from clusterspec.provisioning.rebuild import agreement, live, procedure, streams
@@ -14,10 +14,10 @@ from clusterspec.provisioning.rebuild.gate import Refused
 from clusterspec.provisioning.rebuild.journal import Journal
 from clusterspec.provisioning.rebuild.site import Site
 from clusterspec.provisioning.rebuild.streams import Stream
-from clusterspec.provisioning.rebuild.watch import Ended
+from clusterspec.provisioning.rebuild.watch import CommandExit
 
 
-class Outdated(Problem):
+class Outdated(UserError):
     """The confirmed plan no longer applies, so a new plan is needed."""
 
 
@@ -29,26 +29,28 @@ def command(site: Site, file: Path | None, plan: str | None, *options: str) -> s
     )
 
 
-def explained(problem: Problem | CannotObserve, site: Site, journal: Journal, file: Path | None) -> Problem:
+def add_recovery_advice(
+    problem: UserError | CannotObserve, site: Site, journal: Journal, file: Path | None
+) -> UserError:
     """Add the cluster's state and the command to continue with to a problem."""
     message, advice = (
-        (problem.says, problem.change) if isinstance(problem, Problem) else (str(problem), "fix this error")
+        (problem.says, problem.change) if isinstance(problem, UserError) else (str(problem), "fix this error")
     )
     try:
         state, next_step = _describe_state(site, journal), _suggest_next_step(problem, site, journal, file)
-    except Problem as unreadable:
+    except UserError as unreadable:
         state = f"not known, since {unreadable.says}"
         next_step = (
             "continue with:\n    "
             f"{command(site, file, _get_confirmed_plan(journal), *['--resume'] * journal.applied)}"
         )
-    return Problem(f"{message}\n  state: {state}", "; then ".join(filter(None, (advice, next_step))))
+    return UserError(f"{message}\n  state: {state}", "; then ".join(filter(None, (advice, next_step))))
 
 
 def _get_confirmed_plan(journal: Journal) -> str | None:
     """The plan that was agreed to; None if a newer one has replaced it."""
     plan = (journal.last("consent") or {}).get("plan")
-    return plan if plan and plan == agreement.of(journal).digest else None
+    return plan if plan and plan == agreement.load_agreement(journal).digest else None
 
 
 def _describe_state(site: Site, journal: Journal) -> str:
@@ -83,7 +85,7 @@ def _suggest_next_step(problem: Exception, site: Site, journal: Journal, file: P
     resume = ["--resume"] * journal.applied
     if plan is None or isinstance(problem, Outdated | Refused):
         return f"read a new plan, which destroys nothing:\n    {command(site, file, None, *resume)}"
-    attempt = None if journal.done("procedure") else procedure.last(site, journal)
+    attempt = None if journal.done("procedure") else procedure.find_last_attempt(site, journal)
     if attempt and attempt.built:
         action = "continue without running the procedure again"
     elif attempt and not journal.working:
@@ -93,7 +95,9 @@ def _suggest_next_step(problem: Exception, site: Site, journal: Journal, file: P
     return f"{action}:\n    {command(site, file, plan, *resume)}"
 
 
-def stopped(journal: Journal, ended: Ended, what: str, event_streams: Sequence[Stream]) -> None:
+def record_command_end(
+    journal: Journal, ended: CommandExit, what: str, event_streams: Sequence[Stream]
+) -> None:
     """Record that a command has ended. Raises Problem if it was interrupted."""
     if (journal.last("process") or {}).get("group"):
         journal.write("process", group=0)
@@ -102,8 +106,8 @@ def stopped(journal: Journal, ended: Ended, what: str, event_streams: Sequence[S
         waits = "".join(
             f"\n  it waited for {address}"
             for stream in event_streams
-            for address in streams.unfinished(stream)
+            for address in streams.list_unfinished_addresses(stream)
         )
-        raise Problem(
+        raise UserError(
             f"{what} was interrupted: {ended.stopped}{waits}", f"read the output in {journal.folder}"
         )

@@ -7,12 +7,12 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.rebuild import commands, streams, watch
 from clusterspec.provisioning.rebuild.journal import Journal
 from clusterspec.provisioning.rebuild.site import Site
 from clusterspec.provisioning.rebuild.streams import Stream, Streams
-from clusterspec.provisioning.rebuild.watch import Ended, Limits
+from clusterspec.provisioning.rebuild.watch import CommandExit, Limits
 
 # A shell that outlives an interrupt and this process, and writes the status to the file $0.
 _STATUS_WRAPPER = ("sh", "-c", 'trap : INT; "$@"; status=$?; umask 77; echo $status > "$0"; exit $status')
@@ -45,7 +45,7 @@ class Attempt:
         """Whether every layer was fully applied, regardless of later failures."""
         if self.opaque:
             return self.code == 0
-        return not self.unbuilt and not self.errors and all(map(streams.complete, self.streams))
+        return not self.unbuilt and not self.errors and all(map(streams.is_complete, self.streams))
 
     @property
     def end(self) -> str:
@@ -56,10 +56,10 @@ class Attempt:
             else f"the procedure exited with status {self.code}"
         )
 
-    def problem(self) -> Problem:
+    def problem(self) -> UserError:
         """Return the Problem that explains the failure."""
         if self.opaque:
-            return Problem(self.end, f"read {self.log}, and repair the cause")
+            return UserError(self.end, f"read {self.log}, and repair the cause")
         if self.errors:
             reason = f": {'; '.join(self.errors)}"
         elif self.unbuilt:
@@ -72,16 +72,16 @@ class Attempt:
             if self.built
             else "repair the cause, and import resources that are missing from the state"
         )
-        return Problem(f"{self.end}{reason}{timeout_note}", f"read {self.log}, {advice}")
+        return UserError(f"{self.end}{reason}{timeout_note}", f"read {self.log}, {advice}")
 
 
-def run(site: Site, journal: Journal, limits: Limits) -> tuple[Attempt, Ended]:
+def run(site: Site, journal: Journal, limits: Limits) -> tuple[Attempt, CommandExit]:
     """Run the procedure. Raises as `watch.run`."""
     collector, log = Streams(journal.folder), journal.folder / f"procedure-{time.time_ns()}.log"
     if site.by_commands:
         ended = commands.run(site, journal, site.rebuild.procedure, log, limits)
         attempt = _build_attempt(site, log, (), ended.code, reported=True)
-        note(journal, attempt)
+        record_attempt(journal, attempt)
         return attempt, ended
     collector.forget()
     # Terraform splits this variable as a shell does.
@@ -100,16 +100,16 @@ def run(site: Site, journal: Journal, limits: Limits) -> tuple[Attempt, Ended]:
             "process", group=0
         )  # a server that it leaves behind must not keep the private kubeconfig
     attempt = _build_attempt(site, log, collector.taken, ended.code, reported=True)
-    note(journal, attempt)
+    record_attempt(journal, attempt)
     return attempt, ended
 
 
-def note(journal: Journal, attempt: Attempt) -> None:
+def record_attempt(journal: Journal, attempt: Attempt) -> None:
     """Record that the attempt's result was reported to the user."""
     journal.write("ended", code=attempt.code, errors=attempt.errors, log=attempt.log.name)
 
 
-def last(site: Site, journal: Journal) -> Attempt | None:
+def find_last_attempt(site: Site, journal: Journal) -> Attempt | None:
     """The last run in this rebuild, if there was one."""
     log = max(journal.folder.glob("procedure-*.log"), default=None)
     if log is None:
@@ -132,6 +132,6 @@ def _build_attempt(
 ) -> Attempt:
     if site.by_commands:
         return Attempt(log, code, (), (), reported, opaque=True)
-    apply_streams = [stream for file in files or [log] for stream in streams.applies(file)]
+    apply_streams = [stream for file in files or [log] for stream in streams.split_applies(file)]
     unbuilt = [layer.name for layer in reversed(site.ephemeral_layers) if layer.state().empty]
     return Attempt(log, code, apply_streams, unbuilt, reported)

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
 from clusterspec.inventory import Inventory
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning import credentials
 from clusterspec.provisioning.consent import Consent
 from clusterspec.provisioning.existing import ExistingProvider
@@ -37,7 +37,9 @@ class RebuildProvider(ExistingProvider):
     @property
     def inventory(self) -> Inventory:
         """The inventory with the identity of the newest rebuild, which another process may have made just now."""
-        cluster = replace(self._described.cluster, identity=agreement.successor(self._described))
+        cluster = replace(
+            self._described.cluster, identity=agreement.resolve_current_identity(self._described)
+        )
         return replace(self._described, cluster=cluster)
 
     @property
@@ -51,7 +53,11 @@ class RebuildProvider(ExistingProvider):
 
     def generation(self) -> str:
         """The identity of the cluster; "" while it is destroyed."""
-        return "" if journal.absent(self._described.cluster.name) else self.inventory.cluster.identity or ""
+        return (
+            ""
+            if journal.find_unconverged(self._described.cluster.name)
+            else self.inventory.cluster.identity or ""
+        )
 
     def check(self) -> None:
         """Check that a rebuild may begin. Raises Problem, which lists the plans if they are not confirmed."""
@@ -67,14 +73,14 @@ class RebuildProvider(ExistingProvider):
 
     def build(self) -> Target:
         """Build the destroyed cluster by the user's procedure, or run that on the running one; return the target."""
-        interrupted = journal.absent(self._described.cluster.name)
-        begin = start.rebuild if interrupted else start.again
+        interrupted = journal.find_unconverged(self._described.cluster.name)
+        begin = start.rebuild if interrupted else start.repeat_procedure
         with begin(
             self._described, replace(self._consent, resume=True), self._options.listener
         ) as rebuild_run:
             if interrupted and interrupted.begun("procedure") and not self._consent.resume:
                 raise rebuild_run.explained(
-                    Problem("the procedure has already run and is only repeated on request", "")
+                    UserError("the procedure has already run and is only repeated on request", "")
                 )
             rebuild_run.build, rebuild_run.thorough = self._options.build, True
             phases = [phase.name for phase in rebuild_run.construction]

@@ -12,7 +12,7 @@ from clusterspec.health.snapshot import Snapshot
 from clusterspec.inventory import Inventory
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.provisioning.rebuild import live, restore_needs
-from clusterspec.provisioning.rebuild.whereabouts import Map
+from clusterspec.provisioning.rebuild.whereabouts import AddressMap
 from clusterspec.text import clean
 
 _RANKS = {
@@ -37,7 +37,7 @@ def assess(inventory: Inventory, snapshot: Snapshot | None = None) -> dict[str, 
     losses = live.losses(inventory)
     try:
         snapshot = take_snapshot(inventory) if snapshot is None else snapshot
-        cluster = Map(snapshot, inventory, live.api(inventory).server)
+        cluster = AddressMap(snapshot, inventory, live.api(inventory).server)
     except CannotObserve:
         unknown = ["NOT CHECKED: the cluster did not list its objects"]
         return {**losses, "backups": live.volume_backups(inventory), "restore_needs": unknown}

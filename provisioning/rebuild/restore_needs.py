@@ -21,7 +21,7 @@ from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import table, tables
 from clusterspec.kube import argocd, flux
 from clusterspec.provisioning.rebuild import backends
-from clusterspec.provisioning.rebuild.whereabouts import Map
+from clusterspec.provisioning.rebuild.whereabouts import AddressMap
 from clusterspec.text import clean
 
 # With systemd-resolved, only the second file has the upstream servers.
@@ -30,7 +30,7 @@ _DNS_PORT = 53
 _LOOPBACK = ("localhost", "127.0.0.1", "::1")
 
 
-def list_needs(cluster: Map) -> list[str]:
+def list_needs(cluster: AddressMap) -> list[str]:
     """Return one line for each need."""
     groups = (
         _list_keys(cluster.snapshot),
@@ -69,7 +69,7 @@ def _list_backup_credentials(snapshot: Snapshot) -> Iterator[str]:
             yield f"the backup password or credential in {_describe_secret(snapshot, secret)}, for {backup.tool}"
 
 
-def _list_secret_stores(cluster: Map) -> Iterator[str]:
+def _list_secret_stores(cluster: AddressMap) -> Iterator[str]:
     snapshot = cluster.snapshot
     for kind in ("SecretStore", "ClusterSecretStore", "VaultConnection"):
         for ref, item in snapshot.of(kind).items():
@@ -85,7 +85,7 @@ def _list_secret_stores(cluster: Map) -> Iterator[str]:
                 yield from _describe_server(cluster, f"the secret store of {ref}", address, ref.namespace)
 
 
-def _list_sources(cluster: Map) -> Iterator[str]:
+def _list_sources(cluster: AddressMap) -> Iterator[str]:
     for ref, item in cluster.snapshot.objects.items():
         if flux.is_source(item) or argocd.is_application(item) or ref.kind.startswith("HelmChart"):
             paths = ("spec.url", "spec.endpoint", "spec.repo", "spec.source.repoURL", "spec.sources.repoURL")
@@ -93,7 +93,7 @@ def _list_sources(cluster: Map) -> Iterator[str]:
                 yield from _describe_server(cluster, f"the server of {ref}", address, ref.namespace)
 
 
-def _list_registries(cluster: Map) -> Iterator[str]:
+def _list_registries(cluster: AddressMap) -> Iterator[str]:
     images = {
         str(container.get("image"))
         for item in cluster.snapshot.objects.values()
@@ -107,7 +107,7 @@ def _list_registries(cluster: Map) -> Iterator[str]:
             yield from _describe_server(cluster, "the image registry", registry, "")
 
 
-def _list_resolvers(cluster: Map) -> Iterator[str]:
+def _list_resolvers(cluster: AddressMap) -> Iterator[str]:
     workstation = cluster.inventory.vantages["workstation"]
     nameservers = {str(address) for address in workstation.nameservers}
     for file in _RESOLVER_FILES if cluster.is_local else ():
@@ -133,7 +133,7 @@ def _describe_secret(snapshot: Snapshot, secret: Ref) -> str:
     return f"{secret} (from {sources[0]})" if sources else str(secret)
 
 
-def _describe_server(cluster: Map, subject: str, address: str, namespace: str) -> Iterator[str]:
+def _describe_server(cluster: AddressMap, subject: str, address: str, namespace: str) -> Iterator[str]:
     hosts = [host for host, _ in addresses(address)] if is_redacted(address) else backends.hosts_in(address)
     for host in filter(None, hosts):
         if owner := cluster.find_owner(host, namespace):

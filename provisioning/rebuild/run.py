@@ -8,9 +8,9 @@ from dataclasses import dataclass, field
 from functools import partial
 from pathlib import Path
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.provisioning.events import Listener, Outcome, PhaseEvent, Silence, Wait
+from clusterspec.provisioning.events import Listener, NullListener, Outcome, PhaseEvent, Wait
 from clusterspec.provisioning.rebuild import (
     arrival,
     gate,
@@ -23,8 +23,8 @@ from clusterspec.provisioning.rebuild import (
 )
 from clusterspec.provisioning.rebuild.agreement import Agreement
 from clusterspec.provisioning.rebuild.destroy import Destroy
-from clusterspec.provisioning.rebuild.journal import COMPLETE, UNDONE, Journal, unfinished
-from clusterspec.provisioning.rebuild.onward import stopped
+from clusterspec.provisioning.rebuild.journal import COMPLETE, UNDONE, Journal, find_unfinished
+from clusterspec.provisioning.rebuild.onward import record_command_end
 from clusterspec.provisioning.rebuild.site import Site
 from clusterspec.provisioning.rebuild.states import Layer
 from clusterspec.provisioning.rebuild.streams import Stream
@@ -57,7 +57,7 @@ class Run:
     site: Site
     journal: Journal
     agreement: Agreement
-    listener: Listener = field(default_factory=Silence)
+    listener: Listener = field(default_factory=NullListener)
     build: str = LAYER
     grace: float = 900.0
     planned: set[str] = field(default_factory=set[str])
@@ -102,37 +102,37 @@ class Run:
         """
         try:
             self._run_phases(phases, after)
-        except (Problem, CannotObserve) as problem:
+        except (UserError, CannotObserve) as problem:
             raise self.explained(problem) from problem
 
-    def explained(self, problem: Problem | CannotObserve) -> Problem:
+    def explained(self, problem: UserError | CannotObserve) -> UserError:
         """Add the cluster's state and the command to continue with to a problem."""
-        return onward.explained(problem, self.site, self.journal, self.file)
+        return onward.add_recovery_advice(problem, self.site, self.journal, self.file)
 
     def _run_phases(self, phases: Sequence[Phase], after: Sequence[Phase]) -> None:
         if group := self.journal.working:
-            raise Problem(
+            raise UserError(
                 f"the process group {group} of this rebuild is still running",
                 "wait until it has finished; do not kill it",
             )
         if waiting := [phase.name for phase in after if not self.journal.done(phase.name)]:
-            raise Problem(f"the destroy is not complete: {waiting[0]}", "")
+            raise UserError(f"the destroy is not complete: {waiting[0]}", "")
         if self.asked == "repeat":
             for phase in (candidate for candidate in self.construction if self.journal.done(candidate.name)):
                 self.journal.write(UNDONE, phase=phase.name)
         if failed := [*self._collect_failures(phases)]:
             messages, advice = (dict.fromkeys(failure.args[part] for failure in failed) for part in (0, 1))
-            raise Problem("\n".join(messages), "; ".join(advice)) if failed[1:] else failed[0]
+            raise UserError("\n".join(messages), "; ".join(advice)) if failed[1:] else failed[0]
         if self.journal.last(COMPLETE) is None and all(
             self.journal.done(candidate.name) for candidate in self.construction
         ):
             self.journal.write(COMPLETE)
 
-    def _collect_failures(self, phases: Sequence[Phase]) -> Iterator[Problem]:
+    def _collect_failures(self, phases: Sequence[Phase]) -> Iterator[UserError]:
         for phase in (candidate for candidate in phases if not self.journal.done(candidate.name)):
             try:
                 self._run_phase(phase)
-            except Problem as problem:
+            except UserError as problem:
                 yield problem
                 if not (self.thorough and self._can_continue_after(phase)):
                     return
@@ -141,7 +141,7 @@ class Run:
         """Whether the next phases can be done although this one has failed. An interrupt ends all."""
         if phase.name != "procedure":
             return self.journal.done("converge")
-        attempt = procedure.last(self.site, self.journal)
+        attempt = procedure.find_last_attempt(self.site, self.journal)
         return bool(attempt and attempt.built and not self.journal.last("stopped"))
 
     def _run_phase(self, phase: Phase) -> None:
@@ -154,7 +154,7 @@ class Run:
             detail = "already complete" if phase.over() else phase.work()
             self.site.verify_persistent_layers(self.agreement.content["kept"])
             outcome = Outcome.READY
-        except (Problem, CannotObserve) as problem:
+        except (UserError, CannotObserve) as problem:
             detail = str(problem)
             raise
         finally:
@@ -182,15 +182,15 @@ class Run:
         return work.layer(layer)
 
     def _tear_down(self) -> str:
-        return teardown.once(self.site, self.journal, self.agreement, self._limits())
+        return teardown.destroy_once(self.site, self.journal, self.agreement, self._limits())
 
     def _check_residue(self) -> str:
         if self.site.by_commands:
-            teardown.await_silence(self.site)
+            teardown.wait_for_shutdown(self.site)
         commits = self._follow_upstream()
         if leftovers := residue(self.site, self.journal):
             listed = "".join(f"\n  {leftover}" for leftover in leftovers)
-            raise Problem(f"the destroy has left:{listed}", "remove it by hand")
+            raise UserError(f"the destroy has left:{listed}", "remove it by hand")
         return "; ".join(["nothing", *commits])
 
     def _follow_upstream(self) -> list[str]:
@@ -202,7 +202,7 @@ class Run:
                 f"commit {commit} was pushed during the rebuild and was not merged into the checkout"
                 for commit in self.site.checkout.list_unmerged()
             ]
-        except Problem as problem:
+        except UserError as problem:
             warnings = [f"{problem.says}, so the checkout was used as it was"]
         for warning in warnings:
             if warning not in self.journal.warnings:
@@ -211,7 +211,11 @@ class Run:
 
     def _run_procedure(self) -> str:
         """Run the procedure unless it has already run: a second apply may damage the nodes from the first."""
-        before, requested_action, self.asked = procedure.last(self.site, self.journal), self.asked, None
+        before, requested_action, self.asked = (
+            procedure.find_last_attempt(self.site, self.journal),
+            self.asked,
+            None,
+        )
         if requested_action == "skip":
             self._follow_upstream()
             return "it is skipped"
@@ -220,11 +224,11 @@ class Run:
                 self._follow_upstream()
                 return f"{before.end}, and has built every layer; it is not repeated"
             if not before.reported:
-                procedure.note(self.journal, before)
+                procedure.record_attempt(self.journal, before)
                 raise before.problem()
         attempt, ended = procedure.run(self.site, self.journal, self._limits())
         self._report(attempt.streams)
-        stopped(self.journal, ended, "the procedure", attempt.streams)
+        record_command_end(self.journal, ended, "the procedure", attempt.streams)
         self._follow_upstream()
         if attempt.code or attempt.errors or attempt.unbuilt:
             raise attempt.problem()
@@ -234,22 +238,22 @@ class Run:
         """Report the resources of each stream under the layer whose state has them."""
         addresses_by_layer = {layer.name: layer.state().addresses for layer in self.site.layers}
         for stream in apply_streams:
-            planned = streams.planned(stream)
+            planned = streams.list_planned_addresses(stream)
             bare = {address.rpartition("[")[0] if address.endswith("]") else address for address in planned}
             layer = max(addresses_by_layer, key=lambda name: len(addresses_by_layer[name] & bare))
             events = list(streams.phases(stream, self.build, layer))
             # An update whose values were unknown may turn out to change nothing, and has no event then.
-            self.planned |= {event.unit for event in events} if streams.complete(stream) else planned
+            self.planned |= {event.unit for event in events} if streams.is_complete(stream) else planned
             for event in events:
                 self.listener.finished(event)
 
     def _converge(self) -> str:
         if self.site.by_commands:
-            identity = arrival.converged(self.site, self.journal, self.agreement)
+            identity = arrival.wait_for_new_cluster(self.site, self.journal, self.agreement)
         else:
-            identity = live.converged(self.site.inventory)
+            identity = live.wait_for_nodes(self.site.inventory)
         if identity == self.agreement.content["identity"]:
-            raise Problem(
+            raise UserError(
                 "the cluster is the old one: it was not destroyed", "look for machines without a state"
             )
         self.site.guard(self.journal).check_new_cluster()
@@ -263,8 +267,8 @@ class Run:
             self.listener.waiting(Wait(LAYER, "services", expected, observed, elapsed, within))
 
         if self.site.by_commands:
-            arrival.delivered(self.site, self.agreement, waiting)
-        return live.settled(self.site.inventory, self.site.rebuild.deadline, waiting)
+            arrival.wait_for_gitops(self.site, self.agreement, waiting)
+        return live.wait_for_workloads(self.site.inventory, self.site.rebuild.deadline, waiting)
 
     def _check_idempotence(self) -> str:
         """Check that a second plan of the rebuilt layers has no changes."""
@@ -280,7 +284,7 @@ class Run:
                 if not gate.matches(address, layer.spec.volatile)
             ]
         if unexpected_changes:
-            raise Problem(
+            raise UserError(
                 f"a second run would change {', '.join(unexpected_changes)}",
                 "correct the layers, and add resources that change in every plan to `volatile`",
             )
@@ -288,10 +292,10 @@ class Run:
 
     def _verify_sentinels(self) -> str:
         planted = self.journal.last("sentinels") or {"planted": {}}
-        if lost := sentinels.lost(
+        if lost := sentinels.find_lost_sentinels(
             self.site.rebuild, planted["planted"], self.site.guard(self.journal).protect
         ):
-            raise Problem(
+            raise UserError(
                 f"these sentinels did not survive: {', '.join(lost)}", "restore the data, and fix its backup"
             )
         slower = [
@@ -306,16 +310,16 @@ class Run:
 def residue(site: Site, journal: Journal | None = None) -> tuple[str, ...]:
     """Describe the resources of the ephemeral layers that remain after a destroy."""
     return (
-        *(teardown.answering(site) if site.by_commands else ()),
+        *(teardown.find_running_api(site) if site.by_commands else ()),
         *(f"the kubelet of {node} still answers" for node in _list_reachable_nodes(site)),
         *(f"{layer.name} has resources" for layer in site.ephemeral_layers if not layer.state().empty),
-        *sentinels.residue(site.rebuild, site.guard(journal or unfinished(site.name)).protect),
+        *sentinels.residue(site.rebuild, site.guard(journal or find_unfinished(site.name)).protect),
     )
 
 
 def _list_reachable_nodes(site: Site) -> list[str]:
     try:
-        return live.still_there(site.inventory)
+        return live.list_reachable_nodes(site.inventory)
     except CannotObserve:
         # The route to the nodes may have been destroyed too. Then only the hypervisor check can find them.
         if "machines" not in site.rebuild.residue:

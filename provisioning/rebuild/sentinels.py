@@ -11,14 +11,14 @@ from collections.abc import Callable, Mapping, Sequence
 from contextlib import AbstractContextManager, nullcontext
 from typing import get_args
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.inventory.rebuild import Rebuild, Sentinel, SentinelName
 
 Variables = Mapping[str, str] | Callable[[Sequence[str]], AbstractContextManager[Mapping[str, str]]] | None
 _TIMEOUT_SECONDS = 600
 
 
-def missing(rebuild: Rebuild) -> list[SentinelName]:
+def list_untested_kinds(rebuild: Rebuild) -> list[SentinelName]:
     """The kinds of data without a sentinel: whether they survive is not tested."""
     return [name for name in get_args(SentinelName) if name not in rebuild.sentinels]
 
@@ -30,12 +30,14 @@ def plant(rebuild: Rebuild, variables: Variables = None) -> dict[str, str]:
         text = f"clusterspec-{secrets.token_hex(8)}"
         process = _run([word.replace("{value}", text) for word in sentinel.plant], rebuild, variables)
         if process.returncode != 0 or _read(sentinel, rebuild, variables) != text:
-            raise Problem(f"the sentinel {name} could not be planted", f"correct rebuild.sentinels.{name}")
+            raise UserError(f"the sentinel {name} could not be planted", f"correct rebuild.sentinels.{name}")
         planted[name] = text
     return planted
 
 
-def lost(rebuild: Rebuild, planted: Mapping[str, str], variables: Variables = None) -> list[str]:
+def find_lost_sentinels(
+    rebuild: Rebuild, planted: Mapping[str, str], variables: Variables = None
+) -> list[str]:
     """The sentinels whose text is no longer there."""
     current_values: dict[str, str] = {
         name: _read(sentinel, rebuild, variables) for name, sentinel in rebuild.sentinels.items()
@@ -77,4 +79,4 @@ def _run(command: Sequence[str], rebuild: Rebuild, variables: Variables) -> subp
         reason = f"did not end within {_TIMEOUT_SECONDS} s"
     except OSError as error:
         reason = f"cannot start: {error.strerror}"
-    raise Problem(f"{command[0]} {reason}", "correct [rebuild]")
+    raise UserError(f"{command[0]} {reason}", "correct [rebuild]")

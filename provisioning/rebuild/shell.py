@@ -8,12 +8,12 @@ import subprocess
 from collections.abc import Mapping
 from pathlib import Path
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.inventory.rebuild import Rebuild
 from clusterspec.provisioning.rebuild import watch
 from clusterspec.provisioning.rebuild.watch import Limits
 
-USUAL = {
+ENVIRONMENT_WRAPPERS = {
     ".envrc": ("direnv", "exec", "."),
     "flake.nix": ("nix", "develop", "--command"),
     "mise.toml": ("mise", "exec", "--"),
@@ -58,7 +58,7 @@ def variables(rebuild: Rebuild) -> dict[str, str]:
         reason = f"cannot start: {error.strerror}"
     # Omit the output, which may contain secrets.
     command_text = rebuild.format_command(rebuild.environment)
-    raise Problem(
+    raise UserError(
         f"`{command_text}` {reason}",
         f"run `{command_text} true` in {rebuild.root}, or correct rebuild.environment",
     )
@@ -71,7 +71,7 @@ def check(rebuild: Rebuild, environment: Mapping[str, str], log: Path) -> None:
             reason = (
                 reason.replace(command[0], rebuild.format_command(command[:1])) if rebuild.destroy else reason
             )
-            raise Problem(
+            raise UserError(
                 f"the {key} cannot start: {reason}", f"correct rebuild.{key} or rebuild.environment"
             )
     if not rebuild.check:
@@ -82,7 +82,7 @@ def check(rebuild: Rebuild, environment: Mapping[str, str], log: Path) -> None:
     )
     if ended.code or ended.stopped:
         outcome = f"was interrupted: {ended.stopped}" if ended.stopped else f"exited with status {ended.code}"
-        raise Problem(
+        raise UserError(
             f"the check `{rebuild.format_command(rebuild.check)}` {outcome}",
             (
                 f"read {log}; "
@@ -136,5 +136,7 @@ def _warn_unloaded_environment(rebuild: Rebuild, environment: Mapping[str, str])
     """Return the advice for a checkout with an environment of its own that the rebuild does not use."""
     if rebuild.environment or environment.get("DIRENV_DIR") == f"-{rebuild.root.resolve()}":
         return ""
-    file = next((name for name in (*USUAL, "shell.nix") if (rebuild.root / name).is_file()), "")
+    file = next(
+        (name for name in (*ENVIRONMENT_WRAPPERS, "shell.nix") if (rebuild.root / name).is_file()), ""
+    )
     return file and f"the checkout's {file} is NOT LOADED; set rebuild.environment"

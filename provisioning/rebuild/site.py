@@ -11,7 +11,7 @@ from functools import partial
 from pathlib import Path
 
 from clusterspec.inventory import Inventory
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.inventory.rebuild import Rebuild
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.provisioning.rebuild import journal, live, shell, states
@@ -42,7 +42,7 @@ class Site:
         """Resolve the inventory's rebuild settings without contacting any server. Raises Problem."""
         rebuild = inventory.rebuild
         if rebuild is None:
-            raise Problem("the inventory has no [rebuild]", "add the section; see docs/rebuild.md")
+            raise UserError("the inventory has no [rebuild]", "add the section; see docs/rebuild.md")
         variables = shell.variables(rebuild)
         if rebuild.destroy:  # Terraform is never run, and need not exist
             tool = Tool(Path(rebuild.binary), environment(variables), streams=False)
@@ -83,18 +83,23 @@ class Site:
 
     def rules(self, layer: Layer) -> Rules:
         """Return the rules for this layer's destroy plan."""
-        return Rules(layer.spec, self.rebuild.protected, states.held(self.layers), self.rebuild.machines)
+        return Rules(
+            layer.spec,
+            self.rebuild.protected,
+            states.list_persistent_objects(self.layers),
+            self.rebuild.machines,
+        )
 
     def require_idle(self) -> None:
         """Raise Problem if a tool still works on a layer, or could not save its state."""
         for layer in self.ephemeral_layers:
             if layer.is_locked():
-                raise Problem(
+                raise UserError(
                     f"a process holds the lock of the state of {layer.name}",
                     "wait until it has finished; do not kill it, and do not unlock the state by force",
                 )
             if (layer.folder / _ERRORED).exists():
-                raise Problem(
+                raise UserError(
                     f"{layer.folder / _ERRORED} has a state that could not be saved",
                     f"run `{self.tool.program.name} state push {_ERRORED}` in {layer.folder}, and remove the file",
                 )
@@ -112,12 +117,12 @@ class Site:
         for layer in self.kept:
             state = layer.state()
             if state.empty:
-                raise Problem(
+                raise UserError(
                     f"the state of the persistent layer {layer.name} has no resources",
                     f"restore {layer.state_file} from a backup: the procedure would recreate the layer",
                 )
             if before is not None and (changes := state.changes(before[layer.name])):
-                raise Problem(
+                raise UserError(
                     f"the persistent layer {layer.name} has changed during the rebuild: {', '.join(changes)}",
                     f"compare {layer.state_file} with its backup; nothing more was done",
                 )
@@ -125,19 +130,19 @@ class Site:
         return fingerprints
 
 
-def refuse(site: Site, confirmed: str | None) -> str:
+def run_preflight(site: Site, confirmed: str | None) -> str:
     """Return the cluster's identity, or raise Problem with every reason not to destroy it."""
-    identity = live.identified(site.inventory, confirmed)
+    identity = live.require_confirmed_identity(site.inventory, confirmed)
     site.guard().check()
     reasons = list(_find_blockers(site))
     if reasons:
         first, *others = reasons
         more = "".join(f"\n{other}" for other in others)
-        raise Problem(first.says, f"{first.change}{more}")
+        raise UserError(first.says, f"{first.change}{more}")
     return identity
 
 
-def _find_blockers(site: Site) -> Iterator[Problem]:
+def _find_blockers(site: Site) -> Iterator[UserError]:
     yield from _find_risks(site)
     log = journal.private_home(site.name) / "check.log"
     can_begin = partial(_run_check, site, log)
@@ -151,13 +156,13 @@ def _find_blockers(site: Site) -> Iterator[Problem]:
     for check in checks:
         try:
             check()
-        except Problem as problem:
+        except UserError as problem:
             yield problem
-    if old := live.old_drill(site.rebuild):
+    if old := live.check_restore_test_age(site.rebuild):
         yield old
     for directory in (site.rebuild.root, log.parent):
         if shutil.disk_usage(directory).free < _MIN_FREE_BYTES:
-            yield Problem(
+            yield UserError(
                 f"less than 1 GiB is free at {directory}",
                 "free up disk space: states and plans are written there",
             )
@@ -168,7 +173,7 @@ def _run_check(site: Site, log: Path) -> None:
         shell.check(site.rebuild, variables, log)
 
 
-def _find_risks(site: Site) -> Iterator[Problem]:
+def _find_risks(site: Site) -> Iterator[UserError]:
     builds = [
         datetime.fromisoformat(record.entries[-1]["at"])
         for record in Journal.all(site.name)
@@ -177,4 +182,4 @@ def _find_risks(site: Site) -> Iterator[Problem]:
     try:
         yield from live.risks(site.inventory, site.rebuild, builds)
     except CannotObserve as error:
-        yield Problem(str(error), "repair the cluster first: its backups cannot be checked")
+        yield UserError(str(error), "repair the cluster first: its backups cannot be checked")

@@ -6,10 +6,10 @@ import contextlib
 from collections.abc import Callable, Generator
 
 from clusterspec.inventory import Inventory
-from clusterspec.inventory.problem import Problem, Refusal
+from clusterspec.inventory.problem import Refusal, UserError
 from clusterspec.provisioning.consent import OPTION, PLAN_OPTION, Consent
 from clusterspec.provisioning.credentials import refuse_outside_its_lab
-from clusterspec.provisioning.events import Everyone, Listener, PhaseLog
+from clusterspec.provisioning.events import Listener, ListenerGroup, PhaseLog
 from clusterspec.provisioning.guard import isolation
 from clusterspec.provisioning.rebuild import agreement, by_commands, journal, live, onward, site, teardown
 from clusterspec.provisioning.rebuild.agreement import Agreement, Obstacles
@@ -52,18 +52,18 @@ def rebuild(
             rebuild_site.guard().record_contexts(run.journal)
         elif not run.journal.working:
             rebuild_site.guard(run.journal).check(built_by_hand=consent.procedure == "skip")
-        run.listener, run.file = Everyone((PhaseLog(run.journal.phases), listener)), consent.inventory
+        run.listener, run.file = ListenerGroup((PhaseLog(run.journal.phases), listener)), consent.inventory
         yield run
 
 
 @contextlib.contextmanager
-def again(inventory: Inventory, consent: Consent, listener: Listener) -> Generator[Run]:
+def repeat_procedure(inventory: Inventory, consent: Consent, listener: Listener) -> Generator[Run]:
     """Yield a run by which the procedure can be repeated on the cluster that it has built. Raises Problem."""
     rebuild_site = _require_confirmed_name(inventory, consent)
     with _lock_rebuild(rebuild_site):
         _, agreed = agreement.find(rebuild_site, consent.plan or "")
         record = Journal.new(rebuild_site.name)
-        record.write(REPEATS, identity=agreement.successor(inventory))
+        record.write(REPEATS, identity=agreement.resolve_current_identity(inventory))
         yield Run(rebuild_site, record, agreed, listener, file=consent.inventory)
 
 
@@ -71,15 +71,15 @@ def again(inventory: Inventory, consent: Consent, listener: Listener) -> Generat
 def _lock_rebuild(rebuild_site: Site) -> Generator[None]:
     """Lock the checkout and the cluster, which two checkouts may share; then clean up after a killed run."""
     with contextlib.ExitStack() as locks:
-        locks.enter_context(journal.alone(rebuild_site.checkout.root))
-        locks.enter_context(journal.alone(journal.private_home(rebuild_site.name)))
+        locks.enter_context(journal.lock_directory(rebuild_site.checkout.root))
+        locks.enter_context(journal.lock_directory(journal.private_home(rebuild_site.name)))
         if not any(record.working for record in Journal.all(rebuild_site.name)):
             isolation.recover(journal.home(rebuild_site.name))
         yield
 
 
 def _refuse_method_change(rebuild_site: Site) -> None:
-    interrupted = journal.absent(rebuild_site.name)
+    interrupted = journal.find_unconverged(rebuild_site.name)
     if interrupted and bool(interrupted.last(teardown.BEGUN)) != rebuild_site.by_commands:
         key = "layers" if rebuild_site.by_commands else "destroy"
         raise Refusal(
@@ -101,32 +101,32 @@ def _require_confirmed_name(inventory: Inventory, consent: Consent) -> Site:
 
 
 def _start_rebuild(rebuild_site: Site, consent: Consent, agrees: Agrees, obstacles: Obstacles | None) -> Run:
-    if interrupted := journal.absent(rebuild_site.name):
+    if interrupted := journal.find_unconverged(rebuild_site.name):
         began = f"the rebuild that began at {interrupted.entries[0]['at'][:16]} is not complete"
-        raise onward.explained(Problem(began, ""), rebuild_site, interrupted, consent.inventory)
-    identity = site.refuse(rebuild_site, consent.name)
+        raise onward.add_recovery_advice(UserError(began, ""), rebuild_site, interrupted, consent.inventory)
+    identity = site.run_preflight(rebuild_site, consent.name)
     server = live.server(rebuild_site.inventory, identity)
     digest = consent.plan
     if digest is None:
         proposed = agreement.propose(rebuild_site, identity, obstacles)
         if not agrees(proposed):
-            raise agreement.ask(rebuild_site, proposed)
+            raise agreement.request_confirmation(rebuild_site, proposed)
         digest = proposed.digest
     record, agreed = agreement.find(rebuild_site, digest)
-    agreement.still_true(rebuild_site, agreed)
+    agreement.require_unchanged(rebuild_site, agreed)
     record.write("consent", plan=digest, server=server)
     return Run(rebuild_site, record, agreed)
 
 
 def _resume_rebuild(rebuild_site: Site, consent: Consent, agrees: Agrees) -> Run:
-    interrupted = journal.unfinished(rebuild_site.name)
+    interrupted = journal.find_unfinished(rebuild_site.name)
     if interrupted is None:
-        raise Problem(f"no rebuild of {rebuild_site.name} was interrupted", "leave out --resume")
+        raise UserError(f"no rebuild of {rebuild_site.name} was interrupted", "leave out --resume")
     # A user who skips the procedure has built the new cluster by hand.
     if not interrupted.begun("procedure") and not (
         consent.procedure == "skip" and interrupted.done("residue")
     ):
-        live.same_or_gone(rebuild_site.inventory)
+        live.require_same_or_unreachable(rebuild_site.inventory)
     digest = consent.plan
     if digest is None and not interrupted.working and not interrupted.begun("residue"):
         rebuild_site.require_idle()
@@ -137,9 +137,9 @@ def _resume_rebuild(rebuild_site: Site, consent: Consent, agrees: Agrees) -> Run
                 f"to agree, run:\n    {onward.command(rebuild_site, consent.inventory, proposed.digest, '--resume')}",
             )
         digest = proposed.digest
-    if digest != agreement.of(interrupted).digest:
-        mismatch = Problem(f"{PLAN_OPTION} does not name the plan of the interrupted rebuild", "")
-        raise onward.explained(mismatch, rebuild_site, interrupted, consent.inventory)
+    if digest != agreement.load_agreement(interrupted).digest:
+        mismatch = UserError(f"{PLAN_OPTION} does not name the plan of the interrupted rebuild", "")
+        raise onward.add_recovery_advice(mismatch, rebuild_site, interrupted, consent.inventory)
     record, agreed = agreement.find(rebuild_site, digest or "")
     if (consented := record.last("consent") or {}).get("plan") != digest:
         record.write("consent", plan=digest, server=consented.get("server", ""))

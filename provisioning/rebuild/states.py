@@ -14,7 +14,7 @@ from itertools import combinations
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.inventory.rebuild import Rebuild, RebuildLayer
 from clusterspec.jsonobjects import part
 from clusterspec.provisioning.secret import Secret
@@ -22,7 +22,7 @@ from clusterspec.provisioning.secret import Secret
 _VERSION = 4
 
 
-class Thing(NamedTuple):
+class ManagedObject(NamedTuple):
     """An infrastructure object in a state, identified by resource type and ID."""
 
     type: str
@@ -42,7 +42,7 @@ class State:
     digest: str
     prints: Mapping[str, str] = field(repr=False)
     addresses: frozenset[str] = field(repr=False)
-    things: frozenset[Thing] = field(repr=False)
+    things: frozenset[ManagedObject] = field(repr=False)
     size: int = 0
     reads: bool = False
 
@@ -114,14 +114,14 @@ def read(path: Path) -> State:
     except FileNotFoundError:
         return NONE
     except OSError as error:
-        raise Problem(f"{path} cannot be read: {error.strerror}", "correct its permissions") from error
+        raise UserError(f"{path} cannot be read: {error.strerror}", "correct its permissions") from error
     if not data.strip():
         return NONE
     try:
         return _parse_state(json.loads(data), hashlib.sha256(data).hexdigest())
     except (AttributeError, KeyError, TypeError, ValueError) as error:
         # Omit the original error, which may quote a secret.
-        raise Problem(
+        raise UserError(
             f"{path} is not a plain state of version {_VERSION}",
             "repair it; encrypted states are not supported",
         ) from error
@@ -132,7 +132,7 @@ def _parse_state(document: Mapping[str, Any], digest: str) -> State:
         raise ValueError
     prints: dict[str, str] = {}
     addresses: set[str] = set()
-    things: set[Thing] = set()
+    things: set[ManagedObject] = set()
     for name, output in document["outputs"].items():
         value = json.dumps(output["value"], sort_keys=True)
         if output.get("sensitive") and isinstance(output["value"], str):
@@ -146,7 +146,7 @@ def _parse_state(document: Mapping[str, Any], digest: str) -> State:
         addresses.add(address)
         prints[address] = _fingerprint(json.dumps(resource["instances"], sort_keys=True))
         things |= {
-            Thing(resource["type"], str(instance["attributes"]["id"]))
+            ManagedObject(resource["type"], str(instance["attributes"]["id"]))
             for instance in resource["instances"]
             if part(instance, "attributes").get("id") is not None
         }
@@ -171,33 +171,33 @@ def resolve(rebuild: Rebuild) -> tuple[Layer, ...]:
             file or a lineage.
 
     """
-    layers = tuple(_resolved(rebuild.root.resolve(), spec) for spec in rebuild.layers)
+    layers = tuple(_resolve_layer(rebuild.root.resolve(), spec) for spec in rebuild.layers)
     for first, second in combinations(layers, 2):
         if shared_part := _find_shared_part(first, second):
-            raise Problem(
+            raise UserError(
                 f"the layers {first.name} and {second.name} have the same {shared_part}",
                 "give each layer a folder and a state of its own; a state that was copied has the lineage of the first",
             )
     return layers
 
 
-def _resolved(root: Path, spec: RebuildLayer) -> Layer:
+def _resolve_layer(root: Path, spec: RebuildLayer) -> Layer:
     folder = (root / spec.folder).resolve()
     if not folder.is_dir() or not folder.is_relative_to(root) or folder == root:
-        raise Problem(
+        raise UserError(
             f"the layer {spec.name} is at {folder}, which is not a folder below {root}",
             "correct its `folder` in the inventory",
         )
     workspace = _read_optional_text(folder / ".terraform/environment") or "default"
     if workspace != "default":
-        raise Problem(
+        raise UserError(
             f"the layer {spec.name} uses the workspace {workspace}",
             f"run `workspace select default` in {folder}: a rebuild acts on the default workspace only",
         )
     backend_record = _read_optional_text(folder / ".terraform/terraform.tfstate")
     backend = part(json.loads(backend_record), "backend") if backend_record else {}
     if backend.get("type", "local") != "local":
-        raise Problem(
+        raise UserError(
             f"the state of the layer {spec.name} is in the backend {backend['type']}",
             "a rebuild supports local states only",
         )
@@ -222,7 +222,7 @@ def _is_same_file(first: Path, second: Path) -> bool:
     return first.exists() and second.exists() and first.samefile(second)
 
 
-def held(layers: Iterable[Layer]) -> frozenset[Thing]:
+def list_persistent_objects(layers: Iterable[Layer]) -> frozenset[ManagedObject]:
     """Return the objects managed by the persistent layers."""
     return frozenset(
         thing for layer in layers if layer.spec.lifecycle == "persistent" for thing in layer.state().things

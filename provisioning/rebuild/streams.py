@@ -67,7 +67,7 @@ def messages(log: Path) -> Stream:
     return parsed_messages
 
 
-def applies(log: Path) -> Iterator[Stream]:
+def split_applies(log: Path) -> Iterator[Stream]:
     """The stream of each `apply` in a log: each begins with the tool's version."""
     all_messages = messages(log)
     starts = [number for number, message in enumerate(all_messages) if message["type"] == "version"]
@@ -112,7 +112,7 @@ def failed_commands(stream: Stream) -> frozenset[str]:
     )
 
 
-def unfinished(stream: Stream) -> list[str]:
+def list_unfinished_addresses(stream: Stream) -> list[str]:
     """The addresses of the resources whose change began and did not succeed, sorted."""
     begun, complete = (
         {message["hook"]["resource"]["addr"] for message in stream if message["type"] == kind}
@@ -121,13 +121,13 @@ def unfinished(stream: Stream) -> list[str]:
     return sorted(begun - complete)
 
 
-def planned(stream: Stream) -> frozenset[str]:
+def list_planned_addresses(stream: Stream) -> frozenset[str]:
     """The addresses that an `apply` meant to change: they tell which layer a stream belongs to."""
     changes = (message["change"] for message in stream if message["type"] == "planned_change")
     return frozenset(change["resource"]["addr"] for change in changes if change.get("action") not in _NO_WORK)
 
 
-def complete(stream: Stream) -> bool:
+def is_complete(stream: Stream) -> bool:
     """Whether an `apply` has reached its end."""
     summaries = (message.get("changes", {}) for message in stream if message["type"] == "change_summary")
     return any(summary.get("operation") in {"apply", "destroy"} for summary in summaries)

@@ -24,7 +24,7 @@ BEGUN = f"{APPLIES}the command"
 _API_STATUSES = frozenset({HTTPStatus.OK, HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN})
 
 
-def once(site: Site, journal: Journal, agreed: Agreement, limits: Limits) -> str:
+def destroy_once(site: Site, journal: Journal, agreed: Agreement, limits: Limits) -> str:
     """Run the command, unless this consent has been used. Raises Problem unless it has exited with status 0."""
     if not agreed.content["destroys"]:
         return "the command is not run again"
@@ -41,7 +41,7 @@ def once(site: Site, journal: Journal, agreed: Agreement, limits: Limits) -> str
         ended = commands.run(site, journal, site.rebuild.destroy or (), log, limits, begins)
         if ended.stopped:
             journal.write("interrupted", log=log.name, why=ended.stopped)
-    if reason := failure(journal):
+    if reason := describe_failure(journal):
         raise Outdated(
             f"{reason}; running it again requires a new confirmation", "read the log, and repair the cause"
         )
@@ -54,7 +54,7 @@ def may_run(journal: Journal, agreed: Agreement) -> bool:
     return agreed.content["destroys"] and not used and not journal.begun("procedure")
 
 
-def failure(journal: Journal) -> str:
+def describe_failure(journal: Journal) -> str:
     """Describe the destroy command's last failure, with its log; return "" if it succeeded."""
     log = journal.folder / (journal.last(BEGUN) or {"log": "none"})["log"]
     interrupt, code = journal.last("interrupted"), commands.status(log)
@@ -68,11 +68,11 @@ def failure(journal: Journal) -> str:
     )
 
 
-def await_silence(site: Site) -> None:
+def wait_for_shutdown(site: Site) -> None:
     """Wait until the old cluster stops responding, because machines may shut down after the command exits."""
     with suppress(NeverHappened, CannotObserve):
         eventually(
-            lambda: [*answering(site), *live.still_there(site.inventory)],
+            lambda: [*find_running_api(site), *live.list_reachable_nodes(site.inventory)],
             lambda leftovers: not leftovers,
             expected="the old cluster stops responding",
             timeouts=site.inventory.patience["node_ready"],
@@ -80,7 +80,7 @@ def await_silence(site: Site) -> None:
         )
 
 
-def answering(site: Site) -> list[str]:
+def find_running_api(site: Site) -> list[str]:
     """Return evidence that the API server is still running."""
     if identity := live.identity(site.inventory):
         return [f"the API of the cluster {identity} still answers"]

@@ -8,7 +8,7 @@ import secrets
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from clusterspec.inventory.problem import Problem, Refusal
+from clusterspec.inventory.problem import Refusal, UserError
 from clusterspec.jsonobjects import part
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.provisioning.consent import PLAN_OPTION
@@ -37,16 +37,16 @@ delivered: the resources that Flux or Argo CD has applied.
 """
 
 
-def now(site: Site, identity: str, salt: str = "") -> Terms:
+def collect_terms(site: Site, identity: str, salt: str = "") -> Terms:
     """Return the terms on which the running cluster may be destroyed. Raises Problem with every reason against it."""
     salt, rebuild = salt or secrets.token_hex(16), site.rebuild
-    states = backends.every(rebuild, site.tool.environment)
+    states = backends.find_backends(rebuild, site.tool.environment)
     try:
         snapshot = recoverability.take_snapshot(site.inventory)
-        needed = dependencies.of(site, snapshot, states)
+        needed = dependencies.find_dependencies(site, snapshot, states)
     except CannotObserve as error:
-        raise Problem(str(error), "repair the cluster first: its contents cannot be listed") from error
-    if reasons := [*dependencies.problems(site, needed)]:
+        raise UserError(str(error), "repair the cluster first: its contents cannot be listed") from error
+    if reasons := [*dependencies.find_problems(site, needed)]:
         raise Refusal(reasons[0].says, "\n".join([reasons[0].change, *map(str, reasons[1:])]))
     claims = snapshot.of("PersistentVolumeClaim")
     return {
@@ -62,7 +62,7 @@ def now(site: Site, identity: str, salt: str = "") -> Terms:
             "NOT CHECKED: what it deletes; it has no plan to read",
         ],
         "needs": [
-            *dependencies.told(needed),
+            *dependencies.describe_dependencies(needed),
             "NOT CHECKED: what else the commands need, such as another tool's state",
         ],
         "states": _fingerprint(states, salt),
@@ -71,20 +71,22 @@ def now(site: Site, identity: str, salt: str = "") -> Terms:
             f"{ref.namespace}/{ref.name}": part(item, "metadata").get("uid") for ref, item in claims.items()
         },
         "nodes": len(snapshot.of("Node")),
-        "delivered": arrival.ready(snapshot.objects.values()),
+        "delivered": arrival.list_ready_resources(snapshot.objects.values()),
     }
 
 
 def without_destroy(site: Site, journal: Journal) -> Terms:
     """Return the terms for resuming a rebuild whose old cluster no longer exists."""
-    before = {key: value for key, value in agreement.of(journal).content.items() if key not in HEADINGS}
+    before = {
+        key: value for key, value in agreement.load_agreement(journal).content.items() if key not in HEADINGS
+    }
     notes = ["the command is NOT RUN AGAIN"]
-    if not journal.begun("procedure") and (reason := teardown.failure(journal)):
+    if not journal.begun("procedure") and (reason := teardown.describe_failure(journal)):
         notes += [reason, "the old cluster does not answer; finish its destroy by hand BEFORE you agree"]
     return {**before, **_describe_commands(site, secrets.token_hex(16)), "destroys": False, "destroy": notes}
 
 
-def still_true(agreed: Agreement, present: Terms) -> None:
+def require_unchanged(agreed: Agreement, present: Terms) -> None:
     """Raise Refusal if something else would be destroyed or built than was agreed to, or more would be lost."""
     confirmed = agreed.content
     labels = {"identity": "the cluster", "commit": "the repository", "states": "a backend or a workspace"}
@@ -107,7 +109,7 @@ def _describe_commands(site: Site, salt: str) -> dict[str, Any]:
         "salt": salt,
         "commands": commands.fingerprint(site, salt),
         "procedure": shell.remarks(site.rebuild, site.tool.environment),
-        "untested": sentinels.missing(site.rebuild),
+        "untested": sentinels.list_untested_kinds(site.rebuild),
     }
 
 

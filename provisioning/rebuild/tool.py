@@ -16,12 +16,12 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, cast
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.probes import memory
 from clusterspec.provisioning.rebuild import watch
 from clusterspec.provisioning.rebuild.gate import KEPT
 from clusterspec.provisioning.rebuild.states import Layer
-from clusterspec.provisioning.rebuild.watch import Ended, Limits
+from clusterspec.provisioning.rebuild.watch import CommandExit, Limits
 
 MISLEADING = ("TF_CLI_ARGS", "TF_WORKSPACE", "TF_DATA_DIR", "TF_FORCE_LOCAL_BACKEND", "TF_REATTACH_PROVIDERS")
 """Prefixes of environment variables that redirect Terraform to other arguments, workspaces or states."""
@@ -41,7 +41,7 @@ def environment(variables: Mapping[str, str]) -> dict[str, str]:
 
     """
     if forbidden_names := sorted(name for name in variables if name.startswith(MISLEADING)):
-        raise Problem(
+        raise UserError(
             f"{', '.join(forbidden_names)} would change what the tool acts on",
             f"run `unset {' '.join(forbidden_names)}`",
         )
@@ -67,7 +67,7 @@ class Tool:
         clean = environment(os.environ if variables is None else variables)
         path = shutil.which(name, path=clean.get("PATH"))
         if path is None:
-            raise Problem(f"there is no program {name}", "install it, or correct rebuild.binary")
+            raise UserError(f"there is no program {name}", "install it, or correct rebuild.binary")
         # Not resolved: version managers install links, and look at the name by which they are called.
         tool = cls(Path(path).absolute(), clean, streams=False)
         version = json.loads(tool._output(Path.cwd(), "version", "-json")).get("terraform_version", "0")
@@ -95,7 +95,7 @@ class Tool:
             raise _build_command_error(self.program.name, "plan", layer.folder)
         if code == 0:
             return []
-        with sealed(to) as plan:
+        with seal_plan(to) as plan:
             plan_json = self.show(layer, plan)
         changed = [
             resource["address"]
@@ -105,14 +105,14 @@ class Tool:
         outputs = plan_json.get("output_changes", {}).items()
         return changed + [f"output {name}" for name, change in outputs if change["actions"] != ["no-op"]]
 
-    def show(self, layer: Layer, plan: Sealed) -> dict[str, Any]:
+    def show(self, layer: Layer, plan: SealedPlan) -> dict[str, Any]:
         """The JSON of a plan."""
         output = self._output(layer.folder, "show", "-json", plan.path, files=(plan.descriptor,))
         return cast("dict[str, Any]", json.loads(output))
 
     def apply(
-        self, layer: Layer, plan: Sealed, log: Path, limits: Limits, started: Callable[[int], None]
-    ) -> Ended:
+        self, layer: Layer, plan: SealedPlan, log: Path, limits: Limits, started: Callable[[int], None]
+    ) -> CommandExit:
         """Apply a plan; its event stream goes to the log."""
         _require_ephemeral(layer)
         argv = (str(self.program), "apply", "-json", "-input=false", plan.path)
@@ -155,16 +155,18 @@ class Tool:
 def _require_ephemeral(layer: Layer) -> None:
     """Raise Problem for a persistent layer: even a plan may run programs that make new credentials."""
     if layer.spec.lifecycle != "ephemeral":
-        raise Problem(f"{layer.name} is persistent: no command runs in it", "correct its lifecycle")
+        raise UserError(f"{layer.name} is persistent: no command runs in it", "correct its lifecycle")
 
 
-def _build_command_error(program: str, verb: str, folder: Path) -> Problem:
+def _build_command_error(program: str, verb: str, folder: Path) -> UserError:
     # Omit the output, which may contain secrets.
-    return Problem(f"`{program} {verb}` failed in {folder}", "run it there to see why, and repair the layer")
+    return UserError(
+        f"`{program} {verb}` failed in {folder}", "run it there to see why, and repair the layer"
+    )
 
 
 @dataclass(frozen=True, slots=True)
-class Sealed:
+class SealedPlan:
     """An immutable in-memory copy of a plan, which ensures that the validated plan is the one applied."""
 
     descriptor: int
@@ -177,17 +179,17 @@ class Sealed:
 
 
 @contextlib.contextmanager
-def sealed(plan: Path) -> Generator[Sealed]:
+def seal_plan(plan: Path) -> Generator[SealedPlan]:
     """Copy a plan file into memory. Raises Problem if it is missing."""
     try:
         data = plan.read_bytes()
     except OSError as error:
-        raise Problem(f"the plan {plan} cannot be read: {error.strerror}", "make a new plan") from error
+        raise UserError(f"the plan {plan} cannot be read: {error.strerror}", "make a new plan") from error
     descriptor = (
         _create_sealed_memfd(data) if memory.available() else _create_unlinked_copy(data, plan.parent)
     )
     try:
-        yield Sealed(descriptor, hashlib.sha256(data).hexdigest())
+        yield SealedPlan(descriptor, hashlib.sha256(data).hexdigest())
     finally:
         os.close(descriptor)
 

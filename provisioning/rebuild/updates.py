@@ -33,7 +33,7 @@ class Harm:
     judged: bool = True
 
 
-def harms(change: JsonObject) -> Iterator[Harm]:
+def find_harms(change: JsonObject) -> Iterator[Harm]:
     """Yield the certain and possible losses from updating a valuable resource."""
     before, after, unknown = (table(change.get(key)) for key in ("before", "after", "after_unknown"))
     yield from _check_attributes(before, after, unknown, "")

@@ -47,7 +47,7 @@ _DERIVED = re.compile(r"(?:template|config|configuration|cert|certificate|reques
 """Types that describe a machine, or use a key, without being one."""
 
 
-def what(resource_type: str, attributes: Mapping[str, object]) -> str:
+def classify_resource(resource_type: str, attributes: Mapping[str, object]) -> str:
     """Return MACHINE, DISK, DATABASE or KEY; "" for anything else."""
     name = without_version(resource_type)
     for ending, category in _ENDINGS.items():

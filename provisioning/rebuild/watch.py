@@ -16,7 +16,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from types import FrameType
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 
 _POLL = 0.05
 _PROC = Path("/proc")
@@ -33,7 +33,7 @@ class Limits:
 
 
 @dataclass(frozen=True, slots=True)
-class Ended:
+class CommandExit:
     """The end of a command. stopped: why it was interrupted; "" if it ended by itself."""
 
     code: int
@@ -41,7 +41,7 @@ class Ended:
     stopped: str = ""
 
 
-class StillRunning(Problem):
+class StillRunning(UserError):
     """A command was interrupted and has not ended; it may still change things."""
 
     def __init__(self, command: subprocess.Popen[bytes], why: str, grace: float) -> None:
@@ -62,7 +62,7 @@ def run(
     started: Callable[[int], None] = lambda _: None,
     tick: Callable[[], int] = lambda: 0,
     files: Sequence[int] = (),
-) -> Ended:
+) -> CommandExit:
     """Run a command with its output in a private file.
 
     started: receives the number of its process group. tick: called about 20 times a second; a changed result is a sign
@@ -74,7 +74,7 @@ def run(
         StillRunning: it did not end after its interrupt.
 
     """
-    with _capture_interrupts() as interrupted, private(log) as output:
+    with _capture_interrupts() as interrupted, open_private(log) as output:
         try:
             command = subprocess.Popen(
                 argv,
@@ -87,7 +87,7 @@ def run(
                 pass_fds=files,
             )
         except OSError as error:
-            raise Problem(f"{argv[0]} cannot start: {error.strerror}", "correct [rebuild]") from error
+            raise UserError(f"{argv[0]} cannot start: {error.strerror}", "correct [rebuild]") from error
         started(command.pid)
         started_at = last_activity_at = time.monotonic()
         activity, stopped, stopped_at = (0, 0), "", 0.0
@@ -104,7 +104,7 @@ def run(
                 with contextlib.suppress(ProcessLookupError):
                     os.killpg(command.pid, signal.SIGINT)
         tick()
-        return Ended(code, time.monotonic() - started_at, stopped)
+        return CommandExit(code, time.monotonic() - started_at, stopped)
 
 
 def _wait(command: subprocess.Popen[bytes]) -> int | None:
@@ -144,7 +144,7 @@ def _capture_interrupts() -> Generator[list[int]]:
 
 
 @contextlib.contextmanager
-def private(path: Path) -> Generator[int]:
+def open_private(path: Path) -> Generator[int]:
     """A descriptor that appends to a file, which only its owner can read."""
     descriptor = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_APPEND | os.O_CLOEXEC | os.O_NOFOLLOW, PRIVATE)
     try:
@@ -154,7 +154,7 @@ def private(path: Path) -> Generator[int]:
         os.close(descriptor)
 
 
-def boot() -> str:
+def read_boot_id() -> str:
     """Return the machine's boot ID; "" if it is unavailable."""
     try:
         return (_PROC / "sys/kernel/random/boot_id").read_text().strip()
@@ -162,7 +162,7 @@ def boot() -> str:
         return ""
 
 
-def alive(group: int) -> bool:
+def is_group_running(group: int) -> bool:
     """Whether a process group has a running process. Zombies do not count (proc(5), `stat`)."""
     if not _PROC.joinpath("self").exists():
         # macOS rejects signals to a group that contains only zombies.

@@ -12,7 +12,7 @@ from urllib.parse import urlsplit
 
 from clusterspec.health.backups import own_addresses
 from clusterspec.health.backups.objects import text_at
-from clusterspec.health.network.service_names import service_named
+from clusterspec.health.network.service_names import resolve_service
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.inventory import Inventory
 from clusterspec.kube import routes
@@ -30,7 +30,7 @@ class Place:
 
 
 @dataclass(frozen=True)
-class Map:
+class AddressMap:
     """The addresses of one cluster. server: the URL of its API."""
 
     snapshot: Snapshot
@@ -41,12 +41,15 @@ class Map:
         """Locate a host. namespace: the namespace of the pod that resolves the name; "" for this machine."""
         if not host:
             return Place("doubt", "has an address that cannot be read")
-        service = service_named(self.snapshot, host, namespace)
+        service = resolve_service(self.snapshot, host, namespace)
         if service and (external_name := text_at(self.snapshot.get(service), "spec.externalName")):
-            host, service = external_name.lower().rstrip("."), service_named(self.snapshot, external_name, "")
+            host, service = (
+                external_name.lower().rstrip("."),
+                resolve_service(self.snapshot, external_name, ""),
+            )
         if service and (service in self.snapshot.objects or "svc" in host.split(".")[2:]):
             return Place("inside", f"is at {host}, which is the {service}")
-        addresses = [] if host in self._owners else _resolved(host)
+        addresses = [] if host in self._owners else _resolve_host(host)
         for address in (host, *addresses):
             if owner := self._owners.get(address):
                 return Place("inside", f"is at {host}, which leads to {owner}")
@@ -60,7 +63,7 @@ class Map:
 
     def find_owner(self, host: str, namespace: str = "") -> str:
         """Return the part of the cluster that serves a host; "" if none is known to."""
-        service = service_named(self.snapshot, host, namespace)
+        service = resolve_service(self.snapshot, host, namespace)
         if service and service in self.snapshot.objects:
             host = text_at(self.snapshot.get(service), "spec.externalName").lower().rstrip(".")
             if not host:
@@ -76,7 +79,7 @@ class Map:
 
     @cached_property
     def _resolve(self) -> Callable[[str], list[str]]:
-        return cache(_resolved)
+        return cache(_resolve_host)
 
     def this_machine(self) -> Place:
         """Locate this machine, which holds the journal, the checkout and local states."""
@@ -117,10 +120,10 @@ class Map:
 
     @cached_property
     def _api_addresses(self) -> list[str]:
-        return _resolved(urlsplit(self.server).hostname or "")
+        return _resolve_host(urlsplit(self.server).hostname or "")
 
 
-def _resolved(host: str) -> list[str]:
+def _resolve_host(host: str) -> list[str]:
     try:
         return namespaces.addresses(None, host, _SECONDS, ())
     except (OSError, UnicodeError):

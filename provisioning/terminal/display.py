@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, Self, TextIO
 
-from clusterspec.provisioning.terminal.forecast import Outlook, Stage, in_words
+from clusterspec.provisioning.terminal.forecast import Outlook, Stage, format_time_left
 from clusterspec.provisioning.terminal.status import Row, Status, minutes
 
 if TYPE_CHECKING:
@@ -38,7 +38,7 @@ class _Work:
     reported: float = 0.0
 
 
-def is_watched(stream: TextIO) -> bool:
+def is_interactive(stream: TextIO) -> bool:
     """Whether the stream is a terminal that can be redrawn. Some CI services pretend to be one."""
     return (
         stream.isatty()
@@ -47,7 +47,7 @@ def is_watched(stream: TextIO) -> bool:
     )
 
 
-def plain(text: str) -> str:
+def escape_control_characters(text: str) -> str:
     """Escape all terminal control characters except newlines."""
     return "".join(
         character if character.isprintable() or character == "\n" else ascii(character)[1:-1]
@@ -84,7 +84,7 @@ class Display:
         self._screen: Screen | None = None
         self._ended = threading.Event()
         self._thread = threading.Thread(target=self._run, name="display", daemon=True)
-        if live and stream is not None and is_watched(stream):
+        if live and stream is not None and is_interactive(stream):
             from clusterspec.provisioning.terminal import live as drawing  # noqa: PLC0415 - a log does not need rich
 
             self._screen = drawing.Screen(stream, colours=colours)
@@ -115,7 +115,7 @@ class Display:
 
     def say(self, line: str, style: str = "") -> None:
         """Print a permanent line. style: a rich style name."""
-        line = plain(self._redact(line))
+        line = escape_control_characters(self._redact(line))
         with self.lock:
             self._store(line)
             with contextlib.suppress(OSError):
@@ -128,7 +128,7 @@ class Display:
     def note(self, line: str) -> None:
         """Add a line to the details only."""
         with self.lock:
-            self._store(plain(self._redact(line)))
+            self._store(escape_control_characters(self._redact(line)))
 
     def stage(self, stage: Stage) -> None:
         """Start a stage and announce it."""
@@ -175,7 +175,7 @@ class Display:
                 outlook.stage.name if outlook.stage else "starting",
                 outlook.stage.count if outlook.stage else "",
                 elapsed,
-                "" if outlook.guessed else in_words(self._left),
+                "" if outlook.guessed else format_time_left(self._left),
                 None if outlook.guessed else self._done,
                 tuple(sorted(rows, key=lambda row: -row.seconds)),
             )
@@ -200,7 +200,7 @@ class Display:
             self.tick()
 
     def _in_one_line(self, text: str) -> str:
-        return plain(" ".join(self._redact(text).split()))
+        return escape_control_characters(" ".join(self._redact(text).split()))
 
     def _store(self, line: str) -> None:
         if self.details is not None:

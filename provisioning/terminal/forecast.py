@@ -44,7 +44,7 @@ class Stage(Protocol):
         ...
 
 
-def stretched(idle: float, slowness: float) -> float:
+def compute_slowdown(idle: float, slowness: float) -> float:
     """Return the slowdown factor for work of which the fraction ``idle`` is spent waiting."""
     return idle + (1 - idle) * slowness
 
@@ -126,20 +126,21 @@ class Outlook:
         rest = 0.0
         if (stage := self.stage) is not None:
             elapsed = self.elapsed
-            rest = stage.rest(elapsed, stretched(stage.idle, self.slowness))
+            rest = stage.rest(elapsed, compute_slowdown(stage.idle, self.slowness))
             if stage.expected:
                 done = max(stage.expected - rest, 0.0)
                 computing = elapsed - done * stage.idle + _PRIOR_WEIGHT_SECONDS * self._before
                 self.slowness = min(
                     max(computing / (done * (1 - stage.idle) + _PRIOR_WEIGHT_SECONDS), _FASTEST), _SLOWEST
                 )
-            rest *= stretched(stage.idle, self.slowness)
+            rest *= compute_slowdown(stage.idle, self.slowness)
         return rest + sum(
-            later_stage.expected * stretched(later_stage.idle, self.slowness) for later_stage in self.ahead
+            later_stage.expected * compute_slowdown(later_stage.idle, self.slowness)
+            for later_stage in self.ahead
         )
 
 
-def in_words(left: float) -> str:
+def format_time_left(left: float) -> str:
     """Format the remaining time, rounded to reflect the estimate's precision."""
     if left >= 150:  # noqa: PLR2004 - below it, rounding to minutes is an error of more than a fifth
         return f"about {round(left / 60)} min left"

@@ -47,7 +47,7 @@ class Screen:
             # A command that is killed or suspended could not show the cursor again.
             self._console.show_cursor()
         width, height = self._console.size
-        self._live.update(picture(status, width, height), refresh=True)
+        self._live.update(render_status(status, width, height), refresh=True)
 
     def print(self, line: str, style: str = "") -> None:
         """Print a line above the drawing."""
@@ -67,7 +67,7 @@ class Screen:
             self._console.size = width, height
 
 
-def picture(status: Status, width: int, height: int) -> RenderableType:
+def render_status(status: Status, width: int, height: int) -> RenderableType:
     """The stage, a bar with the time left, and the work in progress; no line is wrapped."""
     lines: list[RenderableType] = [
         _render_line((status.stage, "bold"), f": {status.count}" if status.count else ""),

@@ -31,7 +31,7 @@ def line(event: PhaseEvent) -> str:
     return f"  {f'{event.layer}/{event.unit}':<50} {event.outcome:<9} {event.seconds:6.1f} s{detail}"
 
 
-def awaited(expected: str, observed: object, within: float) -> str:
+def describe_wait(expected: str, observed: object, within: float) -> str:
     """Describe a wait: the expected condition, the time limit and the last observation."""
     limit = f" (at most {within:.0f} s)" if math.isfinite(within) else ""
     return f"{expected}{limit}; now: {describe(observed)}"
@@ -47,7 +47,7 @@ class Watch:
 
     def waiting(self, wait: Wait) -> None:
         """Show what a gate waits for."""
-        detail = awaited(wait.expected, wait.observed, wait.within)
+        detail = describe_wait(wait.expected, wait.observed, wait.within)
         if not wait.is_for_artifacts:  # the display has a row for each artifact in progress
             self._display.waits(wait.unit, detail, wait.elapsed)
         self._note(f"  … {wait.elapsed:4.0f} s, {wait.layer}/{wait.unit}: {detail}")

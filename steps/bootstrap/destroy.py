@@ -12,7 +12,7 @@ from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.probes import kubernetes, refusals
-from clusterspec.probes.cluster.api_discovery import listable
+from clusterspec.probes.cluster.api_discovery import discover_listable_kinds
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.leftovers import Leftovers
 from clusterspec.probes.pki.certificates import Pair
@@ -59,7 +59,7 @@ def built_again(provider: Provider) -> Iterator[None]:
     """
     yield
     if not provider.generation():
-        with refusals.changing():
+        with refusals.suspend_and_reset():
             provider.build()
 
 
@@ -86,9 +86,9 @@ def operator_creates_config_map(
 
 def _read_unsealed_secrets(api: Api, inventory: Planned) -> Mapping[str, SecretDigests | None]:
     uses_sealed_secrets = _must_have_sealed_secrets(inventory) or any(
-        served.kind == "SealedSecret" for served in listable(api)[0]
+        served.kind == "SealedSecret" for served in discover_listable_kinds(api)[0]
     )
-    return sealed.opened(api) if uses_sealed_secrets else {}
+    return sealed.read_unsealed(api) if uses_sealed_secrets else {}
 
 
 def _must_have_sealed_secrets(inventory: Planned) -> bool:
@@ -118,7 +118,7 @@ def nothing_is_left(leftovers: Callable[[], Leftovers], record: Recorder) -> Non
 @when("the platform is bootstrapped from scratch", target_fixture="rebuilt")
 def bootstrap_from_scratch(provider: Provider) -> Api:
     """Return the API of the new cluster, which has other certificates than the old one."""
-    with refusals.changing():
+    with refusals.suspend_and_reset():
         new_target = provider.build()
     return Api(new_target.kubeconfig, new_target.vantages["workstation"])
 

@@ -95,7 +95,8 @@ def nothing_was_missing(api: Api, inventory: Planned, namespaces_of: NamespacesO
         api, set(namespaces_of("identity", "vault", *inventory.relying_parties).values())
     )
     waited = record(
-        "what pods lacked", {namespace: restarts.waited_for(api, namespace) for namespace in namespaces}
+        "what pods lacked",
+        {namespace: restarts.list_startup_waits(api, namespace) for namespace in namespaces},
     )
     with blaming(START_NOT_CLEAN, first_named("Namespace", (name for name in waited if waited[name]))):
         assert waited == dict.fromkeys(namespaces, ()), describe_mismatch(
@@ -133,7 +134,9 @@ def no_pod_failed(api: Api, bootstrap: Bootstrap, record: Recorder) -> None:
     start_time = datetime.fromtimestamp(min(phase.started for phase in bootstrap.phases), UTC)
     with blaming(START_NOT_CLEAN, BOOTSTRAP):
         assert (
-            events := record("BackOff events since the bootstrap began", restarts.backed_off(api, start_time))
+            events := record(
+                "BackOff events since the bootstrap began", restarts.list_backoff_events(api, start_time)
+            )
         ) == (), f"pods had BackOff events during the bootstrap: {format_value(events)}"
     with blaming(START_NOT_CLEAN, first("Pod", failed := _list_failed_pods(api, record))):
         assert [str(pod) for pod in failed] == [], f"pods have failed: {format_value(failed)}"

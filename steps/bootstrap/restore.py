@@ -73,7 +73,7 @@ def complete_restore(
 
 @when("another bootstrap gives the restored identity provider the new client secrets")
 def bootstrap_sets_secrets(provider: Provider) -> None:
-    with refusals.changing():
+    with refusals.suspend_and_reset():
         provider.build()
 
 

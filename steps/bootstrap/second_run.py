@@ -20,7 +20,7 @@ from clusterspec.probes.nodes.supervised import NodeService
 from clusterspec.probes.pki.certificates import Pair
 from clusterspec.probes.waiting import SYSTEM
 from clusterspec.steps.bootstrap.rules import SECOND_BOOTSTRAP_CHANGES, UNIT_NOT_READY
-from clusterspec.steps.vocabulary.bootstraps import troubled_unit, troubles
+from clusterspec.steps.vocabulary.bootstraps import get_failed_unit, list_unit_problems
 from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
 from clusterspec.steps.vocabulary.persistent_auth import Layer00
 from clusterspec.steps.vocabulary.record import Recorder
@@ -30,7 +30,7 @@ from clusterspec.steps.wiring import BeingRemoved, Bootstrap, Provider, Services
 
 scenarios("bootstrap/second_run.feature")
 
-CLOCK = 5.0
+CLOCK_TOLERANCE = 5.0
 """Tolerance, in seconds, between two readings of a start time. The init system reports whole seconds."""
 
 
@@ -76,12 +76,12 @@ def _snapshot_platform(api: Api, inventory: Planned, services_on: ServicesOn, pa
 
 def _list_platform_objects(api: Api) -> Mapping[str, Object]:
     """List all objects except test objects, which can outlive their scenario's namespace for a while."""
-    return {key: item for key, item in objects.everything(api).items() if RUN not in item.labels}
+    return {key: item for key, item in objects.snapshot_objects(api).items() if RUN not in item.labels}
 
 
 @when("the platform is bootstrapped again")
 def bootstrap_again(provider: Provider) -> None:
-    with refusals.changing():
+    with refusals.suspend_and_reset():
         provider.build()
 
 
@@ -89,10 +89,10 @@ def bootstrap_again(provider: Provider) -> None:
 def every_unit_is_ready(bootstrap_runs: Sequence[Bootstrap], record: Recorder) -> None:
     second = bootstrap_runs[-1]
     record("the units", sorted((phase.unit, str(phase.outcome)) for phase in second.phases))
-    with blaming(UNIT_NOT_READY, troubled_unit(second)):
-        assert (second.from_nothing, troubles(second)) == (False, []), (
+    with blaming(UNIT_NOT_READY, get_failed_unit(second)):
+        assert (second.from_nothing, list_unit_problems(second)) == (False, []), (
             f"the second bootstrap {'started from scratch' if second.from_nothing else 'failed'}; unit "
-            f"problems: {format_value(troubles(second))}"
+            f"problems: {format_value(list_unit_problems(second))}"
         )
 
 
@@ -138,5 +138,7 @@ def _find_restarted_services(before: Platform, node: str, after: tuple[NodeServi
     return [
         new.name
         for old, new in pairs
-        if old.since and new.since and (new.since - old.since).total_seconds() > CLOCK + before.seconds
+        if old.since
+        and new.since
+        and (new.since - old.since).total_seconds() > CLOCK_TOLERANCE + before.seconds
     ]

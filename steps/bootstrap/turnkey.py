@@ -25,7 +25,7 @@ from clusterspec.steps.bootstrap.rules import (
     UNIT_NOT_READY,
     UNIT_OUT_OF_ORDER,
 )
-from clusterspec.steps.vocabulary.bootstraps import BOOTSTRAP, troubled_unit, troubles
+from clusterspec.steps.vocabulary.bootstraps import BOOTSTRAP, get_failed_unit, list_unit_problems
 from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
 from clusterspec.steps.vocabulary.people import People
 from clusterspec.steps.vocabulary.record import Recorder, no_findings
@@ -62,9 +62,9 @@ def _measure_layer_times(bootstrap: Bootstrap) -> Mapping[str, float]:
 @then("every unit of the plan was ready at the first attempt")
 def every_unit_was_ready(bootstrap: Bootstrap, record: Recorder) -> None:
     record("the units", sorted((phase.unit, str(phase.outcome)) for phase in bootstrap.phases))
-    with blaming(UNIT_NOT_READY, troubled_unit(bootstrap)):
+    with blaming(UNIT_NOT_READY, get_failed_unit(bootstrap)):
         assert bootstrap.phases, "no unit has run"
-        assert not (problems := troubles(bootstrap)), "\n".join(problems)
+        assert not (problems := list_unit_problems(bootstrap)), "\n".join(problems)
 
 
 @then("everything that the bootstrap deploys is Ready")

@@ -35,14 +35,14 @@ def certificates_of(
     control_planes = {node.name: str(node.address) for node in inventory.controlplanes}
     nodes = {node.name: str(node.address) for node in inventory.nodes}
     readers: dict[str, Callable[[], tuple[Validity | NetworkFailure, ...]]] = {
-        "the API servers": lambda: expiry.of_servers(workstation, control_planes, API_PORT),
-        "the kubelets": lambda: expiry.of_servers(workstation, nodes, KUBELET_PORT),
-        "etcd": lambda: expiry.of_servers(workstation, control_planes, ETCD_PORT),
+        "the API servers": lambda: expiry.read_server_validity(workstation, control_planes, API_PORT),
+        "the kubelets": lambda: expiry.read_server_validity(workstation, nodes, KUBELET_PORT),
+        "etcd": lambda: expiry.read_server_validity(workstation, control_planes, ETCD_PORT),
         "the operator's kubeconfig": lambda: (
-            expiry.of_the_operator(api) or unsupported("the kubeconfig has no client certificate")
+            expiry.read_kubeconfig_validity(api) or unsupported("the kubeconfig has no client certificate")
         ),
-        "the client and front-proxy authorities": lambda: expiry.of_authorities(api),
-        "the webhooks' authorities": lambda: expiry.of_webhooks(api),
+        "the client and front-proxy authorities": lambda: expiry.read_ca_validity(api),
+        "the webhooks' authorities": lambda: expiry.read_webhook_validity(api),
     }
     return lambda owner: readers[owner]()
 

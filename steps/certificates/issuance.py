@@ -23,11 +23,11 @@ from clusterspec.steps.certificates.rules import ISSUER_NOT_AS_PLANNED, ISSUER_N
 from clusterspec.steps.vocabulary import subjects
 from clusterspec.steps.vocabulary.certificates import (
     PORT,
-    Shown,
-    roots_of,
-    roots_of_staging,
-    shown_at,
-    verified,
+    HandshakesByHost,
+    collect_handshakes,
+    get_roots,
+    get_staging_roots,
+    is_verified,
 )
 from clusterspec.steps.vocabulary.messages import describe_mismatch, describe_set_mismatch, format_value
 from clusterspec.steps.vocabulary.name_rules import CERTIFICATE_NOT_ISSUED
@@ -42,7 +42,7 @@ scenarios("certificates/issuance.feature")
 WILDCARD = "wildcard"
 DNS_01 = "DNS-01"
 _CERT_MANAGER = Ref("cert-manager", "", "")
-HandshakesWith = Callable[[AcmeEnvironment], Shown]
+HandshakesWith = Callable[[AcmeEnvironment], HandshakesByHost]
 
 
 @pytest.fixture
@@ -56,9 +56,9 @@ def handshakes_with(
 ) -> HandshakesWith:
     """Return a function that connects to each website at the ingress VIP, trusting an ACME environment's roots."""
 
-    def handshakes(environment: AcmeEnvironment) -> Shown:
-        roots = roots_of(acme, environment, unsupported)
-        by_host = shown_at(workstation, str(inventory.vips.ingress), websites.hosts, roots)
+    def handshakes(environment: AcmeEnvironment) -> HandshakesByHost:
+        roots = get_roots(acme, environment, unsupported)
+        by_host = collect_handshakes(workstation, str(inventory.vips.ingress), websites.hosts, roots)
         return existing("website", record("the handshakes at the ingress VIP", by_host, workstation))
 
     return handshakes
@@ -81,7 +81,7 @@ def chains_verify(handshakes_with: HandshakesWith, acme: Acme) -> None:
 def _is_issued_by(handshake: Handshake | NetworkFailure, environment: AcmeEnvironment) -> bool:
     """Tell whether a chain verifies; with the roots of a trust store, its issuer must be the environment's too."""
     issuer = handshake.issuer if isinstance(handshake, Handshake) else ""
-    return verified(handshake) and (
+    return is_verified(handshake) and (
         environment.roots is not None or f"O={environment.organization}" in issuer
     )
 
@@ -102,10 +102,12 @@ def chains_do_not_verify_elsewhere(handshakes_with: HandshakesWith, acme: Acme) 
         ), f"TLS handshakes failed: {format_value(failures)}"
     with blaming(
         UNEXPECTED_CERTIFICATE,
-        subjects.first_named("Host", (host for host in handshakes if verified(handshakes[host]))),
+        subjects.first_named("Host", (host for host in handshakes if is_verified(handshakes[host]))),
     ):
         assert (
-            trusted := {host: str(handshake) for host, handshake in handshakes.items() if verified(handshake)}
+            trusted := {
+                host: str(handshake) for host, handshake in handshakes.items() if is_verified(handshake)
+            }
         ) == {}, (
             f"certificates verify against the ACME environment that is not selected: {format_value(trusted)}"
         )
@@ -153,7 +155,7 @@ def bundles_fit_environment(
 
 def _read_staging_roots(acme: Acme, unsupported: SayUnsupported) -> set[str]:
     """Return the fingerprints of staging's root certificates."""
-    file = roots_of_staging(acme, unsupported)
+    file = get_staging_roots(acme, unsupported)
     return {root.fingerprint for root in certificates.read_all(file.read_bytes(), str(file))}
 
 
@@ -259,7 +261,7 @@ def _has_other_solver(issuer: Issuer) -> bool:
 @then("every recent challenge is DNS-01")
 def only_dns01_challenges(api: Api, record: Recorder) -> None:
     pending = record("the pending challenges", cert_manager.challenges(api))
-    presented = record("the types of challenge in the last hour", cert_manager.presented(api))
+    presented = record("the types of challenge in the last hour", cert_manager.list_presented_challenges(api))
     with blaming(ISSUER_NOT_AS_PLANNED, _CERT_MANAGER):
         assert (challenge_types := presented | {challenge.kind for challenge in pending}) <= {DNS_01}, (
             f"recent ACME challenges used {format_value(challenge_types)}; expected only {DNS_01}"
@@ -292,7 +294,9 @@ def _wait_for_issuance(
             expected=f"a certificate for {wildcard} is issued",
             timeouts=timeouts,
         )
-        stored = record("the certificate", cert_manager.stored(api, scratch.namespace, WILDCARD))
+        stored = record(
+            "the certificate", cert_manager.read_stored_certificate(api, scratch.namespace, WILDCARD)
+        )
         assert stored is not None and stored.sans == (wildcard,), (  # noqa: PT018 - one claim
             f"the issued certificate is {format_value(stored)}; expected one for exactly {wildcard}"
         )
@@ -313,7 +317,7 @@ def wildcard_is_served(
             lambda: tls.handshake(
                 workstation, str(inventory.vips.ingress), PORT, website.host, acme.chosen.roots
             ),
-            lambda handshake: verified(handshake) and getattr(handshake, "sans", ()) == (wildcard,),
+            lambda handshake: is_verified(handshake) and getattr(handshake, "sans", ()) == (wildcard,),
             expected=f"{website.host} has the certificate for {wildcard}",
             timeouts="website_answers",
             vantage=workstation.name,

@@ -22,7 +22,7 @@ from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.certificates.rules import RENEWAL_NOT_SCHEDULED
 from clusterspec.steps.vocabulary import subjects
-from clusterspec.steps.vocabulary.certificates import PORT, verified
+from clusterspec.steps.vocabulary.certificates import PORT, is_verified
 from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.name_rules import CERTIFICATE_NOT_ISSUED
 from clusterspec.steps.vocabulary.record import Some, existing
@@ -126,7 +126,7 @@ def first_is_served(
     with blaming(UNEXPECTED_CERTIFICATE, subjects.host(website.host)):
         handshake = eventually(
             lambda: _try_handshake(workstation, inventory, website, acme),
-            verified,
+            is_verified,
             expected=f"{website.host} has a certificate",
             timeouts=within_issuance,
             vantage=workstation.name,
@@ -165,7 +165,7 @@ def _wait_for_renewal(eventually: Wait, api: Api, website: Website, first: Hands
         )
         # A slow ingress controller may have served the second certificate first: this waits for the third then.
         stored = eventually(
-            lambda: cert_manager.stored(api, website.namespace, website.secret),
+            lambda: cert_manager.read_stored_certificate(api, website.namespace, website.secret),
             lambda certificate: certificate is not None and certificate.serial != first.serial,
             expected=f"the Secret of {website.host} contains a new certificate",
             timeouts="certificate_issued",

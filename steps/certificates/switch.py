@@ -18,7 +18,7 @@ from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.certificates.rules import ISSUER_NOT_READY
 from clusterspec.steps.vocabulary import subjects
-from clusterspec.steps.vocabulary.certificates import PORT, roots_of, verified
+from clusterspec.steps.vocabulary.certificates import PORT, get_roots, is_verified
 from clusterspec.steps.vocabulary.record import nothing_found
 from clusterspec.steps.vocabulary.rules import UNEXPECTED_CERTIFICATE
 from clusterspec.steps.vocabulary.websites import MakeWebsites
@@ -49,7 +49,9 @@ def _wait_for_account(
     copy: IssuerCopy, environment: AcmeEnvironment, eventually: Wait
 ) -> tuple[Finding, ...]:
     return eventually(
-        lambda: accounts.lacking(copy.api, copy.scratch.namespace, environment.directory, copy.planned),
+        lambda: accounts.check_registration(
+            copy.api, copy.scratch.namespace, environment.directory, copy.planned
+        ),
         nothing_found,
         expected=f"a copy of {copy.planned} has an account at {environment.host}",
         timeouts="secret_synced",
@@ -68,7 +70,7 @@ def other_can_be_asked(acme: Acme, unsupported: SayUnsupported) -> None:
         unsupported(
             "the cluster uses ACME staging, and this test would count against the production rate limits"
         )
-    roots_of(acme, acme.other, unsupported)
+    get_roots(acme, acme.other, unsupported)
 
 
 @given("a Ready copy of the planned issuer")
@@ -104,7 +106,7 @@ def website_has_other_chain(
     with blaming(UNEXPECTED_CERTIFICATE, subjects.host(site.host)):
         eventually(
             lambda: tls.handshake(workstation, str(inventory.vips.ingress), PORT, site.host, other.roots),
-            verified,
+            is_verified,
             expected=f"{site.host} has a certificate of {other.host}",
             timeouts=within_issuance,
             vantage=workstation.name,

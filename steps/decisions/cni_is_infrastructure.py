@@ -27,7 +27,7 @@ CNI = re.compile(
 
 @given("the CNI objects in the cluster", target_fixture="cni_objects")
 def objects_of_the_cni(api: Api, record: Recorder) -> tuple[Object, ...]:
-    cluster_objects = objects.everything(api).values()
+    cluster_objects = objects.snapshot_objects(api).values()
     return record(
         "the CNI objects", tuple(resource for resource in cluster_objects if CNI.fullmatch(resource.name))
     )

@@ -24,7 +24,7 @@ from clusterspec.steps.dns.rules import (
 from clusterspec.steps.vocabulary import subjects
 from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.name_rules import ZONE_NOT_SERVED
-from clusterspec.steps.vocabulary.names import Names, Speaking, ZoneRecords, given_only
+from clusterspec.steps.vocabulary.names import Names, Speaking, ZoneRecords, has_only_address
 from clusterspec.steps.vocabulary.places import Having
 from clusterspec.steps.vocabulary.record import Recorder, existing
 from clusterspec.steps.vocabulary.rules import UNEXPECTED_DNS_ANSWER
@@ -201,7 +201,9 @@ def _query_ns_records(vantage: Vantage, names: Names, size: int) -> Answer | Net
 
 @then("no record of the zone has a private address")
 def no_private_address(zone_records: ZoneRecords, record: Recorder) -> None:
-    private = record("private addresses", zone.private(existing("record of the zone", zone_records())))
+    private = record(
+        "private addresses", zone.find_private_records(existing("record of the zone", zone_records()))
+    )
     with blaming(
         PRIVATE_ADDRESS_IN_ZONE,
         subjects.first_named("Host", (dns_record.name.rstrip(".") for dns_record in private)),
@@ -218,7 +220,7 @@ def public_resolver_finds_website(
     resolver = inventory.resolver
     answer = record(f"{website} at a resolver", dns.query(internet, resolver, website, "A"), internet)
     with blaming(UNEXPECTED_DNS_ANSWER, subjects.host(website)):
-        assert given_only(answer, names.vps), (
+        assert has_only_address(answer, names.vps), (
             f"the public resolver's response is {answer}; expected only {names.vps}"
         )
 

@@ -25,7 +25,7 @@ from clusterspec.steps.vocabulary.names import (
     ZoneRecords,
     await_at_primary,
     await_at_vps,
-    given_only,
+    has_only_address,
     is_nxdomain,
 )
 from clusterspec.steps.vocabulary.record import Recorder, existing
@@ -145,7 +145,9 @@ def second_keeps_record(names: Names, pair: Pair, record: Recorder) -> None:
     responses = record(f"{host} at the primary and at the VPS", [names.at_primary(host), names.at_vps(host)])
     with blaming(OTHER_RECORD_CHANGED, subjects.host(host)):
         assert (
-            wrong_responses := [str(answer) for answer in responses if not given_only(answer, names.vps)]
+            wrong_responses := [
+                str(answer) for answer in responses if not has_only_address(answer, names.vps)
+            ]
         ) == [], f"the remaining Ingress lost its A record for {names.vps}: {format_value(wrong_responses)}"
 
 
@@ -153,11 +155,13 @@ def second_keeps_record(names: Names, pair: Pair, record: Recorder) -> None:
 def every_host_has_records(
     eventually: Wait, api: Api, zone_records: ZoneRecords, names: Names, inventory: Planned
 ) -> None:
-    existing("Ingress with a host of the domain", published.hosts_of(routes.every(api), names.domain))
+    existing(
+        "Ingress with a host of the domain", published.hosts_of(routes.list_http_routes(api), names.domain)
+    )
     with blaming(RECORD_NOT_WRITTEN, names.zone):
         eventually(
             lambda: _find_unpublished(
-                published.hosts_of(routes.every(api), names.domain),
+                published.hosts_of(routes.list_http_routes(api), names.domain),
                 zone_records(),
                 names.vps,
                 inventory.dns.owner_id,
@@ -190,7 +194,7 @@ def _get_apex(records: frozenset[Record]) -> str:
 
 @then("within the refresh interval the VPS serves every Ingress host")
 def vps_serves_every_host(eventually: Wait, api: Api, names: Names, within_refresh: Timeouts) -> None:
-    hosts = sorted({host.name for host in published.hosts_of(routes.every(api), names.domain)})
+    hosts = sorted({host.name for host in published.hosts_of(routes.list_http_routes(api), names.domain)})
     existing("Ingress with a host of the domain", hosts)
     with blaming(ZONE_NOT_TRANSFERRED, names.zone):
         assert await_at_vps(eventually, names, hosts, within_refresh) == {}
@@ -207,7 +211,7 @@ def no_orphans(
             # The zone first: an Ingress deleted in between still existed when the zone was read.
             lambda: _find_orphans(
                 published.ownership_records(zone_records()),
-                published.hosts_of(routes.every(api, selector=""), names.domain),
+                published.hosts_of(routes.list_http_routes(api, selector=""), names.domain),
                 inventory.dns.owner_id,
             ),
             lambda orphans: not orphans,

@@ -22,7 +22,7 @@ from clusterspec.steps.vocabulary.names import (
     PublishedIngress,
     PublishIngress,
     await_at_vps,
-    lacking,
+    find_unresolved_hosts,
     new_ingress_at_primary,
 )
 from clusterspec.steps.vocabulary.record import Recorder
@@ -34,7 +34,7 @@ scenarios("dns/notify_is_off.feature")
 UDP, TCP, NOTIFICATIONS = "udp_queries", "tcp_queries", "incoming_notifications"
 OFF = {"primary": "no", "master": "no", "also-notify": ""}
 """The settings by which PowerDNS sends NOTIFY, each with the value that turns it off."""
-SENT, LONGEST = 3.0, 300.0
+NOTIFY_DELAY, MAX_CAPTURE_SECONDS = 3.0, 300.0
 """In seconds: the extra time PowerDNS needs to send NOTIFY, and the maximum duration of a packet capture."""
 _RECORD_LOST = "Read the logs of PowerDNS and of external-dns from the time when the record was lost."
 
@@ -58,7 +58,7 @@ def notify_is_off(in_powerdns: Callable[[], Vantage], names: Names, record: Reco
 
 @given("a capture of the VPS' DNS packets", target_fixture="capture")
 def capture_packets(vps: Vantage, eventually: Wait) -> Capture:
-    capture = notify.capture(vps, LONGEST)
+    capture = notify.capture(vps, MAX_CAPTURE_SECONDS)
     eventually(
         lambda: _require_capture_started(capture, vps),
         lambda _: True,
@@ -81,10 +81,10 @@ def _require_capture_started(capture: Capture, vps: Vantage) -> str:
 def notify_interval_passes(
     in_powerdns: Callable[[], Vantage], eventually: Wait, names: Names, ingress: PublishedIngress
 ) -> None:
-    seconds = powerdns.notify_interval(in_powerdns()) + SENT
+    seconds = powerdns.notify_interval(in_powerdns()) + NOTIFY_DELAY
     with blaming(UNEXPECTED_DNS_ANSWER, subjects.host(names.primary), _RECORD_LOST):
         eventually(
-            lambda: lacking(names.workstation, names.primary, ingress.hosts, names.vps),
+            lambda: find_unresolved_hosts(names.workstation, names.primary, ingress.hosts, names.vps),
             lambda missing: not missing,
             expected="the primary keeps the A record",
             timeouts=Timeouts(within=seconds, every=1.0, hold=seconds),

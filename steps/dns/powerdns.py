@@ -22,7 +22,7 @@ from clusterspec.steps.dns.rules import NAME_SERVER_ACCESS_DIFFERS, POWERDNS_SET
 from clusterspec.steps.vocabulary import subjects
 from clusterspec.steps.vocabulary.messages import describe_set_mismatch, format_value
 from clusterspec.steps.vocabulary.name_rules import CLUSTER_DNS_FAILS, ZONE_NOT_SERVED
-from clusterspec.steps.vocabulary.names import NXDOMAIN, Names, Speaking, VantageOf, given_only
+from clusterspec.steps.vocabulary.names import NXDOMAIN, Names, Speaking, VantageOf, has_only_address
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.rules import TEST_POD_NOT_READY
 from clusterspec.steps.wiring import At, Scratch, Wait
@@ -129,7 +129,7 @@ def copy_queries_primary(
 def _read_upstreams(eventually: Wait, pod: Vantage, server: str) -> frozenset[str]:
     """Read the upstream servers from the metrics. Retry, because exec into the pod is slow on a busy workstation."""
     return eventually(
-        lambda: corefile.answered_by(pod, server),
+        lambda: corefile.list_responding_upstreams(pod, server),
         lambda _: True,
         expected="the copy of the cluster DNS serves its metrics",
         timeouts="service_answers",
@@ -141,7 +141,7 @@ def _await_answer(eventually: Wait, pod: Vantage, server: str, website: str, nam
     with blaming(CLUSTER_DNS_FAILS, subjects.host(website)):
         eventually(
             lambda: dns.query(pod, server, website, "A"),
-            lambda answer: given_only(answer, names.vps),
+            lambda answer: has_only_address(answer, names.vps),
             expected=f"the copy of the cluster DNS resolves {website}",
             # It first waits for the Kubernetes API, for some seconds.
             timeouts="pod_ready",

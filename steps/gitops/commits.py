@@ -13,7 +13,7 @@ from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.probes.gitops.applied import Applied
 from clusterspec.steps.gitops.rules import COMMIT_NOT_APPLIED, DEPENDENCY_NOT_AWAITED, PUSH_NOT_REPORTED
-from clusterspec.steps.vocabulary.flux import INTERVAL, Flux, OwnFlux, pod_manifest, within
+from clusterspec.steps.vocabulary.flux import INTERVAL, Flux, OwnFlux, build_reconcile_timeouts, pod_manifest
 from clusterspec.steps.vocabulary.names import Table
 from clusterspec.steps.vocabulary.rules import TEST_POD_NOT_READY
 from clusterspec.steps.wiring import GitBranch, SayUnsupported, Wait
@@ -55,7 +55,7 @@ def applied_branch(own_flux: OwnFlux, git_branch: GitBranch, eventually: Wait) -
             own_flux.objects,
             lambda objects: NAME in objects,
             expected="Flux has applied the ConfigMap",
-            timeouts=within(INTERVAL),
+            timeouts=build_reconcile_timeouts(INTERVAL),
         )
 
 
@@ -82,7 +82,7 @@ def is_applied(own_flux: OwnFlux, eventually: Wait) -> None:
             own_flux.objects,
             lambda objects: NAME in objects and objects[NAME].text == NEW,
             expected="the ConfigMap has the text of the commit",
-            timeouts=within(INTERVAL),
+            timeouts=build_reconcile_timeouts(INTERVAL),
         )
 
 
@@ -93,7 +93,7 @@ def is_deleted(own_flux: OwnFlux, eventually: Wait) -> None:
             own_flux.objects,
             lambda objects: objects.keys() == {"kept"},
             expected="the ConfigMap does not exist, and the other one does",
-            timeouts=within(INTERVAL),
+            timeouts=build_reconcile_timeouts(INTERVAL),
         )
 
 
@@ -115,7 +115,7 @@ def pod_becomes_ready(own_flux: OwnFlux, eventually: Wait, timeouts: Table) -> N
             own_flux.objects,
             lambda objects: POD in objects,
             expected="Flux has applied the pod",
-            timeouts=within(INTERVAL),
+            timeouts=build_reconcile_timeouts(INTERVAL),
         )
     pod_timeouts = timeouts["pod_ready"]
     with blaming(TEST_POD_NOT_READY, Ref("Pod", own_flux.scratch.namespace, POD)):

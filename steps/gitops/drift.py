@@ -11,7 +11,7 @@ from clusterspec.findings.blame import blaming
 from clusterspec.probes.gitops import ownership
 from clusterspec.steps.gitops.rules import COMMIT_NOT_APPLIED
 from clusterspec.steps.vocabulary import subjects
-from clusterspec.steps.vocabulary.flux import Flux, within
+from clusterspec.steps.vocabulary.flux import Flux, build_reconcile_timeouts
 from clusterspec.steps.vocabulary.record import Recorder, existing
 from clusterspec.steps.wiring import EditOwner, Wait
 
@@ -53,5 +53,5 @@ def is_restored(flux: Flux, owned: Owned, eventually: Wait) -> None:
             lambda: ownership.owner(flux.api, owned.key),
             lambda owner: owner == owned.owner,
             expected=f"the label names {owned.owner}",
-            timeouts=within(owned.interval),
+            timeouts=build_reconcile_timeouts(owned.interval),
         )

@@ -31,7 +31,7 @@ from clusterspec.steps.gitops.rules import (
 )
 from clusterspec.steps.vocabulary import subjects
 from clusterspec.steps.vocabulary.accepted import Unaccepted
-from clusterspec.steps.vocabulary.flux import KINDS, Flux, called, within
+from clusterspec.steps.vocabulary.flux import KINDS, Flux, build_reconcile_timeouts, filter_by_name
 from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.record import Recorder, Some, existing, no_findings, nothing_found
 from clusterspec.steps.vocabulary.rules import CONDITION_NOT_MET
@@ -112,7 +112,7 @@ def source_is_current(flux: Flux, eventually: Wait, commit: str) -> Source:
             flux.source,
             lambda source: (source.branch, source.commit) == (flux.branch, commit),
             expected=f"the source has the commit {commit} of {flux.branch}",
-            timeouts=within(flux.source().interval),
+            timeouts=build_reconcile_timeouts(flux.source().interval),
         )
 
 
@@ -147,7 +147,7 @@ def _get_first_outdated(kustomizations: tuple[Kustomization, ...], source: Sourc
 
 def _has_root(kustomizations: tuple[Kustomization, ...], flux: Flux) -> bool:
     """Tell whether the root Kustomization is one of these."""
-    return bool(called(kustomizations, flux.planned.namespace, flux.planned.kustomization))
+    return bool(filter_by_name(kustomizations, flux.planned.namespace, flux.planned.kustomization))
 
 
 def _select_by_source(source: Source, kustomizations: tuple[Kustomization, ...]) -> tuple[Kustomization, ...]:
@@ -164,7 +164,7 @@ def history_is_kept(
     workstation: Vantage, git_remote: Remote, flux: Flux, record: Recorder, days: int
 ) -> None:
     applied = flux_history.revisions(flux.api, flux.source().url, datetime.now(UTC) - timedelta(days=days))
-    commits = record("the applied commits", flux_history.on_server(workstation, git_remote, applied))
+    commits = record("the applied commits", flux_history.look_up_commits(workstation, git_remote, applied))
     with blaming(APPLIED_COMMIT_GONE, _get_source_ref(flux)):
         assert (lost_commits := [str(commit) for commit in commits if not commit.kept]) == [], (
             f"commits that Flux applied are no longer on their branch: {format_value(lost_commits)}"

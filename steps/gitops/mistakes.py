@@ -11,7 +11,13 @@ from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
 from clusterspec.probes.gitops import applied, flux
 from clusterspec.steps.gitops.rules import FLUX_ALERT_NOT_SENT, MISTAKE_NOT_REPORTED
-from clusterspec.steps.vocabulary.flux import INTERVAL, UNKNOWN_LOGIN, OwnFlux, pod_manifest, within
+from clusterspec.steps.vocabulary.flux import (
+    INTERVAL,
+    UNKNOWN_LOGIN,
+    OwnFlux,
+    build_reconcile_timeouts,
+    pod_manifest,
+)
 from clusterspec.steps.vocabulary.rules import TEST_POD_NOT_READY
 from clusterspec.steps.wiring import GitBranch, Scratch, Wait
 
@@ -64,7 +70,7 @@ def is_reported(own_flux: OwnFlux, eventually: Wait, kind: str, reason: str) -> 
             lambda: own_flux.troubles(kind, NAME),
             lambda reasons: reasons == (reason,),
             expected=f"the {kind} is not Ready, because {reason}",
-            timeouts=within(INTERVAL),
+            timeouts=build_reconcile_timeouts(INTERVAL),
         )
 
 
@@ -98,5 +104,5 @@ def is_received(own_flux: OwnFlux, scratch: Scratch, eventually: Wait) -> None:
             lambda: applied.messages(own_flux.platform.api, scratch.namespace, WEBSITE),
             lambda messages: any(message.reason == "ArtifactFailed" for message in messages),
             expected="the website has a message with the reason ArtifactFailed",
-            timeouts=within(INTERVAL),
+            timeouts=build_reconcile_timeouts(INTERVAL),
         )

@@ -21,7 +21,7 @@ scenarios("gitops/ownership.feature")
 
 @then("no two Kustomizations have applied the same object")
 def owners_are_unique(flux: Flux, record: Recorder) -> None:
-    shared = record("objects with several owners", ownership.twice(flux.kustomizations()))
+    shared = record("objects with several owners", ownership.find_shared_objects(flux.kustomizations()))
     with blaming(APPLIED_TWICE, _get_first_ref(shared)):
         assert shared == (), f"objects are applied by more than one Kustomization: {format_value(shared)}"
 

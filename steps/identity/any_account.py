@@ -19,13 +19,13 @@ from clusterspec.probes.browser.outcomes import Arrived, NeedsPerson, Refused
 from clusterspec.probes.browser.session import Visitor
 from clusterspec.probes.oidc import authorization, forgeries
 from clusterspec.probes.oidc.forgeries import Cookies
-from clusterspec.probes.oidc.walk import bare, host_of
+from clusterspec.probes.oidc.walk import host_of, strip_query
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.steps.identity.rules import FORGED_IDENTITY_ACCEPTED, TEST_ACCOUNT_REFUSED
 from clusterspec.steps.vocabulary.entrances import FollowLogins, Logins, Website
 from clusterspec.steps.vocabulary.people import People, Windows
 from clusterspec.steps.vocabulary.record import Recorder, no_findings
-from clusterspec.steps.vocabulary.relying_parties import Kept
+from clusterspec.steps.vocabulary.relying_parties import SecretFile
 from clusterspec.steps.vocabulary.rules import LOGIN_NOT_COMPLETED
 from clusterspec.steps.vocabulary.subjects import first_named
 from clusterspec.steps.wiring import CredentialFile
@@ -44,7 +44,7 @@ class Session:
     provider_cookies: Cookies
 
     def __repr__(self) -> str:
-        return f"{bare(self.website.entrance.url)}: {self.outcome}"
+        return f"{strip_query(self.website.entrance.url)}: {self.outcome}"
 
 
 @given("the test account", target_fixture="account")
@@ -59,7 +59,9 @@ def _get_or_create_account(
     declared = as_written(inventory)
     provider = signin.provider_of(declared.sign_in, declared.identity)
     if declared.sign_in and declared.sign_in.account:
-        return Account(provider, declared.sign_in.account, Kept(credential(signin.TEST_ACCOUNT)).reveal())
+        return Account(
+            provider, declared.sign_in.account, SecretFile(credential(signin.TEST_ACCOUNT)).reveal()
+        )
     people: People = request.getfixturevalue("people")
     person = people.make()
     return Account(provider, person.username, person.password.reveal())
@@ -104,7 +106,7 @@ def _sign_in_everywhere(
             outcome = any_login.sign_in(visitor, url, account, client.is_served)
         finally:
             windows.learn()
-        record(f"the login to {bare(url)}", outcome, client.vantage)
+        record(f"the login to {strip_query(url)}", outcome, client.vantage)
         yield Session(
             website,
             outcome,
@@ -165,12 +167,12 @@ def _check_altered_cookies(session: Session, record: Recorder) -> Iterator[Findi
     The real cookies are the positive control. A session is skipped if they do not work outside the browser.
     """
     client, url = session.website.stranger, session.website.entrance.url
-    control = forgeries.present(client, url, "its session", forgeries.cookie_header(session.cookies))
-    record(f"the cookies for {bare(url)}, outside the browser", str(control), client.vantage)
+    control = forgeries.try_identity(client, url, "its session", forgeries.cookie_header(session.cookies))
+    record(f"the cookies for {strip_query(url)}, outside the browser", str(control), client.vantage)
     if control.opens:
-        headers = forgeries.cookie_header(forgeries.altered(session.cookies))
-        altered = forgeries.present(client, url, forgeries.COOKIE, headers)
-        record(f"the altered cookies for {bare(url)}", str(altered), client.vantage)
+        headers = forgeries.cookie_header(forgeries.corrupt_cookies(session.cookies))
+        altered = forgeries.try_identity(client, url, forgeries.COOKIE, headers)
+        record(f"the altered cookies for {strip_query(url)}", str(altered), client.vantage)
         if altered.opens:
             yield Finding.of(
                 FORGED_IDENTITY_ACCEPTED,

@@ -17,9 +17,9 @@ from clusterspec.probes.oidc import authorization, forgeries, issuers
 from clusterspec.probes.oidc.authorization import ForeignRedirect, Reply
 from clusterspec.probes.oidc.forgeries import Tried
 from clusterspec.probes.oidc.issuers import Provider
-from clusterspec.probes.oidc.walk import bare, host_of
+from clusterspec.probes.oidc.walk import host_of, strip_query
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 from clusterspec.steps.identity.rules import (
     FORGED_IDENTITY_ACCEPTED,
     LOGIN_AT_OTHER_PROVIDER,
@@ -40,7 +40,7 @@ USUAL_ADMINISTRATOR = "admin"
 
 
 @dataclass(frozen=True, slots=True)
-class Followed:
+class LoginReplies:
     """The logins, and the provider's reply to each client."""
 
     logins: Logins
@@ -48,7 +48,7 @@ class Followed:
 
 
 def _probe_websites(probe: Callable[[Website], T], websites: Sequence[Website]) -> list[tuple[Website, T]]:
-    outcomes = at_once(lambda number: probe(websites[number]), range(len(websites)), most=AT_ONCE)
+    outcomes = map_concurrently(lambda number: probe(websites[number]), range(len(websites)), most=AT_ONCE)
     return list(zip(websites, outcomes.values(), strict=True))
 
 
@@ -71,15 +71,15 @@ def _require_all_observed(results: Sequence[tuple[Website, object]]) -> None:
 
 
 @when("a visitor without a cookie follows the login of every website", target_fixture="followed")
-def logins_are_followed(follow_logins: FollowLogins, record: Recorder) -> Followed:
+def logins_are_followed(follow_logins: FollowLogins, record: Recorder) -> LoginReplies:
     logins = follow_logins()
     replies = _probe_websites(
         lambda website: authorization.reply(website.stranger, website.entrance.login), logins.clients
     )
-    return _record_logins(Followed(logins, replies), record)
+    return _record_logins(LoginReplies(logins, replies), record)
 
 
-def _record_logins(followed: Followed, record: Recorder) -> Followed:
+def _record_logins(followed: LoginReplies, record: Recorder) -> LoginReplies:
     if not (followed.replies or any(_find_outages(followed)) or any(_check_logins(followed))):
         others = sorted({website.entrance.provider for website in followed.logins.websites} - {""})
         elsewhere = (
@@ -92,13 +92,13 @@ def _record_logins(followed: Followed, record: Recorder) -> Followed:
 
 
 @then("every website and every provider answers")
-def logins_are_answered(followed: Followed) -> None:
+def logins_are_answered(followed: LoginReplies) -> None:
     outages = list(_find_outages(followed))
     with blaming(LOGIN_UNAVAILABLE, first_named("Host", (host for host, _ in outages))):
         assert not outages, "\n".join(text for _, text in outages)
 
 
-def _find_outages(followed: Followed) -> Iterator[tuple[str, str]]:
+def _find_outages(followed: LoginReplies) -> Iterator[tuple[str, str]]:
     """Yield the host and message of each outage. Outages are not findings, so that their root cause is traced."""
     for website in followed.logins.websites:
         if website.is_broken:
@@ -109,11 +109,11 @@ def _find_outages(followed: Followed) -> Iterator[tuple[str, str]]:
 
 
 @then("each login is at a public HTTPS address, and its provider does not reject it")
-def logins_are_accepted(followed: Followed) -> None:
+def logins_are_accepted(followed: LoginReplies) -> None:
     no_findings(_check_logins(followed))
 
 
-def _check_logins(followed: Followed) -> Iterator[Finding]:
+def _check_logins(followed: LoginReplies) -> Iterator[Finding]:
     for website in followed.logins.websites:
         yield from _check_entrance(website, followed.logins.provider)
     for website, reply in followed.replies:
@@ -151,13 +151,15 @@ def _discover_providers(logins: Logins) -> list[Provider]:
     if logins.websites and not logins.is_reached:
         return []
     clients = [party.client_id for party in logins.inventory.relying_parties.values()]
-    issuer_urls = {issuers.of_client(logins.issuer, client) for client in clients} | {logins.issuer}
+    issuer_urls = {issuers.substitute_client_id(logins.issuer, client) for client in clients} | {
+        logins.issuer
+    }
     at_provider = (
         website.stranger for website in logins.websites if website.entrance.host == logins.provider
     )
     anonymous_client = next(at_provider, logins.stranger)
     providers = {
-        issuer: issuers.named(anonymous_client, issuer)
+        issuer: issuers.fetch_configured_provider(anonymous_client, issuer)
         for issuer in sorted(issuer_urls)
         if issuer and issuers.CLIENT not in issuer
     }
@@ -248,15 +250,17 @@ def forgeries_are_presented(follow_logins: FollowLogins, record: Recorder) -> Fo
 def _send_forgeries(websites: Sequence[Website], inventory: Inventory, record: Recorder) -> Forgeries:
     def present(website: Website) -> Sequence[Tried]:
         entrance = website.entrance
-        forged = forgeries.forged(entrance, _guess_username(inventory, entrance.host))
-        return [forgeries.present(website.stranger, entrance.url, *forgery) for forgery in forged.items()]
+        forged = forgeries.build_forged_headers(entrance, _guess_username(inventory, entrance.host))
+        return [
+            forgeries.try_identity(website.stranger, entrance.url, *forgery) for forgery in forged.items()
+        ]
 
     # A forged token belongs to no user, so its rejection cannot lock an account.
-    with refusals.expected():
+    with refusals.allow_retries():
         attempts = _probe_websites(_catch_unobservable(present), websites)
     for website, result in attempts:
         answers = str(result) if isinstance(result, CannotObserve) else [str(answer) for answer in result]
-        record(f"forgeries at {bare(website.entrance.url)}", answers, website.stranger.vantage)
+        record(f"forgeries at {strip_query(website.entrance.url)}", answers, website.stranger.vantage)
     return attempts
 
 

@@ -14,7 +14,7 @@ from clusterspec.probes.oidc.tokens import RefusedExchange, Tokens
 from clusterspec.steps.identity.rules import CODE_EXCHANGE_DIFFERS
 from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
 from clusterspec.steps.vocabulary.people import Person
-from clusterspec.steps.vocabulary.provider import AsClient, Exchanged, GetClient, Given
+from clusterspec.steps.vocabulary.provider import AsClient, AuthorizationGrant, Exchanged, GetClient
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.relying_parties import Expire
 
@@ -101,7 +101,7 @@ def exchanged_late(
     )
 
 
-def _exchange_after_expiry(client: AsClient, grant: Given, expire: Expire) -> Exchanged:
+def _exchange_after_expiry(client: AsClient, grant: AuthorizationGrant, expire: Expire) -> Exchanged:
     expire(grant.at)
     return client.exchange(grant.callback)
 

@@ -121,8 +121,8 @@ def _start_altered_login(
     start = party.begin(visitor)
     with blaming(LOGIN_NOT_STARTED, party.ref):
         assert isinstance(start, Start), f"a login to {party.name} does not redirect to the provider: {start}"
-    altered = codes.altered(start.location, redirect_uri=alter(start.redirect_uri))
-    return codes.arrive(visitor, identity.kind, altered)
+    altered = codes.replace_query_params(start.location, redirect_uri=alter(start.redirect_uri))
+    return codes.open_authorization(visitor, identity.kind, altered)
 
 
 @then("the provider rejects each of them and does not redirect")

@@ -28,10 +28,10 @@ from clusterspec.steps.identity.rules import (
     TOKEN_CLAIMS_DIFFER,
     TOKEN_TIMES_WRONG,
 )
-from clusterspec.steps.vocabulary.certificates import PORT, verified
+from clusterspec.steps.vocabulary.certificates import PORT, is_verified
 from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
 from clusterspec.steps.vocabulary.people import Person
-from clusterspec.steps.vocabulary.provider import AsClient, GetClient, Given
+from clusterspec.steps.vocabulary.provider import AsClient, AuthorizationGrant, GetClient
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.rules import NONE_EXISTS, PROVIDER_ENDPOINT_FAILS, UNEXPECTED_CERTIFICATE
 from clusterspec.steps.vocabulary.subjects import first_named
@@ -49,7 +49,7 @@ class SignedIn:
     """The tokens for a user's code. at: when the code was exchanged, as Unix time."""
 
     as_client: AsClient
-    given: Given
+    given: AuthorizationGrant
     tokens: Tokens
     at: float
 
@@ -151,13 +151,13 @@ def certificate_is_trusted(described: Descriptions, internet: Vantage, acme: Acm
     }
     with blaming(
         UNEXPECTED_CERTIFICATE,
-        first_named("Host", (host for host in handshakes if not verified(handshakes[host]))),
+        first_named("Host", (host for host in handshakes if not is_verified(handshakes[host]))),
     ):
         assert (
             untrusted := {
                 host: str(handshake)
                 for host, handshake in record("the certificate", handshakes, internet).items()
-                if not verified(handshake)
+                if not is_verified(handshake)
             }
         ) == {}, f"the identity provider's certificate could not be verified: {format_value(untrusted)}"
 
@@ -173,7 +173,7 @@ def _now() -> float:
     return datetime.now(UTC).timestamp()
 
 
-def _exchange_code(client: AsClient, grant: Given, record: Recorder) -> SignedIn:
+def _exchange_code(client: AsClient, grant: AuthorizationGrant, record: Recorder) -> SignedIn:
     exchanged = record("the exchange of the code", client.exchange(grant.callback), client.internet)
     with blaming(CODE_EXCHANGE_DIFFERS, client.ref):
         assert isinstance(exchanged, Tokens), f"the code is not exchanged: {exchanged}"

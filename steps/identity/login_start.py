@@ -29,7 +29,7 @@ INTERNAL = (".svc", ".local", ".internal", ".localhost")
 
 
 @dataclass(frozen=True, slots=True)
-class Begun:
+class StartedLogin:
     """A login that a client has started, with the application's response."""
 
     party: Party
@@ -46,19 +46,19 @@ class Begun:
         return self.answer
 
 
-def _start_login(party: Party, record: Recorder) -> Begun:
+def _start_login(party: Party, record: Recorder) -> StartedLogin:
     visitor = party.visitor()
     answer = record(f"the start of a login to {party.name}", party.begin(visitor), party.internet)
-    return Begun(party, visitor, answer)
+    return StartedLogin(party, visitor, answer)
 
 
 @when(parsers.parse("an anonymous client starts a login to {name:w}"), target_fixture="begun")
-def client_starts_login(relying_party: GetParty, name: str, record: Recorder) -> Begun:
+def client_starts_login(relying_party: GetParty, name: str, record: Recorder) -> StartedLogin:
     return _start_login(relying_party(name), record)
 
 
 @then("it is redirected to the issuer's public host over HTTPS")
-def redirected_to_issuer(begun: Begun, inventory: Planned) -> None:
+def redirected_to_issuer(begun: StartedLogin, inventory: Planned) -> None:
     issuer = inventory.identity.issuer_of(begun.party.planned.client_id)
     with blaming(AUTHORIZATION_REQUEST_DIFFERS, begun.party.ref):
         assert (actual := (begun.start.host, begun.start.location.partition(":")[0])) == (
@@ -76,7 +76,7 @@ def _is_internal(host: str) -> bool:
 
 
 @then("the request has the client ID, redirect URI and scopes of the inventory, and asks for a code")
-def request_is_as_planned(begun: Begun) -> None:
+def request_is_as_planned(begun: StartedLogin) -> None:
     planned, start = begun.party.planned, begun.start
     sent = (start.client_id, start.redirect_uri, set(start.scopes), start.response_type)
     with blaming(AUTHORIZATION_REQUEST_DIFFERS, begun.party.ref):
@@ -87,21 +87,23 @@ def request_is_as_planned(begun: Begun) -> None:
 
 
 @then("the provider shows its login page")
-def provider_shows_login_page(begun: Begun, inventory: Planned, record: Recorder) -> None:
-    page = codes.arrive(begun.visitor, inventory.identity.kind, begun.start.location)
+def provider_shows_login_page(begun: StartedLogin, inventory: Planned, record: Recorder) -> None:
+    page = codes.open_authorization(begun.visitor, inventory.identity.kind, begun.start.location)
     record("the provider's page", page, begun.party.internet)
     with blaming(LOGIN_PAGE_NOT_SHOWN, begun.party.client_ref):
         assert isinstance(page, LoginPage), f"the provider shows no login page: {page}"
 
 
 @when(parsers.parse("two anonymous clients start a login to {name:w}"), target_fixture="both")
-def two_clients_start_login(relying_party: GetParty, name: str, record: Recorder) -> tuple[Begun, Begun]:
+def two_clients_start_login(
+    relying_party: GetParty, name: str, record: Recorder
+) -> tuple[StartedLogin, StartedLogin]:
     party = relying_party(name)
     return _start_login(party, record), _start_login(party, record)
 
 
 @then(parsers.parse("their states differ, and have at least {size:d} characters"))
-def states_differ(both: tuple[Begun, Begun], size: int) -> None:
+def states_differ(both: tuple[StartedLogin, StartedLogin], size: int) -> None:
     # Only lengths are compared, so that a failure shows no state.
     lengths = [len(state) for state in {begun.start.state for begun in both}]
     with blaming(STATE_PREDICTABLE, both[0].party.ref):

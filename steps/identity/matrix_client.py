@@ -14,7 +14,7 @@ from clusterspec.probes.oidc.walk import Page
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.people import Person
-from clusterspec.steps.vocabulary.rate_limits import admitted
+from clusterspec.steps.vocabulary.rate_limits import retry_rate_limited
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.relying_parties import GetParty, Party, SignIn
 from clusterspec.steps.vocabulary.rules import (
@@ -50,7 +50,9 @@ class Client:
 @when("a client requests the login flows of Matrix", target_fixture="offered")
 def login_flows(relying_party: GetParty, record: Recorder) -> Offered:
     party = relying_party(MATRIX)
-    return record("the offered identity providers", api.offers(party.visitor(), party.host), party.internet)
+    return record(
+        "the offered identity providers", api.list_sso_providers(party.visitor(), party.host), party.internet
+    )
 
 
 @then("they include single sign-on by the identity provider")
@@ -67,7 +69,7 @@ def provider_is_offered(offered: Offered, relying_party: GetParty) -> None:
 def signs_in_by_client(sign_in: SignIn, relying_party: GetParty, person: Person) -> Client:
     party = relying_party(MATRIX)
     try_login = partial(_sign_in_client, sign_in, party, person)
-    return admitted(
+    return retry_rate_limited(
         try_login(),
         try_login,
         party.eventually,

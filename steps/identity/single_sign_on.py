@@ -9,7 +9,7 @@ import pytest
 from pytest_bdd import given, parsers, scenarios, then, when
 
 from clusterspec.applications.application import EMAIL, ROLE, SOURCE
-from clusterspec.applications.support import lacking
+from clusterspec.applications.support import get_unsupported_reason
 from clusterspec.findings.blame import blaming
 from clusterspec.inventory import Identity, Planned
 from clusterspec.probes.browser import login
@@ -24,7 +24,7 @@ from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.identity.rules import ACCOUNT_DIFFERS, ROLE_DIFFERS, SESSION_NOT_ENDED
 from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
 from clusterspec.steps.vocabulary.people import People, Person, Windows
-from clusterspec.steps.vocabulary.rate_limits import admitted
+from clusterspec.steps.vocabulary.rate_limits import retry_rate_limited
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.relying_parties import GetParty, Party
 from clusterspec.steps.wiring import SayUnsupported
@@ -67,7 +67,9 @@ class Browse:
     def sign_in(self, member: Member) -> Session:
         """Sign in, in a new window without cookies; a rate limit is waited out."""
         try_login = partial(self._sign_in, member)
-        return admitted(try_login(), try_login, member.party.eventually, lambda session: session.outcome)
+        return retry_rate_limited(
+            try_login(), try_login, member.party.eventually, lambda session: session.outcome
+        )
 
     def _sign_in(self, member: Member) -> Session:
         party, person = member.party, member.person
@@ -104,7 +106,7 @@ class AdminGroup:
         self._inventory, self._unsupported = inventory, unsupported
 
     def __call__(self, name: str) -> str:
-        if reason := lacking(name, self._inventory, admin_group=True):
+        if reason := get_unsupported_reason(name, self._inventory, admin_group=True):
             self._unsupported(reason)
         return self._inventory.relying_parties[name.lower()].admin_group or ""
 

@@ -36,13 +36,13 @@ def agents(api: Api, installed: Cilium, in_pod: InPod) -> Agents:
 
 @then("a Cilium agent is ready on every node, and reports no failure")
 def agents_are_healthy(settles: Settles, agents: Agents) -> None:
-    settles(lambda: cilium.unhealthy(agents), "every node has a healthy agent", timeouts=SOON)
+    settles(lambda: cilium.find_unhealthy_agents(agents), "every node has a healthy agent", timeouts=SOON)
 
 
 @then("a pod of Cilium's operator is ready")
 def operator_runs(settles: Settles, api: Api, installed: Cilium) -> None:
     settles(
-        lambda: cilium.without_operator(api, installed.namespace, installed.operator),
+        lambda: cilium.check_operator(api, installed.namespace, installed.operator),
         "the operator is ready",
         timeouts=SOON,
     )
@@ -53,7 +53,7 @@ def pods_have_endpoints(settles: Settles, api: Api, inventory: Planned, record: 
     some("pod in the pod network", record("the pods in the pod network", len(cilium.networked_pods(api))))
     if not inventory.conventions:
         some("CiliumEndpoint", cilium.has_endpoints(api))
-    settles(lambda: cilium.unmanaged(api), "every pod has an endpoint", timeouts=SOON)
+    settles(lambda: cilium.find_unmanaged_pods(api), "every pod has an endpoint", timeouts=SOON)
 
 
 @then(
@@ -62,7 +62,7 @@ def pods_have_endpoints(settles: Settles, api: Api, inventory: Planned, record: 
 def nodes_reach_each_other(settles: Settles, api: Api, inventory: Planned, at_node: At) -> None:
     names = [node.name for node in inventory.nodes]
     settles(
-        lambda: cilium_mesh.unreached(cilium_mesh.responders(api), names, at_node),
+        lambda: cilium_mesh.check_node_mesh(cilium_mesh.responders(api), names, at_node),
         "every responder answers every node",
         timeouts=SOON,
     )
@@ -70,13 +70,15 @@ def nodes_reach_each_other(settles: Settles, api: Api, inventory: Planned, at_no
 
 @then("no kube-proxy runs, and every agent replaces it")
 def kube_proxy_is_replaced(settles: Settles, agents: Agents) -> None:
-    settles(lambda: cilium.unreplaced(agents), "only Cilium translates Services", timeouts=SOON)
+    settles(
+        lambda: cilium.check_kube_proxy_replacement(agents), "only Cilium translates Services", timeouts=SOON
+    )
 
 
 @then("every agent translates every cluster IP and load balancer address")
 def services_are_translated(settles: Settles, api: Api, agents: Agents) -> None:
     settles(
-        lambda: cilium.untranslated(agents, cilium.frontends(api)),
+        lambda: cilium.find_untranslated_services(agents, cilium.frontends(api)),
         "every agent has every address",
         timeouts=SOON,
     )

@@ -76,7 +76,7 @@ def _start_client(start_greeters: StartGreeters, inventory: Planned, where: str)
 
 def _prepare_request(greeters: Greeters, vantage: Vantage) -> Call:
     (pod,) = greeters.pods.values()
-    return lambda: greeting.ask(vantage, pod.ip)
+    return lambda: greeting.fetch_greeting(vantage, pod.ip)
 
 
 @when(
@@ -90,7 +90,7 @@ def node_sends_request(greeters: Greeters, inventory: Planned, at_node: At, wher
 @when("the API server sends a request to its IP", target_fixture="call")
 def api_server_sends_request(greeters: Greeters, api: Api) -> Call:
     (pod,) = greeters.pods.values()
-    return lambda: greeting.ask_through_api(api, pod.namespace, pod.name)
+    return lambda: greeting.fetch_greeting_via_api(api, pod.namespace, pod.name)
 
 
 @then("that pod answers")

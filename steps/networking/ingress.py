@@ -32,9 +32,9 @@ from clusterspec.steps.networking.rules import (
     UNKNOWN_HOST_SERVED,
 )
 from clusterspec.steps.vocabulary import subjects
-from clusterspec.steps.vocabulary.certificates import PORT, shown_at
-from clusterspec.steps.vocabulary.ingress import controller_pods, spread_as_planned
-from clusterspec.steps.vocabulary.ingress_answers import named, redirected
+from clusterspec.steps.vocabulary.certificates import PORT, collect_handshakes
+from clusterspec.steps.vocabulary.ingress import controller_pods, is_spread_as_planned
+from clusterspec.steps.vocabulary.ingress_answers import is_https_redirect, list_covered_hosts
 from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.record import Recorder, Some, existing
 from clusterspec.steps.vocabulary.rules import UNEXPECTED_CERTIFICATE
@@ -56,7 +56,7 @@ def pods_are_spread(eventually: Wait, api: Api, inventory: Planned) -> None:
     with blaming(INGRESS_PODS_NOT_SPREAD, Ref("Namespace", "", inventory.services["ingress"].namespace)):
         eventually(
             lambda: controller_pods(api, inventory),
-            lambda pods: spread_as_planned(pods, inventory),
+            lambda pods: is_spread_as_planned(pods, inventory),
             expected=f"{inventory.ingress.replicas} ready pods of the ingress controller, each on a different node",
             timeouts="pod_ready",
         )
@@ -129,7 +129,7 @@ def answered_without_certificate(answers: Answers, websites: Websites, status: i
         assert getattr(response, "status", None) == status, (
             f"the response for an unknown host is {response}; expected HTTP {status}"
         )
-        assert named(handshake, websites.hosts) == (), (
+        assert list_covered_hosts(handshake, websites.hosts) == (), (
             f"an unknown host receives a website's certificate: {handshake}"
         )
 
@@ -138,11 +138,11 @@ def answered_without_certificate(answers: Answers, websites: Websites, status: i
 def websites_have_certificates(
     websites: Websites, workstation: Vantage, inventory: Planned, record: Recorder
 ) -> None:
-    handshakes = shown_at(workstation, str(inventory.vips.ingress), websites.hosts, None)
+    handshakes = collect_handshakes(workstation, str(inventory.vips.ingress), websites.hosts, None)
     failures = {
         host: str(handshake)
         for host, handshake in record("the websites' certificates", handshakes, workstation).items()
-        if not named(handshake, (host,))
+        if not list_covered_hosts(handshake, (host,))
     }
     with blaming(UNEXPECTED_CERTIFICATE, subjects.first_named("Host", failures)):
         assert failures == {}, f"hosts do not present their own certificate: {format_value(failures)}"
@@ -166,7 +166,7 @@ def http_is_redirected(
     failures = {
         host: str(answer)
         for host, answer in record("the answers to HTTP", responses, workstation).items()
-        if not redirected(host, answer)
+        if not is_https_redirect(host, answer)
     }
     with blaming(HTTP_NOT_REDIRECTED, subjects.first_named("Host", failures)):
         assert failures == {}, f"HTTP is not redirected to HTTPS: {format_value(failures)}"
@@ -186,7 +186,7 @@ def paths_are_unique(api: Api, record: Recorder, some: Some) -> None:
 
 @then("no Ingress has a list of client addresses, which the VPS replaces by its own")
 def clients_are_not_filtered(api: Api, record: Recorder) -> None:
-    all_routes = record("the Ingresses of the cluster", routes.every(api))
+    all_routes = record("the Ingresses of the cluster", routes.list_http_routes(api))
     filtered = [route for route in existing("Ingress or route", all_routes) if route.filtered]
     with blaming(CLIENT_ADDRESS_FILTERED, subjects.first("Ingress", filtered)):
         assert [str(route) for route in filtered] == [], (

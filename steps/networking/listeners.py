@@ -15,6 +15,6 @@ scenarios("networking/listeners.feature")
 
 @then("a ready pod of every Service listens on its target port, and not only on loopback")
 def programs_listen(api: Api, at_node: At, record: Recorder, some: Some, unaccepted: Unaccepted) -> None:
-    listeners = sockets.listening(some("ready pod of a Service", sockets.backends(api)), at_node)
+    listeners = sockets.read_listening_sockets(some("ready pod of a Service", sockets.backends(api)), at_node)
     record("the number of Services", len({listener.service for listener in listeners}))
-    no_findings(unaccepted(sockets.unreachable(listeners)))
+    no_findings(unaccepted(sockets.find_unreachable_services(listeners)))

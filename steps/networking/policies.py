@@ -13,10 +13,10 @@ from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.probes.kubernetes import Pod
 from clusterspec.probes.network import greeting
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.networking.rules import ALLOWED_CLIENT_BLOCKED, POLICY_NOT_ENFORCED, POLICY_UNSTEADY
-from clusterspec.steps.vocabulary.load_balancers import REPEATED, Balanced, balanced
+from clusterspec.steps.vocabulary.load_balancers import REPEATED, Balanced, parse_responses
 from clusterspec.steps.vocabulary.pods import StartGreeters
 from clusterspec.steps.vocabulary.record import nothing_found
 from clusterspec.steps.wiring import InPod, Scratch, Wait
@@ -29,12 +29,12 @@ ANSWERED: Mapping[str, tuple[str, ...]] = {
     "both": (CLIENT, STRANGER),
     "only the client": (CLIENT,),
 }
-HELD = 5.0
+HOLD_SECONDS = 5.0
 """Seconds for which a result must hold. Longer than a request timeout, so one lost request is not enforcement."""
 
 
 @dataclass(frozen=True, slots=True)
-class Guarded:
+class PolicyTestPods:
     """A server, and the pods that call it, by their labels."""
 
     server: Pod
@@ -43,7 +43,7 @@ class Guarded:
     def find_violations(self, answered: Collection[str]) -> Iterator[Finding]:
         """Call the server from every pod, and yield a finding for each call that is wrongly allowed or blocked."""
         node, pod = Ref("Node", "", self.server.node), f"{self.server.namespace}/{self.server.name}"
-        for name, outcome in at_once(self._call, self.callers).items():
+        for name, outcome in map_concurrently(self._call, self.callers).items():
             if outcome.pods and name not in answered:
                 yield Finding.of(
                     POLICY_NOT_ENFORCED, node, f"{pod} answers the {name}, whom its NetworkPolicy denies"
@@ -56,21 +56,21 @@ class Guarded:
     def _call(self, name: str) -> Balanced:
         # The time limit is inside the pod: a slow `kubectl exec` would look like a dropped packet.
         url = f"http://{self.server.ip}:{greeting.PORT}/"
-        return balanced(self.callers[name].run(["sh", "-c", REPEATED, "call", url, "1"], timeout=60.0))
+        return parse_responses(self.callers[name].run(["sh", "-c", REPEATED, "call", url, "1"], timeout=60.0))
 
 
-def _start_pods(start_greeters: StartGreeters, inventory: Planned, in_pod: InPod) -> Guarded:
+def _start_pods(start_greeters: StartGreeters, inventory: Planned, in_pod: InPod) -> PolicyTestPods:
     first, last = inventory.pod_nodes[0].name, inventory.pod_nodes[-1].name
     server = start_greeters([last], SERVER).pods[last]
     # Both on one node, so that only their labels tell them apart.
     pods = {name: start_greeters([first], name).pods[first] for name in (CLIENT, STRANGER)}
-    return Guarded(server, {name: in_pod(pod.namespace, pod.name) for name, pod in pods.items()})
+    return PolicyTestPods(server, {name: in_pod(pod.namespace, pod.name) for name, pod in pods.items()})
 
 
 @given("a server on the last worker answers a client and another pod", target_fixture="guarded")
 def server_answers_everybody(
     start_greeters: StartGreeters, inventory: Planned, in_pod: InPod, eventually: Wait
-) -> Guarded:
+) -> PolicyTestPods:
     guarded = _start_pods(start_greeters, inventory, in_pod)
     eventually(
         lambda: tuple(guarded.find_violations(guarded.callers)),
@@ -97,12 +97,12 @@ def policy_is_deleted(scratch: Scratch) -> None:
 
 
 @then(parsers.re(f"the server answers (?P<whom>{'|'.join(ANSWERED)})"))
-def server_answers(eventually: Wait, inventory: Planned, guarded: Guarded, whom: str) -> None:
+def server_answers(eventually: Wait, inventory: Planned, guarded: PolicyTestPods, whom: str) -> None:
     base_timeouts = inventory.timeouts["service_answers"]
     with blaming(POLICY_UNSTEADY, Ref("Node", "", guarded.server.node)):
         eventually(
             lambda: tuple(guarded.find_violations(ANSWERED[whom])),
             nothing_found,
             expected=f"the server answers {whom}",
-            timeouts=replace(base_timeouts, within=base_timeouts.within + HELD, hold=HELD),
+            timeouts=replace(base_timeouts, within=base_timeouts.within + HOLD_SECONDS, hold=HOLD_SECONDS),
         )

@@ -17,7 +17,7 @@ from clusterspec.probes.nameservers.transfer import Record
 from clusterspec.probes.network.pinned import Pinned
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.pki import cert_manager
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import SYSTEM, Timeouts
 from clusterspec.probes.web import anonymous, ingresses, pages, sessions
@@ -30,7 +30,13 @@ from clusterspec.steps.networking.rules import (
     UPLOAD_NOT_ACCEPTED,
 )
 from clusterspec.steps.vocabulary import subjects
-from clusterspec.steps.vocabulary.logins import Visits, answers_of, is_answer, unprotected, visits_of
+from clusterspec.steps.vocabulary.logins import (
+    Visits,
+    describe_visits,
+    find_unprotected,
+    is_answer,
+    visit_paths,
+)
 from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
 from clusterspec.steps.vocabulary.name_rules import (
     CERTIFICATE_NOT_ISSUED,
@@ -52,9 +58,9 @@ from clusterspec.steps.vocabulary.websites import (
     OwnAnswers,
     Website,
     Websites,
-    alike,
-    askable,
-    greeted,
+    expand_wildcard,
+    identify_responder,
+    is_same_response,
     request_https,
     resolve,
     resolves_to,
@@ -166,7 +172,7 @@ def certificate_is_issued(eventually: Wait, api: Api, publication: Publication) 
 def website_is_public(eventually: Wait, internet: Vantage, publication: Publication, acme: Acme) -> None:
     with blaming(UNEXPECTED_ANSWER, subjects.host(publication.website.host)):
         eventually(
-            lambda: greeted(request_https(internet, publication.website.host, acme.chosen.roots)),
+            lambda: identify_responder(request_https(internet, publication.website.host, acme.chosen.roots)),
             publication.website.served_by,
             expected=f"https://{publication.website.host} answers with a trusted certificate",
             timeouts="website_answers",
@@ -397,7 +403,7 @@ def _list_served_hosts(
     return [
         host
         for host, answer in answers.items()
-        if isinstance(answer, Response) and not alike(answer, own_answers.unknown)
+        if isinstance(answer, Response) and not is_same_response(answer, own_answers.unknown)
     ]
 
 
@@ -405,7 +411,7 @@ def _request_by_sni(
     vps: Pinned, websites: Websites, hosts: Iterable[str]
 ) -> Mapping[str, Response | NetworkFailure]:
     """Request hosts from the VPS, which forwards a host without a DNS record as well."""
-    return at_once(
+    return map_concurrently(
         lambda host: anonymous.get(vps, f"https://{host}{websites.path(host)}", timeout=5.0), hosts
     )
 
@@ -414,19 +420,21 @@ def _list_unplanned_hosts(
     websites: Websites, records: Iterable[Record], test_ingresses: Iterable[Ingress]
 ) -> list[str]:
     """Return the hosts with an Ingress or an A record, without the planned ones and those of scenarios."""
-    hosts = {askable(dns_record.name.rstrip(".")) for dns_record in records if dns_record.rdtype == "A"} | {
-        *websites.hosts
-    }
+    hosts = {
+        expand_wildcard(dns_record.name.rstrip(".")) for dns_record in records if dns_record.rdtype == "A"
+    } | {*websites.hosts}
     return sorted(
-        hosts - websites.planned - {askable(host) for ingress in test_ingresses for host in ingress.hosts}
+        hosts
+        - websites.planned
+        - {expand_wildcard(host) for ingress in test_ingresses for host in ingress.hosts}
     )
 
 
 @when("an anonymous client requests those that need a login, through the VPS", target_fixture="visits")
 def visit_anonymously(internet: Vantage, inventory: Planned, websites: Websites, record: Recorder) -> Visits:
-    visits = visits_of(Pinned(internet, _get_vps_address(inventory)), inventory.logins, websites.ingresses)
+    visits = visit_paths(Pinned(internet, _get_vps_address(inventory)), inventory.logins, websites.ingresses)
     # Record text, not typed facts: the expected responses would otherwise hide the root cause.
-    record("the answers to anonymous requests", answers_of(visits), internet)
+    record("the answers to anonymous requests", describe_visits(visits), internet)
     return visits
 
 
@@ -439,6 +447,6 @@ def websites_answer(visits: Visits) -> None:
 
 @then("it serves only its public paths without a login")
 def login_is_required(inventory: Planned, visits: Visits, record: Recorder) -> None:
-    open_paths = record("the paths that lack a login", unprotected(inventory.logins, visits))
+    open_paths = record("the paths that lack a login", find_unprotected(inventory.logins, visits))
     with blaming(PLANNED_LOGIN_MISSING, subjects.first_named("Host", (visit.host for visit in open_paths))):
         assert open_paths == [], f"paths are served without a login: {format_value(open_paths)}"

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pytest_bdd import given, scenarios, then
 
-from clusterspec.probes.tailnet.survey import Place, Survey, answering
+from clusterspec.probes.tailnet.survey import Place, Survey, filter_reachable
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.vocabulary.record import Recorder, no_findings
 
@@ -38,7 +38,7 @@ def route_is_accepted(tailnet: Survey, vps: Vantage, record: Recorder) -> None:
 
 @given("the VIPs that accept a connection from the operator's workstation", target_fixture="open_vips")
 def vips_at_home(workstation: Vantage, vip_ports: tuple[Place, ...], record: Recorder) -> tuple[Place, ...]:
-    return record("the VIPs that answer", answering(workstation, vip_ports))
+    return record("the VIPs that answer", filter_reachable(workstation, vip_ports))
 
 
 @then("each of them accepts a connection from the VPS")

@@ -18,4 +18,6 @@ scenarios("networking/tailnet_nodes.feature")
 def vips_are_near(at_node: At, inventory: Planned, vip_ports: tuple[Place, ...], record: Recorder) -> None:
     node_routes = {node.name: routes.hops(at_node(node.name), dict(vip_ports)) for node in inventory.nodes}
     record("the routes of the nodes to the VIPs", node_routes)
-    no_findings(finding for name, hops in node_routes.items() for finding in rules.of_own_routes(name, hops))
+    no_findings(
+        finding for name, hops in node_routes.items() for finding in rules.check_local_routes(name, hops)
+    )

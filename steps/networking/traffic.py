@@ -29,9 +29,9 @@ def senders(greeters: Greeters, in_pod: InPod) -> dict[str, Vantage]:
 @then(parsers.parse("each pod downloads {megabytes:d} MB from the pod on the next node"))
 def pods_download(eventually: Wait, greeters: Greeters, senders: dict[str, Vantage], megabytes: int) -> None:
     size, addresses = megabytes * 1_000_000, {node: pod.ip for node, pod in greeters.pods.items()}
-    traffic.offer(senders, size)
+    traffic.serve_large_file(senders, size)
     eventually(
-        lambda: tuple(traffic.stalled(senders, addresses, size)),
+        lambda: tuple(traffic.find_stalled_downloads(senders, addresses, size)),
         nothing_found,
         expected=f"every pod gets {size} bytes",
         timeouts="service_answers",

@@ -26,7 +26,7 @@ from clusterspec.steps.networking.rules import (
     VPS_DOES_NOT_ANSWER_ITSELF,
 )
 from clusterspec.steps.vocabulary import subjects
-from clusterspec.steps.vocabulary.certificates import PORT, Shown, shown_at
+from clusterspec.steps.vocabulary.certificates import PORT, HandshakesByHost, collect_handshakes
 from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
 from clusterspec.steps.vocabulary.record import Recorder, existing
 from clusterspec.steps.vocabulary.rules import UNEXPECTED_ANSWER
@@ -34,8 +34,8 @@ from clusterspec.steps.vocabulary.websites import (
     MakeWebsites,
     Website,
     Websites,
-    alike,
-    greeted,
+    identify_responder,
+    is_same_response,
     request_at,
 )
 from clusterspec.steps.wiring import Wait
@@ -76,7 +76,7 @@ def _get_vps_address(inventory: Planned) -> str:
     return inventory.address_of("vps")
 
 
-def _extract_chains(handshakes: Shown) -> Chains:
+def _extract_chains(handshakes: HandshakesByHost) -> Chains:
     return {
         host: handshake.fingerprints if isinstance(handshake, Handshake) else str(handshake)
         for host, handshake in handshakes.items()
@@ -95,7 +95,7 @@ def chains_are_the_same(
     inside, outside = (
         record(
             f"the chains at {name}",
-            _extract_chains(shown_at(vantage, address, websites.hosts, acme.chosen.roots)),
+            _extract_chains(collect_handshakes(vantage, address, websites.hosts, acme.chosen.roots)),
             vantage,
         )
         for name, vantage, address in (
@@ -165,7 +165,7 @@ def _list_served_sites(
     """Return the websites of the VPS for which an address presents a certificate."""
     sites = inventory.vps.own_sites
     handshakes = record(
-        f"the websites of the VPS at {name}", shown_at(vantage, address, sites, None), vantage
+        f"the websites of the VPS at {name}", collect_handshakes(vantage, address, sites, None), vantage
     )
     return tuple(
         host
@@ -176,7 +176,7 @@ def _list_served_sites(
 
 @then("the certificates of the VPS' own websites are valid for the planned days")
 def own_certificates_are_valid(internet: Vantage, inventory: Planned, acme: Acme, record: Recorder) -> None:
-    handshakes = shown_at(
+    handshakes = collect_handshakes(
         internet, _get_vps_address(inventory), existing("own website", inventory.vps.own_sites), None
     )
     expiring = _find_expiring(record("the VPS' own certificates", handshakes, internet), acme.days_left)
@@ -186,7 +186,7 @@ def own_certificates_are_valid(internet: Vantage, inventory: Planned, acme: Acme
         )
 
 
-def _find_expiring(handshakes: Shown, days: int) -> dict[str, str]:
+def _find_expiring(handshakes: HandshakesByHost, days: int) -> dict[str, str]:
     """Return the hosts without a certificate that is valid for so many days, each with what it presents."""
     until = datetime.now(UTC) + timedelta(days=days)
     return {
@@ -231,7 +231,7 @@ def website_at_the_ingress(
     site = make_website("plain")
     with blaming(UNEXPECTED_ANSWER, subjects.host(site.host)):
         eventually(
-            lambda: greeted(request_at(workstation, str(inventory.vips.ingress), site.host)),
+            lambda: identify_responder(request_at(workstation, str(inventory.vips.ingress), site.host)),
             site.served_by,
             expected=f"http://{site.host} answers at the ingress VIP",
             timeouts="website_answers",
@@ -273,7 +273,7 @@ def vps_answers_itself(
             hosts := [
                 host
                 for host, response in cluster.items()
-                if not isinstance(response, Response) or alike(answer, response)
+                if not isinstance(response, Response) or is_same_response(answer, response)
             ]
         ) == [], (
             f"the ingress VIP gives no response, or the same response as the VPS, for {format_value(hosts)}"

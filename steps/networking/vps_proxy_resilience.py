@@ -19,14 +19,14 @@ from clusterspec.steps.networking.rules import (
 )
 from clusterspec.steps.vocabulary import subjects
 from clusterspec.steps.vocabulary.change import Breaking
-from clusterspec.steps.vocabulary.ingress import controller_pods, ingress_service, spread_as_planned
+from clusterspec.steps.vocabulary.ingress import controller_pods, ingress_service, is_spread_as_planned
 from clusterspec.steps.vocabulary.load_balancers import announcer
 from clusterspec.steps.vocabulary.names import Table
 from clusterspec.steps.vocabulary.power import switch
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.rules import ADDRESS_NOT_ANNOUNCED, UNEXPECTED_ANSWER
 from clusterspec.steps.vocabulary.subjects import blaming_last
-from clusterspec.steps.vocabulary.websites import UP, Monitor, OwnAnswers, Websites, all_up
+from clusterspec.steps.vocabulary.websites import UP, Monitor, OwnAnswers, Websites, are_all_up
 from clusterspec.steps.wiring import KillPod, Power, Wait
 
 scenarios("networking/vps_proxy_resilience.feature")
@@ -47,7 +47,7 @@ def websites_are_up(
     with blaming_last(UNEXPECTED_ANSWER, _get_first_down_host):
         eventually(
             monitor.check,
-            all_up,
+            are_all_up,
             expected="every website answers",
             timeouts="website_answers",
             vantage=internet.name,
@@ -78,7 +78,7 @@ def websites_are_up_again(
     with blaming_last(WEBSITES_NOT_RECOVERED, _get_first_down_host):
         eventually(
             monitor.check,
-            all_up,
+            are_all_up,
             expected="every website answers again",
             timeouts=Timeouts(within=bounds[part].within, every=0.5, hold=HOLD),
             vantage=monitor.internet.name,
@@ -91,7 +91,7 @@ def ingress_pods_run_again(eventually: Wait, api: Api, inventory: Planned) -> No
     with blaming(INGRESS_PODS_NOT_SPREAD, Ref("Namespace", "", inventory.services["ingress"].namespace)):
         eventually(
             lambda: controller_pods(api, inventory),
-            lambda pods: spread_as_planned(pods, inventory),
+            lambda pods: is_spread_as_planned(pods, inventory),
             expected=f"{inventory.ingress.replicas} ready pods of the ingress controller, each on a different node",
             timeouts="workload",
         )

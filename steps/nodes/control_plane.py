@@ -19,7 +19,7 @@ from clusterspec.probes.cluster.access import Allowed, Denied, Identity
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.network import tcp
 from clusterspec.probes.outcomes import NetworkFailure, Refused
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import anonymous
 from clusterspec.probes.web.http import Response
@@ -47,7 +47,7 @@ PATHS = {"the cluster's secrets": "/api/v1/secrets", "its own health": "/readyz"
 
 
 @dataclass(frozen=True, slots=True)
-class Requested:
+class AnonymousRequest:
     """An anonymous request and its responses, keyed by a kubelet's node name or an API server's address."""
 
     endpoint: str
@@ -67,8 +67,8 @@ def etcd_is_healthy(
     # During an election the members do not agree.
     with blaming(ETCD_STATE_DIFFERS, etcd.ETCD):
         eventually(
-            lambda: etcd.states(workstation, inventory, etcd_certificates),
-            etcd.healthy,
+            lambda: etcd.read_states(workstation, inventory, etcd_certificates),
+            etcd.is_healthy,
             expected="a healthy voting member of etcd on every control-plane node, and one leader",
             timeouts="etcd",
             vantage=workstation.name,
@@ -110,13 +110,15 @@ def _list_api_addresses(inventory: Planned, where: str) -> tuple[str, ...]:
 @when(parsers.parse("an anonymous client requests {resource} from {endpoint}"), target_fixture="requested")
 def anonymous_client_requests(
     workstation: Vantage, inventory: Planned, record: Recorder, resource: str, endpoint: str
-) -> Requested:
+) -> AnonymousRequest:
     # Certificates are not verified here: no secret is sent, and the operator's request verifies them.
     path = PATHS[resource]
     answers = {
         name: anonymous.get(workstation, url + path) for name, url in _build_urls(inventory, endpoint).items()
     }
-    return Requested(endpoint, path, record("the answers to an anonymous client", answers, workstation))
+    return AnonymousRequest(
+        endpoint, path, record("the answers to an anonymous client", answers, workstation)
+    )
 
 
 def _build_urls(inventory: Planned, endpoint: str) -> Mapping[str, str]:
@@ -128,7 +130,7 @@ def _build_urls(inventory: Planned, endpoint: str) -> Mapping[str, str]:
 
 @then(parsers.parse('every answer is "{status:d} Unauthorized", but the operator gets "{ok:d} OK"'))
 def only_the_operator_is_authorized(
-    eventually: Wait, workstation: Vantage, target: Target, requested: Requested, status: int, ok: int
+    eventually: Wait, workstation: Vantage, target: Target, requested: AnonymousRequest, status: int, ok: int
 ) -> None:
     anonymous_statuses = {
         name: answer.status if isinstance(answer, Response) else answer
@@ -154,7 +156,7 @@ def only_the_operator_is_authorized(
         lambda statuses: first_differing(requested.kind, statuses, dict.fromkeys(anonymous_statuses, ok)),
     ):
         eventually(
-            lambda: at_once(
+            lambda: map_concurrently(
                 lambda name: _request_as_operator(workstation, target.kubeconfig, requested, name),
                 anonymous_statuses,
             ),
@@ -176,7 +178,7 @@ def _get_expected_statuses(
 
 
 def _request_as_operator(
-    workstation: Vantage, kubeconfig: Path, requested: Requested, name: str
+    workstation: Vantage, kubeconfig: Path, requested: AnonymousRequest, name: str
 ) -> int | NetworkFailure:
     """Return the HTTP status of an API server, or of a kubelet through the API's node proxy."""
     kubelet = requested.endpoint == KUBELETS
@@ -189,12 +191,12 @@ def _request_as_operator(
 
 @then(parsers.parse("a control-plane node renews the lease of the {component}"))
 def component_has_leader(eventually: Wait, api: Api, inventory: Planned, some: Some, component: str) -> None:
-    before = some(f"lease of the {component}", leadership.of(api, component))
+    before = some(f"lease of the {component}", leadership.get_leadership(api, component))
     with blaming(LEASE_NOT_RENEWED, Ref("Lease", "kube-system", component)):
         assert before is not None
         # The lease of a dead leader stays; only a live one renews it.
         eventually(
-            lambda: leadership.of(api, component),
+            lambda: leadership.get_leadership(api, component),
             lambda lease: (
                 lease is not None
                 and lease.renewed != before.renewed
@@ -293,7 +295,7 @@ def _is_healthy(api: Api, node: str) -> bool:
 @then("every token that lets a node join has an expiration")
 def tokens_expire(api: Api, record: Recorder) -> None:
     tokens = record("the bootstrap tokens", access.bootstrap_tokens(api))
-    permanent = list(access.needlessly_permanent(tokens))
+    permanent = list(access.find_permanent_tokens(tokens))
     with blaming(
         BOOTSTRAP_TOKEN_PERMANENT,
         first_named("Secret", (f"kube-system/{token.secret}" for token in permanent)),

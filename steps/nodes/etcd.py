@@ -26,7 +26,7 @@ def members_are_planned(
     workstation: Vantage, inventory: Planned, etcd_certificates: etcd.Access, record: Recorder
 ) -> None:
     members = record(
-        "the members of etcd", etcd.members(workstation, inventory, etcd_certificates), workstation
+        "the members of etcd", etcd.list_members(workstation, inventory, etcd_certificates), workstation
     )
     with blaming(ETCD_STATE_DIFFERS, etcd.ETCD):
         assert isinstance(members, tuple), f"the etcd member list could not be read: {members}"
@@ -39,7 +39,7 @@ def members_are_planned(
 
 def _get_started_address(member: Member) -> str:
     """Return the address of a member; "" if it has never started."""
-    return etcd.address(member) if member.name else ""
+    return etcd.get_peer_address(member) if member.name else ""
 
 
 @then("no member answers a client without a certificate, but each answers the operator")
@@ -49,7 +49,7 @@ def clients_need_a_certificate(
     answers = record(
         "etcd's answers without a certificate", _request_anonymously(workstation, inventory), workstation
     )
-    operator = etcd.states(workstation, inventory, etcd_certificates)
+    operator = etcd.read_states(workstation, inventory, etcd_certificates)
     with blaming(ACCESS_DIFFERS, etcd.ETCD):
         assert (
             responded := {

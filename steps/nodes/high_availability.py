@@ -14,7 +14,7 @@ from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster.etcd import Status
 from clusterspec.probes.kubernetes import Api, WriteRefused, Written
 from clusterspec.probes.outcomes import NetworkFailure
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.nodes.rules import API_NOT_READY, ETCD_STATE_DIFFERS, WRITE_WITHOUT_QUORUM
@@ -103,8 +103,8 @@ def control_plane_is_whole_again(
     platform.every_node_is_ready_again(eventually, api, inventory, power)
     with blaming(ETCD_STATE_DIFFERS, etcd.ETCD):
         eventually(
-            lambda: etcd.states(workstation, inventory, etcd_certificates),
-            etcd.healthy,
+            lambda: etcd.read_states(workstation, inventory, etcd_certificates),
+            etcd.is_healthy,
             expected="a healthy voting member of etcd on every control-plane node, and one leader",
             timeouts="etcd",
             vantage=workstation.name,
@@ -122,7 +122,7 @@ def quorum_is_lost(
 ) -> None:
     with blaming(ETCD_STATE_DIFFERS, etcd.ETCD):
         eventually(
-            lambda: etcd.states(workstation, inventory, etcd_certificates),
+            lambda: etcd.read_states(workstation, inventory, etcd_certificates),
             lambda states: len(states) == all_ and _list_leaders(states) == [""] * alive,
             expected=f"{alive} of {all_} members of etcd answers, and names no leader",
             timeouts="etcd",
@@ -143,7 +143,7 @@ def no_write_is_accepted(
     alive = [node.name for node in inventory.controlplanes if node not in switched]
     with blaming(WRITE_WITHOUT_QUORUM, etcd.ETCD):
         holds(
-            lambda: at_once(lambda name: writer.write(address[name]), address),
+            lambda: map_concurrently(lambda name: writer.write(address[name]), address),
             lambda outcomes: _list_refusing_servers(outcomes) == alive,
             expected=f"{', '.join(alive)} refuses writes, and the other API servers do not answer",
             timeouts="no_writes",

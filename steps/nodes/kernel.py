@@ -167,14 +167,14 @@ def clocks_agree(eventually: Wait, inventory: Planned, api: Api, seconds: int) -
 def _measure_offsets(inventory: Planned, api: Api, seconds: int) -> Mapping[str, ClockOffset]:
     """Return the offset of each node's clock. Raises CannotObserve if one may be on either side of `seconds`."""
     offsets = {machine.name: node.clock(api, machine.name) for machine in inventory.nodes}
-    slow = [f"{name}: {offset}" for name, offset in offsets.items() if undecided(offset, seconds)]
+    slow = [f"{name}: {offset}" for name, offset in offsets.items() if is_inconclusive(offset, seconds)]
     if slow:
         reason = f"the nodes respond too slowly: {', '.join(slow)}"
         raise CannotObserve("the clocks of the nodes", "the operator's workstation", reason)
     return offsets
 
 
-def undecided(offset: ClockOffset, seconds: int) -> bool:
+def is_inconclusive(offset: ClockOffset, seconds: int) -> bool:
     """Return whether the uncertainty of an offset covers this limit."""
     return abs(abs(offset.seconds) - seconds) <= offset.uncertainty
 
@@ -189,7 +189,7 @@ def services_run(inventory: Planned, services_on: ServicesOn, record: Recorder) 
     ):
         assert (
             stopped := {
-                name: _without(node_services, inventory.node.services)
+                name: _find_stopped_services(node_services, inventory.node.services)
                 for name, node_services in services.items()
             }
         ) == dict.fromkeys(services, frozenset()), describe_mismatch(
@@ -205,11 +205,11 @@ def services_run(inventory: Planned, services_on: ServicesOn, record: Recorder) 
 def _find_unhealthy_nodes(services: Mapping[str, tuple[NodeService, ...]], init: str) -> Iterator[str]:
     """Yield the nodes on which an essential service is not running or any service is unhealthy."""
     for name, node_services in services.items():
-        if _without(node_services, init) or not all(service.well for service in node_services):
+        if _find_stopped_services(node_services, init) or not all(service.well for service in node_services):
             yield name
 
 
-def _without(services: tuple[NodeService, ...], init: str) -> frozenset[str]:
+def _find_stopped_services(services: tuple[NodeService, ...], init: str) -> frozenset[str]:
     """Return the vital services that do not run."""
     return VITAL[init] - {service.name for service in services if service.state is ServiceState.RUNNING}
 
@@ -229,12 +229,12 @@ def one_address_a_node(inventory: Planned, on_node: OnNode, record: Recorder) ->
 def _read_node_addresses(inventory: Planned, on_node: OnNode) -> dict[str, tuple[str, ...]]:
     node_interfaces = {machine.name: node.interfaces(on_node(machine.name)) for machine in inventory.nodes}
     return {
-        name: addresses_of(interfaces, inventory.node.interface, but=str(inventory.vips.api))
+        name: list_addresses(interfaces, inventory.node.interface, but=str(inventory.vips.api))
         for name, interfaces in node_interfaces.items()
     }
 
 
-def addresses_of(interfaces: tuple[Interface, ...], name: str, *, but: str) -> tuple[str, ...]:
+def list_addresses(interfaces: tuple[Interface, ...], name: str, *, but: str) -> tuple[str, ...]:
     """Return one interface's IPv4 addresses, except `but`.
 
     Other interfaces, such as lo on Talos and kube-ipvs0, legitimately have further addresses.

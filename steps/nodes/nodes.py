@@ -15,7 +15,7 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.health import Snapshot
 from clusterspec.health.nodes import conditions as node_risks
-from clusterspec.health.nodes.optional_nodes import may_be_away
+from clusterspec.health.nodes.optional_nodes import is_optional_node
 from clusterspec.health.operators.status_conditions import NODE_UNHEALTHY
 from clusterspec.inventory import Acme, Planned
 from clusterspec.inventory.planned import as_written
@@ -65,7 +65,7 @@ def stay_ready(
 
 def _require_stable_readiness(holds: Wait, api: Api, inventory: Planned, snapshot: Snapshot) -> None:
     """Require the non-optional nodes to stay Ready, because a flapping node may be Ready in a single snapshot."""
-    required_nodes = [node.name for node in inventory.nodes if not may_be_away(snapshot, node.name)]
+    required_nodes = [node.name for node in inventory.nodes if not is_optional_node(snapshot, node.name)]
     if inventory.patience["stays_ready"].hold:
         holds(
             lambda: [
@@ -350,13 +350,17 @@ def nodes_resolve_public_names(node_resolvers: Resolvers) -> None:
 def resolvers_are_outside(node_resolvers: Resolvers, inventory: Planned) -> None:
     cluster_networks = inventory.own_networks
     dependent = [
-        name for name, configured in node_resolvers.items() if only_in(cluster_networks, name, configured)
+        name
+        for name, configured in node_resolvers.items()
+        if has_only_resolvers_in(cluster_networks, name, configured)
     ]
     with blaming(NODE_RESOLVER_UNFIT, first_named("Node", dependent)):
         assert dependent == [], f"nodes have no DNS resolver outside the cluster: {format_value(dependent)}"
 
 
-def only_in(networks: tuple[IPv4Network, ...], name: str, configured: tuple[resolvers.Resolver, ...]) -> bool:
+def has_only_resolvers_in(
+    networks: tuple[IPv4Network, ...], name: str, configured: tuple[resolvers.Resolver, ...]
+) -> bool:
     """Return whether all of a node's resolvers are in these networks, ignoring a cache on the node itself."""
     upstreams, subject = [resolver for resolver in configured if not resolver.is_local], "the resolvers"
     if configured and not upstreams:

@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterator
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.nodes.optional_nodes import may_be_away
+from clusterspec.health.nodes.optional_nodes import is_optional_node
 from clusterspec.health.snapshot import Snapshot
 
 ETCD_STATE_DIFFERS = Rule(
@@ -148,7 +148,7 @@ def against_plan(snapshot: Snapshot, planned: Collection[str]) -> Iterator[Findi
     """Yield a finding for each non-optional node that is in only one of the inventory and the cluster."""
     present = {node.name for node in snapshot.of("Node")}
     for name in sorted(present.symmetric_difference(planned)):
-        if may_be_away(snapshot, name):
+        if is_optional_node(snapshot, name):
             continue
         node = Ref("Node", "", name)
         if name in present:

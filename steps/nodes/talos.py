@@ -22,7 +22,7 @@ from clusterspec.probes.nodes import boots, talos_api, talos_health
 from clusterspec.probes.nodes.talos_api import Diagnostic, Machine, Stranger, Unanswered
 from clusterspec.probes.nodes.talos_health import API_UNREACHABLE, DIAGNOSTIC, NOT_BOOTED
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.nodes.rules import (
     API_OPEN,
@@ -70,7 +70,7 @@ class Machines:
             except CannotObserve as error:
                 return error
 
-        observations = at_once(observe_node, self.nodes)
+        observations = map_concurrently(observe_node, self.nodes)
         self.record(what, {node.name: result for node, result in observations.items()})
         findings = [
             finding
@@ -225,7 +225,7 @@ def _probe_anonymous_access(workstation: Vantage, address: str, talosconfig: Pat
 
     A rejection counts only if the operator gets a response, since a closed port or another server also rejects.
     """
-    access = talos_api.stranger(workstation, address)
+    access = talos_api.connect_anonymously(workstation, address)
     if isinstance(access, NetworkFailure):
         raise CannotObserve(f"Talos' API at {address}", workstation.name, str(access))
     if not access.admitted:
@@ -292,9 +292,9 @@ def _check_node_recovered(api: Api, rebooted: Rebooted) -> list[Finding]:
         message = f"it has returned at {', '.join(addresses) or 'no address'}, not at {node.address}"
         return [Finding.of(NODE_ADDRESS_CHANGED, _get_node_ref(node), message)]
     # Otherwise the next scenario would see dead pods with the condition Ready.
-    pending = [reported.reason for reported in matching_nodes if not reported.ready] or stale_status.of(
-        api, node.name, rebooted.asked
-    )
+    pending = [
+        reported.reason for reported in matching_nodes if not reported.ready
+    ] or stale_status.find_stale_status(api, node.name, rebooted.asked)
     return (
         [Finding.of(NODE_UNHEALTHY, _get_node_ref(node), "; ".join(pending), reason="NotReady")]
         if pending

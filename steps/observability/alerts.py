@@ -102,7 +102,8 @@ def watchdog_is_active(
         promised=name != WATCHDOG,
     )
     settles(
-        lambda: alertmanager.inactive(monitoring.metrics(), monitoring.alerts(), name), f"{name} is active"
+        lambda: alertmanager.check_alert_path(monitoring.metrics(), monitoring.alerts(), name),
+        f"{name} is active",
     )
 
 
@@ -110,7 +111,7 @@ def watchdog_is_active(
 def alerts_are_routed(settles: Settles, monitoring: Monitoring, requires: Requires) -> None:
     _require_rules(requires, monitoring, rules.CRITICAL)
     settles(
-        lambda: dispatch.unsent(monitoring.metrics(), monitoring.alerts(), time.time()),
+        lambda: dispatch.find_unsent_critical(monitoring.metrics(), monitoring.alerts(), time.time()),
         "every critical alert would be sent at every hour of the week",
         timeouts=SETTING,
     )
@@ -118,7 +119,7 @@ def alerts_are_routed(settles: Settles, monitoring: Monitoring, requires: Requir
 
 def _require_rules(requires: Requires, monitoring: Monitoring, severity: str) -> None:
     requires(
-        lambda: rules.of_severity(monitoring.metrics(), severity),
+        lambda: rules.list_by_severity(monitoring.metrics(), severity),
         f"no alerting rule has the severity {severity}",
     )
 
@@ -127,7 +128,7 @@ def _require_rules(requires: Requires, monitoring: Monitoring, severity: str) ->
 def warnings_are_sent(settles: Settles, monitoring: Monitoring, requires: Requires) -> None:
     _require_rules(requires, monitoring, rules.WARNING)
     settles(
-        lambda: dispatch.never_sent(monitoring.metrics(), monitoring.alerts(), time.time()),
+        lambda: dispatch.find_muted_warnings(monitoring.metrics(), monitoring.alerts(), time.time()),
         "no warning is muted for the whole week",
         timeouts=SETTING,
     )
@@ -138,7 +139,7 @@ def notifications_are_delivered(
     settles: Settles, monitoring: Monitoring, unsupported: SayUnsupported
 ) -> None:
     settles(
-        lambda: notifications.failing(
+        lambda: notifications.find_failing_integrations(
             _require_notification_metrics(monitoring, unsupported),
             _get_alertmanager_ref(monitoring),
             time.time(),
@@ -152,7 +153,7 @@ def notifications_are_steady(
     settles: Settles, monitoring: Monitoring, past: Past, unsupported: SayUnsupported
 ) -> None:
     settles(
-        lambda: flows.of_notifications(
+        lambda: flows.check_notifications(
             _require_notification_metrics(monitoring, unsupported),
             _get_alertmanager_ref(monitoring),
             past,
@@ -191,7 +192,7 @@ def silences_are_narrow(settles: Settles, monitoring: Monitoring, inventory: Pla
 @then("the last reload of every Alertmanager succeeded, and each knows the others")
 def alertmanager_has_reloaded(settles: Settles, monitoring: Monitoring) -> None:
     settles(
-        lambda: alertmanager.not_reloaded(monitoring.alerts.servers()),
+        lambda: alertmanager.check_replicas(monitoring.alerts.servers()),
         "no reload has failed",
         timeouts=SETTING,
     )

@@ -16,7 +16,9 @@ scenarios("observability/grafana.feature")
 
 @then("Grafana reaches every one of its data sources")
 def data_sources_are_healthy(settles: Settles, monitoring: Monitoring) -> None:
-    settles(lambda: grafana.unhealthy(monitoring.dashboards()), "no data source fails", timeouts=SETTING)
+    settles(
+        lambda: grafana.check_data_sources(monitoring.dashboards()), "no data source fails", timeouts=SETTING
+    )
 
 
 @then("every panel of the node dashboards has data for every node of the inventory")
@@ -25,11 +27,11 @@ def dashboards_have_data(
 ) -> None:
     titles = inventory.dashboards.of_nodes
     requires(
-        lambda: grafana.titled(monitoring.dashboards(), titles[0]),
+        lambda: grafana.find_dashboards(monitoring.dashboards(), titles[0]),
         f"Grafana has no dashboard {NODE_DASHBOARDS[0]}: name yours in dashboards.of_nodes",
         promised=titles != NODE_DASHBOARDS,
     )
     settles(
-        lambda: grafana.without_data(monitoring.dashboards(), titles, monitoring.nodes, time.time()),
+        lambda: grafana.check_dashboards(monitoring.dashboards(), titles, monitoring.nodes, time.time()),
         f"no panel of {', '.join(titles)} is empty",
     )

@@ -13,7 +13,7 @@ from clusterspec.findings.blame import blaming
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
-from clusterspec.inventory.needs import lacking
+from clusterspec.inventory.needs import explain_first_unmet
 from clusterspec.probes import kubernetes
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.observability import collection, flows, logs, retention, shipping
@@ -112,7 +112,7 @@ def long_lines_are_found(settles: Settles, pipeline: Callable[[], Pipeline], pri
 @then("the store has lines of every namespace in which a pod has printed in the last hour")
 def namespaces_are_logged(settles: Settles, pipeline: Callable[[], Pipeline], api: Api) -> None:
     settles(
-        lambda: pipeline().find_missing_namespaces(shipping.running(api), time.time()),
+        lambda: pipeline().find_missing_namespaces(shipping.list_running_pods(api), time.time()),
         "no namespace is missing",
     )
 
@@ -124,7 +124,8 @@ def pods_are_logged(settles: Settles, pipeline: Callable[[], Pipeline], api: Api
         "no line has the label of logs.pod_label",
     )
     settles(
-        lambda: collection.uncollected(pipeline(), shipping.running(api), time.time()), "no pod is missing"
+        lambda: collection.find_uncollected(pipeline(), shipping.list_running_pods(api), time.time()),
+        "no pod is missing",
     )
 
 
@@ -136,7 +137,9 @@ def lines_are_steady(
 ) -> None:
     label = inventory.logs.namespace_label
     settles(
-        lambda: flows.of_lines(pipeline().store, label, past, shipping.running(api), time.time()),
+        lambda: flows.check_log_lines(
+            pipeline().store, label, past, shipping.list_running_pods(api), time.time()
+        ),
         "log lines arrive at their usual rate",
         timeouts=SETTING,
     )
@@ -178,11 +181,11 @@ def _check_capacity(
     # Loki does not know its size.
     metrics = (
         None
-        if settings.kind != "loki" or lacking(monitoring.inventory, ["metrics"])
+        if settings.kind != "loki" or explain_first_unmet(monitoring.inventory, ["metrics"])
         else monitoring.metrics()
     )
-    usage = retention.of_logs(store, metrics, time.time())
+    usage = retention.measure_log_store(store, metrics, time.time())
     if usage is None:
         unsupported("Prometheus has no kubelet volume metrics for the log store")
-    usage = retention.on_volume(usage, monitoring.api, store.server, metrics)
-    return retention.cramped(record("the log store's disk usage", usage), settings.retention)
+    usage = retention.add_volume_size(usage, monitoring.api, store.server, metrics)
+    return retention.check_space(record("the log store's disk usage", usage), settings.retention)

@@ -40,7 +40,7 @@ def node_jobs(monitoring: Monitoring, inventory: Planned, requires: Requires) ->
 def nodes_are_exported(settles: Settles, monitoring: Monitoring, node_jobs: tuple[str, ...]) -> None:
     jobs, nodes = node_jobs, monitoring.nodes
     settles(
-        lambda: prometheus.unexported(monitoring.metrics(), nodes, jobs),
+        lambda: prometheus.check_node_targets(monitoring.metrics(), nodes, jobs),
         f"{', '.join(jobs)} are up on {', '.join(nodes)}",
     )
 
@@ -50,7 +50,7 @@ def nodes_are_exported(settles: Settles, monitoring: Monitoring, node_jobs: tupl
 )
 def node_series_are_stored(settles: Settles, monitoring: Monitoring, node_jobs: tuple[str, ...]) -> None:
     settles(
-        lambda: series.lacking_on_nodes(monitoring.metrics(), monitoring.nodes, node_jobs),
+        lambda: series.check_node_series(monitoring.metrics(), monitoring.nodes, node_jobs),
         f"Prometheus has the series of {', '.join(monitoring.nodes)}",
     )
 
@@ -58,7 +58,11 @@ def node_series_are_stored(settles: Settles, monitoring: Monitoring, node_jobs: 
 @then("no metric that an alert reads is dropped after its scrape, or stored under another job")
 def rules_have_series(settles: Settles, monitoring: Monitoring, requires: Requires) -> None:
     requires(lambda: series.read(monitoring.metrics()), "no alerting rule reads a metric")
-    settles(lambda: series.unreadable(monitoring.metrics()), "every alert gets its metrics", timeouts=SETTING)
+    settles(
+        lambda: series.find_unreadable_series(monitoring.metrics()),
+        "every alert gets its metrics",
+        timeouts=SETTING,
+    )
 
 
 @then(
@@ -66,26 +70,27 @@ def rules_have_series(settles: Settles, monitoring: Monitoring, requires: Requir
 )
 def series_are_steady(settles: Settles, monitoring: Monitoring, past: Past, api: Api) -> None:
     settles(
-        lambda: flows.of_series(monitoring.metrics(), past, shipping.running(api), time.time()),
+        lambda: flows.check_series(monitoring.metrics(), past, shipping.list_running_pods(api), time.time()),
         "the number of series is within its usual range",
     )
 
 
 @then("every target of Prometheus is up")
 def targets_are_up(settles: Settles, monitoring: Monitoring) -> None:
-    settles(lambda: prometheus.down(monitoring.metrics()), "no target is down")
+    settles(lambda: prometheus.find_down_targets(monitoring.metrics()), "no target is down")
 
 
 @then("every scrape job, ServiceMonitor and PodMonitor has a target")
 def monitors_select(settles: Settles, monitoring: Monitoring, api: Api) -> None:
     settles(
-        lambda: prometheus.idle(monitoring.metrics(), prometheus.monitors(api)), "no monitor lacks a target"
+        lambda: prometheus.find_idle_monitors(monitoring.metrics(), prometheus.monitors(api)),
+        "no monitor lacks a target",
     )
 
 
 @then("every job has a sample of its last three scrapes")
 def samples_are_fresh(settles: Settles, monitoring: Monitoring) -> None:
-    settles(lambda: prometheus.stale(monitoring.metrics()), "no job's newest sample is overdue")
+    settles(lambda: prometheus.find_stale_jobs(monitoring.metrics()), "no job's newest sample is overdue")
 
 
 @then("Prometheus has the promised retention, and a sample as old as its retention or its own age")
@@ -109,8 +114,10 @@ def samples_fit(settles: Settles, monitoring: Monitoring, record: Recorder) -> N
 
 def _check_capacity(monitoring: Monitoring, record: Recorder) -> Iterator[Finding]:
     server = monitoring.metrics()
-    usage = retention.on_volume(retention.of_metrics(server, time.time()), monitoring.api, server, server)
-    return retention.cramped(
+    usage = retention.add_volume_size(
+        retention.measure_metrics_store(server, time.time()), monitoring.api, server, server
+    )
+    return retention.check_space(
         record("the disk usage of Prometheus", usage), monitoring.inventory.metrics.retention
     )
 
@@ -118,14 +125,14 @@ def _check_capacity(monitoring: Monitoring, record: Recorder) -> Iterator[Findin
 @then("every PrometheusRule is loaded, and every rule is evaluated in time and without error")
 def rules_evaluate(settles: Settles, monitoring: Monitoring, api: Api, requires: Requires) -> None:
     requires(lambda: rules.groups(monitoring.metrics()) or rules.declared(api), "Prometheus has no rule")
-    settles(lambda: rules.failing(monitoring.metrics(), rules.declared(api)), "no rule fails")
+    settles(lambda: rules.find_failing_rules(monitoring.metrics(), rules.declared(api)), "no rule fails")
 
 
 @then("the last reload of every Prometheus succeeded")
 def prometheus_has_reloaded(settles: Settles, monitoring: Monitoring) -> None:
     settles(
         lambda: (
-            finding for server in monitoring.metrics.servers() for finding in prometheus.not_reloaded(server)
+            finding for server in monitoring.metrics.servers() for finding in prometheus.check_reload(server)
         ),
         "no reload has failed",
         timeouts=SETTING,

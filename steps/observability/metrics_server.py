@@ -50,7 +50,7 @@ def pods_have_metrics(eventually: Wait, api: Api, greeters: Greeters) -> None:
     pod_names = {pod.name for pod in greeters.pods.values()}
     with blaming(USAGE_NOT_REPORTED, METRICS_API):
         eventually(
-            lambda: usage.of_pods(api, greeters.namespace),
+            lambda: usage.list_pod_usage(api, greeters.namespace),
             lambda samples: {sample.name for sample in samples if sample.memory_bytes > 0} >= pod_names,
             expected=f"memory use of {', '.join(sorted(pod_names))}",
             timeouts="metrics",

@@ -40,11 +40,11 @@ def _find_anonymous_access(monitoring: Monitoring, target: Target, store: str) -
     lan = target.vantages["workstation"]
     if "internet" not in target.vantages:
         # The workstation acts as the anonymous client here, but it is allowed to reach internal hosts.
-        hosts = published.of_objects(routes.listed(monitoring.api))
+        hosts = published.find_hosts_in_objects(routes.list_routing_objects(monitoring.api))
         internal = {name for name, host in hosts.items() if host.internal}
         entrances = tuple(
             entrance for entrance in entrances if urlsplit(entrance.url).hostname not in internal
         )
-    return strangers.open_to_all(
+    return strangers.find_anonymous_access(
         product, server, entrances, internet=target.vantages.get("internet", lan), lan=lan
     )

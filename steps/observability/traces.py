@@ -33,12 +33,12 @@ def _send_trace(api: Api, inventory: Planned, pod: Vantage, trace: Trace) -> Ite
     service, port = inventory.traces.collector, inventory.traces.collector_port
     Backend(api, service, port).found()
     namespace, _, name = service.partition("/")
-    return traces.refused(pod, Ref("Service", namespace, name), f"http://{name}.{namespace}:{port}", trace)
+    return traces.send_trace(pod, Ref("Service", namespace, name), f"http://{name}.{namespace}:{port}", trace)
 
 
 @then("the store has each span with its parent, name, duration and attribute")
 def trace_is_whole(settles: Settles, monitoring: Monitoring, inventory: Planned, sent_trace: Trace) -> None:
     settles(
-        lambda: traces.incomplete(inventory.traces.kind, monitoring.traces(), sent_trace),
+        lambda: traces.check_stored_trace(inventory.traces.kind, monitoring.traces(), sent_trace),
         "no span is missing",
     )

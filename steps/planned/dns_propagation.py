@@ -19,7 +19,7 @@ from clusterspec.probes.network.tcp import Connected
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.planned.rules import NOT_YET_BUILT
-from clusterspec.steps.vocabulary.names import Table, given_only
+from clusterspec.steps.vocabulary.names import Table, has_only_address
 from clusterspec.steps.vocabulary.record import Recorder, nothing_found
 from clusterspec.steps.vocabulary.rules import UNEXPECTED_DNS_ANSWER
 from clusterspec.steps.wiring import Scratch, Wait
@@ -122,7 +122,7 @@ def _check_propagation(internet: Vantage, resolver: str, name: NewName, address:
     """Return a finding if the host does not resolve. Query the resolver last, since it would cache NXDOMAIN."""
     for server, recurse in ((name.server, False), (resolver, True)):
         answer = dns.query(internet, server, name.host, "A", recurse=recurse)
-        if not given_only(answer, address):
+        if not has_only_address(answer, address):
             message = f"{server} answers for {name.host}: {answer}"
             return (Finding.of(UNEXPECTED_DNS_ANSWER, Ref("Zone", "", name.zone), message),)
     return ()

@@ -69,9 +69,9 @@ def disks(workstation: Vantage, inventory: Planned) -> Disks:
     """Lists the volumes on the hypervisor; without a command for that, the scenario is unsupported."""
     storage, rebuild = as_written(inventory).storage, inventory.rebuild
     if storage and storage.list_volumes:
-        return partial(planned.printed, workstation, storage.list_volumes, Path())
+        return partial(planned.read_command_output, workstation, storage.list_volumes, Path())
     if rebuild and "volumes" in rebuild.residue:
-        return partial(planned.printed, workstation, rebuild.residue["volumes"], rebuild.root)
+        return partial(planned.read_command_output, workstation, rebuild.residue["volumes"], rebuild.root)
     raise LeftOut("storage.list_volumes")
 
 

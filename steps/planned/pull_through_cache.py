@@ -50,7 +50,7 @@ def unseen_images(inventory: Planned, api: Api, cache: Cache, record: Recorder) 
 
 def _pick_uncached_images(inventory: Planned, api: Api, cache: Cache) -> list[Image]:
     """Pick an uncached image per registry from the end of the list, as a parallel scenario uses the first."""
-    present = workload_images.on_nodes(api)
+    present = workload_images.list_node_images(api)
     candidates = [
         Image(reference) for reference in reversed(inventory.registry.unseen) if reference not in present
     ]

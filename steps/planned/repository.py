@@ -14,14 +14,14 @@ from clusterspec.inventory import Planned
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
 from clusterspec.repository import automation, hooks
-from clusterspec.repository.hooks import Commit, Copy
+from clusterspec.repository.hooks import Commit, ScratchCheckout
 from clusterspec.repository.operator import SETTINGS, Operator
 from clusterspec.repository.read import read
 from clusterspec.repository.repository import Repository
 from clusterspec.steps.planned.rules import KEY_MADE_AGAIN, LINT_ISSUE, LINT_RULE_OFF, TWO_OWNERS_ACCEPTED
 from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.record import Recorder, existing
-from clusterspec.text import listed
+from clusterspec.text import join_with_and
 
 if TYPE_CHECKING:
     from clusterspec.inventory import services
@@ -48,22 +48,24 @@ def written(operator: Operator, empty_folder: Path) -> Repository:
 
 
 @given("a copy of the repository with its hooks", target_fixture="copy")
-def copy_with_hooks(operator: Operator, written: Repository, empty_folder: Path) -> Copy:
+def copy_with_hooks(operator: Operator, written: Repository, empty_folder: Path) -> ScratchCheckout:
     kustomization = existing(
-        "Kustomization of Flux with a folder of the repository", hooks.model(written), REPOSITORY
+        "Kustomization of Flux with a folder of the repository",
+        hooks.find_template_kustomization(written),
+        REPOSITORY,
     )
-    (copy := Copy(operator, empty_folder, cast("FluxKustomization", kustomization))).make(written)
+    (copy := ScratchCheckout(operator, empty_folder, cast("FluxKustomization", kustomization))).make(written)
     return copy
 
 
 @given("they accept a commit of two Kustomizations, each with a ConfigMap of its own")
-def harmless_commit(copy: Copy, record: Recorder) -> None:
+def harmless_commit(copy: ScratchCheckout, record: Recorder) -> None:
     if not (commit := record("the harmless commit", copy.add_two(), FROM)).accepted:
         raise CannotObserve("what the hooks refuse", FROM, f"even a harmless commit is {commit}")
 
 
 @when("a commit gives both ConfigMaps the same name", target_fixture="commit")
-def commit_with_two_owners(copy: Copy, record: Recorder) -> Commit:
+def commit_with_two_owners(copy: ScratchCheckout, record: Recorder) -> Commit:
     return record("the commit", copy.share_a_name(), FROM)
 
 
@@ -104,7 +106,7 @@ def no_further_key(operator: Operator, record: Recorder, keys_before: int) -> No
 def keys_on_demand(makers: Blocks, made: Blocks) -> None:
     keys = [address for address, block in made.items() if block in makers.values()]
     with blaming(KEY_MADE_AGAIN, Ref("Block", "", next(iter(keys), ""))):
-        assert not keys, f"the apply would create {listed(keys)}"
+        assert not keys, f"the apply would create {join_with_and(keys)}"
 
 
 @then("with the repository's settings, TFLint finds a module's violations of these rules")
@@ -116,7 +118,7 @@ def rules_are_enabled(
     }
     inactive_rules = [rule for (rule,) in datatable if rule not in reported_rules]
     with blaming(LINT_RULE_OFF, Ref("File", "", SETTINGS)):
-        assert not inactive_rules, f"TFLint reports no violation of {listed(inactive_rules)}"
+        assert not inactive_rules, f"TFLint reports no violation of {join_with_and(inactive_rules)}"
 
 
 @then("it finds nothing in the repository")

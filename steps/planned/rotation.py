@@ -30,7 +30,7 @@ from clusterspec.steps.vocabulary.rules import SERVICE_NOT_ANSWERING
 from clusterspec.steps.vocabulary.subjects import first
 from clusterspec.steps.vocabulary.vault import ChangePassword, Password, PasswordChange
 from clusterspec.steps.wiring import At, InPod, Wait
-from clusterspec.text import listed
+from clusterspec.text import join_with_and
 
 if TYPE_CHECKING:
     from clusterspec.inventory.rotation import Rotation
@@ -72,7 +72,7 @@ def refreshed_daily(synced: tuple[ExternalSecret, ...]) -> None:
 
 
 def _format_names(secrets: list[ExternalSecret]) -> str:
-    return listed([f"{secret.namespace}/{secret.name}" for secret in secrets])
+    return join_with_and([f"{secret.namespace}/{secret.name}" for secret in secrets])
 
 
 @dataclass(frozen=True, slots=True)

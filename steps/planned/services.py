@@ -39,7 +39,7 @@ def service_answers(
 
 
 def _query_application(api: Api, inventory: Planned, pod: Running, service: str) -> Answered | NetworkFailure:
-    loopback, port = planned.inside(api, pod, service)
+    loopback, port = planned.forward_to_product(api, pod, service)
     return planned.product(loopback, host_of(inventory, service), service, None, port=port)
 
 

@@ -11,7 +11,7 @@ from clusterspec.probes.workloads.products import Running
 from clusterspec.steps.planned.rules import NOT_YET_BUILT
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.subjects import first
-from clusterspec.text import listed
+from clusterspec.text import join_with_and
 
 scenarios("planned/workloads.feature")
 
@@ -32,4 +32,4 @@ def shares_volume(api: Api, record: Recorder, running: tuple[Running, ...], prod
 
 
 def _format_names(pods: list[Running]) -> str:
-    return listed([f"{pod.namespace}/{pod.name}" for pod in pods])
+    return join_with_and([f"{pod.namespace}/{pod.name}" for pod in pods])

@@ -18,7 +18,7 @@ from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.steps.platform.rules import CONTENT_DIFFERS
 from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.people import People, Person
-from clusterspec.steps.vocabulary.rate_limits import admitted
+from clusterspec.steps.vocabulary.rate_limits import retry_rate_limited
 from clusterspec.steps.vocabulary.record import Recorder, no_findings
 from clusterspec.steps.vocabulary.relying_parties import GetParty, Party, SignIn
 from clusterspec.steps.vocabulary.rules import LOGIN_NOT_COMPLETED
@@ -47,7 +47,7 @@ def _sign_in_client(party: Party, person: Person, sign_in: SignIn, record: Recor
         token = api.login_token(attempt.visitor, attempt.callback.url)
         return api.login(attempt.visitor, party.host, token) if isinstance(token, str) else token
 
-    login = admitted(try_login(), try_login, party.eventually)
+    login = retry_rate_limited(try_login(), try_login, party.eventually)
     if isinstance(login, NetworkFailure):  # a successful login contains a token, so it is not recorded
         record(f"the login at {party.host}", login, party.internet)
     with blaming(LOGIN_NOT_COMPLETED, party.ref):

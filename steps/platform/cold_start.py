@@ -23,7 +23,7 @@ from clusterspec.probes.oidc.relying_party import SignedIn, Start
 from clusterspec.probes.oidc.signin import Callback
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.platform.rules import NOT_STARTED_AFTER_POWER_CUT
-from clusterspec.steps.vocabulary.flux import INTERVAL, OwnFlux, called, within
+from clusterspec.steps.vocabulary.flux import INTERVAL, OwnFlux, build_reconcile_timeouts, filter_by_name
 from clusterspec.steps.vocabulary.names import Table
 from clusterspec.steps.vocabulary.people import Person
 from clusterspec.steps.vocabulary.power import Outages, switch
@@ -177,14 +177,14 @@ def flux_fetches(own_flux: OwnFlux, eventually: Wait) -> None:
             own_flux.platform.source,
             lambda source: source.ready,
             expected="the platform's source is Ready",
-            timeouts=within(INTERVAL),
+            timeouts=build_reconcile_timeouts(INTERVAL),
         )
     # The Ready condition may predate the power cut, so test with a new source too.
     own_flux.source(SOURCE)
     with blaming(NOT_STARTED_AFTER_POWER_CUT, Ref("GitRepository", *own_flux.place(SOURCE))):
         eventually(
-            lambda: called(flux.sources(own_flux.platform.api, OURS), *own_flux.place(SOURCE)),
+            lambda: filter_by_name(flux.sources(own_flux.platform.api, OURS), *own_flux.place(SOURCE)),
             lambda sources: any(source.ready for source in sources),
             expected="a new GitRepository of the platform's branch is Ready",
-            timeouts=within(INTERVAL),
+            timeouts=build_reconcile_timeouts(INTERVAL),
         )

@@ -8,7 +8,7 @@ from typing import Protocol
 
 from pytest_bdd import given, scenarios, then
 
-from clusterspec.applications.gitea.repositories import Hosted
+from clusterspec.applications.gitea.repositories import HostedRepository
 from clusterspec.applications.session import Session
 from clusterspec.findings.blame import blaming
 from clusterspec.probes.oidc.relying_party import SignedIn
@@ -39,7 +39,7 @@ class Repository(Protocol):
 class Pushed:
     """A repository with one commit."""
 
-    hosted: Hosted
+    hosted: HostedRepository
     commit: str
 
 
@@ -52,9 +52,9 @@ def _sign_in_new_user(party: Party, people: People, sign_in: SignIn) -> Walker:
     return attempt.visitor
 
 
-def _open_repository(party: Party, repository: Repository) -> Hosted:
+def _open_repository(party: Party, repository: Repository) -> HostedRepository:
     token = {"Authorization": f"token {repository.token.reveal()}"}
-    return Hosted(Session("gitea", party.host, party.internet, party.roots, token), repository.url)
+    return HostedRepository(Session("gitea", party.host, party.internet, party.roots, token), repository.url)
 
 
 @given("a user has pushed a commit to a new private repository", target_fixture="pushed")

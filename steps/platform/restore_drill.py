@@ -170,7 +170,7 @@ def vault_has_secret(
 ) -> None:
     original = KvSecret(1, {KEY: digest(ORIGINAL)})
     # The new server knows the token only once it has loaded the snapshot.
-    with refusals.expected(), blaming(SNAPSHOT_NOT_RESTORED, VAULT):
+    with refusals.allow_retries(), blaming(SNAPSHOT_NOT_RESTORED, VAULT):
         eventually(
             lambda: vault.read_secret(
                 vault_drill.client(restored.job), scratch_kv.mount, scratch_kv.path(NAME)

@@ -9,7 +9,7 @@ from pytest_bdd import given, scenarios, then
 from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
-from clusterspec.probes.oidc.pages import written
+from clusterspec.probes.oidc.pages import extract_text
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import firecrawl, http
 from clusterspec.steps.vocabulary.record import Recorder, no_findings
@@ -32,7 +32,7 @@ def heading_of_site(workstation: Vantage, inventory: Planned, record: Recorder) 
 
 def _extract_heading(page: object) -> str:
     if isinstance(page, http.Response) and page.status == HTTPStatus.OK:
-        return written(page.text, "h1", "h2", "p")
+        return extract_text(page.text, "h1", "h2", "p")
     return ""
 
 
@@ -40,5 +40,5 @@ def _extract_heading(page: object) -> str:
 def firecrawl_scrapes(workstation: Vantage, inventory: Planned, heading: str) -> None:
     origin = f"https://{inventory.host_of('firecrawl')}"
     no_findings(
-        firecrawl.unscraped(workstation, origin, _get_site_url(inventory), heading, inventory.public_roots)
+        firecrawl.check_scrape(workstation, origin, _get_site_url(inventory), heading, inventory.public_roots)
     )

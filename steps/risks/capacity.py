@@ -22,7 +22,7 @@ from clusterspec.probes.capacity import counts, credentials, levels, space
 from clusterspec.probes.capacity.levels import Expiry, Level
 from clusterspec.probes.cluster import snapshots
 from clusterspec.probes.cluster.kubeapi import Api
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.vocabulary import etcd
 from clusterspec.steps.vocabulary.accepted import Unaccepted
@@ -46,8 +46,10 @@ def running_out(inventory: Planned, remembered: Remembered, attach: Attach) -> R
         now, ranked = time.time(), sorted(measurements, key=lambda level: level.used / (level.limit or 1))
         fullest = list({level.name: level for level in ranked}.values())
         attach("the levels", "\n".join(sorted(map(str, fullest))) or "none")
-        history = remembered(list[tuple[float, float]], lambda before: levels.extended(before, fullest, now))
-        return levels.running_out(fullest, history, now, inventory.cluster.days_left)
+        history = remembered(
+            list[tuple[float, float]], lambda before: levels.extend_history(before, fullest, now)
+        )
+        return levels.forecast_exhaustion(fullest, history, now, inventory.cluster.days_left)
 
     return check_levels
 
@@ -59,7 +61,7 @@ def ending(inventory: Planned, record: Recorder) -> Ending:
     def check_expiries(expiries: Iterable[Expiry]) -> list[Finding]:
         by_date = sorted(expiries, key=lambda expiry: expiry.ends)
         record(f"the nearest of {len(by_date)} expiry dates", list(map(str, by_date[:5])))
-        return levels.ending(by_date, datetime.now(UTC), inventory.cluster.days_left)
+        return levels.find_expiring(by_date, datetime.now(UTC), inventory.cluster.days_left)
 
     return check_expiries
 
@@ -73,9 +75,13 @@ def _measure_usage(api: Api, at_node: At, away: Away) -> list[Level]:
     objects = snapshots.take(api, *space.KINDS)
     folders = space.folders(objects)
     vantages = {node: at_node(node) for node in folders if node not in away}
-    on_nodes = at_once(lambda node: space.of_folders(vantages[node], folders[node]), vantages, most=4)
+    on_nodes = map_concurrently(
+        lambda node: space.measure_host_paths(vantages[node], folders[node]), vantages, most=4
+    )
     of_kubelets = (
-        space.of_summary(api, objects, node.name) for node in objects.of("Node") if node.name not in away
+        space.read_kubelet_levels(api, objects, node.name)
+        for node in objects.of("Node")
+        if node.name not in away
     )
     return list(chain(*on_nodes.values(), *of_kubelets))
 
@@ -83,7 +89,7 @@ def _measure_usage(api: Api, at_node: At, away: Away) -> list[Level]:
 @then("no ResourceQuota runs out")
 def quotas_are_left(unhealthy: Unhealthy, judged_objects: JudgedObjects, running_out: RunningOut) -> None:
     full, snapshot = unhealthy("quotas"), judged_objects()
-    no_findings((*full, *_drop_reported(running_out(nearly_full.of_quotas(snapshot)), snapshot)))
+    no_findings((*full, *_drop_reported(running_out(nearly_full.measure_quota_usage(snapshot)), snapshot)))
 
 
 def _drop_reported(findings: Iterable[Finding], snapshot: Snapshot) -> list[Finding]:
@@ -97,7 +103,7 @@ def addresses_are_left(
     unhealthy: Unhealthy, judged_objects: JudgedObjects, inventory: Planned, running_out: RunningOut
 ) -> None:
     full, snapshot, cluster = unhealthy("addresses"), judged_objects(), as_written(inventory).cluster
-    measured = nearly_full.of_addresses(snapshot, cluster.pod_network, cluster.service_network)
+    measured = nearly_full.measure_address_usage(snapshot, cluster.pod_network, cluster.service_network)
     no_findings((*full, *_drop_reported(running_out(measured), snapshot)))
 
 
@@ -109,15 +115,15 @@ def etcd_has_space(
     running_out: RunningOut,
     unaccepted: Unaccepted,
 ) -> None:
-    states = etcd.states(workstation, inventory, etcd_certificates)
-    no_findings(unaccepted(running_out(counts.of_etcd(states, workstation.name))))
+    states = etcd.read_states(workstation, inventory, etcd_certificates)
+    no_findings(unaccepted(running_out(counts.measure_etcd(states, workstation.name))))
 
 
 @then("every certificate, kubeconfig and JWT in a Secret or ConfigMap stays valid for the planned days")
 def stored_credentials_last(api: Api, inventory: Planned, some: Some, ending: Ending) -> None:
     objects = snapshots.take(api, *credentials.KINDS)
     window, rotated = timedelta(days=inventory.cluster.days_left), _find_operator_rotated(objects, inventory)
-    no_findings(ending(some("certificate", list(credentials.in_objects(objects, window, rotated)))))
+    no_findings(ending(some("certificate", list(credentials.list_object_expiries(objects, window, rotated)))))
 
 
 def _find_operator_rotated(objects: Objects, inventory: Planned) -> set[str]:

@@ -12,7 +12,7 @@ from clusterspec.inventory import Planned
 from clusterspec.probes.capacity import levels
 from clusterspec.probes.capacity.levels import Level
 from clusterspec.probes.cluster.kubeapi import Api
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.volumes import mounts, pools
 from clusterspec.steps.vocabulary.accepted import Unaccepted
 from clusterspec.steps.vocabulary.record import Recorder, Some, no_findings
@@ -40,7 +40,9 @@ def _read_mounts(api: Api, at_node: At, away: Away) -> list[mounts.Mounted]:
     vantages = {node: at_node(node) for node in declared if node not in away}
     return [
         *chain(
-            *at_once(lambda node: mounts.observed(vantages[node], declared[node]), vantages, most=4).values()
+            *map_concurrently(
+                lambda node: mounts.read_mounts(vantages[node], declared[node]), vantages, most=4
+            ).values()
         )
     ]
 
@@ -50,7 +52,9 @@ def pools_have_room(
     pool_levels: list[Level], inventory: Planned, record: Recorder, unaccepted: Unaccepted
 ) -> None:
     record("the pools", [*map(str, pool_levels)])
-    no_findings(unaccepted(levels.running_out(pool_levels, {}, time.time(), inventory.cluster.days_left)))
+    no_findings(
+        unaccepted(levels.forecast_exhaustion(pool_levels, {}, time.time(), inventory.cluster.days_left))
+    )
 
 
 @pytest.fixture
@@ -59,7 +63,9 @@ def pool_levels(
 ) -> list[Level]:
     """The usage of Longhorn disks, and of LVM thin pools on the nodes that mount a PVC."""
     vantages = {node: at_node(node) for node in mounts.declared(api) if node not in away}
-    lvm_levels = at_once(lambda node: pools.of_lvm(vantages[node], node), vantages, most=4)
-    longhorn_levels = map(pools.of_longhorn, judged_objects().of("Node.longhorn.io").values())
+    lvm_levels = map_concurrently(
+        lambda node: pools.measure_thin_pools(vantages[node], node), vantages, most=4
+    )
+    longhorn_levels = map(pools.measure_longhorn_disks, judged_objects().of("Node.longhorn.io").values())
     usage = [*chain(*lvm_levels.values()), *chain(*longhorn_levels)]
     return usage or unsupported("no node has a thin pool of LVM or a disk of Longhorn")

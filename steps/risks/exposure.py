@@ -14,7 +14,7 @@ from clusterspec.inventory import Planned
 from clusterspec.probes.oidc.walk import host_of
 from clusterspec.probes.strangers import providers, vault, visitor
 from clusterspec.probes.strangers.visitor import Visitor
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.vocabulary.accepted import Unaccepted
 from clusterspec.steps.vocabulary.record import Recorder, Some, existing, no_findings
@@ -51,7 +51,7 @@ def applications_are_closed(
 def _collect_findings(check: Callable[[str], Iterable[Finding]], names: Iterable[str]) -> list[Finding]:
     return [
         finding
-        for findings in at_once(lambda name: list(check(name)), names, most=4).values()
+        for findings in map_concurrently(lambda name: list(check(name)), names, most=4).values()
         for finding in findings
     ]
 
@@ -85,7 +85,7 @@ def internals_are_private(
     no_findings(
         unaccepted(
             _collect_findings(
-                lambda host: visitor.internals(
+                lambda host: visitor.find_exposed_internals(
                     Visitor(Ref("Host", "", host), host, internet, inventory.public_roots)
                 ),
                 record("the websites", hosts, internet),
@@ -108,4 +108,4 @@ def no_pod_administers(unhealthy: Unhealthy) -> None:
 def vault_roles_are_bound(products: Products, record: Recorder, unaccepted: Unaccepted) -> None:
     reader = products.vault()
     existing("auth method", record("the auth methods", list(reader.mounts("sys/auth"))))
-    no_findings(unaccepted(vault.open_to_anybody(reader)))
+    no_findings(unaccepted(vault.find_open_access(reader)))

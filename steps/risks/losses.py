@@ -6,7 +6,7 @@ from collections.abc import Callable
 
 from pytest_bdd import scenarios, then
 
-from clusterspec.probes.settings.holdings import HOLDINGS, losses
+from clusterspec.probes.settings.holdings import HOLDINGS, find_losses
 from clusterspec.probes.settings.recorded import Settings
 from clusterspec.steps.vocabulary.accepted import Unaccepted
 from clusterspec.steps.vocabulary.record import Recorder, Some, no_findings
@@ -27,4 +27,4 @@ def nothing_is_lost(
 ) -> None:
     accepted = accepted_settings(HOLDINGS)
     some("accepted object", record("the number of accepted objects", len(accepted)))
-    no_findings(unaccepted(losses(accepted, products.settings(HOLDINGS))))
+    no_findings(unaccepted(find_losses(accepted, products.settings(HOLDINGS))))

@@ -12,7 +12,7 @@ from pytest_bdd import scenarios, then
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
-from clusterspec.inventory.needs import lacking
+from clusterspec.inventory.needs import explain_first_unmet
 from clusterspec.jsonobjects import part
 from clusterspec.kube.fields import values_of
 from clusterspec.probes.cluster import snapshots
@@ -21,7 +21,7 @@ from clusterspec.probes.nameservers import dns
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.recovery import changes, databases, images, renewal, unseal
 from clusterspec.probes.recovery.templates import WORKLOADS, Template, templates
-from clusterspec.probes.secret_stores.vault_reader import reading
+from clusterspec.probes.secret_stores.vault_reader import open_reader
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.vocabulary import vault
 from clusterspec.steps.vocabulary.accepted import Unaccepted
@@ -76,7 +76,7 @@ def pods_have_controllers(unhealthy: Unhealthy) -> None:
 @pytest.fixture
 def registries(target: Target, inventory: Planned, workstation: Vantage, at_node: At) -> images.Registries:
     """Registry clients that query from the workstation and fall back to a node."""
-    on_node = not lacking(inventory, ["probe", "pod-nodes=1"])
+    on_node = not explain_first_unmet(inventory, ["probe", "pod-nodes=1"])
     vantages = (workstation, *(at_node(node.name) for node in (inventory.pod_nodes[:1] if on_node else ())))
     domain_suffix = f".{target.inventory.cluster.domain}"
     return images.Registries(
@@ -95,7 +95,9 @@ def judged_pulls(inventory: Planned, remembered: Remembered, record: Recorder, s
     def select_pulls(answers: images.Answers) -> images.Answers:
         if inventory.conventions or not answers:
             return answers
-        served_before = remembered(bool, lambda before: before | dict.fromkeys(images.served(answers), True))
+        served_before = remembered(
+            bool, lambda before: before | dict.fromkeys(images.list_served_repositories(answers), True)
+        )
         unseen = {pull for pull in images.for_nodes_only(answers) if pull.image.name not in served_before}
         record(
             "images not checked because the workstation has never been able to pull them",
@@ -147,7 +149,11 @@ def values_are_tried(
 ) -> None:
     values = some("value that a container reads", list(changes.values(api, next_pods)))
     no_findings(
-        unaccepted(changes.untried(values, remembered(str, partial(changes.at_start, values)), at_node))
+        unaccepted(
+            changes.find_untested_changes(
+                values, remembered(str, partial(changes.get_startup_fingerprints, values)), at_node
+            )
+        )
     )
 
 
@@ -159,7 +165,9 @@ def passwords_open(
     record("the logins", list(map(str, logins)))
     no_findings(
         unaccepted(
-            databases.refused(logins, lambda login: in_pod(login.namespace, login.pod, login.container))
+            databases.find_rejected_passwords(
+                logins, lambda login: in_pod(login.namespace, login.pod, login.container)
+            )
         )
     )
 
@@ -183,7 +191,7 @@ def keys_unseal(
 
 def _read_sealed_sample(servers: VaultServers) -> unseal.Sealed:
     active = existing("active server of Vault", vault.active_servers(servers))
-    with reading(servers.client(active[0].name)) as reader:
+    with open_reader(servers.client(active[0].name)) as reader:
         return unseal.sample(reader)
 
 

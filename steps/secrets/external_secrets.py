@@ -140,7 +140,7 @@ def secrets_match_vault(api: Api, administered_vault: VaultServers, eventually: 
     # Values may change between the requests of one comparison: only a lasting difference counts.
     with blaming(EXTERNAL_SECRET_NOT_SYNCED, _EXTERNAL_SECRETS):
         return eventually(
-            lambda: _compare(api, administered_vault.client()),
+            lambda: _compare_with_vault(api, administered_vault.client()),
             lambda comparison: bool(comparison.compared) and not comparison.differing,
             expected="at least one Secret was compared, and none differs from Vault",
             timeouts="secret_synced",
@@ -157,7 +157,7 @@ def relying_parties_are_compared(comparison: Comparison, inventory: Planned) -> 
         )
 
 
-def _compare(api: Api, client: VaultClient) -> Comparison:
+def _compare_with_vault(api: Api, client: VaultClient) -> Comparison:
     stores = [store for store in external_secrets.stores(api) if store.provider == "vault"]
     # Another scenario reports an ExternalSecret that was never synced.
     copied = {

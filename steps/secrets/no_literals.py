@@ -38,7 +38,7 @@ def no_literal_variable(api: Api, record: Recorder, some: Some) -> None:
 
 def _search_environments(api: Api, some: Some) -> literals.Search:
     some("pod", snapshots.take(api, "Pod").all("Pod"))
-    return literals.of_environments(api)
+    return literals.find_env_literals(api)
 
 
 def _get_first_holder(search: literals.Search) -> Ref:

@@ -77,7 +77,9 @@ def cluster_has_the_pair(
 def serves_the_certificate(
     api: Api, controller_namespace: str, sealing_pair_before: Pair, record: Recorder
 ) -> None:
-    certificate = record("the served certificate", sealed_secrets.served(api, controller_namespace))
+    certificate = record(
+        "the served certificate", sealed_secrets.fetch_certificate(api, controller_namespace)
+    )
     with blaming(SEALING_KEY_DIFFERS, Ref("Namespace", "", controller_namespace)):
         assert certificate.serial == sealing_pair_before.certificate.serial, (
             f"the served certificate has the serial number {certificate.serial}; "
@@ -87,7 +89,7 @@ def serves_the_certificate(
 
 @then("every SealedSecret is Synced")
 def all_are_decrypted(api: Api, eventually: Wait, some: Some) -> None:
-    some("SealedSecret", sealed.of_the_platform(api))
+    some("SealedSecret", sealed.list_platform_secrets(api))
     with blaming_last(
         SEALED_SECRET_NOT_SYNCED,
         lambda resources: subjects.first(
@@ -95,7 +97,7 @@ def all_are_decrypted(api: Api, eventually: Wait, some: Some) -> None:
         ),
     ):
         eventually(
-            lambda: sealed.of_the_platform(api),
+            lambda: sealed.list_platform_secrets(api),
             lambda resources: bool(resources) and all(secret.decrypted for secret in resources),
             expected="at least one SealedSecret exists, and all are Synced",
             timeouts="sealed_secret",
@@ -129,8 +131,10 @@ def _read_keys(
     api: Api, record: Recorder
 ) -> tuple[Mapping[str, frozenset[str]], Mapping[str, frozenset[str]]]:
     """Return the sealed keys, and those of the Secrets that exist."""
-    sealed_keys = {f"{secret.namespace}/{secret.name}": secret.keys for secret in sealed.of_the_platform(api)}
-    opened = record("the Secrets of all SealedSecrets", sealed.opened(api))
+    sealed_keys = {
+        f"{secret.namespace}/{secret.name}": secret.keys for secret in sealed.list_platform_secrets(api)
+    }
+    opened = record("the Secrets of all SealedSecrets", sealed.read_unsealed(api))
     return sealed_keys, {name: frozenset(secret.digests) for name, secret in opened.items() if secret}
 
 
@@ -206,9 +210,9 @@ def _get_test_secret(api: Api, scratch: Scratch) -> SealedSecret:
 
 @then("every Secret of a SealedSecret has the values that the layer 00 key decrypts")
 def sealed_values_are_kept(api: Api, credential: CredentialFile, record: Recorder) -> None:
-    sealed_keys = sealed_secrets.unsealed(api, credential("sealing_key").read_bytes(), NOT_OURS)
+    sealed_keys = sealed_secrets.decrypt_to_digests(api, credential("sealing_key").read_bytes(), NOT_OURS)
     changed = _find_changes_by_secret(
-        record("the Secrets of all SealedSecrets", sealed.opened(api)), sealed_keys
+        record("the Secrets of all SealedSecrets", sealed.read_unsealed(api)), sealed_keys
     )
     with blaming(
         SEALED_SECRET_NOT_SYNCED, subjects.first_named("SealedSecret", filter(changed.get, changed))

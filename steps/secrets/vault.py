@@ -28,10 +28,10 @@ from clusterspec.steps.secrets.rules import (
     VAULT_VOLUME_WRONG,
     VAULT_WRITE_FAILS,
 )
-from clusterspec.steps.vocabulary.certificates import roots_of
+from clusterspec.steps.vocabulary.certificates import get_roots
 from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
 from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.vault import VAULT, ScratchKv, VaultServers, again_if_late, cluster
+from clusterspec.steps.vocabulary.vault import VAULT, ScratchKv, VaultServers, cluster, retry_on_timeout
 from clusterspec.steps.wiring import SayUnsupported, Wait
 
 scenarios("secrets/vault.feature")
@@ -88,7 +88,7 @@ def own_volumes(administered_vault: VaultServers, api: Api, record: Recorder) ->
 def _list_server_pvcs(servers: VaultServers, api: Api) -> Mapping[str, list[Claim]]:
     """Return the PersistentVolumeClaims that each server's pod mounts, by the pod's name."""
     claims = storage.claims(api, servers.namespace)
-    mounted = storage.mounted(api, servers.namespace)
+    mounted = storage.list_mounted_pvcs(api, servers.namespace)
     return {
         name: [claim for claim in claims if claim.name in mounted.get(name, ())] for name in servers.names
     }
@@ -143,7 +143,7 @@ def token_is_required(
 def _read_anonymously(servers: VaultServers, scratch_kv: ScratchKv) -> Mapping[str, object]:
     path = scratch_kv.path(NAME)
     return {
-        name: again_if_late(
+        name: retry_on_timeout(
             partial(vault.read_secret, servers.client(name, anonymous=True), scratch_kv.mount, path)
         )
         for name in servers.names
@@ -155,7 +155,7 @@ def auth_method_is_enabled(
     administered_vault: VaultServers, api: Api, unsupported: SayUnsupported, record: Recorder, method: str
 ) -> None:
     require_use(api, method, unsupported)
-    enabled = record("the auth methods", again_if_late(partial(vault.logins, administered_vault.client())))
+    enabled = record("the auth methods", retry_on_timeout(partial(vault.logins, administered_vault.client())))
     with blaming(VAULT_LOGIN_FAILS, VAULT):
         assert not isinstance(enabled, NetworkFailure) and enabled.kinds.get(f"{method}/") == method, (  # noqa: PT018 - one claim
             f"the auth method {method} was not found: {enabled}"
@@ -215,7 +215,7 @@ def open_page(
     internet: Vantage, inventory: Planned, acme: Acme, unsupported: SayUnsupported, record: Recorder
 ) -> Response | NetworkFailure:
     host = inventory.host_of("vault")
-    roots = roots_of(acme, acme.chosen, unsupported)
+    roots = get_roots(acme, acme.chosen, unsupported)
     return record("the Vault UI", http.get(internet, f"https://{host}/ui/", verify=roots), internet)
 
 

@@ -28,8 +28,8 @@ from clusterspec.steps.vocabulary.vault import (
     SealVault,
     VaultServers,
     cluster,
+    find_not_unsealed,
     members,
-    not_unsealed,
 )
 from clusterspec.steps.wiring import KillPod, Wait
 
@@ -197,7 +197,7 @@ def all_vote_again(administered_vault: VaultServers, inventory: Planned, eventua
     with blaming(RAFT_DEGRADED, VAULT):
         eventually(
             lambda: cluster(administered_vault),
-            lambda raft: len(raft.voters) == count and not_unsealed(raft.members) == {},
+            lambda raft: len(raft.voters) == count and find_not_unsealed(raft.members) == {},
             expected=f"{count} voters, all unsealed",
             timeouts="vault",
         )
@@ -226,14 +226,14 @@ def only_it_is_sealed(administered_vault: VaultServers, eventually: Wait, distur
     with blaming(VAULT_SEAL_STATE_WRONG, VAULT):
         eventually(
             lambda: members(administered_vault),
-            lambda server_states: sealed_alone(server_states, disturbed.leader),
+            lambda server_states: is_only_leader_sealed(server_states, disturbed.leader),
             expected=f"{disturbed.pod.name} is sealed or no longer the leader, and no other server is sealed",
             timeouts="vault",
         )
 
 
-def sealed_alone(server_states: Members, leader: Member) -> bool:
+def is_only_leader_sealed(server_states: Members, leader: Member) -> bool:
     """Return whether no server but the former leader is sealed. The bank-vaults sidecar may unseal it within 5 s."""
     member = server_states[leader.name]
     unsealed_again = isinstance(member, Member) and member.unsealed and member != leader
-    return not_unsealed(server_states) == ({} if unsealed_again else {leader.name: State.SEALED.value})
+    return find_not_unsealed(server_states) == ({} if unsealed_again else {leader.name: State.SEALED.value})

@@ -32,7 +32,7 @@ FILE = "/kept/note"
 
 
 @dataclass(frozen=True, slots=True)
-class Keepers:
+class VolumePods:
     """The pods that mount the scenario's volume, one after the other."""
 
     scratch: Scratch
@@ -81,24 +81,26 @@ class Keepers:
 @pytest.fixture
 def keepers(
     scratch: Scratch, api: Api, pod_image: str, inventory: Planned, eventually: Wait
-) -> Iterator[Keepers]:
+) -> Iterator[VolumePods]:
     """A PersistentVolumeClaim for pods that move; its volume is deleted with it."""
     class_name = inventory.storage.moving_class_name or inventory.storage.class_name
     scratch.apply("kept_volume.yaml", name=CLAIM, class_name=class_name)
-    pods = Keepers(scratch, api, pod_image, class_name, eventually)
+    pods = VolumePods(scratch, api, pod_image, class_name, eventually)
     yield pods
     for volume in pods.volumes():
         scratch.apply("volume_to_delete.yaml", name=volume.name)
 
 
 @given("a pod has written a file to a volume that is not the disk of its node", target_fixture="first")
-def first_pod_writes(keepers: Keepers, scratch: Scratch, in_pod: InPod, unsupported: SayUnsupported) -> Pod:
+def first_pod_writes(
+    keepers: VolumePods, scratch: Scratch, in_pod: InPod, unsupported: SayUnsupported
+) -> Pod:
     pod = keepers.start(FIRST)
     _write_file(keepers, in_pod(scratch.namespace, FIRST), unsupported)
     return pod
 
 
-def _write_file(keepers: Keepers, pod: Vantage, unsupported: SayUnsupported) -> None:
+def _write_file(keepers: VolumePods, pod: Vantage, unsupported: SayUnsupported) -> None:
     if any(volume.node for volume in keepers.volumes()):
         unsupported(f"the volumes of {keepers.class_name} are disks of single nodes")
     process = pod.run(["sh", "-c", f"echo {keepers.scratch.namespace} > {FILE}"])
@@ -107,13 +109,13 @@ def _write_file(keepers: Keepers, pod: Vantage, unsupported: SayUnsupported) -> 
 
 
 @when("the pod is replaced by one on another worker", target_fixture="second")
-def pod_is_replaced(keepers: Keepers, scratch: Scratch, first: Pod) -> Pod:
+def pod_is_replaced(keepers: VolumePods, scratch: Scratch, first: Pod) -> Pod:
     scratch.delete("Pod", FIRST)
     return keepers.start(SECOND, avoids=first.node)
 
 
 @then("that pod reads the same file")
-def second_pod_reads(keepers: Keepers, scratch: Scratch, in_pod: InPod, first: Pod, second: Pod) -> None:
+def second_pod_reads(keepers: VolumePods, scratch: Scratch, in_pod: InPod, first: Pod, second: Pod) -> None:
     process = in_pod(scratch.namespace, SECOND).run(["cat", FILE])
     message = f"a pod on {second.node} does not read what one on {first.node} wrote: {process}"
     no_findings(

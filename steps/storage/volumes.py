@@ -147,7 +147,7 @@ def claims_are_bound(api: Api, eventually: Wait, record: Recorder, some: Some) -
     some("PersistentVolumeClaim", record("the PVCs", storage.claims(api, selector=NOT_OURS)))
     with blaming_last(CLAIM_PENDING, lambda unbound: subjects.first("PersistentVolumeClaim", unbound)):
         eventually(
-            lambda: storage.unbound(api, NOT_OURS),
+            lambda: storage.find_unbound_pvcs(api, NOT_OURS),
             lambda unbound: not unbound,
             expected="every PersistentVolumeClaim that a pod mounts is Bound",
             timeouts="volume_mounted",

@@ -31,7 +31,7 @@ from clusterspec.steps.vocabulary.rules import (
     UNEXPECTED_CERTIFICATE,
     UNEXPECTED_DNS_ANSWER,
 )
-from clusterspec.steps.vocabulary.sentences import FROM, WITHIN, Sentence, quoted
+from clusterspec.steps.vocabulary.sentences import FROM, WITHIN, Sentence, build_quoted_pattern
 from clusterspec.steps.wiring import JudgedObjects, Wait
 from clusterspec.websites import checks, promises
 from clusterspec.websites.visitor import Visitor
@@ -40,19 +40,19 @@ _DEFAULT_TIMEOUT = "website_answers"
 _EVERY_SECONDS = 10.0
 """The pause between two rounds of requests to a host."""
 _PUBLISH = "Publish the host with an Ingress or a route, or correct its name in the scenario."
-_URL = quoted("url")
+_URL = build_quoted_pattern("url")
 _ANSWERS = parsers.re(rf'{_URL} answers(?: with "(?P<text>.+)")?{FROM}')
 _STATUS = parsers.re(rf"{_URL} answers with the status (?P<status>\d\d\d){FROM}")
-_REDIRECTS = parsers.re(rf"{_URL} redirects to {quoted('location')}{FROM}")
-_LOGIN = parsers.re(rf"{_URL} requires a login(?: at {quoted('provider')})?{FROM}")
+_REDIRECTS = parsers.re(rf"{_URL} redirects to {build_quoted_pattern('location')}{FROM}")
+_LOGIN = parsers.re(rf"{_URL} requires a login(?: at {build_quoted_pattern('provider')})?{FROM}")
 _RESOLVES = parsers.re(
-    rf"the name {quoted('name')} resolves(?: to {quoted('addresses')})?"
-    rf"(?: at the name server {quoted('server')})?{FROM}"
+    rf"the name {build_quoted_pattern('name')} resolves(?: to {build_quoted_pattern('addresses')})?"
+    rf"(?: at the name server {build_quoted_pattern('server')})?{FROM}"
 )
 _CERTIFICATE = parsers.re(
-    rf"the certificate of {quoted('host')} is valid(?: for (?P<days>\d+) more days?)?{FROM}"
+    rf"the certificate of {build_quoted_pattern('host')} is valid(?: for (?P<days>\d+) more days?)?{FROM}"
 )
-_WORKS = parsers.re(rf"the host {quoted('host')} works for a visitor{WITHIN}")
+_WORKS = parsers.re(rf"the host {build_quoted_pattern('host')} works for a visitor{WITHIN}")
 
 
 def _has_redirect(page: Page | NetworkFailure, location: str) -> bool:
@@ -106,7 +106,7 @@ def _resolve_addresses(
 ) -> tuple[str, ...] | NetworkFailure:
     if server is None:
         return lookup.addresses(vantage, sentence.text(name))
-    return lookup.at_server(vantage, sentence.text(name), *sentence.address(server, dns.PORT))
+    return lookup.resolve_at_server(vantage, sentence.text(name), *sentence.address(server, dns.PORT))
 
 
 def _has_addresses(resolved: tuple[str, ...] | NetworkFailure, expected: str) -> bool:
@@ -282,7 +282,7 @@ def certificate_is_valid(
 def _check_host(survey: checks.Survey, name: str) -> tuple[Finding, ...] | str:
     if not survey.hosts:
         return f"no Ingress and no route publishes {name}"
-    findings = checks.of_all_promises(survey)
+    findings = checks.check_all_requirements(survey)
     if not findings and not (answered := checks.outcome(survey, promises.ANSWER)).is_decided:
         raise CannotObserve(name, survey.names[name].vantage.name, answered.undecided[0].why)
     return findings

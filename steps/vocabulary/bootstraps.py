@@ -27,13 +27,13 @@ def bootstrapped_from_scratch(target: Target, bootstrap_runs: Sequence[Bootstrap
     return fresh_runs[-1]
 
 
-def troubled_unit(bootstrap: Bootstrap) -> Ref:
+def get_failed_unit(bootstrap: Bootstrap) -> Ref:
     """Return a reference to the first failed unit, or to the bootstrap if none failed."""
     failed = (phase.unit for phase in bootstrap.phases if str(phase.outcome) != "ready")
     return next((Ref("Unit", "", unit) for unit in failed), BOOTSTRAP)
 
 
-def troubles(bootstrap: Bootstrap) -> list[str]:
+def list_unit_problems(bootstrap: Bootstrap) -> list[str]:
     """Return the units that failed, ran twice, never ran or were not planned. Two layers may have units of one name."""
     run_counts = Counter((phase.layer, phase.unit) for phase in bootstrap.phases)
     names, planned = {unit for _, unit in run_counts}, set(bootstrap.planned)

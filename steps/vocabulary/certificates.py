@@ -15,7 +15,7 @@ from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.wiring import SayUnsupported
 
 PORT = 443
-Shown = Mapping[str, "Handshake | NetworkFailure"]
+HandshakesByHost = Mapping[str, "Handshake | NetworkFailure"]
 """Handshakes by host."""
 
 
@@ -25,21 +25,23 @@ def acme(inventory: Planned) -> Acme:
     return inventory.acme
 
 
-def roots_of_staging(acme: Acme, unsupported: SayUnsupported) -> Path:
+def get_staging_roots(acme: Acme, unsupported: SayUnsupported) -> Path:
     """Return the file with the staging roots, which no trust store has."""
     return acme.staging.roots or unsupported("the inventory has no staging roots")
 
 
-def roots_of(acme: Acme, environment: AcmeEnvironment, unsupported: SayUnsupported) -> Path | None:
+def get_roots(acme: Acme, environment: AcmeEnvironment, unsupported: SayUnsupported) -> Path | None:
     """Return the roots of an environment; None for the machine's own trust store (production only)."""
-    return roots_of_staging(acme, unsupported) if environment is acme.staging else environment.roots
+    return get_staging_roots(acme, unsupported) if environment is acme.staging else environment.roots
 
 
-def shown_at(vantage: Vantage, address: str, hosts: Iterable[str], roots: Path | None) -> Shown:
+def collect_handshakes(
+    vantage: Vantage, address: str, hosts: Iterable[str], roots: Path | None
+) -> HandshakesByHost:
     """Make a TLS handshake for every host at one address, and verify it with these roots."""
     return {host: tls.handshake(vantage, address, PORT, host, roots) for host in hosts}
 
 
-def verified(handshake: Handshake | NetworkFailure) -> bool:
+def is_verified(handshake: Handshake | NetworkFailure) -> bool:
     """Tell whether the server presented a chain that verifies and names the host."""
     return isinstance(handshake, Handshake) and handshake.verified

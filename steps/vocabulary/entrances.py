@@ -17,7 +17,7 @@ from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.oidc.entrances import Entrance, Stranger
 from clusterspec.probes.oidc.walk import host_of
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.web import routes
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.wiring import SayUnsupported
@@ -100,7 +100,7 @@ def follow_logins(
 
     def follow() -> Logins:
         declared = as_written(inventory)
-        hosts = published.of_objects(routes.listed(api))
+        hosts = published.find_hosts_in_objects(routes.list_routing_objects(api))
         required_urls = declared.sign_in.websites if declared.sign_in else ()
         starts = [party.login_start for party in declared.relying_parties.values()]
         urls = list(dict.fromkeys((*required_urls, *addresses(hosts), *starts)))
@@ -108,7 +108,7 @@ def follow_logins(
         outside, inside = _create_anonymous_clients(website_visitor, (*hosts, *inventory_hosts))
 
         def visit(url: str) -> Website:
-            host = published.host_named(hosts, host_of(url))
+            host = published.find_host(hosts, host_of(url))
             path = host.path_for(urlsplit(url).path or "/") if host else None
             client = inside if host and host.internal else outside
             entrance = client.entrance(url)
@@ -122,7 +122,7 @@ def follow_logins(
                 url in required_urls,
             )
 
-        websites = list(at_once(visit, urls, most=AT_ONCE).values())
+        websites = list(map_concurrently(visit, urls, most=AT_ONCE).values())
         for vantage_name in dict.fromkeys(website.stranger.vantage.name for website in websites):
             descriptions = [
                 str(website.entrance) for website in websites if website.stranger.vantage.name == vantage_name

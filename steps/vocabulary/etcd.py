@@ -13,7 +13,7 @@ from clusterspec.probes.cluster import etcd
 from clusterspec.probes.cluster.etcd import Certificates, Member, Status
 from clusterspec.probes.nodes import talos
 from clusterspec.probes.outcomes import NetworkFailure
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.wiring import CredentialFile
 
@@ -31,10 +31,10 @@ def etcd_certificates(inventory: Planned, credential: CredentialFile, talosconfi
     return Certificates(*files) if files else talosconfig
 
 
-def states(workstation: Vantage, inventory: Planned, access: Access) -> States:
+def read_states(workstation: Vantage, inventory: Planned, access: Access) -> States:
     """Query the status of all etcd members concurrently."""
     address = {node.name: str(node.address) for node in inventory.controlplanes}
-    return at_once(lambda name: _read_status(workstation, address[name], access), address)
+    return map_concurrently(lambda name: _read_status(workstation, address[name], access), address)
 
 
 def _read_status(workstation: Vantage, address: str, access: Access) -> Status | NetworkFailure:
@@ -43,7 +43,9 @@ def _read_status(workstation: Vantage, address: str, access: Access) -> Status |
     return talos.etcd_status(workstation, address, access)
 
 
-def members(workstation: Vantage, inventory: Planned, access: Access) -> tuple[Member, ...] | NetworkFailure:
+def list_members(
+    workstation: Vantage, inventory: Planned, access: Access
+) -> tuple[Member, ...] | NetworkFailure:
     """Return the member list as reported by etcd on the first control-plane node."""
     first = str(inventory.controlplanes[0].address)
     if isinstance(access, Certificates):
@@ -51,12 +53,12 @@ def members(workstation: Vantage, inventory: Planned, access: Access) -> tuple[M
     return talos.etcd_members(workstation, first, access)
 
 
-def address(member: Member) -> str:
+def get_peer_address(member: Member) -> str:
     """Return the address at which a member expects its peers; "" without one."""
     return next((urlsplit(url).hostname or "" for url in member.peer_urls), "")
 
 
-def healthy(statuses: States) -> bool:
+def is_healthy(statuses: States) -> bool:
     """Tell whether all are voting members without errors, and name one of them as the leader."""
     members = [
         status

@@ -50,7 +50,7 @@ def pod_manifest(name: str, image: str, probe: Mapping[str, object]) -> str:
     return yaml.safe_dump({"apiVersion": "v1", "kind": "Pod", "metadata": {"name": name}, "spec": spec})
 
 
-def within(interval: timedelta) -> Timeouts:
+def build_reconcile_timeouts(interval: timedelta) -> Timeouts:
     """Return timeouts that cover one reconcile interval and the reconciliation itself."""
     return Timeouts(within=(interval + _RECONCILE_TIME).total_seconds(), every=0.5)
 
@@ -83,7 +83,7 @@ class Flux:
         namespace, name = self.planned.namespace, self.planned.source
         repositories = [source for source in flux.sources(self.api) if source.kind == "GitRepository"]
         source = Ref("GitRepository", namespace, name)
-        return existing(str(source), called(repositories, namespace, name), source)[0]
+        return existing(str(source), filter_by_name(repositories, namespace, name), source)[0]
 
     def kustomizations(self) -> tuple[Kustomization, ...]:
         """Return all Kustomizations."""
@@ -107,7 +107,7 @@ class Flux:
 
     def beside_git(self) -> Holdings:
         """Return the differences between the cluster and Git, except those that the inventory allows."""
-        return ownership.beside_git(self.api, self.kustomizations()).without(
+        return ownership.find_drift(self.api, self.kustomizations()).without(
             (*self.planned.unowned, *self.ours)
         )
 
@@ -194,9 +194,11 @@ class OwnFlux:
     def troubles(self, kind: str, name: str) -> tuple[str, ...]:
         """Return why the scenario's object is not Ready (`probes.gitops.flux_troubles`); nothing while it is."""
         if kind == "Kustomization":
-            resources = called(flux.kustomizations(self.platform.api, OURS), self.scratch.namespace, name)
+            resources = filter_by_name(
+                flux.kustomizations(self.platform.api, OURS), self.scratch.namespace, name
+            )
         else:
-            resources = called(flux.sources(self.platform.api, OURS), *self.place(name))
+            resources = filter_by_name(flux.sources(self.platform.api, OURS), *self.place(name))
         return tuple(resource.trouble for resource in resources if not resource.ready)
 
     def _unknown_login(self, source: Source) -> Mapping[str, str]:
@@ -229,7 +231,7 @@ def own_flux(flux: Flux, git_remote: Remote, scratch: Scratch) -> Iterator[OwnFl
             scratch.delete("GitRepository", name)
 
 
-def called(resources: Iterable[R], namespace: str, name: str) -> tuple[R, ...]:
+def filter_by_name(resources: Iterable[R], namespace: str, name: str) -> tuple[R, ...]:
     """Return the Flux objects with this namespace and name."""
     return tuple(
         resource for resource in resources if (resource.namespace, resource.name) == (namespace, name)

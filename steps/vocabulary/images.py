@@ -92,7 +92,7 @@ def cache(workstation: Vantage, inventory: Planned, at_node: At, acme: Acme) -> 
 @given("an image that neither the cache nor a node has", target_fixture="image")
 def unseen_image(cache: Cache, inventory: Planned, api: Api, eventually: Wait) -> Image:
     """Return the first such image of the inventory's list."""
-    present = workload_images.on_nodes(api)
+    present = workload_images.list_node_images(api)
     unseen = [image for image in map(Image, inventory.registry.unseen) if image.reference not in present]
     # The cache is behind the ingress VIP, which may still be moving when all pods are ready.
     return eventually(

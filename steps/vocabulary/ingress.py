@@ -16,7 +16,7 @@ def controller_pods(api: Api, inventory: Planned) -> tuple[Pod, ...]:
     return kubernetes.pods(api, inventory.services["ingress"].namespace, inventory.ingress.pods)
 
 
-def spread_as_planned(pods: Collection[Pod], inventory: Planned) -> bool:
+def is_spread_as_planned(pods: Collection[Pod], inventory: Planned) -> bool:
     """Return whether the planned number of pods is ready, each on a different node."""
     ready = [pod.node for pod in pods if pod.ready and not pod.terminating]
     return 0 < len(ready) == len(set(ready)) == inventory.ingress.replicas

@@ -11,14 +11,16 @@ from clusterspec.probes.web.http import Response
 REDIRECTS = {301, 302, 307, 308}
 
 
-def named(handshake: Handshake | NetworkFailure, hosts: tuple[str, ...]) -> tuple[str, ...] | None:
+def list_covered_hosts(
+    handshake: Handshake | NetworkFailure, hosts: tuple[str, ...]
+) -> tuple[str, ...] | None:
     """Return the hosts that a certificate covers: none for a rejected handshake, and None if connecting failed."""
     if isinstance(handshake, Handshake):
         return tuple(host for host in hosts if handshake.covers(host))
     return () if isinstance(handshake, TlsFailed | Reset | Truncated) else None
 
 
-def redirected(host: str, answer: Response | NetworkFailure) -> bool:
+def is_https_redirect(host: str, answer: Response | NetworkFailure) -> bool:
     """Return whether an answer redirects to this host over HTTPS."""
     if not isinstance(answer, Response) or answer.status not in REDIRECTS:
         return False

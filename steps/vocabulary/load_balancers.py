@@ -19,7 +19,7 @@ from clusterspec.probes.network import address_requests, greeting
 from clusterspec.probes.network.address_requests import Holder
 from clusterspec.probes.network.greeting import Greeting
 from clusterspec.probes.outcomes import NetworkFailure, TimedOut, Unreachable
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Completed, Vantage
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.vocabulary.pods import Greeters
@@ -59,7 +59,7 @@ class Balanced:
         return f"{answered} answered" + (f"; then: {self.failure}" if self.failure else "")
 
 
-def balanced(process: Completed) -> Balanced:
+def parse_responses(process: Completed) -> Balanced:
     """Parse the responses that the request loop script printed, one per line."""
     responses = [greeting.parse(HTTPStatus.OK, line.encode()) for line in process.stdout.splitlines() if line]
     failures: list[NetworkFailure] = [answer for answer in responses if isinstance(answer, NetworkFailure)]
@@ -84,7 +84,7 @@ def call_from_pod(client: Vantage, host: str, count: int, pods: Mapping[str, Pod
 def _call_repeatedly(client: Vantage, address: str, count: int) -> Balanced:
     seconds = round(deadlines.scale_timeout(_SECONDS))
     program = ["sh", "-c", f"limit={seconds}; {REPEATED}", "calls", f"http://{address}/", str(count)]
-    return balanced(client.run(program, timeout=60.0))
+    return parse_responses(client.run(program, timeout=60.0))
 
 
 @dataclass(frozen=True, slots=True)
@@ -97,7 +97,7 @@ class ServiceCalls:
     def answers(self, count: int, pods: Mapping[str, Pod] | None = None) -> Mapping[str, Balanced]:
         """Call the host `count` times from each client, stopping at a failure. `pods` holds the backends by node."""
         # Run concurrently: sequential calls from busy nodes would use up the timeout and leave no time to retry.
-        return at_once(
+        return map_concurrently(
             lambda node: call_from_pod(self.clients[node], self.host, count, pods or {}), self.clients
         )
 
@@ -106,7 +106,7 @@ def call(vantage: Vantage, host: str, greeters: Greeters) -> Balanced:
     """Call the Service of echo pods until one call fails, or for `CALLS` times the number of pods."""
     pods: set[Greeting] = set()
     for _ in range(CALLS * len(greeters.pods)):
-        answer = greeting.ask(vantage, host, PORT, timeout=5.0)
+        answer = greeting.fetch_greeting(vantage, host, PORT, timeout=5.0)
         if not isinstance(answer, Greeting):
             return Balanced(frozenset(pods), answer)
         pods.add(answer)
@@ -171,7 +171,7 @@ class LoadBalancers:
         """Wait until one of the echo pods answers at the address, and return its answer."""
         with blaming(SERVICE_NOT_ANSWERING, Ref("Host", "", address)):
             return self.eventually(
-                lambda: greeting.ask(vantage, address, PORT, timeout=2.0),
+                lambda: greeting.fetch_greeting(vantage, address, PORT, timeout=2.0),
                 lambda answer: answer in greeters.greetings(),
                 expected=f"an echo pod of the scenario answers at {address}",
                 timeouts=timeouts,
@@ -199,7 +199,7 @@ class LoadBalancers:
         # The Services of an earlier scenario may still be terminating, and would free their addresses later.
         with blaming(TEST_OBJECTS_REMAIN, CLUSTER):
             self.eventually(
-                lambda: address_requests.terminating(self.api),
+                lambda: address_requests.list_terminating_holders(self.api),
                 lambda terminating: not terminating,
                 expected="no Service with an address is terminating",
                 timeouts="address_assigned",

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator, Mapping
 
 from clusterspec.inventory.parts import Paths
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import exposure
 from clusterspec.probes.web.exposure import Visit
@@ -20,17 +20,19 @@ _PATTERN = re.compile(r"[^\w./~%@:-]")
 """The end of the literal part of an Ingress' path, which may be a regular expression."""
 
 
-def visits_of(vantage: Vantage, planned: Mapping[str, Paths], ingresses: tuple[Ingress, ...]) -> Visits:
+def visit_paths(vantage: Vantage, planned: Mapping[str, Paths], ingresses: tuple[Ingress, ...]) -> Visits:
     """Request the paths of these websites at once, without a cookie. planned: by host."""
-    targets = [(host, path) for host, paths in planned.items() for path in requested(host, paths, ingresses)]
-    responses = at_once(lambda target: exposure.visit(vantage, *target), targets)
+    targets = [
+        (host, path) for host, paths in planned.items() for path in select_paths(host, paths, ingresses)
+    ]
+    responses = map_concurrently(lambda target: exposure.visit(vantage, *target), targets)
     return {
         host: {path: answer for (visited_host, path), answer in responses.items() if visited_host == host}
         for host in planned
     }
 
 
-def answers_of(visits: Visits) -> list[str]:
+def describe_visits(visits: Visits) -> list[str]:
     """Return each answer as text."""
     return [
         str(answer) if isinstance(answer, Visit) else f"{host}{path}: {answer}"
@@ -44,7 +46,7 @@ def is_answer(visit: Visit | NetworkFailure) -> bool:
     return isinstance(visit, Visit) and (bool(visit.asks or visit.doubt) or visit.served)
 
 
-def requested(host: str, planned: Paths, ingresses: Iterable[Ingress]) -> tuple[str, ...]:
+def select_paths(host: str, planned: Paths, ingresses: Iterable[Ingress]) -> tuple[str, ...]:
     """Return the paths to request: those in the inventory and the host's Ingresses, plus nonexistent ones.
 
     A nonexistent path is added below each protected path and beside each public path, to detect an exception that is
@@ -63,7 +65,7 @@ def requested(host: str, planned: Paths, ingresses: Iterable[Ingress]) -> tuple[
     return tuple(sorted({*planned.planned, *nonexistent, *(_PATTERN.split(path)[0] for path in routed)}))
 
 
-def unprotected(planned: Mapping[str, Paths], visits: Visits) -> list[Visit]:
+def find_unprotected(planned: Mapping[str, Paths], visits: Visits) -> list[Visit]:
     """Return the answers without a login at paths that need one. planned: by host.
 
     Raises CannotObserve if there are none, but a response at such a path is not clearly a login.

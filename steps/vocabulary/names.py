@@ -88,10 +88,10 @@ def no_wildcard(workstation: Vantage, inventory: Planned, unsupported: SayUnsupp
 
 def _find_wildcard(client: Vantage, server: str, domain: str) -> tuple[Finding, ...]:
     """Return a finding if the zone has a wildcard record. The next step reports an unresponsive server."""
-    query = partial(dns.query, client, server, search_list.made_up(domain), recurse=False)
+    query = partial(dns.query, client, server, search_list.generate_unknown_hostname(domain), recurse=False)
     first = query("A")
     exists = isinstance(first, Answer) and not is_nxdomain(first)
-    return tuple(search_list.wildcard_of(domain, (first, query("AAAA")))) if exists else ()
+    return tuple(search_list.find_zone_wildcard(domain, (first, query("AAAA")))) if exists else ()
 
 
 @pytest.fixture
@@ -208,7 +208,7 @@ def await_at_primary(
     """Wait until the primary resolves every host to the VPS only. Return the (empty) last set of failures."""
     with blaming(RECORD_NOT_WRITTEN, names.zone):
         return eventually(
-            lambda: lacking(names.workstation, names.primary, hosts, names.vps),
+            lambda: find_unresolved_hosts(names.workstation, names.primary, hosts, names.vps),
             lambda unresolved: not unresolved,
             expected=f"the primary has the VPS' address for {_describe_hosts(hosts)}",
             timeouts=timeouts,
@@ -220,7 +220,7 @@ def await_at_vps(
     eventually: Wait, names: Names, hosts: Collection[str], timeouts: Timeouts
 ) -> Mapping[str, str]:
     """Wait until the VPS resolves every host to itself only. Return the (empty) last set of failures."""
-    query = partial(lacking, names.internet, names.vps, address=names.vps)
+    query = partial(find_unresolved_hosts, names.internet, names.vps, address=names.vps)
     with blaming(ZONE_NOT_TRANSFERRED, names.zone):
         return eventually(
             # A zone transfer delivers all records at once, so poll a single host until it arrives.
@@ -236,13 +236,17 @@ def _describe_hosts(hosts: Collection[str]) -> str:
     return next(iter(hosts)) if len(hosts) == 1 else f"{len(hosts)} host names"
 
 
-def lacking(client: Vantage, server: str, hosts: Collection[str], address: str) -> Mapping[str, str]:
+def find_unresolved_hosts(
+    client: Vantage, server: str, hosts: Collection[str], address: str
+) -> Mapping[str, str]:
     """Return the hosts that do not resolve to exactly this address, each with its answer."""
     answers = dns.queries(client, server, ((host, "A") for host in hosts))
-    return {host: str(answer) for (host, _), answer in answers.items() if not given_only(answer, address)}
+    return {
+        host: str(answer) for (host, _), answer in answers.items() if not has_only_address(answer, address)
+    }
 
 
-def given_only(answer: Answer | NetworkFailure, address: str) -> bool:
+def has_only_address(answer: Answer | NetworkFailure, address: str) -> bool:
     """Tell whether an answer has exactly this address."""
     return isinstance(answer, Answer) and answer.data("A") == (address,)
 

@@ -13,7 +13,7 @@ from clusterspec.probes.nameservers.dns import Answer
 from clusterspec.probes.nameservers.search_list import Lookup
 from clusterspec.probes.network import traffic
 from clusterspec.probes.outcomes import NetworkFailure
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.vocabulary.pods import Greeters
 from clusterspec.steps.wiring import At, InPod
@@ -29,17 +29,17 @@ class Clients:
     def check_resolution(self, host: str) -> tuple[Finding, ...]:
         """Return findings for the pods that cannot resolve a host correctly."""
         lookups = self._resolve_from_pods(host)
-        return self._find_wildcard_answers(host, lookups) or tuple(traffic.unresolved(lookups, host))
+        return self._find_wildcard_answers(host, lookups) or tuple(traffic.find_dns_failures(lookups, host))
 
     def check_connections(self, host: str, port: int) -> tuple[Finding, ...]:
         """Return findings for pods that cannot reach a server. DNS comes first: a wrong address may also accept."""
         lookups = self._resolve_from_pods(host)
         return self._find_wildcard_answers(host, lookups) or tuple(
-            traffic.shut_in(self.pods, host, port, lookups)
+            traffic.find_egress_failures(self.pods, host, port, lookups)
         )
 
     def _resolve_from_pods(self, host: str) -> Mapping[str, Lookup | NetworkFailure]:
-        return at_once(lambda node: search_list.look_up(self.pods[node], host), self.pods)
+        return map_concurrently(lambda node: search_list.look_up(self.pods[node], host), self.pods)
 
     def _find_wildcard_answers(
         self, host: str, lookups: Mapping[str, Lookup | NetworkFailure]
@@ -47,8 +47,8 @@ class Clients:
         completed = {node: lookup for node, lookup in lookups.items() if isinstance(lookup, Lookup)}
         nodes = {node: self.at_node(node) for node, lookup in completed.items() if lookup.by_wildcard}
         return tuple(
-            search_list.misleading(
-                completed, at_once(lambda node: _resolve_on_node(nodes[node], host), nodes)
+            search_list.find_search_wildcards(
+                completed, map_concurrently(lambda node: _resolve_on_node(nodes[node], host), nodes)
             )
         )
 

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.applications.support import lacking
+from clusterspec.applications.support import get_unsupported_reason
 from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Acme, Planned, RelyingParty
@@ -23,7 +23,7 @@ from clusterspec.probes.waiting import SYSTEM
 from clusterspec.probes.web.http import Response
 from clusterspec.steps.vocabulary.people import Person
 from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.relying_parties import Kept, Wrong
+from clusterspec.steps.vocabulary.relying_parties import SecretFile, WrongSecret
 from clusterspec.steps.vocabulary.rules import CODE_NOT_ISSUED, PROVIDER_ENDPOINT_FAILS
 from clusterspec.steps.wiring import CredentialFile, SayUnsupported
 
@@ -36,7 +36,7 @@ def provider_ref(issuer: str) -> Ref:
 
 
 @dataclass(frozen=True, slots=True)
-class Given:
+class AuthorizationGrant:
     """An authorization code and its request. at: when it was issued, by `SYSTEM`."""
 
     request: Request
@@ -66,7 +66,7 @@ class AsClient:
         """The provider."""
         return provider_ref(self.described.asked)
 
-    def code(self, person: Person, verifier: Verifier | None = None) -> Given:
+    def code(self, person: Person, verifier: Verifier | None = None) -> AuthorizationGrant:
         """Sign a user in and return the code."""
         request = codes.request(
             self.described.url("authorization_endpoint"),
@@ -80,7 +80,7 @@ class AsClient:
         self.seen("the provider's answer", outcome, self.internet)
         with blaming(CODE_NOT_ISSUED, self.ref):
             assert isinstance(outcome, Callback), f"the provider does not redirect back: {outcome}"
-        return Given(request, outcome, SYSTEM.now())
+        return AuthorizationGrant(request, outcome, SYSTEM.now())
 
     def exchange(self, callback: Callback, verifier: Verifier | None = None) -> Exchanged:
         """Exchange a code at the token endpoint."""
@@ -105,13 +105,13 @@ class GetClient:
 
     def __call__(self, name: str) -> AsClient:
         """Return the client for a relying party such as "Gitea". Without its secret, the scenario is unsupported."""
-        if reason := lacking(name, self._inventory, client=True):
+        if reason := get_unsupported_reason(name, self._inventory, client=True):
             self._unsupported(reason)
-        return self._build_client(name.lower(), Kept(self._credential(f"{name.lower()}-client")))
+        return self._build_client(name.lower(), SecretFile(self._credential(f"{name.lower()}-client")))
 
     def with_wrong_secret(self, name: str) -> AsClient:
         """Return a client with this relying party's ID and a wrong secret."""
-        return self._build_client(name.lower(), Wrong())
+        return self._build_client(name.lower(), WrongSecret())
 
     def _build_client(self, slug: str, secret: Revealed) -> AsClient:
         planned = self._inventory.relying_parties[slug]

@@ -16,7 +16,7 @@ _MARGIN_SECONDS = 10.0
 """A margin, in seconds, in case a login is faster than the previous one."""
 
 
-def admitted(
+def retry_rate_limited(
     attempt: T,
     again: Callable[[], T],
     eventually: Wait,

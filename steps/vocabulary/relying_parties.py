@@ -12,7 +12,7 @@ from pytest_bdd import given, parsers, then
 
 from clusterspec.applications.application import Application
 from clusterspec.applications.catalogue import APPLICATIONS
-from clusterspec.applications.support import lacking
+from clusterspec.applications.support import get_unsupported_reason
 from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Acme, Identity, Planned, RelyingParty
@@ -25,14 +25,14 @@ from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import SYSTEM, Timeouts
 from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.people import People, Person
-from clusterspec.steps.vocabulary.rate_limits import admitted
+from clusterspec.steps.vocabulary.rate_limits import retry_rate_limited
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.rules import CODE_NOT_ISSUED, INVALID_LOGIN_NOT_REJECTED, LOGIN_NOT_STARTED
 from clusterspec.steps.wiring import CredentialFile, SayUnsupported, Wait
 
 
 @dataclass(frozen=True, slots=True)
-class Kept:
+class SecretFile:
     """A secret in a file of the scenario."""
 
     file: Path
@@ -41,7 +41,7 @@ class Kept:
         return self.file.read_text(encoding="utf-8").strip()
 
 
-class Wrong:
+class WrongSecret:
     """A wrong password or client secret: the real ones are random."""
 
     def reveal(self) -> str:
@@ -144,7 +144,7 @@ class Attempt:
         def finish(attempt: Attempt) -> SignedIn | Refusal | NetworkFailure:
             return attempt.party.finish(attempt.visitor, attempt.callback.url)
 
-        return admitted(
+        return retry_rate_limited(
             finish(self), lambda: finish(self.again() if self.again else self), self.party.eventually
         )
 
@@ -170,7 +170,7 @@ class GetParty:
 
     def __call__(self, name: str) -> Party:
         """Return a relying party. If the inventory does not list it, the scenario is unsupported."""
-        if reason := lacking(name, self._inventory):
+        if reason := get_unsupported_reason(name, self._inventory):
             self._unsupported(reason)
         planned, application = self._inventory.relying_parties[name.lower()], APPLICATIONS[name.lower()]
         roots, eventually = self._acme.chosen.roots, self._eventually
@@ -186,7 +186,7 @@ class GetParty:
         if not application.credential:
             return None
         username = planned.administrator or application.administrator
-        return Access(username, Kept(self._credential(application.credential)))
+        return Access(username, SecretFile(self._credential(application.credential)))
 
 
 @pytest.fixture
@@ -216,9 +216,9 @@ class SignIn:
             assert isinstance(start, Start), (
                 f"a login to {party.name} does not redirect to the provider: {start}"
             )
-        password = Wrong() if wrongly else person.password
+        password = WrongSecret() if wrongly else person.password
         scopes = " ".join((*start.scopes, besides))
-        url = codes.altered(start.location, scope=scopes) if besides else start.location
+        url = codes.replace_query_params(start.location, scope=scopes) if besides else start.location
         outcome = codes.sign_in(visitor, self._identity.kind, url, person.username, password)
         self._record("the provider's answer", outcome, party.internet)
         again = partial(self, party, person, wrongly=wrongly, besides=besides)

@@ -17,23 +17,21 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.steps.vocabulary.record import Recorder, no_findings
-from clusterspec.steps.vocabulary.sentences import Sentence, quoted
+from clusterspec.steps.vocabulary.sentences import Sentence, build_quoted_pattern
 
-RESTORED = (
-    rf"the newest backup of {quoted('data')}(?: by {quoted('plan')})? is restored(?: from {quoted('path')})?"
-)
+RESTORED = rf"the newest backup of {build_quoted_pattern('data')}(?: by {build_quoted_pattern('plan')})? is restored(?: from {build_quoted_pattern('path')})?"
 """The start of the step that makes a scenario a restore test."""
 _RESTORED = parsers.re(RESTORED)
 _BY_COMMAND = parsers.re(
-    rf"{RESTORED}(?: in the image {quoted('image')}(?: with the Secrets? {quoted('secrets')})?)? by this command:?"
+    rf"{RESTORED}(?: in the image {build_quoted_pattern('image')}(?: with the Secrets? {build_quoted_pattern('secrets')})?)? by this command:?"
 )
 _STARTED = parsers.re(
-    rf"(?:its application|the (?P<kind>Deployment|StatefulSet|DaemonSet) {quoted('name')}) is started on the copy"
+    rf"(?:its application|the (?P<kind>Deployment|StatefulSet|DaemonSet) {build_quoted_pattern('name')}) is started on the copy"
     r"(?P<uninitialised> without its init containers)?"
 )
-_EXCEPT = rf"(?:,? except {quoted('excepted')})?"
+_EXCEPT = rf"(?:,? except {build_quoted_pattern('excepted')})?"
 _SCOPE = rf"(?P<strict>, also those that its backup excludes)?{_EXCEPT}"
-_SIGNED_IN = rf"(?:,? with the (?P<scheme>password|token) {quoted('secret')}(?: of {quoted('user')})?)?"
+_SIGNED_IN = rf"(?:,? with the (?P<scheme>password|token) {build_quoted_pattern('secret')}(?: of {build_quoted_pattern('user')})?)?"
 
 
 @given(_RESTORED)
@@ -89,19 +87,19 @@ def application_is_started(
     record("what was started", str(drill.start(workload, initialised=not uninitialised)))
 
 
-@then(parsers.re(rf'the file {quoted("path")} of the copy (?:has "(?P<text>.+)"|is not empty)'))
+@then(parsers.re(rf'the file {build_quoted_pattern("path")} of the copy (?:has "(?P<text>.+)"|is not empty)'))
 def file_has(drill: Drill, sentence: Sentence, path: str, text: str | None) -> None:
     """Then the file "/data/pages/start.txt" of the copy has "Welcome".
 
     Then the file "/data/secret_key" of the copy is not empty.
     """
-    no_findings(questions.file(drill, sentence.text(path), sentence.expand_nonempty(text)))
+    no_findings(questions.check_file(drill, sentence.text(path), sentence.expand_nonempty(text)))
 
 
 @then(
     parsers.re(
         r'the query "(?P<statement>.+?)"'
-        rf"(?: in the database {quoted('database')}| in the SQLite file {quoted('file')})?"
+        rf"(?: in the database {build_quoted_pattern('database')}| in the SQLite file {build_quoted_pattern('file')})?"
         r' of the copy gives "(?P<row>.+)"'
     )
 )
@@ -114,23 +112,29 @@ def query_gives(
     Then the query "select name from user" in the SQLite file "/data/wiki.db" of the copy gives "alice".
     """
     no_findings(
-        questions.row(drill, *(sentence.text(word or "") for word in (statement, row, database, file)))
+        questions.check_row(drill, *(sentence.text(word or "") for word in (statement, row, database, file)))
     )
 
 
-@then(parsers.re(rf'the page {quoted("path")}(?: on port (?P<port>\d+))? of the copy has "(?P<text>.+)"'))
+@then(
+    parsers.re(
+        rf'the page {build_quoted_pattern("path")}(?: on port (?P<port>\d+))? of the copy has "(?P<text>.+)"'
+    )
+)
 def page_has(drill: Drill, sentence: Sentence, path: str, port: str | None, text: str) -> None:
     """Then the page "/wiki/Runbooks" of the copy has "Restoring etcd".
 
     Then the page "/status" on port 9000 of the copy has "ok".
     """
-    no_findings(questions.page(drill, sentence.text(path), sentence.expand_nonempty(text), int(port or 0)))
+    no_findings(
+        questions.check_page(drill, sentence.text(path), sentence.expand_nonempty(text), int(port or 0))
+    )
 
 
 @then(parsers.re(r"the restored backup is at most (?P<number>\d+) (?P<unit>hour|day)s? old"))
 def backup_is_young(drill: Drill, number: str, unit: str) -> None:
     """Then the restored backup is at most 26 hours old."""
-    no_findings(questions.age(drill, timedelta(**{f"{unit}s": int(number)})))
+    no_findings(questions.check_age(drill, timedelta(**{f"{unit}s": int(number)})))
 
 
 def _build_scope(sentence: Sentence, excepted: str | None, strict: str | None = None) -> Scope:
@@ -183,14 +187,16 @@ def has_files(
     Then the copy has the files of the original, also those that its backup excludes, except "/data/thumbnails, *.log".
     """
     no_findings(
-        _record_comparison(drill, record, comparisons.files(drill, _build_scope(sentence, excepted, strict)))
+        _record_comparison(
+            drill, record, comparisons.compare_files(drill, _build_scope(sentence, excepted, strict))
+        )
     )
 
 
 @then(
     parsers.re(
         r"the copy has the rows of the original"
-        rf"(?: in the database {quoted('database')}| in the SQLite file {quoted('file')})?{_SCOPE}"
+        rf"(?: in the database {build_quoted_pattern('database')}| in the SQLite file {build_quoted_pattern('file')})?{_SCOPE}"
     )
 )
 def has_rows(
@@ -212,7 +218,7 @@ def has_rows(
         _record_comparison(
             drill,
             record,
-            comparisons.rows(drill, scope, sentence.text(database or ""), sentence.text(file or "")),
+            comparisons.compare_rows(drill, scope, sentence.text(database or ""), sentence.text(file or "")),
         )
     )
 
@@ -237,15 +243,15 @@ def serves_repositories(
     headers = _build_auth_header(sentence, credential, scheme, secret, user)
     no_findings(
         _record_comparison(
-            drill, record, comparisons.repositories(drill, _build_scope(sentence, excepted), headers)
+            drill, record, comparisons.compare_repositories(drill, _build_scope(sentence, excepted), headers)
         )
     )
 
 
 @then(
     parsers.re(
-        rf"the page {quoted('path')} of the copy lists every {quoted('name')} of the original, "
-        rf"dated by {quoted('date')}{_SIGNED_IN}"
+        rf"the page {build_quoted_pattern('path')} of the copy lists every {build_quoted_pattern('name')} of the original, "
+        rf"dated by {build_quoted_pattern('date')}{_SIGNED_IN}"
     )
 )
 def page_lists(
@@ -266,5 +272,7 @@ def page_lists(
     """
     headers = _build_auth_header(sentence, credential, scheme, secret, user)
     no_findings(
-        _record_comparison(drill, record, comparisons.items(drill, sentence.text(path), name, date, headers))
+        _record_comparison(
+            drill, record, comparisons.compare_items(drill, sentence.text(path), name, date, headers)
+        )
     )

@@ -11,14 +11,14 @@ from clusterspec.probes.secret_stores.sealed_secrets import SealedSecret
 from clusterspec.probes.secret_stores.secrets import SecretDigests
 
 
-def of_the_platform(api: Api) -> tuple[SealedSecret, ...]:
+def list_platform_secrets(api: Api) -> tuple[SealedSecret, ...]:
     """Return the SealedSecrets, without those of scenarios."""
     return sealed_secrets.sealed_secrets(api, selector=NOT_OURS)
 
 
-def opened(api: Api) -> Mapping[str, SecretDigests | None]:
+def read_unsealed(api: Api) -> Mapping[str, SecretDigests | None]:
     """Return the Secret of each SealedSecret by "NAMESPACE/NAME"; None where it does not exist."""
     return {
         f"{sealed.namespace}/{sealed.name}": secrets.read(api, sealed.namespace, sealed.name)
-        for sealed in of_the_platform(api)
+        for sealed in list_platform_secrets(api)
     }

@@ -14,7 +14,7 @@ from pytest_bdd import given, parsers
 from clusterspec import suites
 from clusterspec.inventory import LeftOut, Planned, needs
 from clusterspec.inventory.planned import as_written
-from clusterspec.inventory.write import flattened
+from clusterspec.inventory.write import flatten_inventory
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.wiring import Target
@@ -34,7 +34,7 @@ _KEY = re.compile(r"\{([a-z_]+(?:\.[\w-]+)+)\}")
 _MINUTE = 60
 
 
-def quoted(name: str) -> str:
+def build_quoted_pattern(name: str) -> str:
     """Return the pattern of an argument in quotation marks."""
     return rf'"(?P<{name}>[^"]+)"'
 
@@ -67,10 +67,12 @@ class Sentence:
         return text
 
     def _get_value(self, key: str) -> str:
-        values, table = flattened(as_written(self.inventory)), key.rpartition(".")[0]
+        values, table = flatten_inventory(as_written(self.inventory)), key.rpartition(".")[0]
         if key in values:
             return values[key]
-        if not key.startswith("extra.") and (missing := needs.lacking(as_written(self.inventory), [key])):
+        if not key.startswith("extra.") and (
+            missing := needs.explain_first_unmet(as_written(self.inventory), [key])
+        ):
             raise LeftOut(missing.removeprefix("the inventory has no "))
         if not (table_keys := [other for other in values if other.startswith(f"{table}.")]):
             raise LeftOut(f"[{table}]")
@@ -133,7 +135,10 @@ def trusted_roots(inventory: Planned) -> Path | None:
         return None
 
 
-@given(parsers.re(rf"the certificate authority in {quoted('file')}"), target_fixture="trusted_roots")
+@given(
+    parsers.re(rf"the certificate authority in {build_quoted_pattern('file')}"),
+    target_fixture="trusted_roots",
+)
 def certificate_authority(request: pytest.FixtureRequest, sentence: Sentence, file: str) -> Path:
     """Given the certificate authority in "ca.pem"."""
     root = next(filter(suites.is_own, request.path.parents), request.config.rootpath)

@@ -15,7 +15,7 @@ from clusterspec.inventory import Planned
 from clusterspec.probes.outcomes import NetworkFailure, TimedOut
 from clusterspec.probes.secret_stores import vault
 from clusterspec.probes.secret_stores.vault import Member, Peer, State, VaultClient
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.rules import VAULT_NOT_UNSEALED, VAULT_SERVERS_DIFFER
 from clusterspec.steps.vocabulary.subjects import blaming_last
@@ -117,7 +117,7 @@ class Cluster:
         return f"{', '.join(members)}; voters: {peers}"
 
 
-def again_if_late(send_request: Callable[[], T]) -> T:
+def retry_on_timeout(send_request: Callable[[], T]) -> T:
     """Send a request outside a wait, and retry it once if it times out.
 
     The timeout includes starting the program that connects to the node, which is slow on a busy workstation.
@@ -129,14 +129,16 @@ def again_if_late(send_request: Callable[[], T]) -> T:
 def active_servers(servers: VaultServers) -> tuple[Member, ...]:
     """Return the servers that report to be active, without a wait."""
     clients = {name: servers.client(name, anonymous=True) for name in servers.names}
-    states = at_once(lambda name: again_if_late(partial(vault.member, clients[name], name)), clients)
+    states = map_concurrently(
+        lambda name: retry_on_timeout(partial(vault.member, clients[name], name)), clients
+    )
     return Cluster(states, ()).active
 
 
 def members(servers: VaultServers) -> Members:
     """Return the state of all servers, requested at once."""
     clients = {name: servers.client(name, anonymous=True) for name in servers.names}
-    return at_once(lambda name: vault.member(clients[name], name), clients)
+    return map_concurrently(lambda name: vault.member(clients[name], name), clients)
 
 
 def cluster(servers: VaultServers) -> Cluster:
@@ -155,7 +157,7 @@ def _is_at(name: str, address: str) -> bool:
     return address.partition(":")[0].partition(".")[0] == name
 
 
-def not_unsealed(states: Members) -> dict[str, str]:
+def find_not_unsealed(states: Members) -> dict[str, str]:
     """Return the servers that do not report to be unsealed, with their state or failure."""
     return {
         name: member.state.value if isinstance(member, Member) else str(member)
@@ -174,11 +176,11 @@ def all_are_unsealed(vault_servers: VaultServers, inventory: Planned, eventually
         )
     with blaming_last(
         VAULT_NOT_UNSEALED,
-        lambda states: Ref("Pod", vault_servers.namespace, next(iter(not_unsealed(states)), "")),
+        lambda states: Ref("Pod", vault_servers.namespace, next(iter(find_not_unsealed(states)), "")),
     ):
         eventually(
             lambda: members(vault_servers),
-            lambda states: not_unsealed(states) == {},
+            lambda states: find_not_unsealed(states) == {},
             expected=f"{', '.join(vault_servers.names)} are unsealed",
             timeouts="vault",
         )

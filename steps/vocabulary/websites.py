@@ -21,7 +21,7 @@ from clusterspec.probes.network.greeting import Greeting
 from clusterspec.probes.network.greeting import parse as parse_greeting
 from clusterspec.probes.network.pinned import Pinned
 from clusterspec.probes.outcomes import NetworkFailure
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import SYSTEM
 from clusterspec.probes.web import http
@@ -44,7 +44,7 @@ class AskHosts(Protocol):
     def __call__(self, promise: str, *, may_write: bool = False) -> Sequence[Finding]: ...
 
 
-def askable(name: str) -> str:
+def expand_wildcard(name: str) -> str:
     """Return a host as it is, and for a wildcard a made-up name below it."""
     return name.replace("*", "any-name", 1)
 
@@ -91,7 +91,7 @@ class Websites:
     @property
     def hosts(self) -> tuple[str, ...]:
         """Every host, once, sorted. A wildcard ("*.shop.example") stands for one host."""
-        published = {askable(host) for ingress in self.ingresses for host in ingress.hosts}
+        published = {expand_wildcard(host) for ingress in self.ingresses for host in ingress.hosts}
         return tuple(sorted(published | self.planned))
 
     def find_unpublished(self) -> Mapping[str, str]:
@@ -143,10 +143,10 @@ class OwnAnswers:
         served = answer.status < CLIENT_ERRORS or answer.status == UNAUTHORIZED
         # A 404 can be attributed to the website only if the controller's default response is known.
         routed = host in self.prefixes and isinstance(self.unknown, Response)
-        return (served or routed) and not alike(answer, self.unknown)
+        return (served or routed) and not is_same_response(answer, self.unknown)
 
 
-def alike(response: Response | NetworkFailure, other: Response | NetworkFailure) -> bool:
+def is_same_response(response: Response | NetworkFailure, other: Response | NetworkFailure) -> bool:
     """Return whether two responses have the same status and body."""
     if not isinstance(response, Response) or not isinstance(other, Response):
         return False
@@ -223,8 +223,8 @@ class Monitor:
 
     def check(self) -> Mapping[str, str]:
         """Request all hosts at once; return UP or the failure, by host."""
-        states = at_once(self._check, self.hosts)
-        if not all_up(states):
+        states = map_concurrently(self._check, self.hosts)
+        if not are_all_up(states):
             self._last_failure = SYSTEM.now()
         return states
 
@@ -240,7 +240,7 @@ class Monitor:
         return UP if self.answers.is_own_response(host, answer) else str(answer)
 
 
-def all_up(states: Mapping[str, str]) -> bool:
+def are_all_up(states: Mapping[str, str]) -> bool:
     """Return whether a check found every host up."""
     return set(states.values()) == {UP}
 
@@ -273,7 +273,7 @@ def own_answers(
     return OwnAnswers.of(websites, record("the answer for an unknown host", unknown, workstation))
 
 
-def greeted(answer: Response | NetworkFailure) -> Greeting | NetworkFailure:
+def identify_responder(answer: Response | NetworkFailure) -> Greeting | NetworkFailure:
     """Return which echo pod responded, or the network failure unchanged."""
     return parse_greeting(answer.status, answer.body) if isinstance(answer, Response) else answer
 
@@ -290,5 +290,5 @@ def resolves_to(answer: Answer | NetworkFailure, address: str) -> bool:
 
 @given("the websites of the cluster", target_fixture="websites")
 def websites_of_the_cluster(api: Api, inventory: Planned, record: Recorder, some: Some) -> Websites:
-    all_routes = record("the Ingresses of the cluster", routes.every(api))
+    all_routes = record("the Ingresses of the cluster", routes.list_http_routes(api))
     return Websites.of(some("Ingress or route", all_routes), inventory)

@@ -24,5 +24,5 @@ if __name__ == "__main__":
 
     socket.getaddrinfo = lambda _name, *words, **how: resolve("127.0.0.1", *words, **how)
     socket.socket.connect = connect_to_own
-    watch.HOLD_SECONDS, websites._OF_A_ROLLOUT = 0, Timeouts(within=0.1, every=0.1)
+    watch.HOLD_SECONDS, websites._ROLLOUT_TIMEOUTS = 0, Timeouts(within=0.1, every=0.1)
     sys.exit(main(sys.argv[3:]))

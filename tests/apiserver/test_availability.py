@@ -8,7 +8,7 @@ import pytest
 from clusterspec.health.workloads.readiness import availability
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.resources.run import Run
-from clusterspec.runner.checking import Narrowed
+from clusterspec.runner.checking import NamespaceLimitedApi
 from tests.apiserver.objects import (
     READY,
     Namespace,
@@ -30,7 +30,7 @@ def space(apiserver):
 
 
 def seen(space):
-    api = Narrowed(space.server.kubeconfig, LocalVantage("here"), space.name)
+    api = NamespaceLimitedApi(space.server.kubeconfig, LocalVantage("here"), space.name)
     return {f"{one.kind} {one.name}": one for one in availability(api).unavailable}
 
 

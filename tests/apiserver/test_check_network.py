@@ -107,7 +107,9 @@ def test_unusable_file_of_authorities_is_refused(check, tmp_path, content, why):
 
 def test_only_kinds_that_exist_can_be_forbidden(site):
     server = site[0]
-    assert [item["kind"] for item in routes.listed(Api(server.kubeconfig, LocalVantage("here")))] == [
+    assert [
+        item["kind"] for item in routes.list_routing_objects(Api(server.kubeconfig, LocalVantage("here")))
+    ] == [
         "Gateway",
         "HTTPRoute",
     ]

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.probes.waiting import eventually
 from clusterspec.provisioning import kubeconfig
 from clusterspec.provisioning.lab.artifacts import conda
@@ -116,14 +116,14 @@ def test_a_context_switch_after_the_plan_runs_nothing(owner):
     owner.edit("[rebuild]", '[rebuild]\ncheck = ["./task", "check"]')
     plan = owner.planned().digest
     shell(owner, SWITCH)
-    with pytest.raises(Problem, match="selects the context office"):
+    with pytest.raises(UserError, match="selects the context office"):
         owner.rebuild(plan)
     assert runs(owner) == ["check"]
 
 
 def test_an_option_for_another_cluster_is_refused_before_the_destroy(owner):
     owner.edit('"bootstrap"', '"bootstrap", "--kube-context=office"')
-    with pytest.raises(Problem, match="--kube-context selects the context office"):
+    with pytest.raises(UserError, match="--kube-context selects the context office"):
         owner.planned()
 
 
@@ -133,7 +133,7 @@ def test_a_context_switch_between_two_sentinel_commands_stops_the_second(owner):
         '[rebuild]\nsentinels.git = { plant = ["./task", "plant", "{value}"], read = ["./task", "read"] }',
     )
     also(owner, "plant", SWITCH)
-    with pytest.raises(Problem, match="selects the context office"):
+    with pytest.raises(UserError, match="selects the context office"):
         owner.rebuild(owner.planned().digest)
     assert runs(owner) == ["plant"]
 
@@ -141,7 +141,7 @@ def test_a_context_switch_between_two_sentinel_commands_stops_the_second(owner):
 def test_a_running_command_cannot_reach_another_context(owner, servers):
     script = "kubectl --context=office create configmap never || kubectl create configmap by-reset"
     also(owner, "reset", f'{SWITCH}; {script}; stat -c %a "$KUBECONFIG" > mode')
-    with pytest.raises(Problem, match="selects the context office"):
+    with pytest.raises(UserError, match="selects the context office"):
         owner.rebuild(owner.planned().digest)
     assert "by-reset" in list_config_maps(servers["home"])
     assert (runs(owner), (owner.outside / "mode").read_text()) == (["reset"], "600\n")
@@ -153,13 +153,16 @@ def test_a_resume_is_refused_until_the_context_is_switched_back(owner, servers, 
         owner.edit(', context = "home"', "")
     also(owner, "bootstrap", "exit 1")
     plan = owner.planned().digest
-    with pytest.raises(Problem, match="the procedure exited with status 1"):
+    with pytest.raises(UserError, match="the procedure exited with status 1"):
         owner.rebuild(plan)
     if case == "old journal":
-        shell(owner, f"""sed -i '/"what": "contexts"/d' '{journal.unfinished(NAME).folder}/journal.jsonl'""")
+        shell(
+            owner,
+            f"""sed -i '/"what": "contexts"/d' '{journal.find_unfinished(NAME).folder}/journal.jsonl'""",
+        )
     also(owner, "bootstrap", INSTALL)
     shell(owner, SWITCH)
-    with pytest.raises(Problem, match="selects the context office"):
+    with pytest.raises(UserError, match="selects the context office"):
         owner.rebuild(plan, resume=True)
     assert runs(owner) == ["reset", "bootstrap"]
     shell(owner, "kubectl config use-context home")
@@ -204,19 +207,19 @@ def test_a_resume_recovers_the_kubeconfig_of_a_killed_run(owner):
         )
         process.kill()
     (owner.outside / "killed").touch()
-    eventually(lambda: not journal.unfinished(NAME).working, bool, expected="its exit", timeouts=SOON)
+    eventually(lambda: not journal.find_unfinished(NAME).working, bool, expected="its exit", timeouts=SOON)
     owner.rebuild(plan, resume=True)
-    assert (runs(owner), journal.unfinished(NAME)) == (["reset", "bootstrap"], None)
+    assert (runs(owner), journal.find_unfinished(NAME)) == (["reset", "bootstrap"], None)
 
 
 @pytest.mark.usefixtures("owner")
 def test_verify_runs_its_command_only_on_the_verified_cluster(servers):
     access, create = kubeconfig.find("config"), ["kubectl", "create", "configmap", "by-verify"]
-    with pytest.raises(Problem, match="leads kubectl to the context office"):
+    with pytest.raises(UserError, match="leads kubectl to the context office"):
         command.run([*create, "--context=office"], access)
-    with pytest.raises(Problem, match="the context office leads to the cluster"):
+    with pytest.raises(UserError, match="the context office leads to the cluster"):
         command.run(create, kubeconfig.find("config", "office"), get_identity(servers["home"]))
-    with pytest.raises(Problem, match="would run in the current context home"):
+    with pytest.raises(UserError, match="would run in the current context home"):
         command.require_current_cluster(kubeconfig.find("config", "office"), Path("inventory.toml"))
     assert "status 1" in command.run(["kubectl", "config", "use-context", "office"], access)
     assert command.run(["kubectl", "config", "set-context", "--current", "--namespace=default"], access) == ""
@@ -274,6 +277,6 @@ def test_a_backup_that_fails_after_the_plan_voids_the_confirmation(owner, server
     home.set_status(
         path, {"lastSyncStartTime": f"{now - timedelta(hours=2):%FT%TZ}", "latestMoverStatus": failure}
     )
-    with pytest.raises(Problem, match='default/photos went from "backed up" to "failing"'):
+    with pytest.raises(UserError, match='default/photos went from "backed up" to "failing"'):
         owner.rebuild(plan.digest)
     assert runs(owner) == []

@@ -214,7 +214,7 @@ def test_an_accepted_finding_takes_its_effects_with_it_until_its_date(snapshot):
 
     def still(today):
         every = (
-            health.judge(snapshot, check, accepted, today)
+            health.evaluate_scenario(snapshot, check, accepted, today)
             for check in ("workloads", "services", "references")
         )
         return [one.message for found in every for one in found.open if "misnamed-secret" in one.object]

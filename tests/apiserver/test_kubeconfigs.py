@@ -85,7 +85,7 @@ def test_a_fault_that_an_earlier_version_left_is_reverted(apiserver, tmp_path):
     )
     try:
         # Its symptom would end only with a pod, and no controller runs here.
-        kind, memo = old_journals.translated(json.loads(changed.read_text())["memo"])
+        kind, memo = old_journals.migrate_saved_state(json.loads(changed.read_text())["memo"])
         kind.revert(target, memo)
         assert revert_leftovers(target, stored / "faults") == ("second_default_class",)
         assert apiserver.request("GET", f"{deployments}/metrics-server")["spec"]["replicas"] == 1

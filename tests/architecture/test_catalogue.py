@@ -58,7 +58,7 @@ def test_every_name_of_a_rule_leads_to_it():
     """The catalogue finds only those that are literals in the declaration."""
     rules = catalogue.all_rules().values()
     further = ((name, rule) for rule in rules for name in (*rule.own_reasons, *rule.former_reasons))
-    assert [name for name, rule in further if rule not in catalogue.called(name)] == []
+    assert [name for name, rule in further if rule not in catalogue.find_rules_by_name(name)] == []
 
 
 def test_a_word_that_code_puts_in_place_of_a_reason_is_known():

@@ -107,7 +107,7 @@ def repository() -> dict[str, set[str]]:
     """The Kustomizations of the lab's repository, with what each depends on."""
     return {
         each["metadata"]["name"]: {need["name"] for need in each["spec"].get("dependsOn", ())}
-        for each in kustomization.written()
+        for each in kustomization.read_kustomizations()
     }
 
 

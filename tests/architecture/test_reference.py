@@ -12,10 +12,10 @@ from clusterspec.inventory import reference
 SCHEMA = reference.FOLDER / "schema.json"
 
 
-@pytest.mark.parametrize("path", reference.generated(), ids=lambda path: path.name)
+@pytest.mark.parametrize("path", reference.generate_files(), ids=lambda path: path.name)
 def test_the_reference_is_current(path: Path) -> None:
     # Else: make reference
-    assert path.read_text(encoding="utf-8") == reference.generated()[path]
+    assert path.read_text(encoding="utf-8") == reference.generate_files()[path]
 
 
 def test_every_table_is_in_the_reference_once() -> None:

@@ -11,11 +11,11 @@ from pytest_bdd.parser import FeatureParser
 
 from clusterspec import rbac as rights
 from clusterspec.inventory import load
-from clusterspec.inventory.write import flattened
+from clusterspec.inventory.write import flatten_inventory
 from tests.architecture.code import ROOT, features
 from tests.unfinished import allow_until_ci
 
-SECRETS = rights.secrets(flattened(load(ROOT / "inventories/lab.toml")))
+SECRETS = rights.secrets(flatten_inventory(load(ROOT / "inventories/lab.toml")))
 
 
 def granted(document: dict[str, Any]) -> Iterator[str]:
@@ -36,7 +36,7 @@ def granted(document: dict[str, Any]) -> Iterator[str]:
 def recorded(profile: str) -> set[str]:
     """The rights that the scenarios of a profile needed, in the same form."""
     found = set[str]()
-    for each in rights.of_profile(rights.committed(), profile):
+    for each in rights.get_profile_permissions(rights.load_recorded_permissions(), profile):
         what, _, place = each.partition(" in ")
         credential = place.partition("credentials.")[2]
         found.add(" ".join((what, *SECRETS[credential])) if credential else what)
@@ -49,7 +49,9 @@ def test_a_manifest_grants_what_was_recorded_and_nothing_else(profile: str) -> N
     assert {right for document in yaml.safe_load_all(text) for right in granted(document)} == recorded(
         profile
     )
-    assert text == rights.manifest(rights.of_profile(rights.committed(), profile), SECRETS)
+    assert text == rights.manifest(
+        rights.get_profile_permissions(rights.load_recorded_permissions(), profile), SECRETS
+    )
 
 
 def test_the_shipped_readonly_role_reads_no_secret() -> None:
@@ -63,7 +65,11 @@ def test_scenarios_are_tagged_readonly_if_and_only_if_they_were_recorded_so() ->
         for each in feature.scenarios.values():
             (name,) = (tag.removeprefix("id:") for tag in each.tags if tag.startswith("id:"))
             tags[name] = each.tags | feature.tags | (each.rule.tags if each.rule else set())
-    found = {name: needed for name, needed in rights.committed()["conformance"].items() if name in tags}
+    found = {
+        name: needed
+        for name, needed in rights.load_recorded_permissions()["conformance"].items()
+        if name in tags
+    }
     assert found
     reading = {name for name, needed in found.items() if rights.only_reads(needed, tags[name])}
     tagged = {name for name, each in tags.items() if "readonly" in each}

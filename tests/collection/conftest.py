@@ -20,7 +20,7 @@ from tests import warm
 
 ROOT = Path(__file__).parents[2]
 INVENTORY = (Path(__file__).parent / "inventory.toml").read_text()
-_REDACTED = functools.cache(shapes.redacted)
+_REDACTED = functools.cache(shapes.redact_patterns)
 """Each run records the same thousand texts of the known issues."""
 
 FEATURE = """\
@@ -143,7 +143,7 @@ def checkout(folder: Path, *plugins: str) -> None:
 @pytest.fixture
 def suite(pytester: pytest.Pytester, monkeypatch: pytest.MonkeyPatch) -> Suite:
     monkeypatch.setenv("CLUSTERSPEC_CACHE", str(pytester.path / "cache"))
-    monkeypatch.setattr(shapes, "redacted", _REDACTED)
+    monkeypatch.setattr(shapes, "redact_patterns", _REDACTED)
     checkout(pytester.path)
     made = Suite(pytester)
     made.write("inventories/lab.toml", INVENTORY)

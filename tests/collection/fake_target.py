@@ -11,7 +11,7 @@ from types import SimpleNamespace
 import pytest
 
 from clusterspec.inventory import Inventory
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.provisioning.events import Outcome, PhaseEvent
 from clusterspec.provisioning.provider import Options
@@ -20,7 +20,7 @@ from clusterspec.provisioning.target import Target
 UNITS = (("00-persistent-auth", "keys"), ("01-infrastructure", "etcd"), ("02-services", "metallb"))
 
 
-class Failed(Problem):
+class Failed(UserError):
     """As ``provisioning.converge.ProvisioningFailed``: it knows a log."""
 
     log: Path
@@ -44,7 +44,7 @@ class FakeProvider:
 
     def check(self) -> None:
         if self.trouble == "no-root":
-            raise Problem("this is not root", "run it as root")
+            raise UserError("this is not root", "run it as root")
 
     def generation(self) -> str:
         mark = self.root / "generation"
@@ -71,9 +71,9 @@ class FakeProvider:
 
     def attach(self) -> Target:
         if self.trouble == "unreachable":
-            raise Problem("the cluster does not answer", "make it answer")
+            raise UserError("the cluster does not answer", "make it answer")
         if self.trouble == "lost" and not self.options.identity:
-            raise Problem("the cluster no longer answers", "make it answer")
+            raise UserError("the cluster no longer answers", "make it answer")
         if self.trouble == "exits":
             os._exit(0)
         return Target(

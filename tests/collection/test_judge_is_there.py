@@ -27,7 +27,7 @@ def test_a_path_with_dots_is_judged_as_any_other(pots: Suite, monkeypatch: pytes
 
 
 def test_scenarios_that_nothing_would_judge_do_not_run(pots: Suite, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("clusterspec.runner.options.asks_for_the_specification", lambda _config: False)
+    monkeypatch.setattr("clusterspec.runner.options.is_specification_run", lambda _config: False)
     result = pots.run()
     assert result.ret == pytest.ExitCode.USAGE_ERROR
     assert "these scenarios would not be evaluated" in result.stderr.str()

@@ -239,7 +239,8 @@ def test_a_known_failure_makes_no_run_red_while_its_incident_is_seen_and_one_tha
     pots.pin(f"{KETTLE}: run", f"{POT}: run", "water-leak-3: known-failure a-leak")
     assert pots.run().ret == 1
     monkeypatch.setattr(
-        "clusterspec.fixtures.recording.named", lambda red, *_: dataclasses.replace(red, causes=("a-leak",))
+        "clusterspec.fixtures.recording.assign_causes",
+        lambda red, *_: dataclasses.replace(red, causes=("a-leak",)),
     )
     result = pots.run()
     assert result.ret == 0, result.stdout.str()

@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from clusterspec.diagnosis.snapshot import places
+from clusterspec.diagnosis.snapshot import load_category_modules
 from tests.collection.conftest import FEATURE, STEPS, Suite
 
 HOT = 'assert kettle["degrees"] > 90'
@@ -207,7 +207,7 @@ def test_what_explains_a_red_scenario_is_on_record(suite: Suite) -> None:
     found = {each["name"]: each for each in suite.record()["scenarios"]}
     # Evidence is collected at the failure, and cannot hide it.
     kept = {each["name"]: each["text"] for each in found["is_otherwise"]["attachments"]}
-    chapters = tuple(places())
+    chapters = tuple(load_category_modules())
     assert set(kept) == {
         *("events", "programs of the machines", "looks at"),
         *("the zone at the VPS", "logs of services"),
@@ -231,11 +231,11 @@ def test_scenarios_that_fail_together_share_their_evidence(
         suite.add(f"ends/{name}", feature(name, "@conformance"), IMPORTS + ENDS[name].steps)
     suite.run()
     first, second = (
-        {each["path"] for each in scenario["attachments"] if each["name"] in places()}
+        {each["path"] for each in scenario["attachments"] if each["name"] in load_category_modules()}
         for scenario in suite.record()["scenarios"]
     )
     assert first == second
-    assert len(first) == len(places())
+    assert len(first) == len(load_category_modules())
 
 
 def test_rows_of_an_outline_have_names_of_their_own(suite: Suite) -> None:

@@ -188,6 +188,6 @@ def test_no_failing_example_at_all_turns_unknown_into_green(name):
 
 def test_a_warning_does_not_end_the_start_of_a_workload():
     snapshot = health.load(SAMPLES[0].with_name("notgreen-nothing-runs-and-one-warning.yaml"))
-    seen = coverage.of(snapshot, "workloads")
+    seen = coverage.measure_coverage(snapshot, "workloads")
     assert seen.why.endswith("is still starting, and nothing else runs")
     assert [gap.names for gap in seen.gaps] == [("Deployment shop/prices", "Deployment shop/web")]

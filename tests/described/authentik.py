@@ -68,11 +68,11 @@ def _administer(wire):
     provider.end_sessions("anna")
     provider.remove_person("anna")
     assert (provider.people("made"), provider.groups_of("anna")) == (("made-up",), {"made-up"})
-    assert "authentik application made-up" in settings.of_authentik(provider.listed)
+    assert "authentik application made-up" in settings.read_authentik_settings(provider.listed)
     for path, name in (("core/applications", "provider_obj"), ("outposts/instances", "providers_obj.[]")):
         assert wire.description.fact(f"GET /api/v3/{path}/", f"200.results.[].{name}.name")
         wire.of_copies.add(name.partition(".")[0])
-    assert len(list(settings.ends_in_authentik(provider.listed))) == 2
+    assert len(list(settings.list_authentik_expiries(provider.listed))) == 2
     inventory = SimpleNamespace(credentials=[people.CREDENTIAL])
     cluster = SimpleNamespace(
         _inventory=inventory, _translate_errors=nullcontext, _connect_provider=lambda: provider

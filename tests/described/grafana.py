@@ -39,15 +39,15 @@ def talk(wire):
     wire.answer = _answer
     sign_in_and_remove(wire, grafana.APPLICATION)
     assert "Grafana account ci" in audit.settings(ADMINISTRATION)
-    assert list(audit.ends(ADMINISTRATION))
+    assert list(audit.list_token_expiries(ADMINISTRATION))
 
     server, monitor = Server("it", HERE, ORIGIN), a_grafana(loki_answers=False)
     wire.answer = lambda asked: monitor(asked.path, asked.query, asked.headers, asked.body)
-    assert [each.object for each in dashboards.unhealthy(server)] == ["DataSource Loki"]
+    assert [each.object for each in dashboards.check_data_sources(server)] == ["DataSource Loki"]
     assert not list(
-        dashboards.without_data(server, ["Node Exporter / Nodes"], {"worker0": "10.0.2.1"}, 1.8e9)
+        dashboards.check_dashboards(server, ["Node Exporter / Nodes"], {"worker0": "10.0.2.1"}, 1.8e9)
     )
     entrance = strangers.Entrance("it", ORIGIN, public=True)
-    assert list(strangers.open_to_all("grafana", server, [entrance], internet=HERE, lan=HERE))
+    assert list(strangers.find_anonymous_access("grafana", server, [entrance], internet=HERE, lan=HERE))
 
     visit(wire, grafana.APPLICATION, RECORDED, "/api/admin/stats, without a login")

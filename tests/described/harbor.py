@@ -46,7 +46,7 @@ def talk(wire):
     sign_in_and_remove(wire, harbor.APPLICATION)
     assert [each.query for each in wire.requests[-2:]] == [{"q": "username=anna"}, {}]
     assert "Harbor project library" in audit.settings(ADMINISTRATION)
-    assert len(list(audit.ends(ADMINISTRATION))) == 2
+    assert len(list(audit.list_robot_expiries(ADMINISTRATION))) == 2
 
     assert registry.images(HERE, f"{ORIGIN}/v2/quay-proxy") == {"prometheus/busybox"}
     pushed = images.Images(Run("1-ours", is_over=lambda _nonce: True), HERE, ORIGIN, None, lambda: ACCESS)

@@ -42,4 +42,4 @@ def talk(wire):
         "RetentionShort"
     ]
     entrance = strangers.Entrance("it", ORIGIN, public=True)
-    assert list(strangers.open_to_all("loki", server, [entrance], internet=HERE, lan=HERE))
+    assert list(strangers.find_anonymous_access("loki", server, [entrance], internet=HERE, lan=HERE))

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from clusterspec.inventory import load
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning import events
 from clusterspec.provisioning.lab.provider import LabProvider
 from clusterspec.provisioning.provider import Options
@@ -43,7 +43,7 @@ def test_without_the_state_of_layer_00_the_script_would_make_it_anew_and_a_rebui
     try:
         with (
             provider().open_rehearsal() as rebuild,
-            pytest.raises(Problem, match="00-persistent-auth has no resources"),
+            pytest.raises(UserError, match="00-persistent-auth has no resources"),
         ):
             rebuild.plan()
     finally:

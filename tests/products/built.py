@@ -10,7 +10,7 @@ from pathlib import Path
 from clusterspec.provisioning.lab.artifacts import build, conda, mirrors, pins, source, toolchain
 from clusterspec.provisioning.lab.artifacts.cache import default_root
 from clusterspec.provisioning.lab.artifacts.pins import GoModule
-from clusterspec.provisioning.lab.artifacts.places import Place
+from clusterspec.provisioning.lab.artifacts.places import CacheLayout
 from clusterspec.provisioning.lab.artifacts.progress import Task, silent
 from clusterspec.provisioning.lab.artifacts.toolchain import Go
 
@@ -20,7 +20,7 @@ HERE = Path(__file__).parent
 @cache
 def programs(name: str) -> Path:
     """Return the folder with the programs of a product; the first build takes minutes."""
-    place, task = Place(default_root()), Task(silent, name, 1, 1)
+    place, task = CacheLayout(default_root()), Task(silent, name, 1, 1)
     if name in {one.name for one in _pins().condas}:
         return conda.obtain(_pins().conda(name), place, task)
     return build.program(*_module(name), place, task)
@@ -30,7 +30,7 @@ def programs(name: str) -> Path:
 def of_the_lab(name: str) -> Path:
     """Return the folder with the programs of one of the lab's own Go modules."""
     lab = pins.load()
-    place, task = Place(default_root()), Task(silent, name, 1, 1)
+    place, task = CacheLayout(default_root()), Task(silent, name, 1, 1)
     return build.program(lab.module(name), toolchain.find(lab.toolchain), place, task)
 
 
@@ -49,7 +49,7 @@ def debian(*packages: str) -> Path:
 
 def source_of(name: str) -> Path:
     """Return the folder with the source of a product."""
-    return source.original(*_module(name), Place(default_root()).build_cache)
+    return source.download_source(*_module(name), CacheLayout(default_root()).build_cache)
 
 
 def _pins() -> pins.Pins:

@@ -24,7 +24,7 @@ from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.lab.artifacts import pins, toolchain
 from clusterspec.provisioning.lab.artifacts import source as sources
 from clusterspec.provisioning.lab.artifacts.cache import default_root
-from clusterspec.provisioning.lab.artifacts.places import Place
+from clusterspec.provisioning.lab.artifacts.places import CacheLayout
 from tests.apiserver.server import direct_session, started
 from tests.controllers import flux_stories
 from tests.ports import free_port
@@ -348,8 +348,8 @@ def _definition(kind):
 
 def _definitions_of(name):
     lab = pins.load()
-    folder = sources.original(
-        lab.module(name), toolchain.find(lab.toolchain), Place(default_root()).build_cache
+    folder = sources.download_source(
+        lab.module(name), toolchain.find(lab.toolchain), CacheLayout(default_root()).build_cache
     )
     return [file.read_text() for file in sorted(folder.glob("config/crd/bases/*.yaml"))]
 

@@ -37,7 +37,9 @@ def room(lab: Lab) -> Iterator[Inbox]:
     host = lab.inventory.services["matrix"].host
     admin, client = f"https://{host}/_synapse/admin/v1", f"https://{host}/_matrix/client/v3"
     nonce = _ask(lab, "GET", f"{admin}/register")["nonce"]
-    body = matrix.registration(_secret(lab, "matrix-registration"), nonce, _name(), secrets.token_hex())
+    body = matrix.build_admin_registration(
+        _secret(lab, "matrix-registration"), nonce, _name(), secrets.token_hex()
+    )
     user = _ask(lab, "POST", f"{admin}/register", body)
     token = user["access_token"]
     try:

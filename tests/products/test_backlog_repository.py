@@ -16,7 +16,7 @@ import tomli_w
 from clusterspec.faults.catalogue import backlog_operations as faults
 from clusterspec.provisioning.lab.artifacts import conda, pins
 from clusterspec.provisioning.lab.artifacts.cache import default_root
-from clusterspec.provisioning.lab.artifacts.places import Place
+from clusterspec.provisioning.lab.artifacts.places import CacheLayout
 from clusterspec.provisioning.lab.artifacts.progress import Task, silent
 from clusterspec.provisioning.lab.variants import composition
 from tests import warm
@@ -37,7 +37,7 @@ class Owner:
         headscale = folder / "headscale"
         headscale.write_text(HEADSCALE)
         headscale.chmod(0o755)
-        pinned, place = pins.load(variants=["backlog"]), Place(default_root())
+        pinned, place = pins.load(variants=["backlog"]), CacheLayout(default_root())
         found = [
             conda.obtain(pinned.conda(name), place, Task(silent, name, 1, 1))
             for name in ("opentofu", "tflint")

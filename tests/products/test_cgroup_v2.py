@@ -18,7 +18,7 @@ from clusterspec.provisioning.lab.artifacts import build, cache, debian, pins
 from clusterspec.provisioning.lab.artifacts import system as systems
 from clusterspec.provisioning.lab.artifacts.progress import Task, silent
 from clusterspec.provisioning.lab.images import definitions, layout, seed
-from clusterspec.provisioning.lab.images.staging import Made
+from clusterspec.provisioning.lab.images.staging import ImageSources
 from tests.products.guest import qemu
 
 STAGES = "env -C /mnt/checkout PYTHONPATH=/mnt/packages python3.11 -m tests.products.guest.smallest"
@@ -47,11 +47,13 @@ def artifacts(shared: Path, root: Path, work: Path, system: Path) -> None:
     """Put the programs of one node into the shared folder, and its two images on the guest's disk."""
     (shared / "programs/bin").mkdir(parents=True, exist_ok=True)
     for name in ("kubernetes", "etcd", "flannel"):
-        shutil.copytree(build.only(name), shared / "programs/bin", dirs_exist_ok=True)
+        shutil.copytree(build.build_artifact(name), shared / "programs/bin", dirs_exist_ok=True)
     images = tuple(image for image in definitions.load() if image.name in {"busybox", "pause"})
     versions, task = debian.versions(pins.load().packages, system), Task(silent, "images", 1, 1)
     (root / "seed").mkdir(parents=True)
-    layout.build(images, Made(work, {}, system), versions, folder=work, log=shared / "images.log", task=task)
+    layout.build(
+        images, ImageSources(work, {}, system), versions, folder=work, log=shared / "images.log", task=task
+    )
     seed.prepare(layout.tar(work), root / "seed", shared / "seed.log", task, system)
     record = {
         "bin": "/mnt/artifacts/programs/bin",

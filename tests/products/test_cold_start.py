@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.faults.kinds.secrets import prompt_unsynced
+from clusterspec.faults.kinds.secrets import trigger_secret_sync
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.reports import store
 from clusterspec.reports.model import Verdict
@@ -35,7 +35,7 @@ def blackout(kept: Kept) -> Iterator[Path]:
         target = kept.target()
         # While Vault is sealed, External Secrets backs off for longer than the next run would wait.
         eventually(
-            lambda: prompt_unsynced(target),
+            lambda: trigger_secret_sync(target),
             lambda failing: not failing,
             expected="every ExternalSecret is synced",
             timeouts=BACKS_OFF,

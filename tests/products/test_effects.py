@@ -165,7 +165,7 @@ def test_the_alerts_that_are_said_to_be_held_back_now_are_those_that_do_not_arri
         )
 
         # No rule fires yet.
-        found = list(dispatch.unsent(metrics, alerts, time.time()))
+        found = list(dispatch.find_unsent_critical(metrics, alerts, time.time()))
         said = {
             name: finding for finding in found for name in finding.message.rpartition(": ")[2].split(", ")
         }
@@ -183,9 +183,9 @@ def test_the_alerts_that_are_said_to_be_held_back_now_are_those_that_do_not_arri
         }
         assert "for 24 hours of the next week, first from" in said["MutedLater"].message
         assert "at every hour of the week" in said["Muted"].message
-        assert [finding.message[-8:] for finding in dispatch.never_sent(metrics, alerts, time.time())] == [
-            ": Warned"
-        ]
+        assert [
+            finding.message[-8:] for finding in dispatch.find_muted_warnings(metrics, alerts, time.time())
+        ] == [": Warned"]
 
         pages["/metrics"] = DISKS
         eventually(lambda: received >= sent, bool, expected="all that are sent", timeouts=SOON)
@@ -203,7 +203,7 @@ def exposed(*names):
 
 
 def test_series_that_are_dropped_or_renamed_are_named_and_those_that_nobody_offers_are_not(tmp_path):
-    machine = exposed("node_scrape_collector_success", *series.OF_MACHINES)
+    machine = exposed("node_scrape_collector_success", *series.HOST_METRICS)
     pages = {
         "/metrics": machine + exposed("queue_depth", "unread", "backup_age") + "# TYPE job_failed gauge\n"
     }
@@ -223,7 +223,7 @@ def test_series_that_are_dropped_or_renamed_are_named_and_those_that_nobody_offe
         return {"action": action, "source_labels": ["__name__"], "regex": regex}
 
     def of_nodes():
-        return series.lacking_on_nodes(server, {"one": "127.0.0.1"}, ["machines"])
+        return series.check_node_series(server, {"one": "127.0.0.1"}, ["machines"])
 
     renamed, dropped = "ScrapeJob machines: JobRenamed", "ScrapeJob machines: SeriesDropped"
     with (
@@ -234,10 +234,13 @@ def test_series_that_are_dropped_or_renamed_are_named_and_those_that_nobody_offe
         becomes(of_nodes)
         assert series.jobs_for_nodes(server, {"one": "127.0.0.1"}, ["kubelet"]) == ("machines",)
         assert series.jobs_for_nodes(server, {"other": "127.0.0.2"}, ["kubelet"]) == ()
-        becomes(lambda: series.unreadable(server), renamed)
+        becomes(lambda: series.find_unreadable_series(server), renamed)
         relabel(step("drop", "queue_.*|node_load1"))
-        becomes(lambda: series.unreadable(server), renamed, dropped)
-        assert "drops queue_depth of 127.0.0.1" in findings(lambda: series.unreadable(server))[0].message
+        becomes(lambda: series.find_unreadable_series(server), renamed, dropped)
+        assert (
+            "drops queue_depth of 127.0.0.1"
+            in findings(lambda: series.find_unreadable_series(server))[0].message
+        )
         becomes(of_nodes, dropped)
         relabel(step("keep", "node_cpu.*"), step("keep", "node_memory.*"))
         eventually(
@@ -275,13 +278,13 @@ def test_series_are_compared_with_those_of_earlier_runs(tmp_path, page, reasons)
         eventually(
             lambda: prometheus.query(server, 'up{job="shop"} == 1'), bool, expected="a scrape", timeouts=SOON
         )
-        found = flows.of_series(server, Past(lambda update: update(kept)), [], time.time())
+        found = flows.check_series(server, Past(lambda update: update(kept)), [], time.time())
         assert [finding.reason for finding in found] == reasons
 
 
 def test_a_receiver_that_refuses_is_noticed_while_another_accepts(tmp_path):
     def failing():
-        return notifications.failing(metrics, Ref("Service", "", "alerts"), time.time())
+        return notifications.find_failing_integrations(metrics, Ref("Service", "", "alerts"), time.time())
 
     with ExitStack() as stack:
         port = stack.enter_context(a_server({}, received := set()))

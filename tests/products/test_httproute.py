@@ -12,8 +12,8 @@ from pathlib import Path
 from clusterspec.faults import reach
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.lab.artifacts import cache, pins, toolchain
-from clusterspec.provisioning.lab.artifacts.places import Place
-from clusterspec.provisioning.lab.artifacts.source import original
+from clusterspec.provisioning.lab.artifacts.places import CacheLayout
+from clusterspec.provisioning.lab.artifacts.source import download_source
 from clusterspec.provisioning.lab.units import kustomization, publishing
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import git_server
 from clusterspec.provisioning.lab.variants.gateway import gateways
@@ -59,14 +59,16 @@ def definitions():
     """Those of Gateway API and of Traefik, as the variant `gateway` has them."""
     pinned = pins.load(variants=["gateway"])
     (module,) = (library for library in pinned.libraries if library.name == "gateway-api")
-    source = original(module, toolchain.find(pinned.toolchain), Place(cache.default_root()).build_cache)
+    source = download_source(
+        module, toolchain.find(pinned.toolchain), CacheLayout(cache.default_root()).build_cache
+    )
     return gateways.definitions(file for pattern in module.manifests for file in source.glob(pattern))
 
 
 def unapplied(lab):
     names = ("ingress-nginx", "external-dns", "test-app")
-    lacks = [why for name in names for why in kustomization.lacking(lab, name)]
-    return lacks or publishing.unserved(lab, "test-app", "/")
+    lacks = [why for name in names for why in kustomization.readiness_problems(lab, name)]
+    return lacks or publishing.http_problems(lab, "test-app", "/")
 
 
 def commit(lab, checkout, *command):

@@ -18,7 +18,7 @@ import requests
 from clusterspec.preflight.wanted import PROGRAMS
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.image import build
-from clusterspec.provisioning.image.build import TAG, Built
+from clusterspec.provisioning.image.build import TAG, BuiltImage
 from clusterspec.provisioning.image.layers import RESULTS, USER
 from clusterspec.provisioning.lab.artifacts import system, tools
 from tests.architecture.code import ROOT
@@ -51,7 +51,7 @@ LACKING = {"talosctl", "tcpdump"}
 
 
 @pytest.fixture(scope="module")
-def image() -> Built:
+def image() -> BuiltImage:
     return build.build()
 
 
@@ -88,7 +88,7 @@ def _bound(to: str, source: Path) -> dict[str, Any]:
 
 
 @pytest.fixture(scope="module")
-def pods(image: Built, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Pods]:
+def pods(image: BuiltImage, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Pods]:
     folder = tmp_path_factory.mktemp("pods")
     subprocess.run(
         ["umoci", "unpack", f"--image={image.layout}:{TAG}", folder / "bundle"],
@@ -166,7 +166,7 @@ def test_a_user_without_an_account_connects_by_ssh(pods: Pods) -> None:
     assert "port 1: Connection refused" in pods.run("-c", ssh).stderr
 
 
-def test_it_is_pushed_to_a_registry(image: Built, tmp_path: Path, authority: Authority) -> None:
+def test_it_is_pushed_to_a_registry(image: BuiltImage, tmp_path: Path, authority: Authority) -> None:
     port, pem = free_port(), certificate(authority, "127.0.0.1")
     (tmp_path / "registry.yaml").write_text(
         json.dumps(
@@ -202,5 +202,5 @@ def _answers(url: str, roots: Path) -> bool:
         return False
 
 
-def test_the_same_inputs_give_the_same_image(image: Built, tmp_path: Path) -> None:
+def test_the_same_inputs_give_the_same_image(image: BuiltImage, tmp_path: Path) -> None:
     assert build.build(root=tmp_path).digest == image.digest

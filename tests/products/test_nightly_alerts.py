@@ -19,7 +19,7 @@ __all__ = ["order", "watchers"]
 def test_alerts_end_with_their_cause(order, tmp_path, monkeypatch):
     def night(of, made, ago=0.0):
         now = time.time() - ago
-        return [*channels.end(of, replace(made, started=now, finished=now))]
+        return [*channels.report_outcome(of, replace(made, started=now, finished=now))]
 
     def alerts_become(*names):
         eventually(

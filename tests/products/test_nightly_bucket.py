@@ -14,7 +14,7 @@ from minio import Minio
 
 from clusterspec.inventory import Bucket, Credential, Nightly, load
 from clusterspec.nightly import bucket, channels
-from clusterspec.nightly.order import Order
+from clusterspec.nightly.order import NightlyConfig
 from clusterspec.reports import publish
 from tests.ports import free_port
 from tests.products import built
@@ -57,11 +57,11 @@ def url(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
         yield f"http://{address}"
 
 
-def order(out: Path, url: str, name: str = "reports") -> Order:
+def order(out: Path, url: str, name: str = "reports") -> NightlyConfig:
     settings = Nightly(bucket=Bucket(url, name, "access", "secret"))
     named = {each: Credential(environment=each.upper()) for each in ("access", "secret")}
     inventory = dataclasses.replace(load(LAB), nightly=settings, credentials=named)
-    return Order(inventory, LAB, "conformance", out, out, cast("Any", None))
+    return NightlyConfig(inventory, LAB, "conformance", out, out, cast("Any", None))
 
 
 @pytest.fixture(autouse=True)
@@ -74,7 +74,7 @@ def test_the_report_is_in_the_bucket(tmp_path: Path, url: str) -> None:
     run = published(tmp_path)
     made = order(tmp_path, url)
     assert channels.test(made) == {"bucket": "works"}
-    assert [*bucket.copied(made, run)] == []
+    assert [*bucket.upload_reports(made, run)] == []
     reader = Minio(urlsplit(url).netloc, "nights", "made-up-for-this-test", secure=False)
     for name in publish.DOCUMENTS:
         for place in ("", f"runs/{run}/"):
@@ -87,13 +87,13 @@ def test_what_the_server_refuses_is_reported(
     tmp_path: Path, url: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     run = published(tmp_path)
-    assert [*bucket.copied(order(tmp_path, url, "none"), run)] == [
+    assert [*bucket.upload_reports(order(tmp_path, url, "none"), run)] == [
         "The bucket failed: the response is AccessDenied."
     ]
     monkeypatch.setenv("SECRET", "another")
-    assert [*bucket.copied(order(tmp_path, url), run)] == [
+    assert [*bucket.upload_reports(order(tmp_path, url), run)] == [
         "The bucket failed: the response is SignatureDoesNotMatch."
     ]
-    monkeypatch.setattr(bucket, "AGAIN", 0)
-    (problem,) = bucket.copied(order(tmp_path, f"http://127.0.0.1:{free_port()}"), run)
+    monkeypatch.setattr(bucket, "RETRY_POLICY", 0)
+    (problem,) = bucket.upload_reports(order(tmp_path, f"http://127.0.0.1:{free_port()}"), run)
     assert problem.startswith("The bucket failed: no response (")

@@ -7,7 +7,7 @@ import tomli_w
 
 from clusterspec import suites
 from clusterspec.faults.catalogue import discover
-from clusterspec.faults.injection import injected, journal_of
+from clusterspec.faults.injection import get_journal_dir, inject_fault
 from clusterspec.provisioning.lab.lab import HOME
 from clusterspec.provisioning.lab.network import NETNS
 from tests.products.installed import prepared
@@ -35,6 +35,6 @@ def test_the_owner_hears_of_a_red_night_and_of_the_green_one_after_it(kept, auth
         assert done.returncode == 0, done.stdout + done.stderr
         target = kept.target()
         said = nights.is_red_then_green(
-            injected(discover()["website_without_root"], target, journal_of(target))
+            inject_fault(discover()["website_without_root"], target, get_journal_dir(target))
         )
     assert "1 fail" in said

@@ -114,33 +114,34 @@ def test_targets_monitors_and_rules_are_named(tmp_path):
     groups = [{"name": "shop", "rules": [broken, full, alert("OnPurpose", severity="critical", **OWN)]}]
     with a_prometheus(tmp_path, jobs=jobs, groups=groups) as server:
         becomes(
-            lambda: prometheus.down(server), f"Target podMonitor/shop/db/0/127.0.0.1:{closed}: TargetDown"
+            lambda: prometheus.find_down_targets(server),
+            f"Target podMonitor/shop/db/0/127.0.0.1:{closed}: TargetDown",
         )
         declared = [
             *map(Ref.parse, ("ServiceMonitor shop/wiki", "PodMonitor shop/db", "PodMonitor shop/new"))
         ]
         becomes(
-            lambda: prometheus.idle(server, declared),
+            lambda: prometheus.find_idle_monitors(server, declared),
             "ServiceMonitor shop/wiki: SelectsNothing",
             "PodMonitor shop/new: NotLoaded",
         )
         becomes(
-            lambda: prometheus.unexported(server, {"a": "127.0.0.1", "b": "192.0.2.1"}, ["itself"]),
+            lambda: prometheus.check_node_targets(server, {"a": "127.0.0.1", "b": "192.0.2.1"}, ["itself"]),
             "Node b: NoTarget",
         )
-        becomes(lambda: prometheus.stale(server))
+        becomes(lambda: prometheus.find_stale_jobs(server))
         unselected = {"metadata": {"namespace": "shop", "name": "new", "uid": "1"}}
         becomes(
-            lambda: rules.failing(server, [unselected]),
+            lambda: rules.find_failing_rules(server, [unselected]),
             "Rule shop/joined: RuleFailed",
             "PrometheusRule shop/new: NotLoaded",
         )
         becomes(lambda: rules.critical(server), "PersistentVolumeClaim shop/data: VolumeFull")
-        becomes(lambda: prometheus.not_reloaded(server))
+        becomes(lambda: prometheus.check_reload(server))
         (tmp_path / "rules.yaml").write_text("groups: 1")
         server.ask("/-/reload", {})
-        becomes(lambda: prometheus.not_reloaded(server), "Service prometheus: ConfigurationRejected")
-    becomes(lambda: prometheus.down(server), "Service prometheus: NoAnswer")
+        becomes(lambda: prometheus.check_reload(server), "Service prometheus: ConfigurationRejected")
+    becomes(lambda: prometheus.find_down_targets(server), "Service prometheus: NoAnswer")
 
 
 @pytest.mark.parametrize(
@@ -168,7 +169,7 @@ def test_a_young_prometheus_is_told_from_one_that_lost_its_samples(tmp_path, hol
         assert "RetentionShort" in {
             one.reason for one in retention.metrics_lost(old, WEEK + DAY, time.time())
         }
-        usage = retention.of_metrics(server, time.time())
+        usage = retention.measure_metrics_store(server, time.time())
         assert (usage.kept, usage.limit) == (WEEK, 15 * 1024**3)
 
 
@@ -282,15 +283,15 @@ def test_an_alert_is_followed_to_its_receiver(tmp_path, listed):
         becomes(
             lambda: replace(followed, receiver="another").misrouted({}), "Receiver another: AlertNotRouted"
         )
-        becomes(lambda: alertmanager.unrouted(server, manager), "Receiver null: AlertNotRouted")
-        becomes(lambda: alertmanager.inactive(server, manager, "Watchdog"))
-        becomes(lambda: alertmanager.inactive(server, manager, "Unheard"), "Alert Unheard: NoRule")
-        becomes(lambda: alertmanager.not_reloaded([manager, manager]), "Service alertmanager: ClusterSplit")
+        becomes(lambda: alertmanager.find_unrouted(server, manager), "Receiver null: AlertNotRouted")
+        becomes(lambda: alertmanager.check_alert_path(server, manager, "Watchdog"))
+        becomes(lambda: alertmanager.check_alert_path(server, manager, "Unheard"), "Alert Unheard: NoRule")
+        becomes(lambda: alertmanager.check_replicas([manager, manager]), "Service alertmanager: ClusterSplit")
 
 
 def test_a_receiver_that_fails_is_a_finding_and_an_alert(tmp_path):
     with receiver(503) as url, chain(tmp_path, url) as (server, manager):
-        becomes(lambda: alertmanager.not_firing(server, "AlertmanagerFailedToSendAlerts", {}))
+        becomes(lambda: alertmanager.check_firing(server, "AlertmanagerFailedToSendAlerts", {}))
         followed = deliveries.Followed(lambda: server, lambda: [manager], "Failing", OWN, "test")
         (found,) = followed.undelivered("firing")
     assert (found.reason, found.message.rpartition("; ")[2]) == (
@@ -350,5 +351,5 @@ def test_victorialogs_answers_the_question_for_its_tenant(tmp_path):
         assert logs.store("victorialogs", server).lines(asked) == []
         assert store(0).values("namespace", now - HOUR, now) == {"shop"}
         assert store(0).dropped()["too_small_timestamp"] == 1
-        usage = retention.of_logs(store(0), None, now)
+        usage = retention.measure_log_store(store(0), None, now)
     assert (usage.kept, usage.limit, usage.refusing) == (WEEK, 2 * 1024**3, False)

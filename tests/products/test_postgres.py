@@ -201,11 +201,11 @@ def wrong_key():
 
 @contextmanager
 def store_gone():
-    supervisor.order(STORE, store.PROGRAM, "-d")
+    supervisor.send_command(STORE, store.PROGRAM, "-d")
     try:
         yield
     finally:
-        supervisor.order(STORE, store.PROGRAM, "-u")
+        supervisor.send_command(STORE, store.PROGRAM, "-u")
 
 
 def archives_now():
@@ -253,7 +253,7 @@ class SmallDisk:
     SETTINGS = f'{CONSENT}\nstorage_class = "small"'
 
     def __init__(self):
-        (node,) = (one for one in machine.running(LAB.name) if one.host == "barrel")
+        (node,) = (one for one in machine.list_running(LAB.name) if one.host == "barrel")
         self.enter = ["nsenter", f"--target={node.pid}", "--mount", "--pid"]
         self.path, self.least = Path(f"/proc/{node.pid}/root{self.FOLDER}"), 1.0
 

@@ -36,7 +36,7 @@ def scenarios(report, *options, only=(), faults=()):
 
 
 def within(host, *argv):
-    return network.within(network.namespace(LAB.name, host), list(argv))
+    return network.run_in_namespace(network.namespace(LAB.name, host), list(argv))
 
 
 @pytest.fixture(scope="module", autouse=True)

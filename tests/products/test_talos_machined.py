@@ -45,7 +45,7 @@ def run(folder: Path, talosconfig: Path, planned: str, *scenarios: str) -> Resul
         with started(folder / "kubernetes") as server:
             return suite.run(folder, server, NODES, talosconfig, planned, *scenarios)
 
-    return namespaces.inside(network.NETNS / WORKSTATION.namespace, there, None)
+    return namespaces.call_in_namespace(network.NETNS / WORKSTATION.namespace, there, None)
 
 
 class TestANodeThatWaitsForItsImages:

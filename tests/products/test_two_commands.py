@@ -143,7 +143,7 @@ def _until(condition):
 
 def _cut_the_power(group):
     os.killpg(group, signal.SIGKILL)
-    _until(lambda: not watch.alive(group))
+    _until(lambda: not watch.is_group_running(group))
 
 
 def _onward(said):
@@ -189,7 +189,7 @@ def built(request, tmp_path_factory):
     shutil.copytree(Path(__file__).with_name("two_commands"), folder / "checkout")
     for name in ("site", "postgres"):
         (folder / name).mkdir()
-    programs = (build.only("opentofu"), conda.programs("kubernetes"), os.environ["PATH"])
+    programs = (build.build_artifact("opentofu"), conda.programs("kubernetes"), os.environ["PATH"])
     with ThreadingHTTPServer(("127.0.0.1", 0), flux._Handler) as web, _postgres(folder / "postgres") as url:
         web.root, web.artifacts = folder, {}
         Thread(target=web.serve_forever, daemon=True).start()

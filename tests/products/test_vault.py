@@ -20,10 +20,10 @@ from clusterspec.probes.oidc.relying_party import Access, Account
 from clusterspec.probes.recovery import unseal
 from clusterspec.probes.secret_stores import vault
 from clusterspec.probes.secret_stores.vault import KvSecret, Member, State, VaultClient
-from clusterspec.probes.secret_stores.vault_reader import reading
+from clusterspec.probes.secret_stores.vault_reader import open_reader
 from clusterspec.probes.settings import platform
 from clusterspec.probes.settings.recorded import differences
-from clusterspec.probes.strangers.vault import open_to_anybody
+from clusterspec.probes.strangers.vault import find_open_access
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.secret import Secret
@@ -115,7 +115,7 @@ def start(tmp_path: Path, authority: Authority) -> Iterator[Callable[[str], Serv
 
 def test_a_server_reports_its_state_and_its_peers(start: Callable[[str], Server]) -> None:
     server = start("first")
-    token = drills.initialized(server.client(), HERE, ONE_KEY).reveal()
+    token = drills.initialize_vault(server.client(), HERE, ONE_KEY).reveal()
     active = server.becomes(State.ACTIVE)
     assert (active.version, active.since is not None) == ("1.21.4", True)
     (peer,) = _some(vault.peers(server.client(token)))
@@ -137,7 +137,7 @@ def test_a_snapshot_is_restored_and_needs_the_old_keys(start: Callable[[str], Se
     first.run("vault", "operator", "raft", "snapshot", "save", snapshot, token=token)
 
     seal = first.call("", lambda api: api.sys.read_seal_status())
-    own = drills.initialized(second.client(), HERE, seal).reveal()
+    own = drills.initialize_vault(second.client(), HERE, seal).reveal()
     second.becomes(State.ACTIVE)
     second.run("/bin/sh", "-c", drills._VAULT, "drill", snapshot, token=own)
     second.becomes(State.SEALED)
@@ -170,7 +170,7 @@ def _written(server: Server, token: str, text: str) -> KvSecret:
 
 def test_an_account_is_read_as_in_openbao(start: Callable[[str], Server]) -> None:
     server = start("first")
-    token = drills.initialized(server.client(), HERE, ONE_KEY).reveal()
+    token = drills.initialize_vault(server.client(), HERE, ONE_KEY).reveal()
     server.becomes(State.ACTIVE)
     server.call(token, lambda api: api.sys.enable_auth_method("oidc"))
     accessor = server.call(token, lambda api: api.sys.list_auth_methods())["data"]["oidc/"]["accessor"]
@@ -208,7 +208,7 @@ def test_unseal_keys_are_tried_without_sealing(
     server.becomes(State.ACTIVE)
     # As bank-vaults stores them.
     stored = {f"vault-unseal-{number}": each.encode() for number, each in enumerate(made["keys"])}
-    with reading(server.client(made["root_token"])) as reader:
+    with open_reader(server.client(made["root_token"])) as reader:
         sealed = unseal.sample(reader)
     assert unseal.wrong_keys(sealed, Ref("Secret", "", "s"), {**stored, "vault-root": b"no key"}) == []
     (wrong,) = unseal.wrong_keys(sealed, Ref("Secret", "", "s"), {**stored, "vault-unseal-0": b"ab" * 33})
@@ -222,7 +222,7 @@ def test_unseal_keys_are_tried_without_sealing(
 def test_tokens_roles_and_settings_are_judged(start: Callable[[str], Server]) -> None:
     def built(name: str) -> tuple[Server, str]:
         server = start(name)
-        token = drills.initialized(server.client(), HERE, ONE_KEY).reveal()
+        token = drills.initialize_vault(server.client(), HERE, ONE_KEY).reveal()
         server.becomes(State.ACTIVE)
         for kind in ("kubernetes", "oidc", "approle", "userpass"):
             server.call(token, lambda client, kind=kind: client.sys.enable_auth_method(kind))
@@ -236,20 +236,20 @@ def test_tokens_roles_and_settings_are_judged(start: Callable[[str], Server]) ->
         return server, token
 
     (first, token), (second, other) = built("first"), built("second")
-    with reading(second.client(other)) as reader:
-        accepted = platform.of_vault(reader)
-    with reading(first.client(token)) as reader:
-        assert differences(accepted, platform.of_vault(reader)) == []
-        assert open_to_anybody(reader) == []
+    with open_reader(second.client(other)) as reader:
+        accepted = platform.read_vault_settings(reader)
+    with open_reader(first.client(token)) as reader:
+        assert differences(accepted, platform.read_vault_settings(reader)) == []
+        assert find_open_access(reader) == []
         role = {"bound_service_account_names": "*", "bound_service_account_namespaces": "*"}
         reader.send("POST", "auth/kubernetes/role/all", role).raise_for_status()
-        assert named(open_to_anybody(reader)) == ["Vault role auth/kubernetes/role/all: BoundToEveryAccount"]
-        assert named(differences(accepted, platform.of_vault(reader))) == [
+        assert named(find_open_access(reader)) == ["Vault role auth/kubernetes/role/all: BoundToEveryAccount"]
+        assert named(differences(accepted, platform.read_vault_settings(reader))) == [
             "Vault role auth/kubernetes/role/all: SettingAdded"
         ]
         reader.send("POST", "kv/metadata/a/b", {"delete_version_after": "47h"}).raise_for_status()
         reader.send("POST", "kv/data/a/b", {"data": {"k": "v"}}).raise_for_status()
-        assert [each.object for each in credentials.in_vault(reader)] == ["Vault secret kv/a/b"]
+        assert [each.object for each in credentials.list_vault_expiries(reader)] == ["Vault secret kv/a/b"]
         short, revoked = (
             reader.send("POST", "auth/token/create", {"ttl": "47h"}).json()["auth"]["client_token"]
             for _ in range(2)

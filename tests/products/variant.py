@@ -10,7 +10,7 @@ from contextlib import contextmanager
 from fnmatch import fnmatchcase
 
 from clusterspec.faults.catalogue import discover
-from clusterspec.faults.words import filled
+from clusterspec.faults.words import expand_text
 from clusterspec.provisioning.lab import machine
 from clusterspec.provisioning.lab.lab import HOME
 from clusterspec.provisioning.lab.provider import lab_name
@@ -77,7 +77,7 @@ class VariantLab:
 
 def _running_variants():
     file = HOME / lab_name() / "variants"
-    runs = file.exists() and machine.running(lab_name())
+    runs = file.exists() and machine.list_running(lab_name())
     return file.read_text().split() if runs else []
 
 
@@ -95,7 +95,7 @@ def unnamed(outcome, *faults):
         for name in fault.must_fail
         if not any(
             fault.cause in {cause["reason"], cause["slug"]}
-            and fnmatchcase(cause["object"], filled(TARGET, fault.object))
+            and fnmatchcase(cause["object"], expand_text(TARGET, fault.object))
             for cause in outcome.scenarios[name]["diagnosis"]
         )
     ]

@@ -19,7 +19,7 @@ from types import ModuleType
 from typing import Any
 
 from clusterspec.diagnosis import chapters, facts, snapshot
-from clusterspec.diagnosis.causes import evidence_of, looks_of, name_of, tables
+from clusterspec.diagnosis.causes import evidence_of, load_issue_tables, name_of, read_snapshots
 from clusterspec.faults.catalogue import discover
 from clusterspec.faults.fault import Fault
 from clusterspec.reports import attachments, store
@@ -39,7 +39,7 @@ def recording(run: Run, folder: Path, fault: Fault) -> dict[str, Any] | None:
     last: Mapping[type, object] = {}
     kept: list[dict[str, Any]] = []
     for scenario in red:
-        last = looks_of(scenario, lambda each: _text(folder, each)) or last
+        last = read_snapshots(scenario, lambda each: _text(folder, each)) or last
         if fault.is_expected_to_fail(name_of(scenario)) and len(kept) < _SCENARIOS:
             kept.append(_scenario(scenario))
     wanted = set(_kinds(fault.cause))
@@ -71,8 +71,10 @@ def _scenario(scenario: Scenario) -> dict[str, Any]:
 
 def _kinds(cause: str) -> Iterator[type]:
     """Return the types of the looks that the module of a cause imports."""
-    chapter = next(name for name, table in tables().items() if any(each.slug == cause for each in table))
-    known = {module.Observations for module in snapshot.places().values()}
+    chapter = next(
+        name for name, table in load_issue_tables().items() if any(each.slug == cause for each in table)
+    )
+    known = {module.Observations for module in snapshot.load_category_modules().values()}
     for value in vars(importlib.import_module(f"{chapters.__name__}.{chapter}")).values():
         kind = getattr(value, "Observations", None) if isinstance(value, ModuleType) else value
         if isinstance(kind, type) and kind in known:

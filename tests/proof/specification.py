@@ -12,7 +12,7 @@ from pytest_bdd.steps import step_function_context_registry
 
 from clusterspec.diagnosis import causes, signatures
 from clusterspec.diagnosis.scenario import Name
-from clusterspec.faults.catalogue import relation
+from clusterspec.faults.catalogue import map_causes_to_scenarios
 from clusterspec.findings.rule import Rule
 from clusterspec.fixtures import pins
 from clusterspec.health.scenarios.definitions import FURTHER
@@ -65,13 +65,18 @@ def of_rule(rule: Rule) -> tuple[set[str], list[str]]:
 
 def of_issues(chapter: str) -> tuple[set[str], list[str]]:
     """Return the causes of a chapter's known issues, and the patterns of the scenarios that they may claim."""
-    known, slugs = causes.known(relation()), {issue.slug for issue in causes.tables()[chapter]}
+    known, slugs = (
+        causes.link_issues_to_scenarios(map_causes_to_scenarios()),
+        {issue.slug for issue in causes.load_issue_tables()[chapter]},
+    )
     return slugs, [pattern for slug in slugs for pattern in known[slug].about]
 
 
 def of_the_walk() -> tuple[set[str], list[str]]:
     """Return the causes that the walk through all findings may find, and the scenarios that judge findings."""
-    written = {issue.slug for name, table in causes.tables().items() if name != "named" for issue in table}
+    written = {
+        issue.slug for name, table in causes.load_issue_tables().items() if name != "named" for issue in table
+    }
     subjects = (*SUBJECTS.values(), *FURTHER.values())
     return {fault.cause for fault in FAULTS.values()} - written, [subject.id for subject in subjects]
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from clusterspec.faults.injection import journal_of
+from clusterspec.faults.injection import get_journal_dir
 from clusterspec.probes.waiting import Timeouts, eventually
 from tests.shared_lab import Kept
 
@@ -11,7 +11,7 @@ LONG, TURNED = "nodes-ready", "nodes-have-roles"
 
 
 def test_what_a_killed_run_left_broken_is_mended_by_the_next(kept: Kept) -> None:
-    journal = journal_of(kept.target()) / f"{FAULT}.json"
+    journal = get_journal_dir(kept.target()) / f"{FAULT}.json"
     run = kept.begin("-m", "conformance", faults=[FAULT], only=[LONG])
     try:
         eventually(

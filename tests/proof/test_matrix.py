@@ -17,9 +17,9 @@ import pytest
 from clusterspec.diagnosis.scenario import Name
 from clusterspec.faults.catalogue import discover
 from clusterspec.faults.fault import Fault
-from clusterspec.faults.injection import CannotInject, journal_of, revert_leftovers, shows
+from clusterspec.faults.injection import CannotInject, get_journal_dir, has_symptom, revert_leftovers
 from clusterspec.faults.symptoms import API_SILENT
-from clusterspec.faults.words import filled
+from clusterspec.faults.words import expand_text
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import eventually
 from clusterspec.reports.pins import UNSUPPORTED
@@ -78,7 +78,7 @@ def healthy() -> Iterator[None]:
     with labs.kept() as lab:
         try:
             target = lab.target()
-            left = revert_leftovers(target, journal_of(target))
+            left = revert_leftovers(target, get_journal_dir(target))
             lab.be_healthy()
         except (AssertionError, CannotInject, CannotObserve):
             lab.repair()
@@ -166,7 +166,7 @@ def _settle(kept: Kept, batch: Batch) -> None:
     """Alerts and metrics lag behind the objects, so a healthy lab may still show the last run's symptom."""
     target = kept.target()
     eventually(
-        lambda: [fault.slug for fault in batch if shows(fault, target)],
+        lambda: [fault.slug for fault in batch if has_symptom(fault, target)],
         lambda left: not left,
         expected="the symptoms of the last run have passed",
         timeouts=labs.MENDED,
@@ -202,7 +202,7 @@ def _reasons(outcome: Outcome, batch: Batch) -> Iterator[str]:
 
 def _named(fault: Fault, scenario: Mapping[str, Any]) -> bool:
     """Whether the report names the fault's cause, and its object."""
-    wanted = filled(LAB, fault.object)
+    wanted = expand_text(LAB, fault.object)
     return any(
         fault.cause in {each["slug"], each["reason"]} and fnmatchcase(each["object"], wanted)
         for each in scenario["diagnosis"]

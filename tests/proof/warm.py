@@ -12,7 +12,7 @@ import json
 import pytest
 
 from clusterspec.diagnosis import facts
-from clusterspec.diagnosis.causes import tables
+from clusterspec.diagnosis.causes import load_issue_tables
 from clusterspec.faults.catalogue import discover
 from clusterspec.inventory import load
 from clusterspec.probes.pki.certificates import private_key
@@ -27,7 +27,7 @@ from tests.shared_lab import PLUGINS
 _INVENTORY = HOME / lab_name() / "inventory.toml"
 
 pytest.main([*PLUGINS, f"--inventory={_INVENTORY}", "--collect-only", "-qq"])
-tables()
+load_issue_tables()
 discover()
 trusting(None)
 pages.template("index.html")

@@ -12,9 +12,9 @@ from pathlib import Path
 import pytest
 
 from clusterspec.inventory import Inventory, load
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.consent import Consent
-from clusterspec.provisioning.events import PhaseEvent, Silence
+from clusterspec.provisioning.events import NullListener, PhaseEvent
 from clusterspec.provisioning.lab.artifacts import build
 from clusterspec.provisioning.lab.lab import REPOSITORY
 from clusterspec.provisioning.lab.layers import token
@@ -35,7 +35,7 @@ def tools(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """A folder with `tofu`; REBUILD_BINARY is the path of another version, or of Terraform."""
     folder = tmp_path_factory.mktemp("tools")
     other = os.environ.get("REBUILD_BINARY")
-    (folder / "tofu").symlink_to(other or build.only("opentofu") / "tofu")
+    (folder / "tofu").symlink_to(other or build.build_artifact("opentofu") / "tofu")
     return folder
 
 
@@ -60,14 +60,14 @@ def built(tmp_path_factory: pytest.TempPathFactory, tools: Path) -> Path:
     run("git", "branch", "--set-upstream-to=origin/main")
     for layer in LAYERS:
         run("tofu", f"-chdir=terraform/{layer}", "init", "-input=false")
-    with token.rotating(folder / "outside/token"):
+    with token.serve_rotating_token(folder / "outside/token"):
         run("./enter", "./bootstrap.sh")
     (folder / "outside/runs").write_text("")
     run("git", "pull", "--quiet")
     return folder
 
 
-class Collector(Silence):
+class Collector(NullListener):
     """Collects the phases."""
 
     def __init__(self, seen: list[PhaseEvent]) -> None:
@@ -121,9 +121,9 @@ class Owner:
             return False
 
         try:
-            with start.rebuild(self.inventory(), Consent(NAME), Silence(), note):
+            with start.rebuild(self.inventory(), Consent(NAME), NullListener(), note):
                 pytest.fail("it may begin without consent")
-        except Problem:
+        except UserError:
             if not plans:
                 raise
         return plans[0]
@@ -161,7 +161,7 @@ def owner(built: Path, tools: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPa
         'kubeconfig = "kubeconfig"', f'kubeconfig = "kubeconfig"\nidentity = "{made.identity}"'
     )
     file.write_text(text + (HERE / "rebuild.toml").read_text())
-    with api.served(made.outside) as port, token.rotating(made.outside / "token"):
+    with api.served(made.outside) as port, token.serve_rotating_token(made.outside / "token"):
         (tmp_path / "kubeconfig").write_text(kubeconfig(port))
         identity = made.identity
         yield made

@@ -9,9 +9,9 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.consent import Consent
-from clusterspec.provisioning.events import Silence
+from clusterspec.provisioning.events import NullListener
 from clusterspec.provisioning.provider import Options, provider_for
 from clusterspec.provisioning.rebuild import arrival, cluster_guard, journal, start
 from tests.rebuild.conftest import NAME, Owner
@@ -75,7 +75,9 @@ def resume(owner: Owner, plan: str | None = None, procedure: str | None = None) 
     """Without a plan, agree to the new one, and return it."""
     told = []
     consent = Consent(NAME, plan, resume=True, procedure=procedure)
-    with start.rebuild(owner.inventory(), consent, Silence(), lambda new: not told.append(str(new))) as run:
+    with start.rebuild(
+        owner.inventory(), consent, NullListener(), lambda new: not told.append(str(new))
+    ) as run:
         run.run_phases((*run.destruction, *run.construction))
     return "".join(told)
 
@@ -106,7 +108,7 @@ def test_the_plan_has_the_cluster_the_commands_and_the_losses(owner: Owner) -> N
 def test_a_change_after_the_plan_is_refused(owner: Owner, change: str, said: str) -> None:
     plan = owner.planned().digest
     shell(owner, change)
-    with pytest.raises(Problem, match=said):
+    with pytest.raises(UserError, match=said):
         owner.rebuild(plan)
     assert runs(owner) == []
 
@@ -118,7 +120,7 @@ def test_a_current_context_of_another_cluster_is_refused(
     monkeypatch.setenv("KUBECONFIG", str(owner.folder / "other"))
     with api.served(owner.folder) as port:
         (owner.folder / "other").write_text(kubeconfig(port))
-        with pytest.raises(Problem, match="would find another cluster"):
+        with pytest.raises(UserError, match="would find another cluster"):
             owner.planned()
 
 
@@ -137,14 +139,17 @@ def test_a_failed_fetch_does_not_leave_the_cluster_down(owner: Owner) -> None:
 
 
 def test_another_checkout_cannot_rebuild_it_meanwhile(owner: Owner) -> None:
-    with journal.alone(journal.private_home(NAME)), pytest.raises(Problem, match="another rebuild"):
+    with (
+        journal.lock_directory(journal.private_home(NAME)),
+        pytest.raises(UserError, match="another rebuild"),
+    ):
         owner.planned()
 
 
 def test_a_cluster_that_is_replaced_just_before_the_command_stays(owner: Owner) -> None:
-    with start.rebuild(owner.inventory(), Consent(NAME, owner.planned().digest), Silence()) as run:
+    with start.rebuild(owner.inventory(), Consent(NAME, owner.planned().digest), NullListener()) as run:
         (owner.outside / "identity").write_text(OTHER)
-        with pytest.raises(Problem, match="no command was run"):
+        with pytest.raises(UserError, match="no command was run"):
             run.run_phases(run.destruction)
     assert runs(owner) == []
 
@@ -164,7 +169,7 @@ def test_a_command_that_has_spared_the_cluster_runs_again_only_by_a_new_consent(
     plan = owner.planned().digest
     also(owner, "reset", line)
     for again in (False, True):
-        with pytest.raises(Problem, match=said):
+        with pytest.raises(UserError, match=said):
             owner.rebuild(plan, resume=again)
         also(owner, "reset", "")
     assert runs(owner) == ["reset"]
@@ -174,7 +179,9 @@ def test_a_command_that_has_spared_the_cluster_runs_again_only_by_a_new_consent(
 
 def test_a_command_that_has_failed_after_the_api_was_gone_never_runs_again(owner: Owner) -> None:
     also(owner, "reset", "rm identity; exit 3")
-    with pytest.raises(Problem, match=r"(?s)exited with status 3.*may be partly destroyed.*read a new plan"):
+    with pytest.raises(
+        UserError, match=r"(?s)exited with status 3.*may be partly destroyed.*read a new plan"
+    ):
         owner.rebuild(owner.planned().digest)
     assert "NOT RUN AGAIN" in resume(owner)
     assert runs(owner) == ["reset", "bootstrap"]
@@ -182,18 +189,18 @@ def test_a_command_that_has_failed_after_the_api_was_gone_never_runs_again(owner
 
 def test_a_new_consent_is_not_used_once_the_cluster_is_gone(owner: Owner) -> None:
     also(owner, "reset", "exit 3")
-    with pytest.raises(Problem, match="exited with status 3"):
+    with pytest.raises(UserError, match="exited with status 3"):
         owner.rebuild(owner.planned().digest)
-    with start.rebuild(owner.inventory(), Consent(NAME, resume=True), Silence(), lambda _: True) as run:
+    with start.rebuild(owner.inventory(), Consent(NAME, resume=True), NullListener(), lambda _: True) as run:
         (owner.outside / "identity").unlink()
-    with pytest.raises(Problem, match=r"(?s)no command was run.*read a new plan"):
+    with pytest.raises(UserError, match=r"(?s)no command was run.*read a new plan"):
         resume(owner, run.agreement.digest)
     assert runs(owner) == ["reset"]
 
 
 def test_a_cluster_is_not_gone_because_its_kubeconfig_is(owner: Owner) -> None:
     also(owner, "reset", "rm kubeconfig; exit 0")
-    with pytest.raises(Problem, match="API server still answers"):
+    with pytest.raises(UserError, match="API server still answers"):
         owner.rebuild(owner.planned().digest)
     assert runs(owner) == ["reset"]
 
@@ -201,28 +208,28 @@ def test_a_cluster_is_not_gone_because_its_kubeconfig_is(owner: Owner) -> None:
 def test_a_cluster_that_was_built_by_hand_is_judged_and_never_destroyed(owner: Owner) -> None:
     also(owner, "reset", "exit 3")
     plan = owner.planned().digest
-    with pytest.raises(Problem, match="exited with status 3"):
+    with pytest.raises(UserError, match="exited with status 3"):
         owner.rebuild(plan)
     (owner.outside / "identity").write_text(OTHER)
     for given in (plan, None):
-        with pytest.raises(Problem, match="add --procedure=skip"):
+        with pytest.raises(UserError, match="add --procedure=skip"):
             resume(owner, given)
     owner.edit(OLD, OTHER)
-    with pytest.raises(Problem, match=r"set cluster\.identity back"):
+    with pytest.raises(UserError, match=r"set cluster\.identity back"):
         resume(owner)
     owner.edit(OTHER, OLD)
     resume(owner, plan, "skip")
-    assert (runs(owner), journal.unfinished(NAME)) == (["reset"], None)
+    assert (runs(owner), journal.find_unfinished(NAME)) == (["reset"], None)
 
 
 def test_a_procedure_that_has_failed_runs_again_and_another_one_takes_a_new_consent(owner: Owner) -> None:
     also(owner, "bootstrap", '[ "$2" ] || exit 4')
     plan = owner.planned().digest
     for again in (False, True):
-        with pytest.raises(Problem, match="the procedure exited with status 4"):
+        with pytest.raises(UserError, match="the procedure exited with status 4"):
             owner.rebuild(plan, resume=again)
     owner.edit('"bootstrap"', '"bootstrap", "all"')
-    with pytest.raises(Problem, match="commands have changed"):
+    with pytest.raises(UserError, match="commands have changed"):
         resume(owner, plan)
     assert "`./task bootstrap all`" in resume(owner)
     assert runs(owner) == ["reset", *["bootstrap"] * 3]
@@ -230,23 +237,25 @@ def test_a_procedure_that_has_failed_runs_again_and_another_one_takes_a_new_cons
 
 def test_the_old_cluster_is_not_taken_for_a_new_one(owner: Owner) -> None:
     also(owner, "bootstrap", f"echo {OLD} > identity")
-    with pytest.raises(Problem, match="is the old one"):
+    with pytest.raises(UserError, match="is the old one"):
         owner.rebuild(owner.planned().digest)
-    with pytest.raises(Problem, match="is the old one"):
+    with pytest.raises(UserError, match="is the old one"):
         resume(owner)
     assert runs(owner) == ["reset", "bootstrap"]
 
 
 def test_an_older_cluster_is_not_taken_for_the_new_one(owner: Owner, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(cluster_guard, "_CLOCK_SKEW", timedelta(days=-1))
-    with pytest.raises(Problem, match="older than this rebuild"):
+    with pytest.raises(UserError, match="older than this rebuild"):
         owner.rebuild(owner.planned().digest)
 
 
 def test_what_git_gave_to_the_old_cluster_must_return(owner: Owner, monkeypatch: pytest.MonkeyPatch) -> None:
     owner.edit("[rebuild]", '[rebuild]\ndeadline = "3s"')
-    monkeypatch.setattr(arrival, "ready", lambda _: ["Kustomization a/apps"] * (owner.identity == OLD))
-    with pytest.raises(Problem, match=r"not ready as in the old cluster.*Kustomization a/apps"):
+    monkeypatch.setattr(
+        arrival, "list_ready_resources", lambda _: ["Kustomization a/apps"] * (owner.identity == OLD)
+    )
+    with pytest.raises(UserError, match=r"not ready as in the old cluster.*Kustomization a/apps"):
         owner.rebuild(owner.planned().digest)
 
 
@@ -255,6 +264,6 @@ def test_a_second_bootstrap_runs_only_the_procedure(owner: Owner) -> None:
     chosen = provider_for(owner.inventory(), Options(rebuild=Consent(NAME, owner.planned().digest)))
     chosen.destroy()
     assert chosen.build().identity == chosen.build().identity == owner.identity != OLD
-    with pytest.raises(Problem):
+    with pytest.raises(UserError):
         chosen.destroy()
     assert runs(owner) == ["reset", "bootstrap", "bootstrap"]

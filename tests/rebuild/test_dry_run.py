@@ -11,7 +11,7 @@ import pytest
 from clusterspec.cli import main
 from clusterspec.health.backups import restores
 from clusterspec.inventory import load
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.rebuild import live
 from tests.rebuild.conftest import NAME, Owner
 
@@ -48,7 +48,7 @@ def test_the_dry_run_says_what_is_lost_and_what_will_fail(
     assert (owner.outside / "token.valid").read_text() == valid, "the dry run has read a data source"
 
     (owner.outside / "claim-photos").touch()
-    with pytest.raises(Problem, match="the volume git/claim-photos is new"):
+    with pytest.raises(UserError, match="the volume git/claim-photos is new"):
         owner.rebuild(said.rpartition("--confirm-plan=")[2].strip())
 
 
@@ -60,7 +60,7 @@ def test_the_dry_run_has_the_last_proven_restore_of_this_cluster_only(
     for name, cluster in (("photos", inventory.cluster.identity), ("wiki", "another")):
         (owner.outside / f"claim-{name}").touch()
         drilled = restores.Drilled(name, cluster, (f"PersistentVolumeClaim git/claim-{name}",), passed=passed)
-        restores.note(tmp_path / "reports/out", "inventory", drilled)
+        restores.save_result(tmp_path / "reports/out", "inventory", drilled)
     assert live.volume_backups(inventory) == [
         f"PersistentVolumeClaim git/claim-photos: no backup; the last proven restore: {passed}",
         "PersistentVolumeClaim git/claim-wiki: no backup",
@@ -72,14 +72,16 @@ def test_a_backup_is_not_called_missing_and_must_still_be_there_at_the_consent(o
     plan = owner.planned()
     assert "NO BACKUP" not in str(plan)
     (owner.outside / "backups").unlink()
-    with pytest.raises(Problem, match="etcd has lost its backup"):
+    with pytest.raises(UserError, match="etcd has lost its backup"):
         owner.rebuild(plan.digest)
 
 
 def test_a_draft_is_made_from_the_plans_and_fits_them(
     owner: Owner, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("clusterspec.provisioning.rebuild.shell.USUAL", {"enter": ("./enter",)})
+    monkeypatch.setattr(
+        "clusterspec.provisioning.rebuild.shell.ENVIRONMENT_WRAPPERS", {"enter": ("./enter",)}
+    )
     without = owner.inventory_file.read_text().partition("[rebuild]")[0]
     owner.inventory_file.write_text(without)
     before = [owner.state(number).read_bytes() for number in range(3)]

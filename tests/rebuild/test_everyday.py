@@ -90,18 +90,20 @@ def test_verdicts(judged, content, options, status):
     }.items(),
 )
 def test_what_a_type_is(what, kinds):
-    assert {kind: valuables.what(kind, {}) for kind in kinds.split()} == dict.fromkeys(kinds.split(), what)
+    assert {kind: valuables.classify_resource(kind, {}) for kind in kinds.split()} == dict.fromkeys(
+        kinds.split(), what
+    )
 
 
 def test_the_attributes_tell_what_a_name_does_not():
-    assert valuables.what("acme_box", {"cores": 2, "memory": 2048}) == "machine"
-    assert valuables.what("acme_launch_template", {"cores": 2, "memory": 2048}) == ""
+    assert valuables.classify_resource("acme_box", {"cores": 2, "memory": 2048}) == "machine"
+    assert valuables.classify_resource("acme_launch_template", {"cores": 2, "memory": 2048}) == ""
 
 
 def test_the_inventory_names_machines_of_any_type_in_a_real_plan():
     recorded = everyday.load(RECORDED)
-    assert {loss.what for loss in everyday.judge(recorded).losses} == {""}
-    losses = everyday.judge(recorded, ["*.volumes"], ["terraform_data.machine[*]"]).losses
+    assert {loss.what for loss in everyday.evaluate_plan(recorded).losses} == {""}
+    losses = everyday.evaluate_plan(recorded, ["*.volumes"], ["terraform_data.machine[*]"]).losses
     assert {loss.what for loss in losses} == {"", "machine", "protected resource"}
 
 

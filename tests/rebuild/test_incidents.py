@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.rebuild import __main__ as command
 from clusterspec.provisioning.rebuild.tool import Tool
 from tests.rebuild.conftest import NAME, Owner
@@ -32,7 +32,7 @@ def test_a_resource_stays_protected_when_its_block_is_removed(owner: Owner) -> N
     owner.refuses = True
     push(owner, 1, r"# The first hazard.*", "")
     owner.edit('deadline = "2m"', 'deadline = "2m"\nprotected = ["*.volumes"]')
-    with pytest.raises(Problem, match=r"terraform_data\.volumes is protected"):
+    with pytest.raises(UserError, match=r"terraform_data\.volumes is protected"):
         owner.planned()
 
 
@@ -40,7 +40,7 @@ def test_a_machine_that_has_left_the_state_and_still_exists_is_refused(owner: Ow
     owner.refuses = True
     forget = ["tofu", "state", "rm", 'terraform_data.machine["2000"]']
     subprocess.run(forget, cwd=owner.layer(1), check=True, capture_output=True)
-    with pytest.raises(Problem, match="no plan deletes the machines 2000"):
+    with pytest.raises(UserError, match="no plan deletes the machines 2000"):
         owner.planned()
 
 
@@ -60,7 +60,7 @@ def test_a_machine_that_a_refresh_does_not_find_is_refused_before_anything_is_de
 
     monkeypatch.setattr(Tool, "show", without_it)
     with pytest.raises(
-        Problem, match=r'(?s)does not find terraform_data.machine\["2000"].*nothing was destroyed'
+        UserError, match=r'(?s)does not find terraform_data.machine\["2000"].*nothing was destroyed'
     ):
         owner.rebuild(plan)
     assert "terraform_data" in owner.state(2).read_text()
@@ -68,14 +68,14 @@ def test_a_machine_that_a_refresh_does_not_find_is_refused_before_anything_is_de
 
 def test_a_machine_that_the_provider_has_only_stopped_is_named(owner: Owner) -> None:
     push(owner, 1, r"rm \S+/machine-\S+}", "true")
-    with pytest.raises(Problem, match=r"the destroy has left:\n  machines: \S+machine-"):
+    with pytest.raises(UserError, match=r"the destroy has left:\n  machines: \S+machine-"):
         owner.rebuild(owner.planned().digest)
 
 
 def test_a_destroy_that_hangs_names_what_it_waits_for(owner: Owner) -> None:
     push(owner, 2, r"\$\{self.input}/flux.sh remove", "exec sleep 600")
     owner.edit('deadline = "2m"', 'deadline = "5s"')
-    with pytest.raises(Problem, match=r"more than 5 s\n  it waited for terraform_data\.flux"):
+    with pytest.raises(UserError, match=r"more than 5 s\n  it waited for terraform_data\.flux"):
         owner.rebuild(owner.planned().digest)
     assert owner.machines() == MACHINES
 
@@ -87,7 +87,7 @@ def test_a_cluster_that_runs_after_a_failed_procedure_is_reported_and_kept(owner
         json.dumps(["sh", "-c", "! ./bootstrap.sh"]),
     )
     owner.edit(works, fails)
-    with pytest.raises(Problem, match=r"(?s)exited with status 1.*2 of 2 nodes are Ready"):
+    with pytest.raises(UserError, match=r"(?s)exited with status 1.*2 of 2 nodes are Ready"):
         owner.rebuild(plan)
     made = owner.identity
     owner.rebuild(plan, resume=True)

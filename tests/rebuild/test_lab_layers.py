@@ -11,7 +11,7 @@ from tempfile import TemporaryDirectory
 import pytest
 
 from clusterspec.inventory import load
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning import events
 from clusterspec.provisioning.converge import ProvisioningFailed
 from clusterspec.provisioning.graph import Layer
@@ -46,7 +46,7 @@ def operations(monkeypatch: pytest.MonkeyPatch) -> Iterator[Operations]:
             "sealed-secrets": "kubeseal",
             provider: provider,
         }.items():
-            (home / program).symlink_to(build.only(artifact) / program)
+            (home / program).symlink_to(build.build_artifact(artifact) / program)
         artifacts = build.Artifacts(home, home, {}, {}, home)
         lab = Lab(home.name, inventory, topology.from_inventory(inventory), artifacts)
         lab.state.mkdir()
@@ -138,7 +138,7 @@ def test_a_plan_observes_and_a_saved_plan_deletes(operations: Operations) -> Non
     operations.lab.root("worker1").rmdir()
     assert tofu(operations, SECOND, "plan", "-detailed-exitcode", only) == 2
     assert tofu(operations, SECOND, "plan", "-destroy", "-refresh=false", "-out=saved") == 0
-    with pytest.raises(Problem, match="no longer another"):
+    with pytest.raises(UserError, match="no longer another"):
         operations.delete("volume", "worker0", "another")
     assert disk.exists()
     assert tofu(operations, SECOND, "apply", "saved") == 0

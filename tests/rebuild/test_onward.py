@@ -69,7 +69,7 @@ def test_a_dead_token_and_then_a_script_that_fails_at_its_very_end(owner: Owner,
     )
     made = owner.identity
     typed(said.has(1, "without running the procedure again").command).has(1, "rebuilt, but", made)
-    assert (owner.identity, owner.runs(), journal.unfinished(NAME)) == (made, 1, None)
+    assert (owner.identity, owner.runs(), journal.find_unfinished(NAME)) == (made, 1, None)
 
 
 def test_more_than_was_agreed_to_and_then_a_layer_that_fails(owner: Owner, typed: Type) -> None:
@@ -90,7 +90,7 @@ def test_more_than_was_agreed_to_and_then_a_layer_that_fails(owner: Owner, typed
     owner.edit(works, half)
     said = typed(said.command).has(1, "did not build 02-services", "run the procedure again")
     # As after a power cut: its end is in no journal, and the owner has read no message.
-    file = journal.unfinished(NAME).folder / "journal.jsonl"
+    file = journal.find_unfinished(NAME).folder / "journal.jsonl"
     file.write_text(
         "".join(line for line in file.read_text().splitlines(keepends=True) if '"ended"' not in line)
     )
@@ -105,12 +105,14 @@ def test_a_pause_services_that_do_not_start_and_a_layer_that_changes(owner: Owne
     owner.edit(', "output ready_at"]', "]")
     said = typed([*agreed(owner), "--destroy-only"]).has(0, "was destroyed")
     with pytest.MonkeyPatch.context() as patch:
-        real = live.settled
-        patch.setattr(live, "settled", lambda inventory, _seconds, progress: real(inventory, 0, progress))
+        real = live.wait_for_workloads
+        patch.setattr(
+            live, "wait_for_workloads", lambda inventory, _seconds, progress: real(inventory, 0, progress)
+        )
         said = typed(said.command).has(1, "Deployment git/gitea: 0 of 1 ready", "the new cluster is running")
     (owner.outside / "starting").write_text("x")
     said = typed(said.command).has(1, "would change 01-infrastructure: output ready_at")
-    assert journal.absent(NAME) is None, "the next rebuild would be refused"
+    assert journal.find_unconverged(NAME) is None, "the next rebuild would be refused"
     owner.edit('"terraform_data.login"]', '"terraform_data.login", "output *"]')
     assert owner.runs() == 1
     typed([*said.command, "--procedure=repeat"]).has(0, "was rebuilt. ")

@@ -7,12 +7,12 @@ from datetime import UTC, datetime
 import pytest
 
 from clusterspec.fixtures.building import Bootstrap
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.consent import Consent
 from clusterspec.provisioning.provider import Options, provider_for
 from clusterspec.provisioning.rebuild import journal
 from clusterspec.provisioning.rebuild.provider import RebuildProvider
-from clusterspec.steps.vocabulary.bootstraps import troubles
+from clusterspec.steps.vocabulary.bootstraps import list_unit_problems
 from tests.rebuild.conftest import NAME, Collector, Owner
 
 
@@ -25,7 +25,7 @@ def provider(owner: Owner, plan: str | None, *, resume: bool = False) -> Rebuild
 
 def test_scenarios_destroy_and_build_a_cluster(owner: Owner) -> None:
     before = owner.identity
-    with pytest.raises(Problem, match="nothing was destroyed yet") as listed:
+    with pytest.raises(UserError, match="nothing was destroyed yet") as listed:
         provider(owner, None).check()
     plan = listed.value.change.rpartition("=")[2]
     chosen, of_a_worker = provider(owner, plan), provider(owner, plan)
@@ -40,12 +40,12 @@ def test_scenarios_destroy_and_build_a_cluster(owner: Owner) -> None:
     assert built.identity == built.inventory.cluster.identity == owner.identity != before
     assert of_a_worker.generation() == of_a_worker.attach().identity == owner.identity
     assert {"procedure", "terraform_data.flux"} <= {unit.name for unit in chosen.units()}
-    assert troubles(bootstrap(owner, chosen)) == [], "a data source counts as a unit"
+    assert list_unit_problems(bootstrap(owner, chosen)) == [], "a data source counts as a unit"
     assert "second-bootstrap" not in chosen.capabilities
 
     again = provider(owner, plan)
     assert again.build().identity == owner.identity, "the procedure made another cluster"
-    assert troubles(bootstrap(owner, again)) == [], "a replaced resource counts twice"
+    assert list_unit_problems(bootstrap(owner, again)) == [], "a replaced resource counts twice"
 
 
 def bootstrap(owner: Owner, made: RebuildProvider) -> Bootstrap:
@@ -60,18 +60,18 @@ def test_a_procedure_that_fails_is_never_repeated_and_its_cluster_is_judged(owne
     chosen = provider(owner, owner.planned().digest)
     chosen.destroy()
     (owner.outside / "untidy").touch()
-    with pytest.raises(Problem, match="did not build"):
+    with pytest.raises(UserError, match="did not build"):
         chosen.build()
     (owner.outside / "untidy").unlink()
     (owner.outside / "dead-wait").touch()
-    with pytest.raises(Problem, match=r"(?s)only repeated on request.*state: .*--procedure=repeat"):
+    with pytest.raises(UserError, match=r"(?s)only repeated on request.*state: .*--procedure=repeat"):
         chosen.build()  # as the clean-up of the scenario does
     assert (owner.runs(), chosen.generation()) == (0, "")
 
     owner.seen.clear()
-    asked = provider(owner, journal.unfinished(NAME).last("consent")["plan"], resume=True)
-    with pytest.raises(Problem, match="exited with status 124"):
+    asked = provider(owner, journal.find_unfinished(NAME).last("consent")["plan"], resume=True)
+    with pytest.raises(UserError, match="exited with status 124"):
         asked.build()
     assert (owner.runs(), asked.generation(), asked.attach().identity) == (1, owner.identity, owner.identity)
-    (failed,) = troubles(bootstrap(owner, asked))
+    (failed,) = list_unit_problems(bootstrap(owner, asked))
     assert failed.startswith("procedure failed: the procedure exited with status 124")

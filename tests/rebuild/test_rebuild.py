@@ -9,8 +9,8 @@ import time
 
 import pytest
 
-from clusterspec.inventory.problem import Problem
-from clusterspec.provisioning.rebuild.journal import COMPLETE, Journal, unfinished
+from clusterspec.inventory.problem import UserError
+from clusterspec.provisioning.rebuild.journal import COMPLETE, Journal, find_unfinished
 from tests.rebuild.conftest import NAME, Owner
 
 
@@ -48,7 +48,7 @@ def test_a_rebuild_that_is_killed_after_every_entry_of_its_journal_is_resumed(ow
     before, kept = owner.identity, owner.state(0).read_bytes()
     plan, kills = owner.planned().digest, 0
     while not any(journal.last(COMPLETE) for journal in Journal.all(NAME)):
-        assert killed(owner, plan, resume=unfinished(NAME) is not None) == -signal.SIGKILL
+        assert killed(owner, plan, resume=find_unfinished(NAME) is not None) == -signal.SIGKILL
         settle()
         kills += 1
     assert (kills > 20, owner.runs()) == (True, 1)
@@ -101,10 +101,10 @@ def test_a_procedure_that_fails_is_repaired_and_the_rebuild_goes_on(owner: Owner
     for script, said in wrong.items():
         broken = json.dumps(["sh", "-c", script])
         owner.edit(works, broken)
-        with pytest.raises(Problem, match=said):
+        with pytest.raises(UserError, match=said):
             owner.rebuild(plan, resume=script != "exit 7")
         owner.edit(broken, works)
-    with pytest.raises(Problem, match="is not complete"):
+    with pytest.raises(UserError, match="is not complete"):
         owner.rebuild(plan)
     owner.rebuild(plan, resume=True)
     assert owner.machines() == ["machine-1500", "machine-2000"]

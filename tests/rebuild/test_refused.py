@@ -12,9 +12,9 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.rebuild import tool
-from clusterspec.provisioning.rebuild.journal import Journal, alone
+from clusterspec.provisioning.rebuild.journal import Journal, lock_directory
 from tests.rebuild.conftest import NAME, Owner
 
 
@@ -134,14 +134,14 @@ WRONG: dict[str, tuple[Callable[[Owner], object], str]] = {
 def test_what_is_wrong_is_said_before_anything_is_planned_or_destroyed(owner: Owner, case: str) -> None:
     spoil, said = WRONG[case]
     spoil(owner)
-    with pytest.raises(Problem, match=said) as refused:
+    with pytest.raises(UserError, match=said) as refused:
         owner.planned()
     assert refused.value.change
 
 
 @pytest.mark.parametrize("name", ["TF_CLI_ARGS", "TF_CLI_ARGS_apply", "TF_WORKSPACE", "TF_DATA_DIR"])
 def test_a_variable_that_misleads_the_tool_is_refused(name: str) -> None:
-    with pytest.raises(Problem, match=f"{name} would change"):
+    with pytest.raises(UserError, match=f"{name} would change"):
         tool.environment({name: "-target=x"})
 
 
@@ -149,9 +149,9 @@ def test_nothing_is_destroyed_without_the_name_and_the_hash(owner: Owner) -> Non
     plan = owner.planned().digest
     for name, digest in ((None, plan), ("other", plan), (NAME, "0" * 64), (NAME, plan[:8]), (NAME, "")):
         for resume in (False, True):
-            with pytest.raises(Problem):
+            with pytest.raises(UserError):
                 owner.rebuild(digest, name=name, resume=resume)
-    with alone(owner.root), pytest.raises(Problem, match="another rebuild"):
+    with lock_directory(owner.root), pytest.raises(UserError, match="another rebuild"):
         owner.rebuild(plan)
 
 
@@ -163,18 +163,18 @@ def test_what_was_agreed_to_must_still_be_what_is_destroyed(owner: Owner) -> Non
     assert journal.folder.stat().st_mode & 0o777 == 0o700
     saved = first.read_bytes()
     first.write_bytes(second.read_bytes())
-    with pytest.raises(Problem, match="is not the plan that was agreed to"):
+    with pytest.raises(UserError, match="is not the plan that was agreed to"):
         owner.rebuild(plan)
     first.write_bytes(saved)
     file = journal.folder / "agreement.json"
     file.write_text(file.read_text().replace("terraform_data.flux", "terraform_data.f*"))
-    with pytest.raises(Problem, match="names no plan"):
+    with pytest.raises(UserError, match="names no plan"):
         owner.rebuild(plan)
 
 
 def test_a_sealed_plan_cannot_be_changed(tmp_path: Path) -> None:
     (tmp_path / "plan").write_bytes(b"it")
-    with tool.sealed(tmp_path / "plan") as plan:
+    with tool.seal_plan(tmp_path / "plan") as plan:
         for change in (lambda: os.pwrite(plan.descriptor, b"x", 0), lambda: os.ftruncate(plan.descriptor, 0)):
             with pytest.raises(PermissionError):
                 change()
@@ -188,6 +188,6 @@ def test_a_state_that_a_process_works_on_is_refused_and_a_forgotten_lock_file_is
     with subprocess.Popen(argv, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as holder:
         assert holder.stdout
         holder.stdout.readline()
-        with pytest.raises(Problem, match="holds the lock of the state of 01-infrastructure"):
+        with pytest.raises(UserError, match="holds the lock of the state of 01-infrastructure"):
             owner.planned()
         holder.communicate(b"\n")

@@ -20,7 +20,7 @@ from pytest_bdd.parser import FeatureParser
 
 from clusterspec.diagnosis import causes
 from clusterspec.diagnosis.scenario import Name
-from clusterspec.faults.catalogue import relation
+from clusterspec.faults.catalogue import map_causes_to_scenarios
 from clusterspec.fixtures.repository import FEATURES, decisions
 from clusterspec.provisioning.lab.lab import REPOSITORY
 from clusterspec.repository import settings
@@ -127,7 +127,7 @@ def test_every_rule_has_a_violation() -> None:
 
 
 def test_every_rule_has_a_scenario_with_its_decision_and_reason() -> None:
-    known = causes.known(relation())
+    known = causes.link_issues_to_scenarios(map_causes_to_scenarios())
     scenarios: dict[str, Name] = {}
     for file in sorted(FEATURES.glob("*.feature")):
         feature = FeatureParser(str(file.parent), file.name).parse()

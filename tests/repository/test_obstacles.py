@@ -18,12 +18,12 @@ def test_a_health_check_is_no_obstacle_where_flux_ignores_it(tmp_path):
     file = tmp_path / "k8s/flux-system/gotk-sync.yaml"
     file.parent.mkdir(parents=True)
     file.write_text(KUSTOMIZATION)
-    (found,) = obstacles.of(tmp_path)
+    (found,) = obstacles.find_bootstrap_blockers(tmp_path)
     assert "it checks Deployment wiki/absent" in found
     file.write_text(f"{KUSTOMIZATION}  wait: true\n")
-    assert obstacles.of(tmp_path) == []
+    assert obstacles.find_bootstrap_blockers(tmp_path) == []
 
 
 def test_settings_that_cannot_be_read_are_said(tmp_path):
     (tmp_path / "clusterspec-decisions.toml").write_text("enable = ")
-    assert obstacles.of(tmp_path)[0].startswith("not checked: ")
+    assert obstacles.find_bootstrap_blockers(tmp_path)[0].startswith("not checked: ")

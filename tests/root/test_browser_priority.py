@@ -16,7 +16,7 @@ OWN_GROUP = Path("/proc/self/autogroup")
 
 def test_the_priority_is_raised_only_inside_the_block() -> None:
     before = os.nice(0)
-    with priority.raised():
+    with priority.raise_priority():
         assert os.nice(0) == -7
     assert os.nice(0) == before
 

@@ -106,10 +106,12 @@ class Pair:
         start = sides.next_second()
         assert not self.shells[0](f"{dump} >{self.folder}/dump").returncode
         self.ask(since or "select 1")
-        whole = dumps.whole(self.shells[1], PLAN, str(self.folder), "dump")
+        whole = dumps.verify_dump(self.shells[1], PLAN, str(self.folder), "dump")
         databases.load(self.shells[1], PLAN, whole, str(self.folder))
         servers = tuple(SERVERS[self.engine](shell, "a server") for shell in self.shells)
-        result = rows.of_server(sides.original("/", start + 3600 * hours), whole, servers, scope or Scope())
+        result = rows.compare_server_rows(
+            sides.original("/", start + 3600 * hours), whole, servers, scope or Scope()
+        )
         assert "secret" not in str(result)
         return result
 
@@ -181,7 +183,7 @@ def test_a_transaction_that_was_open_during_the_dump_is_no_loss(pair):
         late.result()
     servers = tuple(SERVERS[pair.engine](shell, "a server") for shell in pair.shells)
     dump = Dump("", "", pair.engine)
-    result = rows.of_server(sides.original("/", start), dump, servers, Scope())
+    result = rows.compare_server_rows(sides.original("/", start), dump, servers, Scope())
     assert not result.losses
     assert "1 of 4 rows of" in str(result.doubts)
 
@@ -284,8 +286,8 @@ def drilled(backed_up, shell, folder, damage):
     copy = Gitea(folder / "data", gitea.command[0])
     assert not shell(f"cp -a {restored} {folder}; cd {copy.folder}; {damage}").returncode
     original, own = sides.original(gitea.folder, start, shell), sides.restored(copy.folder)
-    both, gets = trees.of(original, own, shell, Scope()), (gitea.get, copy.get)
-    results = [files.compare(original, own, shell, Scope()), rows.of_sqlite(original, both)]
+    both, gets = trees.list_trees(original, own, shell, Scope()), (gitea.get, copy.get)
+    results = [files.compare(original, own, shell, Scope()), rows.compare_sqlite_rows(original, both)]
 
     def application(script, *words, stdin=""):
         return shell(

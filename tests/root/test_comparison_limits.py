@@ -167,7 +167,7 @@ def test_temporary_files_are_limited(admin):
 
 
 def test_large_table_without_a_key_is_a_warning_unless_the_backup_is_empty(session, monkeypatch):
-    monkeypatch.setattr(servers, "MOST_ROWS", 100)
+    monkeypatch.setattr(servers, "MAX_COMPARED_ROWS", 100)
     monkeypatch.setattr(servers, "MAX_COUNTED_ROWS", 1000)
     original = session.read_tables()
     assert [(table.count, table.is_sample) for table in original.values()] == [

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from clusterspec.provisioning.lab.images import definitions, staging
-from clusterspec.provisioning.lab.images.staging import Made
+from clusterspec.provisioning.lab.images.staging import ImageSources
 from tests.unit.artifacts.test_images import binaries
 
 __all__ = ["binaries"]
@@ -30,7 +30,7 @@ def test_linked_programs_run_in_their_images(
 ) -> None:
     images = {image.name: image for image in definitions.load()}
     wanted = [images["busybox"], images["runtime"], images[name]]
-    plan = staging.plan(wanted, Made(binaries, {}, system))
+    plan = staging.plan(wanted, ImageSources(binaries, {}, system))
     root = tmp_path / "root"
     root.mkdir()
     for image in wanted:

@@ -20,8 +20,8 @@ labs.Guard(kubeconfig.read([pathlib.Path(sys.argv[1])])).admit(LocalVantage("her
 
 
 def test_only_a_process_in_a_namespace_of_the_lab_is_admitted(network: Network, tmp_path: Path) -> None:
-    certificates.authority(tmp_path / "ca", "kubernetes")
-    certificates.name_the_lab(tmp_path / "ca", network.client.namespace.removesuffix("-a"))
+    certificates.create_ca(tmp_path / "ca", "kubernetes")
+    certificates.add_lab_to_subject(tmp_path / "ca", network.client.namespace.removesuffix("-a"))
     cluster = {"server": "https://127.0.0.1:1", "certificate-authority": "ca.crt"}
     document = {
         "current-context": "it",

@@ -9,7 +9,7 @@ from clusterspec.provisioning.lab.artifacts import debian, pins
 from clusterspec.provisioning.lab.artifacts import system as systems
 from clusterspec.provisioning.lab.artifacts.progress import Task, silent
 from clusterspec.provisioning.lab.images import definitions, layout, plant, seed
-from clusterspec.provisioning.lab.images.staging import Made
+from clusterspec.provisioning.lab.images.staging import ImageSources
 
 # A second containerd, as private as the first. It runs a container on the network of its own namespace.
 USE = """
@@ -46,7 +46,12 @@ def test_an_image_runs_from_a_planted_root(tmp_path: Path, system: Path) -> None
     prepared.mkdir()
     task = Task(silent, "busybox", 1, 1)
     layout.build(
-        images, Made(tmp_path, {}, system), versions, folder=archive, log=tmp_path / "images.log", task=task
+        images,
+        ImageSources(tmp_path, {}, system),
+        versions,
+        folder=archive,
+        log=tmp_path / "images.log",
+        task=task,
     )
     seed.prepare(layout.tar(archive), prepared, tmp_path / "containerd.log", task, system)
     plant(seed.root(prepared), node)

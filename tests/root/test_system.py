@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.inventory.problem import Problem, Refusal
+from clusterspec.inventory.problem import Refusal, UserError
 from clusterspec.provisioning.lab import machine, purge, sweep, variants
 from clusterspec.provisioning.lab.artifacts import cache, pins, tools
 from clusterspec.provisioning.lab.artifacts import system as systems
@@ -93,9 +93,9 @@ def test_a_purge_follows_no_mount(left: Path) -> None:
     point = cache.default_root() / "source/a/b"
     subprocess.run(["mount", "--bind", left / "kept", point], check=True)
     try:
-        with pytest.raises(Problem, match="a/b is a mount"):
+        with pytest.raises(UserError, match="a/b is a mount"):
             purge.purge()
-        with pytest.raises(Problem, match="a/b is a mount"):
+        with pytest.raises(UserError, match="a/b is a mount"):
             cache.remove(point.parent)
     finally:
         subprocess.run(["umount", point], check=True)

@@ -21,7 +21,7 @@ import dns.rrset
 import pytest
 
 from clusterspec.probes.network import tcp
-from clusterspec.probes.network.namespaces import inside
+from clusterspec.probes.network.namespaces import call_in_namespace
 from clusterspec.probes.outcomes import (
     CannotObserve,
     NetworkFailure,
@@ -69,7 +69,7 @@ def sockets() -> int:
 def listening(network: Network, talk: Talk, port: int = PORT) -> Iterator[None]:
     """A server on the network's server host; `talk` handles each connection."""
     _, there = network.namespaces
-    listener = inside(there, lambda: socket.create_server((network.address, port)), 5)
+    listener = call_in_namespace(there, lambda: socket.create_server((network.address, port)), 5)
 
     def serve() -> None:
         while True:
@@ -239,9 +239,9 @@ def test_the_thread_stays_in_its_own_namespace_and_no_socket_is_left(network: Ne
         assert isinstance(tcp.connect(network.client, address, 1, timeout=0.2), NetworkFailure)
         assert own_namespace() == before
     with pytest.raises(ZeroDivisionError):
-        inside(network.namespaces[0], lambda: 1 // 0, 5)
+        call_in_namespace(network.namespaces[0], lambda: 1 // 0, 5)
     assert own_namespace() == before
-    assert inside(network.namespaces[0], own_namespace, 5) != before
+    assert call_in_namespace(network.namespaces[0], own_namespace, 5) != before
     no_thread_is_new(threads)
     assert sockets() == open_sockets
     assert "ESTAB" not in network.client.run(("ss", "-tan")).stdout
@@ -305,7 +305,7 @@ def test_programs_run_on_the_whole_machine_that_lives_in_a_namespace(network: Ne
 
 def test_names_are_resolved_by_the_vantages_own_name_servers(network: Network) -> None:
     _, there = network.namespaces
-    server = inside(there, lambda: socket.socket(socket.AF_INET, socket.SOCK_DGRAM), 5)
+    server = call_in_namespace(there, lambda: socket.socket(socket.AF_INET, socket.SOCK_DGRAM), 5)
     server.bind((network.address, 53))
 
     def answer() -> None:

@@ -13,7 +13,7 @@ import time
 
 from bench.corpus.healthy import catalogue
 from bench.corpus.healthy.stage import Stage
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import NeverHappened, pause
 
@@ -28,7 +28,7 @@ _STEPS = {
 }
 
 
-def _arguments() -> argparse.Namespace:
+def _parse_args() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="python -m bench.corpus.healthy", description=__doc__)
     parser.add_argument("steps", nargs="*", metavar="STEP", help="; ".join(map(": ".join, _STEPS.items())))
     parser.add_argument(
@@ -67,7 +67,7 @@ def _run_step(step: str, stage: Stage, wait_seconds: int) -> None:
 
 def main() -> int:
     """Run the command; 1 if a step has failed."""
-    args = _arguments()
+    args = _parse_args()
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     try:
         stage = Stage(catalogue.load(), args.node)
@@ -77,7 +77,7 @@ def main() -> int:
         finally:
             if not args.steps:
                 _run_step("remove", stage, args.wait)
-    except (Problem, NeverHappened, CannotObserve, OSError) as problem:
+    except (UserError, NeverHappened, CannotObserve, OSError) as problem:
         print(f"error: {problem}", file=sys.stderr)
         return 1
     return 0

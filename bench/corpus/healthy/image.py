@@ -13,7 +13,7 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 from bench.corpus.healthy.catalogue import Program
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab import artifacts
 from clusterspec.provisioning.lab.artifacts import cache, debian
 
@@ -83,7 +83,7 @@ def versions(folder: Path, programs: Sequence[Program]) -> Mapping[str, str]:
     found = {program.name: packaged[f"{program.source}/{program.package}"] for program in programs}
     for program in programs:
         if not f"{found[program.name]}.".startswith((f"{program.version}.", f"{program.version}p")):
-            raise Problem(
+            raise UserError(
                 f"{program.package} is {found[program.name]}, but {program.version} was recorded",
                 "record on Debian 12, or change its `version` in bench/corpus/healthy/programs/",
             )
@@ -114,7 +114,7 @@ def _unpack(packages: Sequence[str], root: Path, downloads: Path) -> dict[str, s
 def _run(*command: str | Path) -> str:
     done = subprocess.run(command, capture_output=True, text=True, check=False)
     if done.returncode:
-        raise Problem(
+        raise UserError(
             f"{command[0]} has failed: {done.stderr.strip()[-400:]}", "run `apt-get update`, and try again"
         )
     return done.stdout

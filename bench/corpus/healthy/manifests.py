@@ -33,7 +33,9 @@ class Site:
     certificate: Mapping[str, str]
 
 
-def of_programs(programs: Sequence[Program], versions: Mapping[str, str], site: Site) -> Iterator[JsonObject]:
+def build_program_manifests(
+    programs: Sequence[Program], versions: Mapping[str, str], site: Site
+) -> Iterator[JsonObject]:
     """Yield the namespaces, and for each program its settings, its Service and its workload."""
     for namespace in sorted({program.namespace for program in programs}):
         yield _build_namespace(namespace)
@@ -52,7 +54,7 @@ def of_programs(programs: Sequence[Program], versions: Mapping[str, str], site: 
         yield _build_workload(program, versions[program.name], site)
 
 
-def of_visitors(programs: Sequence[Program], node: str) -> Iterator[JsonObject]:
+def build_visitor_manifests(programs: Sequence[Program], node: str) -> Iterator[JsonObject]:
     """Yield the objects of the clients that visit these programs."""
     servers = [
         # The final dot spares each connection the resolver's search list.

@@ -12,7 +12,7 @@ from bench.corpus import disguise, recorder, recording
 from bench.corpus.healthy import image, manifests, selection
 from bench.corpus.healthy.catalogue import Program
 from clusterspec import inventory, paths
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.lab import machine, network
@@ -33,7 +33,7 @@ class Stage:
         self._lab = provider.lab()
         workers = [host.name for host in self._lab.topology.with_role("worker")]
         if node not in workers:
-            raise Problem(f"the lab has no worker {node}", f"choose one of {', '.join(workers)}")
+            raise UserError(f"the lab has no worker {node}", f"choose one of {', '.join(workers)}")
         self._node = node
         self._programs = programs
         self._namespaces = sorted({program.namespace for program in programs})
@@ -47,8 +47,8 @@ class Stage:
         if image.NAME not in self._ctr("images", "list", "--quiet"):
             self._ctr("images", "import", str(folder / image.ARCHIVE))
         site = manifests.Site(self._node, self._lab.storage.class_name, self._create_certificate())
-        self._apply(manifests.of_programs(self._programs, versions, site))
-        self._apply(manifests.of_visitors(self._programs, self._node))
+        self._apply(manifests.build_program_manifests(self._programs, versions, site))
+        self._apply(manifests.build_visitor_manifests(self._programs, self._node))
         self._wait_until_healthy()
 
     def roll_out(self) -> None:
@@ -77,10 +77,10 @@ class Stage:
         self._wait_until_ready(*self._namespaces)
         recorded = selection.only(recorder.record(recorder.api_of_lab(), self._namespaces), self._namespaces)
         if unready := _unready_pods(recorded.lists[recorder.PODS]):
-            raise Problem(f"these pods are not ready: {', '.join(unready)}", "repeat the step")
+            raise UserError(f"these pods are not ready: {', '.join(unready)}", "repeat the step")
         recorded.notes["programs"] = [program.name for program in self._programs]
         if leak_locations := disguise.leaks(recorded):
-            raise Problem(
+            raise UserError(
                 f"a credential is left in {', '.join(leak_locations)}", "extend bench/corpus/disguise.py"
             )
         file = recording.HEALTHY / f"programs-{phase}{recording.SUFFIX}"
@@ -123,7 +123,7 @@ class Stage:
         """Boot the node if it is off. `Lab.power_on` would also set the limit of memory below what is in use."""
         lab = self._lab
         if not LabPower(lab).is_on(self._node):
-            network.plug(lab.name, lab.topology, lab.topology.host(self._node))
+            network.connect_host(lab.name, lab.topology, lab.topology.host(self._node))
             disks = lab.workspace / "disks"
             machine.power_on(lab.name, self._node, lab.root(self._node), lab.artifacts.bin, disks=disks)
 
@@ -182,7 +182,7 @@ class Stage:
             pods = [item for item in items if item["kind"] == "Pod"]
             workloads = [item for item in items if item["kind"] != "Pod"]
             if not workloads:
-                raise Problem("the programs are not in the lab", "begin with the step `deploy`")
+                raise UserError("the programs are not in the lab", "begin with the step `deploy`")
             return [
                 *_unready_pods(pods),
                 *(item["metadata"]["name"] for item in workloads if not _is_complete(item)),

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from urllib.parse import quote, urlsplit
 
 from clusterspec.jsonobjects import part
-from clusterspec.probes.oidc.pages import elements, written
+from clusterspec.probes.oidc.pages import elements, extract_text
 from clusterspec.probes.oidc.relying_party import (
     AUDIENCE,
     CODE,
@@ -23,10 +23,10 @@ from clusterspec.probes.oidc.relying_party import (
     SignedIn,
     Start,
     basic,
+    build_admin_error,
+    build_response_error,
+    parse_login_start,
     reason,
-    started,
-    unread,
-    unseen,
 )
 from clusterspec.probes.oidc.walk import Page, Walker, host_of
 from clusterspec.probes.outcomes import NetworkFailure
@@ -50,7 +50,7 @@ ERRORS: Mapping[str, str] = {
 
 def begin(walker: Walker, party: Party) -> Start | Page | NetworkFailure:
     """Start an OIDC login, and return the authorization request."""
-    return started(walker.get(party.login_start))
+    return parse_login_start(walker.get(party.login_start))
 
 
 def finish(walker: Walker, url: str) -> SignedIn | Refusal | NetworkFailure:
@@ -62,7 +62,7 @@ def finish(walker: Walker, url: str) -> SignedIn | Refusal | NetworkFailure:
     user = session(walker, host_of(url))
     if isinstance(user, NetworkFailure):
         return user
-    message = written(page.text, "flash-error", "status-page-error", "title")
+    message = extract_text(page.text, "flash-error", "status-page-error", "title")
     if user and "flash-error" not in page.text:
         return SignedIn(user)
     return Refusal(page.status, message, user, reason(message, ERRORS))
@@ -79,7 +79,7 @@ def session(walker: Walker, host: str) -> str | NetworkFailure:
         element.attributes for element in elements(page.text) if element.attributes.get("id") == "username"
     ]
     if page.status != OK or not username_inputs:
-        raise unseen("the signed-in user", walker.vantage, page)
+        raise build_response_error("the signed-in user", walker.vantage, page)
     return username_inputs[0].get("value", "")
 
 
@@ -89,7 +89,7 @@ def account(
     """Return an account, or None if it does not exist. Its `source` is the ID of the login source."""
     subject = f"the account {username} of Gitea"
     if access is None:
-        raise unseen(subject, vantage, "only an administrator may read it")
+        raise build_response_error(subject, vantage, "only an administrator may read it")
     page = Walker(vantage, roots).get(
         f"https://{host}/api/v1/users/{quote(username, safe='')}", basic(access)
     )
@@ -98,7 +98,7 @@ def account(
         return None
     user = page.json if isinstance(page, Page) and page.status == OK else None
     if user is None or "is_admin" not in user:
-        raise unread(subject, vantage, page)
+        raise build_admin_error(subject, vantage, page)
     source = f"source {user.get('source_id')}" if user.get("source_id") else ""
     return Account(str(user["login"]), str(user.get("email", "")), bool(user["is_admin"]), source)
 

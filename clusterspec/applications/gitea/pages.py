@@ -9,18 +9,18 @@ from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
 from clusterspec.probes.browser.outcomes import Greeted, Refused, Stuck
-from clusterspec.probes.browser.session import place
+from clusterspec.probes.browser.session import strip_query
 from clusterspec.probes.browser.site import (
     FORBIDDEN,
     OK,
     Held,
     Site,
-    allowed,
-    ask,
     cookies_for,
+    fetch_json,
     follow,
-    halted,
-    holding,
+    interpret_access_status,
+    report_stuck,
+    restore_cookies,
 )
 
 if TYPE_CHECKING:
@@ -52,7 +52,7 @@ def begin(page: Page, site: Site) -> Page | Stuck:
 def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
     """Return the outcome of a login after the identity provider has redirected back to Gitea."""
     messages = [text.strip() for text in page.locator(_ERROR_SELECTOR).all_inner_texts() if text.strip()]
-    no_session = Stuck(place(page.url), page.title(), "Gitea has no session for the user")
+    no_session = Stuck(strip_query(page.url), page.title(), "Gitea has no session for the user")
     if not site.shows(page):
         return no_session
     page.goto(f"{site.url}/user/settings", wait_until="domcontentloaded")
@@ -66,8 +66,8 @@ def is_administrator(page: Page, site: Site) -> bool | Stuck:
     response = page.goto(f"{site.url}{_ADMINISTRATION}", wait_until="domcontentloaded")
     status, location = _read_first_response(response)
     if location:
-        return halted(page, f"the site administration redirects to {place(location)}")
-    return allowed(page, "the site administration", status, FORBIDDEN)
+        return report_stuck(page, f"the site administration redirects to {strip_query(location)}")
+    return interpret_access_status(page, "the site administration", status, FORBIDDEN)
 
 
 def sign_out(page: Page, site: Site) -> None:
@@ -77,7 +77,7 @@ def sign_out(page: Page, site: Site) -> None:
     identity provider.
     """
     page.goto(site.url + _SETTINGS, wait_until="domcontentloaded")
-    status, _ = ask(page, _LOGOUT, method="POST", headers={"X-Csrf-Token": str(page.evaluate(_CSRF))})
+    status, _ = fetch_json(page, _LOGOUT, method="POST", headers={"X-Csrf-Token": str(page.evaluate(_CSRF))})
     if status != OK:
         page.goto(site.url + _LOGOUT, wait_until="domcontentloaded")
 
@@ -96,14 +96,14 @@ def signed_in(page: Page, site: Site) -> bool | Stuck:
         return False
     if status == OK and page.locator(_USERNAME_INPUT).count():
         return True
-    return halted(
+    return report_stuck(
         page, f"the user's settings: HTTP {status}, neither the settings nor a redirect to the login page"
     )
 
 
 def accepts(page: Page, site: Site, held: Held) -> bool | Stuck:
     """Return whether Gitea accepts these saved session cookies."""
-    with holding(page, held):
+    with restore_cookies(page, held):
         return signed_in(page, site)
 
 

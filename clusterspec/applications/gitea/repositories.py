@@ -44,7 +44,7 @@ _OK = 200
 
 
 @dataclass(frozen=True, slots=True)
-class Hosted:
+class HostedRepository:
     """A Gitea repository, accessed with its owner's session. `url` is the URL that was pushed to."""
 
     session: Session

@@ -26,5 +26,5 @@ APPLICATION = Application(
     cookies=("grafana_session",),
     open_to=audit.open_to,
     settings=audit.settings,
-    ends=audit.ends,
+    ends=audit.list_token_expiries,
 )

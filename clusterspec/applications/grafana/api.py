@@ -9,7 +9,7 @@ import re
 from typing import TYPE_CHECKING, cast
 from urllib.parse import quote, urlencode
 
-from clusterspec.probes.oidc.pages import written
+from clusterspec.probes.oidc.pages import extract_text
 from clusterspec.probes.oidc.relying_party import (
     CODE,
     NOT_FOUND,
@@ -22,14 +22,14 @@ from clusterspec.probes.oidc.relying_party import (
     SignedIn,
     Start,
     basic,
+    build_admin_error,
+    build_response_error,
     errors,
-    known,
     objects_of,
+    parse_login_start,
+    parse_username,
     reason,
-    started,
     texts,
-    unread,
-    unseen,
 )
 from clusterspec.probes.oidc.walk import Page, Walker, host_of
 from clusterspec.probes.outcomes import NetworkFailure
@@ -52,7 +52,7 @@ _LOGIN_ERROR = re.compile(r'"loginError":\s*"([^"]+)"')
 
 def begin(walker: Walker, party: Party) -> Start | Page | NetworkFailure:
     """Start an OIDC login, and return the authorization request."""
-    return started(walker.get(party.login_start))
+    return parse_login_start(walker.get(party.login_start))
 
 
 def finish(walker: Walker, url: str) -> SignedIn | Refusal | NetworkFailure:
@@ -62,7 +62,7 @@ def finish(walker: Walker, url: str) -> SignedIn | Refusal | NetworkFailure:
     if isinstance(page, NetworkFailure) or isinstance(user, NetworkFailure):
         return page if isinstance(page, NetworkFailure) else cast("NetworkFailure", user)
     error_match = _LOGIN_ERROR.search(page.text)
-    message = error_match.group(1) if error_match else errors(page.json) or written(page.text, "title")
+    message = error_match.group(1) if error_match else errors(page.json) or extract_text(page.text, "title")
     return (
         Refusal(page.status, message, user, reason(message, ERRORS))
         if error_match or not user
@@ -72,7 +72,7 @@ def finish(walker: Walker, url: str) -> SignedIn | Refusal | NetworkFailure:
 
 def session(walker: Walker, host: str) -> str | NetworkFailure:
     """Return the signed-in user, or "" if there is no session."""
-    return known(walker.get(f"https://{host}/api/user"), "login", walker.vantage)
+    return parse_username(walker.get(f"https://{host}/api/user"), "login", walker.vantage)
 
 
 def account(
@@ -81,7 +81,7 @@ def account(
     """Return an account, or None. Both server and organization administrators count as administrators."""
     subject = f"the account {username} of Grafana"
     if access is None:
-        raise unseen(subject, vantage, "only an administrator may read it")
+        raise build_response_error(subject, vantage, "only an administrator may read it")
     walker, headers = Walker(vantage, roots), basic(access)
     query = urlencode({"loginOrEmail": username})
     page = walker.get(f"https://{host}/api/users/lookup?{query}", headers)
@@ -92,7 +92,7 @@ def account(
     details = page if user_id is None else walker.get(f"https://{host}/api/users/{user_id}", headers)
     user = details.json if isinstance(details, Page) and details.status == OK else None
     if user is None or "login" not in user:
-        raise unread(subject, vantage, details)
+        raise build_admin_error(subject, vantage, details)
     orgs = walker.get(f"https://{host}/api/users/{user['id']}/orgs", headers)
     roles = {str(organization.get("role")) for organization in objects_of(orgs, subject, vantage)}
     return Account(

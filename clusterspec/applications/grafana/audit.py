@@ -63,7 +63,7 @@ def settings(administration: Administration) -> Settings:
     return {name: flat(values) for name, values in settings_by_object.items()}
 
 
-def ends(administration: Administration) -> Iterator[Expiry]:
+def list_token_expiries(administration: Administration) -> Iterator[Expiry]:
     """Yield the expiry dates of the tokens of enabled service accounts."""
     for account in _list_service_accounts(administration):
         for token in _get(administration, f"/serviceaccounts/{account['id']}/tokens", [_TOKEN]):

@@ -8,17 +8,17 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from clusterspec.probes.browser.outcomes import Greeted, Refused, Stuck
-from clusterspec.probes.browser.session import place
+from clusterspec.probes.browser.session import strip_query
 from clusterspec.probes.browser.site import (
     OK,
     UNAUTHORIZED,
     Held,
     Site,
-    allowed,
-    ask,
     cookies_for,
-    halted,
-    holding,
+    fetch_json,
+    interpret_access_status,
+    report_stuck,
+    restore_cookies,
 )
 
 if TYPE_CHECKING:
@@ -44,24 +44,24 @@ def begin(page: Page, site: Site) -> Page | Stuck:
 def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
     """Return the outcome of a login after the identity provider has redirected back to Grafana."""
     if not site.shows(page):
-        return Stuck(place(page.url), page.title(), "Grafana was not reached")
-    status, user = ask(page, "/api/user")
+        return Stuck(strip_query(page.url), page.title(), "Grafana was not reached")
+    status, user = fetch_json(page, "/api/user")
     if status == OK and isinstance(user, dict):
         return Greeted(str(user.get("login", "")), str(user.get("email", "")))
     message = " ".join(" ".join(page.locator(_ERROR_SELECTOR).all_inner_texts()).split())
-    stuck = Stuck(place(page.url), page.title(), f"Grafana has no session for the user (HTTP {status})")
+    stuck = Stuck(strip_query(page.url), page.title(), f"Grafana has no session for the user (HTTP {status})")
     return Refused("Grafana", message) if message else stuck
 
 
 def is_administrator(page: Page, site: Site) -> bool | Stuck:
     """Return whether the user has the Admin role in an organization. All other users must be Viewers."""
     del site
-    status, organizations = ask(page, "/api/user/orgs")
+    status, organizations = fetch_json(page, "/api/user/orgs")
     memberships = organizations if status == OK and isinstance(organizations, list) else []
     roles = {str(membership.get("role")) for membership in memberships}
     if roles and roles <= {_ADMINISTRATOR, _VIEWER}:
         return _ADMINISTRATOR in roles
-    return halted(
+    return report_stuck(
         page, f"the user's organizations: HTTP {status}, roles {', '.join(sorted(roles)) or 'none'}"
     )
 
@@ -80,10 +80,12 @@ def signed_in(page: Page, site: Site) -> bool | Stuck:
     """Return whether the browser has a valid session."""
     # Open a page that never redirects, so that the API request is sent from Grafana's origin.
     page.goto(f"{site.url}/api/health", wait_until="domcontentloaded")
-    return allowed(page, "Grafana's current user", ask(page, "/api/user")[0], UNAUTHORIZED)
+    return interpret_access_status(
+        page, "Grafana's current user", fetch_json(page, "/api/user")[0], UNAUTHORIZED
+    )
 
 
 def accepts(page: Page, site: Site, held: Held) -> bool | Stuck:
     """Return whether Grafana accepts these saved session cookies."""
-    with holding(page, held):
+    with restore_cookies(page, held):
         return signed_in(page, site)

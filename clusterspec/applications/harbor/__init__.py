@@ -24,5 +24,5 @@ APPLICATION = Application(
     cookies=("sid",),
     open_to=audit.open_to,
     settings=audit.settings,
-    ends=audit.ends,
+    ends=audit.list_robot_expiries,
 )

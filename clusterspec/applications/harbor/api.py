@@ -18,12 +18,12 @@ from clusterspec.probes.oidc.relying_party import (
     SignedIn,
     Start,
     basic,
+    build_response_error,
     errors,
-    known,
     objects_of,
+    parse_login_start,
+    parse_username,
     reason,
-    started,
-    unseen,
 )
 from clusterspec.probes.oidc.walk import Page, Walker, host_of
 from clusterspec.probes.outcomes import NetworkFailure
@@ -41,7 +41,7 @@ ERRORS: Mapping[str, str] = {"state mismatch": STATE, "invalid_grant": CODE}
 
 def begin(walker: Walker, party: Party) -> Start | Page | NetworkFailure:
     """Start an OIDC login, and return the authorization request."""
-    return started(walker.get(party.login_start))
+    return parse_login_start(walker.get(party.login_start))
 
 
 def finish(walker: Walker, url: str) -> SignedIn | Refusal | NetworkFailure:
@@ -60,7 +60,7 @@ def finish(walker: Walker, url: str) -> SignedIn | Refusal | NetworkFailure:
 
 def session(walker: Walker, host: str) -> str | NetworkFailure:
     """Return the signed-in user, or "" if there is no session."""
-    return known(walker.get(f"https://{host}{_API}/users/current"), "username", walker.vantage)
+    return parse_username(walker.get(f"https://{host}{_API}/users/current"), "username", walker.vantage)
 
 
 def _build_user_query(username: str) -> str:
@@ -74,7 +74,7 @@ def account(
     """Return an account, or None. The record omits permissions granted through an identity provider group."""
     subject = f"the account {username} of Harbor"
     if access is None:
-        raise unseen(subject, vantage, "only an administrator may read it")
+        raise build_response_error(subject, vantage, "only an administrator may read it")
     page = Walker(vantage, roots).get(f"https://{host}{_build_user_query(username)}", basic(access))
     for user in objects_of(page, subject, vantage):
         if user.get("username") == username:

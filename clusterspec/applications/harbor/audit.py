@@ -93,7 +93,7 @@ def _list_robots(administration: Administration) -> Iterator[JsonObject]:
         )
 
 
-def ends(administration: Administration) -> Iterator[Expiry]:
+def list_robot_expiries(administration: Administration) -> Iterator[Expiry]:
     """Yield the expiry dates of enabled robot accounts. Harbor uses -1 for an account that never expires."""
     for robot in _list_robots(administration):
         if robot.get("expires_at", -1) > 0 and not robot.get("disable"):

@@ -9,18 +9,18 @@ from typing import TYPE_CHECKING
 from urllib.parse import urljoin
 
 from clusterspec.probes.browser.outcomes import Greeted, Refused, Stuck
-from clusterspec.probes.browser.session import place
+from clusterspec.probes.browser.session import strip_query
 from clusterspec.probes.browser.site import (
     FORBIDDEN,
     OK,
     UNAUTHORIZED,
     Held,
     Site,
-    allowed,
-    ask,
     cookies_for,
-    halted,
-    holding,
+    fetch_json,
+    interpret_access_status,
+    report_stuck,
+    restore_cookies,
 )
 
 if TYPE_CHECKING:
@@ -46,13 +46,13 @@ def begin(page: Page, site: Site) -> Page | Stuck:
 def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
     """Return the outcome of a login. Harbor responds to a rejected callback with JSON."""
     if not site.shows(page):
-        return Stuck(place(page.url), page.title(), "Harbor was not reached")
-    status, user = ask(page, _CURRENT_USER)
+        return Stuck(strip_query(page.url), page.title(), "Harbor was not reached")
+    status, user = fetch_json(page, _CURRENT_USER)
     if status == OK and isinstance(user, dict):
         return Greeted(str(user.get("username", "")), str(user.get("email", "")))
     if "/c/oidc/callback" in page.url:
         return Refused("Harbor", page.locator("body").inner_text())
-    return Stuck(place(page.url), page.title(), f"Harbor has no session for the user (HTTP {status})")
+    return Stuck(strip_query(page.url), page.title(), f"Harbor has no session for the user (HTTP {status})")
 
 
 def is_administrator(page: Page, site: Site) -> bool | Stuck:
@@ -61,19 +61,21 @@ def is_administrator(page: Page, site: Site) -> bool | Stuck:
     The result must agree with the session's admin flags. Harbor's user list does not show group permissions.
     """
     del site
-    status, user = ask(page, _CURRENT_USER)
+    status, user = fetch_json(page, _CURRENT_USER)
     flags = user if status == OK and isinstance(user, dict) else {}
     has_admin_flag = bool(flags.get("sysadmin_flag") or flags.get("admin_role_in_auth"))
-    is_allowed = allowed(
-        page, "the system's configuration", ask(page, f"{_API}/configurations")[0], FORBIDDEN
+    is_allowed = interpret_access_status(
+        page, "the system's configuration", fetch_json(page, f"{_API}/configurations")[0], FORBIDDEN
     )
     if isinstance(is_allowed, Stuck) or is_allowed == has_admin_flag:
         return is_allowed
     if is_allowed:
-        return halted(
+        return report_stuck(
             page, "the user can read the system configuration, but is not flagged as an administrator"
         )
-    return halted(page, "the user is flagged as an administrator, but cannot read the system configuration")
+    return report_stuck(
+        page, "the user is flagged as an administrator, but cannot read the system configuration"
+    )
 
 
 def sign_out(page: Page, site: Site) -> None:
@@ -92,10 +94,12 @@ def signed_in(page: Page, site: Site) -> bool | Stuck:
     """Return whether the browser has a valid session."""
     # Open a page that never redirects, so that the API request is sent from Harbor's origin.
     page.goto(f"{site.url}{_API}/systeminfo", wait_until="domcontentloaded")
-    return allowed(page, "Harbor's current user", ask(page, _CURRENT_USER)[0], UNAUTHORIZED)
+    return interpret_access_status(
+        page, "Harbor's current user", fetch_json(page, _CURRENT_USER)[0], UNAUTHORIZED
+    )
 
 
 def accepts(page: Page, site: Site, held: Held) -> bool | Stuck:
     """Return whether Harbor accepts these saved session cookies."""
-    with holding(page, held):
+    with restore_cookies(page, held):
         return signed_in(page, site)

@@ -11,7 +11,7 @@ from urllib.parse import parse_qs, quote, urlencode, urlsplit
 
 from clusterspec.applications.session import Login
 from clusterspec.jsonobjects import parts
-from clusterspec.probes.oidc.pages import elements, written
+from clusterspec.probes.oidc.pages import elements, extract_text
 from clusterspec.probes.oidc.relying_party import (
     AUDIENCE,
     CODE,
@@ -24,11 +24,11 @@ from clusterspec.probes.oidc.relying_party import (
     Refusal,
     SignedIn,
     Start,
+    build_response_error,
     errors,
-    known,
+    parse_login_start,
+    parse_username,
     reason,
-    started,
-    unseen,
 )
 from clusterspec.probes.oidc.walk import Page, Walker, host_of
 from clusterspec.probes.outcomes import NetworkFailure
@@ -60,7 +60,9 @@ def begin(walker: Walker, party: Party) -> Start | Page | NetworkFailure:
     redirect_url = f"https://{host_of(party.login_start)}{CLIENT_PAGE}"
     page = walker.get(f"{party.login_start}?{urlencode({'redirectUrl': redirect_url})}")
     # If reached under a different hostname, Synapse first redirects to its own so that it can set cookies.
-    return started(walker.follow(page, lambda location: "client_id" in parse_qs(urlsplit(location).query)))
+    return parse_login_start(
+        walker.follow(page, lambda location: "client_id" in parse_qs(urlsplit(location).query))
+    )
 
 
 def finish(walker: Walker, url: str) -> SignedIn | Refusal | NetworkFailure:
@@ -115,8 +117,8 @@ def login_token(walker: Walker, url: str) -> str | Refusal | NetworkFailure:
         tokens = parse_qs(urlsplit(link).query).get("loginToken")
         if tokens:
             return tokens[0]
-    description = written(page.text, "errormsg", "header", "h1", "title")
-    code = written(page.text, "error_code").removeprefix("Error code").strip()
+    description = extract_text(page.text, "errormsg", "header", "h1", "title")
+    code = extract_text(page.text, "error_code").removeprefix("Error code").strip()
     message = f"{code}: {description}" if code else description
     return Refusal(page.status, message, why=reason(message, ERRORS))
 
@@ -127,10 +129,12 @@ def session(walker: Walker, host: str) -> str | NetworkFailure:
 
 
 def _get_current_user(walker: Walker, host: str, headers: Mapping[str, str]) -> str | NetworkFailure:
-    return known(walker.get(f"https://{host}{_CLIENT}/account/whoami", headers), "user_id", walker.vantage)
+    return parse_username(
+        walker.get(f"https://{host}{_CLIENT}/account/whoami", headers), "user_id", walker.vantage
+    )
 
 
-def offers(walker: Walker, host: str) -> tuple[str, ...] | Page | NetworkFailure:
+def list_sso_providers(walker: Walker, host: str) -> tuple[str, ...] | Page | NetworkFailure:
     """Return the ids of the identity providers that clients are offered; empty without single sign-on."""
     page = walker.get(f"https://{host}{_CLIENT}/login")
     if isinstance(page, NetworkFailure) or page.status != OK or "flows" not in (page.json or {}):
@@ -161,10 +165,10 @@ def account(
     if isinstance(page, Page) and record is not None and page.status == NOT_FOUND:
         if record.get("errcode") in _UNKNOWN_USER_ERRORS:
             return None
-        raise unseen(subject, vantage, page)
+        raise build_response_error(subject, vantage, page)
     # The admin API always returns a name, but a public profile may be empty.
     if not isinstance(page, Page) or page.status != OK or record is None or (access and "name" not in record):
-        raise unseen(subject, vantage, page)
+        raise build_response_error(subject, vantage, page)
     emails = [
         str(threepid["address"])
         for threepid in parts(record, "threepids")
@@ -174,7 +178,7 @@ def account(
     return Account(user_id, "".join(emails[:1]), bool(record.get("admin")), ", ".join(sources))
 
 
-def registration(secret: str, nonce: str, username: str, password: str) -> dict[str, object]:
+def build_admin_registration(secret: str, nonce: str, username: str, password: str) -> dict[str, object]:
     """Return the request that registers an administrator, signed with Synapse's registration secret."""
     signed = f"{nonce}\x00{username}\x00{password}\x00admin".encode()
     mac = hmac.new(secret.encode(), signed, hashlib.sha1).hexdigest()
@@ -194,7 +198,9 @@ def remove(administration: Administration, username: str) -> None:
     _, challenge = administration.call("GET", register)
     helper = f"clusterspec-helper-{secrets.token_hex(4)}"
     password = administration.secret(f"the password of {helper}", secrets.token_urlsafe(24)).reveal()
-    body = registration(administration.access.secret.reveal(), challenge["nonce"], helper, password)
+    body = build_admin_registration(
+        administration.access.secret.reveal(), challenge["nonce"], helper, password
+    )
     _, created = administration.call("POST", register, body)
     token = administration.secret(f"the token of {helper}", str(created["access_token"]))
     headers = {"Authorization": f"Bearer {token.reveal()}"}

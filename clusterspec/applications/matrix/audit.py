@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from clusterspec.applications.application import Administration
 from clusterspec.findings.finding import Finding
-from clusterspec.jsonobjects import parsed, parts
+from clusterspec.jsonobjects import parse_json_object, parts
 from clusterspec.probes.settings.recorded import Settings, flat
 from clusterspec.probes.strangers.visitor import ANONYMOUS_READ, SIGN_UP_OPEN, Visitor
 
@@ -18,7 +18,7 @@ def open_to(visitor: Visitor) -> Iterator[Finding]:
 
     An empty registration request creates no user; the response lists the stages that a real one requires.
     """
-    response = parsed(visitor.ask(f"{_CLIENT}/register", {}).body) or {}
+    response = parse_json_object(visitor.ask(f"{_CLIENT}/register", {}).body) or {}
     flows = visitor.validate_shape(f"{_CLIENT}/register", response.get("flows", []), [{"stages": [str]}])
     if any("m.login.registration_token" not in flow["stages"] for flow in flows):
         advice = "Set enable_registration to false, or enable registration_requires_token."

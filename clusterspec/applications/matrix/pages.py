@@ -14,8 +14,17 @@ from urllib.parse import parse_qs, urlencode, urlsplit
 
 from clusterspec.applications.matrix.api import retry_after
 from clusterspec.probes.browser.outcomes import Greeted, Refused, Stuck
-from clusterspec.probes.browser.session import place
-from clusterspec.probes.browser.site import FORBIDDEN, OK, UNAUTHORIZED, Held, Site, allowed, ask, halted
+from clusterspec.probes.browser.session import strip_query
+from clusterspec.probes.browser.site import (
+    FORBIDDEN,
+    OK,
+    UNAUTHORIZED,
+    Held,
+    Site,
+    fetch_json,
+    interpret_access_status,
+    report_stuck,
+)
 
 if TYPE_CHECKING:
     from playwright.sync_api import Page
@@ -45,10 +54,10 @@ def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
     token = parse_qs(urlsplit(page.url).query).get("loginToken", [""])[0]
     if not token or not site.shows(page):
         message = " ".join(" ".join(page.locator(_ERROR_SELECTOR).all_inner_texts()).split())
-        stuck = Stuck(place(page.url), page.title(), "Synapse sent no login token to the client")
+        stuck = Stuck(strip_query(page.url), page.title(), "Synapse sent no login token to the client")
         return Refused("Synapse", message) if message else stuck
     body = json.dumps({"type": "m.login.token", "token": token})
-    status, response = ask(page, f"{_API}/login", method="POST", body=body)
+    status, response = fetch_json(page, f"{_API}/login", method="POST", body=body)
     if status != OK or not isinstance(response, dict):
         return Refused(
             "Synapse",
@@ -63,8 +72,8 @@ def is_administrator(page: Page, site: Site) -> bool | Stuck:
     """Return whether the user can list registration tokens. A 403 counts only if it comes from Synapse itself."""
     status, body = _request_with_token(page, held(page, site), "/_synapse/admin/v1/registration_tokens")
     if status == FORBIDDEN and _REFUSED not in str(body):
-        return halted(page, "a proxy in front of Synapse refuses the list of registration tokens")
-    return allowed(page, "the list of registration tokens", status, FORBIDDEN)
+        return report_stuck(page, "a proxy in front of Synapse refuses the list of registration tokens")
+    return interpret_access_status(page, "the list of registration tokens", status, FORBIDDEN)
 
 
 def sign_out(page: Page, site: Site) -> None:
@@ -89,8 +98,8 @@ def accepts(page: Page, site: Site, held: Held) -> bool | Stuck:
     if not site.shows(page):
         page.goto(site.url + _CLIENT, wait_until="domcontentloaded")
     status, _ = _request_with_token(page, held, f"{_API}/account/whoami")
-    return allowed(page, "Synapse's current user", status, UNAUTHORIZED)
+    return interpret_access_status(page, "Synapse's current user", status, UNAUTHORIZED)
 
 
 def _request_with_token(page: Page, held: Held, path: str, *, method: str = "GET") -> tuple[int, object]:
-    return ask(page, path, method=method, headers={"Authorization": f"Bearer {held.token}"})
+    return fetch_json(page, path, method=method, headers={"Authorization": f"Bearer {held.token}"})

@@ -22,12 +22,12 @@ from clusterspec.probes.oidc.relying_party import (
     Refusal,
     SignedIn,
     Start,
+    build_response_error,
     errors,
-    known,
+    parse_authorization_request,
+    parse_username,
     reason,
-    start_of,
     texts,
-    unseen,
 )
 from clusterspec.probes.oidc.walk import Page, Walker, host_of
 from clusterspec.probes.outcomes import NetworkFailure
@@ -57,7 +57,7 @@ def begin(walker: Walker, party: Party) -> Start | Page | NetworkFailure:
     if isinstance(page, NetworkFailure):
         return page
     location = str(part(page.json or {}, "data").get("auth_url") or "")
-    return start_of(location) if location else page
+    return parse_authorization_request(location) if location else page
 
 
 def finish(walker: Walker, url: str) -> SignedIn | Refusal | NetworkFailure:
@@ -90,7 +90,7 @@ def session(walker: Walker, host: str) -> str | NetworkFailure:
 
 def _get_current_user(walker: Walker, host: str, headers: Mapping[str, str]) -> str | NetworkFailure:
     page = walker.get(f"https://{host}/v1/auth/token/lookup-self", headers)
-    user = known(page, "display_name", walker.vantage, "data")
+    user = parse_username(page, "display_name", walker.vantage, "data")
     return user.removeprefix(f"{MOUNT[:-1]}-") if isinstance(user, str) else user
 
 
@@ -103,11 +103,11 @@ def account(
     """
     subject = f"the entity {username} of Vault"
     if access is None:
-        raise unseen(subject, vantage, "only an administrator may read it")
+        raise build_response_error(subject, vantage, "only an administrator may read it")
     client = _AdminClient(Walker(vantage, roots), host, access, subject)
     accessor = part(client.get("sys/auth"), MOUNT).get("accessor")
     if not accessor:
-        raise unseen(subject, vantage, f"there is no auth mount {MOUNT}")
+        raise build_response_error(subject, vantage, f"there is no auth mount {MOUNT}")
     entity = client.post("identity/lookup/entity", {"alias_name": username, "alias_mount_accessor": accessor})
     if entity is None:
         return None
@@ -158,5 +158,5 @@ class _AdminClient:
     def _extract_data(self, page: Page | NetworkFailure) -> JsonObject:
         data = part(page.json or {}, "data") if isinstance(page, Page) and page.status == OK else {}
         if not data:
-            raise unseen(self._subject, self._walker.vantage, page)
+            raise build_response_error(self._subject, self._walker.vantage, page)
         return data

@@ -12,8 +12,16 @@ from typing import TYPE_CHECKING, cast
 
 from clusterspec.jsonobjects import JsonObject, part
 from clusterspec.probes.browser.outcomes import Greeted, Refused, Stuck
-from clusterspec.probes.browser.session import SECONDS, BrowserTimedOut, place
-from clusterspec.probes.browser.site import FORBIDDEN, OK, Held, Site, allowed, ask, halted
+from clusterspec.probes.browser.session import SECONDS, BrowserTimedOut, strip_query
+from clusterspec.probes.browser.site import (
+    FORBIDDEN,
+    OK,
+    Held,
+    Site,
+    fetch_json,
+    interpret_access_status,
+    report_stuck,
+)
 from clusterspec.probes.waiting import NeverHappened, Timeouts, eventually
 
 if TYPE_CHECKING:
@@ -30,7 +38,7 @@ _LOGIN_FAILED = "login failed"
 _READ_STORAGE_SCRIPT = """() => Object.keys(localStorage).filter(key => key.startsWith("vault-")).map(key => {
     try { return JSON.parse(localStorage.getItem(key)).token; } catch { return null; }
 }).find(Boolean) ?? "" """
-_AGAIN = 10_000.0
+_CLICK_RETRY_MS = 10_000.0
 """Milliseconds until a click that opened no window is repeated once."""
 _SIGNED_IN_URL = re.compile(r"/ui/vault/(?!auth|logout)")
 _LOGIN_URL = re.compile(r"/ui/vault/auth\b")
@@ -50,30 +58,30 @@ def begin(page: Page, site: Site) -> Page | Stuck:
         return stuck
     page.wait_for_url(_LOGIN_URL, wait_until="commit")
     with page.expect_response(lambda reply: _is_auth_url_response(reply, site)):
-        _choose(page, site)
+        _select_oidc_method(page, site)
         if site.role:
             page.locator("input[name=role]").fill(site.role)
-    window = _opened(page)
+    window = _open_login_popup(page)
     window.wait_for_load_state("domcontentloaded")
     return window
 
 
-def _opened(page: Page) -> Page:
+def _open_login_popup(page: Page) -> Page:
     """Click the sign-in button, retrying once, and return the popup window."""
     button = page.get_by_role("button", name=_BUTTON)
     with page.expect_popup() as popup:
         button.click()
         with suppress(BrowserTimedOut):
             if not popup.is_done():
-                page.wait_for_event("popup", timeout=_AGAIN)
+                page.wait_for_event("popup", timeout=_CLICK_RETRY_MS)
         # If the popup is merely slow, the button is disabled and the second click times out.
         with suppress(BrowserTimedOut):
             if not popup.is_done():
-                button.click(timeout=_AGAIN)
+                button.click(timeout=_CLICK_RETRY_MS)
     return popup.value
 
 
-def _choose(page: Page, site: Site) -> None:
+def _select_oidc_method(page: Page, site: Site) -> None:
     """Select the OIDC auth method. Navigate by URL if the UI uses tabs or OIDC is already selected."""
     methods = page.locator(_METHODS)
     methods.or_(page.get_by_role("button", name=_BUTTON)).first.wait_for()
@@ -103,7 +111,7 @@ def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
         message = " ".join(page.locator(_ERROR_SELECTOR).all_inner_texts()).strip()
         if message:
             return Refused("Vault", message)
-        return Stuck(place(page.url), page.title(), "Vault does not open its pages")
+        return Stuck(strip_query(page.url), page.title(), "Vault does not open its pages")
     status, token_info = _request_with_token(page, held(page, site), _LOOKUP_SELF)
     name = (
         str(part(cast("JsonObject", token_info), "data").get("display_name", ""))
@@ -111,14 +119,14 @@ def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
         else ""
     )
     if status != OK or not name:
-        return Stuck(place(page.url), page.title(), f"the token is not valid (HTTP {status})")
+        return Stuck(strip_query(page.url), page.title(), f"the token is not valid (HTTP {status})")
     return Greeted(name.partition("-")[2])
 
 
 def is_administrator(page: Page, site: Site) -> bool | Stuck:
     """Return whether the user can list all policies. An invalid token is also denied, so the token is checked too."""
     credentials = held(page, site)
-    is_allowed = allowed(
+    is_allowed = interpret_access_status(
         page,
         "the list of policies",
         _request_with_token(page, credentials, "/v1/sys/policies/acl?list=true")[0],
@@ -126,7 +134,7 @@ def is_administrator(page: Page, site: Site) -> bool | Stuck:
     )
     is_valid = accepts(page, site, credentials)
     if is_allowed is False and is_valid is not True:
-        return is_valid or halted(page, "the token used to list the policies is not valid")
+        return is_valid or report_stuck(page, "the token used to list the policies is not valid")
     return is_allowed
 
 
@@ -156,8 +164,10 @@ def signed_in(page: Page, site: Site) -> bool | Stuck:
 def accepts(page: Page, site: Site, held: Held) -> bool | Stuck:
     """Return whether Vault accepts this saved token."""
     del site
-    return allowed(page, "the token itself", _request_with_token(page, held, _LOOKUP_SELF)[0], FORBIDDEN)
+    return interpret_access_status(
+        page, "the token itself", _request_with_token(page, held, _LOOKUP_SELF)[0], FORBIDDEN
+    )
 
 
 def _request_with_token(page: Page, held: Held, path: str) -> tuple[int, object]:
-    return ask(page, path, headers={"X-Vault-Token": held.token})
+    return fetch_json(page, path, headers={"X-Vault-Token": held.token})

@@ -8,10 +8,10 @@ from clusterspec.diagnosis.chapters.bootstrap import Observations
 from clusterspec.diagnosis.known_issue import (
     Evidence,
     KnownIssue,
-    contradicted,
-    contradicted_in,
-    of,
-    within,
+    define_issues,
+    find_in_snapshot,
+    has_violation,
+    match_violation,
 )
 from clusterspec.diagnosis.snapshot import value_or
 
@@ -24,14 +24,14 @@ def _find_dependency_cycle(evidence: Evidence) -> list[str]:
     return [*dict.fromkeys(flux_cycle or (needs.cycle[:1] if needs else ()))]
 
 
-KNOWN_ISSUES = of(
+KNOWN_ISSUES = define_issues(
     "*",
     KnownIssue(
         slug="dependson-cycle",
         symptom='Many Kustomizations stay at "dependency not ready".',
         cause="The object is part of a dependency cycle, so nothing in the cycle can start first.",
         remediation=issue_rules.KUSTOMIZATION_CYCLE.remediation,
-        matches=contradicted_in("cycle"),
+        matches=match_violation("cycle"),
         finds=_find_dependency_cycle,
         is_structural=True,
         about=("bootstrap/order", "units-start-after-their-needs", "decision-dependencies-acyclic"),
@@ -43,8 +43,8 @@ KNOWN_ISSUES = of(
         observation="The Kustomization's health check failed, but all its workloads are ready now.",
         cause="The timeout is shorter than a normal startup.",
         remediation=issue_rules.HEALTH_CHECK_TIMEOUT_TOO_SHORT.remediation,
-        matches=contradicted,
-        finds=within(gitops.Observations, gitops.hasty),
+        matches=has_violation,
+        finds=find_in_snapshot(gitops.Observations, gitops.find_premature_timeouts),
         about=("units-converge-without-help", "decision-timeouts-nest"),
         reproduce="clusterspec lab run --profile conformance --fault timeout_too_short",
     ),

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from datetime import UTC, datetime
 from functools import partial
 
-from clusterspec.diagnosis.snapshot import QUICK, Collector, Context, Unavailable
+from clusterspec.diagnosis.snapshot import REQUEST_TIMEOUT_SECONDS, Collector, Context, Unavailable
 from clusterspec.inventory.services import Acme
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.pki import cert_manager, tls
@@ -93,10 +93,12 @@ def _probe_website(context: Context, host: str) -> Website:
     environments = {"production": acme.production, "staging": acme.staging}
     return Website(
         shown={
-            name: tls.handshake(workstation, vip, _HTTPS, host, environment.roots, timeout=QUICK)
+            name: tls.handshake(
+                workstation, vip, _HTTPS, host, environment.roots, timeout=REQUEST_TIMEOUT_SECONDS
+            )
             for name, environment in environments.items()
         },
-        at_vps=tls.handshake(internet, vps_address, _HTTPS, host, timeout=QUICK),
+        at_vps=tls.handshake(internet, vps_address, _HTTPS, host, timeout=REQUEST_TIMEOUT_SECONDS),
         at=datetime.now(tz=UTC),
     )
 

@@ -6,13 +6,13 @@ from typing import NamedTuple
 
 from clusterspec.diagnosis.chapters import dns
 from clusterspec.diagnosis.chapters.certificates import Observations
-from clusterspec.diagnosis.issuers import issuer_called, issuer_of
+from clusterspec.diagnosis.issuers import format_issuer, issuer_of
 from clusterspec.diagnosis.known_issue import (
     KnownIssue,
-    contradicted,
-    of,
-    on,
-    within,
+    define_issues,
+    find_in_snapshot,
+    has_violation,
+    match_snapshot,
 )
 from clusterspec.diagnosis.snapshot import value_or
 
@@ -52,10 +52,10 @@ def _find_wrong_environment_issuers(snapshot: Observations) -> list[str | _Certi
         return [issuer_of(host, certificates) or _CertificateOf((host,)) for host in hosts]
     acme = [issuer for issuer in value_or(snapshot.issuers, ()) if issuer.directory]
     has_expected_directory = any(issuer.directory == plan.directory for issuer in acme)
-    return [] if has_expected_directory else [issuer_called(issuer.namespace, issuer.name) for issuer in acme]
+    return [] if has_expected_directory else [format_issuer(issuer.namespace, issuer.name) for issuer in acme]
 
 
-KNOWN_ISSUES = of(
+KNOWN_ISSUES = define_issues(
     "ClusterIssuer {acme.issuer}",
     KnownIssue(
         slug="dns01-record-late",
@@ -64,7 +64,7 @@ KNOWN_ISSUES = of(
         cause="Zone transfers fail or are too infrequent, so DNS-01 records arrive late.",
         remediation="Find out why zone transfers to the VPS fail.",
         inspection="Compare `dig SOA {cluster.domain}` against {vips.dns} and against {vantages.vps.address}.",
-        matches=on(dns.Observations, lambda snapshot: snapshot.frozen),
+        matches=match_snapshot(dns.Observations, lambda snapshot: snapshot.frozen),
         object="NameServer vps",
         reproduce="clusterspec lab run --profile conformance --fault dns01_record_late",
     ),
@@ -74,7 +74,7 @@ KNOWN_ISSUES = of(
         observation="The website presents an expired certificate.",
         cause="The website has no Certificate resource, cert-manager is down, or ACME challenges keep failing.",
         remediation="Check that cert-manager is running, and read the status of its Challenges.",
-        finds=within(Observations, _find_expired_hosts),
+        finds=find_in_snapshot(Observations, _find_expired_hosts),
         object="Certificate of *",
         host="*",
         reproduce="clusterspec lab run --profile conformance --fault certificate_expired",
@@ -87,8 +87,8 @@ KNOWN_ISSUES = of(
             "port 80."
         ),
         remediation="Use DNS-01 solvers only.",
-        matches=contradicted,
-        finds=within(Observations, _find_http01_issuers),
+        matches=has_violation,
+        finds=find_in_snapshot(Observations, _find_http01_issuers),
         object="ClusterIssuer *",
         about=("certificates/issuance", "decision-dns01-only"),
         reproduce="clusterspec lab run --profile conformance --fault proven_by_http",
@@ -102,8 +102,8 @@ KNOWN_ISSUES = of(
         ),
         cause="Certificates were not reissued after a switch between staging and production.",
         remediation="Keep a single setting for the ACME environment, then reissue the certificates with `cmctl renew`.",
-        matches=contradicted,
-        finds=within(Observations, _find_wrong_environment_issuers),
+        matches=has_violation,
+        finds=find_in_snapshot(Observations, _find_wrong_environment_issuers),
         object="*",
         about=("decision-one-acme-switch",),
         reproduce="clusterspec lab run --profile conformance --fault staging_in_production",

@@ -6,7 +6,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import TypeVar
 
-from clusterspec.diagnosis.snapshot import QUICK, Collector, Context, Unavailable
+from clusterspec.diagnosis.snapshot import REQUEST_TIMEOUT_SECONDS, Collector, Context, Unavailable
 from clusterspec.kube.ports import API_PORT
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import leadership
@@ -17,7 +17,7 @@ from clusterspec.probes.cluster.leadership import Leadership
 from clusterspec.probes.network import tcp
 from clusterspec.probes.network.tcp import Connected
 from clusterspec.probes.outcomes import NetworkFailure
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.web import anonymous
 from clusterspec.probes.web.http import Response
 
@@ -56,31 +56,35 @@ class Observations:
 
 def _probe_api_health(context: Context, address: str) -> ApiHealth:
     return kubernetes.api_health(
-        context.vantages["workstation"], context.kubeconfig, address, timeout=QUICK
+        context.vantages["workstation"], context.kubeconfig, address, timeout=REQUEST_TIMEOUT_SECONDS
     )  # fmt: skip
 
 
 def _probe_control_planes(context: Context, probe: Callable[[str], T]) -> Mapping[str, T]:
     """Call a probe concurrently with the address of each control-plane node."""
     addresses = {node.name: str(node.address) for node in context.inventory.controlplanes}
-    return at_once(lambda name: probe(addresses[name]), addresses)
+    return map_concurrently(lambda name: probe(addresses[name]), addresses)
 
 
 def _probe_anonymous_access(context: Context) -> Mapping[str, Response | NetworkFailure]:
     workstation = context.vantages["workstation"]
     return _probe_control_planes(
         context,
-        lambda address: anonymous.get(workstation, f"https://{address}:{API_PORT}/readyz", timeout=QUICK),
+        lambda address: anonymous.get(
+            workstation, f"https://{address}:{API_PORT}/readyz", timeout=REQUEST_TIMEOUT_SECONDS
+        ),
     )
 
 
 def _probe_etcd_members(context: Context) -> Mapping[str, Connected | NetworkFailure]:
     workstation = context.vantages["workstation"]
-    return _probe_control_planes(context, lambda address: tcp.connect(workstation, address, ETCD_PORT, QUICK))
+    return _probe_control_planes(
+        context, lambda address: tcp.connect(workstation, address, ETCD_PORT, REQUEST_TIMEOUT_SECONDS)
+    )
 
 
 def _read_leaders(context: Context) -> Mapping[str, Leadership | None]:
-    return {name: leadership.of(context.api(), name) for name in COMPONENTS}
+    return {name: leadership.get_leadership(context.api(), name) for name in COMPONENTS}
 
 
 COLLECTORS: Mapping[str, Collector] = {

@@ -10,11 +10,11 @@ from clusterspec.diagnosis.chapters.control_plane import Observations
 from clusterspec.diagnosis.known_issue import (
     Evidence,
     KnownIssue,
-    contradicted,
-    either,
-    of,
-    on,
-    within,
+    define_issues,
+    find_in_snapshot,
+    has_violation,
+    match_any,
+    match_snapshot,
 )
 from clusterspec.diagnosis.snapshot import value_or
 from clusterspec.probes.cluster.access import Allowed, BootstrapToken
@@ -115,7 +115,9 @@ def _find_single_lost_member(evidence: Evidence) -> list[str]:
     snapshot, machines = evidence.snapshot(Observations), evidence.snapshot(nodes.Observations)
     if snapshot is None or machines is None or not snapshot.answers or not _can_reach_any_member(snapshot):
         return []
-    ready = {node.name for node in value_or(machines.nodes, ()) if nodes.ready(node) == nodes.READY}
+    ready = {
+        node.name for node in value_or(machines.nodes, ()) if nodes.get_ready_status(node) == nodes.READY
+    }
     lost = _lost_members(evidence, snapshot)
     return lost if len(lost) == 1 and lost[0] in ready else []
 
@@ -199,7 +201,7 @@ def _can_any_account_read_secrets(evidence: Evidence) -> bool:
     return any(request.identity and not request.identity.is_node for request in evidence.facts(Allowed))
 
 
-KNOWN_ISSUES = of(
+KNOWN_ISSUES = define_issues(
     "APIServer *",
     KnownIssue(
         slug="api-vip-unheld",
@@ -208,7 +210,7 @@ KNOWN_ISSUES = of(
         cause="No node holds the VIP, because keepalived or Talos is not running or its health check fails.",
         remediation=issue_rules.API_VIP_UNREACHABLE.remediation,
         inspection="On each control-plane node, see whether `ip address` lists {vips.api}.",
-        matches=on(Observations, _is_vip_unreachable),
+        matches=match_snapshot(Observations, _is_vip_unreachable),
         object="VIP {vips.api}",
         about=("*",),
         underlies=True,
@@ -228,7 +230,7 @@ KNOWN_ISSUES = of(
         observation="The API server is running, but refuses IPv4 connections.",
         cause="The API server listens only on [::].",
         remediation="Check the API server's --bind-address; the platform expects 0.0.0.0.",
-        matches=contradicted,
+        matches=has_violation,
         finds=_find_servers_without_ipv4,
         about=(
             "api-answers",
@@ -275,8 +277,9 @@ KNOWN_ISSUES = of(
         symptom="New pods stay Pending without an event; running pods are not affected.",
         cause="No scheduler is running, or no scheduler holds the leader lease.",
         remediation="Start the schedulers, and check their connection to the API.",
-        matches=either(
-            on(nodes.Observations, _match_stopped_everywhere(_SCHEDULER)), _is_scheduler_leaderless
+        matches=match_any(
+            match_snapshot(nodes.Observations, _match_stopped_everywhere(_SCHEDULER)),
+            _is_scheduler_leaderless,
         ),
         object="Lease kube-system/kube-scheduler",
         about=("*",),
@@ -287,7 +290,7 @@ KNOWN_ISSUES = of(
         symptom="New namespaces get no ServiceAccount, workloads get no pods, and failed nodes stay Ready.",
         cause="kube-controller-manager is not running on any node that reported its services.",
         remediation="Start the controller managers, and check their connection to the API.",
-        matches=on(nodes.Observations, _match_stopped_everywhere("kube-controller-manager")),
+        matches=match_snapshot(nodes.Observations, _match_stopped_everywhere("kube-controller-manager")),
         object="Lease kube-system/kube-controller-manager",
         about=("*",),
         reproduce="clusterspec lab run --profile conformance --fault controller_managers_stopped",
@@ -298,7 +301,7 @@ KNOWN_ISSUES = of(
         observation="The API server did not reject an unauthenticated request with HTTP 401.",
         cause="Anonymous authentication is enabled.",
         remediation="Set --anonymous-auth=false on every control-plane node.",
-        finds=within(Observations, _find_anonymous_servers),
+        finds=find_in_snapshot(Observations, _find_anonymous_servers),
         reproduce="clusterspec lab run --profile conformance --fault anonymous_access_allowed",
     ),
     KnownIssue(

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from clusterspec.diagnosis.known_issue import (
     KnownIssue,
-    contradicted,
-    of,
+    define_issues,
+    has_violation,
 )
 from clusterspec.probes.gitops.ownership import Shared
 
-KNOWN_ISSUES = of(
+KNOWN_ISSUES = define_issues(
     "*",
     KnownIssue(
         slug="duplicate-owner-war",
@@ -19,7 +19,7 @@ KNOWN_ISSUES = of(
             "Set `prune: false` on one of the Kustomizations, remove the object from it, and enable pruning "
             "again once that change is applied."
         ),
-        matches=contradicted,
+        matches=has_violation,
         finds=lambda evidence: [shared_object.key for shared_object in evidence.facts(Shared)],
         about=("decision-one-owner", "upgrades-need-commits"),
         reproduce="clusterspec lab run --profile conformance --fault owners_fighting",

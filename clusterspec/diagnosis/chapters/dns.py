@@ -7,8 +7,8 @@ from dataclasses import dataclass
 from functools import partial
 
 from clusterspec.diagnosis.snapshot import (
-    ON_NODE,
-    QUICK,
+    NODE_TIMEOUT_SECONDS,
+    REQUEST_TIMEOUT_SECONDS,
     UNRECORDED,
     Collector,
     Context,
@@ -24,7 +24,7 @@ from clusterspec.probes.nameservers.serials import Soa
 from clusterspec.probes.nameservers.transfer import Transfer, Transferred
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.pki import cert_manager
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Limited, Vantage
 
 PRIMARY, VPS, PARENT = "primary", "VPS", "parent"
@@ -156,31 +156,36 @@ def soa(context: Context, which: str) -> Answer | NetworkFailure:
     """Query one name server for the zone's SOA, without a TCP connection that would refresh its ARP entry."""
     vantage_name, server, over_tcp = _list_soa_queries(context)[which]
     return dns.query(
-        context.vantages[vantage_name], server, _get_zone(context), "SOA", tcp=over_tcp, timeout=QUICK
+        context.vantages[vantage_name],
+        server,
+        _get_zone(context),
+        "SOA",
+        tcp=over_tcp,
+        timeout=REQUEST_TIMEOUT_SECONDS,
     )
 
 
 def _query_soas(context: Context) -> Mapping[str, Answer | NetworkFailure]:
-    return at_once(partial(soa, context), _list_soa_queries(context))
+    return map_concurrently(partial(soa, context), _list_soa_queries(context))
 
 
 def _query_name_servers(context: Context) -> Mapping[str, Answer | NetworkFailure]:
     parent, zone = _require_dns(context).parent_server, _get_zone(context)
     workstation, internet = context.vantages["workstation"], context.vantages["internet"]
     responses = {
-        PRIMARY: dns.query(workstation, _get_dns_vip(context), zone, "NS", timeout=QUICK),
-        VPS: dns.query(internet, _get_vps_address(context), zone, "NS", timeout=QUICK),
+        PRIMARY: dns.query(workstation, _get_dns_vip(context), zone, "NS", timeout=REQUEST_TIMEOUT_SECONDS),
+        VPS: dns.query(internet, _get_vps_address(context), zone, "NS", timeout=REQUEST_TIMEOUT_SECONDS),
     }
     if parent is None:
         return responses
-    referral = dns.query(internet, str(parent), zone, "NS", recurse=False, timeout=QUICK)
+    referral = dns.query(internet, str(parent), zone, "NS", recurse=False, timeout=REQUEST_TIMEOUT_SECONDS)
     return {PARENT: referral, **responses}
 
 
 def _query_server_addresses(context: Context) -> Mapping[str, Answer | NetworkFailure]:
     workstation = context.vantages["workstation"]
     return {
-        name: dns.query(workstation, _get_dns_vip(context), name, "A", timeout=QUICK)
+        name: dns.query(workstation, _get_dns_vip(context), name, "A", timeout=REQUEST_TIMEOUT_SECONDS)
         for name in _require_dns(context).nameservers
     }  # fmt: skip
 
@@ -191,8 +196,10 @@ def _query_dnssec_chain(context: Context) -> Mapping[str, Answer | NetworkFailur
         raise LookupError("the inventory does not set dns.parent_server")
     workstation, internet = context.vantages["workstation"], context.vantages["internet"]
     return {
-        PARENT: dns.query(internet, str(parent), zone, "DS", recurse=False, timeout=QUICK),
-        PRIMARY: dns.query(workstation, _get_dns_vip(context), zone, "DNSKEY", timeout=QUICK),
+        PARENT: dns.query(internet, str(parent), zone, "DS", recurse=False, timeout=REQUEST_TIMEOUT_SECONDS),
+        PRIMARY: dns.query(
+            workstation, _get_dns_vip(context), zone, "DNSKEY", timeout=REQUEST_TIMEOUT_SECONDS
+        ),
     }
 
 
@@ -209,12 +216,12 @@ def _request_transfers(context: Context) -> Mapping[str, Transfer]:
             context.vantages[vantage_name],
             server,
             _get_zone(context),
-            timeout=QUICK,
+            timeout=REQUEST_TIMEOUT_SECONDS,
             idle=_STALL_SECONDS,
             within=2 * _STALL_SECONDS,
         )
 
-    return at_once(
+    return map_concurrently(
         request_transfer,
         (name for name, (vantage_name, _) in requests.items() if vantage_name in context.inventory.vantages),
     )
@@ -231,7 +238,7 @@ def _get_namespace(context: Context) -> str:
 
 def _get_pod_vantage(context: Context) -> Vantage:
     powerdns_pod = pod(context)
-    return Limited(context.in_pod(powerdns_pod.namespace, powerdns_pod.name), ON_NODE)
+    return Limited(context.in_pod(powerdns_pod.namespace, powerdns_pod.name), NODE_TIMEOUT_SECONDS)
 
 
 def settings(context: Context) -> Mapping[str, str]:
@@ -239,7 +246,7 @@ def settings(context: Context) -> Mapping[str, str]:
     return powerdns.settings(_get_pod_vantage(context))
 
 
-def probing(context: Context) -> str:
+def read_mtu_probing(context: Context) -> str:
     """Return the sysctl tcp_mtu_probing of PowerDNS' pod. Raises CannotObserve."""
     return powerdns.sysctl(_get_pod_vantage(context), powerdns.PROBING)
 
@@ -260,15 +267,15 @@ COLLECTORS: Mapping[str, Collector] = {
     "transfers": _request_transfers,
     "settings": settings,
     "pod": pod,
-    "probing": probing,
+    "probing": read_mtu_probing,
     "services": lambda context: powerdns.services(context.api(), _get_namespace(context)),
     "kind": lambda context: powerdns.zone_kind(_get_pod_vantage(context), _get_zone(context)),
     "kind_at_vps": lambda context: powerdns.zone_kind(
-        Limited(context.vantages["vps"], ON_NODE), _get_zone(context)
+        Limited(context.vantages["vps"], NODE_TIMEOUT_SECONDS), _get_zone(context)
     ),
     "workloads": lambda context: context.workloads("powerdns", "external-dns"),
-    "forwarded": lambda context: corefile.forwarded(context.api(), _get_zone(context)),
+    "forwarded": lambda context: corefile.get_forward_address(context.api(), _get_zone(context)),
     "chain": _query_dnssec_chain,
-    "loops": lambda context: corefile.loops(context.api()),
+    "loops": lambda context: corefile.has_forwarding_loop(context.api()),
     "tsig": _read_tsig_digests,
 }

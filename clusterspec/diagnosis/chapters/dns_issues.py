@@ -13,15 +13,15 @@ from clusterspec.diagnosis.chapters.dns import (
 from clusterspec.diagnosis.known_issue import (
     Evidence,
     KnownIssue,
-    contradicted,
-    contradicted_in,
-    either,
-    of,
-    on,
-    within,
+    define_issues,
+    find_in_snapshot,
+    has_violation,
+    match_any,
+    match_snapshot,
+    match_violation,
 )
 
-KNOWN_ISSUES = of(
+KNOWN_ISSUES = define_issues(
     "Zone {cluster.domain}",
     KnownIssue(
         slug="axfr-cilium-dns-proxy",
@@ -33,7 +33,9 @@ KNOWN_ISSUES = of(
         cause="Cilium's transparent DNS proxy intercepts port 53.",
         remediation="Annotate PowerDNS' pod with io.cilium.proxy.denylist: 53/TCP,53/UDP.",
         inspection="Run `{describe}`.",
-        matches=either(contradicted_in("proxy"), on(Observations, symptoms.intercepted)),
+        matches=match_any(
+            match_violation("proxy"), match_snapshot(Observations, symptoms.is_transfer_intercepted)
+        ),
         object="Deployment {services.powerdns.namespace}/{services.powerdns.workload}",
         about=("decision-axfr-requirements", "axfr-complete"),
         reproduce="clusterspec lab run --profile conformance --fault transfers_intercepted",
@@ -65,7 +67,7 @@ KNOWN_ISSUES = of(
             "Run the name server on the host network, configure the zone as a secondary of the DNS VIP, and "
             "retrieve the zone."
         ),
-        matches=on(Observations, symptoms.frozen_with_planned_refresh),
+        matches=match_snapshot(Observations, symptoms.frozen_with_planned_refresh),
         object="NameServer vps",
         about=(
             "ingress-hosts-public",
@@ -79,7 +81,7 @@ KNOWN_ISSUES = of(
         symptom="The DNS VIP responds to the workstation, but queries from the VPS time out.",
         cause="The Service with the DNS VIP has externalTrafficPolicy Local; the platform requires Cluster.",
         remediation="Set externalTrafficPolicy to Cluster.",
-        matches=either(contradicted_in("policy"), on(Observations, symptoms.vip_is_local)),
+        matches=match_any(match_violation("policy"), match_snapshot(Observations, symptoms.vip_is_local)),
         object="VIP {vips.dns}",
         about=("decision-axfr-requirements", "powerdns-answers-at-vip"),
         reproduce="clusterspec lab run --profile conformance --fault dns_vip_kept_local",
@@ -90,7 +92,7 @@ KNOWN_ISSUES = of(
         cause="The parent zone has a DS record, but the zone has no DNSKEY record.",
         remediation=issue_rules.STALE_DS_RECORD.remediation,
         inspection="Compare `dig DS {cluster.domain}` with `dig DNSKEY {cluster.domain} @{vips.dns}`.",
-        matches=on(Observations, symptoms.signed_at_parent),
+        matches=match_snapshot(Observations, symptoms.has_stale_ds_record),
         object="Delegation {cluster.domain}",
         reproduce="clusterspec lab run --profile conformance --fault ds_left_at_parent",
     ),
@@ -100,7 +102,7 @@ KNOWN_ISSUES = of(
         cause="The Corefile has no block that forwards the cluster's domain.",
         remediation=issue_rules.DNS_FORWARDING_WRONG.remediation,
         inspection="Run `{describe}`.",
-        matches=on(Observations, lambda snapshot: snapshot.forwarded == ""),
+        matches=match_snapshot(Observations, lambda snapshot: snapshot.forwarded == ""),
         object="ConfigMap {services.coredns.namespace}/coredns",
         about=("pods-resolve-owner-names",),
         reproduce="clusterspec lab run --profile conformance --fault forward_missing",
@@ -113,7 +115,7 @@ KNOWN_ISSUES = of(
         describes=messages.describe_forwarding,
         remediation="Search the live configuration for the old network; derive addresses from a single source.",
         inspection="Run `{describe}`.",
-        matches=on(Observations, symptoms.forwards_elsewhere),
+        matches=match_snapshot(Observations, symptoms.forwards_elsewhere),
         object="ConfigMap {services.coredns.namespace}/coredns",
         about=("networking/routes", "decision-documents-real-addresses", "route-covers-vips"),
         reproduce="clusterspec lab run --profile conformance --fault forward_to_retired_vip",
@@ -123,7 +125,7 @@ KNOWN_ISSUES = of(
         symptom="Only some resolvers can resolve the domain, and DNS-01 challenges fail.",
         cause="A name server of the zone has no A record, or no glue record in the parent zone.",
         remediation="Create an A record for each name server, and add glue records in the parent zone.",
-        matches=on(Observations, symptoms.without_addresses),
+        matches=match_snapshot(Observations, symptoms.lacks_server_addresses),
         object="Delegation {cluster.domain}",
         reproduce="clusterspec lab run --profile conformance --fault glue_missing",
     ),
@@ -132,7 +134,7 @@ KNOWN_ISSUES = of(
         symptom="The VPS logs a NOTIFY from an unknown primary, and changes do not arrive sooner.",
         cause="The zone kind or a PowerDNS setting enables NOTIFY; the platform requires it to be disabled.",
         remediation="Set the zone kind to Native and disable NOTIFY; the SOA refresh interval is sufficient.",
-        matches=either(contradicted, on(Observations, symptoms.notifies)),
+        matches=match_any(has_violation, match_snapshot(Observations, symptoms.is_notify_enabled)),
         about=("decision-notify-off",),
         reproduce="clusterspec lab run --profile conformance --fault notify_sent",
     ),
@@ -141,7 +143,7 @@ KNOWN_ISSUES = of(
         symptom="cert-manager reports 'no such host'; resolvers that follow the zone's NS records find no server.",
         cause="The zone and its parent zone have different NS records.",
         remediation="Set the NS records in both zones to the name servers in the inventory.",
-        matches=on(Observations, symptoms.name_servers_differ),
+        matches=match_snapshot(Observations, symptoms.name_servers_differ),
         about=(
             "parent-delegates",
             "soa-mname-exists",
@@ -155,7 +157,7 @@ KNOWN_ISSUES = of(
         cause="The PowerDNS setting allow-axfr-ips differs from the networks in the inventory.",
         remediation="Compare `pdns_control current-config` with the Helm values, and correct allow-axfr-ips.",
         inspection="Run `{describe}`.",
-        matches=on(Observations, symptoms.transfer_clients_differ),
+        matches=match_snapshot(Observations, symptoms.transfer_clients_differ),
         object="Deployment {services.powerdns.namespace}/{services.powerdns.workload}",
         reproduce="clusterspec lab run --profile conformance --fault transfers_refused",
     ),
@@ -164,7 +166,7 @@ KNOWN_ISSUES = of(
         symptom="Port 8081 is open at a load balancer address.",
         cause="The Service exposes the PowerDNS API port at an external address.",
         remediation="Change the type of the API's Service to ClusterIP.",
-        finds=within(Observations, symptoms.api_exposed),
+        finds=find_in_snapshot(Observations, symptoms.api_exposed),
         object="Service {services.powerdns.namespace}/*",
         reproduce="clusterspec lab run --profile conformance --fault powerdns_api_exposed",
     ),
@@ -177,9 +179,9 @@ KNOWN_ISSUES = of(
         inspection=(
             "Check that the VPS {vantages.vps.address} is running and reachable, and run `ss -lnt` on it."
         ),
-        matches=symptoms.silent_secondary,
+        matches=symptoms.is_secondary_unreachable,
         object="NameServer vps",
-        confirms=on(public_path.Observations, public_path.reaches_the_vps),
+        confirms=match_snapshot(public_path.Observations, public_path.reaches_the_vps),
         reproduce="clusterspec lab run --profile conformance --fault secondary_stopped",
     ),
     KnownIssue(
@@ -189,7 +191,7 @@ KNOWN_ISSUES = of(
         cause="The zone was created with the default value of default-soa-content in PowerDNS.",
         describes=messages.describe_soa_primary,
         remediation="Set default-soa-content, and correct the zone's SOA.",
-        matches=on(Observations, symptoms.wrong_mname),
+        matches=match_snapshot(Observations, symptoms.wrong_mname),
         reproduce="clusterspec lab run --profile conformance --fault soa_mname_unknown",
     ),
     KnownIssue(
@@ -198,7 +200,7 @@ KNOWN_ISSUES = of(
         cause="The SOA refresh interval is longer than the inventory specifies.",
         describes=messages.describe_soa_refresh,
         remediation="Shorten the SOA refresh interval, or wait: a delay of up to refresh plus retry is normal.",
-        matches=on(Observations, symptoms.long_refresh),
+        matches=match_snapshot(Observations, symptoms.long_refresh),
         about=(
             "ingress-hosts-public",
             "secondary-within-refresh",
@@ -219,7 +221,7 @@ KNOWN_ISSUES = of(
             "Run `kubectl get l2advertisements,ipaddresspools -A`, and see whether the workstation is in the "
             "VIP's network."
         ),
-        matches=on(Observations, symptoms.unannounced),
+        matches=match_snapshot(Observations, symptoms.is_vip_unannounced),
         object="VIP {vips.dns}",
         reproduce="clusterspec lab run --profile conformance --fault dns_vip_unannounced",
     ),
@@ -229,7 +231,7 @@ KNOWN_ISSUES = of(
         observation="The VPS allowed a zone transfer from the public internet.",
         cause="The allow-axfr-ips setting on the VPS is too broad.",
         remediation="Clear allow-axfr-ips on the VPS, which has no secondaries.",
-        matches=on(Observations, symptoms.public_transfer),
+        matches=match_snapshot(Observations, symptoms.public_transfer),
         object="NameServer vps",
         reproduce="clusterspec lab run --profile conformance --fault secondary_open",
     ),
@@ -247,7 +249,7 @@ KNOWN_ISSUES = of(
         cause="The SOA expire value is shorter, or its minimum value is longer, than the inventory specifies.",
         describes=messages.describe_soa_expiry,
         remediation="Set expire to at least a week and minimum to at most an hour.",
-        matches=on(Observations, symptoms.short_expire),
+        matches=match_snapshot(Observations, symptoms.short_expire),
         reproduce="clusterspec lab run --profile conformance --fault soa_expires_soon",
     ),
     KnownIssue(
@@ -257,7 +259,7 @@ KNOWN_ISSUES = of(
         cause="The primary's database was restored from a backup.",
         describes=messages.describe_serials,
         remediation=issue_rules.ZONE_SERIAL_DECREASED.remediation,
-        matches=on(Observations, symptoms.serial_went_backwards),
+        matches=match_snapshot(Observations, symptoms.serial_went_backwards),
         reproduce="clusterspec lab run --profile conformance --fault serial_backwards",
     ),
     KnownIssue(
@@ -266,7 +268,7 @@ KNOWN_ISSUES = of(
         cause="PowerDNS has no TSIG key with the name and value that cert-manager uses.",
         remediation=issue_rules.TSIG_KEY_MISMATCH.remediation,
         inspection="Run `{describe}`.",
-        matches=on(Observations, symptoms.tsig_differs),
+        matches=match_snapshot(Observations, symptoms.tsig_differs),
         hides=("Challenge *",),
         object="ClusterIssuer {acme.issuer}",
         reproduce="clusterspec lab run --profile conformance --fault tsig_key_renamed",

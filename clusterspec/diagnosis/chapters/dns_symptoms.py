@@ -21,7 +21,7 @@ from clusterspec.probes.nameservers.dns import Answer
 from clusterspec.probes.nameservers.transfer import CutAfterOpening, Stalled, Transferred
 from clusterspec.probes.network.routes import NetworkPath
 
-TAILNET = 1280
+TAILNET_MTU = 1280
 """The MTU of the tailnet."""
 _ACCEPTED = {"NOERROR", "NXDOMAIN"}
 """Response codes that show that a server accepts unsigned updates."""
@@ -33,7 +33,7 @@ def frozen_with_planned_refresh(snapshot: Observations) -> bool:
     return snapshot.frozen and soa is not None and plan is not None and soa.refresh == plan.refresh
 
 
-def intercepted(snapshot: Observations) -> bool:
+def is_transfer_intercepted(snapshot: Observations) -> bool:
     """Return whether Cilium's DNS proxy may be intercepting zone transfers.
 
     Either the pod is not exempt from the proxy, or only transfers to the VPS are interrupted despite MTU probing.
@@ -53,7 +53,7 @@ def packets_too_large(evidence: Evidence) -> bool:
         path is not None and isinstance(route, NetworkPath) and route.source == value_or(path.tailnet, "")
     )
     is_probing_disabled = snapshot is not None and value_or(snapshot.probing, "1") != "1"
-    return is_probing_disabled or (in_tailnet and isinstance(route, NetworkPath) and route.mtu > TAILNET)
+    return is_probing_disabled or (in_tailnet and isinstance(route, NetworkPath) and route.mtu > TAILNET_MTU)
 
 
 def vip_is_local(snapshot: Observations) -> bool:
@@ -73,7 +73,7 @@ def forwards_elsewhere(snapshot: Observations) -> bool:
     return bool(forward_address) and plan is not None and forward_address != plan.vip
 
 
-def signed_at_parent(snapshot: Observations) -> bool:
+def has_stale_ds_record(snapshot: Observations) -> bool:
     """The parent has a DS record for the zone, which has no DNSKEY."""
     parent, primary = (value_or(snapshot.chain, {}).get(server) for server in (PARENT, PRIMARY))
     if not isinstance(parent, Answer) or not isinstance(primary, Answer):
@@ -82,7 +82,7 @@ def signed_at_parent(snapshot: Observations) -> bool:
     return bool(parent.data("DS")) and primary.rcode == "NOERROR" and not primary.data("DNSKEY")
 
 
-def without_addresses(snapshot: Observations) -> bool:
+def lacks_server_addresses(snapshot: Observations) -> bool:
     """Return whether a name server lacks an A record in the zone or a glue record in the parent zone."""
     plan, referral = value_or(snapshot.plan, None), value_or(snapshot.name_servers, {}).get(PARENT)
     names = plan.nameservers if plan else ()
@@ -93,7 +93,7 @@ def without_addresses(snapshot: Observations) -> bool:
     )
 
 
-def notifies(snapshot: Observations) -> bool:
+def is_notify_enabled(snapshot: Observations) -> bool:
     """The zone's kind or PowerDNS' settings turn NOTIFY on."""
     settings = value_or(snapshot.settings, {})
     return value_or(snapshot.kind, "") in NOTIFYING or any(
@@ -123,10 +123,10 @@ def api_exposed(snapshot: Observations) -> list[str]:
     return [service.name for service in services if service.external_addresses and api in service.ports]
 
 
-def silent_secondary(evidence: Evidence) -> bool:
+def is_secondary_unreachable(evidence: Evidence) -> bool:
     """The VPS accepts no connections on port 53."""
     path = evidence.snapshot(public_path.Observations)
-    return path is not None and public_path.closed(path, public_path.NAME_SERVER)
+    return path is not None and public_path.is_port_closed(path, public_path.NAME_SERVER)
 
 
 def wrong_mname(snapshot: Observations) -> bool:
@@ -141,7 +141,7 @@ def long_refresh(snapshot: Observations) -> bool:
     return soa is not None and plan is not None and soa.refresh > plan.refresh
 
 
-def unannounced(snapshot: Observations) -> bool:
+def is_vip_unannounced(snapshot: Observations) -> bool:
     """Return whether the DNS VIP is unreachable although PowerDNS is Ready and every node can route to it."""
     is_running = any(
         workload.name == "powerdns" and workload.ready > 0 for workload in value_or(snapshot.workloads, ())
@@ -172,7 +172,7 @@ def short_expire(snapshot: Observations) -> bool:
 def serial_went_backwards(snapshot: Observations) -> bool:
     """Return whether the zone serial on the VPS is newer than on the primary."""
     primary, vps = snapshot.soa(PRIMARY), snapshot.soa(VPS)
-    return primary is not None and vps is not None and serials.newer(vps.serial, primary.serial)
+    return primary is not None and vps is not None and serials.is_newer(vps.serial, primary.serial)
 
 
 def tsig_differs(snapshot: Observations) -> bool:

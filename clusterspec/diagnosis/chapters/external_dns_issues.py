@@ -6,13 +6,13 @@ from clusterspec.diagnosis.chapters.dns import Observations
 from clusterspec.diagnosis.known_issue import (
     Evidence,
     KnownIssue,
-    of,
-    on,
+    define_issues,
+    match_snapshot,
 )
 from clusterspec.diagnosis.snapshot import value_or
 from clusterspec.probes.nameservers.published import ownership_records
 from clusterspec.probes.nameservers.transfer import Record, Transferred
-from clusterspec.probes.nameservers.zone import private
+from clusterspec.probes.nameservers.zone import find_private_records
 
 
 def _find_private_targets(evidence: Evidence) -> frozenset[str]:
@@ -22,7 +22,9 @@ def _find_private_targets(evidence: Evidence) -> frozenset[str]:
     records = (
         record for transfer in transfers if isinstance(transfer, Transferred) for record in transfer.records
     )
-    return frozenset(record.name.rstrip(".") for record in private((*records, *evidence.facts(Record))))
+    return frozenset(
+        record.name.rstrip(".") for record in find_private_records((*records, *evidence.facts(Record)))
+    )
 
 
 def _has_multiple_owner_ids(snapshot: Observations) -> bool:
@@ -37,7 +39,7 @@ def _has_multiple_owner_ids(snapshot: Observations) -> bool:
     )
 
 
-KNOWN_ISSUES = of(
+KNOWN_ISSUES = define_issues(
     "Zone {cluster.domain}",
     KnownIssue(
         slug="external-dns-owner-changed",
@@ -48,7 +50,7 @@ KNOWN_ISSUES = of(
             "Find out whether a second cluster uses the other owner ID. If it is unused, set external-dns back to "
             "its previous owner ID."
         ),
-        matches=on(Observations, _has_multiple_owner_ids),
+        matches=match_snapshot(Observations, _has_multiple_owner_ids),
         about=("ingress-hosts-have-records",),
         reproduce="clusterspec lab run --profile conformance --fault owner_id_changed",
     ),

@@ -43,7 +43,7 @@ COLLECTORS: Mapping[str, Collector] = {
 }
 
 
-def troubled(*kinds: str) -> Callable[[Observations], bool]:
+def match_failure_reasons(*kinds: str) -> Callable[[Observations], bool]:
     """Return a predicate: a source or Kustomization is not Ready for one of these reasons (`flux_troubles`)."""
     return lambda snapshot: any(
         resource.trouble in kinds
@@ -61,7 +61,7 @@ def cycle(snapshot: Observations) -> tuple[str, ...]:
     ).cycle
 
 
-def hasty(snapshot: Observations) -> list[Kustomization]:
+def find_premature_timeouts(snapshot: Observations) -> list[Kustomization]:
     """Return the Kustomizations whose health check timed out, although all their workloads are ready now."""
     ready = {
         flux.object_key(workload.kind, "apps", workload.namespace, workload.name): workload.complete
@@ -87,4 +87,4 @@ def has_cycle(snapshot: Observations) -> bool:
 
 def was_hasty(snapshot: Observations) -> bool:
     """Return whether a Kustomization timed out before its workloads became ready."""
-    return bool(hasty(snapshot))
+    return bool(find_premature_timeouts(snapshot))

@@ -9,9 +9,9 @@ from clusterspec.diagnosis.chapters.gitops import Observations
 from clusterspec.diagnosis.known_issue import (
     Evidence,
     KnownIssue,
-    among,
-    of,
-    within,
+    define_issues,
+    find_in_facts,
+    find_in_snapshot,
 )
 from clusterspec.diagnosis.snapshot import value_or
 from clusterspec.probes.gitops import flux_troubles as troubles
@@ -98,14 +98,14 @@ def _find_pending_releases(snapshot: Observations) -> list[HelmRelease]:
     ]
 
 
-KNOWN_ISSUES = of(
+KNOWN_ISSUES = define_issues(
     "*",
     KnownIssue(
         slug="git-branch-wrong",
         symptom="Merged commits are not applied; every object is Ready, or the branch is not found.",
         cause="The GitRepository follows a branch that does not exist or that differs from the inventory.",
         remediation=issue_rules.GIT_BRANCH_WRONG.remediation,
-        finds=within(Observations, _find_sources_on_wrong_branch),
+        finds=find_in_snapshot(Observations, _find_sources_on_wrong_branch),
         reproduce="clusterspec lab run --profile conformance --fault branch_wrong",
     ),
     KnownIssue(
@@ -140,7 +140,7 @@ KNOWN_ISSUES = of(
         symptom="Commits to one component have no effect, without an error.",
         cause="Reconciliation of the object is suspended (spec.suspend).",
         remediation="Compare the cluster with Git (`flux diff`), then run `flux resume`.",
-        finds=within(Observations, _find_suspended_objects),
+        finds=find_in_snapshot(Observations, _find_suspended_objects),
         reproduce="clusterspec lab run --profile conformance --fault kustomization_suspended",
     ),
     KnownIssue(
@@ -162,7 +162,7 @@ KNOWN_ISSUES = of(
         observation="Flux failed to send a notification for this Alert.",
         cause="The provider rejects the messages, or its address is wrong.",
         remediation="Correct the address or the token in the Provider.",
-        finds=within(
+        finds=find_in_snapshot(
             Observations, lambda snapshot: [alert for alert in value_or(snapshot.alerts, ()) if alert.failed]
         ),
         object="Alert *",
@@ -213,7 +213,7 @@ KNOWN_ISSUES = of(
             "upgrade."
         ),
         remediation=issue_rules.HELM_RELEASE_PENDING.remediation,
-        finds=within(Observations, _find_pending_releases),
+        finds=find_in_snapshot(Observations, _find_pending_releases),
         reproduce="clusterspec lab run --profile conformance --fault release_pending",
     ),
     KnownIssue(
@@ -223,7 +223,7 @@ KNOWN_ISSUES = of(
         cause="A user or a script forced an upgrade.",
         remediation="Find the client that sets its annotation reconcile.fluxcd.io/forceAt, and change releases "
         "only in Git.",
-        finds=among(HelmRelease, lambda release: release.repeated),
+        finds=find_in_facts(HelmRelease, lambda release: release.repeated),
         reproduce="clusterspec lab run --profile conformance --fault release_forced",
     ),
 )

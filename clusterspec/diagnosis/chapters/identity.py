@@ -11,7 +11,13 @@ from urllib.parse import quote, urlsplit
 
 from clusterspec.applications.catalogue import APPLICATIONS
 from clusterspec.applications.gitea import api as gitea
-from clusterspec.diagnosis.snapshot import QUICK, Collector, Context, Unavailable, tried
+from clusterspec.diagnosis.snapshot import (
+    REQUEST_TIMEOUT_SECONDS,
+    Collector,
+    Context,
+    Unavailable,
+    try_observe,
+)
 from clusterspec.inventory import Identity
 from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.oidc import codes, discovery, tokens
@@ -23,7 +29,7 @@ from clusterspec.probes.oidc.walk import Page, Walker, host_of
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.pki import tls
 from clusterspec.probes.pki.tls import Handshake
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import http
 from clusterspec.probes.web.http import Response
@@ -179,10 +185,14 @@ def _read_plan(context: Context) -> Plan:
 
 def _probe_certificate(context: Context) -> Handshake | NetworkFailure:
     vantage, host = _get_external_vantage(context), _get_provider_host(context)
-    return tls.handshake(vantage, host, _HTTPS, host, context.inventory.public_roots, timeout=QUICK)
+    return tls.handshake(
+        vantage, host, _HTTPS, host, context.inventory.public_roots, timeout=REQUEST_TIMEOUT_SECONDS
+    )
 
 
-def described(context: Context) -> Mapping[str, Described | Response | NetworkFailure | Unavailable]:
+def fetch_discovery_documents(
+    context: Context,
+) -> Mapping[str, Described | Response | NetworkFailure | Unavailable]:
     """Request the discovery document of each client's issuer at the provider's public name."""
     identity = _require_identity(context)
     ids = [party.client_id for party in context.inventory.relying_parties.values()] or [""]
@@ -207,10 +217,10 @@ def _start_logins(context: Context) -> Mapping[str, Login]:
         walker = Walker(
             _get_external_vantage(context), context.inventory.public_roots, timeout=_PAGE_TIMEOUT_SECONDS
         )
-        start = tried(lambda: APPLICATIONS[name].api.begin(walker, parties[name]))
+        start = try_observe(lambda: APPLICATIONS[name].api.begin(walker, parties[name]))
         if not isinstance(start, Start):
             return Login(start)
-        return Login(start, tried(lambda: codes.arrive(walker, kind, start.location)))
+        return Login(start, try_observe(lambda: codes.open_authorization(walker, kind, start.location)))
 
     logins = _probe_concurrently(start_login, parties)
     return {name: Login(login) if isinstance(login, Unavailable) else login for name, login in logins.items()}
@@ -328,7 +338,7 @@ def _gitea_groups(context: Context) -> tuple[str, ...]:
     return gitea.admin_groups(context.api(), context.inventory.services["gitea"].namespace)
 
 
-def waiting(context: Context) -> tuple[Waiting, ...]:
+def list_waiting_pods(context: Context) -> tuple[Waiting, ...]:
     """Return the waiting pods, without those in namespaces of scenarios."""
     pods = context.ask(restarts.waiting)
     return tuple(pod for pod in pods if not pod.namespace.startswith(_SCRATCH_PREFIX))
@@ -336,17 +346,17 @@ def waiting(context: Context) -> tuple[Waiting, ...]:
 
 def _probe_concurrently(probe: Callable[[str], T], names: Iterable[str]) -> dict[str, T | Unavailable]:
     """Call a probe concurrently for each name. One failure does not hide the other results."""
-    return at_once(lambda name: tried(lambda: probe(name)), names)
+    return map_concurrently(lambda name: try_observe(lambda: probe(name)), names)
 
 
 COLLECTORS: Mapping[str, Collector] = {
     "plan": _read_plan,
     "shown": _probe_certificate,
-    "described": described,
+    "described": fetch_discovery_documents,
     "logins": _start_logins,
     "exchanges": _exchange_invalid_codes,
     "realm": _read_realm,
     "ahead": _measure_clock_offset,
     "gitea_groups": _gitea_groups,
-    "waiting": waiting,
+    "waiting": list_waiting_pods,
 }

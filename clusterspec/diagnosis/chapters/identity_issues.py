@@ -17,10 +17,10 @@ from clusterspec.diagnosis.known_issue import (
     Evidence,
     Finds,
     KnownIssue,
-    contradicted,
-    of,
-    on,
-    within,
+    define_issues,
+    find_in_snapshot,
+    has_violation,
+    match_snapshot,
 )
 from clusterspec.diagnosis.snapshot import value_or
 from clusterspec.probes.oidc.relying_party import NOT_FOUND, Start
@@ -50,7 +50,7 @@ def _make_client_finder(is_misconfigured: Callable[[Registered], bool]) -> Finds
         realm = value_or(snapshot.realm, None)
         return [party for party, client in realm.clients.items() if is_misconfigured(client)] if realm else []
 
-    return within(Observations, find_clients)
+    return find_in_snapshot(Observations, find_clients)
 
 
 def _has_wrong_admin_group(snapshot: Observations) -> bool:
@@ -138,7 +138,7 @@ def _is_matrix_login_missing(snapshot: Observations) -> bool:
     return matrix is not None and isinstance(matrix.start, Page) and matrix.start.status == NOT_FOUND
 
 
-KNOWN_ISSUES = of(
+KNOWN_ISSUES = define_issues(
     "IdentityProvider {services.identity.host}",
     KnownIssue(
         slug="admin-group-forgotten",
@@ -146,7 +146,7 @@ KNOWN_ISSUES = of(
         cause="Gitea's authentication source has a different admin group than the inventory.",
         describes=messages.describe_admin_groups,
         remediation="Configure the same admin group in Gitea, the identity provider and the inventory.",
-        matches=on(Observations, _has_wrong_admin_group),
+        matches=match_snapshot(Observations, _has_wrong_admin_group),
         object="Application gitea",
         reproduce="clusterspec lab run --profile conformance --fault admin_group_forgotten",
     ),
@@ -165,7 +165,7 @@ KNOWN_ISSUES = of(
         cause="Authorization codes are valid for longer than the inventory allows.",
         describes=messages.describe_code_lifetime,
         remediation="Set the authorization code lifetime to one minute (ten at most), and synchronize the clocks.",
-        matches=on(Observations, _is_code_lifetime_too_long),
+        matches=match_snapshot(Observations, _is_code_lifetime_too_long),
         reproduce="clusterspec lab run --profile conformance --fault code_lifetime_long",
     ),
     KnownIssue(
@@ -176,7 +176,7 @@ KNOWN_ISSUES = of(
             "response."
         ),
         remediation=issue_rules.GROUPS_CLAIM_MISSING.remediation,
-        matches=on(Observations, _is_groups_claim_missing),
+        matches=match_snapshot(Observations, _is_groups_claim_missing),
         reproduce="clusterspec lab run --profile conformance --fault groups_claim_absent",
     ),
     KnownIssue(
@@ -196,7 +196,7 @@ KNOWN_ISSUES = of(
         observation="No step of the authentication flow rejects users outside the allowed group.",
         cause="The group or its access binding is missing.",
         remediation="Create the group, and bind access to it.",
-        matches=on(Observations, _allows_everyone),
+        matches=match_snapshot(Observations, _allows_everyone),
         reproduce="clusterspec lab run --profile conformance --fault outsiders_let_in",
     ),
     KnownIssue(
@@ -208,7 +208,7 @@ KNOWN_ISSUES = of(
             "Configure the provider and the applications with the public hostname. Use internal addresses "
             "only for API calls."
         ),
-        matches=on(Observations, _has_wrong_issuer),
+        matches=match_snapshot(Observations, _has_wrong_issuer),
         about=("identity/single_sign_on[Harbor]", "login-leads-to-provider"),
         reproduce="clusterspec lab run --profile conformance --fault issuer_internal",
     ),
@@ -218,7 +218,7 @@ KNOWN_ISSUES = of(
         observation="An application redirects its login to a host other than the identity provider.",
         cause="One variable is used for both the API address and the browser URL.",
         remediation="Use two variables: the public name for browsers, the internal one for the API.",
-        matches=on(Observations, _redirects_to_wrong_host),
+        matches=match_snapshot(Observations, _redirects_to_wrong_host),
         about=("identity/*", "login-leads-to-provider"),
         unproven="The lab's applications use a single identity provider address, so no variable has two meanings.",
     ),
@@ -231,7 +231,7 @@ KNOWN_ISSUES = of(
             "Check the provider's Certificate and Secret, and reissue the certificate with the configured "
             "issuer."
         ),
-        matches=on(Observations, _is_certificate_untrusted),
+        matches=match_snapshot(Observations, _is_certificate_untrusted),
         object="Certificate of {services.identity.host}",
         host="{services.identity.host}",
         reproduce="clusterspec lab run --profile conformance --fault provider_certificate_untrusted",
@@ -243,7 +243,7 @@ KNOWN_ISSUES = of(
         cause="Time synchronization is not running on the provider's node.",
         describes=messages.describe_provider_clock,
         remediation="Start the node's time service.",
-        matches=on(Observations, lambda snapshot: abs(value_or(snapshot.ahead, 0.0)) > _MINUTE),
+        matches=match_snapshot(Observations, lambda snapshot: abs(value_or(snapshot.ahead, 0.0)) > _MINUTE),
         reproduce="clusterspec lab run --profile conformance --fault provider_clock_off",
     ),
     KnownIssue(
@@ -271,8 +271,8 @@ KNOWN_ISSUES = of(
         observation="The identity provider rejects the application's client credentials.",
         cause="The provider and the application read the client secret from different sources.",
         remediation=issue_rules.CLIENT_SECRET_REJECTED.remediation,
-        matches=contradicted,
-        finds=within(Observations, _find_rejected_clients),
+        matches=has_violation,
+        finds=find_in_snapshot(Observations, _find_rejected_clients),
         object="Client *",
         about=("decision-sso-one-source", "cluster-has-vault-value"),
         reproduce="clusterspec lab run --profile conformance --fault client_secret_differs",
@@ -286,7 +286,7 @@ KNOWN_ISSUES = of(
             "host."
         ),
         remediation="Route /_matrix and /_synapse to Synapse.",
-        matches=on(Observations, _is_matrix_login_missing),
+        matches=match_snapshot(Observations, _is_matrix_login_missing),
         object="Ingress of {services.matrix.host}",
         about=("networking/public_path",),
         host="{services.matrix.host}",

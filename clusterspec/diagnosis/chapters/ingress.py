@@ -31,7 +31,7 @@ COLLECTORS: Mapping[str, Collector] = {
     "ingresses": lambda context: context.ask(ingresses.ingresses),
     "controllers": lambda context: context.workloads("ingress"),
     # Skip the Ingresses that scenarios create, because their certificates may not be issued yet.
-    "without_secret": lambda context: ingresses.without_secret(
+    "without_secret": lambda context: ingresses.find_missing_tls_secrets(
         context.api(), ingresses.ingresses(context.api(), selector=NOT_OURS)
     ),
 }

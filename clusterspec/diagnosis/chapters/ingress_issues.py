@@ -8,8 +8,8 @@ from clusterspec.diagnosis.chapters.ingress import Observations
 from clusterspec.diagnosis.known_issue import (
     Evidence,
     KnownIssue,
-    among,
-    of,
+    define_issues,
+    find_in_facts,
 )
 from clusterspec.diagnosis.request_rules import ERROR_ANSWER
 from clusterspec.diagnosis.snapshot import value_or
@@ -79,7 +79,7 @@ def _find_size_limited_ingresses(evidence: Evidence) -> list[Ingress]:
     ]
 
 
-KNOWN_ISSUES = of(
+KNOWN_ISSUES = define_issues(
     "Ingress *",
     KnownIssue(
         slug="tls-secret-missing",
@@ -135,7 +135,7 @@ KNOWN_ISSUES = of(
             "the VPS."
         ),
         remediation="Require a login for the website first, then remove the IP allowlist.",
-        finds=among(Ingress, lambda ingress: ingress.filtered),
+        finds=find_in_facts(Ingress, lambda ingress: ingress.filtered),
         reasons=(ERROR_ANSWER.reason,),
         reproduce="clusterspec lab run --profile conformance --fault clients_filtered",
     ),

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from ipaddress import IPv4Network
 
 from clusterspec.diagnosis.chapters.nodes import on_each_node
-from clusterspec.diagnosis.snapshot import ON_NODE, Collector, Context, Unavailable
+from clusterspec.diagnosis.snapshot import NODE_TIMEOUT_SECONDS, Collector, Context, Unavailable
 from clusterspec.probes.cluster.kubeobjects import Workload
 from clusterspec.probes.network import metallb, routes
 from clusterspec.probes.network.metallb import AddressPool, Advertisement
@@ -67,7 +67,8 @@ def _probe_pod_routes(context: Context) -> Mapping[str, Mapping[str, Hop | NoRou
         str(IPv4Network(cidrs[0], strict=False)[1]): name for name, cidrs in ranges.items() if cidrs
     }
     hops = on_each_node(
-        context, lambda name: routes.hops(context.on_node(name), node_by_address, timeout=ON_NODE)
+        context,
+        lambda name: routes.hops(context.on_node(name), node_by_address, timeout=NODE_TIMEOUT_SECONDS),
     )
     return {
         name: {

@@ -8,12 +8,12 @@ from clusterspec.diagnosis.chapters.networking import DNS, SPEAKERS, Observation
 from clusterspec.diagnosis.known_issue import (
     Evidence,
     KnownIssue,
-    among,
-    contradicted,
-    contradicted_in,
-    of,
-    on,
-    within,
+    define_issues,
+    find_in_facts,
+    find_in_snapshot,
+    has_violation,
+    match_snapshot,
+    match_violation,
 )
 from clusterspec.diagnosis.snapshot import value_or
 from clusterspec.probes.cluster.objects import Object
@@ -22,7 +22,7 @@ from clusterspec.probes.nodes.supervised import NodeService, ServiceState
 from clusterspec.probes.outcomes import TimedOut
 
 PROXY = "kube-proxy"
-_has_dns_loop = on(dns.Observations, lambda snapshot: value_or(snapshot.loops, otherwise=False))
+_has_dns_loop = match_snapshot(dns.Observations, lambda snapshot: value_or(snapshot.loops, otherwise=False))
 
 
 def _list_hops(snapshot: Observations) -> list[Hop | NoRoute]:
@@ -142,7 +142,7 @@ def _find_wrong_pod_cidrs(snapshot: nodes.Observations) -> list[str]:
     return [name for name, cidr in ranges.items() if plan and cidr and not cidr.subnet_of(plan.pod_network)]
 
 
-KNOWN_ISSUES = of(
+KNOWN_ISSUES = define_issues(
     "IPAddressPool {services.metallb.namespace}/*",
     KnownIssue(
         slug="pod-route-missing",
@@ -150,7 +150,7 @@ KNOWN_ISSUES = of(
         observation="The node has no route to the pods of another node.",
         cause="The CNI agent is down, or another program deleted the route.",
         remediation=issue_rules.POD_ROUTE_MISSING.remediation,
-        finds=within(Observations, _find_nodes_without_route),
+        finds=find_in_snapshot(Observations, _find_nodes_without_route),
         object="Node *",
         about=("networking/cni",),
         reproduce="clusterspec lab run --profile conformance --fault pod_route_missing",
@@ -160,7 +160,7 @@ KNOWN_ISSUES = of(
         symptom="Webhooks time out and aggregated APIs are unavailable, although pods reach each other.",
         cause="No control-plane node has a route to the pods of one of the workers.",
         remediation="Route host traffic to pods; in Cilium by hostLegacyRouting, endpointRoutes and socketLB.",
-        matches=on(Observations, _are_pods_unreachable_from_api),
+        matches=match_snapshot(Observations, _are_pods_unreachable_from_api),
         object="PodNetwork {cluster.pod_network}",
         about=(
             "pod-to-pod[a pod on the first control-plane node, second control-plane node]",
@@ -193,7 +193,7 @@ KNOWN_ISSUES = of(
             "Check cluster.pod_network in the inventory. Only if it is right, drain the node, delete the Node "
             "object, and let it register again."
         ),
-        finds=within(nodes.Observations, _find_wrong_pod_cidrs),
+        finds=find_in_snapshot(nodes.Observations, _find_wrong_pod_cidrs),
         object="Node *",
         about=("networking/cni",),
         reproduce="clusterspec lab run --profile conformance --fault pod_range_outside",
@@ -215,8 +215,8 @@ KNOWN_ISSUES = of(
             "Annotate the CNI objects with `kustomize.toolkit.fluxcd.io/prune: disabled` so that Flux does "
             "not delete them. Then remove them from Git."
         ),
-        matches=contradicted,
-        finds=among(Object, lambda resource: resource.gitops),
+        matches=has_violation,
+        finds=find_in_facts(Object, lambda resource: resource.gitops),
         object="*",
         about=("decision-cni-by-terraform",),
         reproduce="clusterspec lab run --profile conformance --fault cni_owned_by_gitops",
@@ -230,7 +230,7 @@ KNOWN_ISSUES = of(
         ),
         remediation="Add the nodes' interface to the L2Advertisement.",
         inspection="Run `{describe}`, and compare its interfaces with `ip link` on a node.",
-        finds=within(Observations, _find_wrong_interfaces),
+        finds=find_in_snapshot(Observations, _find_wrong_interfaces),
         object="L2Advertisement {services.metallb.namespace}/*",
         reproduce="clusterspec lab run --profile conformance --fault announced_on_no_card",
     ),
@@ -239,8 +239,8 @@ KNOWN_ISSUES = of(
         symptom="Services get no external IP although addresses are free, or get an unexpected one.",
         cause="The name or the ranges of the address pool differ from the inventory.",
         remediation="Set the pool's ranges to match the inventory, or correct the inventory.",
-        matches=contradicted_in("ranges"),
-        finds=within(Observations, _find_drifted_pools),
+        matches=match_violation("ranges"),
+        finds=find_in_snapshot(Observations, _find_drifted_pools),
         about=("decision-pools-exact",),
         reproduce="clusterspec lab run --profile conformance --fault pool_changed",
     ),
@@ -249,8 +249,8 @@ KNOWN_ISSUES = of(
         symptom="A Service is reachable from the local network, but not from the VPS.",
         cause="The pool contains addresses outside the advertised tailnet route.",
         remediation="Advertise a network that covers all pools, or shrink the pool.",
-        matches=contradicted,
-        finds=within(Observations, _find_pools_outside_route),
+        matches=has_violation,
+        finds=find_in_snapshot(Observations, _find_pools_outside_route),
         about=("decision-routes-cover-pools",),
         reproduce="clusterspec lab run --profile conformance --fault pool_outgrown",
     ),
@@ -259,8 +259,8 @@ KNOWN_ISSUES = of(
         symptom="Another Service has taken the address of the ingress controller, and every website is down.",
         cause="The autoAssign setting of the pool differs from the inventory.",
         remediation="Set autoAssign to match the inventory: false for reserved pools, true for the shared pool.",
-        matches=contradicted_in("auto-assign"),
-        finds=within(Observations, _find_wrong_auto_assign),
+        matches=match_violation("auto-assign"),
+        finds=find_in_snapshot(Observations, _find_wrong_auto_assign),
         about=("decision-pools-exact",),
         reproduce="clusterspec lab run --profile conformance --fault reserved_pools_given_away",
     ),

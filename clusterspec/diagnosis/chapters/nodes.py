@@ -10,8 +10,8 @@ from ipaddress import IPv4Network
 from typing import TypeVar
 
 from clusterspec.diagnosis.snapshot import (
-    ON_NODE,
-    QUICK,
+    NODE_TIMEOUT_SECONDS,
+    REQUEST_TIMEOUT_SECONDS,
     UNRECORDED,
     Collector,
     Context,
@@ -30,7 +30,7 @@ from clusterspec.probes.nodes.node import ClockOffset, Interface
 from clusterspec.probes.nodes.supervised import NodeService
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, TimedOut, Unreachable
 from clusterspec.probes.secret_stores import printed
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.web import anonymous
 from clusterspec.probes.web.http import Response
 
@@ -105,7 +105,9 @@ class Observations:
         """The nodes that have stopped reporting and are unreachable. A node that reports NotReady is still on."""
         kubelets = value_or(self.kubelets, {})
         lost = (
-            cluster_node.name for cluster_node in value_or(self.nodes, ()) if ready(cluster_node) == UNKNOWN
+            cluster_node.name
+            for cluster_node in value_or(self.nodes, ())
+            if get_ready_status(cluster_node) == UNKNOWN
         )
         return frozenset(name for name in lost if isinstance(kubelets.get(name), TimedOut | Unreachable))
 
@@ -116,7 +118,7 @@ class Observations:
         )
 
 
-def ready(cluster_node: Node) -> str:
+def get_ready_status(cluster_node: Node) -> str:
     """Return the status of a node's condition Ready; `UNKNOWN` without one."""
     return next(
         (condition.status for condition in cluster_node.conditions if condition.type == "Ready"), UNKNOWN
@@ -138,7 +140,9 @@ def on_each_node(context: Context, probe: Callable[[str], T]) -> Mapping[str, T]
             return (probe(name),)
         return ()
 
-    values_by_node = at_once(try_probe, [planned_node.name for planned_node in context.inventory.nodes])
+    values_by_node = map_concurrently(
+        try_probe, [planned_node.name for planned_node in context.inventory.nodes]
+    )
     return {name: value for name, values in values_by_node.items() for value in values}
 
 
@@ -160,13 +164,15 @@ def _probe_kubelets(context: Context) -> Mapping[str, Kubelet]:
 
     def probe_kubelet(name: str) -> Kubelet:
         address = addresses[name]
-        reply = anonymous.get(workstation, f"https://{address}:{KUBELET_PORT}/pods", timeout=QUICK)
+        reply = anonymous.get(
+            workstation, f"https://{address}:{KUBELET_PORT}/pods", timeout=REQUEST_TIMEOUT_SECONDS
+        )
         if isinstance(reply, Response):
             return replace(reply, body=b"", headers={})
         # For a process that hangs, the kernel still accepts connections; a machine that is off does not.
-        return tcp.connect(workstation, address, KUBELET_PORT, QUICK)
+        return tcp.connect(workstation, address, KUBELET_PORT, REQUEST_TIMEOUT_SECONDS)
 
-    return at_once(probe_kubelet, addresses)
+    return map_concurrently(probe_kubelet, addresses)
 
 
 def _collect_node_services(context: Context) -> Mapping[str, tuple[NodeService, ...]]:
@@ -179,14 +185,14 @@ def _collect_node_services(context: Context) -> Mapping[str, tuple[NodeService, 
         file = printed.file("talosconfig", configuration.command)
     if file is None:
         raise LookupError("the inventory has no file for the credential talosconfig")
-    host = node.shell_host(context.vantages["workstation"], timeout=ON_NODE)
+    host = node.shell_host(context.vantages["workstation"], timeout=NODE_TIMEOUT_SECONDS)
 
     def read_services(name: str) -> tuple[NodeService, ...]:
         with contextlib.suppress(CannotObserve):
             return node.services(host, "talos", node=planned[name], talosconfig=file)
         return ()
 
-    return {name: services for name, services in at_once(read_services, planned).items() if services}
+    return {name: services for name, services in map_concurrently(read_services, planned).items() if services}
 
 
 def _find_optional_nodes(context: Context) -> frozenset[str]:
@@ -202,8 +208,9 @@ COLLECTORS: Mapping[str, Collector] = {
     "kubelets": _probe_kubelets,
     "programs": _collect_node_services,
     "interfaces": lambda context: on_each_node(
-        context, lambda name: node.interfaces(node.shell_host(context.on_node(name), timeout=ON_NODE))
+        context,
+        lambda name: node.interfaces(node.shell_host(context.on_node(name), timeout=NODE_TIMEOUT_SECONDS)),
     ),
-    "clocks": lambda context: on_each_node(context, partial(node.rough_clock, context.api())),
+    "clocks": lambda context: on_each_node(context, partial(node.estimate_clock_offset, context.api())),
     "optional": _find_optional_nodes,
 }

@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 from clusterspec.diagnosis import issue_rules, messages
-from clusterspec.diagnosis.chapters.nodes import READY, Observations, ready
+from clusterspec.diagnosis.chapters.nodes import READY, Observations, get_ready_status
 from clusterspec.diagnosis.known_issue import (
     Evidence,
     KnownIssue,
-    contradicted,
-    of,
-    on,
-    within,
+    define_issues,
+    find_in_snapshot,
+    has_violation,
+    match_snapshot,
 )
 from clusterspec.diagnosis.snapshot import value_or
 from clusterspec.health.nodes import roles as node_roles
@@ -25,7 +25,7 @@ from clusterspec.probes.web.http import Response
 
 UNAUTHORIZED = 401
 ROLE = "control-plane"
-PASSING = frozenset(
+TRANSIENT_TAINTS = frozenset(
     f"node.kubernetes.io/{reason}=:NoSchedule"
     for reason in ("unschedulable", "disk-pressure", "memory-pressure", "pid-pressure")
 )
@@ -35,7 +35,7 @@ MINUTE = 60
 
 
 def _find_unready_nodes(snapshot: Observations) -> set[str]:
-    return {node.name for node in value_or(snapshot.nodes, ()) if ready(node) != READY}
+    return {node.name for node in value_or(snapshot.nodes, ()) if get_ready_status(node) != READY}
 
 
 def _find_powered_off_nodes(snapshot: Observations) -> list[str]:
@@ -70,7 +70,11 @@ def _find_ready_nodes_without_kubelet(snapshot: Observations) -> list[str]:
             return _kubelet_is_stopped(snapshot, name)
         return isinstance(kubelets.get(name), Refused) and _can_reach_any_kubelet(snapshot)
 
-    return [node.name for node in value_or(snapshot.nodes, ()) if ready(node) == READY and is_gone(node.name)]
+    return [
+        node.name
+        for node in value_or(snapshot.nodes, ())
+        if get_ready_status(node) == READY and is_gone(node.name)
+    ]
 
 
 def _are_kubelets_confirmed_stopped(snapshot: Observations) -> bool:
@@ -82,7 +86,7 @@ def _only_workers_are_cordoned(snapshot: Observations) -> bool:
     cordoned = [node for node in value_or(snapshot.nodes, ()) if not node.schedulable]
     roles = ((f"node-role.kubernetes.io/{role}", "") for node in cordoned for role in node.roles)
     taints = (taint.rpartition(":")[0].split("=", 1) for node in cordoned for taint in node.taints)
-    return not any(node_roles.reserves(*mark) for mark in (*roles, *taints))
+    return not any(node_roles.is_reservation_marker(*mark) for mark in (*roles, *taints))
 
 
 def _find_anonymous_kubelets(evidence: Evidence) -> list[str]:
@@ -130,14 +134,16 @@ def _find_role_mismatches(snapshot: Observations) -> list[str]:
     return [
         node.name
         for node, is_control_plane in nodes
-        if {ROLE in node.roles, bool({*node.taints} - PASSING)} != {is_control_plane}
+        if {ROLE in node.roles, bool({*node.taints} - TRANSIENT_TAINTS)} != {is_control_plane}
     ]
 
 
 def _find_cordoned_nodes(snapshot: Observations) -> list[str]:
     """Return the Ready nodes that are unschedulable."""
     return [
-        node.name for node in value_or(snapshot.nodes, ()) if ready(node) == READY and not node.schedulable
+        node.name
+        for node in value_or(snapshot.nodes, ())
+        if get_ready_status(node) == READY and not node.schedulable
     ]
 
 
@@ -188,7 +194,7 @@ def _find_restarted_services(evidence: Evidence) -> list[NodeService]:
 
 def _find_nodes_under_pressure(snapshot: Observations) -> list[str]:
     """Return the Ready nodes that report a problem condition, such as DiskPressure."""
-    ready_nodes = (node for node in value_or(snapshot.nodes, ()) if ready(node) == READY)
+    ready_nodes = (node for node in value_or(snapshot.nodes, ()) if get_ready_status(node) == READY)
     return [
         node.name
         for node in ready_nodes
@@ -204,7 +210,7 @@ def _find_in_cluster_resolvers(evidence: Evidence) -> list[str]:
     return [resolver.address for resolver in evidence.facts(Resolver) if plan and resolver.is_in(plan.own)]
 
 
-KNOWN_ISSUES = of(
+KNOWN_ISSUES = define_issues(
     "Node *",
     KnownIssue(
         slug="node-powered-off",
@@ -212,10 +218,10 @@ KNOWN_ISSUES = of(
         observation="The node has stopped reporting its status, and its address is unreachable.",
         cause="The machine has lost power or network, or its kernel crashed.",
         remediation=issue_rules.NODE_UNREACHABLE.remediation,
-        finds=within(Observations, _find_powered_off_nodes),
+        finds=find_in_snapshot(Observations, _find_powered_off_nodes),
         about=("*", "ingress-node-lost"),
         underlies=True,
-        confirms=on(Observations, _can_reach_any_kubelet),
+        confirms=match_snapshot(Observations, _can_reach_any_kubelet),
         reproduce="clusterspec lab run --profile conformance --fault worker_powered_off",
     ),
     KnownIssue(
@@ -224,7 +230,7 @@ KNOWN_ISSUES = of(
         observation="The node is not Ready, and its kubelet accepts connections but does not respond.",
         cause="The kubelet is deadlocked or paused, or a disk has failed.",
         remediation=issue_rules.KUBELET_UNRESPONSIVE.remediation,
-        finds=within(Observations, _find_hung_kubelets),
+        finds=find_in_snapshot(Observations, _find_hung_kubelets),
         about=("*",),
         underlies=True,
         reproduce="clusterspec lab run --profile conformance --fault kubelet_paused",
@@ -236,9 +242,9 @@ KNOWN_ISSUES = of(
         cause="After a containerd crash, an orphaned kubelet still renews the node's lease.",
         remediation=issue_rules.KUBELET_STOPPED.remediation,
         inspection="On {name}, check that the kubelet is running. A firewall may just be blocking the workstation.",
-        finds=within(Observations, _find_ready_nodes_without_kubelet),
+        finds=find_in_snapshot(Observations, _find_ready_nodes_without_kubelet),
         about=("*",),
-        confirms=on(Observations, _are_kubelets_confirmed_stopped),
+        confirms=match_snapshot(Observations, _are_kubelets_confirmed_stopped),
         reproduce="clusterspec lab run --profile conformance --fault kubelet_undead",
     ),
     KnownIssue(
@@ -256,8 +262,8 @@ KNOWN_ISSUES = of(
         observation="A network interface of the node has more than one IPv4 address, not counting the API VIP.",
         cause="The interface has both a static and a DHCP address, or an old address was not removed.",
         remediation="Remove the address that is not in the inventory, and disable DHCP on the interface.",
-        matches=contradicted,
-        finds=within(Observations, _find_extra_addresses),
+        matches=has_violation,
+        finds=find_in_snapshot(Observations, _find_extra_addresses),
         about=("decision-workers-without-dhcp",),
         reproduce="clusterspec lab run --profile conformance --fault extra_address_on_interface",
     ),
@@ -271,7 +277,7 @@ KNOWN_ISSUES = of(
             "If the inventory has the right address, restore the node's static configuration; else correct the "
             "inventory."
         ),
-        finds=within(Observations, _find_address_mismatches),
+        finds=find_in_snapshot(Observations, _find_address_mismatches),
         reproduce="clusterspec lab run --profile conformance --fault node_address_changed",
     ),
     KnownIssue(
@@ -279,8 +285,8 @@ KNOWN_ISSUES = of(
         symptom="New pods stay Pending although their node is Ready; running pods are not affected.",
         cause="The node is cordoned (spec.unschedulable).",
         remediation="Run `kubectl uncordon` for the node once its maintenance is finished.",
-        finds=within(Observations, _find_cordoned_nodes),
-        confirms=on(Observations, _only_workers_are_cordoned),
+        finds=find_in_snapshot(Observations, _find_cordoned_nodes),
+        confirms=match_snapshot(Observations, _only_workers_are_cordoned),
         reproduce="clusterspec lab run --profile conformance --fault node_cordoned",
     ),
     KnownIssue(
@@ -291,7 +297,7 @@ KNOWN_ISSUES = of(
             "Give the node the label and the taint of its role in the inventory, using `kubectl label` and `kubectl "
             "taint`."
         ),
-        finds=within(Observations, _find_role_mismatches),
+        finds=find_in_snapshot(Observations, _find_role_mismatches),
         reproduce="clusterspec lab run --profile conformance --fault node_role_missing",
     ),
     KnownIssue(
@@ -301,7 +307,7 @@ KNOWN_ISSUES = of(
         cause="An upgrade is incomplete, or the node booted an older image.",
         describes=messages.describe_kubelet_versions,
         remediation="Finish the upgrade of the node, or correct cluster.kubernetes_version in the inventory.",
-        finds=within(Observations, _find_version_mismatches),
+        finds=find_in_snapshot(Observations, _find_version_mismatches),
         reproduce="clusterspec lab run --profile conformance --fault kubelet_of_another_version",
     ),
     KnownIssue(
@@ -311,8 +317,8 @@ KNOWN_ISSUES = of(
         describes=messages.describe_node_names,
         remediation="Compare `kubectl get nodes` with the inventory: join a missing node, or correct the inventory.",
         inspection="Compare `kubectl get nodes` with the nodes of the inventory.",
-        matches=contradicted,
-        finds=within(Observations, _find_name_mismatches),
+        matches=has_violation,
+        finds=find_in_snapshot(Observations, _find_name_mismatches),
         about=("nodes/*", "decision-gates-count-nodes", "nodes-ready"),
         unproven="No fault adds a machine to the lab, or removes one from the API.",
     ),
@@ -323,7 +329,7 @@ KNOWN_ISSUES = of(
         cause="The time service is down or cannot reach its servers.",
         remediation="Start the time service; `talosctl time` shows the offset.",
         inspection="On {name}, compare the time with that of another machine.",
-        finds=within(Observations, _find_skewed_clocks),
+        finds=find_in_snapshot(Observations, _find_skewed_clocks),
         about=("identity/*", "nodes/*", "certificates/*"),
         unproven="All lab machines share the host's clock.",
     ),
@@ -365,7 +371,7 @@ KNOWN_ISSUES = of(
         cause="The node is low on memory, disk space or process IDs.",
         describes=messages.describe_node_conditions,
         remediation="Free the resource: remove unused images and logs, or move a workload.",
-        finds=within(Observations, _find_nodes_under_pressure),
+        finds=find_in_snapshot(Observations, _find_nodes_under_pressure),
         reproduce="clusterspec lab run --profile conformance --fault node_under_pressure",
     ),
     KnownIssue(
@@ -373,7 +379,7 @@ KNOWN_ISSUES = of(
         symptom="A load balancer address moves although its node is healthy, or no node announces it.",
         cause="The node has the label node.kubernetes.io/exclude-from-external-load-balancers.",
         remediation="Remove the label from the worker.",
-        finds=within(
+        finds=find_in_snapshot(
             Observations,
             lambda snapshot: [node for node in value_or(snapshot.nodes, ()) if not node.balanced],
         ),

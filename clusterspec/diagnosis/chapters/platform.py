@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import UTC, datetime
 
-from clusterspec.diagnosis.snapshot import ON_NODE, Collector, Context, Unavailable
+from clusterspec.diagnosis.snapshot import NODE_TIMEOUT_SECONDS, Collector, Context, Unavailable
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import backups
 from clusterspec.probes.cluster.backups import CronJob
@@ -14,7 +14,7 @@ from clusterspec.probes.cluster.kubeobjects import Pod, Workload
 from clusterspec.probes.nodes import mirrors
 from clusterspec.probes.nodes.mirrors import Mirror
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 
 _STORES = ("etcd", "vault")
 
@@ -48,11 +48,11 @@ def _get_mirrored_registries(context: Context) -> tuple[str, ...]:
 def _collect_mirrors(context: Context) -> Mapping[str, tuple[Mirror, ...] | Unavailable]:
     def read_node_mirrors(node: str) -> tuple[Mirror, ...] | Unavailable:
         try:
-            return mirrors.mirrors(context.on_node(node), timeout=ON_NODE)
+            return mirrors.mirrors(context.on_node(node), timeout=NODE_TIMEOUT_SECONDS)
         except (CannotObserve, LookupError) as error:  # one node that is off does not hide the others
             return Unavailable(str(error))
 
-    return at_once(read_node_mirrors, [node.name for node in context.inventory.nodes])
+    return map_concurrently(read_node_mirrors, [node.name for node in context.inventory.nodes])
 
 
 def _list_pods(context: Context) -> tuple[Pod, ...]:
@@ -61,7 +61,7 @@ def _list_pods(context: Context) -> tuple[Pod, ...]:
 
 def _read_backup_cron_jobs(context: Context) -> Mapping[str, CronJob | None]:
     backup_config = context.inventory.backups
-    return at_once(lambda store: backups.cron_job(context.api(), *backup_config.job(store)), _STORES)
+    return map_concurrently(lambda store: backups.cron_job(context.api(), *backup_config.job(store)), _STORES)
 
 
 COLLECTORS: Mapping[str, Collector] = {

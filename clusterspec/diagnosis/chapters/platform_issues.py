@@ -8,9 +8,9 @@ from clusterspec.diagnosis.chapters.platform import Observations
 from clusterspec.diagnosis.known_issue import (
     Evidence,
     KnownIssue,
-    contradicted,
-    of,
-    within,
+    define_issues,
+    find_in_snapshot,
+    has_violation,
 )
 from clusterspec.diagnosis.snapshot import value_or
 from clusterspec.probes.cluster.backups import CronJob, NotRestored, Revision
@@ -84,14 +84,14 @@ def _is_schedule_too_infrequent(evidence: Evidence) -> bool:
     )
 
 
-KNOWN_ISSUES = of(
+KNOWN_ISSUES = define_issues(
     "CronJob of *",
     KnownIssue(
         slug="mirror-skipped",
         symptom="The cache lacks the images that a node pulls.",
         cause="The node has no mirror for a registry that the inventory lists as mirrored.",
         remediation="Configure the mirror for each registry on every node.",
-        finds=within(Observations, _find_nodes_without_mirror),
+        finds=find_in_snapshot(Observations, _find_nodes_without_mirror),
         object="Node *",
         about=("platform/cache_down",),
         reproduce="clusterspec lab run --profile conformance --fault registry_mirror_skipped",
@@ -101,8 +101,8 @@ KNOWN_ISSUES = of(
         symptom="After a power outage, no image can be pulled, including the image of the registry cache itself.",
         cause="All endpoints of one of the node's registry mirrors are on the same host.",
         remediation="Configure the upstream registry as the last endpoint.",
-        matches=contradicted,
-        finds=within(Observations, _find_nodes_without_fallback),
+        matches=has_violation,
+        finds=find_in_snapshot(Observations, _find_nodes_without_fallback),
         object="Node *",
         about=("decision-mirrors-fall-back",),
         reproduce="clusterspec lab run --profile conformance --fault mirror_without_upstream",
@@ -112,7 +112,7 @@ KNOWN_ISSUES = of(
         symptom="The newest snapshot is more than a day old.",
         cause="The backup CronJob is missing, is suspended, or has not succeeded in the last 25 hours.",
         remediation="Read the log of the CronJob's last Job, and start a backup manually.",
-        finds=within(Observations, _find_overdue_backups),
+        finds=find_in_snapshot(Observations, _find_overdue_backups),
         reproduce="clusterspec lab run --profile conformance --fault backups_overdue",
     ),
     KnownIssue(

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-from clusterspec.diagnosis.snapshot import QUICK, Collector, Context, Unavailable, value_or
+from clusterspec.diagnosis.snapshot import REQUEST_TIMEOUT_SECONDS, Collector, Context, Unavailable, value_or
 from clusterspec.kube.ports import API_PORT
 from clusterspec.probes import kubernetes
 from clusterspec.probes.kubernetes import ApiHealth
@@ -53,7 +53,10 @@ def _get_vps_address(context: Context) -> str:
 
 def _probe_vps_ports(context: Context) -> Mapping[str, Connected | NetworkFailure]:
     internet, vps_address = context.vantages["internet"], _get_vps_address(context)
-    return {name: tcp.connect(internet, vps_address, port, QUICK) for name, port in _PORTS.items()}
+    return {
+        name: tcp.connect(internet, vps_address, port, REQUEST_TIMEOUT_SECONDS)
+        for name, port in _PORTS.items()
+    }
 
 
 def unknown_sni(context: Context) -> Mapping[str, Handshake | NetworkFailure]:
@@ -61,12 +64,14 @@ def unknown_sni(context: Context) -> Mapping[str, Handshake | NetworkFailure]:
     workstation, internet = context.vantages["workstation"], context.vantages["internet"]
     vip = str(context.inventory.vips.ingress)
     return {
-        VPS: tls.handshake(internet, _get_vps_address(context), _HTTPS, _UNKNOWN_HOST, timeout=QUICK),
-        INGRESS: tls.handshake(workstation, vip, _HTTPS, _UNKNOWN_HOST, timeout=QUICK),
+        VPS: tls.handshake(
+            internet, _get_vps_address(context), _HTTPS, _UNKNOWN_HOST, timeout=REQUEST_TIMEOUT_SECONDS
+        ),
+        INGRESS: tls.handshake(workstation, vip, _HTTPS, _UNKNOWN_HOST, timeout=REQUEST_TIMEOUT_SECONDS),
     }
 
 
-def forwarded(handshakes: Mapping[str, Handshake | NetworkFailure]) -> bool:
+def is_forwarded_to_ingress(handshakes: Mapping[str, Handshake | NetworkFailure]) -> bool:
     """Return whether the VPS and the ingress VIP presented the same certificate or the same issuer."""
     at_vps, at_vip = handshakes.get(VPS), handshakes.get(INGRESS)
     if not isinstance(at_vps, Handshake) or not isinstance(at_vip, Handshake):
@@ -75,7 +80,7 @@ def forwarded(handshakes: Mapping[str, Handshake | NetworkFailure]) -> bool:
     return at_vps.issuer == at_vip.issuer or at_vps.fingerprints == at_vip.fingerprints
 
 
-def closed(snapshot: Observations, service: str) -> bool:
+def is_port_closed(snapshot: Observations, service: str) -> bool:
     """Return whether a service of the VPS accepted no connection."""
     connection = value_or(snapshot.ports, {}).get(service)
     return connection is not None and not isinstance(connection, Connected)
@@ -91,7 +96,7 @@ def _probe_plain_http(context: Context) -> Response | NetworkFailure:
     if not hosts:
         raise LookupError("no Ingress has a TLS host")
     url, headers = f"http://{_get_vps_address(context)}/", {"Host": hosts[0]}
-    return http.get(context.vantages["internet"], url, headers=headers, timeout=QUICK)
+    return http.get(context.vantages["internet"], url, headers=headers, timeout=REQUEST_TIMEOUT_SECONDS)
 
 
 def _probe_api_route(context: Context) -> NetworkPath | NoRoute:
@@ -100,13 +105,18 @@ def _probe_api_route(context: Context) -> NetworkPath | NoRoute:
 
 def _probe_api_health(context: Context) -> ApiHealth:
     vip = str(context.inventory.vips.api)
-    return kubernetes.api_health(context.vantages["workstation"], context.kubeconfig, vip, timeout=QUICK)
+    return kubernetes.api_health(
+        context.vantages["workstation"], context.kubeconfig, vip, timeout=REQUEST_TIMEOUT_SECONDS
+    )
 
 
 def _probe_vips_from_internet(context: Context) -> Mapping[str, Connected | NetworkFailure]:
     vips, internet = context.inventory.vips, context.require_internet_vantage()
     endpoints = {"api": (vips.api, API_PORT), "dns": (vips.dns, _DNS), "ingress": (vips.ingress, _HTTPS)}
-    return {name: tcp.connect(internet, str(vip), port, QUICK) for name, (vip, port) in endpoints.items()}
+    return {
+        name: tcp.connect(internet, str(vip), port, REQUEST_TIMEOUT_SECONDS)
+        for name, (vip, port) in endpoints.items()
+    }
 
 
 COLLECTORS: Mapping[str, Collector] = {

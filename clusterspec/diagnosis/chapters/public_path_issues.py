@@ -10,15 +10,15 @@ from clusterspec.diagnosis.chapters.public_path import (
     PROXY,
     VPS,
     Observations,
-    closed,
-    forwarded,
+    is_forwarded_to_ingress,
+    is_port_closed,
     reaches_the_vps,
 )
 from clusterspec.diagnosis.known_issue import (
     Evidence,
     KnownIssue,
-    of,
-    on,
+    define_issues,
+    match_snapshot,
 )
 from clusterspec.diagnosis.snapshot import value_or
 from clusterspec.probes.network.routes import NetworkPath
@@ -41,7 +41,7 @@ def _is_tls_terminated_at_vps(evidence: Evidence) -> bool:
     if path is None or snapshot is None:
         return False
     unknown = value_or(path.unknown_sni, {})
-    if not isinstance(default_handshake := unknown.get(VPS), Handshake) or forwarded(unknown):
+    if not isinstance(default_handshake := unknown.get(VPS), Handshake) or is_forwarded_to_ingress(unknown):
         return False
     vps_handshakes = (site.at_vps for site in value_or(snapshot.websites, {}).values() if site.authorities)
     return any(
@@ -70,7 +70,7 @@ def _lacks_tailnet_route(snapshot: Observations) -> bool:
 def _is_tls_broken_at_vps(evidence: Evidence) -> bool:
     """Return whether the VPS accepts connections, but TLS fails there for all websites that work at the VIP."""
     path, snapshot = evidence.snapshot(Observations), evidence.snapshot(certificates.Observations)
-    if path is None or snapshot is None or closed(path, PROXY) or _lacks_tailnet_route(path):
+    if path is None or snapshot is None or is_port_closed(path, PROXY) or _lacks_tailnet_route(path):
         return False
     trusted = [site for site in value_or(snapshot.websites, {}).values() if site.authorities]
     return bool(trusted) and all(isinstance(site.at_vps, Reset | TlsFailed | Truncated) for site in trusted)
@@ -107,7 +107,7 @@ def _find_hosts_without_login(evidence: Evidence, *, covered: bool) -> list[str]
     ]
 
 
-KNOWN_ISSUES = of(
+KNOWN_ISSUES = define_issues(
     "VPS {vantages.vps.address}",
     KnownIssue(
         slug="http-passed-on",
@@ -115,7 +115,7 @@ KNOWN_ISSUES = of(
         observation="The VPS did not respond to a plain HTTP request with its own HTTP 404.",
         cause="The VPS forwards port 80 to the cluster.",
         remediation="Serve port 80 on the VPS itself instead of forwarding it.",
-        matches=on(Observations, _is_http_forwarded),
+        matches=match_snapshot(Observations, _is_http_forwarded),
         reproduce="clusterspec lab run --profile conformance --fault http_passed_on",
     ),
     KnownIssue(
@@ -124,7 +124,7 @@ KNOWN_ISSUES = of(
         observation="A cluster VIP accepted a connection from the public internet.",
         cause="The VPS forwards and masquerades public traffic into the tailnet.",
         remediation="Turn off IP forwarding on the VPS, or filter the traffic into the tailnet.",
-        matches=on(Observations, _is_vip_exposed),
+        matches=match_snapshot(Observations, _is_vip_exposed),
         reproduce="clusterspec lab run --profile conformance --fault open_to_the_world",
     ),
     KnownIssue(
@@ -143,7 +143,7 @@ KNOWN_ISSUES = of(
         cause="No node advertises the route, or the tailnet rejects it because the CIDR has host bits set.",
         remediation="Advertise one network without host bits that covers all VIPs, such as 10.0.3.0/27.",
         inspection="On the VPS, run `tailscale status` and `ip route get {vips.api}`.",
-        matches=on(Observations, _lacks_tailnet_route),
+        matches=match_snapshot(Observations, _lacks_tailnet_route),
         object="Tunnel vps",
         about=("decision-routes-cover-pools", "tailnet-route-restored"),
         reproduce="clusterspec lab run --profile conformance --fault advertised_route_missing",
@@ -153,7 +153,9 @@ KNOWN_ISSUES = of(
         symptom="A website of the VPS is down; scanners reach the ingress controller with any SNI.",
         cause="The VPS forwards TLS connections with an unknown SNI to the ingress controller.",
         remediation="Make the local web server the default entry of the SNI map on the VPS.",
-        matches=on(Observations, lambda snapshot: forwarded(value_or(snapshot.unknown_sni, {}))),
+        matches=match_snapshot(
+            Observations, lambda snapshot: is_forwarded_to_ingress(value_or(snapshot.unknown_sni, {}))
+        ),
         about=("networking/vps_proxy",),
         reproduce="clusterspec lab run --profile conformance --fault unknown_names_passed_on",
     ),
@@ -166,8 +168,8 @@ KNOWN_ISSUES = of(
         inspection=(
             "Check that the VPS {vantages.vps.address} is running and reachable, and run `ss -lnt` on it."
         ),
-        matches=on(Observations, lambda snapshot: closed(snapshot, PROXY)),
-        confirms=on(Observations, reaches_the_vps),
+        matches=match_snapshot(Observations, lambda snapshot: is_port_closed(snapshot, PROXY)),
+        confirms=match_snapshot(Observations, reaches_the_vps),
         reproduce="clusterspec lab run --profile conformance --fault vps_proxy_stopped",
     ),
     KnownIssue(

@@ -18,7 +18,7 @@ from clusterspec.probes.secret_stores import external_secrets, printed, seal, se
 from clusterspec.probes.secret_stores.external_secrets import ExternalSecret, Store
 from clusterspec.probes.secret_stores.seal import SealStatus
 from clusterspec.probes.secret_stores.sealed_secrets import Key, SealedSecret
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.workloads import restarts
 from clusterspec.probes.workloads.restarts import WaitedFor
 
@@ -52,7 +52,7 @@ class Observations:
 def _read_seal_statuses(context: Context) -> Mapping[str, SealStatus | NetworkFailure]:
     planned, namespace = context.inventory.vault, context.inventory.services["vault"].namespace
     names = (f"{planned.workload}-{number}" for number in range(planned.servers))
-    return at_once(partial(seal.status, context.api(), namespace), names)
+    return map_concurrently(partial(seal.status, context.api(), namespace), names)
 
 
 def _list_sealing_keys(context: Context) -> tuple[Key, ...]:
@@ -60,10 +60,12 @@ def _list_sealing_keys(context: Context) -> tuple[Key, ...]:
 
 
 def _read_sealing_pair(context: Context) -> Pair:
-    return certificates.pair(_file(context, "sealing_certificate"), _file(context, "sealing_key"))
+    return certificates.pair(
+        _get_credential_file(context, "sealing_certificate"), _get_credential_file(context, "sealing_key")
+    )
 
 
-def _file(context: Context, credential: str) -> Path:
+def _get_credential_file(context: Context, credential: str) -> Path:
     reference = context.inventory.credentials.get(credential)
     if reference and reference.command:
         return printed.file(credential, reference.command)
@@ -81,7 +83,7 @@ COLLECTORS: Mapping[str, Collector] = {
     "pair": _read_sealing_pair,
     "operators": lambda context: context.workloads_called(EXTERNAL_SECRETS, RELOADER, SEALED_SECRETS),
     "at": lambda _: datetime.now(tz=UTC),
-    "lacked": lambda context: restarts.waited_for(
+    "lacked": lambda context: restarts.list_startup_waits(
         context.api(), context.inventory.services["vault"].namespace
     ),
 }

@@ -9,11 +9,11 @@ from clusterspec.diagnosis.chapters.secrets import Observations
 from clusterspec.diagnosis.known_issue import (
     Evidence,
     KnownIssue,
-    among,
-    contradicted,
-    of,
-    on,
-    within,
+    define_issues,
+    find_in_facts,
+    find_in_snapshot,
+    has_violation,
+    match_snapshot,
 )
 from clusterspec.diagnosis.snapshot import value_or
 from clusterspec.probes.secret_stores.external_secrets import ExternalSecret, Store
@@ -94,7 +94,7 @@ def _find_edited_secrets(evidence: Evidence) -> tuple[SecretDigests, ...]:
     return evidence.facts(SecretDigests) if sealed and all(secret.decrypted for secret in sealed) else ()
 
 
-KNOWN_ISSUES = of(
+KNOWN_ISSUES = define_issues(
     "*",
     KnownIssue(
         slug="vault-sealed",
@@ -103,7 +103,7 @@ KNOWN_ISSUES = of(
         cause="Auto-unseal failed after a restart, or an administrator sealed the server.",
         remediation="Unseal the server, and check its log for why it did not unseal automatically.",
         inspection="Run `vault status` in the pod {name}, and read its log.",
-        finds=within(Observations, _find_sealed_servers),
+        finds=find_in_snapshot(Observations, _find_sealed_servers),
         object="Pod {services.vault.namespace}/*",
         hides=("*SecretStore *", "ExternalSecret *", "StatefulSet {services.vault.namespace}/*"),
         reproduce="clusterspec lab run --profile conformance --fault vault_server_sealed",
@@ -114,7 +114,7 @@ KNOWN_ISSUES = of(
         observation="No Vault server is unsealed, and this pod needs a Secret or key that does not exist.",
         cause="The unseal key was removed from its Secret.",
         remediation="Restore the Secret from a copy outside the cluster. Never fill it from Vault.",
-        finds=within(Observations, _find_pods_without_unseal_key),
+        finds=find_in_snapshot(Observations, _find_pods_without_unseal_key),
         object="Pod {services.vault.namespace}/*",
         reproduce="clusterspec lab run --profile disruptive --fault unseal_key_only_in_vault",
     ),
@@ -124,7 +124,7 @@ KNOWN_ISSUES = of(
         observation="The store is configured for KV version 1, and none of its ExternalSecrets is Ready.",
         cause="The Vault secrets engine uses KV version 2.",
         remediation=issue_rules.STORE_KV_VERSION_MISMATCH.remediation,
-        finds=within(Observations, _find_failing_kv1_stores),
+        finds=find_in_snapshot(Observations, _find_failing_kv1_stores),
         about=("secrets/external_secrets",),
         hides=("ExternalSecret *",),
         reproduce="clusterspec lab run --profile conformance --fault store_of_kv_version_1",
@@ -137,8 +137,8 @@ KNOWN_ISSUES = of(
             "regenerated."
         ),
         remediation="Set refreshInterval to at least 8760h, or keep the password in Vault.",
-        matches=contradicted,
-        finds=within(Observations, _find_regenerated_secrets),
+        matches=has_violation,
+        finds=find_in_snapshot(Observations, _find_regenerated_secrets),
         object="ExternalSecret *",
         about=("pods-replaced-on-secret-change", "decision-generators-do-not-rotate"),
         reproduce="clusterspec lab run --profile conformance --fault generator_rotates",
@@ -148,7 +148,7 @@ KNOWN_ISSUES = of(
         symptom="An application fails to authenticate hours after its secret was changed in Vault.",
         cause="The workload has no Reloader annotation, so its pods keep the old value when a Secret changes.",
         remediation="Add the annotation `reloader.stakater.com/auto`, and restart the workload once.",
-        finds=among(Consumer, lambda consumer: consumer.not_reloaded),
+        finds=find_in_facts(Consumer, lambda consumer: consumer.not_reloaded),
         about=("secrets/rotation",),
         reproduce="clusterspec lab run --profile conformance --fault restart_not_asked",
     ),
@@ -159,7 +159,7 @@ KNOWN_ISSUES = of(
         cause="The credential was written into a manifest or into chart values.",
         remediation="Rotate the password, store the new one in Vault, and reference it from the manifest.",
         inspection="Look for the value in the manifests, and see whether it is a secret.",
-        matches=contradicted,
+        matches=has_violation,
         finds=lambda evidence: [literal.where for literal in evidence.facts(Literal)],
         about=("decision-no-literal-secrets",),
         reproduce="clusterspec lab run --profile conformance --fault secret_in_the_clear",
@@ -177,7 +177,7 @@ KNOWN_ISSUES = of(
             "Run `kubectl get sealedsecrets -A`; one that fails alone may be sealed for another name or "
             "namespace."
         ),
-        matches=on(Observations, _may_have_wrong_key_pair),
+        matches=match_snapshot(Observations, _may_have_wrong_key_pair),
         object="SealingKey of {services.sealed-secrets.namespace}/{services.sealed-secrets.workload}",
         about=("bootstrap/destroy", "destroy-leaves-no-trace", "sealed-for-other-key-refused"),
         reproduce="clusterspec lab run --profile conformance --fault sealing_key_replaced",
@@ -194,7 +194,7 @@ KNOWN_ISSUES = of(
             "Turn renewal off, and seal the affected secrets again with the key of layer 00. Only then delete the "
             "new key pair."
         ),
-        matches=on(Observations, _has_extra_key_pair),
+        matches=match_snapshot(Observations, _has_extra_key_pair),
         object="SealingKey of {services.sealed-secrets.namespace}/{services.sealed-secrets.workload}",
         about=("secrets/sealed_secrets", "bootstrap/destroy"),
         reproduce="clusterspec lab run --profile conformance --fault sealing_key_renewed",
@@ -204,7 +204,7 @@ KNOWN_ISSUES = of(
         symptom="kubeseal will soon refuse the sealing certificate.",
         cause="The sealing certificate from layer 00 has expired or expires within 30 days.",
         remediation="Renew the certificate with the same key.",
-        matches=on(Observations, _is_certificate_expiring),
+        matches=match_snapshot(Observations, _is_certificate_expiring),
         object="SealingKey of {services.sealed-secrets.namespace}/{services.sealed-secrets.workload}",
         reproduce="clusterspec lab run --profile conformance --fault sealing_certificate_ending",
     ),
@@ -213,7 +213,7 @@ KNOWN_ISSUES = of(
         symptom="A value changes in Vault, but the Secret in the cluster keeps the old value.",
         cause="The ExternalSecret has refreshInterval 0, or a refresh policy that never refreshes it.",
         remediation="Set a refreshInterval.",
-        finds=among(ExternalSecret, lambda secret: secret.sources and secret.refresh is None),
+        finds=find_in_facts(ExternalSecret, lambda secret: secret.sources and secret.refresh is None),
         object="ExternalSecret *",
         reproduce="clusterspec lab run --profile conformance --fault secret_never_refreshed",
     ),

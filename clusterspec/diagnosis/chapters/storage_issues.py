@@ -6,9 +6,9 @@ from clusterspec.diagnosis.chapters.storage import Observations
 from clusterspec.diagnosis.known_issue import (
     Evidence,
     KnownIssue,
-    among,
-    contradicted,
-    of,
+    define_issues,
+    find_in_facts,
+    has_violation,
 )
 from clusterspec.diagnosis.snapshot import value_or
 from clusterspec.probes.cluster.storage import Claim, Deployment, StorageClass
@@ -38,12 +38,12 @@ def _find_rolling_rwo_deployments(evidence: Evidence) -> list[Deployment]:
     ]
 
 
-def rolled(evidence: Evidence) -> bool:
+def has_rolling_rwo_deployment(evidence: Evidence) -> bool:
     """Return whether any single-replica Deployment combines a ReadWriteOnce volume with RollingUpdate."""
     return bool(_find_rolling_rwo_deployments(evidence))
 
 
-KNOWN_ISSUES = of(
+KNOWN_ISSUES = define_issues(
     "PersistentVolumeClaim *",
     KnownIssue(
         slug="second-default-class",
@@ -63,7 +63,7 @@ KNOWN_ISSUES = of(
         symptom="A rollout hangs: the new pod waits for the volume of the old pod.",
         cause="The Deployment has one replica, a ReadWriteOnce volume and the RollingUpdate strategy.",
         remediation="Set the strategy to Recreate in the chart's values.",
-        matches=contradicted,
+        matches=has_violation,
         finds=_find_rolling_rwo_deployments,
         object="Deployment *",
         about=("storage/volumes", "decision-rwo-recreate"),
@@ -74,7 +74,7 @@ KNOWN_ISSUES = of(
         symptom="An application works now, but loses its volume at the next restart.",
         cause="The PVC is marked for deletion, and will be removed once no pod uses it.",
         remediation="Copy the data to a new PVC before the pod exits.",
-        finds=among(Claim, lambda pvc: pvc.deleting),
+        finds=find_in_facts(Claim, lambda pvc: pvc.deleting),
         reproduce="clusterspec lab run --profile conformance --fault claim_deleted_in_use",
     ),
 )

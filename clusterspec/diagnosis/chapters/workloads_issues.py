@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from clusterspec.diagnosis.chapters.storage_issues import rolled
-from clusterspec.diagnosis.known_issue import Evidence, KnownIssue, among, of
+from clusterspec.diagnosis.chapters.storage_issues import has_rolling_rwo_deployment
+from clusterspec.diagnosis.known_issue import Evidence, KnownIssue, define_issues, find_in_facts
 from clusterspec.probes.workloads.availability import Unhealthy
 from clusterspec.probes.workloads.rollouts import Rollout
 
@@ -13,7 +13,7 @@ def _find_stuck_rollouts(evidence: Evidence) -> list[object]:
     outdated = [
         rollout
         for rollout in evidence.facts(Rollout)
-        if rollout.old and not rollout.paused and not rolled(evidence)
+        if rollout.old and not rollout.paused and not has_rolling_rwo_deployment(evidence)
     ]
     return [
         *outdated,
@@ -25,7 +25,7 @@ def _find_stuck_rollouts(evidence: Evidence) -> list[object]:
     ]
 
 
-KNOWN_ISSUES = of(
+KNOWN_ISSUES = define_issues(
     "*",
     KnownIssue(
         slug="rollout-stuck",
@@ -41,7 +41,7 @@ KNOWN_ISSUES = of(
         symptom="A new version of a Deployment is applied, but its pods are not replaced.",
         cause="The Deployment is paused.",
         remediation="Run `kubectl rollout resume` once the new version is meant to start.",
-        finds=among(Rollout, lambda rollout: rollout.paused),
+        finds=find_in_facts(Rollout, lambda rollout: rollout.paused),
         reproduce="clusterspec lab run --profile conformance --fault rollout_paused",
     ),
 )

@@ -9,11 +9,11 @@ from dataclasses import replace
 
 from clusterspec.drills.comparison import rules, sqlite, trees
 from clusterspec.drills.comparison.originals import Original
-from clusterspec.drills.comparison.result import Comparison, Scope, are
+from clusterspec.drills.comparison.result import Comparison, Scope, format_count_with_verb
 from clusterspec.drills.comparison.trees import Tree, Trees
 from clusterspec.drills.model import Files
 from clusterspec.drills.site import Shell
-from clusterspec.text import counted, listed
+from clusterspec.text import join_with_and, pluralize
 
 _MAX_CHECKSUM_BYTES = 2**30
 """Maximum amount of original data to read for checksums."""
@@ -22,7 +22,7 @@ _CHECKSUM = 'md5sum "$@" 2>/dev/null'
 
 def compare(original: Original, copy: Files, reader: Shell, scope: Scope) -> Comparison:
     """Compare the files of both sides. reader: a shell with access to the restored files. Raises as `trees.of`."""
-    first = trees.of(original, copy, reader, scope)
+    first = trees.list_trees(original, copy, reader, scope)
     result = Comparison("files", original.start.words)
     original_entries, restored_entries = first.original.entries, first.copy.entries
     wanted = [path for path, entry in original_entries.items() if entry.is_file or stat.S_ISLNK(entry.mode)]
@@ -31,10 +31,10 @@ def compare(original: Original, copy: Files, reader: Shell, scope: Scope) -> Com
     result.same = len(wanted) - len(suspects)
     # List again, because a file may have changed during the first listing or before its checksum was taken.
     second_listing = (
-        trees.listed(original.shell, original.mounts, str(original)) if suspects else first.original
+        trees.list_files(original.shell, original.mounts, str(original)) if suspects else first.original
     )
     second = replace(first, original=second_listing)
-    databases = sqlite.among(first.copy, different)
+    databases = sqlite.find_databases(first.copy, different)
     by_kind: dict[str, list[str]] = {}
     for path in suspects:
         kind = _classify_file(first, path, databases)
@@ -42,17 +42,17 @@ def compare(original: Original, copy: Files, reader: Shell, scope: Scope) -> Com
         by_kind.setdefault(kind if is_confirmed else "later", []).append(path)
     result.later = len(by_kind.pop("later", ()))
     for kind, paths in by_kind.items():
-        message = f"{are(len(paths), 'file')} {_DESCRIPTIONS[kind]}: {_format_paths(first, paths)}"
+        message = f"{format_count_with_verb(len(paths), 'file')} {_DESCRIPTIONS[kind]}: {_format_paths(first, paths)}"
         if kind in {"missing", "different"}:
             result.losses.append((rules.BACKUP_LACKS_FILES, message))
         else:
             (result.doubts if kind in {"excluded", "undated"} else result.notes).append(message)
     if unread:
-        result.notes.append(f"{are(unread, 'file')} compared only by size")
+        result.notes.append(f"{format_count_with_verb(unread, 'file')} compared only by size")
     if second_listing.unread:
-        result.doubts.append(f"{original} may not list {counted(second_listing.unread, 'folder')}")
+        result.doubts.append(f"{original} may not list {pluralize(second_listing.unread, 'folder')}")
     if all(mount.folder != "/" for mount in original.mounts):
-        folders = listed([mount.folder for mount in original.mounts])
+        folders = join_with_and([mount.folder for mount in original.mounts])
         result.notes.append(f"{original} mounts only {folders} of the PVC")
     return result
 
@@ -127,13 +127,17 @@ def _format_paths(tree_pair: Trees, paths: Iterable[str]) -> str:
     """Format paths for a message, collapsing the files of a missing directory into one entry."""
     groups = Counter(
         next(
-            (folder for folder in reversed([*trees.above(path)]) if folder not in tree_pair.copy.entries),
+            (
+                folder
+                for folder in reversed([*trees.list_parents(path)])
+                if folder not in tree_pair.copy.entries
+            ),
             path,
         )
         for path in paths
     )
     entries = tree_pair.original.entries
-    return listed(
+    return join_with_and(
         [
             tree_pair.shown(path)
             + ("" if path in entries and not entries[path].is_folder else f"/ ({count:,})")

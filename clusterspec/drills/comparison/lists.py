@@ -11,9 +11,9 @@ from urllib.parse import urlsplit
 from clusterspec.drills.comparison import rules, tables
 from clusterspec.drills.comparison.originals import Original
 from clusterspec.drills.comparison.repositories import Get
-from clusterspec.drills.comparison.result import Comparison, are
+from clusterspec.drills.comparison.result import Comparison, format_count_with_verb
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.text import first_line, listed
+from clusterspec.text import first_line, join_with_and
 
 _MAX_PAGES = 200
 _NEXT = re.compile(r'<([^>]+)>\s*;\s*rel="?next')
@@ -36,13 +36,16 @@ def compare(original: Original, gets: tuple[Get, Get], path: str, name: str, dat
     lost = [item for item, seconds in missing.items() if seconds and seconds < original.start.seconds]
     result.same, result.later = len(original_items) - len(missing), len(missing) - len(lost) - len(undated)
     if lost:
-        names = listed([first_line(item, 80) for item in lost])
+        names = join_with_and([first_line(item, 80) for item in lost])
         result.losses.append(
-            (rules.BACKUP_LACKS_ITEMS, f"{are(len(lost), 'item')} missing from {path}: {names}")
+            (
+                rules.BACKUP_LACKS_ITEMS,
+                f"{format_count_with_verb(len(lost), 'item')} missing from {path}: {names}",
+            )
         )
     if undated:
         result.doubts.append(
-            f"{are(len(undated), 'item')} missing from {path} whose “{date}” is not a timestamp"
+            f"{format_count_with_verb(len(undated), 'item')} missing from {path} whose “{date}” is not a timestamp"
         )
     return result
 
@@ -60,7 +63,7 @@ def _fetch_items(get: Get, path: str, name: str, date: str) -> dict[str, float |
             return f"returns HTTP status {response.status}"
         try:
             dates |= {
-                str(item[name]): tables.date_of(item[date])
+                str(item[name]): tables.parse_date(item[date])
                 for item in _find_items(response.json(), {name, date})
             }
         except ValueError:

@@ -57,16 +57,16 @@ def read(drill: Drill, compare: Callable[[Original], T], container: str = "") ->
     with drill.watched():
         deadline = time.monotonic() + drill.site.inventory.timeouts["restored"].within
         try:
-            return compare(_find(drill.site, drill.copy, container))
+            return compare(_find_original(drill.site, drill.copy, container))
         except CannotObserve:
             # After a timeout, a second attempt would only repeat the load on production.
             if time.monotonic() >= deadline:
                 raise
-        return compare(_find(drill.site, drill.copy, container))
+        return compare(_find_original(drill.site, drill.copy, container))
 
 
-def _find(site: Site, copy: Copy, preferred: str) -> Original:
-    data, start = copy.origin.data, starts.of(copy)
+def _find_original(site: Site, copy: Copy, preferred: str) -> Original:
+    data, start = copy.origin.data, starts.find_backup_start(copy)
     namespace = data.ref.namespace
 
     def list_candidates() -> list[tuple[Place, tuple[Mount, ...], bool]]:

@@ -41,16 +41,16 @@ def _is_started(drill: Drill) -> bool:
 
 
 def _with_selection(drill: Drill, scope: Scope) -> Scope:
-    return replace(scope, selection=selection.of(drill.site, drill.copy))
+    return replace(scope, selection=selection.read_exclusions(drill.site, drill.copy))
 
 
-def files(drill: Drill, scope: Scope) -> Comparison:
+def compare_files(drill: Drill, scope: Scope) -> Comparison:
     """Compare the files of the last copy."""
     copied, scope = _get_restored_files(drill, is_untouched=True), _with_selection(drill, scope)
     return originals.read(drill, lambda original: of_files.compare(original, *copied, scope))
 
 
-def rows(drill: Drill, scope: Scope, database: str = "", sqlite: str = "") -> Comparison:
+def compare_rows(drill: Drill, scope: Scope, database: str = "", sqlite: str = "") -> Comparison:
     """Compare the tables of the last copy: those of its server, or else those of its SQLite files."""
     copy, scope = drill.copy, _with_selection(drill, scope)
     server = None if sqlite else copy.server or _started_server(drill)
@@ -61,7 +61,10 @@ def rows(drill: Drill, scope: Scope, database: str = "", sqlite: str = "") -> Co
             )
         copied = _get_restored_files(drill, is_untouched=True)
         return originals.read(
-            drill, lambda original: of_rows.of_sqlite(original, trees.of(original, *copied, scope), sqlite)
+            drill,
+            lambda original: of_rows.compare_sqlite_rows(
+                original, trees.list_trees(original, *copied, scope), sqlite
+            ),
         )
     if copy.files and drill.applications[-1].pod != server.pod:
         raise ValueError("an application changes its rows: compare them before it is started on the copy")
@@ -69,7 +72,7 @@ def rows(drill: Drill, scope: Scope, database: str = "", sqlite: str = "") -> Co
     restored = server_class(drill.site.shell(Place(server.pod, server.container)), "the copy")
     return originals.read(
         drill,
-        lambda original: of_rows.of_server(
+        lambda original: of_rows.compare_server_rows(
             original, copy.dump, (server_class(original.shell, str(original)), restored), scope, database
         ),
         server.container,
@@ -110,13 +113,13 @@ def _build_getters(drill: Drill, original: Original, headers: Mapping[str, str])
 
     def get_from_copy(path: str) -> http.Response:
         # Credentials that the copy rejects cannot lock a real account.
-        with refusals.expected():
+        with refusals.allow_retries():
             return get(site.namespace, running.pod, path)
 
     return lambda path: get(original.namespace, original.pod, path), get_from_copy
 
 
-def repositories(drill: Drill, scope: Scope, headers: Mapping[str, str]) -> Comparison:
+def compare_repositories(drill: Drill, scope: Scope, headers: Mapping[str, str]) -> Comparison:
     """Compare the Git repositories of the last started application. headers: administrator credentials."""
     running, copied, scope = (
         _get_last_application(drill),
@@ -128,7 +131,7 @@ def repositories(drill: Drill, scope: Scope, headers: Mapping[str, str]) -> Comp
         drill,
         lambda original: of_repositories.compare(
             original,
-            trees.of(original, *copied, scope),
+            trees.list_trees(original, *copied, scope),
             application,
             _build_getters(drill, original, headers),
         ),
@@ -136,7 +139,7 @@ def repositories(drill: Drill, scope: Scope, headers: Mapping[str, str]) -> Comp
     )
 
 
-def items(drill: Drill, path: str, name: str, date: str, headers: Mapping[str, str]) -> Comparison:
+def compare_items(drill: Drill, path: str, name: str, date: str, headers: Mapping[str, str]) -> Comparison:
     """Compare the items listed by an endpoint of the last started application; see `lists.compare`."""
     running = _get_last_application(drill)
     if not path.startswith("/"):

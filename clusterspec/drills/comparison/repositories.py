@@ -19,7 +19,7 @@ from clusterspec.drills.comparison.result import Comparison
 from clusterspec.drills.comparison.trees import Tree, Trees
 from clusterspec.drills.site import NO_PROGRAM, Shell
 from clusterspec.probes.web.http import Response
-from clusterspec.text import listed
+from clusterspec.text import join_with_and
 
 Get = Callable[[str], Response]
 """Requests a path of an application."""
@@ -52,7 +52,7 @@ def compare(original: Original, tree_pair: Trees, application: Shell, gets: tupl
     ]
     refs = _read_refs(tree_pair.original, folders)
     # List the files again: only timestamps read after the refs can prove that the refs predate the backup.
-    now = replace(tree_pair, original=trees.listed(original.shell, original.mounts, str(original)))
+    now = replace(tree_pair, original=trees.list_files(original.shell, original.mounts, str(original)))
     names_by_kind = defaultdict[str, list[str]](list)
     served: dict[str, Iterable[str]] = {}
     for folder in folders:
@@ -75,10 +75,10 @@ def compare(original: Original, tree_pair: Trees, application: Shell, gets: tupl
     broken = _find_broken_repositories(tree_pair, application, served, result)
     result.same = len(served) - len(broken)
     if broken:
-        names = listed([_get_repository_name(tree_pair, folder) for folder in broken])
+        names = join_with_and([_get_repository_name(tree_pair, folder) for folder in broken])
         result.losses.append((rules.BACKUP_INCONSISTENT, f"Git lacks commits or files of {names}"))
     for kind, names in names_by_kind.items():
-        message = f"{_DESCRIPTIONS[kind]} {listed(names)}"
+        message = f"{_DESCRIPTIONS[kind]} {join_with_and(names)}"
         if kind in {"missing", "behind"}:
             result.losses.append((rules.BACKUP_LACKS_ITEMS, message))
         else:
@@ -137,7 +137,7 @@ def _check_served_refs(name: str, old: Mapping[str, str], gets: tuple[Get, Get])
         for ref, commit in old.items()
         if original_refs.get(ref) == commit != restored_refs.get(ref)
     ]
-    return ("behind", f"{name} ({listed(behind, 3)})") if behind else ("", name)
+    return ("behind", f"{name} ({join_with_and(behind, 3)})") if behind else ("", name)
 
 
 def _parse_advertised_refs(response: Response) -> dict[str, str] | None:

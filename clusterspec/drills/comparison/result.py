@@ -12,7 +12,7 @@ from clusterspec.drills.drill import Drill
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.rule import Rule
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.text import clean, counted
+from clusterspec.text import clean, pluralize
 
 
 @dataclass(frozen=True, slots=True)
@@ -66,7 +66,7 @@ class Comparison:
         plan, where = copy.origin.backup.plan, f"the copy of {copy.origin.data.ref}"
         if self.losses:
             drill.is_refuted = True
-            if stopped := watch.stopped(drill.site):
+            if stopped := watch.find_stop_error(drill.site):
                 return [*stopped.findings]
         elif self.doubts and not self.same:
             raise CannotObserve(
@@ -88,6 +88,6 @@ class Comparison:
         return findings
 
 
-def are(count: int, noun: str) -> str:
+def format_count_with_verb(count: int, noun: str) -> str:
     """Format a count with its verb: ``1 file is``, ``2 files are``."""
-    return f"{counted(count, noun)} {'is' if count == 1 else 'are'}"
+    return f"{pluralize(count, noun)} {'is' if count == 1 else 'are'}"

@@ -13,10 +13,10 @@ from clusterspec.drills.comparison.servers import Server
 from clusterspec.drills.comparison.tables import Databases
 from clusterspec.drills.comparison.trees import Trees
 from clusterspec.drills.model import Dump
-from clusterspec.text import listed
+from clusterspec.text import join_with_and
 
 
-def of_sqlite(original: Original, both: Trees, file: str = "") -> Comparison:
+def compare_sqlite_rows(original: Original, both: Trees, file: str = "") -> Comparison:
     """Compare all SQLite files, or one file given by its container path or relative to the PVC root."""
     result, entries = Comparison("rows", original.start.words), both.original.entries
     if file:
@@ -25,7 +25,9 @@ def of_sqlite(original: Original, both: Trees, file: str = "") -> Comparison:
             raise ValueError(f"{original} has no file {file} in this PVC")
     else:
         files = (path for path, entry in entries.items() if entry.is_file and not both.is_ephemeral(path))
-        paths = sorted(sqlite.among(both.original, (path for path in files if not both.is_excepted(path))))
+        paths = sorted(
+            sqlite.find_databases(both.original, (path for path in files if not both.is_excepted(path)))
+        )
         if not paths:
             raise ValueError(
                 f"{original} has no SQLite file in this PVC: if the PVC belongs to a database server, "
@@ -36,7 +38,7 @@ def of_sqlite(original: Original, both: Trees, file: str = "") -> Comparison:
     return result
 
 
-def of_server(
+def compare_server_rows(
     original: Original, dump: Dump | None, servers: tuple[Server, Server], scope: Scope, database: str = ""
 ) -> Comparison:
     """Compare one database, or all that the backup has. servers: the original's, and the copy's."""
@@ -45,11 +47,11 @@ def of_server(
     stale_since = written if 0 < written < start.seconds else 0
     if stale_since and not scope.selection.dumps:
         # Another job created the dump; this backup only uploads it.
-        start, stale_since = starts.assumed(written), 0
+        start, stale_since = starts.estimate_start(written), 0
     result, excluded = Comparison("rows", start.words), scope.selection.tables
     database_names = original_server.databases()
     if database and database not in database_names:
-        raise ValueError(f"{original} has no database {database}, only {listed(database_names)}")
+        raise ValueError(f"{original} has no database {database}, only {join_with_and(database_names)}")
     pairs = _pair_databases(original_server, restored_server, database_names, dump, database)
     for name, name_in_copy in pairs.items():
         restored_tables = (
@@ -59,7 +61,9 @@ def of_server(
             # The WAL records sequences ahead of their actual values.
             restored_tables = {key: replace(table, counter=0) for key, table in restored_tables.items()}
         original_tables = {
-            key: replace(table, is_excluded=(table.is_excluded and not dump) or tables.fits(key, excluded))
+            key: replace(
+                table, is_excluded=(table.is_excluded and not dump) or tables.matches_table(key, excluded)
+            )
             for key, table in original_server.tables(name, start.seconds, scope.excepted).items()
         }
         hint = "its dump is older than the run that has stored it" if stale_since else ""
@@ -70,10 +74,10 @@ def of_server(
     others = [
         name
         for name in database_names
-        if name not in pairs and not (database or tables.fits(name, scope.excepted))
+        if name not in pairs and not (database or tables.matches_table(name, scope.excepted))
     ]
     if others := [name for name in others if original_server.columns(name)]:
-        result.doubts.append(f"these databases of the original are not compared: {listed(others)}")
+        result.doubts.append(f"these databases of the original are not compared: {join_with_and(others)}")
     return result
 
 
@@ -98,7 +102,7 @@ def _pair_databases(
         shared = {name: len(filled[loaded] & original_server.columns(name).keys()) for name in database_names}
         best = [name for name in database_names if shared[name] == max(shared.values()) > 0]
         if best[1:]:
-            raise ValueError(f'the dump may be of {listed(best)}: write `in the database "NAME"`')
+            raise ValueError(f'the dump may be of {join_with_and(best)}: write `in the database "NAME"`')
         return dict.fromkeys(best, loaded)
     named = wanted or (dump.database if dump else "")
     return {

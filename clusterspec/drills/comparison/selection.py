@@ -44,14 +44,16 @@ class Selection:
     dumps: bool = False
 
 
-def of(site: Site, copy: Copy) -> Selection:
+def read_exclusions(site: Site, copy: Copy) -> Selection:
     """Return the current exclusions of the backup that a copy came from. Raises CannotObserve."""
     origin = copy.origin
     if origin.backup.tool not in {"CronJob", "K8up"}:
         return Selection(copy.excluded)
-    access, command = (k8up.selecting if origin.backup.tool == "K8up" else _read_cron_job)(site, origin)
+    access, command = (k8up.read_backup_selection if origin.backup.tool == "K8up" else _read_cron_job)(
+        site, origin
+    )
     options = access.call.exclusions if access.call else _FILE.findall(command)
-    options = [(name, scripts.pattern(value, access.literals)) for name, value in options]
+    options = [(name, scripts.to_glob(value, access.literals)) for name, value in options]
     patterns = (
         pvc_pattern
         for name, value in options
@@ -70,7 +72,7 @@ def of(site: Site, copy: Copy) -> Selection:
 def _read_cron_job(site: Site, origin: Origin) -> tuple[Access, str]:
     """Return a CronJob's storage access and the text of its commands and scripts."""
     pod = template(site.live(origin.backup.plan, origin.snapshot))
-    access = accesses.of_cron_job(site, origin)
+    access = accesses.derive_cron_job_access(site, origin)
     command = " ".join(
         word
         for container in containers(pod)
@@ -97,7 +99,7 @@ def _expand_patterns(site: Site, access: Access, option: str, value: str) -> Ite
     if option.endswith(("-file", "-from")):
         lines = (line.strip() for line in _read_exclusion_file(site, access, value).splitlines())
         patterns = [
-            scripts.pattern(line, access.literals) for line in lines if line[:1] not in {"", "#", "!"}
+            scripts.to_glob(line, access.literals) for line in lines if line[:1] not in {"", "#", "!"}
         ]
     else:
         patterns = [value] * option.endswith("exclude")

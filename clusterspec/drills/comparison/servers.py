@@ -16,8 +16,8 @@ from typing import ClassVar, NamedTuple
 from clusterspec.drills.comparison import sessions, tables
 from clusterspec.drills.comparison.tables import (
     LONG_TRANSACTION_SECONDS,
+    MAX_COMPARED_ROWS,
     MAX_COUNTED_ROWS,
-    MOST_ROWS,
     Row,
     Table,
 )
@@ -117,7 +117,7 @@ class Server(ABC):
         """Read the tables, skipping the rows of excepted ones. start: the backup's start as a Unix timestamp."""
         columns = self.columns(database)
         lines = self._read_rows(
-            database, {name: columns[name] for name in columns if not tables.fits(name, excepted)}
+            database, {name: columns[name] for name in columns if not tables.matches_table(name, excepted)}
         )
         selected = {name: _parse_rows(lines.get(name, ())) for name in columns}
         by_table = {
@@ -126,7 +126,8 @@ class Server(ABC):
                 tuple(column.name for column in table_columns if column.is_key),
                 selected[name].rows,
                 selected[name].count,
-                is_sample=(selected[name].count or 0) > MOST_ROWS and not _list_index_columns(table_columns),
+                is_sample=(selected[name].count or 0) > MAX_COMPARED_ROWS
+                and not _list_index_columns(table_columns),
             )
             for name, table_columns in columns.items()
         }
@@ -172,7 +173,7 @@ class Server(ABC):
         has_time = sessions.BATCH_HAS_TIME[self.engine] if number else "true"
         count = f"case when {has_time} then concat(count(*)) else '{_DEFERRED}' end"
         return (
-            f"(select {number}, {', '.join(values)} from {source} t {hint} where {has_time} {order} limit {MOST_ROWS}) "
+            f"(select {number}, {', '.join(values)} from {source} t {hint} where {has_time} {order} limit {MAX_COMPARED_ROWS}) "
             f"union all select {number}, '', {count}, '', '', '' "
             f"from (select 1 from {source} where {has_time} limit {MAX_COUNTED_ROWS}) counted"
         )
@@ -207,7 +208,7 @@ def _list_index_columns(columns: Sequence[Column]) -> list[str]:
 
 def _parse_rows(lines: Sequence[Sequence[str]]) -> _Selected:
     rows = {
-        key: Row(content, _parse_int(number), tables.date_of(date))
+        key: Row(content, _parse_int(number), tables.parse_date(date))
         for key, content, number, date, _ in lines
         if key
     }

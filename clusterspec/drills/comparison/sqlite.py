@@ -60,7 +60,7 @@ class _Fetched:
     is_amid_write: bool
 
 
-def among(tree: Tree, paths: Iterable[str]) -> set[str]:
+def find_databases(tree: Tree, paths: Iterable[str]) -> set[str]:
     """Return the paths that are SQLite databases."""
     sized = (
         path for path in paths if tree.entries[path].size and not tree.entries[path].size % _SMALLEST_PAGE
@@ -83,12 +83,12 @@ def compare(tree_pair: Trees, path: str, result: Comparison) -> None:
         return
     try:
         restored_file, original_file = _fetch(tree_pair.copy, path), _fetch(tree_pair.original, path)
-        original = _tables(with_log(original_file.file, original_file.log or b""))
+        original = _read_tables(apply_wal(original_file.file, original_file.log or b""))
         if original is None:
             raise _NotComparable("the original itself does not pass `pragma quick_check`")  # noqa: TRY301
         if restored_file.is_amid_write:
             raise _NotComparable("it was copied during a transaction, which only its application can undo")  # noqa: TRY301
-        copy = _tables(with_log(restored_file.file, restored_file.log or b""))
+        copy = _read_tables(apply_wal(restored_file.file, restored_file.log or b""))
     except _NotComparable as error:
         result.doubts.append(f"{name} is not compared: {error}")
         return
@@ -137,7 +137,7 @@ def _fetch(tree: Tree, path: str) -> _Fetched:
     raise _NotComparable("it cannot be read, or is written continuously")
 
 
-def with_log(content: bytes, log: bytes) -> bytes:
+def apply_wal(content: bytes, log: bytes) -> bytes:
     """Return a database with the transactions of its write-ahead log: sqlite.org/fileformat2.html, section 4."""
     merged = bytearray(content)
     for pages, frames in _parse_transactions(log):
@@ -181,7 +181,7 @@ def _parse_transactions(log: bytes) -> Iterator[tuple[int, list[tuple[int, bytes
             frames = []
 
 
-def _tables(content: bytes) -> dict[str, Table] | None:
+def _read_tables(content: bytes) -> dict[str, Table] | None:
     """Read all tables; return None if the database is corrupt."""
     with contextlib.closing(sqlite3.connect(":memory:")) as database:
         database.text_factory = lambda text: text.decode(errors="backslashreplace")
@@ -238,14 +238,14 @@ def _read_table(database: sqlite3.Connection, name: str, definition: str) -> Tab
             _checksum([values[index] for index in key] or values): Row(
                 _checksum(values),
                 values[key[0]] if is_counted else None,
-                tables.date_of(values[names.index(dated)]) if dated else None,
+                tables.parse_date(values[names.index(dated)]) if dated else None,
                 parents=tuple(
                     (parent, values[index])
                     for index, parent in references.items()
                     if isinstance(values[index], int)
                 ),
             )
-            for values in database.execute(f"{selected} order by {order} limit {tables.MOST_ROWS}")
+            for values in database.execute(f"{selected} order by {order} limit {tables.MAX_COMPARED_ROWS}")
         }
         (count,) = database.execute(f"select count(*) from {_quote_identifier(name)}").fetchone()  # noqa: S608
     except sqlite3.Error:

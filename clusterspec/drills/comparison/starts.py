@@ -40,12 +40,12 @@ def _format_timestamp(seconds: float) -> str:
     return f"{datetime.fromtimestamp(seconds, UTC):%Y-%m-%dT%H:%M:%SZ}"
 
 
-def at(seconds: float, note: str = "") -> Start:
+def from_timestamp(seconds: float, note: str = "") -> Start:
     """Return a known start time, less the allowed clock skew."""
     return Start(seconds - MARGIN_SECONDS, f"at {_format_timestamp(seconds)}{note}")
 
 
-def assumed(written: float) -> Start:
+def estimate_start(written: float) -> Start:
     """Estimate a backup's start from the time it was written."""
     words = f"before {_format_timestamp(written)} (no start time is recorded, so {_ASSUMED_HOURS} hours are assumed)"
     return Start(written - _ASSUMED_HOURS * 3600, words)
@@ -64,24 +64,24 @@ def _list_successful_runs(copy: Copy) -> Iterator[tuple[float, float]]:
         yield scheduled, _parse_timestamp(backup.last_success)
 
 
-def of(copy: Copy) -> Start:
+def find_backup_start(copy: Copy) -> Start:
     """Return the start of the run that has made a copy. Raises CannotDrill."""
     if copy.began:
-        return at(_parse_timestamp(copy.began))
+        return from_timestamp(_parse_timestamp(copy.began))
     backup, taken = copy.origin.backup, _parse_timestamp(copy.taken)
     runs = sorted(run for run in _list_successful_runs(copy) if run[0])
     last = runs[-1][0] if runs else 0
     if not taken:
         if not (last or backup.last_success):
             raise CannotDrill(f"no run of {backup.plan} records when the backup started")
-        return at(last) if last else assumed(_parse_timestamp(backup.last_success))
+        return from_timestamp(last) if last else estimate_start(_parse_timestamp(backup.last_success))
     # If a Job succeeded without storing anything, expect all the data that it should have stored.
     if backup.tool == "CronJob" and not copy.origin.path and last > taken + MARGIN_SECONDS:
-        return at(last, f" and succeeded, but the newest stored backup is from {copy.taken}")
+        return from_timestamp(last, f" and succeeded, but the newest stored backup is from {copy.taken}")
     runs += ((_parse_timestamp(run.started), taken) for run in backup.under_way)
     spanning = [
         started
         for started, ended in runs
         if 0 < started <= taken + MARGIN_SECONDS and taken <= ended + MARGIN_SECONDS
     ]
-    return at(min(*spanning, taken)) if spanning else assumed(taken)
+    return from_timestamp(min(*spanning, taken)) if spanning else estimate_start(taken)

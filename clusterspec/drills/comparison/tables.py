@@ -23,9 +23,9 @@ from typing import NamedTuple
 
 from clusterspec.drills.comparison import rules
 from clusterspec.drills.comparison.result import Comparison, Scope
-from clusterspec.text import counted, listed
+from clusterspec.text import join_with_and, pluralize
 
-MOST_ROWS = 50_000
+MAX_COMPARED_ROWS = 50_000
 """Maximum number of rows read per table, in primary key order."""
 MAX_COUNTED_ROWS = 1_000_000
 """A database server stops counting a table here."""
@@ -114,7 +114,7 @@ def date_column(columns: Iterable[str]) -> str:
     return next((name for pattern in _DATES for name in names if pattern.fullmatch(name)), "")
 
 
-def date_of(value: object) -> float | None:
+def parse_date(value: object) -> float | None:
     """Return the latest Unix timestamp that a value could represent; None if it is not a time."""
     try:
         number = float(str(value))
@@ -132,7 +132,7 @@ def date_of(value: object) -> float | None:
     return next((seconds for seconds in scaled if _FIRST_DATE < seconds < _LAST_DATE), None)
 
 
-def fits(table: str, patterns: Iterable[str]) -> bool:
+def matches_table(table: str, patterns: Iterable[str]) -> bool:
     """Whether a pattern names a table, with or without its schema or database."""
     return any(
         fnmatchcase(table, pattern) or fnmatchcase(table.rpartition(".")[2], pattern.rpartition(".")[2])
@@ -159,7 +159,7 @@ def compare(databases: Databases, scope: Scope, result: Comparison) -> None:
         databases.original.items(), key=lambda named: (-(named[1].count or 0), named[0])
     ):
         copied = databases.copy.get(name)
-        if fits(name, scope.excepted):
+        if matches_table(name, scope.excepted):
             names_by_kind.setdefault("excepted", []).append(name)
             continue
         if (copied and not _are_comparable(table, copied)) or table.count is None:
@@ -177,7 +177,7 @@ def compare(databases: Databases, scope: Scope, result: Comparison) -> None:
         for kind, description in _describe_verdict(name, table, verdict, scope):
             names_by_kind.setdefault(kind, []).append(description)
     for kind, names in names_by_kind.items():
-        description = f"{databases.name} {_DESCRIPTIONS[kind]} {listed([*dict.fromkeys(names)], 8)}"
+        description = f"{databases.name} {_DESCRIPTIONS[kind]} {join_with_and([*dict.fromkeys(names)], 8)}"
         if kind in {"lost", "different"}:
             result.losses.append((rules.BACKUP_LACKS_ROWS, description))
         else:
@@ -192,17 +192,17 @@ _DESCRIPTIONS = {
     "undecided": "has missing or different rows that may be newer than the backup:",
     "excluded": "lacks data that the backup is configured to exclude:",
     "unread": "is not compared in tables that cannot be read within the query limits, or have another key now:",
-    "sampled": f"is not fully compared in tables with more than {MOST_ROWS:,} rows and no usable primary key:",
+    "sampled": f"is not fully compared in tables with more than {MAX_COMPARED_ROWS:,} rows and no usable primary key:",
     "excepted": "is not compared in the excepted tables",
     "passing": "is not compared in the caches, locks and sessions",
-    "cut": f"is compared in only the first {MOST_ROWS:,} rows of",
+    "cut": f"is compared in only the first {MAX_COMPARED_ROWS:,} rows of",
 }
 
 
 def _describe_verdict(name: str, table: Table, verdict: _Verdict, scope: Scope) -> Iterable[tuple[str, str]]:
     total = table.count or 0
-    row_count = f"{'at least ' if total == MAX_COUNTED_ROWS else ''}{counted(total, 'row')}"
-    if total > len(table.rows) >= MOST_ROWS and not table.is_sample:
+    row_count = f"{'at least ' if total == MAX_COUNTED_ROWS else ''}{pluralize(total, 'row')}"
+    if total > len(table.rows) >= MAX_COMPARED_ROWS and not table.is_sample:
         yield "cut", name
     if not (verdict.is_lost or verdict.lost or verdict.different or verdict.undecided):
         return
@@ -259,7 +259,7 @@ def _classify_missing_table(databases: Databases, table: Table) -> _Verdict:
 
 def _compare_rows(databases: Databases, table: Table, copied: Table) -> _Verdict:
     verdict, highest = _Verdict(), _get_highest_id(copied)
-    is_truncated = (copied.count or 0) > len(copied.rows) >= MOST_ROWS
+    is_truncated = (copied.count or 0) > len(copied.rows) >= MAX_COMPARED_ROWS
     missing: list[Row] = []
     for key, row in table.rows.items():
         if (other := copied.rows.get(key)) is None:

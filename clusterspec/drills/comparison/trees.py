@@ -92,7 +92,7 @@ def _is_below(name: str, folder: str) -> bool:
     return name == folder or name.startswith(f"{folder}/")
 
 
-def listed(shell: Shell, mounts: Sequence[Mount], whose: str) -> Tree:
+def list_files(shell: Shell, mounts: Sequence[Mount], whose: str) -> Tree:
     """List a PVC's files. Raises CannotObserve, or CannotDrill if `find` or `stat` is missing."""
     process = shell(_LIST, *(mount.path for mount in mounts))
     if process.returncode == NO_PROGRAM:
@@ -112,7 +112,7 @@ def listed(shell: Shell, mounts: Sequence[Mount], whose: str) -> Tree:
     return Tree(shell, tuple(mounts), entries, sum(line.startswith(("find:", "stat:")) for line in errors))
 
 
-def fits(path: str, patterns: Iterable[str]) -> bool:
+def matches_path(path: str, patterns: Iterable[str]) -> bool:
     """Whether a path or one of its parents matches a pattern in the syntax of `Copy.excluded`."""
     for raw_pattern in patterns:
         pattern = raw_pattern.rstrip("/").removeprefix("./").replace("**/", "*")
@@ -122,7 +122,7 @@ def fits(path: str, patterns: Iterable[str]) -> bool:
     return False
 
 
-def above(path: str) -> Iterator[str]:
+def list_parents(path: str) -> Iterator[str]:
     """Yield a path's parent directories, nearest first, without the root."""
     while (path := posixpath.dirname(path)) != "/":
         yield path
@@ -144,7 +144,7 @@ class Trees:
 
     def is_excepted(self, path: str) -> bool:
         """Whether the scenario lists the path as an exception."""
-        return fits(path, self._excepted)
+        return matches_path(path, self._excepted)
 
     @cached_property
     def _excepted(self) -> list[str]:
@@ -156,7 +156,7 @@ class Trees:
         return any(fnmatchcase(name, pattern) for pattern in _EPHEMERAL_FILES) or any(
             posixpath.basename(folder).lower() in _EPHEMERAL_FOLDERS
             or f"{folder}/{_CACHE_MARK}" in self.original.entries
-            for folder in above(path)
+            for folder in list_parents(path)
         )
 
     def is_excluded(self, path: str) -> bool:
@@ -166,16 +166,18 @@ class Trees:
     def _is_left_out(self, path: str) -> bool:
         backup, entries = self.scope.selection, self.original.entries
         return (
-            fits(path, backup.files)
+            matches_path(path, backup.files)
             or (entries[path].is_file and 0 < backup.largest_bytes < entries[path].size)
             or any(
-                f"{folder}/{mark}" in entries for mark in backup.markers for folder in (path, *above(path))
+                f"{folder}/{mark}" in entries
+                for mark in backup.markers
+                for folder in (path, *list_parents(path))
             )
         )
 
     def predates(self, path: str) -> bool:
         """Whether the original had something at this path when the backup began."""
-        return all(map(self._was_in_its_folder, (path, *above(path)))) and not self._has_moved(path)
+        return all(map(self._was_in_its_folder, (path, *list_parents(path)))) and not self._has_moved(path)
 
     def is_unchanged(self, path: str) -> bool:
         """Whether a file already had its current content when the backup began."""
@@ -222,7 +224,7 @@ class Trees:
         # A new entry renews a folder's ctime as a rename does, but only a rename also changes its parent.
         may_be_renamed = any(
             entries[folder].ctime >= self.start and not self._has_no_new_entries(posixpath.dirname(folder))
-            for folder in above(path)
+            for folder in list_parents(path)
             if folder in entries
         )
         entry = entries[path]
@@ -251,14 +253,14 @@ class Trees:
         return entries_by_name
 
 
-def of(original: Original, files: Files, reader: Shell, scope: Scope) -> Trees:
-    """List both file trees. reader: a shell with access to the restored files. Raises as `listed`."""
-    restored_tree = listed(
+def list_trees(original: Original, files: Files, reader: Shell, scope: Scope) -> Trees:
+    """List both file trees. reader: a shell with access to the restored files. Raises as `list_files`."""
+    restored_tree = list_files(
         reader, [Mount(files.folder, str(PurePosixPath("/", files.sub_path)))], "the restore test's pod"
     )
     if restored_tree.unread:
         raise CannotObserve(
             "the files of the copy", "the restore test's pod", "some of them cannot be listed"
         )
-    original_tree = listed(original.shell, original.mounts, str(original))
+    original_tree = list_files(original.shell, original.mounts, str(original))
     return Trees(original_tree, restored_tree, original.start.seconds, scope)

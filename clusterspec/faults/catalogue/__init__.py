@@ -32,7 +32,7 @@ def discover() -> Mapping[str, Fault]:
     return dict(sorted(faults.items()))
 
 
-def relation() -> Mapping[str, tuple[str, ...]]:
+def map_causes_to_scenarios() -> Mapping[str, tuple[str, ...]]:
     """Map each root cause to the patterns of the scenarios that it can make fail."""
     patterns_by_cause: dict[str, tuple[str, ...]] = {}
     for fault in discover().values():
@@ -44,7 +44,7 @@ def relation() -> Mapping[str, tuple[str, ...]]:
     return patterns_by_cause
 
 
-def causes(scenario: Name) -> tuple[str, ...]:
+def list_causes(scenario: Name) -> tuple[str, ...]:
     """Return the root causes of all faults that must make a scenario fail."""
     return tuple(
         dict.fromkeys(fault.cause for fault in discover().values() if fault.is_expected_to_fail(scenario))

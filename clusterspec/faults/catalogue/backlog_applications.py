@@ -64,7 +64,9 @@ def _edit_drive_backup(pattern: str, replacement: str) -> ObjectChanged:
     return ObjectChanged(path, {"spec": {"jobTemplate": {"spec": {"template": {"spec": pod}}}}})
 
 
-_RESTARTED = symptoms.runs(_get_deployment_path("media", "qbittorrent"), "clusterspec/restarted-for")
+_RESTARTED = symptoms.detect_rollout(
+    _get_deployment_path("media", "qbittorrent"), "clusterspec/restarted-for"
+)
 SYNCTHING_VOLUME_REMOVED = Fault(
     slug="syncthing_volume_removed",
     kind=_patch_pod_spec("syncthing", "syncthing", _WITHOUT_VOLUME),
@@ -108,7 +110,7 @@ ACTIVITYWATCH_LOGIN_REMOVED = Fault(
     cause="DataOpenToStrangers",
     object="Host activitywatch.*",
     must_fail=("planned-activitywatch",),
-    shows=symptoms.served("{services.activitywatch.host}", "/"),
+    shows=symptoms.detect_unprotected_path("{services.activitywatch.host}", "/"),
     variant=_VARIANT,
 )
 DRIVE_DELETIONS_FOLLOWED = Fault(
@@ -127,7 +129,7 @@ BAZEL_CACHE_OPENED = Fault(
     cause="DataOpenToStrangers",
     object="Host bazel-remote-cache.*",
     must_fail=("planned-bazel-cache-strangers",),
-    shows=symptoms.served("{services.bazel-remote-cache.host}", "/status"),
+    shows=symptoms.detect_unprotected_path("{services.bazel-remote-cache.host}", "/status"),
     variant=_VARIANT,
 )
 BAZEL_CACHE_LIMITED = Fault(
@@ -154,7 +156,7 @@ APPLICATION_LOGINS_REMOVED = Fault(
     must_fail=tuple(
         f"planned-service-login[{name}]" for name in (*_SIMULATED_APPLICATIONS, "qBittorrent", "Syncthing")
     ),
-    shows=symptoms.served("{services.syncthing.host}", "/"),
+    shows=symptoms.detect_unprotected_path("{services.syncthing.host}", "/"),
     variant=_VARIANT,
 )
 APPLICATION_ANSWERS_REMOVED = Fault(

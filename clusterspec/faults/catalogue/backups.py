@@ -5,19 +5,19 @@ from __future__ import annotations
 from clusterspec.faults import symptoms
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import samples
-from clusterspec.faults.kinds.samples import HERE
+from clusterspec.faults.kinds.samples import SAMPLE_NAMESPACE
 from clusterspec.faults.kinds.together import Together
 
 BACKUP_WITHOUT_SOURCE = Fault(
     slug="backup_without_source",
-    kind=samples.rare_job(
+    kind=samples.add_leap_day_cron_job(
         "files-backup",
         {"volumeMounts": [{"name": "files", "mountPath": "/files", "readOnly": True}]},
         volumes=[{"name": "files", "persistentVolumeClaim": {"claimName": "renamed"}}],
     ),
     says="the PVC that a CronJob backs up does not exist",
     cause="NotFound",
-    object=f"PersistentVolumeClaim {HERE}/renamed",
+    object=f"PersistentVolumeClaim {SAMPLE_NAMESPACE}/renamed",
     must_fail=("backups-work",),
     may_fail=("bootstrap/second_run",),
 )
@@ -25,13 +25,13 @@ BACKUP_STUCK = Fault(
     slug="backup_stuck",
     kind=Together(
         (
-            samples.added(
+            samples.add_object(
                 "v1",
                 "PersistentVolumeClaim",
                 "stuck",
                 spec={"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Mi"}}},
             ),
-            *samples.custom_resource(
+            *samples.add_custom_resource(
                 "volsync.backube/v1alpha1",
                 "ReplicationSource",
                 "stuck",
@@ -46,7 +46,7 @@ BACKUP_STUCK = Fault(
     ),
     says="a VolSync sync started long ago and has not finished",
     cause="BackupHangs",
-    object=f"ReplicationSource {HERE}/stuck",
+    object=f"ReplicationSource {SAMPLE_NAMESPACE}/stuck",
     must_fail=("backups-work",),
     may_fail=("bootstrap/second_run",),
 )
@@ -59,7 +59,7 @@ VOLUME_FOLDER_DELETED = Fault(
     slug="volume_folder_deleted",
     kind=Together(
         (
-            samples.added(
+            samples.add_object(
                 "v1",
                 "PersistentVolume",
                 "emptied",
@@ -70,7 +70,7 @@ VOLUME_FOLDER_DELETED = Fault(
                     "hostPath": {"path": "/var/lib/clusterspec-fault", "type": "DirectoryOrCreate"},
                 },
             ),
-            samples.added(
+            samples.add_object(
                 "v1",
                 "PersistentVolumeClaim",
                 "emptied",
@@ -80,12 +80,12 @@ VOLUME_FOLDER_DELETED = Fault(
                     "resources": {"requests": {"storage": "1Mi"}},
                 },
             ),
-            samples.deployment(
+            samples.add_deployment(
                 "emptied",
                 1,
                 containers=[
                     {
-                        **samples.WAITS,
+                        **samples.IDLE_CONTAINER,
                         "command": ["sh", "-c", "rmdir /all/data && exec sleep infinity"],
                         "volumeMounts": _VOLUME_MOUNTS,
                     }
@@ -96,15 +96,15 @@ VOLUME_FOLDER_DELETED = Fault(
     ),
     says="a directory is deleted while a running container has it mounted",
     cause="VolumeFolderDeleted",
-    object=f"PersistentVolumeClaim {HERE}/emptied",
+    object=f"PersistentVolumeClaim {SAMPLE_NAMESPACE}/emptied",
     must_fail=("claims-mounted",),
     may_fail=("bootstrap/second_run",),
-    shows=symptoms.pods("Deployment", HERE, "emptied", 1),
+    shows=symptoms.detect_ready_pods("Deployment", SAMPLE_NAMESPACE, "emptied", 1),
 )
 POOL_NEARLY_FULL = Fault(
     slug="pool_nearly_full",
     kind=Together(
-        samples.custom_resource(
+        samples.add_custom_resource(
             "longhorn.io/v1beta2",
             "Node",
             "full",

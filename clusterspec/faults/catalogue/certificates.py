@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from clusterspec.faults import symptoms
-from clusterspec.faults.catalogue.names import NEW_WEBSITE, OTHERWISE
+from clusterspec.faults.catalogue.names import DNS_DEPENDENT_FEATURES, NEW_WEBSITE
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import certificates, kubernetes, process, zones
 from clusterspec.faults.kinds.together import Together
 
 _CERT_MANAGER_API = "/apis/cert-manager.io/v1"
-_CERTIFICATES_PATH = kubernetes.beside("test-app", "cert-manager.io/v1 certificates")
+_CERTIFICATES_PATH = kubernetes.collection_path("test-app", "cert-manager.io/v1 certificates")
 _CHAIN = "website-chain-of-environment"
 _ISSUED = "certificates-issued"
 _WEBSITES_REACHABLE = "websites-answer-visitor"
@@ -29,14 +29,14 @@ STAGING_IN_PRODUCTION = Fault(
         NEW_WEBSITE,
         _WEBSITES_REACHABLE,
     ),
-    may_fail=OTHERWISE,
-    shows=symptoms.chain("test-app", by="staging"),
+    may_fail=DNS_DEPENDENT_FEATURES,
+    shows=symptoms.detect_certificate_chain("test-app", by="staging"),
 )
 CERTIFICATE_EXPIRED = Fault(
     slug="certificate_expired",
     kind=Together(
         (
-            kubernetes.scaled_down("cert-manager"),
+            kubernetes.scale_to_zero("cert-manager"),
             certificates.UntrustedCertificate("test-app", expired=True),
         )
     ),
@@ -49,13 +49,13 @@ CERTIFICATE_EXPIRED = Fault(
         _TESTSSL,
         _WEBSITES_REACHABLE,
     ),
-    may_fail=(*OTHERWISE, "workloads-have-pods"),
-    shows=symptoms.chain("test-app", by=""),
+    may_fail=(*DNS_DEPENDENT_FEATURES, "workloads-have-pods"),
+    shows=symptoms.detect_certificate_chain("test-app", by=""),
 )
 TLS_SECRET_MISSING = Fault(
     slug="tls_secret_missing",
     kind=kubernetes.ObjectChanged(
-        kubernetes.beside("test-app", "networking.k8s.io/v1 ingresses/*"),
+        kubernetes.collection_path("test-app", "networking.k8s.io/v1 ingresses/*"),
         {
             # With the annotation, cert-manager would create the Secret.
             "metadata": {"annotations": {"cert-manager.io/cluster-issuer": None}},
@@ -66,7 +66,7 @@ TLS_SECRET_MISSING = Fault(
     cause="tls-secret-missing",
     object="Secret {services.test-app.namespace}/does-not-exist",
     must_fail=(_CHAIN, "certificate-names-website", _WEBSITES_REACHABLE, "hosts-have-certificates"),
-    may_fail=OTHERWISE,
+    may_fail=DNS_DEPENDENT_FEATURES,
 )
 ISSUER_UNKNOWN = Fault(
     slug="issuer_unknown",
@@ -123,7 +123,7 @@ DNS01_RECORD_LATE = Fault(
         "due-certificate-renewed",
         NEW_WEBSITE,
     ),
-    may_fail=OTHERWISE,
+    may_fail=DNS_DEPENDENT_FEATURES,
 )
 STAGING_UNREACHABLE = Fault(
     slug="staging_unreachable",

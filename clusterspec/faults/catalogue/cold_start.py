@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from clusterspec.faults.catalogue.platform import without_fallback
+from clusterspec.faults.catalogue.platform import remove_mirror_fallback
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import files, kubernetes, secrets
 from clusterspec.faults.kinds.together import Together
@@ -23,11 +23,11 @@ CACHE_NEEDS_ITSELF = Fault(
     kind=Together(
         (
             kubernetes.ObjectChanged(
-                kubernetes.workload("registry"),
+                kubernetes.workload_path("registry"),
                 {"spec": {"template": {"spec": {"initContainers": [_ALWAYS_PULL_CONTAINER]}}}},
                 settles=True,
             ),
-            without_fallback("every node"),
+            remove_mirror_fallback("every node"),
         )
     ),
     says="the registry cache pulls an image at each start, and the mirror of every node has no fallback",
@@ -41,7 +41,7 @@ RESOLVER_IN_CLUSTER = Fault(
     kind=Together(
         (
             # A pod keeps the resolvers that its node had when the pod started, so the revert must restart CoreDNS.
-            kubernetes.ObjectChanged(kubernetes.workload("coredns"), _RESTART_PATCH, settles=True),
+            kubernetes.ObjectChanged(kubernetes.workload_path("coredns"), _RESTART_PATCH, settles=True),
             files.FileChanged(
                 on="every node",
                 paths=("/etc/resolv.conf",),
@@ -63,7 +63,7 @@ RESOLVER_IN_CLUSTER = Fault(
 UNSEAL_KEY_ONLY_IN_VAULT = Fault(
     slug="unseal_key_only_in_vault",
     kind=secrets.UnsealKeyOverwritten(
-        kubernetes.beside("vault", "v1 secrets/{credentials.vault-root.kubernetes_secret.name}"),
+        kubernetes.collection_path("vault", "v1 secrets/{credentials.vault-root.kubernetes_secret.name}"),
         "unseal-key",
         by=None,
     ),

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from clusterspec.faults import reach, symptoms
-from clusterspec.faults.catalogue.gitops import followed
+from clusterspec.faults.catalogue.gitops import track_branch
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds.git import BranchPushed
 from clusterspec.faults.kinds.together import Together
@@ -65,7 +65,7 @@ def _rewrite_history(
 ) -> Together:
     """Push a branch, wait until Flux has applied its objects, then force-push it without the removed files."""
     force_push = BranchPushed(name, kept_files, after=_detect_applied_objects(name, object_count))
-    return Together((BranchPushed(name, {**kept_files, **removed_files}), *followed(name), force_push))
+    return Together((BranchPushed(name, {**kept_files, **removed_files}), *track_branch(name), force_push))
 
 
 HISTORY_REWRITTEN = Fault(
@@ -97,7 +97,7 @@ VARIABLE_UNSET = Fault(
             BranchPushed(
                 "clusterspec-unset", {"script.yaml": _CONFIG_MAP % "script" + "data: {run: 'echo ${HOME}'}"}
             ),
-            *followed("clusterspec-unset", postBuild={"substitute": {"another": "one"}}),
+            *track_branch("clusterspec-unset", postBuild={"substitute": {"another": "one"}}),
         )
     ),
     says="a script in a ConfigMap contains a shell variable that Flux tries to substitute",
@@ -105,5 +105,5 @@ VARIABLE_UNSET = Fault(
     object="Kustomization {gitops.namespace}/clusterspec-unset",
     must_fail=("flux-ready[Kustomization]",),
     may_fail=("bootstrap/second_run",),
-    shows=symptoms.troubled("Kustomization", "clusterspec-unset", flux_troubles.BUILD),
+    shows=symptoms.detect_flux_failure("Kustomization", "clusterspec-unset", flux_troubles.BUILD),
 )

@@ -10,7 +10,7 @@ from clusterspec.faults.kinds.together import Together
 from clusterspec.probes.cluster.etcd import ETCD_PORT
 
 _RBAC = "/apis/rbac.authorization.k8s.io/v1"
-_EXPIRING_CA = certificates.made(["front-proxy-ca"], by="front-proxy-ca", days=3)[0].decode()
+_EXPIRING_CA = certificates.generate_certificate(["front-proxy-ca"], by="front-proxy-ca", days=3)[0].decode()
 _SERVICES = "node-services-run"
 _NEEDS_THE_API = (
     "decisions/*",
@@ -80,7 +80,7 @@ API_SERVER_STOPPED = Fault(
     ),
     # A leader on that node loses its API server, and another node takes over.
     may_fail=("component-has-leader",),
-    shows=symptoms.silent("third control-plane node"),
+    shows=symptoms.detect_api_server_down("third control-plane node"),
     alone=True,
 )
 API_VIP_UNHELD = Fault(
@@ -128,7 +128,7 @@ CONTROLLER_MANAGERS_STOPPED = Fault(
 )
 ANONYMOUS_ACCESS_ALLOWED = Fault(
     slug="anonymous_access_allowed",
-    kind=files.command_line(
+    kind=files.change_command_line(
         "every control-plane node",
         "kube-apiserver",
         ("--anonymous-auth=false", "--anonymous-auth=true"),
@@ -158,7 +158,7 @@ KUBELET_OPEN = Fault(
 )
 NODE_RESTRICTION_OFF = Fault(
     slug="node_restriction_off",
-    kind=files.command_line(
+    kind=files.change_command_line(
         "every control-plane node",
         "kube-apiserver",
         ("--enable-admission-plugins=NodeRestriction", "--disable-admission-plugins=NodeRestriction"),
@@ -202,7 +202,7 @@ CNI_OWNED_BY_GITOPS = Fault(
 )
 ETCD_OPEN = Fault(
     slug="etcd_open",
-    kind=files.command_line(
+    kind=files.change_command_line(
         "third control-plane node",
         "etcd",
         # When a client CA is configured, etcd requires client certificates even without this flag.
@@ -213,7 +213,7 @@ ETCD_OPEN = Fault(
     cause="etcd-open",
     object="EtcdMember *:2379",
     must_fail=("etcd-client-certificate",),
-    shows=symptoms.admits_strangers("third control-plane node", ETCD_PORT),
+    shows=symptoms.detect_anonymous_access("third control-plane node", ETCD_PORT),
 )
 ETCD_MEMBER_MISSING = Fault(
     slug="etcd_member_missing",
@@ -229,7 +229,7 @@ ETCD_SPACE_EXCEEDED = Fault(
     kind=Together(
         (
             etcd.AlarmsDisarmed(),
-            files.command_line(
+            files.change_command_line(
                 "third control-plane node",
                 "etcd",
                 ("--log-level=warn", "--log-level=warn --quota-backend-bytes=1"),
@@ -242,13 +242,13 @@ ETCD_SPACE_EXCEEDED = Fault(
     must_fail=("etcd-members-healthy",),
     # No lease is renewed, and no object can be created.
     may_fail=("*",),
-    shows=symptoms.alarmed("third control-plane node"),
+    shows=symptoms.detect_etcd_alarm("third control-plane node"),
     alone=True,
 )
 BOOTSTRAP_TOKEN_PERMANENT = Fault(
     slug="bootstrap_token_permanent",
     kind=kubernetes.ObjectAdded(
-        kubernetes.beside("coredns", "v1 secrets"),
+        kubernetes.collection_path("coredns", "v1 secrets"),
         {
             "apiVersion": "v1",
             "kind": "Secret",
@@ -266,7 +266,7 @@ BOOTSTRAP_TOKEN_PERMANENT = Fault(
 )
 OPERATOR_CERTIFICATE_ENDING = Fault(
     slug="operator_certificate_ending",
-    kind=files.FileMade(files.OPERATOR, "admin.kubeconfig", certificates.ending_in_kubeconfig),
+    kind=files.FileMade(files.OPERATOR, "admin.kubeconfig", certificates.shorten_kubeconfig_certificate),
     says="the client certificate in the operator's kubeconfig expires in three days",
     cause="cluster-certificate-ending",
     object="Certificate of the kubeconfig",
@@ -276,7 +276,7 @@ FRONT_PROXY_AUTHORITY_ENDING = Fault(
     slug="front_proxy_authority_ending",
     # The API servers preserve extra CAs in this ConfigMap alongside their own.
     kind=kubernetes.ObjectChanged(
-        kubernetes.beside("coredns", "v1 configmaps/extension-apiserver-authentication"),
+        kubernetes.collection_path("coredns", "v1 configmaps/extension-apiserver-authentication"),
         {"data": {"requestheader-client-ca-file": TextReplaced(((r"\Z", _EXPIRING_CA),))}},
     ),
     says="a front-proxy CA that the API servers publish expires in three days",

@@ -9,7 +9,7 @@ from clusterspec.faults import reach
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import kubernetes, monitoring
 from clusterspec.faults.kinds.kubernetes import ObjectAdded
-from clusterspec.faults.kinds.monitoring import Reconfigured, found
+from clusterspec.faults.kinds.monitoring import Reconfigured, detect_finding
 from clusterspec.faults.kinds.patches import TextReplaced
 from clusterspec.faults.kinds.together import Together
 from clusterspec.findings.finding import Finding
@@ -50,18 +50,20 @@ def _make_empty_history() -> Past:
 
 
 def _find_unsent_alerts(target: Target) -> Iterator[Finding]:
-    return dispatch.unsent(monitoring.prometheus(target), monitoring.alertmanager(target), time.time())
+    return dispatch.find_unsent_critical(
+        monitoring.prometheus(target), monitoring.alertmanager(target), time.time()
+    )
 
 
 def _find_missing_node_series(target: Target) -> Iterator[Finding]:
     nodes = {node.name: str(node.address) for node in target.inventory.nodes}
-    return series.lacking_on_nodes(monitoring.prometheus(target), nodes, ["node-exporter"])
+    return series.check_node_series(monitoring.prometheus(target), nodes, ["node-exporter"])
 
 
 def _check_log_rates(target: Target) -> Iterator[Finding]:
     settings = Planned.of(target.inventory).logs
     store = logs.store(settings.kind, Backend(reach.api(target), settings.service, settings.port)())
-    return flows.of_lines(store, settings.namespace_label, _make_empty_history(), (), time.time())
+    return flows.check_log_lines(store, settings.namespace_label, _make_empty_history(), (), time.time())
 
 
 NODE_METRICS_DROPPED = Fault(
@@ -76,7 +78,7 @@ NODE_METRICS_DROPPED = Fault(
     object="ScrapeJob node-exporter",
     must_fail=("node-series-stored",),
     may_fail=(_SECOND_RUN, "series-steady"),
-    shows=found("SeriesDropped", _find_missing_node_series),
+    shows=detect_finding("SeriesDropped", _find_missing_node_series),
     watched=False,
 )
 ALERT_METRIC_DROPPED = Fault(
@@ -89,7 +91,9 @@ ALERT_METRIC_DROPPED = Fault(
     object="ScrapeJob alertmanager",
     must_fail=("rules-have-series",),
     may_fail=(_SECOND_RUN,),
-    shows=found("SeriesDropped", lambda target: series.unreadable(monitoring.prometheus(target))),
+    shows=detect_finding(
+        "SeriesDropped", lambda target: series.find_unreadable_series(monitoring.prometheus(target))
+    ),
     watched=False,
 )
 SCRAPE_JOB_REMOVED = Fault(
@@ -100,7 +104,7 @@ SCRAPE_JOB_REMOVED = Fault(
     object="Pod {of logs}/*",
     must_fail=("series-steady",),
     may_fail=(_SECOND_RUN,),
-    shows=monitoring.fires("TargetsAbsent"),
+    shows=monitoring.detect_firing_alert("TargetsAbsent"),
     watched=False,
 )
 CRITICAL_ALERTS_MUTED = Fault(
@@ -118,7 +122,7 @@ CRITICAL_ALERTS_MUTED = Fault(
     object="Receiver owner",
     must_fail=("alerts-routed",),
     may_fail=(_SECOND_RUN,),
-    shows=found("Muted", _find_unsent_alerts),
+    shows=detect_finding("Muted", _find_unsent_alerts),
     watched=False,
 )
 CRITICAL_ALERTS_DROPPED = Fault(
@@ -135,7 +139,7 @@ CRITICAL_ALERTS_DROPPED = Fault(
     object="Service {metrics.service}",
     must_fail=("alerts-routed",),
     may_fail=(_SECOND_RUN,),
-    shows=found("AlertDropped", _find_unsent_alerts),
+    shows=detect_finding("AlertDropped", _find_unsent_alerts),
     watched=False,
 )
 WARNINGS_INHIBITED = Fault(
@@ -152,9 +156,9 @@ WARNINGS_INHIBITED = Fault(
     object="Alert {alerts.watchdog}",
     must_fail=("warnings-sent",),
     may_fail=(_SECOND_RUN,),
-    shows=found(
+    shows=detect_finding(
         "Inhibited",
-        lambda target: dispatch.never_sent(
+        lambda target: dispatch.find_muted_warnings(
             monitoring.prometheus(target), monitoring.alertmanager(target), time.time()
         ),
     ),
@@ -172,9 +176,11 @@ OWNER_RECEIVER_MOVED = Fault(
     object="Service {alerts.service}",
     must_fail=("notifications-delivered",),
     may_fail=(_SECOND_RUN, "notifications-steady"),
-    shows=found(
+    shows=detect_finding(
         "NotDelivered",
-        lambda target: notifications.failing(monitoring.prometheus(target), _ALERTMANAGER, time.time()),
+        lambda target: notifications.find_failing_integrations(
+            monitoring.prometheus(target), _ALERTMANAGER, time.time()
+        ),
     ),
     watched=False,
 )
@@ -196,9 +202,9 @@ NOTIFICATIONS_REPEATED = Fault(
     object="Service {alerts.service}",
     must_fail=("notifications-steady",),
     may_fail=(_SECOND_RUN,),
-    shows=found(
+    shows=detect_finding(
         "FlowRunsAway",
-        lambda target: flows.of_notifications(
+        lambda target: flows.check_notifications(
             monitoring.prometheus(target), _ALERTMANAGER, _make_empty_history(), time.time()
         ),
     ),
@@ -214,7 +220,8 @@ LOG_FLOODED = Fault(
         (
             ObjectAdded(_CORE, {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "talkative"}}),
             ObjectAdded(
-                f"{_APPS}/talkative/deployments", kubernetes.unstarted("floods", _NOISY_CONTAINER, replicas=1)
+                f"{_APPS}/talkative/deployments",
+                kubernetes.build_deployment("floods", _NOISY_CONTAINER, replicas=1),
             ),
         )
     ),
@@ -223,6 +230,6 @@ LOG_FLOODED = Fault(
     object="Namespace talkative",
     must_fail=("lines-steady",),
     may_fail=(_SECOND_RUN, "gitops/ownership", "logs-have-room"),
-    shows=found("FlowRunsAway", _check_log_rates),
+    shows=detect_finding("FlowRunsAway", _check_log_rates),
     watched=False,
 )

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from clusterspec.faults.catalogue.names import OTHERWISE
+from clusterspec.faults.catalogue.names import DNS_DEPENDENT_FEATURES
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import kubernetes
 from clusterspec.faults.kinds.files import FileChanged
@@ -20,7 +20,7 @@ _NGINX = "nginx.ingress.kubernetes.io"
 ENCODED_HASH_REFUSED = Fault(
     slug="encoded_hash_refused",
     kind=ObjectChanged(
-        kubernetes.workload("ingress"),
+        kubernetes.workload_path("ingress"),
         {"spec": {"template": {"spec": {"containers": {EACH: {"args": Also((_REFUSES_HASH,))}}}}}},
         settles=True,
     ),
@@ -33,7 +33,7 @@ ENCODED_HASH_REFUSED = Fault(
 CHAT_UPLOADS_LIMITED = Fault(
     slug="chat_uploads_limited",
     kind=ObjectChanged(
-        kubernetes.beside("matrix", "networking.k8s.io/v1 ingresses/*"),
+        kubernetes.collection_path("matrix", "networking.k8s.io/v1 ingresses/*"),
         {
             "metadata": {
                 "annotations": {f"{_NGINX}/proxy-body-size": "1m", f"{_NGINX}/proxy-request-buffering": "on"}
@@ -99,5 +99,5 @@ WILDCARD_SEARCHED = Fault(
         "foreign-name-untouched",
     ),
     # Any scenario can fail that starts a pod which resolves an external hostname, such as a backup.
-    may_fail=(*OTHERWISE, "platform/*", "storage/restore"),
+    may_fail=(*DNS_DEPENDENT_FEATURES, "platform/*", "storage/restore"),
 )

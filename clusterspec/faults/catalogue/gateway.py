@@ -35,7 +35,7 @@ def _build_api_path(version: str, plural: str, namespace: str, name: str = "") -
     return f"{root}/namespaces/{namespace}/{plural}/{name}".removesuffix("/")
 
 
-def _route(namespace: str, name: str, **spec: object) -> ObjectChanged:
+def _patch_route(namespace: str, name: str, **spec: object) -> ObjectChanged:
     return ObjectChanged(_build_api_path(_GATEWAY_API, "httproutes", namespace, name), {"spec": spec})
 
 
@@ -111,7 +111,7 @@ IPV6_RECORD_OUTDATED = Fault(
 )
 ROUTE_TO_ABSENT_LISTENER = Fault(
     slug="route_to_absent_listener",
-    kind=_route("home", "homepage", parentRefs={EACH: {"sectionName": "websecure"}}),
+    kind=_patch_route("home", "homepage", parentRefs={EACH: {"sectionName": "websecure"}}),
     says="a route names a listener that its Gateway does not have",
     cause="NoMatchingParent",
     object="HTTPRoute home/homepage",
@@ -164,7 +164,7 @@ HOST_BELOW_WILDCARD = Fault(
 )
 ROUTE_TO_ABSENT_PORT = Fault(
     slug="route_to_absent_port",
-    kind=_route("members", "photos", rules={EACH: {"backendRefs": {EACH: {"port": 4180}}}}),
+    kind=_patch_route("members", "photos", rules={EACH: {"backendRefs": {EACH: {"port": 4180}}}}),
     says="a route points to the container port, which its Service does not expose",
     cause="ServicePortNotFound",
     object="HTTPRoute members/photos",
@@ -206,7 +206,9 @@ MIDDLEWARE_LIMITS_UPLOADS = Fault(
             _add_object(
                 _TRAEFIK, "Middleware", "home", "buffered", buffering={"maxRequestBodyBytes": 1_000_000}
             ),
-            _route("home", "homepage", rules={EACH: {"filters": [_build_middleware_filter("buffered")]}}),
+            _patch_route(
+                "home", "homepage", rules={EACH: {"filters": [_build_middleware_filter("buffered")]}}
+            ),
         )
     ),
     says="a Middleware of a route limits requests to 1 MB",
@@ -217,7 +219,7 @@ MIDDLEWARE_LIMITS_UPLOADS = Fault(
 )
 RULE_WITHOUT_LOGIN = Fault(
     slug="rule_without_login",
-    kind=_route(
+    kind=_patch_route(
         "members",
         "notes",
         rules=[
@@ -301,7 +303,9 @@ MACHINE_METRICS_DROPPED = Fault(
     cause="SeriesDropped",
     object="ScrapeJob machines",
     must_fail=("node-series-stored", "rules-have-series"),
-    shows=monitoring.found("SeriesDropped", lambda target: series.unreadable(monitoring.prometheus(target))),
+    shows=monitoring.detect_finding(
+        "SeriesDropped", lambda target: series.find_unreadable_series(monitoring.prometheus(target))
+    ),
     variant="gateway",
 )
 PHONE_MUTED_ALL_WEEK = Fault(
@@ -318,9 +322,9 @@ PHONE_MUTED_ALL_WEEK = Fault(
     cause="Muted",
     object="Receiver phone",
     must_fail=("alerts-routed",),
-    shows=monitoring.found(
+    shows=monitoring.detect_finding(
         "Muted",
-        lambda target: dispatch.unsent(
+        lambda target: dispatch.find_unsent_critical(
             monitoring.prometheus(target), monitoring.alertmanager(target), time.time()
         ),
     ),

@@ -75,7 +75,7 @@ def _add_release(name: str, then: dict[str, Any]) -> ObjectAdded:
     )
 
 
-def followed(branch: str, **spec: Any) -> tuple[ObjectAdded, ObjectAdded]:
+def track_branch(branch: str, **spec: Any) -> tuple[ObjectAdded, ObjectAdded]:
     """Add a GitRepository and a Kustomization, both named after a branch, that apply its commits promptly."""
     options = {"prune": True, "wait": True, "deletionPolicy": "WaitForTermination", **spec}
     return _add_branch_source(branch, interval="5s"), _add_kustomization(branch, branch, path="./", **options)
@@ -92,7 +92,7 @@ GIT_SERVER_UNKNOWN = Fault(
     cause="git-server-unreachable",
     object="GitRepository {gitops.namespace}/of-nowhere",
     must_fail=(_SOURCES_READY,),
-    shows=symptoms.troubled("GitRepository", "of-nowhere", troubles.UNREACHABLE),
+    shows=symptoms.detect_flux_failure("GitRepository", "of-nowhere", troubles.UNREACHABLE),
     harmless=True,
 )
 DEPLOY_KEY_REVOKED = Fault(
@@ -104,7 +104,7 @@ DEPLOY_KEY_REVOKED = Fault(
     must_fail=(_SOURCES_READY,),
     # clusterspec may use the same deploy key.
     may_fail=(_LATEST, _APPLIED, *_TEST_COMMIT_FEATURES, _SECOND_RUN),
-    shows=symptoms.troubled("GitRepository", "{gitops.source}", troubles.REFUSED),
+    shows=symptoms.detect_flux_failure("GitRepository", "{gitops.source}", troubles.REFUSED),
 )
 GIT_HOST_KEY_CHANGED = Fault(
     slug="git_host_key_changed",
@@ -114,7 +114,7 @@ GIT_HOST_KEY_CHANGED = Fault(
     object="GitRepository {gitops.namespace}/{gitops.source}",
     must_fail=(_SOURCES_READY,),
     may_fail=(_LATEST, _APPLIED, *_TEST_COMMIT_FEATURES, _SECOND_RUN),
-    shows=symptoms.troubled("GitRepository", "{gitops.source}", troubles.HOST_KEY),
+    shows=symptoms.detect_flux_failure("GitRepository", "{gitops.source}", troubles.HOST_KEY),
 )
 BRANCH_WRONG = Fault(
     slug="branch_wrong",
@@ -124,7 +124,7 @@ BRANCH_WRONG = Fault(
     object="GitRepository {gitops.namespace}/{gitops.source}",
     must_fail=(_SOURCES_READY, _LATEST),
     may_fail=("history-kept", _SECOND_RUN),
-    shows=symptoms.troubled("GitRepository", "{gitops.source}", troubles.NO_BRANCH),
+    shows=symptoms.detect_flux_failure("GitRepository", "{gitops.source}", troubles.NO_BRANCH),
 )
 KUSTOMIZATION_PATH_MISSING = Fault(
     slug="kustomization_path_missing",
@@ -133,7 +133,7 @@ KUSTOMIZATION_PATH_MISSING = Fault(
     cause="kustomization-path-missing",
     object="Kustomization {gitops.namespace}/of-nothing",
     must_fail=(_APPLIED, _LATEST),
-    shows=symptoms.troubled("Kustomization", "of-nothing", troubles.NO_PATH),
+    shows=symptoms.detect_flux_failure("Kustomization", "of-nothing", troubles.NO_PATH),
     harmless=True,
 )
 DEPENDENCY_MISSPELT = Fault(
@@ -143,7 +143,7 @@ DEPENDENCY_MISSPELT = Fault(
     cause="dep-name-typo",
     object="Kustomization {gitops.namespace}/clusterspec-unknown",
     must_fail=(_APPLIED, _LATEST),
-    shows=symptoms.troubled("Kustomization", "misspelt", troubles.NO_DEPENDENCY),
+    shows=symptoms.detect_flux_failure("Kustomization", "misspelt", troubles.NO_DEPENDENCY),
     harmless=True,
 )
 DEPENDENCY_ENDLESS = Fault(
@@ -159,7 +159,7 @@ DEPENDENCY_ENDLESS = Fault(
     object="Kustomization {gitops.namespace}/*-of-two",
     must_fail=(_APPLIED, _LATEST),
     may_fail=("dependencies-acyclic",),
-    shows=symptoms.troubled("Kustomization", "second-of-two", troubles.DEPENDENCY),
+    shows=symptoms.detect_flux_failure("Kustomization", "second-of-two", troubles.DEPENDENCY),
 )
 KUSTOMIZATION_SUSPENDED = Fault(
     slug="kustomization_suspended",
@@ -173,7 +173,7 @@ KUSTOMIZATION_SUSPENDED = Fault(
     cause="kustomization-suspended",
     object="Kustomization {gitops.namespace}/forgotten",
     must_fail=(_APPLIED, _LATEST),
-    shows=symptoms.troubled("Kustomization", "after-forgotten", troubles.DEPENDENCY),
+    shows=symptoms.detect_flux_failure("Kustomization", "after-forgotten", troubles.DEPENDENCY),
 )
 _SHORT_TIMEOUT_NAME = "clusterspec-hasty"
 TIMEOUT_TOO_SHORT = Fault(
@@ -221,8 +221,8 @@ spec:
     must_fail=(_APPLIED,),
     may_fail=("workloads-have-pods", _SECOND_RUN),
     shows=symptoms.both(
-        symptoms.troubled("Kustomization", _SHORT_TIMEOUT_NAME, troubles.UNHEALTHY),
-        symptoms.pods("Deployment", "{gitops.namespace}", _SHORT_TIMEOUT_NAME, 1),
+        symptoms.detect_flux_failure("Kustomization", _SHORT_TIMEOUT_NAME, troubles.UNHEALTHY),
+        symptoms.detect_ready_pods("Deployment", "{gitops.namespace}", _SHORT_TIMEOUT_NAME, 1),
     ),
 )
 _SHARED = "clusterspec-shared"
@@ -250,7 +250,7 @@ metadata: {name: clusterspec-shared, namespace: "{gitops.namespace}"}
     object="ConfigMap {gitops.namespace}/clusterspec-shared",
     must_fail=("single-owner",),
     may_fail=(_SECOND_RUN,),
-    shows=symptoms.shared(f"ConfigMap {{gitops.namespace}}/{_SHARED}"),
+    shows=symptoms.detect_ownership_conflict(f"ConfigMap {{gitops.namespace}}/{_SHARED}"),
 )
 _ENDLESS_JOB = """
 apiVersion: batch/v1
@@ -268,7 +268,7 @@ RELEASE_PENDING = Fault(
     cause="helm-release-pending",
     object="HelmRelease {gitops.namespace}/clusterspec-pending",
     must_fail=(_READY("HelmRelease"),),
-    shows=symptoms.upgraded("clusterspec-pending", "pending-upgrade"),
+    shows=symptoms.detect_helm_upgrade("clusterspec-pending", "pending-upgrade"),
 )
 RELEASE_FORCED = Fault(
     slug="release_forced",
@@ -284,7 +284,7 @@ RELEASE_FORCED = Fault(
     cause="helm-release-forced",
     object="HelmRelease {gitops.namespace}/clusterspec-forced",
     must_fail=("upgrades-need-commits",),
-    shows=symptoms.upgraded("clusterspec-forced", "deployed"),
+    shows=symptoms.detect_helm_upgrade("clusterspec-forced", "deployed"),
 )
 KUSTOMIZE_CONTROLLER_ABSENT = Fault(
     slug="kustomize_controller_absent",
@@ -371,7 +371,7 @@ ALERT_UNDELIVERED = Fault(
     object="Alert {gitops.namespace}/unheard",
     must_fail=("alerts-delivered",),
     may_fail=(_APPLIED, _LATEST),
-    shows=symptoms.undelivered("unheard"),
+    shows=symptoms.detect_undelivered_alert("unheard"),
 )
 OBJECT_BESIDE_GIT = Fault(
     slug="object_beside_git",

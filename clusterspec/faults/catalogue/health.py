@@ -16,7 +16,9 @@ _RBAC = "rbac.authorization.k8s.io"
 
 def _add_object(version: str, kind: str, name: str, **body: Any) -> kubernetes.ObjectAdded:
     manifest = {"apiVersion": version, "kind": kind, "metadata": {"name": name}, **body}
-    return kubernetes.ObjectAdded(kubernetes.beside("test-app", f"{version} {kind.lower()}s"), manifest)
+    return kubernetes.ObjectAdded(
+        kubernetes.collection_path("test-app", f"{version} {kind.lower()}s"), manifest
+    )
 
 
 SELECTOR_MISSPELT = Fault(
@@ -89,12 +91,12 @@ _IDLE_CONTAINER = {"name": "app", "imagePullPolicy": "IfNotPresent", "command": 
 
 
 def _build_deployment(name: str, container: dict[str, Any], **pod: Any) -> dict[str, Any]:
-    manifest = kubernetes.unstarted(name, {**_IDLE_CONTAINER, **container}, replicas=1)
+    manifest = kubernetes.build_deployment(name, {**_IDLE_CONTAINER, **container}, replicas=1)
     manifest["spec"]["template"]["spec"].update(terminationGracePeriodSeconds=1, **pod)
     return manifest
 
 
-_DEPLOYMENTS = kubernetes.beside("test-app", "apps/v1 deployments")
+_DEPLOYMENTS = kubernetes.collection_path("test-app", "apps/v1 deployments")
 _VOLUMES = "/api/v1/persistentvolumes"
 _STATIC_VOLUME_SPEC = {"accessModes": ["ReadWriteOnce"], "storageClassName": ""}
 PROBE_KILLS = Fault(
@@ -109,7 +111,7 @@ PROBE_KILLS = Fault(
     says="a liveness probe checks a port on which nothing listens",
     cause="LivenessProbeFailed",
     object=f"Deployment {_NAMESPACE}/probed",
-    shows=symptoms.waits(_NAMESPACE, "CrashLoopBackOff"),
+    shows=symptoms.detect_waiting_container(_NAMESPACE, "CrashLoopBackOff"),
     must_fail=("workloads-available",),
     may_fail=_SECOND_RUN,
 )

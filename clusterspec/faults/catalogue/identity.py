@@ -8,8 +8,8 @@ from clusterspec.faults.kinds import certificates, identity, kubernetes
 from clusterspec.faults.kinds.patches import EACH, TextReplaced
 from clusterspec.faults.kinds.together import Together
 
-_KEYCLOAK = kubernetes.workload("identity")
-_GITEA = kubernetes.workload("gitea")
+_KEYCLOAK = kubernetes.workload_path("identity")
+_GITEA = kubernetes.workload_path("gitea")
 _INTERNAL_HOSTNAME = "identity.{services.identity.namespace}.svc.cluster.local"
 _GITEA_CREDENTIAL = "{credentials.gitea-client.kubernetes_secret.name}"
 _PROVIDER = ("identity/identity_provider", "identity/codes")
@@ -61,7 +61,7 @@ def _list_client_scenarios(party: str) -> tuple[str, ...]:
 
 IDENTITY_PROVIDER_503 = Fault(
     slug="identity_provider_503",
-    kind=kubernetes.scaled_down("identity"),
+    kind=kubernetes.scale_to_zero("identity"),
     says="the identity provider has no pods, and its URL returns HTTP 503",
     cause="authentik-503",
     object="Deployment {services.identity.namespace}/{services.identity.workload}",
@@ -73,7 +73,7 @@ IDENTITY_PROVIDER_503 = Fault(
         "networking/vps_proxy_resilience",
         "workloads-have-pods",
     ),
-    shows=symptoms.provider_fails(503),
+    shows=symptoms.detect_provider_status(503),
 )
 CLIENT_SECRET_DIFFERS = Fault(
     slug="client_secret_differs",
@@ -152,7 +152,7 @@ GROUPS_CLAIM_ABSENT = Fault(
 )
 ISSUER_INTERNAL = Fault(
     slug="issuer_internal",
-    kind=kubernetes.environment(_KEYCLOAK, {"KC_HOSTNAME": f"http://{_INTERNAL_HOSTNAME}"}),
+    kind=kubernetes.set_environment(_KEYCLOAK, {"KC_HOSTNAME": f"http://{_INTERNAL_HOSTNAME}"}),
     says="the identity provider advertises an issuer URL that resolves only inside the cluster",
     cause="oidc-internal-authorize-url",
     object="IdentityProvider {services.identity.host}",
@@ -166,13 +166,13 @@ ISSUER_INTERNAL = Fault(
         *_SIGNED_IN,
         _WEBSITES_REACHABLE,
     ),
-    shows=symptoms.provider_calls_itself(_INTERNAL_HOSTNAME),
+    shows=symptoms.detect_provider_issuer(_INTERNAL_HOSTNAME),
 )
 GITEA_BEFORE_ITS_SECRET = Fault(
     slug="gitea_before_its_secret",
     kind=kubernetes.ObjectRemoved(
-        f"{kubernetes.beside('gitea', 'external-secrets.io/v1beta1 externalsecrets')}/{_GITEA_CREDENTIAL}",
-        made=f"{kubernetes.beside('gitea', 'v1 secrets')}/{_GITEA_CREDENTIAL}",
+        f"{kubernetes.collection_path('gitea', 'external-secrets.io/v1beta1 externalsecrets')}/{_GITEA_CREDENTIAL}",
+        made=f"{kubernetes.collection_path('gitea', 'v1 secrets')}/{_GITEA_CREDENTIAL}",
         rolls=_GITEA,
     ),
     says="Gitea starts before its client secret exists",
@@ -198,12 +198,12 @@ GITEA_BEFORE_ITS_SECRET = Fault(
         "foreign-audience-refused[Gitea]",
         "bootstrap/second_run",
     ),
-    shows=symptoms.waits("{services.gitea.namespace}", "CreateContainerConfigError"),
+    shows=symptoms.detect_waiting_container("{services.gitea.namespace}", "CreateContainerConfigError"),
 )
 SYNAPSE_ROUTE_404 = Fault(
     slug="synapse_route_404",
     kind=kubernetes.ObjectChanged(
-        kubernetes.beside("matrix", "networking.k8s.io/v1 ingresses/*"),
+        kubernetes.collection_path("matrix", "networking.k8s.io/v1 ingresses/*"),
         {"spec": {"rules": {EACH: {"http": {"paths": {EACH: {"path": "/somewhere-else"}}}}}}},
     ),
     says="the Ingress has no path to Synapse's API",
@@ -226,7 +226,7 @@ SYNAPSE_ROUTE_404 = Fault(
 )
 PROVIDER_CLOCK_OFF = Fault(
     slug="provider_clock_off",
-    kind=kubernetes.environment(
+    kind=kubernetes.set_environment(
         _KEYCLOAK,
         {
             "LD_PRELOAD": "/usr/lib/x86_64-linux-gnu/faketime/libfaketime.so.1",
@@ -242,13 +242,13 @@ PROVIDER_CLOCK_OFF = Fault(
     must_fail=("provider-clock",),
     # Each application decides whether it accepts a token from the future.
     may_fail=(*_SIGNED_IN, "identity/forgeries"),
-    shows=symptoms.runs(_KEYCLOAK, "FAKETIME"),
+    shows=symptoms.detect_rollout(_KEYCLOAK, "FAKETIME"),
 )
 PROVIDER_CERTIFICATE_UNTRUSTED = Fault(
     slug="provider_certificate_untrusted",
     kind=Together(
         (
-            kubernetes.scaled_down("cert-manager"),
+            kubernetes.scale_to_zero("cert-manager"),
             certificates.UntrustedCertificate("identity"),
         )
     ),
@@ -269,7 +269,7 @@ PROVIDER_CERTIFICATE_UNTRUSTED = Fault(
         "bootstrap/second_run",
         "workloads-have-pods",
     ),
-    shows=symptoms.chain("identity", by=""),
+    shows=symptoms.detect_certificate_chain("identity", by=""),
     alone=True,
 )
 CODE_LIFETIME_LONG = Fault(
@@ -307,7 +307,7 @@ OUTSIDERS_LET_IN = Fault(
 ADMIN_GROUP_FORGOTTEN = Fault(
     slug="admin_group_forgotten",
     kind=kubernetes.ObjectChanged(
-        kubernetes.beside("gitea", "v1 configmaps/*"),
+        kubernetes.collection_path("gitea", "v1 configmaps/*"),
         {
             "data": {
                 "configure.sh": TextReplaced((('--admin-group "[^"]*"', '--admin-group "an-empty-group"'),))
@@ -319,5 +319,5 @@ ADMIN_GROUP_FORGOTTEN = Fault(
     cause="admin-group-forgotten",
     object="Application gitea",
     must_fail=tuple(f"{scenario}[Gitea]" for scenario in _BY_GROUP),
-    shows=symptoms.runs(_GITEA, "clusterspec/restarted-for"),
+    shows=symptoms.detect_rollout(_GITEA, "clusterspec/restarted-for"),
 )

@@ -7,8 +7,8 @@ from clusterspec.faults.kinds import backups, kubernetes
 from clusterspec.faults.kinds.patches import EACH, Also, TextReplaced
 from clusterspec.faults.kinds.together import Together
 
-_GITEA = f"{kubernetes.beside('gitea', 'batch/v1 cronjobs')}/gitea-backup"
-_POWERDNS = f"{kubernetes.beside('powerdns', 'batch/v1 cronjobs')}/powerdns-backup"
+_GITEA = f"{kubernetes.collection_path('gitea', 'batch/v1 cronjobs')}/gitea-backup"
+_POWERDNS = f"{kubernetes.collection_path('powerdns', 'batch/v1 cronjobs')}/powerdns-backup"
 _GITEA_CRON_JOB = "CronJob {services.gitea.namespace}/gitea-backup"
 _POWERDNS_CRON_JOB = "CronJob {services.powerdns.namespace}/powerdns-backup"
 _SECOND_RUN = "bootstrap/second_run"
@@ -97,9 +97,11 @@ CLAIM_REPLACED_UNDER_BACKUP = Fault(
     slug="claim_replaced_under_backup",
     kind=Together(
         (
-            kubernetes.ObjectAdded(kubernetes.beside("gitea", "v1 persistentvolumeclaims"), _NEW_PVC),
+            kubernetes.ObjectAdded(
+                kubernetes.collection_path("gitea", "v1 persistentvolumeclaims"), _NEW_PVC
+            ),
             kubernetes.ObjectChanged(
-                kubernetes.workload("gitea"),
+                kubernetes.workload_path("gitea"),
                 {"spec": {"template": {"spec": {"volumes": _NEW_VOLUME}}}},
                 settles=True,
             ),

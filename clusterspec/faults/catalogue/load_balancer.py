@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from clusterspec.faults import symptoms
-from clusterspec.faults.catalogue.names import PUBLIC
+from clusterspec.faults.catalogue.names import PUBLIC_HOST_FEATURES
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import kubernetes
 from clusterspec.faults.kinds.patches import Also
 from clusterspec.faults.kinds.together import Together
 
-_POOLS = kubernetes.beside("metallb", "metallb.io/v1beta1 ipaddresspools")
+_POOLS = kubernetes.collection_path("metallb", "metallb.io/v1beta1 ipaddresspools")
 _SERVICES_POOL = f"{_POOLS}/{{pool of services}}"
 _AUTO_ASSIGNED = "services-pool-auto-assigned"
 _RESERVED = "reserved-address-on-request"
@@ -61,25 +61,25 @@ RESERVED_POOLS_GIVEN_AWAY = Fault(
 ANNOUNCED_ON_NO_CARD = Fault(
     slug="announced_on_no_card",
     kind=kubernetes.ObjectChanged(
-        kubernetes.beside("metallb", "metallb.io/v1beta1 l2advertisements/*"),
+        kubernetes.collection_path("metallb", "metallb.io/v1beta1 l2advertisements/*"),
         {"spec": {"interfaces": ["lxc_health"]}},
     ),
     says="MetalLB announces its addresses on a pod interface instead of the node interface",
     cause="metallb-announces-lxc",
     object="L2Advertisement {services.metallb.namespace}/*",
     must_fail=(_AUTO_ASSIGNED, _ADDRESS_FAILOVER),
-    may_fail=PUBLIC,
+    may_fail=PUBLIC_HOST_FEATURES,
 )
 SPEAKER_ABSENT = Fault(
     slug="speaker_absent",
     kind=kubernetes.ObjectChanged(
-        kubernetes.workload("metallb", "daemonsets"),
+        kubernetes.workload_path("metallb", "daemonsets"),
         {"spec": {"template": {"spec": {"nodeSelector": {"clusterspec/fault": "nowhere"}}}}},
     ),
     says="MetalLB has no speaker, so no node announces load balancer addresses",
     cause="announcement-stopped",
     object="DaemonSet {services.metallb.namespace}/{services.metallb.workload}",
     must_fail=(_AUTO_ASSIGNED, _ADDRESS_FAILOVER),
-    may_fail=PUBLIC,
-    shows=symptoms.gone("metallb", "DaemonSet"),
+    may_fail=PUBLIC_HOST_FEATURES,
+    shows=symptoms.detect_no_pods("metallb", "DaemonSet"),
 )

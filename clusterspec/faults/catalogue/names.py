@@ -8,11 +8,11 @@ from clusterspec.faults.kinds import files, interception, kubernetes, network, p
 from clusterspec.faults.kinds.patches import EACH, TextReplaced
 from clusterspec.faults.kinds.together import Together
 
-_POWERDNS = kubernetes.workload("powerdns")
+_POWERDNS = kubernetes.workload_path("powerdns")
 _PROXY_PORT = 5353
 AXFR = "axfr-complete"
-GROWN = "axfr-grown-zone"
-LARGE = "axfr-large-zone"
+AXFR_GROWN_ZONE = "axfr-grown-zone"
+AXFR_LARGE_ZONE = "axfr-large-zone"
 BEHIND = "secondary-within-refresh"
 NEW_NAME = "new-name-public"
 SERVED = "secondary-serves-every-record"
@@ -23,11 +23,11 @@ NEW_WEBSITE = "new-website-public"
 BY_PRIMARY = "pods-resolve-by-primary"
 _ORPHAN = '"heritage=external-dns,external-dns/owner=%s,external-dns/resource=ingress/nowhere/gone"'
 _WEB = ("networking/ingress", "networking/public_path", "networking/vps_proxy")
-OTHERWISE = ("dns/*", "certificates/*", *_WEB, "bootstrap/*")
+DNS_DEPENDENT_FEATURES = ("dns/*", "certificates/*", *_WEB, "bootstrap/*")
 """Features with scenarios that need DNS, for instance for a website."""
 VAULT_UI = "vault-page-public"
-PUBLIC = (
-    *OTHERWISE,
+PUBLIC_HOST_FEATURES = (
+    *DNS_DEPENDENT_FEATURES,
     "identity/*",
     "new-image-through-cache",
     "platform/git_server",
@@ -39,7 +39,7 @@ PUBLIC = (
 
 def _edit_powerdns_config(pattern: str, replacement: str) -> kubernetes.ObjectChanged:
     return kubernetes.ObjectChanged(
-        kubernetes.beside("powerdns", "v1 configmaps/*"),
+        kubernetes.collection_path("powerdns", "v1 configmaps/*"),
         {"data": {"pdns.conf": TextReplaced(((pattern, replacement),))}},
         rolls=_POWERDNS,
     )
@@ -47,7 +47,7 @@ def _edit_powerdns_config(pattern: str, replacement: str) -> kubernetes.ObjectCh
 
 PRIMARY_ABSENT = Fault(
     slug="primary_absent",
-    kind=kubernetes.scaled_down("powerdns"),
+    kind=kubernetes.scale_to_zero("powerdns"),
     says="PowerDNS has no pod",
     cause="primary-down",
     object="Deployment {services.powerdns.namespace}/{services.powerdns.workload}",
@@ -61,26 +61,26 @@ PRIMARY_ABSENT = Fault(
         SERVED,
         NEW_NAME,
     ),
-    may_fail=(*PUBLIC, "workloads-have-pods"),
-    shows=symptoms.gone("powerdns"),
+    may_fail=(*PUBLIC_HOST_FEATURES, "workloads-have-pods"),
+    shows=symptoms.detect_no_pods("powerdns"),
     alone=True,
 )
 DNS_VIP_KEPT_LOCAL = Fault(
     slug="dns_vip_kept_local",
     kind=kubernetes.ObjectChanged(
-        kubernetes.beside("powerdns", "v1 services/{dns service}"),
+        kubernetes.collection_path("powerdns", "v1 services/{dns service}"),
         {"spec": {"externalTrafficPolicy": "Local"}},
     ),
     says="the DNS Service has externalTrafficPolicy Local",
     cause="dns-vip-etp-local",
     object="VIP {vips.dns}",
     must_fail=("dns-vip-on-every-node",),
-    may_fail=OTHERWISE,
+    may_fail=DNS_DEPENDENT_FEATURES,
 )
 DNS_VIP_UNANNOUNCED = Fault(
     slug="dns_vip_unannounced",
     kind=kubernetes.ObjectChanged(
-        kubernetes.beside("metallb", "metallb.io/v1beta1 l2advertisements/*"),
+        kubernetes.collection_path("metallb", "metallb.io/v1beta1 l2advertisements/*"),
         {"spec": {"ipAddressPools": ["{pool of ingress}", "{pool of services}"]}},
     ),
     says="no L2Advertisement covers the pool of the DNS VIP",
@@ -94,7 +94,7 @@ DNS_VIP_UNANNOUNCED = Fault(
         "axfr-complete[the VPS]",
         NEW_NAME,
     ),
-    may_fail=(*PUBLIC, "networking/metallb"),
+    may_fail=(*PUBLIC_HOST_FEATURES, "networking/metallb"),
     shows=symptoms.dns_vip_unreachable(),
     alone=True,
 )
@@ -112,9 +112,9 @@ PACKETS_BLACKHOLED = Fault(
     says="ICMP fragmentation-needed is dropped, and PowerDNS' pod has TCP MTU probing off",
     cause="axfr-pmtud-blackhole",
     object="Tunnel vps",
-    must_fail=("powerdns-mtu-probing", GROWN, LARGE),
-    may_fail=OTHERWISE,
-    shows=symptoms.unprobed(),
+    must_fail=("powerdns-mtu-probing", AXFR_GROWN_ZONE, AXFR_LARGE_ZONE),
+    may_fail=DNS_DEPENDENT_FEATURES,
+    shows=symptoms.detect_mtu_probing_disabled(),
 )
 TRANSFERS_INTERCEPTED = Fault(
     slug="transfers_intercepted",
@@ -138,12 +138,12 @@ TRANSFERS_INTERCEPTED = Fault(
     must_fail=(
         "powerdns-not-intercepted",
         "axfr-complete[the VPS]",
-        GROWN,
-        LARGE,
+        AXFR_GROWN_ZONE,
+        AXFR_LARGE_ZONE,
         NEW_NAME,
     ),
-    may_fail=OTHERWISE,
-    shows=symptoms.open_to_proxies(),
+    may_fail=DNS_DEPENDENT_FEATURES,
+    shows=symptoms.detect_missing_proxy_exemption(),
 )
 TRANSFERS_REFUSED = Fault(
     slug="transfers_refused",
@@ -154,37 +154,37 @@ TRANSFERS_REFUSED = Fault(
     must_fail=(
         "axfr-allowed-networks",
         AXFR,
-        GROWN,
+        AXFR_GROWN_ZONE,
         NEW_NAME,
     ),
-    may_fail=OTHERWISE,
-    shows=symptoms.setting("allow-axfr-ips", "127.0.0.0/8"),
+    may_fail=DNS_DEPENDENT_FEATURES,
+    shows=symptoms.detect_powerdns_setting("allow-axfr-ips", "127.0.0.0/8"),
 )
 FORWARD_TO_RETIRED_VIP = Fault(
     slug="forward_to_retired_vip",
     kind=kubernetes.ObjectChanged(
-        kubernetes.beside("coredns", "v1 configmaps/*"),
+        kubernetes.collection_path("coredns", "v1 configmaps/*"),
         {"data": {"Corefile": TextReplaced(((r"forward \. {vips.dns}\b", "forward . 10.2.3.3"),))}},
-        rolls=kubernetes.workload("coredns"),
+        rolls=kubernetes.workload_path("coredns"),
     ),
     says="the cluster DNS still forwards the domain to the old DNS VIP after a renumbering",
     cause="forward-wrong-vip-after-renumber",
     object="ConfigMap {services.coredns.namespace}/coredns",
     must_fail=("pods-resolve-owner-names", BY_PRIMARY),
-    may_fail=PUBLIC,
+    may_fail=PUBLIC_HOST_FEATURES,
 )
 FORWARD_MISSING = Fault(
     slug="forward_missing",
     kind=kubernetes.ObjectChanged(
-        kubernetes.beside("coredns", "v1 configmaps/*"),
+        kubernetes.collection_path("coredns", "v1 configmaps/*"),
         {"data": {"Corefile": TextReplaced(((r"(?ms)^{cluster.domain}:53 .*?^\S$\n?", ""),))}},
-        rolls=kubernetes.workload("coredns"),
+        rolls=kubernetes.workload_path("coredns"),
     ),
     says="the cluster DNS does not forward the domain: pods resolve it through a public resolver",
     cause="forward-missing",
     object="ConfigMap {services.coredns.namespace}/coredns",
     must_fail=(BY_PRIMARY,),
-    may_fail=OTHERWISE,
+    may_fail=DNS_DEPENDENT_FEATURES,
 )
 NOTIFY_SENT = Fault(
     slug="notify_sent",
@@ -202,8 +202,8 @@ NOTIFY_SENT = Fault(
         NO_NOTIFY,
         "vps-counts-no-notify",
     ),
-    may_fail=OTHERWISE,
-    shows=symptoms.setting("primary", "yes"),
+    may_fail=DNS_DEPENDENT_FEATURES,
+    shows=symptoms.detect_powerdns_setting("primary", "yes"),
 )
 ZONE_OPEN_TO_UPDATES = Fault(
     slug="zone_open_to_updates",
@@ -216,7 +216,8 @@ ZONE_OPEN_TO_UPDATES = Fault(
 POWERDNS_API_EXPOSED = Fault(
     slug="powerdns_api_exposed",
     kind=kubernetes.ObjectChanged(
-        kubernetes.beside("powerdns", "v1 services/{dns.api_service}"), {"spec": {"type": "LoadBalancer"}}
+        kubernetes.collection_path("powerdns", "v1 services/{dns.api_service}"),
+        {"spec": {"type": "LoadBalancer"}},
     ),
     says="the Service of PowerDNS' API has the type LoadBalancer",
     cause="powerdns-api-exposed",
@@ -239,7 +240,7 @@ SECONDARY_STOPPED = Fault(
         "test-website-resolves-from-root",
         "vps-counts-no-notify",
     ),
-    may_fail=PUBLIC,
+    may_fail=PUBLIC_HOST_FEATURES,
 )
 SECONDARY_FROZEN = Fault(
     slug="secondary_frozen",
@@ -247,8 +248,8 @@ SECONDARY_FROZEN = Fault(
     says="the name server on the VPS still serves the zone but no longer transfers it",
     cause="axfr-vps-bridge-network",
     object="NameServer vps",
-    must_fail=(NEW_NAME, GROWN),
-    may_fail=OTHERWISE,
+    must_fail=(NEW_NAME, AXFR_GROWN_ZONE),
+    may_fail=DNS_DEPENDENT_FEATURES,
 )
 SECONDARY_OPEN = Fault(
     slug="secondary_open",
@@ -288,7 +289,7 @@ GLUE_MISSING = Fault(
         "test-website-resolves-from-root",
         ZONEMASTER,
     ),
-    may_fail=PUBLIC,
+    may_fail=PUBLIC_HOST_FEATURES,
 )
 DS_LEFT_AT_PARENT = Fault(
     slug="ds_left_at_parent",
@@ -302,7 +303,7 @@ DS_LEFT_AT_PARENT = Fault(
     cause="ds-left-at-parent",
     object="Delegation {cluster.domain}",
     must_fail=(ZONEMASTER,),
-    may_fail=OTHERWISE,
+    may_fail=DNS_DEPENDENT_FEATURES,
 )
 NAME_SERVER_WITHOUT_ADDRESS = Fault(
     slug="name_server_without_address",
@@ -311,7 +312,7 @@ NAME_SERVER_WITHOUT_ADDRESS = Fault(
     cause="glue-missing",
     object="Delegation {cluster.domain}",
     must_fail=("name-servers-have-addresses",),
-    may_fail=OTHERWISE,
+    may_fail=DNS_DEPENDENT_FEATURES,
 )
 NAME_SERVERS_ELSEWHERE = Fault(
     slug="name_servers_elsewhere",
@@ -320,7 +321,7 @@ NAME_SERVERS_ELSEWHERE = Fault(
     cause="ns-points-elsewhere",
     object="Zone {cluster.domain}",
     must_fail=("ns-records-agree",),
-    may_fail=OTHERWISE,
+    may_fail=DNS_DEPENDENT_FEATURES,
 )
 SOA_MNAME_UNKNOWN = Fault(
     slug="soa_mname_unknown",
@@ -344,7 +345,7 @@ EXTERNAL_DNS_ABSENT = Fault(
     slug="external_dns_absent",
     kind=Together(
         (
-            kubernetes.scaled_down("external-dns"),
+            kubernetes.scale_to_zero("external-dns"),
             zones.ZoneChanged("a-gone TXT", (_ORPHAN % "{dns.owner_id}",)),
             zones.ZoneChanged("{website} A", returns=True),
         )
@@ -362,8 +363,8 @@ EXTERNAL_DNS_ABSENT = Fault(
         NEW_WEBSITE,
         "removed-website-gone",
     ),
-    may_fail=(*OTHERWISE, "workloads-have-pods"),
-    shows=symptoms.gone("external-dns"),
+    may_fail=(*DNS_DEPENDENT_FEATURES, "workloads-have-pods"),
+    shows=symptoms.detect_no_pods("external-dns"),
 )
 OWNER_ID_CHANGED = Fault(
     slug="owner_id_changed",
@@ -388,8 +389,8 @@ SERIAL_BACKWARDS = Fault(
     says="the zone serial is lower on the primary than on the VPS",
     cause="serial-backwards",
     object="Zone {cluster.domain}",
-    must_fail=(BEHIND, NEW_NAME, GROWN, NEW_WEBSITE),
-    may_fail=OTHERWISE,
+    must_fail=(BEHIND, NEW_NAME, AXFR_GROWN_ZONE, NEW_WEBSITE),
+    may_fail=DNS_DEPENDENT_FEATURES,
 )
 TSIG_KEY_RENAMED = Fault(
     slug="tsig_key_renamed",
@@ -401,5 +402,5 @@ TSIG_KEY_RENAMED = Fault(
     cause="tsig-key-differs",
     object="ClusterIssuer {acme.issuer}",
     must_fail=("wildcard-certificate-issued", "due-certificate-renewed", NEW_WEBSITE),
-    may_fail=OTHERWISE,
+    may_fail=DNS_DEPENDENT_FEATURES,
 )

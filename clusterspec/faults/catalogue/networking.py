@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from clusterspec.faults import symptoms
-from clusterspec.faults.catalogue.names import BY_PRIMARY, OTHERWISE, PUBLIC
+from clusterspec.faults.catalogue.names import BY_PRIMARY, DNS_DEPENDENT_FEATURES, PUBLIC_HOST_FEATURES
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import kubernetes, network
 from clusterspec.faults.kinds.patches import TextReplaced
@@ -97,7 +97,7 @@ PODS_CLOSED_TO_THE_API = Fault(
 )
 COREDNS_ABSENT = Fault(
     slug="coredns_absent",
-    kind=kubernetes.scaled_down("coredns"),
+    kind=kubernetes.scale_to_zero("coredns"),
     says="cluster DNS has no pod",
     cause="coredns-down",
     object="Deployment {services.coredns.namespace}/{services.coredns.workload}",
@@ -110,18 +110,18 @@ COREDNS_ABSENT = Fault(
         "bootstrap/second_run",  # a second bootstrap repairs this fault
     ),
     # Pods find PowerDNS, Vault, the identity provider and the Git server by their names.
-    may_fail=(*PUBLIC, "gitops/*", "secrets/*", "workloads-have-pods", "storage/restore"),
-    shows=symptoms.gone("coredns"),
+    may_fail=(*PUBLIC_HOST_FEATURES, "gitops/*", "secrets/*", "workloads-have-pods", "storage/restore"),
+    shows=symptoms.detect_no_pods("coredns"),
 )
 METRICS_SERVER_ABSENT = Fault(
     slug="metrics_server_absent",
-    kind=kubernetes.scaled_down("metrics-server"),
+    kind=kubernetes.scale_to_zero("metrics-server"),
     says="metrics-server has no pod",
     cause="metrics-api-down",
     object="Deployment {services.metrics-server.namespace}/{services.metrics-server.workload}",
     must_fail=("observability/metrics_server",),
     may_fail=("workloads-have-pods",),
-    shows=symptoms.gone("metrics-server"),
+    shows=symptoms.detect_no_pods("metrics-server"),
 )
 ADVERTISED_ROUTE_MISSING = Fault(
     slug="advertised_route_missing",
@@ -142,7 +142,7 @@ ADVERTISED_ROUTE_MISSING = Fault(
         "ingress-answers-at-vip[the VPS]",
     ),
     # No client on the internet reaches the cluster: single sign-on fails, too.
-    may_fail=PUBLIC,
+    may_fail=PUBLIC_HOST_FEATURES,
     alone=True,
 )
 TAILNET_WITH_LARGE_PACKETS = Fault(
@@ -173,15 +173,15 @@ OPEN_TO_THE_WORLD = Fault(
 CLUSTER_DNS_ASKS_ITSELF = Fault(
     slug="cluster_dns_asks_itself",
     kind=kubernetes.ObjectChanged(
-        kubernetes.beside("coredns", "v1 configmaps/*"),
+        kubernetes.collection_path("coredns", "v1 configmaps/*"),
         {"data": {"Corefile": TextReplaced(((r"forward \. /etc/resolv.conf", "forward . 127.0.0.1"),))}},
-        rolls=kubernetes.workload("coredns"),
+        rolls=kubernetes.workload_path("coredns"),
     ),
     says="the cluster DNS forwards queries for public hostnames to itself",
     cause="dns-forward-loop",
     object="ConfigMap {services.coredns.namespace}/coredns",
     must_fail=("pods-resolve-public-names",),
     # Pods cannot resolve the ACME server.
-    may_fail=(*OTHERWISE, "identity/*", "platform/*"),
+    may_fail=(*DNS_DEPENDENT_FEATURES, "identity/*", "platform/*"),
     alone=True,
 )

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import kubernetes, samples
-from clusterspec.faults.kinds.samples import HERE
+from clusterspec.faults.kinds.samples import SAMPLE_NAMESPACE
 from clusterspec.faults.kinds.together import Together
 
 _SECOND_RUN = ("bootstrap/second_run",)
@@ -15,7 +15,7 @@ _SECOND_RUN = ("bootstrap/second_run",)
 
 def _add_outdated_deployment(name: str, pod: dict[str, object]) -> kubernetes.ObjectAdded:
     """Add a Deployment, then pause it and patch its template, so that the running pod is unchanged."""
-    deployment = samples.deployment(name, 1)
+    deployment = samples.add_deployment(name, 1)
     patch = {"spec": {"paused": True, "template": {"spec": pod}}}
     return kubernetes.ObjectAdded(deployment.collection, deployment.manifest, then=patch)
 
@@ -24,29 +24,30 @@ RUNNING_POD_LACKS_CONFIG = Fault(
     slug="running_pod_lacks_config",
     kind=_add_outdated_deployment(
         "lacks-settings",
-        {"containers": [{**samples.WAITS, "envFrom": [{"configMapRef": {"name": "deleted"}}]}]},
+        {"containers": [{**samples.IDLE_CONTAINER, "envFrom": [{"configMapRef": {"name": "deleted"}}]}]},
     ),
     says="the replacement for a running pod needs a ConfigMap that does not exist",
     cause="NotFound",
-    object=f"ConfigMap {HERE}/deleted",
+    object=f"ConfigMap {SAMPLE_NAMESPACE}/deleted",
     must_fail=("moved-pods-start",),
     may_fail=(*_SECOND_RUN, "rollouts-finished"),
 )
 RUNNING_IMAGE_WITHDRAWN = Fault(
     slug="running_image_withdrawn",
     kind=_add_outdated_deployment(
-        "lacks-next-image", {"containers": [{**samples.WAITS, "image": "{mirrored registry}/withdrawn:1"}]}
+        "lacks-next-image",
+        {"containers": [{**samples.IDLE_CONTAINER, "image": "{mirrored registry}/withdrawn:1"}]},
     ),
     says="the replacement for a running pod needs an image that is not in the registry",
     cause="ImageNotFound",
-    object=f"Deployment {HERE}/lacks-next-image",
+    object=f"Deployment {SAMPLE_NAMESPACE}/lacks-next-image",
     must_fail=("moved-images-pullable",),
     may_fail=(*_SECOND_RUN, "rollouts-finished"),
 )
 VOLUME_DEGRADED = Fault(
     slug="volume_degraded",
     kind=Together(
-        samples.custom_resource(
+        samples.add_custom_resource(
             "longhorn.io/v1beta2",
             "Volume",
             "degraded",
@@ -55,24 +56,24 @@ VOLUME_DEGRADED = Fault(
     ),
     says="a Longhorn volume is missing a replica",
     cause="StorageDegraded",
-    object=f"Volume {HERE}/degraded",
+    object=f"Volume {SAMPLE_NAMESPACE}/degraded",
     must_fail=("storage-not-degraded",),
     may_fail=(*_SECOND_RUN, "custom-resources-ready"),
 )
 BACKUP_RUNNING = Fault(
     slug="backup_running",
     kind=Together(
-        samples.custom_resource("velero.io/v1", "Backup", "running", status={"phase": "InProgress"})
+        samples.add_custom_resource("velero.io/v1", "Backup", "running", status={"phase": "InProgress"})
     ),
     says="a Velero backup is in progress",
     cause="BackupRunning",
-    object=f"Backup {HERE}/running",
+    object=f"Backup {SAMPLE_NAMESPACE}/running",
     must_fail=("no-backup-running",),
 )
 API_SERVER_BEHIND = Fault(
     slug="api_server_behind",
     kind=kubernetes.ObjectAdded(
-        kubernetes.beside("coredns", "v1 pods"),
+        kubernetes.collection_path("coredns", "v1 pods"),
         {
             "apiVersion": "v1",
             "kind": "Pod",
@@ -93,7 +94,7 @@ API_SERVER_BEHIND = Fault(
 )
 WEBHOOK_WITHOUT_POD = Fault(
     slug="webhook_without_pod",
-    kind=samples.added(
+    kind=samples.add_object(
         "admissionregistration.k8s.io/v1",
         "ValidatingWebhookConfiguration",
         "without-pod",
@@ -104,7 +105,7 @@ WEBHOOK_WITHOUT_POD = Fault(
                 "admissionReviewVersions": ["v1"],
                 "sideEffects": "None",
                 "timeoutSeconds": 1,
-                "clientConfig": {"service": {"namespace": HERE, "name": "uninstalled"}},
+                "clientConfig": {"service": {"namespace": SAMPLE_NAMESPACE, "name": "uninstalled"}},
                 "namespaceSelector": {
                     "matchLabels": {"kubernetes.io/metadata.name": "{services.matrix.namespace}"}
                 },
@@ -121,7 +122,7 @@ WEBHOOK_WITHOUT_POD = Fault(
     ),
     says="the backend of an admission webhook for Matrix pods has been uninstalled",
     cause="NotFound",
-    object=f"Service {HERE}/uninstalled",
+    object=f"Service {SAMPLE_NAMESPACE}/uninstalled",
     must_fail=("moved-pods-admitted",),
     may_fail=(*_SECOND_RUN, "next-pods-admitted"),
 )

@@ -107,7 +107,7 @@ KUBELET_UNDEAD = Fault(
     object="Node {name of second worker}",
     must_fail=_LOST_NODE,
     may_fail=("storage/restore",),
-    shows=symptoms.unmeasured("second worker"),
+    shows=symptoms.detect_missing_node_metrics("second worker"),
     alone=True,
 )
 EXTRA_ADDRESS_ON_INTERFACE = Fault(
@@ -126,7 +126,9 @@ NODE_ADDRESS_CHANGED = Fault(
     kind=Together(
         (
             _add_second_address("second worker"),
-            files.command_line("second worker", "kubelet", ("--node-ip={address}", "--node-ip={spare}")),
+            files.change_command_line(
+                "second worker", "kubelet", ("--node-ip={address}", "--node-ip={spare}")
+            ),
         )
     ),
     says="the second worker registers an address that differs from the inventory",
@@ -168,7 +170,7 @@ KUBELET_OF_ANOTHER_VERSION = Fault(
     kind=Together(
         (
             files.FileMade("first worker", "root/kubelet", _write_older_kubelet),
-            files.command_line("first worker", "kubelet", ("exec kubelet ", "exec /root/kubelet ")),
+            files.change_command_line("first worker", "kubelet", ("exec kubelet ", "exec /root/kubelet ")),
         )
     ),
     says="the first worker runs an older kubelet version",
@@ -276,7 +278,7 @@ NODE_UNDER_PRESSURE = Fault(
         "platform/*",
         "storage/restore",
     ),
-    shows=symptoms.reports("second worker", "DiskPressure"),
+    shows=symptoms.detect_node_condition("second worker", "DiskPressure"),
     alone=True,
 )
 KUBELET_PORT_OPEN = Fault(
@@ -308,7 +310,10 @@ NODE_WITHOUT_RESOLVER = Fault(
 KUBELET_CERTIFICATE_ENDING = Fault(
     slug="kubelet_certificate_ending",
     kind=files.FileMade(
-        "first worker", "etc/kubernetes/pki/kubelet.crt", certificates.ending("shared/ca"), restarts="kubelet"
+        "first worker",
+        "etc/kubernetes/pki/kubelet.crt",
+        certificates.make_expiring_signer("shared/ca"),
+        restarts="kubelet",
     ),
     says="the certificate of the first worker's kubelet expires in three days",
     cause="cluster-certificate-ending",

@@ -10,7 +10,7 @@ from clusterspec.faults import symptoms
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import kubernetes, monitoring
 from clusterspec.faults.kinds.kubernetes import ObjectAdded, ObjectChanged
-from clusterspec.faults.kinds.monitoring import Reconfigured, Silenced, fires, found
+from clusterspec.faults.kinds.monitoring import Reconfigured, Silenced, detect_finding, detect_firing_alert
 from clusterspec.faults.kinds.patches import EACH, Also, TextReplaced
 from clusterspec.faults.kinds.process import ProgramInterrupted
 from clusterspec.faults.kinds.together import Together
@@ -49,8 +49,8 @@ def _expose_node_port(namespace: str, name: str, port: int) -> ObjectAdded:
 
 
 def _check_metrics_capacity(target: Target) -> Iterator[Finding]:
-    usage = retention.of_metrics(monitoring.prometheus(target), time.time())
-    return retention.cramped(usage, Planned.of(target.inventory).metrics.retention)
+    usage = retention.measure_metrics_store(monitoring.prometheus(target), time.time())
+    return retention.check_space(usage, Planned.of(target.inventory).metrics.retention)
 
 
 def _build_rule_file(expression: str) -> str:
@@ -74,7 +74,9 @@ PROMETHEUS_ABSENT = Fault(
         "no-critical-alert",
     ),
     may_fail=(_SECOND_RUN, "workloads-have-pods", "observability/strangers"),
-    shows=found("NoReadyPod", lambda target: prometheus.down(monitoring.prometheus(target))),
+    shows=detect_finding(
+        "NoReadyPod", lambda target: prometheus.find_down_targets(monitoring.prometheus(target))
+    ),
     watched=False,
 )
 TARGET_DOWN = Fault(
@@ -87,7 +89,7 @@ TARGET_DOWN = Fault(
     object="Target node-exporter/*",
     must_fail=("targets-up", "nodes-exported", "node-series-stored"),
     may_fail=(_SECOND_RUN,),
-    shows=fires("TargetDown"),
+    shows=detect_firing_alert("TargetDown"),
     watched=False,
 )
 SCRAPE_SELECTOR_MISSPELT = Fault(
@@ -103,7 +105,7 @@ SCRAPE_SELECTOR_MISSPELT = Fault(
     object="ScrapeJob logs",
     must_fail=("monitors-select",),
     may_fail=(_SECOND_RUN, "series-steady"),
-    shows=fires("TargetsAbsent"),
+    shows=detect_firing_alert("TargetsAbsent"),
     watched=False,
 )
 RULE_BROKEN = Fault(
@@ -116,7 +118,7 @@ RULE_BROKEN = Fault(
     object="Rule added/added",
     must_fail=("rules-evaluate",),
     may_fail=(_SECOND_RUN,),
-    shows=fires("PrometheusRuleFailures"),
+    shows=detect_firing_alert("PrometheusRuleFailures"),
     watched=False,
 )
 PROMETHEUS_MISCONFIGURED = Fault(
@@ -127,7 +129,7 @@ PROMETHEUS_MISCONFIGURED = Fault(
     object="Service {metrics.service}",
     must_fail=("prometheus-reloaded",),
     may_fail=(_SECOND_RUN, "no-critical-alert"),
-    shows=fires("PrometheusBadConfig"),
+    shows=detect_firing_alert("PrometheusBadConfig"),
     watched=False,
 )
 METRICS_RETENTION_SHORT = Fault(
@@ -148,7 +150,7 @@ METRICS_LIMIT_SMALL = Fault(
     object="Service {metrics.service}",
     must_fail=("metrics-have-room",),
     may_fail=(_SECOND_RUN, "metrics-kept"),
-    shows=found("NoRoom", _check_metrics_capacity),
+    shows=detect_finding("NoRoom", _check_metrics_capacity),
     watched=False,
 )
 ALERTMANAGER_UNKNOWN = Fault(
@@ -161,9 +163,9 @@ ALERTMANAGER_UNKNOWN = Fault(
     object="Service {metrics.service}",
     must_fail=("watchdog-fires", "alert-arrives"),
     may_fail=(_SECOND_RUN,),
-    shows=found(
+    shows=detect_finding(
         "NotSent",
-        lambda target: alertmanager.inactive(
+        lambda target: alertmanager.check_alert_path(
             monitoring.prometheus(target), monitoring.alertmanager(target), "Watchdog"
         ),
     ),
@@ -179,7 +181,7 @@ ALERTMANAGER_MISCONFIGURED = Fault(
     object="Service {alerts.service}",
     must_fail=("alertmanager-reloaded",),
     may_fail=(_SECOND_RUN, "no-critical-alert"),
-    shows=fires("AlertmanagerFailedReload"),
+    shows=detect_firing_alert("AlertmanagerFailedReload"),
     watched=False,
 )
 ROUTE_MISSING = Fault(
@@ -195,9 +197,11 @@ ROUTE_MISSING = Fault(
     object="Receiver *",
     must_fail=("alerts-routed", "alert-arrives"),
     may_fail=(_SECOND_RUN,),
-    shows=found(
+    shows=detect_finding(
         "AlertNotRouted",
-        lambda target: alertmanager.unrouted(monitoring.prometheus(target), monitoring.alertmanager(target)),
+        lambda target: alertmanager.find_unrouted(
+            monitoring.prometheus(target), monitoring.alertmanager(target)
+        ),
     ),
     watched=False,
 )
@@ -229,7 +233,7 @@ LOG_STORE_FULL = Fault(
     object="* {logs.service}*",
     must_fail=("logs-have-room", "no-critical-alert", *_LOG_DELIVERY_SCENARIOS),
     may_fail=(_SECOND_RUN, "namespaces-logged", "pods-logged"),
-    shows=fires("StoreFull"),
+    shows=detect_firing_alert("StoreFull"),
     watched=False,
 )
 LOGS_RETENTION_SHORT = Fault(
@@ -260,7 +264,7 @@ COLLECTOR_MISSING = Fault(
     object="DaemonSet {logs.collector}",
     must_fail=_LOG_DELIVERY_SCENARIOS,
     may_fail=(_SECOND_RUN, "namespaces-logged", "pods-logged"),
-    shows=fires("CollectorMissing"),
+    shows=detect_firing_alert("CollectorMissing"),
     watched=False,
 )
 LOGS_RATE_LIMITED = Fault(
@@ -271,7 +275,7 @@ LOGS_RATE_LIMITED = Fault(
     object="DaemonSet {logs.collector}",
     must_fail=("burst-found",),
     may_fail=(_SECOND_RUN, "lines-found", "long-lines-found", "namespaces-logged", "pods-logged"),
-    shows=fires("LogsRateLimited"),
+    shows=detect_firing_alert("LogsRateLimited"),
     watched=False,
 )
 _LOGGING_CONTAINER = {
@@ -288,7 +292,7 @@ NAMESPACE_NOT_COLLECTED = Fault(
             ObjectAdded(_CORE, {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "unlogged"}}),
             ObjectAdded(
                 f"{_APPS}/unlogged/deployments",
-                kubernetes.unstarted("prints", _LOGGING_CONTAINER, replicas=1),
+                kubernetes.build_deployment("prints", _LOGGING_CONTAINER, replicas=1),
             ),
         )
     ),
@@ -297,7 +301,7 @@ NAMESPACE_NOT_COLLECTED = Fault(
     object="Namespace unlogged",
     must_fail=("namespaces-logged", "pods-logged"),
     may_fail=(_SECOND_RUN, "gitops/ownership"),
-    shows=symptoms.runs(f"{_APPS}/unlogged/deployments/prints", "started"),
+    shows=symptoms.detect_rollout(f"{_APPS}/unlogged/deployments/prints", "started"),
     watched=False,
 )
 STORES_PUBLISHED = Fault(
@@ -314,7 +318,7 @@ STORES_PUBLISHED = Fault(
     object="Service */published-*",
     must_fail=tuple(f"stores-refuse-strangers[{store}]" for store in ("metrics", "alerts", "logs")),
     may_fail=("gitops/ownership",),
-    shows=monitoring.published("{of logs}", "published-victoria-logs"),
+    shows=monitoring.detect_open_node_port("{of logs}", "published-victoria-logs"),
     watched=False,
 )
 OTLP_PORT_CLOSED = Fault(
@@ -339,7 +343,7 @@ TRACES_PUBLISHED = Fault(
     object="Service */published-jaeger",
     must_fail=("stores-refuse-strangers[traces]",),
     may_fail=("gitops/ownership",),
-    shows=monitoring.published("{of metrics}", "published-jaeger"),
+    shows=monitoring.detect_open_node_port("{of metrics}", "published-jaeger"),
     watched=False,
     variant="monitoring",
 )
@@ -359,7 +363,9 @@ MONITOR_MISSPELT = Fault(
     object="ServiceMonitor {of metrics}/misspelt",
     must_fail=("monitors-select",),
     may_fail=("gitops/ownership",),
-    shows=found("SelectsNothing", lambda target: prometheus.idle(monitoring.prometheus(target), ())),
+    shows=detect_finding(
+        "SelectsNothing", lambda target: prometheus.find_idle_monitors(monitoring.prometheus(target), ())
+    ),
     watched=False,
     variant="monitoring",
 )

@@ -11,12 +11,12 @@ from clusterspec.probes.nameservers.powerdns import PROBING
 MTU_PROBING_DISABLED = Fault(
     slug="mtu_probing_disabled",
     kind=kubernetes.ObjectChanged(
-        kubernetes.workload("powerdns"),
+        kubernetes.workload_path("powerdns"),
         {"spec": {"template": {"spec": {"securityContext": {"sysctls": [{"name": PROBING, "value": "0"}]}}}}},
     ),
     says="TCP MTU probing is disabled in the PowerDNS pod",
     cause=names.PACKETS_BLACKHOLED.cause,
     object=names.PACKETS_BLACKHOLED.object,
     must_fail=("powerdns-mtu-probing", "axfr-without-icmp"),
-    shows=symptoms.unprobed(),
+    shows=symptoms.detect_mtu_probing_disabled(),
 )

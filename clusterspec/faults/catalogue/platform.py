@@ -20,7 +20,7 @@ _WRITE_EMPTY_FILE = TextReplaced(((r'mv "\$name\.new" "\$name"', 'rm "$name.new"
 _EMPTY_SNAPSHOT_PATCH = {"containers": {EACH: {"command": _WRITE_EMPTY_FILE, "args": _WRITE_EMPTY_FILE}}}
 
 
-def without_fallback(on: str) -> files.FileChanged:
+def remove_mirror_fallback(on: str) -> files.FileChanged:
     """Return a fault kind that makes the selected nodes fall back to the cache instead of the upstream registry."""
     change = (r'(?ms)^server = "[^"]*"$(.*?\[host\."([^"]+)"\])', r'server = "\2"\1')
     return files.FileChanged(on=on, paths=(_HOSTS,), changes=(change,))
@@ -28,7 +28,7 @@ def without_fallback(on: str) -> files.FileChanged:
 
 REGISTRY_DOWN = Fault(
     slug="registry_down",
-    kind=kubernetes.scaled_down("registry"),
+    kind=kubernetes.scale_to_zero("registry"),
     says="the registry cache has no pod",
     cause="registry-down",
     object="Deployment {services.registry.namespace}/{services.registry.workload}",
@@ -42,7 +42,7 @@ REGISTRY_DOWN = Fault(
         "platform/cache_down",
         "workloads-have-pods",
     ),
-    shows=symptoms.gone("registry"),
+    shows=symptoms.detect_no_pods("registry"),
 )
 REGISTRY_MIRROR_SKIPPED = Fault(
     slug="registry_mirror_skipped",
@@ -54,7 +54,7 @@ REGISTRY_MIRROR_SKIPPED = Fault(
 )
 MIRROR_WITHOUT_UPSTREAM = Fault(
     slug="mirror_without_upstream",
-    kind=without_fallback("second worker"),
+    kind=remove_mirror_fallback("second worker"),
     says="the second worker's mirror falls back to the cache itself",
     cause="mirror-without-fallback",
     object="Node {name of second worker}",
@@ -91,7 +91,7 @@ NEEDS_ITSELF = Fault(
     kind=Together(
         (
             kubernetes.ObjectAdded(
-                kubernetes.beside("external-secrets", "external-secrets.io/v1beta1 externalsecrets"),
+                kubernetes.collection_path("external-secrets", "external-secrets.io/v1beta1 externalsecrets"),
                 {
                     "apiVersion": "external-secrets.io/v1beta1",
                     "kind": "ExternalSecret",
@@ -107,8 +107,8 @@ NEEDS_ITSELF = Fault(
                 },
             ),
             kubernetes.ObjectAdded(
-                kubernetes.beside("external-secrets", "apps/v1 deployments"),
-                kubernetes.unstarted(
+                kubernetes.collection_path("external-secrets", "apps/v1 deployments"),
+                kubernetes.build_deployment(
                     "beside-external-secrets",
                     {"name": "beside", "envFrom": [{"secretRef": {"name": "in-a-circle"}}]},
                 ),

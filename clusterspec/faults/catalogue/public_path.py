@@ -3,7 +3,12 @@
 from __future__ import annotations
 
 from clusterspec.faults import symptoms
-from clusterspec.faults.catalogue.names import NEW_WEBSITE, OTHERWISE, PUBLIC, VAULT_UI
+from clusterspec.faults.catalogue.names import (
+    DNS_DEPENDENT_FEATURES,
+    NEW_WEBSITE,
+    PUBLIC_HOST_FEATURES,
+    VAULT_UI,
+)
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import certificates, files, kubernetes, process
 from clusterspec.faults.kinds.patches import EACH, TextReplaced
@@ -12,18 +17,18 @@ _WEBSITES_REACHABLE = "websites-answer-visitor"
 _SAME_CERTIFICATE = "vps-same-certificate"
 _OWN_SITES = "vps-own-sites"
 _LOGIN = "login-where-planned"
-_INGRESSES = kubernetes.beside("test-app", "networking.k8s.io/v1 ingresses/*")
+_INGRESSES = kubernetes.collection_path("test-app", "networking.k8s.io/v1 ingresses/*")
 
 
 _NGINX = "nginx.ingress.kubernetes.io"
 
 
-def further_ingress(name: str, host: str, path: str = "/", **annotations: str) -> kubernetes.ObjectAdded:
+def add_test_ingress(name: str, host: str, path: str = "/", **annotations: str) -> kubernetes.ObjectAdded:
     """Return a fault kind that adds another TLS Ingress for the test website's Service."""
     service = {"name": "{website service}", "port": {"number": 80}}
     rule = {"path": path, "pathType": "Prefix", "backend": {"service": service}}
     return kubernetes.ObjectAdded(
-        kubernetes.beside("test-app", "networking.k8s.io/v1 ingresses"),
+        kubernetes.collection_path("test-app", "networking.k8s.io/v1 ingresses"),
         {
             "apiVersion": "networking.k8s.io/v1",
             "kind": "Ingress",
@@ -47,7 +52,7 @@ def _limit_body_size(service: str, size: str) -> kubernetes.ObjectChanged:
     """Return a fault kind that limits the request body size on a service's Ingresses."""
     # Traefik, the lab's ingress controller, has a limit only where it buffers requests, as nginx does by default.
     annotations = {f"{_NGINX}/proxy-body-size": size, f"{_NGINX}/proxy-request-buffering": "on"}
-    ingresses = kubernetes.beside(service, "networking.k8s.io/v1 ingresses/*")
+    ingresses = kubernetes.collection_path(service, "networking.k8s.io/v1 ingresses/*")
     return kubernetes.ObjectChanged(ingresses, {"metadata": {"annotations": annotations}})
 
 
@@ -58,7 +63,7 @@ SNI_TERMINATED_AT_VPS = Fault(
     cause="sni-terminated-at-vps",
     object="VPS {vantages.vps.address}",
     must_fail=(_SAME_CERTIFICATE, _WEBSITES_REACHABLE, NEW_WEBSITE, VAULT_UI),
-    may_fail=PUBLIC,
+    may_fail=PUBLIC_HOST_FEATURES,
 )
 UNKNOWN_NAMES_PASSED_ON = Fault(
     slug="unknown_names_passed_on",
@@ -67,7 +72,7 @@ UNKNOWN_NAMES_PASSED_ON = Fault(
     cause="unknown-sni-leaks",
     object="VPS {vantages.vps.address}",
     must_fail=("vps-answers-itself", _OWN_SITES),
-    shows=symptoms.passed_on(),
+    shows=symptoms.detect_unknown_sni_forwarded(),
 )
 VPS_PROXY_STOPPED = Fault(
     slug="vps_proxy_stopped",
@@ -83,7 +88,7 @@ VPS_PROXY_STOPPED = Fault(
         NEW_WEBSITE,
         "networking/vps_proxy_resilience",
     ),
-    may_fail=PUBLIC,
+    may_fail=PUBLIC_HOST_FEATURES,
 )
 HTTP_PASSED_ON = Fault(
     slug="http_passed_on",
@@ -100,7 +105,7 @@ HTTP_PASSED_ON = Fault(
 )
 INGRESS_ABSENT = Fault(
     slug="ingress_absent",
-    kind=kubernetes.scaled_down("ingress"),
+    kind=kubernetes.scale_to_zero("ingress"),
     says="the ingress controller has no pod",
     cause="ingress-down",
     object="Deployment {services.ingress.namespace}/{services.ingress.workload}",
@@ -113,8 +118,8 @@ INGRESS_ABSENT = Fault(
         _SAME_CERTIFICATE,
         NEW_WEBSITE,
     ),
-    may_fail=(*PUBLIC, "workloads-have-pods"),
-    shows=symptoms.gone("ingress"),
+    may_fail=(*PUBLIC_HOST_FEATURES, "workloads-have-pods"),
+    shows=symptoms.detect_no_pods("ingress"),
 )
 INGRESS_CLASS_NOT_DEFAULT = Fault(
     slug="ingress_class_not_default",
@@ -135,8 +140,8 @@ WEBSITE_WITHOUT_TLS = Fault(
     object="Ingress {services.test-app.namespace}/*",
     must_fail=("ingress-for-every-website", "ingress-unknown-host", _WEBSITES_REACHABLE),
     # cert-manager deletes the website's Certificate.
-    may_fail=(*OTHERWISE, "networking/vps_proxy_resilience"),
-    shows=symptoms.chain("test-app", by=""),
+    may_fail=(*DNS_DEPENDENT_FEATURES, "networking/vps_proxy_resilience"),
+    shows=symptoms.detect_certificate_chain("test-app", by=""),
 )
 WEBSITE_WITHOUT_ROOT = Fault(
     slug="website_without_root",
@@ -197,7 +202,7 @@ LAYERS_LIMITED = Fault(
 )
 SAME_PATH_TWICE = Fault(
     slug="same_path_twice",
-    kind=further_ingress("the-same-again", "{services.test-app.host}"),
+    kind=add_test_ingress("the-same-again", "{services.test-app.host}"),
     says="two Ingresses have the same host and path",
     cause="ingress-path-twice",
     object="Ingress {services.test-app.namespace}/the-same-again",
@@ -206,7 +211,7 @@ SAME_PATH_TWICE = Fault(
 )
 UNPLANNED_HOST_PUBLIC = Fault(
     slug="unplanned_host_public",
-    kind=further_ingress(
+    kind=add_test_ingress(
         "inside", "inside.{cluster.domain}", **{"cert-manager.io/cluster-issuer": "{acme.issuer}"}
     ),
     says="an Ingress publishes a host that is not in the inventory",
@@ -214,7 +219,7 @@ UNPLANNED_HOST_PUBLIC = Fault(
     object="Domain {cluster.domain}",
     must_fail=("only-planned-hosts-public",),
     may_fail=("bootstrap/second_run",),
-    shows=symptoms.public("inside.{cluster.domain}"),
+    shows=symptoms.detect_public_website("inside.{cluster.domain}"),
 )
 LOGIN_MISSING = Fault(
     slug="login_missing",
@@ -224,17 +229,17 @@ LOGIN_MISSING = Fault(
     object="Ingress of {services.test-app.host}",
     must_fail=(_LOGIN,),
     may_fail=("bootstrap/second_run",),
-    shows=symptoms.served("{services.test-app.host}", "{login path}"),
+    shows=symptoms.detect_unprotected_path("{services.test-app.host}", "{login path}"),
 )
 PUBLIC_PATH_TOO_WIDE = Fault(
     slug="public_path_too_wide",
-    kind=further_ingress("reports", "{services.test-app.host}", "{login path}/reports"),
+    kind=add_test_ingress("reports", "{services.test-app.host}", "{login path}/reports"),
     says="an Ingress without forward authentication has a path below one that needs a login",
     cause="public-path-too-wide",
     object="Ingress of {services.test-app.host}",
     must_fail=(_LOGIN,),
     may_fail=("bootstrap/second_run",),
-    shows=symptoms.served("{services.test-app.host}", "{login path}/reports"),
+    shows=symptoms.detect_unprotected_path("{services.test-app.host}", "{login path}/reports"),
 )
 IDLE_CONNECTIONS_CUT = Fault(
     slug="idle_connections_cut",
@@ -252,12 +257,15 @@ PROXY_HEADER_SENT = Fault(
     cause="proxy-header-unexpected",
     object="VPS {vantages.vps.address}",
     must_fail=(_WEBSITES_REACHABLE, _SAME_CERTIFICATE, _OWN_SITES, NEW_WEBSITE),
-    may_fail=(*PUBLIC, "networking/vps_proxy_resilience"),
+    may_fail=(*PUBLIC_HOST_FEATURES, "networking/vps_proxy_resilience"),
 )
 VPS_CERTIFICATE_ENDING = Fault(
     slug="vps_certificate_ending",
     kind=files.FileMade(
-        "vps", "etc/nginx/own_sites.crt", certificates.ending("own-sites-ca"), restarts="{vps.proxy}"
+        "vps",
+        "etc/nginx/own_sites.crt",
+        certificates.make_expiring_signer("own-sites-ca"),
+        restarts="{vps.proxy}",
     ),
     says="the certificate of the VPS' own websites expires in three days",
     cause="vps-certificate-ending",

@@ -8,7 +8,7 @@ from base64 import b64encode
 from clusterspec.faults import symptoms
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import kubernetes, samples, secrets, zones
-from clusterspec.faults.kinds.samples import HERE, WAITS
+from clusterspec.faults.kinds.samples import IDLE_CONTAINER, SAMPLE_NAMESPACE
 
 _SECOND_RUN = ("bootstrap/second_run",)
 _ISSUANCE_SCENARIOS = (
@@ -17,21 +17,23 @@ _ISSUANCE_SCENARIOS = (
     "new-website-public",
     "removed-website-gone",
 )
-_DATABASE = secrets.SecretOverwritten(kubernetes.beside("powerdns", "v1 secrets/mariadb"), "MARIADB_PASSWORD")
+_DATABASE = secrets.SecretOverwritten(
+    kubernetes.collection_path("powerdns", "v1 secrets/mariadb"), "MARIADB_PASSWORD"
+)
 
 
 NEXT_POD_LACKS_CONFIG = Fault(
     slug="next_pod_lacks_config",
-    kind=samples.rare_job("lacks-config", {"envFrom": [{"configMapRef": {"name": "absent"}}]}),
+    kind=samples.add_leap_day_cron_job("lacks-config", {"envFrom": [{"configMapRef": {"name": "absent"}}]}),
     says="the next pod of a CronJob needs a ConfigMap that does not exist",
     cause="NotFound",
-    object=f"ConfigMap {HERE}/absent",
+    object=f"ConfigMap {SAMPLE_NAMESPACE}/absent",
     must_fail=("next-pods-have-objects",),
     may_fail=_SECOND_RUN,
 )
 NEXT_POD_LACKS_KEY = Fault(
     slug="next_pod_lacks_key",
-    kind=samples.rare_job(
+    kind=samples.add_leap_day_cron_job(
         "lacks-key",
         {
             "env": [
@@ -41,31 +43,31 @@ NEXT_POD_LACKS_KEY = Fault(
     ),
     says="the next pod of a CronJob needs a key that its Secret does not have",
     cause="KeyNotFound",
-    object=f"Secret {HERE}/powerdns-api-key",
+    object=f"Secret {SAMPLE_NAMESPACE}/powerdns-api-key",
     must_fail=("next-pods-have-secrets",),
     may_fail=_SECOND_RUN,
 )
 NEXT_POD_LACKS_NODE = Fault(
     slug="next_pod_lacks_node",
-    kind=samples.rare_job("lacks-node", {}, nodeSelector={"clusterspec/fault": "nowhere"}),
+    kind=samples.add_leap_day_cron_job("lacks-node", {}, nodeSelector={"clusterspec/fault": "nowhere"}),
     says="the next pod of a CronJob selects a label that no node has",
     cause="NextPodUnschedulable",
-    object=f"CronJob {HERE}/lacks-node",
+    object=f"CronJob {SAMPLE_NAMESPACE}/lacks-node",
     must_fail=("next-pods-schedulable",),
     may_fail=_SECOND_RUN,
 )
 IMAGE_WITHDRAWN = Fault(
     slug="image_withdrawn",
-    kind=samples.rare_job("lacks-image", {"image": "{mirrored registry}/withdrawn:1"}),
+    kind=samples.add_leap_day_cron_job("lacks-image", {"image": "{mirrored registry}/withdrawn:1"}),
     says="the registry does not have the image of a CronJob",
     cause="ImageNotFound",
-    object=f"CronJob {HERE}/lacks-image",
+    object=f"CronJob {SAMPLE_NAMESPACE}/lacks-image",
     must_fail=("images-pullable",),
     may_fail=_SECOND_RUN,
 )
 WEBHOOK_IN_OWN_WAY = Fault(
     slug="webhook_in_own_way",
-    kind=samples.added(
+    kind=samples.add_object(
         "admissionregistration.k8s.io/v1",
         "ValidatingWebhookConfiguration",
         "in-own-way",
@@ -101,7 +103,7 @@ WEBHOOK_IN_OWN_WAY = Fault(
 )
 REPLICAS_HUDDLED = Fault(
     slug="replicas_huddled",
-    kind=samples.deployment(
+    kind=samples.add_deployment(
         "huddled",
         2,
         affinity={
@@ -117,28 +119,28 @@ REPLICAS_HUDDLED = Fault(
     ),
     says="both pods of a Deployment are on one node",
     cause="AllOnOneNode",
-    object=f"Deployment {HERE}/huddled",
+    object=f"Deployment {SAMPLE_NAMESPACE}/huddled",
     must_fail=("one-node-dispensable",),
     may_fail=_SECOND_RUN,
-    shows=symptoms.pods("Deployment", HERE, "huddled", 2),
+    shows=symptoms.detect_ready_pods("Deployment", SAMPLE_NAMESPACE, "huddled", 2),
 )
 POD_MADE_BY_HAND = Fault(
     slug="pod_made_by_hand",
-    kind=samples.added(
-        "v1", "Pod", "by-hand", spec={"terminationGracePeriodSeconds": 0, "containers": [WAITS]}
+    kind=samples.add_object(
+        "v1", "Pod", "by-hand", spec={"terminationGracePeriodSeconds": 0, "containers": [IDLE_CONTAINER]}
     ),
     says="a pod has no controller",
     cause="NoController",
-    object=f"Pod {HERE}/by-hand",
+    object=f"Pod {SAMPLE_NAMESPACE}/by-hand",
     must_fail=("pods-have-controllers",),
     may_fail=_SECOND_RUN,
 )
 SECRET_CHANGED_AFTER_START = Fault(
     slug="secret_changed_after_start",
-    kind=secrets.SecretOverwritten(kubernetes.beside("external-dns", "v1 secrets/powerdns-api-key")),
+    kind=secrets.SecretOverwritten(kubernetes.collection_path("external-dns", "v1 secrets/powerdns-api-key")),
     says="a Secret has changed since the pod that uses it started",
     cause="ChangedSinceStart",
-    object=f"Secret {HERE}/powerdns-api-key",
+    object=f"Secret {SAMPLE_NAMESPACE}/powerdns-api-key",
     must_fail=("next-start-reads-same",),
     may_fail=_SECOND_RUN,
 )
@@ -154,7 +156,7 @@ DATABASE_PASSWORD_REPLACED = Fault(
 UNSEAL_KEY_REPLACED = Fault(
     slug="unseal_key_replaced",
     kind=secrets.SecretOverwritten(
-        kubernetes.beside("vault", "v1 secrets/{vault.unseal_keys}"), "unseal-key", random.token_hex
+        kubernetes.collection_path("vault", "v1 secrets/{vault.unseal_keys}"), "unseal-key", random.token_hex
     ),
     says="the stored unseal key cannot unseal Vault",
     cause="UnsealKeyWrong",
@@ -165,7 +167,7 @@ UNSEAL_KEY_REPLACED = Fault(
 SOLVER_KEY_REPLACED = Fault(
     slug="solver_key_replaced",
     kind=secrets.SecretOverwritten(
-        kubernetes.beside("cert-manager", "v1 secrets/powerdns-tsig"),
+        kubernetes.collection_path("cert-manager", "v1 secrets/powerdns-tsig"),
         by=lambda: b64encode(random.token_bytes()).decode(),
     ),
     says="the TSIG key of cert-manager's solver does not match the key in PowerDNS",

@@ -5,11 +5,11 @@ from __future__ import annotations
 from clusterspec.faults import symptoms
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import etcd, files, identity, kubernetes, products, samples, zones
-from clusterspec.faults.kinds.certificates import made
+from clusterspec.faults.kinds.certificates import generate_certificate
 from clusterspec.faults.kinds.products import NAME
-from clusterspec.faults.kinds.samples import HERE
+from clusterspec.faults.kinds.samples import SAMPLE_NAMESPACE
 from clusterspec.faults.kinds.together import Together
-from clusterspec.faults.words import filled
+from clusterspec.faults.words import expand_text
 from clusterspec.probes.network.pinned import Pinned
 from clusterspec.probes.web import anonymous
 from clusterspec.probes.web.http import Response
@@ -22,7 +22,7 @@ _SECOND_RUN = ("bootstrap/second_run",)
 def _is_serving_metrics(target: Target) -> bool:
     """Return whether /metrics serves metrics. Check the body, because the test website responds on every path."""
     vip = Pinned(target.vantages["workstation"], str(target.inventory.vips.ingress))
-    response = anonymous.get(vip, filled(target, "https://{services.test-app.host}/metrics"))
+    response = anonymous.get(vip, expand_text(target, "https://{services.test-app.host}/metrics"))
     return isinstance(response, Response) and response.text.startswith("# HELP")
 
 
@@ -30,7 +30,7 @@ VOLUME_FILLED = Fault(
     slug="volume_filled",
     kind=Together(
         (
-            samples.added(
+            samples.add_object(
                 "v1",
                 "PersistentVolume",
                 "filled",
@@ -40,10 +40,10 @@ VOLUME_FILLED = Fault(
                     "accessModes": ["ReadWriteOnce"],
                     "storageClassName": "{storage.class_name}",
                     "hostPath": {"path": "/etc/containerd"},
-                    "claimRef": {"namespace": HERE, "name": "filled"},
+                    "claimRef": {"namespace": SAMPLE_NAMESPACE, "name": "filled"},
                 },
             ),
-            samples.added(
+            samples.add_object(
                 "v1",
                 "PersistentVolumeClaim",
                 "filled",
@@ -53,33 +53,33 @@ VOLUME_FILLED = Fault(
                     "resources": {"requests": {"storage": "1Ki"}},
                 },
             ),
-            samples.deployment(
+            samples.add_deployment(
                 "filled", 1, volumes=[{"name": "data", "persistentVolumeClaim": {"claimName": "filled"}}]
             ),
         )
     ),
     says="a volume holds more data than its PVC requested",
     cause="VolumeNearlyFull",
-    object=f"PersistentVolumeClaim {HERE}/filled",
+    object=f"PersistentVolumeClaim {SAMPLE_NAMESPACE}/filled",
     must_fail=("space-left",),
     may_fail=(*_SECOND_RUN, "storage/volumes"),
-    shows=symptoms.pods("Deployment", HERE, "filled", 1),
+    shows=symptoms.detect_ready_pods("Deployment", SAMPLE_NAMESPACE, "filled", 1),
 )
 QUOTA_USED_UP = Fault(
     slug="quota_used_up",
-    kind=samples.added("v1", "ResourceQuota", "used-up", spec={"hard": {"services": "1"}}),
+    kind=samples.add_object("v1", "ResourceQuota", "used-up", spec={"hard": {"services": "1"}}),
     says="a ResourceQuota allows no more Services",
     cause="QuotaNearlyFull",
-    object=f"ResourceQuota {HERE}/used-up",
+    object=f"ResourceQuota {SAMPLE_NAMESPACE}/used-up",
     must_fail=("quotas-left",),
     may_fail=_SECOND_RUN,
 )
 CONFIG_MAP_SWOLLEN = Fault(
     slug="config_map_swollen",
-    kind=samples.added("v1", "ConfigMap", "swollen", data={"dashboard": "line\n" * 200_000}),
+    kind=samples.add_object("v1", "ConfigMap", "swollen", data={"dashboard": "line\n" * 200_000}),
     says="a ConfigMap is close to the maximum object size",
     cause="ObjectNearlyTooLarge",
-    object=f"ConfigMap {HERE}/swollen",
+    object=f"ConfigMap {SAMPLE_NAMESPACE}/swollen",
     must_fail=("addresses-left",),
     may_fail=_SECOND_RUN,
 )
@@ -88,7 +88,7 @@ ETCD_QUOTA_NEAR = Fault(
     kind=Together(
         (
             etcd.AlarmsDisarmed(),
-            files.command_line(
+            files.change_command_line(
                 "third control-plane node",
                 "etcd",
                 ("--log-level=warn", "--log-level=warn --quota-backend-bytes={above etcd}"),
@@ -109,24 +109,24 @@ ETCD_QUOTA_NEAR = Fault(
 )
 STORED_CERTIFICATE_ENDING = Fault(
     slug="stored_certificate_ending",
-    kind=samples.added(
+    kind=samples.add_object(
         "v1",
         "ConfigMap",
         "ending",
-        data={"client.crt": made(["client.invalid"], by="an authority", days=3)[0].decode()},
+        data={"client.crt": generate_certificate(["client.invalid"], by="an authority", days=3)[0].decode()},
     ),
     says="a certificate in a ConfigMap expires in three days",
     cause="ExpiresSoon",
-    object=f"ConfigMap {HERE}/ending",
+    object=f"ConfigMap {SAMPLE_NAMESPACE}/ending",
     must_fail=("stored-credentials-last",),
     may_fail=_SECOND_RUN,
 )
 VAULT_TOKEN_ENDING = Fault(
     slug="vault_token_ending",
-    kind=products.TokenStored(kubernetes.beside("external-dns", "v1 secrets"), "47h"),
+    kind=products.TokenStored(kubernetes.collection_path("external-dns", "v1 secrets"), "47h"),
     says="a Secret holds a Vault token that expires in 47 hours",
     cause="ExpiresSoon",
-    object=f"Secret {HERE}/{NAME}",
+    object=f"Secret {SAMPLE_NAMESPACE}/{NAME}",
     must_fail=("vault-tokens-last",),
     may_fail=_SECOND_RUN,
 )
@@ -158,7 +158,7 @@ SIGN_UP_OPENED = Fault(
 )
 METRICS_PUBLISHED = Fault(
     slug="metrics_published",
-    kind=samples.added(
+    kind=samples.add_object(
         "networking.k8s.io/v1",
         "Ingress",
         "metrics",
@@ -195,22 +195,22 @@ METRICS_PUBLISHED = Fault(
 )
 ROLE_GRANTED_TO_ALL = Fault(
     slug="role_granted_to_all",
-    kind=samples.binding(
+    kind=samples.add_role_binding(
         "RoleBinding", "for-all", "edit", {"kind": "Group", "name": "system:serviceaccounts"}
     ),
     says="every pod may change the objects of a namespace",
     cause="GrantedToEveryAccount",
-    object=f"RoleBinding {HERE}/for-all",
+    object=f"RoleBinding {SAMPLE_NAMESPACE}/for-all",
     must_fail=("nothing-granted-to-all",),
     may_fail=_SECOND_RUN,
 )
 POD_MADE_ADMINISTRATOR = Fault(
     slug="pod_made_administrator",
-    kind=samples.binding(
+    kind=samples.add_role_binding(
         "ClusterRoleBinding",
         "too-much",
         "cluster-admin",
-        {"kind": "ServiceAccount", "namespace": HERE, "name": "{services.external-dns.workload}"},
+        {"kind": "ServiceAccount", "namespace": SAMPLE_NAMESPACE, "name": "{services.external-dns.workload}"},
     ),
     says="an application's ServiceAccount is bound to cluster-admin",
     cause="PodAdministersCluster",
@@ -266,10 +266,10 @@ RECORD_ADDED_BY_HAND = Fault(
 )
 BINDING_ADDED_BY_HAND = Fault(
     slug="binding_added_by_hand",
-    kind=samples.binding("RoleBinding", "by-hand", "view", {"kind": "User", "name": "nobody"}),
+    kind=samples.add_role_binding("RoleBinding", "by-hand", "view", {"kind": "User", "name": "nobody"}),
     says="a RoleBinding was created manually",
     cause="SettingAdded",
-    object=f"RoleBinding {HERE}/by-hand",
+    object=f"RoleBinding {SAMPLE_NAMESPACE}/by-hand",
     must_fail=("rbac-as-accepted",),
     may_fail=_SECOND_RUN,
 )

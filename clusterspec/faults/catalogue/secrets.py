@@ -10,9 +10,9 @@ from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import kubernetes, secrets
 from clusterspec.faults.kinds.together import Together
 
-_CONTROLLER = kubernetes.workload("sealed-secrets")
-_EXTERNAL_SECRETS = kubernetes.beside("gitea", "external-secrets.io/v1beta1 externalsecrets")
-_DEPLOYMENTS = kubernetes.beside("gitea", "apps/v1 deployments")
+_CONTROLLER = kubernetes.workload_path("sealed-secrets")
+_EXTERNAL_SECRETS = kubernetes.collection_path("gitea", "external-secrets.io/v1beta1 externalsecrets")
+_DEPLOYMENTS = kubernetes.collection_path("gitea", "apps/v1 deployments")
 _VAULT_CHANGE = "vault-change-reaches-pods"
 _STORES = "secret-stores-ready"
 _SYNCED = "external-secrets-synced"
@@ -61,7 +61,7 @@ VAULT_SEALED = Fault(
     ),
     # The third server stays Ready as a standby, and serves the static pages of the UI.
     may_fail=(VAULT_UI, "identity/*", "networking/public_path", "certificates/*", _SECOND_RUN),
-    shows=symptoms.unsynced("{secret store}", ready=False),
+    shows=symptoms.detect_unsynced_secrets("{secret store}", ready=False),
 )
 STORE_UNAUTHENTICATED = Fault(
     slug="store_unauthenticated",
@@ -80,7 +80,7 @@ STORE_UNAUTHENTICATED = Fault(
         _VAULT_CHANGE,
     ),
     may_fail=(_SECOND_RUN,),
-    shows=symptoms.unsynced("{secret store}", ready=False),
+    shows=symptoms.detect_unsynced_secrets("{secret store}", ready=False),
 )
 STORE_OF_KV_VERSION_1 = Fault(
     slug="store_of_kv_version_1",
@@ -93,7 +93,7 @@ STORE_OF_KV_VERSION_1 = Fault(
     object="ClusterSecretStore *",
     must_fail=(_SYNCED, _VAULT_CHANGE),
     may_fail=("secrets/external_secrets", _SECOND_RUN),
-    shows=symptoms.unsynced("{secret store}", ready=True, version="v1"),
+    shows=symptoms.detect_unsynced_secrets("{secret store}", ready=True, version="v1"),
 )
 SECRET_NOT_IN_VAULT = Fault(
     slug="secret_not_in_vault",
@@ -113,8 +113,10 @@ EXTERNAL_SECRETS_ABSENT = Fault(
     slug="external_secrets_absent",
     kind=Together(
         (
-            kubernetes.scaled_down("external-secrets"),
-            secrets.SecretOverwritten(kubernetes.beside("identity", "v1 secrets/identity-clients"), "gitea"),
+            kubernetes.scale_to_zero("external-secrets"),
+            secrets.SecretOverwritten(
+                kubernetes.collection_path("identity", "v1 secrets/identity-clients"), "gitea"
+            ),
         )
     ),
     says="the External Secrets operator is scaled to zero, and a Secret from Vault was changed by hand",
@@ -127,7 +129,7 @@ EXTERNAL_SECRETS_ABSENT = Fault(
     ),
     # A refresh is overdue after two minutes.
     may_fail=(_SYNCED, _SECOND_RUN, "workloads-have-pods"),
-    shows=symptoms.gone("external-secrets"),
+    shows=symptoms.detect_no_pods("external-secrets"),
 )
 GENERATOR_ROTATES = Fault(
     slug="generator_rotates",
@@ -192,11 +194,11 @@ GENERATOR_ROTATES = Fault(
         "no-outdated-generated-secret",
     ),
     may_fail=("platform/dependencies", "decisions/*", _SECOND_RUN),
-    shows=symptoms.drawn("{services.gitea.namespace}", "regenerated", seconds=15),
+    shows=symptoms.detect_regenerated_secret("{services.gitea.namespace}", "regenerated", seconds=15),
 )
 RESTARTER_ABSENT = Fault(
     slug="restarter_absent",
-    kind=kubernetes.scaled_down("reloader"),
+    kind=kubernetes.scale_to_zero("reloader"),
     says="Reloader is scaled to zero",
     cause="rotation-restarter-down",
     object="Deployment {services.reloader.namespace}/{services.reloader.workload}",
@@ -206,12 +208,12 @@ RESTARTER_ABSENT = Fault(
         "unchanged-pods-left-alone",
     ),
     may_fail=(_SECOND_RUN, "workloads-have-pods"),
-    shows=symptoms.gone("reloader"),
+    shows=symptoms.detect_no_pods("reloader"),
 )
 RESTART_NOT_ASKED = Fault(
     slug="restart_not_asked",
     kind=kubernetes.ObjectChanged(
-        kubernetes.workload("gitea"),
+        kubernetes.workload_path("gitea"),
         {"metadata": {"annotations": {"reloader.stakater.com/auto": None}}},
     ),
     says="an application with a Secret from Vault is not annotated for Reloader",
@@ -242,12 +244,12 @@ CLUSTER_SEALING_KEY_REPLACED = Fault(
     ),
     may_fail=("secrets/sealed_secrets", _SECOND_RUN),
     # The controller reads its key pairs only when it starts.
-    shows=symptoms.runs(_CONTROLLER, secrets.YOUNGER),
+    shows=symptoms.detect_rollout(_CONTROLLER, secrets.ADDED_KEY_NAME),
 )
 SEALED_FOR_ANOTHER = Fault(
     slug="sealed_for_another",
     kind=kubernetes.ObjectAdded(
-        kubernetes.beside("sealed-secrets", "bitnami.com/v1alpha1 sealedsecrets"),
+        kubernetes.collection_path("sealed-secrets", "bitnami.com/v1alpha1 sealedsecrets"),
         {
             "apiVersion": "bitnami.com/v1alpha1",
             "kind": "SealedSecret",
@@ -264,7 +266,7 @@ SEALED_FOR_ANOTHER = Fault(
 )
 SEALED_SECRETS_ABSENT = Fault(
     slug="sealed_secrets_absent",
-    kind=kubernetes.scaled_down("sealed-secrets"),
+    kind=kubernetes.scale_to_zero("sealed-secrets"),
     says="the sealed-secrets controller is scaled to zero",
     cause="sealed-secrets-down",
     object="Deployment {services.sealed-secrets.namespace}/{services.sealed-secrets.workload}",
@@ -275,14 +277,14 @@ SEALED_SECRETS_ABSENT = Fault(
         "sealed-for-other-name-refused",
     ),
     may_fail=(_SECOND_RUN, "workloads-have-pods"),
-    shows=symptoms.gone("sealed-secrets"),
+    shows=symptoms.detect_no_pods("sealed-secrets"),
 )
 SECRET_IN_THE_CLEAR = Fault(
     slug="secret_in_the_clear",
     kind=Together(
         (
             kubernetes.ObjectAdded(
-                kubernetes.beside("gitea", "v1 secrets"),
+                kubernetes.collection_path("gitea", "v1 secrets"),
                 {
                     "apiVersion": "v1",
                     "kind": "Secret",
@@ -292,7 +294,7 @@ SECRET_IN_THE_CLEAR = Fault(
                 },
             ),
             kubernetes.ObjectAdded(
-                kubernetes.beside("gitea", "v1 configmaps"),
+                kubernetes.collection_path("gitea", "v1 configmaps"),
                 {
                     "apiVersion": "v1",
                     "kind": "ConfigMap",
@@ -302,7 +304,7 @@ SECRET_IN_THE_CLEAR = Fault(
             ),
             kubernetes.ObjectAdded(
                 _DEPLOYMENTS,
-                kubernetes.unstarted(
+                kubernetes.build_deployment(
                     "plain-text",
                     {"name": "user", "env": [{"name": "DB_PASSWORD", "value": "opens-nothing-either"}]},
                 ),

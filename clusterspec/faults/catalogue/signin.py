@@ -7,7 +7,7 @@ from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import kubernetes
 from clusterspec.faults.kinds.patches import TextReplaced
 
-_GITEA = kubernetes.workload("gitea")
+_GITEA = kubernetes.workload_path("gitea")
 _TO_THE_TEST_WEBSITE = {
     "path": "/realms/platform/protocol/openid-connect/certs",
     "pathType": "Exact",
@@ -17,7 +17,7 @@ _TO_THE_TEST_WEBSITE = {
 IDENTITY_HEADER_BELIEVED = Fault(
     slug="identity_header_believed",
     kind=kubernetes.ObjectChanged(
-        kubernetes.beside("gitea", "v1 configmaps/*"),
+        kubernetes.collection_path("gitea", "v1 configmaps/*"),
         {
             "data": {
                 "app.ini": TextReplaced(
@@ -31,12 +31,12 @@ IDENTITY_HEADER_BELIEVED = Fault(
     cause="ForgedIdentityAccepted",
     object="Ingress {services.gitea.namespace}/*",
     must_fail=("forged-identity-refused",),
-    shows=symptoms.runs(_GITEA, "clusterspec/restarted-for"),
+    shows=symptoms.detect_rollout(_GITEA, "clusterspec/restarted-for"),
 )
 PROVIDER_KEYS_MISROUTED = Fault(
     slug="provider_keys_misrouted",
     kind=kubernetes.ObjectAdded(
-        kubernetes.beside("test-app", "networking.k8s.io/v1 ingresses"),
+        kubernetes.collection_path("test-app", "networking.k8s.io/v1 ingresses"),
         {
             "apiVersion": "networking.k8s.io/v1",
             "kind": "Ingress",

@@ -8,7 +8,7 @@ from clusterspec.faults.kinds import kubernetes
 from clusterspec.faults.kinds.patches import TextReplaced
 from clusterspec.faults.kinds.together import Together
 
-_PVCS_PATH = kubernetes.beside("storage", "v1 persistentvolumeclaims")
+_PVCS_PATH = kubernetes.collection_path("storage", "v1 persistentvolumeclaims")
 
 
 def _add_pvc(name: str, **spec: object) -> kubernetes.ObjectAdded:
@@ -41,7 +41,7 @@ def _add_deployment_with_pvc(name: str, strategy: str, **then: object) -> kubern
         "template": {"metadata": {"labels": labels}, "spec": pod},
     }
     return kubernetes.ObjectAdded(
-        kubernetes.beside("storage", "apps/v1 deployments"),
+        kubernetes.collection_path("storage", "apps/v1 deployments"),
         {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": name}, "spec": deployment},
         then=then,
     )
@@ -104,7 +104,7 @@ PROVISIONER_ABSENT = Fault(
     slug="provisioner_absent",
     kind=Together(
         (
-            kubernetes.scaled_down("storage"),
+            kubernetes.scale_to_zero("storage"),
             _add_pvc("waiting"),
             _add_deployment_with_pvc("waiting", "Recreate"),
         )
@@ -118,7 +118,7 @@ PROVISIONER_ABSENT = Fault(
         "volume-outlives-claim",
     ),
     may_fail=("bootstrap/second_run", "volume-moves", "workloads-have-pods", "storage/restore"),
-    shows=symptoms.gone("storage"),
+    shows=symptoms.detect_no_pods("storage"),
 )
 RWO_ROLLED = Fault(
     slug="rwo_rolled",
@@ -128,7 +128,7 @@ RWO_ROLLED = Fault(
     object="Deployment {services.storage.namespace}/held",
     must_fail=("rwo-recreate", "rollouts-finished"),
     may_fail=("bootstrap/second_run",),
-    shows=symptoms.unscheduled("{services.storage.namespace}", "held"),
+    shows=symptoms.detect_pending_pod("{services.storage.namespace}", "held"),
 )
 CLAIM_DELETED_IN_USE = Fault(
     slug="claim_deleted_in_use",
@@ -150,9 +150,9 @@ CLAIM_DELETED_IN_USE = Fault(
 DISKS_UNSHARED = Fault(
     slug="disks_unshared",
     kind=kubernetes.ObjectChanged(
-        kubernetes.beside("storage", "v1 configmaps/local-path-config"),
+        kubernetes.collection_path("storage", "v1 configmaps/local-path-config"),
         {"data": {"config.json": TextReplaced((("/var/lib/disks", "/var/lib/unshared"),))}},
-        rolls=kubernetes.workload("storage"),
+        rolls=kubernetes.workload_path("storage"),
     ),
     says="volumes that should move between nodes are backed by node-local directories",
     cause="DataLeftBehind",

@@ -5,10 +5,15 @@ from __future__ import annotations
 from datetime import timedelta
 
 from clusterspec.faults import symptoms
-from clusterspec.faults.catalogue.names import GROWN, LARGE, OTHERWISE, PUBLIC
+from clusterspec.faults.catalogue.names import (
+    AXFR_GROWN_ZONE,
+    AXFR_LARGE_ZONE,
+    DNS_DEPENDENT_FEATURES,
+    PUBLIC_HOST_FEATURES,
+)
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import files, kubernetes, network, process, tailnet
-from clusterspec.faults.kinds.tailnet import SERVING, STANDBY, STANDBYS, found_by
+from clusterspec.faults.kinds.tailnet import SERVING, STANDBY, STANDBYS, detect_tailnet_finding
 from clusterspec.faults.kinds.together import Together
 from clusterspec.probes.tailnet.rules import CONTROL
 from clusterspec.probes.tailnet.survey import Survey
@@ -29,7 +34,7 @@ _NEEDS_CONTROL_API = (
     _KEYS,
     _CERTIFICATE,
 )
-_NEEDS_TUNNEL = (*PUBLIC, "networking/*")
+_NEEDS_TUNNEL = (*PUBLIC_HOST_FEATURES, "networking/*")
 """Features that may fail when the VPS cannot reach the VIPs."""
 _MTU_PROBING_OFF = {"sysctls": [{"name": "net.ipv4.tcp_mtu_probing", "value": "0"}]}
 """Disables MTU probing explicitly, because Cilium 1.20 enables it in pods by default."""
@@ -53,7 +58,7 @@ ROUTE_NOT_ADVERTISED = Fault(
     cause="RouteNotAdvertised",
     object=_ANY_NODE,
     must_fail=(_APPROVED,),
-    shows=found_by(Survey.routers, "RouteNotAdvertised"),
+    shows=detect_tailnet_finding(Survey.routers, "RouteNotAdvertised"),
     variant=_VARIANT,
 )
 # This state results from a tag that the policy does not recognize: headscale 2668.
@@ -116,7 +121,7 @@ ROUTERS_STOPPED = Fault(
     object="Tailnet route {routes.advertised}",
     must_fail=(_SERVED,),
     may_fail=_NEEDS_TUNNEL,
-    shows=found_by(Survey.holder, "RouteNotServed"),
+    shows=detect_tailnet_finding(Survey.holder, "RouteNotServed"),
     alone=True,
     variant=_VARIANT,
 )
@@ -156,14 +161,14 @@ CONTROL_CERTIFICATE_EXPIRED = Fault(
 CONTROL_KEY_REPLACED = Fault(
     slug="control_key_replaced",
     kind=files.FileMade(
-        "vps", "var/lib/headscale/noise_private.key", tailnet.another_noise_key, restarts="headscale"
+        "vps", "var/lib/headscale/noise_private.key", tailnet.write_new_noise_key, restarts="headscale"
     ),
     says="the control server has a new key, and the clients still use the old one",
     cause="NoNodeConnected",
     object=CONTROL,
     must_fail=(_CONNECTED,),
     may_fail=(_SERVED, "networking/tailnet_resilience"),
-    shows=found_by(Survey.connections, "NoNodeConnected"),
+    shows=detect_tailnet_finding(Survey.connections, "NoNodeConnected"),
     variant=_VARIANT,
 )
 POLICY_WITHOUT_ROUTE = Fault(
@@ -179,7 +184,7 @@ POLICY_WITHOUT_ROUTE = Fault(
     object=_VPS,
     must_fail=(_ACCEPTED, _FORWARDS),
     may_fail=_NEEDS_TUNNEL,
-    shows=found_by(Survey.acceptance, "RouteNotReceived"),
+    shows=detect_tailnet_finding(Survey.acceptance, "RouteNotReceived"),
     alone=True,
     variant=_VARIANT,
 )
@@ -222,7 +227,7 @@ TUNNEL_RELAYED = Fault(
     cause="Relayed",
     object=_VPS,
     must_fail=(_DIRECT, "tailnet-control-lost"),
-    shows=found_by(Survey.paths, "Relayed"),
+    shows=detect_tailnet_finding(Survey.paths, "Relayed"),
     variant=_VARIANT,
 )
 # headscale 2129. When a lab machine is powered off, the host kernel closes its connections. A real machine sends
@@ -255,7 +260,7 @@ TUNNEL_BLACKHOLED = Fault(
             ),
             # The patch also replaces the pod, which clears the cached path MTU.
             kubernetes.ObjectChanged(
-                kubernetes.workload("powerdns"),
+                kubernetes.workload_path("powerdns"),
                 {"spec": {"template": {"spec": {"securityContext": _MTU_PROBING_OFF}}}},
             ),
         )
@@ -263,8 +268,8 @@ TUNNEL_BLACKHOLED = Fault(
     says="segments exceed the tunnel MTU, ICMP fragmentation-needed is dropped, and PowerDNS has MTU probing off",
     cause="axfr-pmtud-blackhole",
     object="Tunnel vps",
-    must_fail=("powerdns-mtu-probing", GROWN, LARGE),
-    may_fail=OTHERWISE,
-    shows=symptoms.unprobed(),
+    must_fail=("powerdns-mtu-probing", AXFR_GROWN_ZONE, AXFR_LARGE_ZONE),
+    may_fail=DNS_DEPENDENT_FEATURES,
+    shows=symptoms.detect_mtu_probing_disabled(),
     variant=_VARIANT,
 )

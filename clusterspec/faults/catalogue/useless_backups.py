@@ -22,7 +22,7 @@ def _patch_command(containers: str, pattern: str, replacement: str) -> Mapping[s
 
 
 def _run_backup(service: str, pod_patch: Mapping[str, Any], *setup_steps: AddedToGitea) -> Together:
-    cron_job = f"{kubernetes.beside(service, 'batch/v1 cronjobs')}/{service}-backup"
+    cron_job = f"{kubernetes.collection_path(service, 'batch/v1 cronjobs')}/{service}-backup"
     return Together(
         (
             backups.RepositoryKept(cron_job),

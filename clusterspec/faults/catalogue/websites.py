@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from clusterspec.faults.catalogue.names import OTHERWISE
-from clusterspec.faults.catalogue.public_path import further_ingress
+from clusterspec.faults.catalogue.names import DNS_DEPENDENT_FEATURES
+from clusterspec.faults.catalogue.public_path import add_test_ingress
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import kubernetes
 from clusterspec.faults.kinds.patches import EACH, Also
@@ -16,32 +16,32 @@ _WITHOUT_UPGRADE = {"type": "RequestHeaderModifier", "requestHeaderModifier": {"
 
 
 def _annotate_ingresses(service: str, annotations: dict[str, str]) -> kubernetes.ObjectChanged:
-    ingresses = kubernetes.beside(service, "networking.k8s.io/v1 ingresses/*")
+    ingresses = kubernetes.collection_path(service, "networking.k8s.io/v1 ingresses/*")
     return kubernetes.ObjectChanged(ingresses, {"metadata": {"annotations": annotations}})
 
 
 HOST_WITHOUT_RECORD = Fault(
     slug="host_without_record",
-    kind=further_ingress("forgotten", "forgotten.example"),
+    kind=add_test_ingress("forgotten", "forgotten.example"),
     says="an Ingress host is in a zone where nothing creates its DNS record",
     cause="HostOutsideZone",
     object="Ingress {services.test-app.namespace}/forgotten",
     must_fail=("hosts-resolve",),
-    may_fail=OTHERWISE,
+    may_fail=DNS_DEPENDENT_FEATURES,
 )
 BACKEND_ASKED_BY_TLS = Fault(
     slug="backend_asked_by_tls",
-    kind=further_ingress("archive", _HOST, "/archive", **{f"{_NGINX}/backend-protocol": "HTTPS"}),
+    kind=add_test_ingress("archive", _HOST, "/archive", **{f"{_NGINX}/backend-protocol": "HTTPS"}),
     says="an Ingress connects with TLS to a pod that serves plain HTTP",
     cause="ErrorAnswer",
     object="Ingress {services.test-app.namespace}/archive",
     must_fail=("hosts-answer",),
-    may_fail=OTHERWISE,
+    may_fail=DNS_DEPENDENT_FEATURES,
 )
 ENCODED_SLASH_REFUSED = Fault(
     slug="encoded_slash_refused",
     kind=kubernetes.ObjectChanged(
-        kubernetes.workload("ingress"),
+        kubernetes.workload_path("ingress"),
         {"spec": {"template": {"spec": {"containers": {EACH: {"args": Also((_REFUSES_SLASH,))}}}}}},
         settles=True,
     ),
@@ -65,7 +65,7 @@ PHOTOS_REFUSED = Fault(
 )
 LOGIN_CHECK_ADMITS_ALL = Fault(
     slug="login_check_admits_all",
-    kind=further_ingress(
+    kind=add_test_ingress(
         "staff",
         _HOST,
         "/index.html",
@@ -75,7 +75,7 @@ LOGIN_CHECK_ADMITS_ALL = Fault(
     cause="LoginNotAsked",
     object="Ingress {services.test-app.namespace}/staff",
     must_fail=("protected-paths-ask-for-login",),
-    may_fail=OTHERWISE,
+    may_fail=DNS_DEPENDENT_FEATURES,
 )
 PRIVATE_LIST_ADMITS_INTERNET = Fault(
     slug="private_list_admits_internet",

@@ -8,9 +8,11 @@ from typing import Any
 from clusterspec.faults import symptoms
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import kubernetes
-from clusterspec.faults.kinds.certificates import made
+from clusterspec.faults.kinds.certificates import generate_certificate
 
-_EXPIRING_CA = b64encode(made(["absent.clusterspec.invalid"], by="an authority", days=3)[0]).decode()
+_EXPIRING_CA = b64encode(
+    generate_certificate(["absent.clusterspec.invalid"], by="an authority", days=3)[0]
+).decode()
 _SECOND_RUN = "bootstrap/second_run"
 _ADMITTED = "next-pods-admitted"
 _IDLE_CONTAINER: dict[str, Any] = {
@@ -45,23 +47,23 @@ def _add_webhook(name: str, **webhook: Any) -> kubernetes.ObjectAdded:
 ROLLOUT_STUCK = Fault(
     slug="rollout_stuck",
     kind=kubernetes.ObjectAdded(
-        kubernetes.beside("test-app", "apps/v1 deployments"),
-        kubernetes.unstarted("never-updated", _IDLE_CONTAINER, replicas=1),
+        kubernetes.collection_path("test-app", "apps/v1 deployments"),
+        kubernetes.build_deployment("never-updated", _IDLE_CONTAINER, replicas=1),
         then={"spec": {"template": {"spec": {"nodeSelector": {"clusterspec/fault": "nowhere"}}}}},
     ),
     says="the new pod of a Deployment never runs, and the old one keeps serving",
     cause="rollout-stuck",
     object="Deployment {services.test-app.namespace}/never-updated",
     shows=symptoms.both(
-        symptoms.rolling("never-updated"),
-        symptoms.unscheduled("{services.test-app.namespace}", "never-updated"),
+        symptoms.detect_outdated_pod("never-updated"),
+        symptoms.detect_pending_pod("{services.test-app.namespace}", "never-updated"),
     ),
     must_fail=("rollouts-finished",),
     may_fail=(_SECOND_RUN,),
 )
 ROLLOUT_PAUSED = Fault(
     slug="rollout_paused",
-    kind=kubernetes.ObjectChanged(kubernetes.workload("reloader"), {"spec": {"paused": True}}),
+    kind=kubernetes.ObjectChanged(kubernetes.workload_path("reloader"), {"spec": {"paused": True}}),
     says="a Deployment is paused",
     cause="rollout-paused",
     object="Deployment {services.reloader.namespace}/{services.reloader.workload}",
@@ -71,7 +73,8 @@ ROLLOUT_PAUSED = Fault(
 WORKLOAD_IDLE = Fault(
     slug="workload_idle",
     kind=kubernetes.ObjectAdded(
-        kubernetes.beside("gitea", "apps/v1 deployments"), kubernetes.unstarted("forgotten", _IDLE_CONTAINER)
+        kubernetes.collection_path("gitea", "apps/v1 deployments"),
+        kubernetes.build_deployment("forgotten", _IDLE_CONTAINER),
     ),
     says="a Deployment is scaled to 0",
     cause="workload-scaled-to-zero",
@@ -83,7 +86,7 @@ WORKLOAD_IDLE = Fault(
 QUOTA_EXHAUSTED = Fault(
     slug="quota_exhausted",
     kind=kubernetes.ObjectAdded(
-        kubernetes.beside("gitea", "v1 resourcequotas"),
+        kubernetes.collection_path("gitea", "v1 resourcequotas"),
         {
             "apiVersion": "v1",
             "kind": "ResourceQuota",
@@ -114,7 +117,7 @@ ADMISSION_WEBHOOK_DEAD = Fault(
 BUDGET_TOO_STRICT = Fault(
     slug="budget_too_strict",
     kind=kubernetes.ObjectAdded(
-        kubernetes.beside("test-app", "policy/v1 poddisruptionbudgets"),
+        kubernetes.collection_path("test-app", "policy/v1 poddisruptionbudgets"),
         {
             "apiVersion": "policy/v1",
             "kind": "PodDisruptionBudget",
@@ -179,7 +182,7 @@ WEBHOOK_AUTHORITY_ENDING = Fault(
 MEMORY_LIMIT_REACHED = Fault(
     slug="memory_limit_reached",
     kind=kubernetes.ObjectAdded(
-        kubernetes.beside("gitea", "v1 pods"),
+        kubernetes.collection_path("gitea", "v1 pods"),
         {
             "apiVersion": "v1",
             "kind": "Pod",

@@ -17,8 +17,8 @@ from clusterspec.drills.comparison.starts import MARGIN_SECONDS
 from clusterspec.faults import reach
 from clusterspec.faults.kinds.base import FaultKind
 from clusterspec.faults.kinds.kubernetes import CONFLICT, NOT_FOUND, get, send
-from clusterspec.faults.kinds.patches import merged, resolved
-from clusterspec.faults.words import filled
+from clusterspec.faults.kinds.patches import apply_patch, resolve_patch
+from clusterspec.faults.words import expand_text
 from clusterspec.jsonobjects import part, parts
 from clusterspec.probes.cluster import backups
 from clusterspec.probes.waiting import Timeouts, eventually
@@ -54,7 +54,7 @@ class OfBackup(FaultKind):
         return super(OfBackup, self)._why_not(target) if get(target, path) else f"{path} does not exist"
 
     def _where(self, target: Target) -> tuple[str]:
-        return (filled(target, self.path),)
+        return (expand_text(target, self.path),)
 
 
 @dataclass(frozen=True, slots=True)
@@ -97,7 +97,7 @@ class BackupRun(OfBackup):
         owner = {"apiVersion": "batch/v1", "kind": "CronJob", "controller": True}
         owner |= {"name": metadata["name"], "uid": metadata["uid"]}
         jobs, _, name = _get_job_path(place).rpartition("/")
-        patched_template = merged(template, resolved(target, template, {"spec": self.pod}))
+        patched_template = apply_patch(template, resolve_patch(target, template, {"spec": self.pod}))
         job = {
             "metadata": {"name": name, "ownerReferences": [owner]},
             "spec": {"backoffLimit": 0, "template": patched_template},
@@ -222,7 +222,7 @@ def _get_repository_dirs(target: Target, repository: str) -> tuple[Path, Path]:
 def _run_on_store(target: Target, script: str, folder: str) -> str:
     """Run a script in the mount namespace of the backup store's machine. Raises OSError."""
     lab = reach.lab(target)
-    for running in machine.running(lab.name):
+    for running in machine.list_running(lab.name):
         if running.host == backup_store.HOST:
             nsenter_command = ("nsenter", f"--target={running.pid}", "--mount", "--pid")
             return lab.run([*nsenter_command, "/bin/sh", "-euc", script, "store", folder])

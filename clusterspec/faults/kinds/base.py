@@ -39,7 +39,7 @@ class FaultKind(ABC):
 
     def _why_not(self, target: Target, /) -> str | None:
         """Return why the fault is unavailable, or None. Raises LookupError if the affected object is missing."""
-        return None if reach.lab_of(target) else reach.NO_MACHINES
+        return None if reach.find_lab(target) else reach.NO_MACHINES
 
     def before(self, target: Target) -> SavedState:
         """Return the original state of each place and the reconcilers to suspend."""

@@ -18,8 +18,8 @@ from cryptography.x509.oid import NameOID
 
 from clusterspec.faults import reach
 from clusterspec.faults.kinds.base import Change, FaultKind
-from clusterspec.faults.kinds.kubernetes import NOT_FOUND, OfCluster, beside, get, secret_path, send
-from clusterspec.faults.words import filled
+from clusterspec.faults.kinds.kubernetes import NOT_FOUND, OfCluster, collection_path, get, secret_path, send
+from clusterspec.faults.words import expand_text
 from clusterspec.inventory import Acme
 from clusterspec.probes.pki import cert_manager, tls
 from clusterspec.probes.pki.certificates import private_key
@@ -48,7 +48,7 @@ class OtherAuthority(OfCluster, Change):
         acme = target.inventory.acme
         if acme is None:
             return _NO_ACME
-        certificate(target, self.service)
+        find_certificate(target, self.service)
         return None if acme.environment == "production" else "staging is already in use"
 
     def _objects(self, target: Target, _place: str) -> Iterable[str]:
@@ -71,12 +71,12 @@ class OtherAuthority(OfCluster, Change):
         path, key = _locate_ca_bundle(target)
         send(target, "PATCH", path, {"data": {key: value["bundle"]}})
         # cert-manager issues a new certificate when the Secret is missing.
-        resource = certificate(target, self.service)
-        forget(target, secret_path(resource.namespace, resource.secret))
+        resource = find_certificate(target, self.service)
+        delete_secret(target, secret_path(resource.namespace, resource.secret))
 
     def _settled(self, target: Target, _place: str) -> bool:
-        resource = certificate(target, self.service)
-        return _is_issued(target, resource) and not _shows_other(target, resource.names[0])
+        resource = find_certificate(target, self.service)
+        return _is_issued(target, resource) and not _is_serving_other_ca(target, resource.names[0])
 
 
 @dataclass(frozen=True, slots=True)
@@ -92,17 +92,19 @@ class UntrustedCertificate(FaultKind):
     expired: bool = False
 
     def _why_not(self, target: Target) -> str | None:
-        certificate(target, self.service)
+        find_certificate(target, self.service)
         return None if target.inventory.acme else _NO_ACME
 
     def _where(self, target: Target) -> Iterable[str]:
-        resource = certificate(target, self.service)
+        resource = find_certificate(target, self.service)
         return (secret_path(resource.namespace, resource.secret),)
 
     def _inject(self, target: Target, place: str, _saved: None) -> None:
-        resource = certificate(target, self.service)
+        resource = find_certificate(target, self.service)
         names, days = list(resource.names), -1 if self.expired else 90
-        certificate_pem, key = made(names, by=names[0] if self.expired else UNTRUSTED, days=days)
+        certificate_pem, key = generate_certificate(
+            names, by=names[0] if self.expired else UNTRUSTED, days=days
+        )
         send(
             target,
             "PATCH",
@@ -116,17 +118,19 @@ class UntrustedCertificate(FaultKind):
 
     def _revert(self, target: Target, place: str, _saved: None) -> None:
         if self._is_untrusted(target):
-            forget(target, place)
+            delete_secret(target, place)
 
     def _is_reverted(self, target: Target, _place: str, _saved: None) -> bool:
         # cert-manager sets a new renewal time, so the original time cannot be compared.
-        resource = certificate(target, self.service)
+        resource = find_certificate(target, self.service)
         overdue = self.expired and resource.renewal is not None and resource.renewal <= datetime.now(tz=UTC)
         return _is_issued(target, resource) and not overdue and not self._is_untrusted(target)
 
     def _is_untrusted(self, target: Target) -> bool:
-        resource = certificate(target, self.service)
-        stored_certificate = cert_manager.stored(reach.api(target), resource.namespace, resource.secret)
+        resource = find_certificate(target, self.service)
+        stored_certificate = cert_manager.read_stored_certificate(
+            reach.api(target), resource.namespace, resource.secret
+        )
         if stored_certificate is None:
             return False
         return (
@@ -136,22 +140,22 @@ class UntrustedCertificate(FaultKind):
         )
 
 
-def certificate(target: Target, service: str) -> cert_manager.CertificateResource:
+def find_certificate(target: Target, service: str) -> cert_manager.CertificateResource:
     """Return the Certificate for the host of an inventory service. Raises LookupError if there is none."""
-    namespace = filled(target, f"{{services.{service}.namespace}}")
-    host = filled(target, f"{{services.{service}.host}}")
+    namespace = expand_text(target, f"{{services.{service}.namespace}}")
+    host = expand_text(target, f"{{services.{service}.host}}")
     for resource in cert_manager.certificate_resources(reach.api(target), namespace):
         if host in resource.names:
             return resource
     raise LookupError(f"no Certificate in namespace {namespace} covers {host}")
 
 
-def forget(target: Target, path: str) -> None:
+def delete_secret(target: Target, path: str) -> None:
     """Delete a Secret."""
     send(target, "DELETE", path, None, fine=(NOT_FOUND,))
 
 
-def ending(authority: str) -> Callable[[Target, Path], None]:
+def make_expiring_signer(authority: str) -> Callable[[Target, Path], None]:
     """Return a function that reissues a certificate file for three days. authority: a CA in the lab's PKI."""
 
     def sign(target: Target, file: Path) -> None:
@@ -160,7 +164,7 @@ def ending(authority: str) -> Callable[[Target, Path], None]:
     return sign
 
 
-def ending_in_kubeconfig(target: Target, file: Path) -> None:
+def shorten_kubeconfig_certificate(target: Target, file: Path) -> None:
     """Reissue the client certificate in a kubeconfig so that it expires in three days."""
     text = file.read_text()
     old = yaml.safe_load(text)["users"][0]["user"]["client-certificate-data"]
@@ -181,14 +185,14 @@ def _reissue_expiring(target: Target, authority: str, pem: bytes) -> bytes:
     return builder.sign(signer, hashes.SHA256()).public_bytes(serialization.Encoding.PEM)
 
 
-def made(names: list[str], *, by: str, days: int) -> tuple[bytes, bytes]:
+def generate_certificate(names: list[str], *, by: str, days: int) -> tuple[bytes, bytes]:
     """Return a PEM certificate for the hostnames that expires in ``days``, and its private key."""
     key, now = ec.generate_private_key(ec.SECP256R1()), datetime.now(tz=UTC)
     begins, ends = now - timedelta(days=91), now + timedelta(days=days)
-    return signed(key, names[0][:64], by=by, begins=begins, ends=ends, names=names)
+    return sign_certificate(key, names[0][:64], by=by, begins=begins, ends=ends, names=names)
 
 
-def signed(
+def sign_certificate(
     key: CertificateIssuerPrivateKeyTypes,
     name: str,
     *,
@@ -216,14 +220,14 @@ def signed(
     return builder.sign(key, hashes.SHA256()).public_bytes(serialization.Encoding.PEM), key_pem
 
 
-def _shows_other(target: Target, host: str) -> bool:
+def _is_serving_other_ca(target: Target, host: str) -> bool:
     vip, roots = str(target.inventory.vips.ingress), _require_acme(target).other.roots
     handshake = tls.handshake(target.vantages["workstation"], vip, _HTTPS, host, roots)
     return isinstance(handshake, Handshake) and handshake.verified
 
 
 def _is_issued(target: Target, resource: cert_manager.CertificateResource) -> bool:
-    stored = cert_manager.stored(reach.api(target), resource.namespace, resource.secret)
+    stored = cert_manager.read_stored_certificate(reach.api(target), resource.namespace, resource.secret)
     return resource.ready and stored is not None
 
 
@@ -231,7 +235,7 @@ def _locate_ca_bundle(target: Target) -> tuple[str, str]:
     """Return the API path and data key of the CA bundle ConfigMap in the test website's namespace."""
     internal_ca = target.inventory.internal_ca
     return (
-        f"{filled(target, beside('test-app', 'v1 configmaps'))}/{internal_ca.bundle}",
+        f"{expand_text(target, collection_path('test-app', 'v1 configmaps'))}/{internal_ca.bundle}",
         internal_ca.bundle_key,
     )
 

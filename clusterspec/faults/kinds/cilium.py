@@ -8,8 +8,8 @@ from dataclasses import dataclass
 from clusterspec.faults import hosts, reach
 from clusterspec.faults.kinds.base import Change, FaultKind
 from clusterspec.faults.kinds.kubernetes import CONFLICT, NOT_FOUND, get, send
-from clusterspec.faults.kinds.monitoring import found
-from clusterspec.faults.words import filled
+from clusterspec.faults.kinds.monitoring import detect_finding
+from clusterspec.faults.words import expand_text
 from clusterspec.probes import kubernetes
 from clusterspec.probes.network.cilium import API, CONTAINER, Agents
 from clusterspec.probes.waiting import Timeouts, eventually
@@ -23,19 +23,19 @@ _STARTUP_TIMEOUTS = Timeouts(within=420.0, every=2.0)
 """The startup timeout is long because a Cilium agent compiles its datapath first."""
 
 
-def agents(target: Target) -> Agents:
+def get_agents(target: Target) -> Agents:
     """Return the target's Cilium agents."""
     return Agents(
         reach.api(target),
-        filled(target, NAMESPACE),
-        filled(target, "{cilium agent}"),
+        expand_text(target, NAMESPACE),
+        expand_text(target, "{cilium agent}"),
         lambda namespace, pod, container: vantages.in_pod(target, namespace, pod, container=container),
     )
 
 
 def no_agent() -> Gate[Target]:
     """Return a gate that detects a node without a Cilium agent."""
-    return found("NoAgent", lambda target: agents(target).find_missing_agents())
+    return detect_finding("NoAgent", lambda target: get_agents(target).find_missing_agents())
 
 
 @dataclass(frozen=True, slots=True)
@@ -57,15 +57,15 @@ class AgentConfigured(Change):
     def _why_not(self, target: Target) -> str | None:
         return (
             None
-            if self._find_ready_agent(target, hosts.one(target, self.on))
+            if self._find_ready_agent(target, hosts.select_one(target, self.on))
             else f"the {self.on} has no ready agent"
         )
 
     def _where(self, target: Target) -> Iterable[str]:
-        return (hosts.one(target, self.on),)
+        return (hosts.select_one(target, self.on),)
 
     def _find_ready_agent(self, target: Target, node: str) -> kubernetes.Pod | None:
-        pod = (agents(target).pods() or {}).get(node)
+        pod = (get_agents(target).pods() or {}).get(node)
         return pod if pod and pod.ready else None
 
     def _read(self, target: Target, place: str) -> str | None:
@@ -73,7 +73,7 @@ class AgentConfigured(Change):
         if (pod := self._find_ready_agent(target, place)) is None:
             return None
         return (
-            agents(target)
+            get_agents(target)
             .enter(pod.namespace, pod.name, CONTAINER)
             .run(["cat", f"{_SETTINGS_DIR}/{self.key}"])
             .stdout.strip()
@@ -84,7 +84,7 @@ class AgentConfigured(Change):
 
     def _write(self, target: Target, place: str, value: object) -> None:
         collection, name = (
-            filled(target, f"{API}/namespaces/{NAMESPACE}/ciliumnodeconfigs"),
+            expand_text(target, f"{API}/namespaces/{NAMESPACE}/ciliumnodeconfigs"),
             f"{place}-{self.key}",
         )
         if value == self.value:
@@ -96,7 +96,7 @@ class AgentConfigured(Change):
             send(target, "POST", collection, {**override, "spec": spec}, fine=(CONFLICT,))
         else:
             send(target, "DELETE", f"{collection}/{name}", None, fine=(NOT_FOUND,))
-        if self._read(target, place) != value and (old_pod := (agents(target).pods() or {}).get(place)):
+        if self._read(target, place) != value and (old_pod := (get_agents(target).pods() or {}).get(place)):
             send(
                 target,
                 "DELETE",
@@ -120,10 +120,10 @@ class EndpointRemoved(FaultKind):
     pod: str
 
     def _why_not(self, target: Target) -> str | None:
-        return None if agents(target).pods() else f"{target.name} has no Cilium"
+        return None if get_agents(target).pods() else f"{target.name} has no Cilium"
 
     def _inject(self, target: Target, _place: str, _saved: None) -> None:
-        namespace = filled(target, self.namespace)
+        namespace = expand_text(target, self.namespace)
         path = f"{API}/namespaces/{namespace}/ciliumendpoints/{self.pod}"
         eventually(
             lambda: [pod.name for pod in kubernetes.pods(reach.api(target), namespace) if pod.ready],
@@ -139,6 +139,6 @@ class EndpointRemoved(FaultKind):
 
     def _is_reverted(self, target: Target, _place: str, _saved: None) -> bool:
         return (
-            get(target, f"{API}/namespaces/{filled(target, self.namespace)}/ciliumendpoints/{self.pod}")
+            get(target, f"{API}/namespaces/{expand_text(target, self.namespace)}/ciliumendpoints/{self.pod}")
             is None
         )

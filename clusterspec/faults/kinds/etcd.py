@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 from clusterspec.faults import hosts, reach
 from clusterspec.faults.kinds.base import FaultKind
-from clusterspec.faults.words import filled
+from clusterspec.faults.words import expand_text
 from clusterspec.probes.cluster.etcd import Certificates, Status, endpoint, status
 from clusterspec.provisioning.target import Target
 
@@ -19,7 +19,7 @@ class MemberAdded(FaultKind):
     def _inject(self, target: Target, _place: str, _saved: None) -> None:
         if not _list_unstarted_members(target):
             _run_etcdctl(
-                target, "member", "add", "absent", filled(target, "--peer-urls=https://{spare}:2380")
+                target, "member", "add", "absent", expand_text(target, "--peer-urls=https://{spare}:2380")
             )
 
     def _revert(self, target: Target, _place: str, _saved: None) -> None:
@@ -41,10 +41,10 @@ class AlarmsDisarmed(FaultKind):
         _run_etcdctl(target, "alarm", "disarm")
 
     def _is_reverted(self, target: Target, _place: str, _saved: None) -> bool:
-        return not alarms(target)
+        return not list_alarms(target)
 
 
-def alarms(target: Target) -> str:
+def list_alarms(target: Target) -> str:
     """Return the alarms of all members, one per line. Raises OSError if the first member does not answer."""
     return _run_etcdctl(target, "alarm", "list").strip()
 
@@ -55,7 +55,9 @@ def has_low_quota(target: Target, node: str) -> bool:
     pki = lab.root(lab.controlplanes[0].name) / "etc/kubernetes/pki/etcd"
     files = Certificates(*(pki / name for name in _TLS_FILES.values()))
     member_status = status(
-        target.vantages["workstation"], endpoint(hosts.address(target, hosts.one(target, node))), files
+        target.vantages["workstation"],
+        endpoint(hosts.get_node_address(target, hosts.select_one(target, node))),
+        files,
     )
     return isinstance(member_status, Status) and 0 < member_status.quota_bytes < 2**30
 
@@ -73,7 +75,7 @@ def _run_etcdctl(target: Target, *argv: str) -> str:
     pki = lab.root(first_node.name) / "etc/kubernetes/pki/etcd"
     files = (f"--{option}={pki / name}" for option, name in _TLS_FILES.items())
     program = str(lab.artifacts.bin / "etcdctl")
-    return reach.within(
+    return reach.run_in_netns(
         target, first_node.name, program, f"--endpoints={endpoint(first_node.address)}", *files, *argv
     )
 

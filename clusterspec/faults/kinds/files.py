@@ -16,7 +16,7 @@ from pathlib import Path
 
 from clusterspec.faults import hosts, reach
 from clusterspec.faults.kinds.base import FaultKind
-from clusterspec.faults.words import filled
+from clusterspec.faults.words import expand_text
 from clusterspec.probes.cluster import leadership
 from clusterspec.probes.kubernetes import api_health
 from clusterspec.probes.waiting import Timeouts, eventually
@@ -63,7 +63,7 @@ class FileChanged(FaultKind):
         for pattern, _ in self._expand_changes(target, host):
             if not re.search(pattern, text):
                 raise LookupError(f"{file} of {host} contains no match of {pattern!r}")
-        return filled(target, self.restarts)
+        return expand_text(target, self.restarts)
 
     def _inject(self, target: Target, host: str, program: str) -> None:
         for file in self._resolve_files(target, host):
@@ -71,25 +71,25 @@ class FileChanged(FaultKind):
         _restart(target, host, program, api=self.api)
 
     def _revert(self, target: Target, host: str, program: str) -> None:
-        put_back(target, host, program, self._resolve_files(target, host), api=self.api)
+        restore_and_restart(target, host, program, self._resolve_files(target, host), api=self.api)
 
     def _is_reverted(self, target: Target, host: str, program: str) -> bool:
-        is_restored = not any(map(is_kept, self._resolve_files(target, host)))
-        return is_restored and (not program or reach.runs(target, host, program))
+        is_restored = not any(map(has_backup, self._resolve_files(target, host)))
+        return is_restored and (not program or reach.is_service_running(target, host, program))
 
     def _resolve_files(self, target: Target, host: str) -> list[Path]:
         root = reach.lab(target).root(host)
-        first, *others = (root / filled(target, path).lstrip("/") for path in self.paths)
+        first, *others = (root / expand_text(target, path).lstrip("/") for path in self.paths)
         return [first, *(file for file in others if file.parent.exists())]
 
     def _expand_changes(self, target: Target, host: str) -> Pairs:
         return tuple(
-            (filled(target, old, on=host, escaped=True), filled(target, new, on=host))
+            (expand_text(target, old, on=host, escaped=True), expand_text(target, new, on=host))
             for old, new in self.changes
         )
 
 
-def command_line(on: str, program: str, *changes: tuple[str, str], api: bool = False) -> FileChanged:
+def change_command_line(on: str, program: str, *changes: tuple[str, str], api: bool = False) -> FileChanged:
     """Return a fault kind that changes a service's arguments in both its boot definition and its live copy."""
     paths = tuple(f"/{place}/{program}/run" for place in ("etc/s6", "run/service"))
     return FileChanged(on, paths, changes, restarts=program, api=api)
@@ -116,7 +116,7 @@ class FileMade(FaultKind):
         return self.on == LAYER_00
 
     def _why_not(self, target: Target) -> str | None:
-        if (lab := reach.lab_of(target)) is None:
+        if (lab := reach.find_lab(target)) is None:
             return reach.NO_MACHINES
         is_missing = self.on == LAYER_00 and not (lab.persistent / self.path).exists()
         return f"{LAYER_00} has no {self.path}" if is_missing else None
@@ -124,7 +124,7 @@ class FileMade(FaultKind):
     def _where(self, target: Target) -> Iterable[str]:
         lab = reach.lab(target)
         roots = {LAYER_00: lab.persistent, OPERATOR: lab.state, HYPERVISOR: lab.workspace / "disks"}
-        root = roots.get(self.on) or lab.root(hosts.one(target, self.on))
+        root = roots.get(self.on) or lab.root(hosts.select_one(target, self.on))
         return (str(root / self.path),)
 
     def _save(self, _target: Target, file: str) -> bool:
@@ -132,7 +132,7 @@ class FileMade(FaultKind):
 
     def _inject(self, target: Target, file: str, existed: object) -> None:
         if existed:
-            keep(Path(file))
+            back_up_file(Path(file))
         self.make(target, Path(file))
         self._restart(target)
 
@@ -140,33 +140,35 @@ class FileMade(FaultKind):
         if existed:
             restore(Path(file))
             self._restart(target)
-            forget(Path(file))
+            delete_backup(Path(file))
         else:
             Path(file).unlink(missing_ok=True)
 
     def _restart(self, target: Target) -> None:
         if self.restarts:
-            _restart(target, hosts.one(target, self.on), filled(target, self.restarts))
+            _restart(target, hosts.select_one(target, self.on), expand_text(target, self.restarts))
 
     def _is_reverted(self, _target: Target, file: str, existed: object) -> bool:
-        return not is_kept(Path(file)) if existed else not Path(file).exists()
+        return not has_backup(Path(file)) if existed else not Path(file).exists()
 
 
-def put_back(target: Target, host: str, program: str, files: Iterable[Path], *, api: bool = False) -> None:
+def restore_and_restart(
+    target: Target, host: str, program: str, files: Iterable[Path], *, api: bool = False
+) -> None:
     """Restore the changed files of a host, and restart the program that reads them."""
-    changed = [file for file in files if is_kept(file)]
+    changed = [file for file in files if has_backup(file)]
     for file in changed:
         restore(file)
     if changed:
         _restart(target, host, program, api=api)
     # Delete the backups only after the restart: an interrupted revert is retried as long as a backup exists.
     for file in changed:
-        forget(file)
+        delete_backup(file)
 
 
-def keep(file: Path) -> None:
+def back_up_file(file: Path) -> None:
     """Back up a file unless a backup already exists."""
-    if not is_kept(file):
+    if not has_backup(file):
         # Renamed only when complete: a partial copy must not count as the original.
         temporary_file = _get_backup_path(file).with_suffix(".part")
         shutil.copy2(file, temporary_file)
@@ -175,7 +177,7 @@ def keep(file: Path) -> None:
 
 def change(file: Path, how: Callable[[str], str]) -> None:
     """Back up a file and write the transformed text; idempotent."""
-    keep(file)
+    back_up_file(file)
     temporary_file = file.with_name(f"{file.name}.changed")
     shutil.copy2(_get_backup_path(file), temporary_file)
     temporary_file.write_text(how(_get_backup_path(file).read_text()))
@@ -184,18 +186,18 @@ def change(file: Path, how: Callable[[str], str]) -> None:
 
 def restore(file: Path) -> None:
     """Restore a file from its backup, and keep the backup."""
-    if is_kept(file):
+    if has_backup(file):
         temporary_file = file.with_name(f"{file.name}.restored")
         shutil.copy2(_get_backup_path(file), temporary_file)
         temporary_file.replace(file)
 
 
-def forget(file: Path) -> None:
+def delete_backup(file: Path) -> None:
     """Delete a file's backup."""
     _get_backup_path(file).unlink(missing_ok=True)
 
 
-def is_kept(file: Path) -> bool:
+def has_backup(file: Path) -> bool:
     """Return whether a file has a backup, which means that it has not been fully restored yet."""
     return _get_backup_path(file).exists()
 
@@ -209,7 +211,7 @@ def _restart(target: Target, host: str, program: str, *, api: bool = False) -> N
     root = reach.lab(target).root(host)
     # A machine that is off reads the files at its next boot.
     if program and (root / "run/service" / program).exists() and reach.is_on(target, host):
-        supervisor.order(root, program, "-k" if api else "-r")
+        supervisor.send_command(root, program, "-k" if api else "-r")
         reach.await_restart(target, host, program)
         if (host, program) == ("parent", "pdns"):
             # For some seconds the public resolver would answer from the delegation in its cache.
@@ -228,7 +230,7 @@ def _restart(target: Target, host: str, program: str, *, api: bool = False) -> N
 def _await_leaders(target: Target) -> None:
     api, since = reach.api(target), datetime.now(UTC)
     eventually(
-        lambda: [leadership.of(api, component) for component in _LEADER_ELECTED_COMPONENTS],
+        lambda: [leadership.get_leadership(api, component) for component in _LEADER_ELECTED_COMPONENTS],
         lambda leases: all(
             lease and lease.holder and lease.renewed and lease.renewed > since for lease in leases
         ),
@@ -238,7 +240,7 @@ def _await_leaders(target: Target) -> None:
 
 
 def _await_api(target: Target, host: str) -> None:
-    workstation, address = target.vantages["workstation"], hosts.address(target, host)
+    workstation, address = target.vantages["workstation"], hosts.get_node_address(target, host)
     eventually(
         lambda: api_health(workstation, target.kubeconfig, address, timeout=2.0),
         lambda health: health.answering,

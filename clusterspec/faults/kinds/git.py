@@ -8,7 +8,7 @@ from dataclasses import dataclass
 
 from clusterspec.faults import reach
 from clusterspec.faults.kinds.base import Change, FaultKind
-from clusterspec.faults.words import filled
+from clusterspec.faults.words import expand_text
 from clusterspec.inventory import LeftOut
 from clusterspec.probes.gitops import git
 from clusterspec.probes.vantage import Vantage
@@ -51,7 +51,7 @@ class BranchPushed(FaultKind):
             eventually(
                 lambda: gate.observe(target), gate.until, expected=gate.expected, timeouts=_APPLY_TIMEOUTS
             )
-        files = {path: filled(target, text) for path, text in self.files.items()}
+        files = {path: expand_text(target, text) for path, text in self.files.items()}
         with ExitStack() as stack:
             remote = git_repository.remote(target.inventory, reach.api(target), stack, pushes=True)
             git_repository.push(target.vantages["workstation"], remote, self.branch, files)
@@ -79,7 +79,7 @@ class TextCommitted(Change):
     by: str
 
     def _where(self, target: Target) -> Iterable[str]:
-        return (filled(target, self.path),)
+        return (expand_text(target, self.path),)
 
     def _read(self, target: Target, place: str) -> str:
         with _open_branch(target) as branch:
@@ -97,4 +97,4 @@ class TextCommitted(Change):
 def _open_branch(target: Target) -> Generator[tuple[Vantage, git.Remote, str]]:
     with ExitStack() as stack:
         remote = git_repository.remote(target.inventory, reach.api(target), stack, pushes=True)
-        yield target.vantages["workstation"], remote, filled(target, "{gitops.branch}")
+        yield target.vantages["workstation"], remote, expand_text(target, "{gitops.branch}")

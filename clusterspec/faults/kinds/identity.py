@@ -14,7 +14,7 @@ from typing import Any
 from clusterspec.faults import reach
 from clusterspec.faults.kinds.base import Change
 from clusterspec.faults.kinds.kubernetes import get
-from clusterspec.faults.kinds.patches import inverse, merged
+from clusterspec.faults.kinds.patches import apply_patch, invert_patch
 from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.provisioning.identity.administration import administration
 from clusterspec.provisioning.identity.keycloak import Keycloak
@@ -44,16 +44,16 @@ class ProviderChanged(Change):
 
     def _why_not(self, target: Target) -> str | None:
         resource_type, *name = self.of.split()
-        return why_not(target, name[0] if resource_type in {"client", "secret"} else "")
+        return explain_unavailable(target, name[0] if resource_type in {"client", "secret"} else "")
 
     def _read(self, target: Target, _place: str) -> JsonObject:
-        return inverse(self._fetch_resource(keycloak(target), target), self.settings)
+        return invert_patch(self._fetch_resource(connect_keycloak(target), target), self.settings)
 
     def _alter(self, _target: Target, _place: str, _saved: JsonObject) -> JsonObject:
         return dict(self.settings)
 
     def _write(self, target: Target, _place: str, value: JsonObject) -> None:
-        admin = keycloak(target)
+        admin = connect_keycloak(target)
         resource_type, *name = self.of.split()
         if resource_type == "realm":
             admin.put_realm(value)
@@ -66,19 +66,19 @@ class ProviderChanged(Change):
             client_secret = _read_synced_client_secret(target, *name) if value["is_kept"] else random_secret
             admin.put_client({"clientId": _get_client_id(target, *name), "secret": client_secret})
         elif resource_type == "mapper":
-            mapper = merged(self._fetch_resource(admin, target), value)
+            mapper = apply_patch(self._fetch_resource(admin, target), value)
             admin.put_scope({"name": name[0], "protocolMappers": [mapper]})
         else:
             path = f"/authentication/flows/{(admin.realm() or {})['browserFlow']}/executions".replace(
                 " ", "%20"
             )
-            admin.call("PUT", path, merged(self._fetch_resource(admin, target), value))
+            admin.call("PUT", path, apply_patch(self._fetch_resource(admin, target), value))
 
     def _revert(self, target: Target, place: str, saved: JsonObject) -> None:
         self._write(target, place, saved)
         # Keycloak generates a fallback key for an algorithm that has no key, and never deletes it.
         if algorithm := part(dict(self.settings), "attributes").get("id.token.signed.response.alg"):
-            admin = keycloak(target)
+            admin = connect_keycloak(target)
             for component in admin.call("GET", "/components", name=f"fallback-{algorithm}"):
                 admin.call("DELETE", f"/components/{component['id']}")
 
@@ -102,33 +102,35 @@ class ProviderChanged(Change):
             mappers = parts(admin.scope(scope) or {}, "protocolMappers")
             resource = next((candidate for candidate in mappers if candidate["name"] == mapper), None)
         else:
-            resource = next((step for step in steps(admin) if named(step) == name[0]), None)
+            resource = next(
+                (step for step in list_login_steps(admin) if get_step_name(step) == name[0]), None
+            )
         if resource is None:
             raise OSError(f"the provider has no {self.of}")
         return resource
 
 
-def keycloak(target: Target) -> Keycloak:
+def connect_keycloak(target: Target) -> Keycloak:
     """Return a Keycloak admin client for the public hostname. Raises OSError for any other provider."""
     inventory = target.inventory
-    admin_credential = credential(target, "identity-admin")
+    admin_credential = read_credential(target, "identity-admin")
     admin = administration(inventory, target.vantages["internet"], admin_credential, inventory.public_roots)
     if not isinstance(admin, Keycloak):
         raise OSError("fault injection supports only Keycloak as the identity provider")
     return admin
 
 
-def steps(admin: Keycloak) -> list[JsonObject]:
+def list_login_steps(admin: Keycloak) -> list[JsonObject]:
     """Return the steps of the browser login flow."""
     return executions(admin, str((admin.realm() or {}).get("browserFlow")))
 
 
-def named(step: JsonObject) -> str:
+def get_step_name(step: JsonObject) -> str:
     """Return the name that faults use for a login flow step."""
     return str(step["displayName"] if step.get("authenticationFlow") else step["providerId"])
 
 
-def secret(target: Target, namespace: str, name: str, key: str) -> Secret:
+def read_secret_value(target: Target, namespace: str, name: str, key: str) -> Secret:
     """Return one value of a Kubernetes Secret. Raises OSError if the value is missing."""
     path = f"/api/v1/namespaces/{namespace}/secrets/{name}"
     value = part(get(target, path) or {}, "data").get(key)
@@ -137,14 +139,14 @@ def secret(target: Target, namespace: str, name: str, key: str) -> Secret:
     return Secret(f"{name}/{key}", b64decode(value).decode())
 
 
-def why_not(target: Target, party: str = "") -> str | None:
+def explain_unavailable(target: Target, party: str = "") -> str | None:
     """Return why faults cannot be injected into the provider or the given client, or None."""
     identity = target.inventory.identity
     if identity is None or identity.kind != KEYCLOAK:
         return f"the inventory has no identity provider of the kind {KEYCLOAK}"
     if party and party not in target.inventory.relying_parties:
         return f"the inventory has no [relying_parties.{party}]"
-    return None if reach.lab_of(target) else reach.NO_MACHINES
+    return None if reach.find_lab(target) else reach.NO_MACHINES
 
 
 def _get_client_id(target: Target, party: str) -> str:
@@ -153,13 +155,13 @@ def _get_client_id(target: Target, party: str) -> str:
 
 def _read_synced_client_secret(target: Target, party: str) -> Secret:
     """Return a relying party's client secret as synced from Vault."""
-    return credential(target, f"{party}-client")
+    return read_credential(target, f"{party}-client")
 
 
-def credential(target: Target, name: str) -> Secret:
+def read_credential(target: Target, name: str) -> Secret:
     """Return an inventory credential that is stored in a Kubernetes Secret. Raises OSError."""
     source = target.inventory.credentials.get(name)
     reference = source and source.kubernetes_secret
     if reference is None:
         raise OSError(f"credential {name} is not stored in a Kubernetes Secret")
-    return secret(target, reference.namespace, reference.name, reference.key)
+    return read_secret_value(target, reference.namespace, reference.name, reference.key)

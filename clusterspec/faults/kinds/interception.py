@@ -36,7 +36,7 @@ class ProxyStarted(FaultKind):
 
     def _inject(self, target: Target, _place: str, saved: str) -> None:
         lab = reach.lab(target)
-        if proxies(lab.name):
+        if list_proxy_pids(lab.name):
             return
         netns = network.NETNS / network.namespace(lab.name, _HOST)
         arguments = (GATEWAY_TAILNET, str(self.port), saved, str(self.linger))
@@ -60,15 +60,15 @@ class ProxyStarted(FaultKind):
         )
 
     def _revert(self, target: Target, _place: str, _saved: str) -> None:
-        for pid in proxies(reach.lab(target).name):
+        for pid in list_proxy_pids(reach.lab(target).name):
             with contextlib.suppress(ProcessLookupError):
                 os.kill(pid, signal.SIGKILL)
 
     def _is_reverted(self, target: Target, _place: str, _saved: str) -> bool:
-        return not proxies(reach.lab(target).name)
+        return not list_proxy_pids(reach.lab(target).name)
 
 
-def proxies(lab: str) -> list[int]:
+def list_proxy_pids(lab: str) -> list[int]:
     """Return the PIDs of the lab's running proxies."""
     program = str(intercepting_proxy.__file__).encode()
     pids: list[int] = []

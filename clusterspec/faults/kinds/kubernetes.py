@@ -13,8 +13,16 @@ from urllib.parse import quote
 
 from clusterspec.faults import hosts, reach
 from clusterspec.faults.kinds.base import FaultKind
-from clusterspec.faults.kinds.patches import EACH, Also, Json, holds, inverse, merged, resolved
-from clusterspec.faults.words import filled, filled_in
+from clusterspec.faults.kinds.patches import (
+    EACH,
+    Also,
+    Json,
+    apply_patch,
+    invert_patch,
+    is_patch_applied,
+    resolve_patch,
+)
+from clusterspec.faults.words import expand_json, expand_text
 from clusterspec.jsonobjects import part
 from clusterspec.kube.conditions import is_observed
 from clusterspec.kube.flux import GROUP, OWNER
@@ -91,13 +99,15 @@ class ObjectChanged(OfCluster):
         return next((f"{place} does not exist" for place in paths if get(target, place) is None), None)
 
     def _where(self, target: Target) -> Sequence[str]:
-        path = filled(target, self.path, on=hosts.one(target, self.on) if self.on else "")
+        path = expand_text(target, self.path, on=hosts.select_one(target, self.on) if self.on else "")
         if not path.endswith(_WILDCARD_SUFFIX):
             return (path,)
         collection = path.removesuffix(_WILDCARD_SUFFIX)
         manifests = reach.api(target).list(collection, collection)
         changed = [
-            manifest for manifest in manifests if not holds(manifest, resolved(target, manifest, self.patch))
+            manifest
+            for manifest in manifests
+            if not is_patch_applied(manifest, resolve_patch(target, manifest, self.patch))
         ]
         return [f"{collection}/{manifest['metadata']['name']}" for manifest in changed]
 
@@ -105,15 +115,15 @@ class ObjectChanged(OfCluster):
         manifest = get(target, place)
         if manifest is None:
             raise LookupError(f"{place} does not exist")
-        patch = resolved(target, manifest, self.patch)
-        if holds(manifest, patch):
+        patch = resolve_patch(target, manifest, self.patch)
+        if is_patch_applied(manifest, patch):
             raise LookupError(f"{place} would not change")
-        saved = {"patch": patch, "restore": inverse(manifest, patch)}
-        return {**saved, "original": original(manifest)} if self.anew else saved
+        saved = {"patch": patch, "restore": invert_patch(manifest, patch)}
+        return {**saved, "original": strip_generated_metadata(manifest)} if self.anew else saved
 
     def _inject(self, target: Target, place: str, saved: Json) -> None:
         if self.anew:
-            _recreate_object(target, place, merged(saved["original"], saved["patch"]))
+            _recreate_object(target, place, apply_patch(saved["original"], saved["patch"]))
         else:
             send(target, "PATCH", place, saved["patch"])
         self._roll(target, place.rpartition("/")[2])
@@ -129,12 +139,14 @@ class ObjectChanged(OfCluster):
 
     def _is_reverted(self, target: Target, place: str, saved: Json) -> bool:
         manifest = get(target, place)
-        is_restored = manifest is not None and holds(manifest, saved["restore"]) and settled(manifest)
-        return is_restored and (not self.rolls or is_settled(target, filled(target, self.rolls)))
+        is_restored = (
+            manifest is not None and is_patch_applied(manifest, saved["restore"]) and has_rolled_out(manifest)
+        )
+        return is_restored and (not self.rolls or is_settled(target, expand_text(target, self.rolls)))
 
     def _roll(self, target: Target, why: str | None) -> None:
         if self.rolls:
-            restart(target, filled(target, self.rolls), why)
+            restart(target, expand_text(target, self.rolls), why)
 
 
 @dataclass(frozen=True, slots=True)
@@ -158,10 +170,10 @@ class ObjectAdded(FaultKind):
         return f"{path} exists already" if not self.new_kind and get(target, path) is not None else None
 
     def _where(self, target: Target) -> Iterable[str]:
-        return (f"{filled(target, self.collection)}/{quote(self.manifest['metadata']['name'])}",)
+        return (f"{expand_text(target, self.collection)}/{quote(self.manifest['metadata']['name'])}",)
 
     def _save(self, target: Target, _place: str) -> None:
-        filled_in(target, self.manifest)  # raises LookupError if a placeholder has no value
+        expand_json(target, self.manifest)  # raises LookupError if a placeholder has no value
 
     def _inject(self, target: Target, place: str, _saved: None) -> None:
         collection = place.rpartition("/")[0] + (f"?fieldManager={self.by}" if self.by else "")
@@ -170,9 +182,9 @@ class ObjectAdded(FaultKind):
             eventually(
                 lambda: get(target, collection), bool, expected=f"{collection} is served", timeouts=timeouts
             )
-        send(target, "POST", collection, filled_in(target, self.manifest), fine=(CONFLICT,))
-        followup_patch = filled_in(target, self.then)
-        if followup_patch and not holds(get(target, place) or {}, followup_patch):
+        send(target, "POST", collection, expand_json(target, self.manifest), fine=(CONFLICT,))
+        followup_patch = expand_json(target, self.then)
+        if followup_patch and not is_patch_applied(get(target, place) or {}, followup_patch):
             _await_rollout(target, place)
             send(target, "PATCH", place, followup_patch)
 
@@ -204,7 +216,7 @@ class ExistingObject(OfCluster):
         return None if get(target, path) is not None else f"{path} does not exist"
 
     def _where(self, target: Target) -> Iterable[str]:
-        return (filled(target, self.path),)
+        return (expand_text(target, self.path),)
 
 
 @dataclass(frozen=True, slots=True)
@@ -221,20 +233,20 @@ class ObjectRemoved(ExistingObject):
     rolls: str
 
     def _save(self, target: Target, place: str) -> Json:
-        return {**original(get(target, place) or {}), "status": {}}
+        return {**strip_generated_metadata(get(target, place) or {}), "status": {}}
 
     def _inject(self, target: Target, place: str, _saved: Json) -> None:
-        for path in (place, filled(target, self.made)):
+        for path in (place, expand_text(target, self.made)):
             send(target, "DELETE", path, None, fine=(NOT_FOUND,))
-        restart(target, filled(target, self.rolls), place.rpartition("/")[2])
+        restart(target, expand_text(target, self.rolls), place.rpartition("/")[2])
 
     def _revert(self, target: Target, place: str, saved: Json) -> None:
         send(target, "POST", place.rpartition("/")[0], saved, fine=(CONFLICT,))
-        restart(target, filled(target, self.rolls), None)
+        restart(target, expand_text(target, self.rolls), None)
 
     def _is_reverted(self, target: Target, place: str, _saved: Json) -> bool:
-        all_exist = all(get(target, path) is not None for path in (place, filled(target, self.made)))
-        return all_exist and is_settled(target, filled(target, self.rolls))
+        all_exist = all(get(target, path) is not None for path in (place, expand_text(target, self.made)))
+        return all_exist and is_settled(target, expand_text(target, self.rolls))
 
 
 @dataclass(frozen=True, slots=True)
@@ -242,7 +254,7 @@ class ObjectDeleted(ExistingObject):
     """Delete a Flux-managed object. An earlier part of the fault must suspend its Kustomization."""
 
     def _save(self, target: Target, place: str) -> Json:
-        return original(get(target, place) or {})
+        return strip_generated_metadata(get(target, place) or {})
 
     def _inject(self, target: Target, place: str, _saved: Json) -> None:
         send(target, "DELETE", place, None, fine=(NOT_FOUND,))
@@ -261,12 +273,12 @@ class ObjectDeleted(ExistingObject):
         return get(target, place) is not None
 
 
-def scaled_down(service: str) -> ObjectChanged:
+def scale_to_zero(service: str) -> ObjectChanged:
     """Return a fault kind that scales an inventory service's Deployment to zero."""
-    return ObjectChanged(workload(service), {"spec": {"replicas": 0}})
+    return ObjectChanged(workload_path(service), {"spec": {"replicas": 0}})
 
 
-def environment(path: str, variables: Mapping[str, str]) -> ObjectChanged:
+def set_environment(path: str, variables: Mapping[str, str]) -> ObjectChanged:
     """Return a fault kind that sets environment variables in a Deployment. Secret references are kept."""
     env_patch = Also(tuple({"name": name, "value": value} for name, value in variables.items()))
     return ObjectChanged(path, {"spec": {"template": {"spec": {"containers": {EACH: {"env": env_patch}}}}}})
@@ -282,16 +294,16 @@ class DeletionRequested(FaultKind):
     path: str
 
     def _inject(self, target: Target, _place: str, _saved: None) -> None:
-        send(target, "DELETE", filled(target, self.path), None, fine=(NOT_FOUND,))
+        send(target, "DELETE", expand_text(target, self.path), None, fine=(NOT_FOUND,))
 
     def _revert(self, target: Target, _place: str, _saved: None) -> None:
         pass
 
     def _is_reverted(self, target: Target, _place: str, _saved: None) -> bool:
-        return get(target, filled(target, self.path)) is None
+        return get(target, expand_text(target, self.path)) is None
 
 
-def unstarted(name: str, container: Json, replicas: int = 0) -> Json:
+def build_deployment(name: str, container: Json, replicas: int = 0) -> Json:
     """Return the manifest of a Deployment with one container; by default without replicas."""
     labels = {"app": name}
     pod = {"metadata": {"labels": labels}, "spec": {"containers": [{"image": "{image}", **container}]}}
@@ -303,7 +315,7 @@ def unstarted(name: str, container: Json, replicas: int = 0) -> Json:
     }
 
 
-def settled(manifest: Mapping[str, Any]) -> bool:
+def has_rolled_out(manifest: Mapping[str, Any]) -> bool:
     """Return whether a workload has rolled out or a HelmRelease is reconciled. True for other objects."""
     status, spec = manifest.get("status", {}), manifest.get("spec", {})
     if "desiredNumberScheduled" in status:
@@ -317,7 +329,7 @@ def settled(manifest: Mapping[str, Any]) -> bool:
 def is_settled(target: Target, path: str) -> bool:
     """Return whether an object exists and has no pending rollout."""
     manifest = get(target, path)
-    return manifest is not None and settled(manifest)
+    return manifest is not None and has_rolled_out(manifest)
 
 
 def get(target: Target, path: str) -> Json | None:
@@ -342,7 +354,7 @@ def send(target: Target, method: str, path: str, body: Json | None, *, fine: tup
         raise OSError(f"{method} {path} with {body_description}: {refusal(reply)}")
 
 
-def original(manifest: Json) -> Json:
+def strip_generated_metadata(manifest: Json) -> Json:
     """Return an object without the metadata that the API generates, so that it can be created again."""
     metadata = {key: value for key, value in manifest["metadata"].items() if key in _USER_METADATA_KEYS}
     return {**manifest, "metadata": metadata}
@@ -359,7 +371,7 @@ def secret_path(namespace: str, name: str) -> str:
     return f"/api/v1/namespaces/{namespace}/secrets/{name}"
 
 
-def beside(service: str, collection: str) -> str:
+def collection_path(service: str, collection: str) -> str:
     """Return the API path, with placeholders, of a collection in an inventory service's namespace.
 
     collection: the API version and resource, such as "apps/v1 deployments" or "v1 secrets".
@@ -369,9 +381,9 @@ def beside(service: str, collection: str) -> str:
     return f"{root}/namespaces/{{services.{service}.namespace}}/{name}"
 
 
-def workload(service: str, kind: str = "deployments") -> str:
+def workload_path(service: str, kind: str = "deployments") -> str:
     """Return the API path, with placeholders, of an inventory service's workload."""
-    return f"{beside(service, f'apps/v1 {kind}')}/{{services.{service}.workload}}"
+    return f"{collection_path(service, f'apps/v1 {kind}')}/{{services.{service}.workload}}"
 
 
 def _await_rollout(target: Target, path: str) -> None:
@@ -385,7 +397,7 @@ def _build_reconcile_patch(value: str | None) -> Json:
 
 
 def _recreate_object(target: Target, path: str, replacement: Json) -> None:
-    if holds(get(target, path) or {}, _build_reconcile_patch("disabled")):
-        replacement = merged(replacement, _build_reconcile_patch("disabled"))
+    if is_patch_applied(get(target, path) or {}, _build_reconcile_patch("disabled")):
+        replacement = apply_patch(replacement, _build_reconcile_patch("disabled"))
     send(target, "DELETE", path, None, fine=(NOT_FOUND,))
     send(target, "POST", path.rpartition("/")[0], replacement)

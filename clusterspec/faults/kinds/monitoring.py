@@ -12,7 +12,7 @@ from typing import Any
 from clusterspec.faults import reach
 from clusterspec.faults.kinds.base import FaultKind
 from clusterspec.faults.kinds.kubernetes import NOT_FOUND, ObjectChanged, get, send
-from clusterspec.faults.words import filled
+from clusterspec.faults.words import expand_text
 from clusterspec.findings.catalogue import former_reasons
 from clusterspec.findings.finding import Finding
 from clusterspec.inventory import Planned
@@ -34,7 +34,7 @@ class Reconfigured(ObjectChanged):
 
     def _roll(self, target: Target, why: str | None) -> None:
         """Annotate the pods, so that the kubelet refreshes their volumes now rather than within minutes."""
-        workload = get(target, filled(target, self.rolls)) or {}
+        workload = get(target, expand_text(target, self.rolls)) or {}
         pods = f"/api/v1/namespaces/{workload['metadata']['namespace']}/pods"
         selector = ",".join(map("=".join, part(workload, "spec", "selector", "matchLabels").items()))
         patch = {"metadata": {"annotations": {"clusterspec/reloaded-for": why}}}
@@ -62,11 +62,11 @@ class Silenced(FaultKind):
             "comment": self.comment,
         }
         if not self._list_own_silence_ids(target):
-            call(target, "POST", "/api/v2/silences", silence)
+            call_alertmanager(target, "POST", "/api/v2/silences", silence)
 
     def _revert(self, target: Target, _place: str, _saved: None) -> None:
         for silence_id in self._list_own_silence_ids(target):
-            call(target, "DELETE", f"/api/v2/silence/{silence_id}")
+            call_alertmanager(target, "DELETE", f"/api/v2/silence/{silence_id}")
 
     def _is_reverted(self, target: Target, _place: str, _saved: None) -> bool:
         return not self._list_own_silence_ids(target)
@@ -74,7 +74,7 @@ class Silenced(FaultKind):
     def _list_own_silence_ids(self, target: Target) -> list[str]:
         return [
             silence["id"]
-            for silence in call(target, "GET", "/api/v2/silences")
+            for silence in call_alertmanager(target, "GET", "/api/v2/silences")
             if (silence["createdBy"], silence["comment"]) == (_AUTHOR, self.comment)
             and silence["status"]["state"] != "expired"
         ]
@@ -92,7 +92,7 @@ def alertmanager(target: Target) -> Server:
     return Backend(reach.api(target), settings.service, settings.port, settings.path)()
 
 
-def fires(alert: str) -> Gate[Target]:
+def detect_firing_alert(alert: str) -> Gate[Target]:
     """Return a gate that detects a firing alert. Waiting for the gate also tests the alerting rule."""
 
     def observe(target: Target) -> bool:
@@ -104,7 +104,7 @@ def fires(alert: str) -> Gate[Target]:
     return Gate(observe, f"the alert {alert} fires", bool)
 
 
-def found(reason: str, check: Callable[[Target], Iterable[Finding]]) -> Gate[Target]:
+def detect_finding(reason: str, check: Callable[[Target], Iterable[Finding]]) -> Gate[Target]:
     """Return a gate that opens when a check reports a finding with the given reason."""
     return Gate(
         lambda target: servers.findings(lambda: check(target)),
@@ -115,11 +115,11 @@ def found(reason: str, check: Callable[[Target], Iterable[Finding]]) -> Gate[Tar
     )
 
 
-def published(namespace: str, name: str) -> Gate[Target]:
+def detect_open_node_port(namespace: str, name: str) -> Gate[Target]:
     """Return a gate that opens when a Service's NodePort accepts connections on the first node."""
 
     def observe(target: Target) -> object:
-        service = get(target, filled(target, f"/api/v1/namespaces/{namespace}/services/{name}")) or {}
+        service = get(target, expand_text(target, f"/api/v1/namespaces/{namespace}/services/{name}")) or {}
         workstation, node = target.vantages["workstation"], str(target.inventory.nodes[0].address)
         ports = parts(service, "spec", "ports")
         return ports and tcp.connect(workstation, node, ports[0]["nodePort"])
@@ -129,7 +129,7 @@ def published(namespace: str, name: str) -> Gate[Target]:
     )
 
 
-def call(target: Target, method: str, path: str, body: object = None) -> Any:
+def call_alertmanager(target: Target, method: str, path: str, body: object = None) -> Any:
     """Send a request to Alertmanager and return the JSON. Raises CannotObserve, or OSError if it is rejected."""
     try:
         server = alertmanager(target)

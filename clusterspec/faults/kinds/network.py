@@ -12,7 +12,7 @@ from typing import Any
 
 from clusterspec.faults import hosts, reach
 from clusterspec.faults.kinds.base import Change
-from clusterspec.faults.words import filled
+from clusterspec.faults.words import expand_text
 from clusterspec.provisioning.target import Target
 
 _RULES = {"unreachable": ("unreachable",), "direct": ("lookup", "main")}
@@ -49,7 +49,7 @@ class NetworkChanged(Change):
 
     def _where(self, target: Target) -> Iterable[str]:
         # Expand placeholders once, here, so that reverting works without the Kubernetes API.
-        setting = filled(target, self.what)
+        setting = expand_text(target, self.what)
         return [f"{host} {setting}" for host in hosts.select(target, self.on)]
 
     def _save(self, target: Target, place: str) -> Any:
@@ -58,25 +58,29 @@ class NetworkChanged(Change):
         return super(NetworkChanged, self)._save(target, place)
 
     def _alter(self, target: Target, _place: str, _saved: object) -> Any:
-        return filled(target, self.value) if isinstance(self.value, str) else self.value
+        return expand_text(target, self.value) if isinstance(self.value, str) else self.value
 
     def _read(self, target: Target, place: str) -> Any:
         host, setting_type, *arguments = place.split()
         if setting_type == "address":
-            return f" {arguments[0]} " in reach.within(target, host, "ip", "-4", "-oneline", "address")
+            return f" {arguments[0]} " in reach.run_in_netns(target, host, "ip", "-4", "-oneline", "address")
         if setting_type in _RULES:
-            rules = reach.within(target, host, "ip", "rule").splitlines()
+            rules = reach.run_in_netns(target, host, "ip", "rule").splitlines()
             return any(line.startswith(f"{_PRIORITY}:") and arguments[0] in line for line in rules)
         if setting_type == "iptables":
             return _has_rule(target, host, arguments)
         if setting_type == "route":
-            output = reach.within(target, host, "ip", "-json", "-4", "route", "show", "exact", arguments[0])
+            output = reach.run_in_netns(
+                target, host, "ip", "-json", "-4", "route", "show", "exact", arguments[0]
+            )
             return next(map(_format_route, json.loads(output or "[]")), None)
         if setting_type == "mtu":
             return int(
-                json.loads(reach.within(target, host, "ip", "-json", "link", "show", *arguments))[0]["mtu"]
+                json.loads(reach.run_in_netns(target, host, "ip", "-json", "link", "show", *arguments))[0][
+                    "mtu"
+                ]
             )
-        return reach.within(target, host, "sysctl", "-n", *arguments).strip()
+        return reach.run_in_netns(target, host, "sysctl", "-n", *arguments).strip()
 
     def _write(self, target: Target, place: str, value: Any) -> None:
         if self._same(self._read(target, place), value):
@@ -99,7 +103,7 @@ class NetworkChanged(Change):
             argv = ["ip", "link", "set", "dev", *arguments, "mtu", str(value)]
         else:
             argv = ["sysctl", "-q", "-w", f"{arguments[0]}={value}"]
-        reach.within(target, host, *argv)
+        reach.run_in_netns(target, host, *argv)
 
 
 def _format_route(route: dict[str, Any]) -> str:
@@ -113,7 +117,7 @@ def _format_route(route: dict[str, Any]) -> str:
 def _has_rule(target: Target, host: str, rule: list[str]) -> bool:
     """Return whether the rule exists. Raises OSError if iptables fails otherwise."""
     try:
-        reach.within(target, host, *_build_iptables_command("-C", rule))
+        reach.run_in_netns(target, host, *_build_iptables_command("-C", rule))
     except OSError as error:
         if "(1)" in str(error):  # iptables' exit status for a missing rule
             return False

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any, TypeGuard, cast
 
-from clusterspec.faults.words import filled, filled_in
+from clusterspec.faults.words import expand_json, expand_text
 from clusterspec.provisioning.target import Target
 
 Json = dict[str, Any]
@@ -33,7 +33,7 @@ class Also:
     elements: tuple[Any, ...]
 
 
-def resolved(target: Target, current: Any, patch: Any) -> Any:
+def resolve_patch(target: Target, current: Any, patch: Any) -> Any:
     """Resolve `EACH`, `TextReplaced` and `Also` against an object, and return a plain JSON merge patch.
 
     Placeholders are expanded in all strings (`faults.words`).
@@ -45,7 +45,7 @@ def resolved(target: Target, current: Any, patch: Any) -> Any:
     if isinstance(patch, TextReplaced):
         return current if current is None else _replace_text(target, current, patch.pairs)
     if isinstance(patch, Also):
-        additions = filled_in(target, patch.elements)
+        additions = expand_json(target, patch.elements)
         names = {element["name"] for element in additions if _is_object(element)}
         return [
             *(
@@ -56,31 +56,33 @@ def resolved(target: Target, current: Any, patch: Any) -> Any:
             *additions,
         ]
     if not _is_object(patch):
-        return filled_in(target, patch)
+        return expand_json(target, patch)
     if EACH in patch:
         if not isinstance(current, list):
             raise LookupError(f"there is no list in which to change {', '.join(sorted(patch[EACH]))}")
         elements = cast("list[Json]", current)
-        return [merged(element, resolved(target, element, patch[EACH])) for element in elements]
+        return [apply_patch(element, resolve_patch(target, element, patch[EACH])) for element in elements]
     fields: Mapping[str, Any] = current if _is_object(current) else {}
     return {
-        filled(target, key): resolved(target, fields.get(key), field_patch)
+        expand_text(target, key): resolve_patch(target, fields.get(key), field_patch)
         for key, field_patch in patch.items()
     }
 
 
-def inverse(current: Mapping[str, Any], patch: Mapping[str, Any]) -> Json:
+def invert_patch(current: Mapping[str, Any], patch: Mapping[str, Any]) -> Json:
     """Return the merge patch that undoes ``patch``, given the unpatched object."""
     undo: Json = {}
     for key, new_value in patch.items():
         old_value = current.get(key)
         undo[key] = (
-            inverse(old_value, new_value) if _is_object(old_value) and _is_object(new_value) else old_value
+            invert_patch(old_value, new_value)
+            if _is_object(old_value) and _is_object(new_value)
+            else old_value
         )
     return undo
 
 
-def merged(current: Mapping[str, Any], patch: Mapping[str, Any]) -> Json:
+def apply_patch(current: Mapping[str, Any], patch: Mapping[str, Any]) -> Json:
     """Return an object with a merge patch applied."""
     patched: Json = dict(current)
     for key, new_value in patch.items():
@@ -88,18 +90,18 @@ def merged(current: Mapping[str, Any], patch: Mapping[str, Any]) -> Json:
         if new_value is None:
             patched.pop(key, None)
         elif _is_object(new_value):
-            patched[key] = merged(old_value if _is_object(old_value) else {}, new_value)
+            patched[key] = apply_patch(old_value if _is_object(old_value) else {}, new_value)
         else:
             patched[key] = new_value
     return patched
 
 
-def holds(current: Mapping[str, Any], patch: Mapping[str, Any]) -> bool:
+def is_patch_applied(current: Mapping[str, Any], patch: Mapping[str, Any]) -> bool:
     """Return whether a merge patch would not change an object."""
     for key, new_value in patch.items():
         old_value = current.get(key)
         if _is_object(new_value):
-            if not holds(old_value if _is_object(old_value) else {}, new_value):
+            if not is_patch_applied(old_value if _is_object(old_value) else {}, new_value):
                 return False
         elif old_value != new_value:
             return False
@@ -111,7 +113,10 @@ def _replace_text(target: Target, current: Any, pairs: Pairs) -> Any:
         return [_replace_text(target, element, pairs) for element in cast("list[Any]", current)]
     for pattern, replacement in pairs:
         current = re.sub(
-            filled(target, pattern, escaped=True), filled(target, replacement), current, flags=re.MULTILINE
+            expand_text(target, pattern, escaped=True),
+            expand_text(target, replacement),
+            current,
+            flags=re.MULTILINE,
         )
     return current
 

@@ -11,7 +11,7 @@ from typing import Literal
 
 from clusterspec.faults import hosts, reach
 from clusterspec.faults.kinds.base import Change, FaultKind
-from clusterspec.faults.words import filled
+from clusterspec.faults.words import expand_text
 from clusterspec.provisioning.lab import supervisor
 from clusterspec.provisioning.target import Power, Processes, Target
 
@@ -43,21 +43,21 @@ class ProgramInterrupted(FaultKind):
         return hosts.select(target, self.on)
 
     def _save(self, target: Target, _place: str) -> str:
-        return filled(target, self.program)
+        return expand_text(target, self.program)
 
     def _inject(self, target: Target, place: str, saved: str) -> None:
         if self.by in {"stop", "kill"}:
             _require_process_control(target).stop(place, saved)
         if self.by == "pause":
             _require_process_control(target).pause(place, saved)
-        if self.by in {"kill", "crash"} and (lab := reach.lab_of(target)):
-            supervisor.order(lab.root(place), saved, "-k")
+        if self.by in {"kill", "crash"} and (lab := reach.find_lab(target)):
+            supervisor.send_command(lab.root(place), saved, "-k")
         if self.by == "crash":
             reach.await_restart(target, place, saved)
 
     def _revert(self, target: Target, place: str, saved: str) -> None:
         if self.by == "crash":
-            reach.forget_deaths(target, place)
+            reach.clear_crash_records(target, place)
         elif self.by == "pause":
             _require_process_control(target).resume(place, saved)
         else:
@@ -65,7 +65,7 @@ class ProgramInterrupted(FaultKind):
 
     def _is_reverted(self, target: Target, place: str, saved: str) -> bool:
         # Outside a lab the service state cannot be read, so a successful start command is enough.
-        return reach.lab_of(target) is None or reach.runs(target, place, saved)
+        return reach.find_lab(target) is None or reach.is_service_running(target, place, saved)
 
 
 @dataclass(frozen=True, slots=True)

@@ -14,10 +14,10 @@ from cryptography.hazmat.primitives.asymmetric.rsa import generate_private_key
 from clusterspec.faults import reach
 from clusterspec.faults.kinds import identity
 from clusterspec.faults.kinds.base import Change, FaultKind
-from clusterspec.faults.kinds.certificates import signed
+from clusterspec.faults.kinds.certificates import sign_certificate
 from clusterspec.faults.kinds.kubernetes import NOT_FOUND, get, send
-from clusterspec.faults.words import filled, filled_in
-from clusterspec.jsonobjects import parsed
+from clusterspec.faults.words import expand_json, expand_text
+from clusterspec.jsonobjects import parse_json_object
 from clusterspec.probes.oidc.relying_party import Access, basic
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.web import http
@@ -75,7 +75,7 @@ class TokenStored(FaultKind):
     ttl: str
 
     def _where(self, target: Target) -> tuple[str]:
-        return (f"{filled(target, self.secrets)}/{NAME}",)
+        return (f"{expand_text(target, self.secrets)}/{NAME}",)
 
     def _inject(self, target: Target, place: str, _saved: None) -> None:
         if get(target, place) is None:
@@ -110,12 +110,12 @@ class ProviderKeyAdded(FaultKind):
     days: int
 
     def _why_not(self, target: Target) -> str | None:
-        return identity.why_not(target)
+        return identity.explain_unavailable(target)
 
     def _inject(self, target: Target, place: str, _saved: None) -> None:
         if self._is_reverted(target, place, None):
             now, key = datetime.now(UTC), generate_private_key(65537, 2048)
-            certificate, key_pem = signed(
+            certificate, key_pem = sign_certificate(
                 key, NAME, by=NAME, begins=now, ends=now + timedelta(days=self.days)
             )
             config = {
@@ -129,15 +129,15 @@ class ProviderKeyAdded(FaultKind):
                 "providerType": _KEY_PROVIDER_TYPE,
                 "config": config,
             }
-            identity.keycloak(target).call("POST", "/components", component)
+            identity.connect_keycloak(target).call("POST", "/components", component)
 
     def _revert(self, target: Target, _place: str, _saved: None) -> None:
-        keycloak = identity.keycloak(target)
+        keycloak = identity.connect_keycloak(target)
         for component in keycloak.call("GET", "/components", name=NAME):
             keycloak.call("DELETE", f"/components/{component['id']}")
 
     def _is_reverted(self, target: Target, _place: str, _saved: None) -> bool:
-        return not identity.keycloak(target).call("GET", "/components", name=NAME)
+        return not identity.connect_keycloak(target).call("GET", "/components", name=NAME)
 
 
 @dataclass(frozen=True, slots=True)
@@ -155,7 +155,7 @@ class AddedToGitea(FaultKind):
         inventory = target.inventory
         name = inventory.relying_parties["gitea"].administrator or "gitea-admin"
         url = f"https://{inventory.services['gitea'].host}/api/v1{path.replace('ADMINISTRATOR', name)}"
-        headers = basic(Access(name, identity.credential(target, "gitea-admin")))
+        headers = basic(Access(name, identity.read_credential(target, "gitea-admin")))
         headers["Content-Type"], verify = "application/json", inventory.public_roots
         data = None if body is None else json.dumps(body).encode()
         reply = http.request(
@@ -163,14 +163,15 @@ class AddedToGitea(FaultKind):
         )
         # A 404 from Gitea has a JSON body, unlike a 404 from a proxy.
         if isinstance(reply, NetworkFailure) or (
-            reply.status >= HTTPStatus.BAD_REQUEST and not (reply.status == NOT_FOUND and parsed(reply.body))
+            reply.status >= HTTPStatus.BAD_REQUEST
+            and not (reply.status == NOT_FOUND and parse_json_object(reply.body))
         ):
             raise OSError(f"Gitea: {method} {path}: {reply}")
         return reply.status
 
     def _inject(self, target: Target, place: str, _saved: None) -> None:
         if self._is_reverted(target, place, None):
-            self._send_request(target, "POST", self.collection, filled_in(target, self.body))
+            self._send_request(target, "POST", self.collection, expand_json(target, self.body))
 
     def _revert(self, target: Target, _place: str, _saved: None) -> None:
         self._send_request(target, "DELETE", self.path)

@@ -7,9 +7,9 @@ from typing import Any
 
 from clusterspec.faults.kinds import kubernetes
 
-HERE = "{services.external-dns.namespace}"
+SAMPLE_NAMESPACE = "{services.external-dns.namespace}"
 _RBAC = "rbac.authorization.k8s.io"
-WAITS: dict[str, Any] = {
+IDLE_CONTAINER: dict[str, Any] = {
     "name": "waiting",
     "imagePullPolicy": "IfNotPresent",
     "image": "{image}",
@@ -17,19 +17,23 @@ WAITS: dict[str, Any] = {
 }
 
 
-def added(
+def add_object(
     version: str, kind: str, name: str, *, namespaced: bool = True, **more: Any
 ) -> kubernetes.ObjectAdded:
     """Return a fault kind that adds an object. Extra keyword arguments become top-level manifest fields."""
     plural = f"{kind.lower()}{'es' if kind.endswith('s') else 's'}"
     cluster_path = f"/api{'s' * ('/' in version)}/{version}/{plural}"
-    collection = kubernetes.beside("external-dns", f"{version} {plural}") if namespaced else cluster_path
+    collection = (
+        kubernetes.collection_path("external-dns", f"{version} {plural}") if namespaced else cluster_path
+    )
     return kubernetes.ObjectAdded(
         collection, {"apiVersion": version, "kind": kind, "metadata": {"name": name}, **more}
     )
 
 
-def custom_resource(version: str, kind: str, name: str, **more: Any) -> tuple[kubernetes.ObjectAdded, ...]:
+def add_custom_resource(
+    version: str, kind: str, name: str, **more: Any
+) -> tuple[kubernetes.ObjectAdded, ...]:
     """Return fault kinds that add a CRD and a custom resource whose controller the lab does not run."""
     group, _, version_name = version.partition("/")
     plural = f"{kind.lower()}s"
@@ -40,20 +44,20 @@ def custom_resource(version: str, kind: str, name: str, **more: Any) -> tuple[ku
         "names": {"kind": kind, "plural": plural},
         "versions": [{"name": version_name, "served": True, "storage": True, "schema": open_schema}],
     }
-    definition = added(
+    definition = add_object(
         "apiextensions.k8s.io/v1",
         "CustomResourceDefinition",
         f"{plural}.{group}",
         namespaced=False,
         spec=spec,
     )
-    return definition, replace(added(version, kind, name, **more), new_kind=True)
+    return definition, replace(add_object(version, kind, name, **more), new_kind=True)
 
 
-def rare_job(name: str, container: dict[str, Any], **pod: Any) -> kubernetes.ObjectAdded:
+def add_leap_day_cron_job(name: str, container: dict[str, Any], **pod: Any) -> kubernetes.ObjectAdded:
     """Return a fault kind that adds a CronJob scheduled only for 29 February."""
-    spec = {"restartPolicy": "Never", "containers": [{**WAITS, **container}], **pod}
-    return added(
+    spec = {"restartPolicy": "Never", "containers": [{**IDLE_CONTAINER, **container}], **pod}
+    return add_object(
         "batch/v1",
         "CronJob",
         name,
@@ -61,14 +65,14 @@ def rare_job(name: str, container: dict[str, Any], **pod: Any) -> kubernetes.Obj
     )
 
 
-def deployment(name: str, replicas: int, **pod: Any) -> kubernetes.ObjectAdded:
+def add_deployment(name: str, replicas: int, **pod: Any) -> kubernetes.ObjectAdded:
     """Return a fault kind that adds a Deployment with idle pods."""
     labels = {"app": name}
     template = {
         "metadata": {"labels": labels},
-        "spec": {"terminationGracePeriodSeconds": 0, "containers": [WAITS], **pod},
+        "spec": {"terminationGracePeriodSeconds": 0, "containers": [IDLE_CONTAINER], **pod},
     }
-    return added(
+    return add_object(
         "apps/v1",
         "Deployment",
         name,
@@ -76,9 +80,9 @@ def deployment(name: str, replicas: int, **pod: Any) -> kubernetes.ObjectAdded:
     )
 
 
-def binding(kind: str, name: str, role: str, subject: dict[str, str]) -> kubernetes.ObjectAdded:
+def add_role_binding(kind: str, name: str, role: str, subject: dict[str, str]) -> kubernetes.ObjectAdded:
     """Return a fault kind that adds a RoleBinding or ClusterRoleBinding for a ClusterRole."""
     reference = {"apiGroup": _RBAC, "kind": "ClusterRole", "name": role}
-    return added(
+    return add_object(
         f"{_RBAC}/v1", kind, name, namespaced=kind == "RoleBinding", roleRef=reference, subjects=[subject]
     )

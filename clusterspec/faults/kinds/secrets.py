@@ -16,7 +16,7 @@ from cryptography.hazmat.primitives.asymmetric.rsa import generate_private_key
 
 from clusterspec.faults import reach
 from clusterspec.faults.kinds.base import FaultKind
-from clusterspec.faults.kinds.certificates import signed
+from clusterspec.faults.kinds.certificates import sign_certificate
 from clusterspec.faults.kinds.kubernetes import (
     CONFLICT,
     NOT_FOUND,
@@ -25,9 +25,9 @@ from clusterspec.faults.kinds.kubernetes import (
     is_settled,
     restart,
     send,
-    workload,
+    workload_path,
 )
-from clusterspec.faults.words import filled
+from clusterspec.faults.words import expand_text
 from clusterspec.probes.secret_stores import external_secrets
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.lab.units.layer_02_services import vault_api
@@ -41,7 +41,7 @@ Json = dict[str, Any]
 _SEALING_KEY_LABEL = "sealedsecrets.bitnami.com/sealed-secrets-key"
 _RENAMED_SUFFIX = "-set-aside"
 _BACKUP_SUFFIX = ".before-fault"
-YOUNGER = "sealed-secrets-key-younger"
+ADDED_KEY_NAME = "sealed-secrets-key-younger"
 """The name of the Secret with the added key pair; also the value of the controller's restart annotation."""
 
 
@@ -132,7 +132,7 @@ class SealingKeyAdded(FaultKind):
     instead: bool
 
     def _where(self, target: Target) -> Iterable[str]:
-        return (filled(target, workload("sealed-secrets")),)
+        return (expand_text(target, workload_path("sealed-secrets")),)
 
     def _why_not(self, target: Target) -> str | None:
         self.before(target)
@@ -151,8 +151,8 @@ class SealingKeyAdded(FaultKind):
     def _inject(self, target: Target, place: str, saved: list[str]) -> None:
         for path in saved if self.instead else ():
             _rename_secret(target, path, path + _RENAMED_SUFFIX, active=False)
-        _create_key_secret(target, _get_added_key_path(place), pair(), active=True)
-        restart(target, place, YOUNGER)
+        _create_key_secret(target, _get_added_key_path(place), generate_key_pair(), active=True)
+        restart(target, place, ADDED_KEY_NAME)
 
     def _revert(self, target: Target, place: str, saved: list[str]) -> None:
         for path in saved:
@@ -179,7 +179,7 @@ def _get_secrets_path(deployment: str) -> str:
 
 
 def _get_added_key_path(deployment: str) -> str:
-    return f"{_get_secrets_path(deployment)}/{YOUNGER}"
+    return f"{_get_secrets_path(deployment)}/{ADDED_KEY_NAME}"
 
 
 def _rename_secret(target: Target, source: str, destination: str, *, active: bool) -> None:
@@ -198,7 +198,7 @@ def _create_key_secret(target: Target, path: str, data: Mapping[str, str], *, ac
 
 def _get_vault_pod_paths(target: Target) -> dict[str, str]:
     """Return the API paths of the Vault pods, by pod name."""
-    pods = filled(target, "/api/v1/namespaces/{services.vault.namespace}/pods")
+    pods = expand_text(target, "/api/v1/namespaces/{services.vault.namespace}/pods")
     vault = target.inventory.vault
     names = [f"{vault.workload}-{number}" for number in range(vault.servers)]
     return {name: f"{pods}/{name}" for name in names}
@@ -217,7 +217,7 @@ def _recover_vault(target: Target, pods: Mapping[str, str]) -> None:
     )
     # Retry: an ExternalSecret that syncs before its store is Ready fails again and backs off for longer.
     eventually(
-        lambda: prompt_unsynced(target),
+        lambda: trigger_secret_sync(target),
         lambda unsynced_paths: not unsynced_paths,
         expected="all secrets are synced",
         timeouts=_SYNCS,
@@ -228,7 +228,7 @@ def _is_vault_recovered(target: Target, pods: Mapping[str, str]) -> bool:
     return all(_is_ready(get(target, path)) for path in pods.values()) and not _list_unsynced_paths(target)
 
 
-def prompt_unsynced(target: Target) -> list[str]:
+def trigger_secret_sync(target: Target) -> list[str]:
     """Trigger reconciliation of unready stores and ExternalSecrets, and return their API paths."""
     paths, now = _list_unsynced_paths(target), datetime.now(tz=UTC).isoformat()
     for path in paths:
@@ -272,10 +272,10 @@ def _is_leader(server: vault_api.Vault) -> bool:
     return not _is_sealed(server) and bool((server.get("sys/leader") or {}).get("is_self"))
 
 
-def pair() -> dict[str, str]:
+def generate_key_pair() -> dict[str, str]:
     """Generate a sealing key pair as Secret data. The key is short so that generation is fast."""
     key, now = generate_private_key(public_exponent=65537, key_size=2048), datetime.now(tz=UTC)
     name = "clusterspec sealing key"
-    certificate, key_pem = signed(key, name, by=name, begins=now, ends=now + timedelta(days=365))
+    certificate, key_pem = sign_certificate(key, name, by=name, begins=now, ends=now + timedelta(days=365))
     files = {"tls.crt": certificate, "tls.key": key_pem}
     return {name: base64.b64encode(content).decode() for name, content in files.items()}

@@ -22,7 +22,7 @@ from clusterspec.faults import hosts, reach
 from clusterspec.faults.kinds import files
 from clusterspec.faults.kinds.base import Change, FaultKind
 from clusterspec.inventory import Planned
-from clusterspec.inventory.needs import lacking
+from clusterspec.inventory.needs import explain_first_unmet
 from clusterspec.inventory.tailnet import API_KEY, AUTHORITY
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.pki.certificates import private_key
@@ -43,7 +43,7 @@ _FLAGS = {"RouteAll": "--accept-routes", "AdvertiseRoutes": "--advertise-routes"
 
 
 @contextlib.contextmanager
-def surveyed(target: Target) -> Generator[Survey]:
+def open_survey(target: Target) -> Generator[Survey]:
     """Yield a `Survey` for querying the target's tailnet."""
     with contextlib.ExitStack() as stack:
         yield tailnet.survey(
@@ -53,11 +53,11 @@ def surveyed(target: Target) -> Generator[Survey]:
         )
 
 
-def found_by(check: Callable[[Survey], Findings], reason: str) -> Gate[Target]:
+def detect_tailnet_finding(check: Callable[[Survey], Findings], reason: str) -> Gate[Target]:
     """Return a gate that opens when a tailnet check reports a finding with the given reason."""
 
     def list_reasons(target: Target) -> list[str]:
-        with surveyed(target) as survey:
+        with open_survey(target) as survey:
             return [finding.reason for finding in check(survey)]
 
     return Gate(
@@ -66,7 +66,7 @@ def found_by(check: Callable[[Survey], Findings], reason: str) -> Gate[Target]:
 
 
 def _list_members(target: Target) -> tuple[Member, ...]:
-    with surveyed(target) as survey:
+    with open_survey(target) as survey:
         members = survey.control.members()
     if isinstance(members, NetworkFailure):
         raise OSError(f"the control server does not respond: {members}")
@@ -88,14 +88,14 @@ class _InTailnet(FaultKind):
     on: str
 
     def _why_not(self, target: Target, /) -> str | None:
-        return lacking(target.inventory, _REQUIRED_INVENTORY_KEYS) or (
-            None if reach.lab_of(target) else reach.NO_MACHINES
+        return explain_first_unmet(target.inventory, _REQUIRED_INVENTORY_KEYS) or (
+            None if reach.find_lab(target) else reach.NO_MACHINES
         )
 
     def _where(self, target: Target, /) -> Iterable[str]:
         if self.on not in {SERVING, STANDBY, STANDBYS}:
             return hosts.select(target, self.on)
-        with surveyed(target) as survey:
+        with open_survey(target) as survey:
             peer = None
             # Reverting an earlier fault may have restarted the control server, so the VPS may have no router yet.
             with contextlib.suppress(NeverHappened):
@@ -120,7 +120,7 @@ class PreferenceSet(_InTailnet, Change):
 
     def _why_not(self, target: Target) -> str | None:
         if self.on == "vps":
-            return lacking(target.inventory, _REQUIRED_INVENTORY_KEYS) or None
+            return explain_first_unmet(target.inventory, _REQUIRED_INVENTORY_KEYS) or None
         return super(PreferenceSet, self)._why_not(target)
 
     def _read(self, target: Target, place: str) -> Any:
@@ -144,12 +144,15 @@ class ApprovalWithdrawn(_InTailnet, Change):
     """Withdraw approval of the advertised route from the selected routers. Other routes stay approved."""
 
     def _why_not(self, target: Target) -> str | None:
-        return lacking(target.inventory, (*_REQUIRED_INVENTORY_KEYS, f"credentials.{API_KEY}")) or None
+        return (
+            explain_first_unmet(target.inventory, (*_REQUIRED_INVENTORY_KEYS, f"credentials.{API_KEY}"))
+            or None
+        )
 
     def _where(self, target: Target) -> Iterable[str]:
         """Return the routers' node IDs, because node names are not unique."""
         names = super(ApprovalWithdrawn, self)._where(target)
-        with surveyed(target) as survey:
+        with open_survey(target) as survey:
             current = survey.plan.current(_list_members(target))
         return [current[name].id for name in names]
 
@@ -162,7 +165,7 @@ class ApprovalWithdrawn(_InTailnet, Change):
         return [route for route in saved if route != str(target.inventory.routes.advertised)]
 
     def _write(self, target: Target, place: str, value: Any) -> None:
-        with surveyed(target) as survey:
+        with open_survey(target) as survey:
             survey.control.approve(place, value)
 
 
@@ -171,7 +174,10 @@ class ControlStopped(FaultKind):
     """Stop the control server on the VPS."""
 
     def _why_not(self, target: Target) -> str | None:
-        return lacking(target.inventory, (*_REQUIRED_INVENTORY_KEYS, "tailnet.service", "vps")) or None
+        return (
+            explain_first_unmet(target.inventory, (*_REQUIRED_INVENTORY_KEYS, "tailnet.service", "vps"))
+            or None
+        )
 
     def _save(self, target: Target, _place: str) -> None:
         if not self._is_reverted(target, "", None):
@@ -184,7 +190,7 @@ class ControlStopped(FaultKind):
         self._control_service(target, "start")
 
     def _is_reverted(self, target: Target, _place: str, _saved: None) -> bool:
-        with surveyed(target) as survey:
+        with open_survey(target) as survey:
             return not isinstance(survey.control.members(), NetworkFailure)
 
     def _control_service(self, target: Target, verb: str) -> None:
@@ -212,7 +218,7 @@ class KeyEnds(_InTailnet):
         if self.days:
             _set_expiry(target, saved, (datetime.now(UTC) + timedelta(days=self.days)).isoformat(" "))
         else:
-            with surveyed(target) as survey:
+            with open_survey(target) as survey:
                 survey.control.expire(saved)
 
     def _revert(self, target: Target, place: str, saved: str) -> None:
@@ -241,16 +247,16 @@ class JoinedAgain(_InTailnet):
 
     def _inject(self, target: Target, place: str, saved: str) -> None:
         if not self._list_duplicates(target, place, saved):
-            files.keep(self._get_state_file(target, place))
+            files.back_up_file(self._get_state_file(target, place))
             self._edit_state_while_stopped(target, place, lambda file: file.write_text("{}"))
             clients.join(reach.lab(target), place)
 
     def _revert(self, target: Target, place: str, saved: str) -> None:
         self._edit_state_while_stopped(target, place, files.restore)
-        with surveyed(target) as survey:
+        with open_survey(target) as survey:
             for member in self._list_duplicates(target, place, saved):
                 survey.control.remove(member.id)
-        files.forget(self._get_state_file(target, place))
+        files.delete_backup(self._get_state_file(target, place))
 
     def _is_reverted(self, target: Target, place: str, saved: str) -> bool:
         return [(member.id, member.online) for member in _list_members(target) if member.name == place] == [
@@ -280,7 +286,7 @@ class FullSegmentsInvited(_InTailnet, Change):
     """
 
     def _read(self, target: Target, place: str) -> bool:
-        return "advmss" in reach.within(
+        return "advmss" in reach.run_in_netns(
             target, place, "ip", "route", "show", *self._build_route_arguments(target)
         )
 
@@ -290,7 +296,7 @@ class FullSegmentsInvited(_InTailnet, Change):
     def _write(self, target: Target, place: str, value: Any) -> None:
         if value != self._read(target, place):
             arguments = ("add" if value else "del", *self._build_route_arguments(target), "advmss", "1460")
-            reach.within(target, place, "ip", "route", *arguments)
+            reach.run_in_netns(target, place, "ip", "route", *arguments)
 
     def _build_route_arguments(self, target: Target) -> tuple[str, ...]:
         return (f"{target.inventory.vips.dns}/32", "dev", clients.INTERFACE, "table", "52")
@@ -311,12 +317,12 @@ class Certificate:
             isinstance(key, ec.EllipticCurvePrivateKey) and isinstance(signer, ec.EllipticCurvePrivateKey)
         ):
             raise OSError(f"{file} is not a lab certificate")
-        builder = certificates.begun(old.subject, old.issuer, key, self.valid)
+        builder = certificates.start_certificate(old.subject, old.issuer, key, self.valid)
         for extension in old.extensions:
             builder = builder.add_extension(extension.value, extension.critical)
         file.write_bytes(builder.sign(signer, hashes.SHA256()).public_bytes(serialization.Encoding.PEM))
 
 
-def another_noise_key(_target: Target, file: Path) -> None:
+def write_new_noise_key(_target: Target, file: Path) -> None:
     """Write a new Noise protocol key for the control server. A callback for `files.FileMade`."""
     file.write_text(f"privkey:{x25519.X25519PrivateKey.generate().private_bytes_raw().hex()}")

@@ -11,7 +11,7 @@ from typing import Any
 
 from clusterspec.faults import reach
 from clusterspec.faults.kinds.base import Change
-from clusterspec.faults.words import filled
+from clusterspec.faults.words import expand_text
 from clusterspec.probes.nameservers import powerdns, serials
 from clusterspec.probes.nameservers.dns import Answer, query
 from clusterspec.probes.outcomes import CannotObserve
@@ -23,7 +23,7 @@ CLUSTER = "the cluster"
 VPS = "the VPS"
 KIND = "kind"
 Json = dict[str, Any]
-NOWHERE = "the inventory has no [dns]"
+NO_DNS_MESSAGE = "the inventory has no [dns]"
 _RECORD_LINE = re.compile(r"^(\S+)\t(\d+)\tIN\t(\S+)\t(.*)$", re.MULTILINE)
 _SOA_LOCK = threading.Lock()
 """Serializes SOA updates between concurrent faults: pdnsutil rewrites the whole SOA to increase the serial."""
@@ -55,17 +55,17 @@ class ZoneChanged(Change):
     returns: bool = False
 
     def _why_not(self, target: Target) -> str | None:
-        return None if target.inventory.dns else NOWHERE
+        return None if target.inventory.dns else NO_DNS_MESSAGE
 
     def _where(self, target: Target) -> Iterable[str]:
-        return (filled(target, self.what),)
+        return (expand_text(target, self.what),)
 
     def _read(self, target: Target, at: str) -> Json:
         zone = target.inventory.cluster.domain
         if rrset := _parse_rrset(at):
             return _read_rrset(target, zone, *rrset)
         if at == KIND:
-            zone_kind = powerdns.zone_kind(place(target, self.server), zone).lower()
+            zone_kind = powerdns.zone_kind(get_server_vantage(target, self.server), zone).lower()
             return {"values": [{"master": "primary", "slave": "secondary"}.get(zone_kind, zone_kind)]}
         prefix = f"{at} = "
         output_lines = run(target, CLUSTER, "pdnsutil", "get-meta", zone, at).splitlines()
@@ -73,11 +73,11 @@ class ZoneChanged(Change):
         return {"values": [value.strip() for line in lines for value in line.split(",") if value.strip()]}
 
     def _alter(self, target: Target, _place: str, saved: Json) -> Json:
-        values = saved["values"] if self.changes else [filled(target, value) for value in self.values]
+        values = saved["values"] if self.changes else [expand_text(target, value) for value in self.values]
         for pattern, replacement in self.changes:
             expanded_pattern, expanded_replacement = (
-                filled(target, pattern, escaped=True),
-                filled(target, replacement),
+                expand_text(target, pattern, escaped=True),
+                expand_text(target, replacement),
             )
             values = [re.sub(expanded_pattern, expanded_replacement, value) for value in values]
         return {**saved, "values": values}
@@ -106,12 +106,14 @@ class ZoneChanged(Change):
             run(target, VPS, "pdns_control", "retrieve", target.inventory.cluster.domain)
         processes = reach.processes(target)
         if self.restarts and processes is not None:
-            program = filled(target, self.restarts)
+            program = expand_text(target, self.restarts)
             processes.stop("vps", program)
             processes.start("vps", program)
 
     def _settled(self, target: Target, _place: str) -> bool:
-        return self.server == CLUSTER or in_step(target)  # a secondary must also have the current serial
+        return self.server == CLUSTER or is_secondary_in_sync(
+            target
+        )  # a secondary must also have the current serial
 
     def _same(self, one: Json, other: Json) -> bool:
         values = (one["values"], other["values"])
@@ -141,7 +143,7 @@ class SerialReset(ZoneChanged):
         current_serial, original_serial = (
             int(rrset["values"][0].split()[2]) for rrset in (self._read(target, place), saved)
         )
-        return not serials.newer(original_serial, current_serial) and self._settled(target, place)
+        return not serials.is_newer(original_serial, current_serial) and self._settled(target, place)
 
 
 @dataclass(frozen=True, slots=True)
@@ -152,7 +154,7 @@ class RefreshChanged(Change):
     seconds: int
 
     def _where(self, target: Target) -> Iterable[str]:
-        return (filled(target, self.zone),)
+        return (expand_text(target, self.zone),)
 
     def _read(self, target: Target, place: str) -> str:
         (soa,) = _read_rrset(target, place, "@", "SOA")["values"]
@@ -194,7 +196,7 @@ def _strip_serial(soa: str) -> list[str]:
     return fields[:2] + fields[3:]
 
 
-def place(target: Target, at: str) -> Vantage:
+def get_server_vantage(target: Target, at: str) -> Vantage:
     """Return where to run PowerDNS commands: the primary's pod or the VPS. Raises CannotObserve."""
     if at == VPS:
         return target.vantages["vps"]
@@ -205,7 +207,7 @@ def place(target: Target, at: str) -> Vantage:
 
 def run(target: Target, at: str, *argv: str) -> str:
     """Run a PowerDNS command and return its output. Raises OSError if it fails, or CannotObserve."""
-    vantage = place(target, at)
+    vantage = get_server_vantage(target, at)
     process = vantage.run(argv)
     if process.returncode != 0:
         raise OSError(
@@ -214,13 +216,13 @@ def run(target: Target, at: str, *argv: str) -> str:
     return process.stdout
 
 
-def in_step(target: Target) -> bool:
+def is_secondary_in_sync(target: Target) -> bool:
     """Return whether the VPS has the primary's serial. Raises CannotObserve."""
-    primary_serial, vps_serial = serial(target, "primary"), serial(target, "VPS")
-    return not serials.newer(primary_serial, vps_serial)
+    primary_serial, vps_serial = query_serial(target, "primary"), query_serial(target, "VPS")
+    return not serials.is_newer(primary_serial, vps_serial)
 
 
-def serial(target: Target, which: str) -> int:
+def query_serial(target: Target, which: str) -> int:
     """Return the serial of "primary" or "VPS"."""
     inventory = target.inventory
     vantage_name, server = (
@@ -238,5 +240,5 @@ def serial(target: Target, which: str) -> int:
 def _increase_serial(target: Target, value: str) -> str:
     """Return the SOA value with a serial that is higher than on both the primary and the VPS."""
     fields = value.split()
-    fields[2] = str(max(serial(target, server) for server in ("primary", "VPS")) + 1)
+    fields[2] = str(max(query_serial(target, server) for server in ("primary", "VPS")) + 1)
     return " ".join(fields)

@@ -102,10 +102,10 @@ _RULES_SHOWN = 10
 
 def analyze_further(snapshot: Snapshot, _known: Sequence[Finding]) -> Iterator[Finding]:
     """Yield the RBAC findings that are always checked. The remaining RBAC rules run only in a scenario."""
-    yield from granted_to_anybody(snapshot)
+    yield from find_broad_grants(snapshot)
 
 
-def granted_to_anybody(snapshot: Snapshot) -> Iterator[Finding]:
+def find_broad_grants(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield findings for bindings that allow anonymous access or give all ServiceAccounts harmful access."""
     # Only the first finding per binding is kept, so problems must come first.
     return iter(sorted(_check_bindings(snapshot), key=lambda finding: finding.level != "problem"))
@@ -212,7 +212,7 @@ def _is_distribution_default(binding: JsonObject, subject: JsonObject, harmful: 
     return not marks.isdisjoint(_DISTRIBUTION_MARKERS) and (in_kube_system or not is_dangerous)
 
 
-def administering_pods(snapshot: Snapshot, trusted: Collection[str] | None = None) -> Iterator[Finding]:
+def find_cluster_admin_pods(snapshot: Snapshot, trusted: Collection[str] | None = None) -> Iterator[Finding]:
     """Yield findings for bindings that give a pod cluster-admin permissions.
 
     trusted: the exempt namespaces; by default kube-system and the Flux namespace.

@@ -20,7 +20,7 @@ _REQUEST = re.compile(
 )
 
 
-def denial(snapshot: Snapshot, line: str) -> Literal["confirmed", "granted", "unknown"]:
+def verify_denial(snapshot: Snapshot, line: str) -> Literal["confirmed", "granted", "unknown"]:
     """Return whether the current RBAC rules confirm the denial in a log line or now grant the request."""
     request = _REQUEST.search(line.replace("\\", ""))
     if not request:

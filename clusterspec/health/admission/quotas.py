@@ -14,7 +14,7 @@ from clusterspec.jsonobjects import part
 from clusterspec.kube.quantities import quantity
 
 
-def with_quota(snapshot: Snapshot, absent: Finding) -> Finding:
+def add_suspected_quota(snapshot: Snapshot, absent: Finding) -> Finding:
     """Add the first ResourceQuota that may be responsible to a finding about a missing object."""
     for quota, usage in _find_suspected_quotas(snapshot, absent.object):
         return replace(
@@ -25,7 +25,7 @@ def with_quota(snapshot: Snapshot, absent: Finding) -> Finding:
     return absent
 
 
-def told_by(snapshot: Snapshot, quota: Ref, known: Iterable[Finding]) -> Iterator[Ref]:
+def find_quota_reports(snapshot: Snapshot, quota: Ref, known: Iterable[Finding]) -> Iterator[Ref]:
     """Yield the objects whose findings already report a full quota: the quota, or objects that it blocks."""
     for finding in known:
         is_confirmed = finding.level == "problem" and not (finding.suspect or finding.latent)

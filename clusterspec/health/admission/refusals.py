@@ -9,10 +9,17 @@ from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.findings.rules import QUOTA_EXCEEDED
-from clusterspec.health.fields import Pods, created, desired, line, of_condition, of_event
+from clusterspec.health.fields import (
+    Pods,
+    get_creation_time,
+    get_desired_replicas,
+    quote_condition,
+    quote_event,
+    to_single_line,
+)
 from clusterspec.health.references import messages
 from clusterspec.health.references.index import References
-from clusterspec.health.references.pods import of_pod
+from clusterspec.health.references.pods import list_pod_references
 from clusterspec.health.snapshot import Snapshot, last_seen
 from clusterspec.jsonobjects import JsonObject, part
 from clusterspec.kube.conditions import condition
@@ -66,16 +73,17 @@ _UNSTATED_RESOURCES = re.compile(r"failed quota: ([\w.-]+): must specify")
 _DENIED = re.compile(r"denied (?:the )?request")
 
 
-def refused(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
+def check_pod_admission(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
     """Yield a finding for a workload or Job whose pods are rejected, and one for the object rejecting them."""
     refusal = next(_find_rejections(snapshot, ref), None)
     if refusal is None:
         return
     failure, evidence, since = refusal
-    message, workload = line(failure.get("message")), snapshot.derived(Pods).top(ref)
+    message, workload = to_single_line(failure.get("message")), snapshot.derived(Pods).top(ref)
     rule, sources = _classify_rejection(message, ref.namespace)
     needs = (
-        need.target for need in of_pod(snapshot, ref.namespace, part(snapshot.get(ref), "spec", "template"))
+        need.target
+        for need in list_pod_references(snapshot, ref.namespace, part(snapshot.get(ref), "spec", "template"))
     )
     classes = (need for need in needs if need.kind.endswith("Class") and need.name in message)
     yield Finding.of(
@@ -84,27 +92,27 @@ def refused(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
         message,
         evidence,
         related=(*sources, *messages.webhooks(snapshot, message)),
-        because=(*messages.blamed(snapshot, message, ref.namespace), *classes),
+        because=(*messages.find_blamed_objects(snapshot, message, ref.namespace), *classes),
         since=since,
     )
-    yield from refusers(snapshot, workload, message, evidence)
+    yield from find_rejecting_objects(snapshot, workload, message, evidence)
 
 
 def _find_rejections(snapshot: Snapshot, ref: Ref) -> Iterator[tuple[JsonObject, Evidence, str]]:
     """Yield each condition or current Event that reports a rejection, with its evidence and timestamp."""
     pods = snapshot.derived(Pods)
     replica_sets = (owned for owned in pods.owned.get(ref, ()) if owned.kind == "ReplicaSet")
-    creators = [ref, *(owned for owned in replica_sets if desired(owned, snapshot.get(owned)))]
+    creators = [ref, *(owned for owned in replica_sets if get_desired_replicas(owned, snapshot.get(owned)))]
     for creator in creators:
         if (failure := condition(snapshot.get(creator), "ReplicaFailure")).get("status") == "True":
-            yield failure, of_condition(creator, failure), failure.get("lastTransitionTime") or ""
+            yield failure, quote_condition(creator, failure), failure.get("lastTransitionTime") or ""
     alive = [pod for _, pod in pods.alive(pods.top(ref))]
-    if len(alive) < desired(ref, snapshot.get(ref)):
-        newest = max(map(created, alive), default="")
+    if len(alive) < get_desired_replicas(ref, snapshot.get(ref)):
+        newest = max(map(get_creation_time, alive), default="")
         for creator in creators:
             for event in snapshot.events(creator, "FailedCreate")[:1]:
                 if last_seen(event) >= newest:
-                    yield event, of_event(creator, event), last_seen(event)
+                    yield event, quote_event(creator, event), last_seen(event)
 
 
 def _classify_rejection(message: str, namespace: str) -> tuple[Rule, list[Ref]]:
@@ -115,9 +123,11 @@ def _classify_rejection(message: str, namespace: str) -> tuple[Rule, list[Ref]]:
     return ADMISSION_DENIED if _DENIED.search(message) else FAILED_CREATE, []
 
 
-def refusers(snapshot: Snapshot, victim: Ref, message: str, evidence: Evidence) -> Iterator[Finding]:
+def find_rejecting_objects(
+    snapshot: Snapshot, victim: Ref, message: str, evidence: Evidence
+) -> Iterator[Finding]:
     """Yield findings for the exhausted quota or unreachable webhook named in an error message."""
-    for quota in messages.blamed(snapshot, message, victim.namespace):
+    for quota in messages.find_blamed_objects(snapshot, message, victim.namespace):
         if quota.kind == "ResourceQuota" and "exceeded quota" in message:
             yield Finding.of(
                 QUOTA_EXCEEDED,

@@ -12,7 +12,7 @@ from clusterspec.health.references.index import WEBHOOKS
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube.fields import occupies_node
-from clusterspec.text import listed
+from clusterspec.text import join_with_and
 
 WEBHOOK_STOPS_PODS = Rule(
     "WebhookStopsPods",
@@ -43,10 +43,10 @@ _POD_CREATION_RULE = {
 
 def analyze_further(snapshot: Snapshot, _known: Sequence[Finding]) -> Iterator[Finding]:
     """Yield the webhook findings that are always checked. The remaining rule runs only in a scenario."""
-    yield from in_their_own_way(snapshot)
+    yield from find_self_blocking_webhooks(snapshot)
 
 
-def in_their_own_way(snapshot: Snapshot) -> Iterator[Finding]:
+def find_self_blocking_webhooks(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield findings for fail-closed webhooks that intercept their own pods."""
     for kind in WEBHOOKS:
         for ref, configuration in snapshot.of(kind).items():
@@ -56,7 +56,7 @@ def in_their_own_way(snapshot: Snapshot) -> Iterator[Finding]:
                         WEBHOOK_BLOCKS_ITSELF,
                         ref,
                         f"{webhook['name']} must admit its own pods, and refuses every pod while none of them runs",
-                        Evidence("its pods", listed([pod.name for pod in webhook_pods])),
+                        Evidence("its pods", join_with_and([pod.name for pod in webhook_pods])),
                         remediation=f"Exclude namespace {webhook_pods[0].namespace} in the webhook's "
                         "namespaceSelector.",
                         latent=True,
@@ -64,9 +64,9 @@ def in_their_own_way(snapshot: Snapshot) -> Iterator[Finding]:
                     )
 
 
-def stopping_moved_pods(snapshot: Snapshot) -> Iterator[Finding]:
+def find_webhooks_blocking_drain(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield findings for webhooks that reject new pods now, or would after their only node is drained."""
-    self_blocking = {finding.object: finding for finding in in_their_own_way(snapshot)}
+    self_blocking = {finding.object: finding for finding in find_self_blocking_webhooks(snapshot)}
     for kind in WEBHOOKS:
         for ref, configuration in snapshot.of(kind).items():
             for webhook in filter(_stops_new_pods, parts(configuration, "webhooks")):

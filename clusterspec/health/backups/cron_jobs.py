@@ -15,7 +15,7 @@ from clusterspec.health.backups import inline_copies, inline_volumes, postgres
 from clusterspec.health.backups.model import CLAIM, ETCD, INLINE_VOLUME, Backup, Copied, Needed, Run
 from clusterspec.health.backups.objects import (
     Users,
-    by_own_word,
+    infer_from_status,
     is_redacted,
     of_kind,
     text_at,
@@ -23,7 +23,7 @@ from clusterspec.health.backups.objects import (
     time_at,
 )
 from clusterspec.health.backups.tools import DECLARATION
-from clusterspec.health.fields import Pods, containers, created, owner, template
+from clusterspec.health.fields import Pods, containers, get_creation_time, owner, template
 from clusterspec.health.logs.lines import OMITTED
 from clusterspec.health.network.addresses import addresses
 from clusterspec.health.operators.suspensions import is_suspended
@@ -33,7 +33,7 @@ from clusterspec.health.storage.persistence import keeps_a_database
 from clusterspec.health.workloads import jobs
 from clusterspec.jsonobjects import JsonObject, table, tables
 from clusterspec.kube.conditions import condition
-from clusterspec.text import listed
+from clusterspec.text import join_with_and
 
 
 def backups(snapshot: Snapshot) -> Iterator[Backup]:
@@ -64,7 +64,7 @@ def backups(snapshot: Snapshot) -> Iterator[Backup]:
             ] or [
                 volume
                 for volume in inline_copies.find_mounted(snapshot, ref, written)
-                if not jobs.names_a_backup(volume.name)
+                if not jobs.has_backup_name(volume.name)
             ]
             guess = _suggest_annotation(ref, data)
         if data or destinations:
@@ -91,7 +91,7 @@ def backups(snapshot: Snapshot) -> Iterator[Backup]:
 
 def is_named_as_backup(snapshot: Snapshot, ref: Ref) -> bool:
     """Whether a workload is a CronJob whose name, image or command suggests a backup."""
-    return ref.kind == "CronJob" and jobs.names_a_backup(ref.name, *_describe_containers(snapshot.get(ref)))
+    return ref.kind == "CronJob" and jobs.has_backup_name(ref.name, *_describe_containers(snapshot.get(ref)))
 
 
 def list_nfs_destinations(snapshot: Snapshot, backup: Backup) -> list[str]:
@@ -156,13 +156,17 @@ def _collect_evidence(snapshot: Snapshot, ref: Ref, data: Ref) -> Iterator[Copie
         job = snapshot.get(name)
         if (end := condition(job, "Complete")).get("status") != "True":
             continue
-        ended = time_at(job, "status.completionTime") or time_at(end, "lastTransitionTime") or created(job)
+        ended = (
+            time_at(job, "status.completionTime")
+            or time_at(end, "lastTransitionTime")
+            or get_creation_time(job)
+        )
         newest = max(newest, ended)
         if _mounts_data(ref, job, data) if is_mounted else named_hosts(job) == named_hosts(item):
             part, node_doubt = _describe_coverage(snapshot, ref, name, data) if is_mounted else ("", "")
-            yield Copied(data, name, created(job), ended, part=part, doubt=doubt or node_doubt)
+            yield Copied(data, name, get_creation_time(job), ended, part=part, doubt=doubt or node_doubt)
     if (last := time_at(item, "status.lastSuccessfulTime")) > newest:
-        copied = by_own_word(snapshot, ref, data, last, "spec.jobTemplate")
+        copied = infer_from_status(snapshot, ref, data, last, "spec.jobTemplate")
         part, node_doubt = _describe_coverage(snapshot, ref, ref, data) if is_mounted else ("", "")
         yield replace(copied, part=part, doubt=copied.doubt or doubt or node_doubt)
 
@@ -214,7 +218,7 @@ def _describe_mounted_part(snapshot: Snapshot, job: JsonObject, claim: Ref) -> s
     } or whole
     if all(any(folder.is_relative_to(copied) for copied in mounted_folders) for folder in used):
         return ""
-    return f"the folder {listed(sorted(map(str, mounted_folders)))}"
+    return f"the folder {join_with_and(sorted(map(str, mounted_folders)))}"
 
 
 def named_hosts(item: JsonObject) -> set[str]:
@@ -268,7 +272,7 @@ def _sources_and_destinations(
         claim
         for claim in writable
         if any(user.kind != "CronJob" for user in users.get(claim, ()))
-        and not jobs.names_a_backup(claim.name)
+        and not jobs.has_backup_name(claim.name)
     ]
     return sources, [claim for claim in writable if claim not in sources]
 
@@ -282,7 +286,7 @@ def _find_dumped_data(snapshot: Snapshot, ref: Ref, item: JsonObject) -> list[Re
         return [ETCD]
     called = [
         server
-        for server in called_by(snapshot, ref)
+        for server in find_called_workloads(snapshot, ref)
         if keeps_a_database(snapshot.get(server)) or images & _images(snapshot.get(server))
     ]
     # The host may be in a Secret. A dump is usually made with the server's own image.
@@ -299,14 +303,16 @@ def _find_dumped_data(snapshot: Snapshot, ref: Ref, item: JsonObject) -> list[Re
     ]
 
 
-def called_by(snapshot: Snapshot, ref: Ref) -> list[Ref]:
+def find_called_workloads(snapshot: Snapshot, ref: Ref) -> list[Ref]:
     """Return the workloads behind the Services that an object's configuration refers to."""
     targets = (reference.target for reference in snapshot.derived(References).of.get(ref, ()))
     services = (target for target in targets if target.kind == "Service")
-    return [*dict.fromkeys(server for service in services for server in behind(snapshot, service))]
+    return [
+        *dict.fromkeys(server for service in services for server in find_service_backends(snapshot, service))
+    ]
 
 
-def behind(snapshot: Snapshot, service: Ref) -> list[Ref]:
+def find_service_backends(snapshot: Snapshot, service: Ref) -> list[Ref]:
     """Return the workloads whose pods a Service selects."""
     pods, selector = snapshot.derived(Pods), table(snapshot.get(service), "spec", "selector")
     return [*dict.fromkeys(map(pods.top, pods.labelled(service.namespace, selector)))] if selector else []
@@ -331,5 +337,7 @@ def _list_active_runs(snapshot: Snapshot, ref: Ref) -> Iterator[Run]:
     for job in snapshot.derived(Pods).owned.get(ref, ()):
         if table(snapshot.get(job), "status").get("active"):
             yield Run(
-                job, "running", time_at(snapshot.get(job), "status.startTime") or created(snapshot.get(job))
+                job,
+                "running",
+                time_at(snapshot.get(job), "status.startTime") or get_creation_time(snapshot.get(job)),
             )

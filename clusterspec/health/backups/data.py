@@ -13,9 +13,9 @@ from clusterspec.findings.ref import Ref
 from clusterspec.health.backups import cron_jobs, inline_volumes, plans, postgres, stores, tools
 from clusterspec.health.backups.model import CLAIM, ETCD, INLINE_VOLUME, Backup, Copied
 from clusterspec.health.backups.objects import is_made_by_a_tool, needs_of, of_kind, uid_of
-from clusterspec.health.fields import created, is_scratch, owner
+from clusterspec.health.fields import get_creation_time, is_scratch, owner
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.text import listed
+from clusterspec.text import join_with_and
 
 _RECEIVER = ("volsync.backube", "ReplicationDestination")
 _TOOLS_OF_ONE_NAMESPACE = ("VolSync",)
@@ -60,7 +60,7 @@ class Data:
         return [backup for backup in self.backups if backup.schedules]
 
 
-def every(snapshot: Snapshot) -> Sequence[Data]:
+def list_data(snapshot: Snapshot) -> Sequence[Data]:
     """Return all persistent data by namespace and name, except tool caches and ephemeral PVCs."""
     return snapshot.derived(_collect_data)
 
@@ -112,7 +112,11 @@ class _Index:
 def _is_of_present_data(snapshot: Snapshot, copied: Copied) -> bool:
     """Whether the evidence is for the current PVC rather than an earlier one with the same name."""
     item = snapshot.get(copied.data)
-    return copied.uid == uid_of(item) if copied.uid and uid_of(item) else created(item) <= copied.started
+    return (
+        copied.uid == uid_of(item)
+        if copied.uid and uid_of(item)
+        else get_creation_time(item) <= copied.started
+    )
 
 
 def _build_data(snapshot: Snapshot, index: _Index, ref: Ref, claims: tuple[Ref, ...]) -> Data:
@@ -188,18 +192,18 @@ def _list_doubts(snapshot: Snapshot, ref: Ref, claims: Sequence[Ref]) -> Iterato
             may_have_it = backup.tool not in _TOOLS_OF_ONE_NAMESPACE or backup.plan.namespace == ref.namespace
         if may_have_it:
             yield f"it is unknown whether {backup.plan} backs it up"
-    yield from snapshot.derived(_unseen)
+    yield from snapshot.derived(_explain_missing_plans)
 
 
 def _list_unreadable_backups(snapshot: Snapshot) -> list[Backup]:
     return [backup for backup in plans.backups(snapshot) if backup.is_unreadable]
 
 
-def _unseen(snapshot: Snapshot) -> list[str]:
+def _explain_missing_plans(snapshot: Snapshot) -> list[str]:
     """Return why the snapshot may lack the plans of a tool."""
     required_kinds = {"CronJob", "Pod", *(kind for _, kind in tools.kinds().keys() - {_RECEIVER})}
     if unread := sorted(required_kinds & snapshot.unread.keys()):
-        return [f"{listed(unread)} could not be listed"]
+        return [f"{join_with_and(unread)} could not be listed"]
     if snapshot.namespace and not snapshot.knows("Pod"):
         return [
             f"only the namespace {snapshot.namespace} was read, but Velero and Longhorn use their own namespaces"
@@ -222,11 +226,11 @@ def last_copy(snapshot: Snapshot, data: Data, backup: Backup) -> str | None:  # 
     return None if backup.last_success is None else ""
 
 
-def place(ref: Ref) -> str:
+def format_name(ref: Ref) -> str:
     """Return the user-facing name of a PVC or database, such as "media/photos" or "etcd"."""
     return f"{ref.namespace}/{ref.name}" if ref.namespace else ref.name
 
 
 def destination_claims(snapshot: Snapshot, backup: Backup) -> list[Ref]:
     """Return the PVCs that are known to store a backup."""
-    return [*stores.of(snapshot, backup).claims]
+    return [*stores.locate_store(snapshot, backup).claims]

@@ -12,7 +12,7 @@ from typing import NamedTuple
 from clusterspec.findings.ref import Ref
 from clusterspec.health.backups.objects import of_kind, text_at, time_at, uid_of
 from clusterspec.health.backups.velero import uploaded_bytes
-from clusterspec.health.fields import created, is_alive, labels, template
+from clusterspec.health.fields import get_creation_time, is_alive, labels, template
 from clusterspec.health.scheduling.node_fit import claims_of, volume_of
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, table, tables
@@ -54,7 +54,7 @@ def evidence(snapshot: Snapshot, claim: Ref, former: JsonObject) -> str:
     is_small = last.total_bytes * _SHRUNK_FACTOR < (
         capacity_bytes if previous_bytes is None else previous_bytes
     )
-    if not any(created(pod) > last.at for pod in _list_writers(snapshot, claim, "Pod")):
+    if not any(get_creation_time(pod) > last.at for pod in _list_writers(snapshot, claim, "Pod")):
         if previous_bytes is None and not last.total_bytes:
             return f"{last.by} found it empty at {last.at}"
         if previous_bytes and is_small:
@@ -91,16 +91,18 @@ def _explain_never_restored(snapshot: Snapshot, claim: Ref, former: JsonObject) 
     """
     if not _began_empty(snapshot, claim, former) or has_a_source(snapshot.get(claim)):
         return ""
-    since = created(snapshot.get(volume_of(snapshot, claim)))
+    since = get_creation_time(snapshot.get(volume_of(snapshot, claim)))
     pods = _list_writers(snapshot, claim, "Pod")
     are_the_first = all(
         is_alive(pod)
-        and snapshot.age(since) - snapshot.age(created(pod)) <= _TOGETHER_SECONDS
+        and snapshot.age(since) - snapshot.age(get_creation_time(pod)) <= _TOGETHER_SECONDS
         and not _list_mounts(pod, claim, "initContainers")
         for pod in pods
     )
     jobs = [
-        job for job in _list_writers(snapshot, claim, "Job") if created(job) >= created(snapshot.get(claim))
+        job
+        for job in _list_writers(snapshot, claim, "Job")
+        if get_creation_time(job) >= get_creation_time(snapshot.get(claim))
     ]
     receivers = of_kind(snapshot, ("volsync.backube", "ReplicationDestination"))
     if not (pods and are_the_first) or jobs or any(ref.namespace == claim.namespace for ref in receivers):
@@ -155,7 +157,9 @@ def _read_velero_sizes(snapshot: Snapshot, uid: str) -> Iterator[_Look]:
         for ref, item in of_kind(snapshot, ("velero.io", kind)).items():
             if labels(item).get("velero.io/pvc-uid") == uid and text_at(item, "status.phase") == "Completed":
                 yield _Look(
-                    time_at(item, "status.startTimestamp") or created(item), ref, uploaded_bytes(item)
+                    time_at(item, "status.startTimestamp") or get_creation_time(item),
+                    ref,
+                    uploaded_bytes(item),
                 )
 
 
@@ -163,6 +167,6 @@ def _read_volsync_sizes(snapshot: Snapshot, claim: Ref) -> Iterator[_Look]:
     for ref, item in of_kind(snapshot, ("volsync.backube", "ReplicationSource")).items():
         at = time_at(item, "status.lastSyncTime")
         is_its_own = (ref.namespace, text_at(item, "spec.sourcePVC")) == (claim.namespace, claim.name)
-        if is_its_own and at > created(snapshot.get(claim)):
+        if is_its_own and at > get_creation_time(snapshot.get(claim)):
             is_empty = "Directory is empty" in text_at(item, "status.latestMoverStatus.logs")
             yield _Look(at, ref, 0 if is_empty else None)

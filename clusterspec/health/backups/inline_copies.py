@@ -11,10 +11,10 @@ from clusterspec.health.backups.inline_volumes import contains, identify
 from clusterspec.health.backups.model import INLINE_VOLUME
 from clusterspec.health.backups.objects import text_at
 from clusterspec.health.fields import Pods, template
-from clusterspec.health.scheduling.node_fit import selected
+from clusterspec.health.scheduling.node_fit import find_selected_nodes
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, table, tables
-from clusterspec.text import listed
+from clusterspec.text import join_with_and
 
 
 def resolve_declared(snapshot: Snapshot, cron_job: Ref, pattern: str) -> list[Ref]:
@@ -58,17 +58,19 @@ def describe_coverage(snapshot: Snapshot, cron_job: Ref, job: Ref, data: Ref) ->
     visible = list_visible_parts(cron_job, snapshot.get(job), data)
     part = ""
     if not any(contains(ref, data) for ref in visible):
-        part = f"the folder {listed(sorted({ref.name.removeprefix(f'{data.name}/') for ref in visible}))}"
+        part = (
+            f"the folder {join_with_and(sorted({ref.name.removeprefix(f'{data.name}/') for ref in visible}))}"
+        )
     data_nodes = inline_volumes.find_all(snapshot).get(data, inline_volumes.Usage()).nodes
     if not data_nodes:
         return part, ""
     pods = (template(snapshot.get(ref)) for ref in (job, *snapshot.derived(Pods).owned.get(job, ())))
     job_nodes = {inline_volumes.read_node_name(pod) for pod in pods} - {""} or {
-        node.name for node in selected(snapshot, table(template(snapshot.get(job)), "spec"))
+        node.name for node in find_selected_nodes(snapshot, table(template(snapshot.get(job)), "spec"))
     }
     if not job_nodes <= data_nodes:
         return part, (
-            f"the data is on {listed(sorted(data_nodes))}, but {job} may have read that path on another node"
+            f"the data is on {join_with_and(sorted(data_nodes))}, but {job} may have read that path on another node"
         )
     return part or (f"the files of 1 of {len(data_nodes)} nodes" if len(data_nodes) > 1 else ""), ""
 

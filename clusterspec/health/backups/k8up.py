@@ -17,23 +17,23 @@ from clusterspec.health.backups.objects import (
     Users,
     backup_of,
     by_plan,
+    check_password_change,
     last_write,
     of_kind,
-    other_password,
     runs_of,
     text_at,
     texts_at,
     time_at,
 )
 from clusterspec.health.backups.tools import K8UP_FILTER, group_kind
-from clusterspec.health.fields import Pods, containers, created, labels, owner, selects, template
+from clusterspec.health.fields import Pods, containers, get_creation_time, labels, owner, selects, template
 from clusterspec.health.logs import k8up as k8up_logs
 from clusterspec.health.logs.quotes import of_log
 from clusterspec.health.operators.descriptions import values_at
 from clusterspec.health.snapshot import Log, Snapshot
 from clusterspec.health.workloads.jobs import BACKUP_INCOMPLETE
 from clusterspec.jsonobjects import JsonObject, table, tables
-from clusterspec.text import counted
+from clusterspec.text import pluralize
 
 _GROUP = "k8up.io"
 _BACKUP = (_GROUP, "Backup")
@@ -131,7 +131,9 @@ def _with_evidence(snapshot: Snapshot, backup: Backup) -> Backup:
     missing_pvcs = [
         claim
         for claim in _select_pvcs(snapshot, last.object.namespace, table(snapshot.get(last.object), "spec"))
-        if claim in backup.data and claim not in in_last and created(snapshot.get(claim)) <= last.started
+        if claim in backup.data
+        and claim not in in_last
+        and get_creation_time(snapshot.get(claim)) <= last.started
     ]
     message = text_at(snapshot.get(last.object), "status.conditions[Completed].message")
     left_out: list[LeftOut] = []
@@ -163,7 +165,7 @@ def _check_password(snapshot: Snapshot, plan: Ref, copy: Copied) -> str:
         text_at(snapshot.get(plan), *(f"{backend}.repoPasswordSecretRef.{field}" for backend in _BACKENDS))
         for field in ("name", "key")
     )
-    return other_password(snapshot, Ref("Secret", plan.namespace, name), key, copy)
+    return check_password_change(snapshot, Ref("Secret", plan.namespace, name), key, copy)
 
 
 def _add_snapshot_evidence(snapshot: Snapshot, backup: Backup) -> Backup:
@@ -176,7 +178,7 @@ def _add_snapshot_evidence(snapshot: Snapshot, backup: Backup) -> Backup:
     copied: list[Copied] = []
     for ref, item in snapshot.derived(_index_snapshots).get(namespace, {}).items():
         date = time_at(item, "spec.date")
-        if date >= created(schedule) and not any(
+        if date >= get_creation_time(schedule) and not any(
             run.started <= date <= (run.ended or date) for run in present
         ):
             for copy in _read_snapshot_evidence(snapshot, Run(ref, "succeeded", date, date), item):
@@ -191,7 +193,7 @@ def _add_snapshot_evidence(snapshot: Snapshot, backup: Backup) -> Backup:
     return replace(backup, copied=(*backup.copied, *copied), last_success=last)
 
 
-def incomplete(snapshot: Snapshot, every: Iterable[Backup]) -> Iterator[Finding]:
+def find_incomplete_backups(snapshot: Snapshot, every: Iterable[Backup]) -> Iterator[Finding]:
     """Report runs with read errors. These are warnings, because a file deleted mid-run also counts."""
     for run in (run for backup in every if backup.tool == "K8up" for run in backup.succeeded):
         for claim, reason, log in _list_read_errors(snapshot, run):
@@ -212,7 +214,7 @@ def _list_read_errors(snapshot: Snapshot, run: Run) -> Iterator[tuple[Ref, str, 
         job = owner(snapshot, log.pod)
         for name, count in k8up_logs.errors(log.text).items():
             subject = f"PVC {name}" if name else "one of its PVCs"
-            reason = f"its log reports {counted(count, 'error')} while reading the files of {subject}"
+            reason = f"its log reports {pluralize(count, 'error')} while reading the files of {subject}"
             for source in _sources(snapshot, run, snapshot.get(job)) if job else ():
                 if name in {"", source}:
                     yield Ref(CLAIM, run.object.namespace, source), reason, log
@@ -270,7 +272,7 @@ def _read_job_evidence(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
         for name in _sources(snapshot, run, job):
             copy = run.copy_of(Ref(CLAIM, run.object.namespace, name))
             # A run may wait for its turn.
-            yield replace(copy, started=max(run.started, created(job)), part=part)
+            yield replace(copy, started=max(run.started, get_creation_time(job)), part=part)
 
 
 def _find_snapshot_evidence(snapshot: Snapshot, run: Run) -> Iterator[Copied]:

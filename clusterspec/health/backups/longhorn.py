@@ -11,11 +11,11 @@ from clusterspec.health.backups.model import CLAIM, Backup, Copied
 from clusterspec.health.backups.objects import (
     backup_of,
     by_plan,
+    expand_dependency,
     is_redacted,
     last_success,
-    named,
-    needing,
     of_kind,
+    resolve_ref,
     runs_of,
     text_at,
     texts_at,
@@ -137,11 +137,11 @@ def _is_unused_since(volume: JsonObject, last_copy: str) -> bool:
 
 def _with_target(snapshot: Snapshot, job: Ref, backup: Backup) -> Backup:
     name = text_at(snapshot.get(backup.plan), "spec.backupTargetName") or "default"
-    target = named(snapshot, _TARGET, job.namespace, name)
+    target = resolve_ref(snapshot, _TARGET, job.namespace, name)
     is_empty = target in snapshot.objects and not text_at(snapshot.get(target), "spec.backupTargetURL")
     return replace(
         backup,
-        needs=tuple(needing(snapshot, job, target)),
+        needs=tuple(expand_dependency(snapshot, job, target)),
         no_destination=f"{target} has no URL" if is_empty else "",
     )
 

@@ -34,20 +34,22 @@ def recall(snapshot: Snapshot, out: Path, forget: Collection[str] = ()) -> Snaps
         name: plan
         for name, plan in (before or {}).items()
         if not inline_volumes.is_absent(snapshot, Ref.parse(name))
-        and not any(fnmatchcase(data.place(Ref.parse(name)), pattern) for pattern in forget)
+        and not any(fnmatchcase(data.format_name(Ref.parse(name)), pattern) for pattern in forget)
     }
-    drills = tuple(restore_test for restore_test in restores.every(out) if restore_test.cluster == identity)
+    drills = tuple(
+        restore_test for restore_test in restores.load_results(out) if restore_test.cluster == identity
+    )
     recalled = snapshot.with_expectations(
         replace(snapshot.expectations, former_backups=former, drills=drills)
     )
     current = former | {
         str(stored.ref): str(backup.plan)
-        for stored in data.every(recalled)
+        for stored in data.list_data(recalled)
         for backup in reversed(stored.plans)
         if data.last_copy(recalled, stored, backup)
     }
     if before is not None and current != before:
-        ignoring.make(out)
+        ignoring.create_ignored_folder(out)
         # The run itself reports a folder that cannot be written.
         with suppress(OSError):
             FORMAT.write(file, {"backups": current})

@@ -10,11 +10,11 @@ from clusterspec.findings.ref import Ref
 from clusterspec.health.backups import tools
 from clusterspec.health.backups.model import CLAIM, Backup, Copied, Needed, Run
 from clusterspec.health.backups.tools import GroupKind
-from clusterspec.health.fields import Pods, created, is_alive, labels, owner, template
+from clusterspec.health.fields import Pods, get_creation_time, is_alive, labels, owner, template
 from clusterspec.health.operators import descriptions, overdue
 from clusterspec.health.operators.suspensions import is_suspended
 from clusterspec.health.scheduling.node_fit import claims_of
-from clusterspec.health.snapshot import Snapshot, moment
+from clusterspec.health.snapshot import Snapshot, parse_timestamp
 from clusterspec.jsonobjects import JsonObject, table, tables
 
 _REDACTED = "[redacted"
@@ -34,7 +34,7 @@ def _index_by_kind(snapshot: Snapshot) -> dict[GroupKind, dict[Ref, JsonObject]]
     return index
 
 
-def named(snapshot: Snapshot, kind: GroupKind, namespace: str, name: str) -> Ref:
+def resolve_ref(snapshot: Snapshot, kind: GroupKind, namespace: str, name: str) -> Ref:
     """Return the snapshot's key for an object, qualified with the API group where necessary."""
     group, plain_kind = kind
     with_group = Ref(f"{plain_kind}.{group}", namespace, name)
@@ -54,7 +54,7 @@ def texts_at(item: JsonObject, *paths: str) -> list[str]:
 
 def time_at(item: JsonObject, *paths: str) -> str:
     """Return the first time at these paths in UTC, so that times can be compared as text."""
-    times = filter(None, map(moment, texts_at(item, *paths)))
+    times = filter(None, map(parse_timestamp, texts_at(item, *paths)))
     return next((f"{time.astimezone(UTC):%Y-%m-%dT%H:%M:%SZ}" for time in times), "")
 
 
@@ -76,7 +76,10 @@ def run_of(snapshot: Snapshot, ref: Ref) -> Run | None:
         patterns = getattr(entry, state)
         if patterns and descriptions.Entry(entry.tool, entry.group, when=patterns).holds_for(snapshot, item):
             return Run(
-                ref, state, time_at(item, *entry.started) or created(item), time_at(item, *entry.ended)
+                ref,
+                state,
+                time_at(item, *entry.started) or get_creation_time(item),
+                time_at(item, *entry.ended),
             )
     return None
 
@@ -113,7 +116,7 @@ def last_write(item: JsonObject, field: str) -> str:
     return max((time_at(write, "time") for write in writes if field in write.get("fields", ())), default="")
 
 
-def by_own_word(snapshot: Snapshot, plan: Ref, data: Ref, last: str, field: str) -> Copied:
+def infer_from_status(snapshot: Snapshot, plan: Ref, data: Ref, last: str, field: str) -> Copied:
     """Return evidence from a plan's last success time; uncertain if its source `field` changed since."""
     is_changed = last_write(snapshot.get(plan), field) > last
     doubt = (
@@ -123,10 +126,12 @@ def by_own_word(snapshot: Snapshot, plan: Ref, data: Ref, last: str, field: str)
     return Copied(data, plan, last, last, doubt=doubt if is_changed else "")
 
 
-def other_password(snapshot: Snapshot, secret: Ref, key: str, copied: Copied) -> str:
+def check_password_change(snapshot: Snapshot, secret: Ref, key: str, copied: Copied) -> str:
     """Return why today's password of a repository may not open a copy; "" if nothing shows that."""
     item = snapshot.get(secret)
-    written = max(created(item), *(last_write(item, f"{field}.{key}") for field in ("data", "stringData")))
+    written = max(
+        get_creation_time(item), *(last_write(item, f"{field}.{key}") for field in ("data", "stringData"))
+    )
     doubt = (
         f"{secret} was updated after {copied.run} and may no longer decrypt that backup; check again after "
         "the next run"
@@ -141,11 +146,13 @@ def needs_of(snapshot: Snapshot, ref: Ref) -> Iterator[Needed]:
     for need in entry.needs if entry else ():
         for name in dict.fromkeys(texts_at(item, need.path)):
             if not is_redacted(name):
-                target = named(snapshot, (need.group, need.kind), ref.namespace, name)
-                yield from needing(snapshot, ref, target, need.what)
+                target = resolve_ref(snapshot, (need.group, need.kind), ref.namespace, name)
+                yield from expand_dependency(snapshot, ref, target, need.what)
 
 
-def needing(snapshot: Snapshot, by: Ref, target: Ref, what: str = "destination") -> Iterator[Needed]:
+def expand_dependency(
+    snapshot: Snapshot, by: Ref, target: Ref, what: str = "destination"
+) -> Iterator[Needed]:
     """Yield a dependency on `target`, followed by the target's own dependencies."""
     yield Needed(target, what, by, snapshot.lacks(target))
     yield from needs_of(snapshot, target)

@@ -27,7 +27,7 @@ def _index_owners(snapshot: Snapshot) -> dict[str, list[Ref]]:
     owners_by_host = defaultdict[str, list[Ref]](list)
     for kind in KINDS:
         for ref, item in snapshot.of(kind).items():
-            addresses = map(_normalize_host, (*texts_at(item, *_PATHS), *routes.published(item)))
+            addresses = map(_normalize_host, (*texts_at(item, *_PATHS), *routes.list_status_addresses(item)))
             for host in {*addresses, *names(item)} - {"", "none"}:  # "None" marks a headless Service
                 owners_by_host[host].append(ref)
     return dict(owners_by_host)

@@ -12,12 +12,12 @@ from clusterspec.health.backups import cron_jobs, k8up, longhorn, postgres, vele
 from clusterspec.health.backups.model import CLAIM, Backup, Copied
 from clusterspec.health.backups.objects import (
     backup_of,
-    by_own_word,
+    expand_dependency,
+    infer_from_status,
     is_made_by_a_tool,
     is_redacted,
-    named,
-    needing,
     of_kind,
+    resolve_ref,
     text_at,
     texts_at,
 )
@@ -84,7 +84,7 @@ def _read_volsync(snapshot: Snapshot) -> Iterator[Backup]:
 def _read_status_evidence(snapshot: Snapshot, backup: Backup, field: str) -> Iterator[Copied]:
     """Yield evidence from a plan's status. It is certain only if the plan names exactly one PVC."""
     for claim in backup.data if backup.last_success else ():
-        copied = by_own_word(snapshot, backup.plan, claim, backup.last_success or "", field)
+        copied = infer_from_status(snapshot, backup.plan, claim, backup.last_success or "", field)
         if len(backup.data) > 1 or not backup.is_named:
             doubt = f"{backup.plan} does not report which PVCs its last run included; use a separate plan for this PVC"
             copied = replace(copied, doubt=doubt)
@@ -125,7 +125,11 @@ def _read_kopiur(snapshot: Snapshot) -> Iterator[Backup]:
             jitter_seconds=max(
                 (duration(schedule.get("jitter")).total_seconds() for schedule in timing), default=0
             ),
-            needs=tuple(needing(snapshot, ref, named(snapshot, (_KOPIUR, kind), repository_namespace, name)))
+            needs=tuple(
+                expand_dependency(
+                    snapshot, ref, resolve_ref(snapshot, (_KOPIUR, kind), repository_namespace, name)
+                )
+            )
             if name
             else (),
             helpers=tuple(policy_schedules),

@@ -13,9 +13,9 @@ from clusterspec.health.backups.objects import (
     entry_of,
     is_redacted,
     last_success,
-    named,
     needs_of,
     of_kind,
+    resolve_ref,
     text_at,
     texts_at,
     time_at,
@@ -62,7 +62,7 @@ def backups(snapshot: Snapshot) -> Iterator[Backup]:
             needs=() if method == "volumeSnapshot" else tuple(needs_of(snapshot, cluster)),
             no_destination=_explain_missing_destination(snapshot, cluster, method),
             is_snapshot=method == "volumeSnapshot",
-            is_idle=idle.is_at_rest(snapshot, cluster),
+            is_idle=idle.is_intentionally_idle(snapshot, cluster),
             helpers=(cluster,) if _is_archiving_broken(snapshot, cluster) else (),
         )
     for (cluster, method), refs in runs.items():
@@ -127,7 +127,7 @@ def _newest_in_store(snapshot: Snapshot, cluster: Ref) -> str | None:
     It lists the store after each backup, and at intervals: internal/cnpgi/instance/recovery_window.go.
     """
     item = snapshot.get(cluster)
-    store = named(
+    store = resolve_ref(
         snapshot, _STORE, cluster.namespace, text_at(item, "spec.plugins.parameters.barmanObjectName")
     )
     windows = table(snapshot.get(store), "status", "serverRecoveryWindow")
@@ -137,7 +137,7 @@ def _newest_in_store(snapshot: Snapshot, cluster: Ref) -> str | None:
 
 
 def _cluster_and_method(snapshot: Snapshot, ref: Ref, item: JsonObject) -> tuple[Ref, str]:
-    cluster = named(snapshot, CLUSTER, ref.namespace, text_at(item, "spec.cluster.name"))
+    cluster = resolve_ref(snapshot, CLUSTER, ref.namespace, text_at(item, "spec.cluster.name"))
     return cluster, text_at(item, "spec.method") or _DEFAULT_METHOD
 
 

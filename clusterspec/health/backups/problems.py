@@ -15,7 +15,7 @@ from clusterspec.health.backups.data import Data
 from clusterspec.health.backups.model import CLAIM, Backup, LeftOut, Run
 from clusterspec.health.backups.objects import Users
 from clusterspec.health.backups.tools import DECLARATION
-from clusterspec.health.fields import Pods, created, labels, template
+from clusterspec.health.fields import Pods, get_creation_time, labels, template
 from clusterspec.health.operators import overdue, reconciliation
 from clusterspec.health.operators.overdue import OVERDUE
 from clusterspec.health.references.index import References
@@ -24,7 +24,7 @@ from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.storage.claims import CLAIM_LOST
 from clusterspec.health.workloads.schedules import longest_gap_seconds
 from clusterspec.jsonobjects import table
-from clusterspec.text import duration, listed, sentence
+from clusterspec.text import duration, join_with_and, sentence
 
 BACKUP_HANGS = Rule(
     "BackupHangs",
@@ -127,12 +127,12 @@ def analyze_further(snapshot: Snapshot, others: Sequence[Finding]) -> Iterator[F
     for backup in plans.backups(snapshot):
         for omission in backup.left_out if backup.schedules and not backup.is_suspended else ():
             left_out[omission.data].append((backup, omission))
-    for stored in data.every(snapshot):
+    for stored in data.list_data(snapshot):
         yield from (_report_skipped_pvc(stored, *pair) for pair in left_out.get(stored.ref, ()))
         yield from _check_replaced_source(snapshot, stored)
         yield from [*_check_removed_backup(snapshot, stored)] or _check_required_age(snapshot, stored)
     yield from _check_unmatched_patterns(snapshot)
-    yield from k8up.incomplete(snapshot, plans.backups(snapshot))
+    yield from k8up.find_incomplete_backups(snapshot, plans.backups(snapshot))
 
 
 def concerns_a_backup(snapshot: Snapshot, finding: Finding) -> bool:
@@ -149,7 +149,7 @@ def _collect_backup_objects(snapshot: Snapshot) -> set[Ref]:
 
 def _is_new(snapshot: Snapshot, backup: Backup, seconds: float) -> bool:
     """Whether a plan is recent and has never succeeded, so its dependencies may still be deploying."""
-    return not backup.last_success and snapshot.age(created(snapshot.get(backup.plan))) < seconds
+    return not backup.last_success and snapshot.age(get_creation_time(snapshot.get(backup.plan))) < seconds
 
 
 def _check_source(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
@@ -162,7 +162,7 @@ def _check_source(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
             BACKUP_SOURCE_MISSING,
             backup.plan,
             f"it backs up {absent[0]}, which does not exist"
-            + (f"; the namespace has {listed(others)}" if others else ""),
+            + (f"; the namespace has {join_with_and(others)}" if others else ""),
             related=absent,
             latent=True,
             young=_is_new(snapshot, backup, BACKUP_SOURCE_MISSING.grace),
@@ -173,14 +173,14 @@ def _check_annotation(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
     """Report unknown names in a CronJob's annotation. This is a warning: no data is wrongly marked safe."""
     mounted = claims_of(backup.plan.namespace, table(template(snapshot.get(backup.plan)), "spec"))
     if absent := [
-        data.place(ref)
+        data.format_name(ref)
         for ref in backup.data
         if inline_volumes.is_absent(snapshot, ref) and ref not in mounted
     ]:
         yield Finding.of(
             BACKUP_SOURCE_MISSING,
             backup.plan,
-            f"its annotation {DECLARATION} names {listed(absent)}, but no PVC or database has that name",
+            f"its annotation {DECLARATION} names {join_with_and(absent)}, but no PVC or database has that name",
             level="warning",
             latent=True,
             young=_is_new(snapshot, backup, BACKUP_SOURCE_MISSING.grace),
@@ -258,10 +258,12 @@ def _check_overdue(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
         [*backup.schedules],
         backup.last_success,
         of_success=True,
-        not_before=max(max(created(item), reconciliation.last_edit(item)) for item in plans_and_schedules),
+        not_before=max(
+            max(get_creation_time(item), reconciliation.last_edit(item)) for item in plans_and_schedules
+        ),
         late_seconds=2 * backup.usual_seconds + backup.jitter_seconds,
     )
-    if finding := overdue.of_timetable(snapshot, backup.subject or backup.plan, timetable):
+    if finding := overdue.check_timetable(snapshot, backup.subject or backup.plan, timetable):
         needed = (need.target for need in backup.needs)
         finding = replace(finding, because=(*finding.because, *backup.helpers, *needed))
         if backup.subject:
@@ -300,7 +302,7 @@ def _check_replaced_source(snapshot: Snapshot, stored: Data) -> Iterator[Finding
     own_plans = [backup.plan for backup in stored.plans if not backup.is_suspended]
     if stored.ref.kind != CLAIM or not own_plans or users.get(stored.ref, {}).keys() - own_plans:
         return
-    for successor in data.every(snapshot):
+    for successor in data.list_data(snapshot):
         if successor.ref.namespace != stored.ref.namespace or successor.plans or successor.doubt:
             continue
         for workload in users.get(successor.ref, ()):
@@ -313,7 +315,7 @@ def _check_replaced_source(snapshot: Snapshot, stored: Data) -> Iterator[Finding
                     remediation=f"Back up {successor.ref} instead.",
                     related=(stored.ref, successor.ref, workload),
                     latent=True,
-                    since=created(snapshot.get(successor.ref)),
+                    since=get_creation_time(snapshot.get(successor.ref)),
                 )
 
 
@@ -329,7 +331,7 @@ def _has_replaced_pvc(snapshot: Snapshot, workload: Ref, old: Ref, new: Ref, pla
     is_its_own = workload.name in {old.name, plan.name} or any(
         key in workload_labels and workload_labels[key] == pvc_labels.get(key) for key in _APPLICATION_LABELS
     )
-    return is_its_own and created(snapshot.get(new)) > created(snapshot.get(old))
+    return is_its_own and get_creation_time(snapshot.get(new)) > get_creation_time(snapshot.get(old))
 
 
 def _check_removed_backup(snapshot: Snapshot, stored: Data) -> Iterator[Finding]:
@@ -340,14 +342,16 @@ def _check_removed_backup(snapshot: Snapshot, stored: Data) -> Iterator[Finding]
             stored.ref,
             f"its scheduled backup by {former} was removed, and no other schedule covers it",
             remediation="Recreate the backup schedule. If no backup is needed, run "
-            f"`clusterspec backups --forget {data.place(stored.ref)}`",
+            f"`clusterspec backups --forget {data.format_name(stored.ref)}`",
             latent=True,
         )
 
 
 def _check_required_age(snapshot: Snapshot, stored: Data) -> Iterator[Finding]:
     promises = snapshot.expectations.promised_backups
-    ages = [seconds for pattern, seconds in promises.items() if fnmatchcase(data.place(stored.ref), pattern)]
+    ages = [
+        seconds for pattern, seconds in promises.items() if fnmatchcase(data.format_name(stored.ref), pattern)
+    ]
     if not ages or (stored.destination_of and not stored.backups):
         return
     limit_seconds = min(ages)
@@ -384,7 +388,8 @@ def _check_required_age(snapshot: Snapshot, stored: Data) -> Iterator[Finding]:
         remediation=remediation,
         because=(ref for backup in stored.plans for ref in backup.objects),
         latent=True,
-        young=bool(stored.plans) and snapshot.age(created(snapshot.get(stored.ref))) < limit_seconds,
+        young=bool(stored.plans)
+        and snapshot.age(get_creation_time(snapshot.get(stored.ref))) < limit_seconds,
     )
 
 
@@ -398,7 +403,7 @@ def _may_meet_age_limit(snapshot: Snapshot, stored: Data, limit_seconds: float) 
 
 def _check_unmatched_patterns(snapshot: Snapshot) -> Iterator[Finding]:
     """Report `promised_backups` patterns that match nothing, since a typo would otherwise always pass."""
-    data_names = [data.place(stored.ref) for stored in data.every(snapshot)]
+    data_names = [data.format_name(stored.ref) for stored in data.list_data(snapshot)]
     for pattern in snapshot.expectations.promised_backups if not snapshot.namespace else ():
         namespace, _, name = pattern.partition("/") if ":" in pattern else pattern.rpartition("/")
         if snapshot.knows(CLAIM, namespace) and not any(

@@ -51,7 +51,7 @@ def _read(file: Path) -> Drilled | None:
     return FORMAT.recall(file, lambda document: codec.from_json(Drilled, table(document, "drill")))
 
 
-def every(out: Path, inventory: str = "") -> Iterator[Drilled]:
+def load_results(out: Path, inventory: str = "") -> Iterator[Drilled]:
     """Yield the restore test results saved under `out`, optionally for one inventory file name."""
     for file in sorted((out / _FOLDER).glob(f"{text.slug(inventory) if inventory else '*'}/*.json")):
         try:
@@ -61,7 +61,7 @@ def every(out: Path, inventory: str = "") -> Iterator[Drilled]:
             continue
 
 
-def note(out: Path, inventory: str, now: Drilled) -> None:
+def save_result(out: Path, inventory: str, now: Drilled) -> None:
     """Save a restore test result. A run that did not pass keeps the previous pass. Raises OSError."""
     file = _build_path(out, inventory, now.scenario)
     try:

@@ -9,12 +9,12 @@ from fnmatch import fnmatchcase
 
 from clusterspec.findings.ref import Ref
 from clusterspec.health.backups import own_addresses, tools
-from clusterspec.health.backups.cron_jobs import behind, list_nfs_destinations, named_hosts
+from clusterspec.health.backups.cron_jobs import find_service_backends, list_nfs_destinations, named_hosts
 from clusterspec.health.backups.model import CLAIM, Backup, Copied
 from clusterspec.health.backups.objects import Users, is_redacted, needs_of, text_at, texts_at
 from clusterspec.health.fields import containers, owner, template
 from clusterspec.health.network.addresses import addresses
-from clusterspec.health.network.service_names import service_named
+from clusterspec.health.network.service_names import resolve_service
 from clusterspec.health.references.index import ROUTES, References
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, table, tables
@@ -54,7 +54,7 @@ class Store:
         return self.is_snapshot or self.is_on_node or bool(self.claims or self.nodes or self.services)
 
 
-def of(snapshot: Snapshot, backup: Backup, copied: Copied | None = None) -> Store:
+def locate_store(snapshot: Snapshot, backup: Backup, copied: Copied | None = None) -> Store:
     """Return the destination of a completed backup, or of the next run if `copied` is None."""
     if copied and copied.store:
         holders = [copied.store, *(need.target for need in needs_of(snapshot, copied.store))]
@@ -148,18 +148,18 @@ def _resolve_endpoint(snapshot: Snapshot, host: str, port: int, namespace: str) 
 def _resolve_host(snapshot: Snapshot, host: str, namespace: str) -> list[Ref]:
     """Return the cluster objects that a host points to."""
     if owners := _find_host_owners(snapshot, host.lower().rstrip(".")):
-        return [target for host_owner in owners for target in _resolved(snapshot, host_owner)]
-    service = service_named(snapshot, host, namespace)
+        return [target for host_owner in owners for target in _follow_external_name(snapshot, host_owner)]
+    service = resolve_service(snapshot, host, namespace)
     # One word may as well be the name of a bucket.
     if service is None or ("." not in host and service not in snapshot.objects):
         return []
-    return _resolved(snapshot, service)
+    return _follow_external_name(snapshot, service)
 
 
-def _resolved(snapshot: Snapshot, ref: Ref) -> list[Ref]:
+def _follow_external_name(snapshot: Snapshot, ref: Ref) -> list[Ref]:
     """Follow an ExternalName Service; [] if it points outside the cluster."""
     if name := text_at(snapshot.get(ref), "spec.externalName"):
-        target = service_named(snapshot, name, "")
+        target = resolve_service(snapshot, name, "")
         return [target] if target else []
     return [ref]
 
@@ -186,6 +186,8 @@ def _claims_behind(snapshot: Snapshot, service: Ref) -> list[Ref]:
     # The server of a ReplicationDestination runs only during a sync.
     owner_dependencies = (need.target for need in needs_of(snapshot, parent)) if parent else ()
     mounted = (
-        claim for server in behind(snapshot, service) for claim in snapshot.derived(Users).claims(server)
+        claim
+        for server in find_service_backends(snapshot, service)
+        for claim in snapshot.derived(Users).claims(server)
     )
     return [*(ref for ref in owner_dependencies if ref.kind == CLAIM), *mounted]

@@ -15,17 +15,17 @@ from clusterspec.health.backups import data, inline_volumes, longhorn, stores, t
 from clusterspec.health.backups.data import Data
 from clusterspec.health.backups.model import CLAIM, Backup
 from clusterspec.health.backups.objects import Users, text_at
-from clusterspec.health.fields import created
+from clusterspec.health.fields import get_creation_time
 from clusterspec.health.operators.descriptions import values_at
 from clusterspec.health.scenarios.selection import of_scenario
-from clusterspec.health.scheduling.node_fit import homes, volume_of
+from clusterspec.health.scheduling.node_fit import find_volume_nodes, volume_of
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.storage.claims import CLAIM_LOST
 from clusterspec.health.storage.lost_data import CLAIM_MADE_ANEW, VOLUME_DATA_GONE
 from clusterspec.jsonobjects import table
 from clusterspec.reports.backups import OBSERVATION
 from clusterspec.reports.model import Observation, Verdict
-from clusterspec.text import listed
+from clusterspec.text import join_with_and
 
 State = Literal[
     "backed up", "failing", "not yet", "suspended", "only once", "in part", "no backup",
@@ -96,7 +96,7 @@ class Row:
 
 def rows(snapshot: Snapshot) -> list[Row]:
     """Return the rows, by namespace and name."""
-    return [_build_row(snapshot, stored) for stored in data.every(snapshot)]
+    return [_build_row(snapshot, stored) for stored in data.list_data(snapshot)]
 
 
 def overviews(snapshot: Snapshot, check: Check) -> list[Observation]:
@@ -151,7 +151,7 @@ def _build_row(snapshot: Snapshot, stored: Data) -> Row:
     passed = [
         restore_test
         for restore_test in restore_tests
-        if restore_test.passed and restore_test.passed >= created(item)
+        if restore_test.passed and restore_test.passed >= get_creation_time(item)
     ]
     last_pass = max(passed, key=lambda restore_test: restore_test.passed, default=None)
     failed = (
@@ -178,9 +178,7 @@ def _build_row(snapshot: Snapshot, stored: Data) -> Row:
 def _describe_inline_volume(ref: Ref, usage: inline_volumes.Usage) -> str:
     if not inline_volumes.is_host_path(ref):
         return "not a PVC; backups that the storage server makes are not visible here"
-    return (
-        f"not a PVC; stored on {listed(sorted(usage.nodes)) if usage.nodes else 'the node where its pod ran'}"
-    )
+    return f"not a PVC; stored on {join_with_and(sorted(usage.nodes)) if usage.nodes else 'the node where its pod ran'}"
 
 
 def _findings(snapshot: Snapshot) -> list[Finding]:
@@ -203,7 +201,7 @@ def _select_displayed_backups(stored: Data) -> list[Backup]:
 
 def _summarize_backup(snapshot: Snapshot, stored: Data, backup: Backup) -> Copy:
     copied = stored.copies.get(backup.plan)
-    where, node = _where(snapshot, stored, stores.of(snapshot, backup, copied))
+    where, node = _classify_location(snapshot, stored, stores.locate_store(snapshot, backup, copied))
     return Copy(
         backup.tool,
         str(backup.plan),
@@ -220,7 +218,9 @@ def _summarize_backup(snapshot: Snapshot, stored: Data, backup: Backup) -> Copy:
 def _has_manual_first_run(snapshot: Snapshot, stored: Data) -> bool:
     """Whether the first backup of a new schedule was triggered manually."""
     return any(
-        plan.tool == single.tool and single.is_one_run and copied.started >= created(snapshot.get(plan.plan))
+        plan.tool == single.tool
+        and single.is_one_run
+        and copied.started >= get_creation_time(snapshot.get(plan.plan))
         for plan in stored.plans
         if not (plan.runs or plan.last_success or plan.is_suspended)
         for single, copied in stored.whole_copies
@@ -256,7 +256,7 @@ def _derive_state(
 
 def _list_notes(stored: Data) -> Iterator[str]:
     if stored.destination_of:
-        yield f"it stores the backups of {listed([*map(str, stored.destination_of)])}"
+        yield f"it stores the backups of {join_with_and([*map(str, stored.destination_of)])}"
     if any(backup.schedules for backup, _ in stored.whole_copies):
         return
     yield from filter(None, (stored.guess, stored.doubt))
@@ -277,11 +277,11 @@ def _only_node(snapshot: Snapshot, claims: Sequence[Ref]) -> str:
         spec = table(snapshot.get(volume), "spec")
         if not spec.get("nodeAffinity") and "hostPath" not in spec:
             return ""
-        nodes.update(node.name for node in homes(snapshot, volume))
+        nodes.update(node.name for node in find_volume_nodes(snapshot, volume))
     return nodes.pop() if len(nodes) == 1 else ""
 
 
-def _where(snapshot: Snapshot, stored: Data, store: stores.Store) -> tuple[Where, str]:
+def _classify_location(snapshot: Snapshot, stored: Data, store: stores.Store) -> tuple[Where, str]:
     """Return the backup's location relative to its source, and the node name for "same node"."""
     if store.is_snapshot:
         return "same storage", ""

@@ -20,17 +20,17 @@ from clusterspec.health.backups.objects import (
     Users,
     backup_of,
     by_plan,
-    named,
-    needing,
+    check_password_change,
+    expand_dependency,
     of_kind,
-    other_password,
+    resolve_ref,
     runs_of,
     text_at,
     texts_at,
     time_at,
     uid_of,
 )
-from clusterspec.health.fields import created, labels, owner
+from clusterspec.health.fields import get_creation_time, labels, owner
 from clusterspec.health.scheduling.node_fit import volume_of
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, table, tables
@@ -81,7 +81,9 @@ def _with_default_location(snapshot: Snapshot, backup: Backup) -> Backup:
         return replace(backup, no_destination=f"there is no BackupStorageLocation in {namespace}")
     marked = [ref for ref in locations if table(all_locations[ref], "spec").get("default")]
     default = marked or [ref for ref in locations if ref.name == "default"]
-    return replace(backup, needs=tuple(needing(snapshot, backup.plan, default[0])) if default else ())
+    return replace(
+        backup, needs=tuple(expand_dependency(snapshot, backup.plan, default[0])) if default else ()
+    )
 
 
 def _retention_seconds(snapshot: Snapshot, backup: Backup, spec: JsonObject) -> float:
@@ -144,7 +146,7 @@ def _had_a_volume(snapshot: Snapshot, claim: Ref, run: Run) -> bool:
     """Whether a PVC had a volume when the run started. A pending PVC has no data."""
     item, volume = snapshot.get(claim), snapshot.get(volume_of(snapshot, claim))
     is_provisioned = "pv.kubernetes.io/provisioned-by" in table(volume, "metadata", "annotations")
-    since = max(created(item), created(volume) if is_provisioned else "")
+    since = max(get_creation_time(item), get_creation_time(volume) if is_provisioned else "")
     return text_at(item, "status.phase") != "Pending" and since <= run.started
 
 
@@ -187,7 +189,7 @@ def _read_upload_evidence(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
     """Yield evidence from a run's uploads. Files are restorable only if the run also has the PVC object."""
     item = snapshot.get(run.object)
     spec, name = table(item, "spec"), text_at(item, "spec.storageLocation")
-    location = named(snapshot, _LOCATION, run.object.namespace, name) if name else None
+    location = resolve_ref(snapshot, _LOCATION, run.object.namespace, name) if name else None
     if not selection.has_claims(spec) or (location and snapshot.lacks(location)):
         return
     for claim, upload in snapshot.derived(_index_uploads).get((run.object.namespace, run.object.name), ()):
@@ -207,7 +209,9 @@ def _read_upload_evidence(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
         uid = labels(upload).get("velero.io/pvc-uid", "")
         copy = replace(_build_evidence(snapshot, run, claim), uid=uid, store=location)
         password = Ref("Secret", run.object.namespace, "velero-repo-credentials")
-        yield replace(copy, doubt=doubt or other_password(snapshot, password, "repository-password", copy))
+        yield replace(
+            copy, doubt=doubt or check_password_change(snapshot, password, "repository-password", copy)
+        )
 
 
 def uploaded_bytes(upload: JsonObject) -> int | None:
@@ -314,7 +318,7 @@ def _explain_skipped_pvc(
         yield LeftOut(claim, run.object, f"Velero does not copy the files of a {volume}", remediation)
         return
     users = snapshot.derived(Users).workloads.get(claim, ())
-    existed = any(created(snapshot.get(user)) <= run.started for user in users)
+    existed = any(get_creation_time(snapshot.get(user)) <= run.started for user in users)
     if not (existed and snapshot.knows("PodVolumeBackup", run.object.namespace)):
         return
     pods, only_running = _running_pods(snapshot, claim), "Velero copies only the volumes of running pods"
@@ -329,7 +333,7 @@ def _explain_skipped_pvc(
             reason,
             "Mount the volume in a regular container, not only in an init container.",
         )
-    elif all(created(pod) <= run.started < time_at(pod, "status.startTime") for pod in pods):
+    elif all(get_creation_time(pod) <= run.started < time_at(pod, "status.startTime") for pod in pods):
         yield LeftOut(claim, run.object, f"its pod was Pending, and {only_running}", "Start another run.")
     elif claim in in_earlier_runs:
         yield _report_missing_upload(run, claim)

@@ -11,7 +11,7 @@ from fnmatch import fnmatchcase
 from clusterspec.findings.ref import Ref
 from clusterspec.health.backups.objects import Users, is_redacted, text_at, texts_at
 from clusterspec.health.backups.tools import VOLUME_LISTS
-from clusterspec.health.fields import desired, labels, selects, template
+from clusterspec.health.fields import get_desired_replicas, labels, selects, template
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, table, tables
 
@@ -101,7 +101,7 @@ def _is_left_over(snapshot: Snapshot, workload: Ref, claim: Ref) -> bool:
     _, is_its_own, ordinal = claim.name.rpartition(f"-{workload.name}-")
     if workload.kind != "StatefulSet" or not (is_its_own and ordinal.isdigit()):
         return False
-    return 0 < desired(workload, snapshot.get(workload)) <= int(ordinal)
+    return 0 < get_desired_replicas(workload, snapshot.get(workload)) <= int(ordinal)
 
 
 def _wants_files(settings: JsonObject, pod: JsonObject, claim: Ref) -> bool | None:

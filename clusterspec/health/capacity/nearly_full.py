@@ -24,7 +24,7 @@ def analyze_further(snapshot: Snapshot, known: Sequence[Finding] = ()) -> Iterat
     known: the current findings. A quota that one of them mentions is grouped under that finding.
     """
     full = defaultdict[tuple[Ref, Rule], list[Level]](list)
-    for level in (*of_quotas(snapshot), *of_addresses(snapshot)):
+    for level in (*measure_quota_usage(snapshot), *measure_address_usage(snapshot)):
         if level.is_nearly_full:
             full[level.object, level.rule].append(level)
     for (ref, rule), levels in full.items():
@@ -33,18 +33,20 @@ def analyze_further(snapshot: Snapshot, known: Sequence[Finding] = ()) -> Iterat
             ref,
             "; ".join(level.state for level in levels),
             remediation=levels[0].remediation,
-            because=[*quotas.told_by(snapshot, ref, known)][:1] if ref.kind == "ResourceQuota" else (),
+            because=[*quotas.find_quota_reports(snapshot, ref, known)][:1]
+            if ref.kind == "ResourceQuota"
+            else (),
             latent=True,
             aside=True,
         )
 
 
-def of_quotas(snapshot: Snapshot) -> Iterable[Level]:
+def measure_quota_usage(snapshot: Snapshot) -> Iterable[Level]:
     """Return the usage of every resource in every ResourceQuota."""
     return counts.quotas(snapshot.derived(without_ours))
 
 
-def of_addresses(
+def measure_address_usage(
     snapshot: Snapshot, pods: IPv4Network | None = None, services: IPv4Network | None = None
 ) -> Iterator[Level]:
     """Yield the usage of nodes, address pools and ConfigMaps.
@@ -52,10 +54,10 @@ def of_addresses(
     pods, services: the pod and Service CIDRs, if configured.
     """
     objects, ranges = snapshot.derived(without_ours), _get_pod_cidrs(snapshot)
-    yield from counts.of_nodes(objects, ranges)
-    yield from counts.of_networks(objects, pods, services, ranges)
-    yield from counts.of_pools(objects)
-    yield from counts.of_config_maps(objects)
+    yield from counts.measure_nodes(objects, ranges)
+    yield from counts.measure_networks(objects, pods, services, ranges)
+    yield from counts.measure_pools(objects)
+    yield from counts.measure_config_maps(objects)
 
 
 def _get_pod_cidrs(snapshot: Snapshot) -> dict[str, list[str]]:

@@ -8,7 +8,7 @@ from dataclasses import replace
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rules import CORDONED, NOT_FOUND, QUOTA_EXCEEDED, QUOTA_NEARLY_FULL
-from clusterspec.health.analysis import by_object
+from clusterspec.health.analysis import collect_findings
 from clusterspec.health.causes.graph import Request, edges, routes
 from clusterspec.health.logs.quotes import log_quotes
 from clusterspec.health.network import policies
@@ -31,7 +31,7 @@ def findings_at(snapshot: Snapshot, ref: Ref, user: Ref | None) -> list[Finding]
     """Return an object's findings that affect `user`, or all its findings if `user` is None."""
     return [
         finding
-        for finding in snapshot.derived(by_object).get(ref, ())
+        for finding in snapshot.derived(collect_findings).get(ref, ())
         if not finding.needed_by or user is None or user.kind == "Host" or user in finding.needed_by
     ]
 
@@ -102,4 +102,4 @@ def _blocking_policies(snapshot: Snapshot, finding: Finding) -> Iterator[Finding
     log = "\n".join(quote.text for quote in log_quotes(finding))
     if messages.NO_ANSWER.search(log) or messages.NO_NAME.search(log):
         for service in (ref for ref in finding.because if ref.kind == "Service"):
-            yield from policies.between(snapshot, finding.object, service)
+            yield from policies.find_blocking_policies(snapshot, finding.object, service)

@@ -10,9 +10,9 @@ from urllib.parse import urlsplit
 from clusterspec.findings.path import Symptom
 from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import Pods, containers, is_ready, labels, selects, template
-from clusterspec.health.gitops.appliers import applied
-from clusterspec.health.ingress.routes import entrances, routes
-from clusterspec.health.network.service_names import service_named
+from clusterspec.health.gitops.appliers import list_applied_objects
+from clusterspec.health.ingress.routes import find_controller_services, routes
+from clusterspec.health.network.service_names import resolve_service
 from clusterspec.health.network.services import Service
 from clusterspec.health.references import messages
 from clusterspec.health.references.index import ROUTES, References
@@ -20,9 +20,9 @@ from clusterspec.health.references.model import SUPPLIERS, Reference
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube.objects import ref_of
-from clusterspec.kube.routes import certificates, covers, declared_listeners, hosts, published
+from clusterspec.kube.routes import certificates, covers, declared_listeners, hosts, list_status_addresses
 
-__all__ = ["Edge", "Request", "backends", "edges", "endpoints", "entrances", "hosts", "routes"]
+__all__ = ["Edge", "Request", "backends", "edges", "endpoints", "find_controller_services", "hosts", "routes"]
 _HOSTNAME_ANNOTATION = "external-dns.alpha.kubernetes.io/hostname"
 
 
@@ -93,7 +93,8 @@ def _list_object_edges(snapshot: Snapshot, ref: Ref, request: Request) -> Iterat
     nodes = (Ref("Node", "", name) for name in sorted(node_names) if name)
     autoscalers = (user for user, use in references.to.get(ref, ()) if use.role == "scale-target")
     yield from (
-        Edge(other, firm=False) for other in (*applied(snapshot, ref, item), *owned, *nodes, *autoscalers)
+        Edge(other, firm=False)
+        for other in (*list_applied_objects(snapshot, ref, item), *owned, *nodes, *autoscalers)
     )
     if ref == request.start and template(item):
         for pdb, declared in snapshot.of("PodDisruptionBudget", ref.namespace).items():
@@ -104,9 +105,11 @@ def _list_object_edges(snapshot: Snapshot, ref: Ref, request: Request) -> Iterat
 def _list_host_edges(snapshot: Snapshot, host: str, request: Request) -> Iterator[Edge]:
     unresolved = request.symptom == "dns"
     host_routes = routes(snapshot, host)
-    if not host_routes and (service := service_named(snapshot, host, "")):
+    if not host_routes and (service := resolve_service(snapshot, host, "")):
         yield Edge(service, firm=True)
-        yield from (Edge(resolver, firm=True) for resolver in messages.resolvers(snapshot) if unresolved)
+        yield from (
+            Edge(resolver, firm=True) for resolver in messages.find_dns_services(snapshot) if unresolved
+        )
     elif unresolved:
         # A host's backends play no part in DNS resolution.
         yield from (Edge(server, firm=False) for server in _name_servers(snapshot))
@@ -148,7 +151,7 @@ def _index_by_address(snapshot: Snapshot) -> Mapping[str, list[Ref]]:
             holders[address].append(service)
     for node, item in snapshot.of("Node").items():
         for address in {entry.get("address", "") for entry in parts(item, "status", "addresses")} | {
-            *published(item)
+            *list_status_addresses(item)
         }:
             holders[address].append(node)
     return holders
@@ -178,7 +181,7 @@ def _list_route_edges(snapshot: Snapshot, route: Ref, request: Request) -> Itera
             )
             firm = gets_request and reference.need == "now" and not of_other_host
             yield Edge(reference.target, firm, reference.port)
-    yield from (Edge(service, firm=True) for service in entrances(snapshot, route))
+    yield from (Edge(service, firm=True) for service in find_controller_services(snapshot, route))
 
 
 def _longest_matching_path(snapshot: Snapshot, request: Request) -> str:

@@ -23,7 +23,7 @@ def websites(snapshot: Snapshot) -> Mapping[str, tuple[Cause, ...]]:
         if snapshot.namespace in {"", route.namespace} and not is_scratch(snapshot, route)
         for host in hosts(item)
     }
-    return {host: walk.breaking(snapshot, host) for host in sorted(names)}
+    return {host: walk.find_host_problems(snapshot, host) for host in sorted(names)}
 
 
 def hosts_down(snapshot: Snapshot) -> Mapping[Finding, tuple[str, ...]]:

@@ -14,9 +14,9 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.path import Symptom
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rules import NOT_FOUND
-from clusterspec.health.analysis import by_object
+from clusterspec.health.analysis import collect_findings
 from clusterspec.health.causes.chains import Chain, chains_from, findings_at
-from clusterspec.health.causes.graph import Edge, Request, edges, entrances, hosts, routes
+from clusterspec.health.causes.graph import Edge, Request, edges, find_controller_services, hosts, routes
 from clusterspec.health.causes.model import Cause
 from clusterspec.health.fields import Pods, is_ready, is_scratch
 from clusterspec.health.gitops.appliers import last_change
@@ -29,7 +29,7 @@ from clusterspec.health.references.missing import SERVICE_PORT_NOT_FOUND
 from clusterspec.health.references.model import SUPPLIERS
 from clusterspec.health.snapshot import Snapshot
 
-__all__ = ["Chain", "breaking", "explain", "findings", "roots", "trace", "within_grace"]
+__all__ = ["Chain", "explain", "find_host_problems", "findings", "roots", "trace", "within_grace"]
 Path = tuple[Ref, ...]
 _MAX_LOOSE_EDGES = 3
 """Maximum number of soft dependencies between the start and a suspect."""
@@ -55,7 +55,7 @@ def _list_reportable(snapshot: Snapshot) -> list[Finding]:
     """Return the findings that some scenario reports, in the namespace of the snapshot."""
     return [
         finding
-        for findings in snapshot.derived(by_object).values()
+        for findings in snapshot.derived(collect_findings).values()
         for finding in findings
         if finding.check != "other"
         and snapshot.namespace in {"", *(ref.namespace for ref in (finding.object, *finding.needed_by))}
@@ -145,7 +145,7 @@ def trace(snapshot: Snapshot, start: Ref | str, symptom: Symptom = "") -> Cause:
     )
 
 
-def breaking(snapshot: Snapshot, host: str) -> tuple[Cause, ...]:
+def find_host_problems(snapshot: Snapshot, host: str) -> tuple[Cause, ...]:
     """Return the problems that must break a host, even if no failed request was observed.
 
     If there are none, return one "unknown" cause with the healthy path to the host's pods.
@@ -261,14 +261,14 @@ def _blocking_policies(snapshot: Snapshot, client: Ref, edge: Edge) -> Iterator[
         controllers = (
             workload
             for gate in (client, *gateways)
-            for entrance in entrances(snapshot, gate)
+            for entrance in find_controller_services(snapshot, gate)
             for workload in Service(snapshot, entrance).workloads()
         )
-        yield from policies.between(snapshot, next(controllers, None), edge.target, edge.port)
+        yield from policies.find_blocking_policies(snapshot, next(controllers, None), edge.target, edge.port)
     elif client in snapshot.derived(Pods).of:
-        yield from policies.between(snapshot, client, edge.target, edge.port)
-        for resolver in messages.resolvers(snapshot):
-            yield from policies.between(snapshot, client, resolver, _DNS_PORT)
+        yield from policies.find_blocking_policies(snapshot, client, edge.target, edge.port)
+        for resolver in messages.find_dns_services(snapshot):
+            yield from policies.find_blocking_policies(snapshot, client, resolver, _DNS_PORT)
 
 
 def _suspect_missing_route(snapshot: Snapshot, request: Request) -> Iterator[Cause]:

@@ -15,7 +15,7 @@ from clusterspec.durations import duration
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import DESCRIBE, Rule
-from clusterspec.health.fields import created
+from clusterspec.health.fields import get_creation_time
 from clusterspec.health.references.index import References
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, table
@@ -135,9 +135,12 @@ def _check_reissue_rate(
     Each issuance increments the revision. Each edit increments the generation and explains one issuance.
     """
     revision = table(certificate, "status").get("revision")
-    if not (isinstance(revision, int) and created(certificate)) or term.age > _BACKDATED_SECONDS + _HOUR:
+    if (
+        not (isinstance(revision, int) and get_creation_time(certificate))
+        or term.age > _BACKDATED_SECONDS + _HOUR
+    ):
         return
-    age = snapshot.age(created(certificate))
+    age = snapshot.age(get_creation_time(certificate))
     unexplained = revision - (certificate["metadata"].get("generation") or 1) - 2 * age / max(term.due, 1)
     if unexplained > max(_ISSUANCES_A_WEEK, age / _MIN_RENEWAL_INTERVAL_SECONDS):
         yield Finding.of(

@@ -14,7 +14,7 @@ from clusterspec.health.references.model import Reference, Role
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, table, tables
 from clusterspec.kube.routes import covers
-from clusterspec.text import listed
+from clusterspec.text import join_with_and
 
 CERTIFICATE_EXPIRED = Rule(
     "CertificateExpired",
@@ -117,7 +117,7 @@ def _check_used_certificate(snapshot: Snapshot, secret: Ref, uses: Uses) -> Iter
         message = f"its certificate expired at {certificate['notAfter']}"
         yield _build_secret_finding(snapshot, CERTIFICATE_EXPIRED, secret, message, required)
     elif names and uncovered:
-        message = f"its certificate does not cover {uncovered[0][1].host}, only {listed(names)}"
+        message = f"its certificate does not cover {uncovered[0][1].host}, only {join_with_and(names)}"
         yield _build_secret_finding(snapshot, CERTIFICATE_FOR_OTHER_NAMES, secret, message, uncovered)
     elif (
         issued_for

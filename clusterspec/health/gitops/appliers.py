@@ -7,13 +7,13 @@ from collections.abc import Iterable, Iterator
 
 from clusterspec.findings.ref import Ref
 from clusterspec.health.causes.model import Change
-from clusterspec.health.fields import Pods, containers, created, template
+from clusterspec.health.fields import Pods, containers, get_creation_time, template
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, part, tables
 from clusterspec.kube import argocd, flux
 from clusterspec.kube.gitops import AppliedObject
 from clusterspec.kube.objects import kind_of
-from clusterspec.text import listed
+from clusterspec.text import join_with_and
 
 _CHANGE_WINDOW_SECONDS = 900
 """Older changes are not suspected. A Deployment takes ten minutes to report a failed rollout."""
@@ -38,7 +38,7 @@ def _to_ref(entry: AppliedObject) -> Ref:
     return Ref(kind_of(entry.kind, f"{entry.group}/" if entry.group else None), entry.namespace, entry.name)
 
 
-def applied(snapshot: Snapshot, ref: Ref, item: JsonObject) -> list[Ref]:
+def list_applied_objects(snapshot: Snapshot, ref: Ref, item: JsonObject) -> list[Ref]:
     """Return the objects that a Kustomization, HelmRelease or Argo CD Application has applied."""
     argocd_refs = map(_to_ref, argocd.resources(item))
     applied_refs = (*inventory(item), *argocd_refs, *snapshot.derived(_index_by_applier).get(ref, ()))
@@ -76,8 +76,8 @@ def _list_changes(snapshot: Snapshot, ref: Ref) -> Iterator[Change]:
             continue
         description = (
             "created"
-            if time == created(item)
-            else _describe_rollout(snapshot, ref, time) or f"written ({listed(fields)})"
+            if time == get_creation_time(item)
+            else _describe_rollout(snapshot, ref, time) or f"written ({join_with_and(fields)})"
         )
         yield Change(ref, time, description, manager)
     if ref.kind in flux.APPLIERS and (time := flux.last_change(item)):
@@ -87,10 +87,12 @@ def _list_changes(snapshot: Snapshot, ref: Ref) -> Iterator[Change]:
 def _describe_rollout(snapshot: Snapshot, ref: Ref, time: str) -> str:
     """Describe how a Deployment's last two pod templates differ, if the latest was created at `time`."""
     owned = snapshot.derived(Pods).owned.get(ref, ())
-    replica_sets = sorted((snapshot.get(child) for child in owned if child.kind == "ReplicaSet"), key=created)
+    replica_sets = sorted(
+        (snapshot.get(child) for child in owned if child.kind == "ReplicaSet"), key=get_creation_time
+    )
     if (
         len(replica_sets) <= 1
-        or abs(snapshot.age(created(replica_sets[-1])) - snapshot.age(time)) > _SLACK_SECONDS
+        or abs(snapshot.age(get_creation_time(replica_sets[-1])) - snapshot.age(time)) > _SLACK_SECONDS
     ):
         return ""
     old, new = template(replica_sets[-2]), template(replica_sets[-1])
@@ -106,7 +108,7 @@ def _describe_rollout(snapshot: Snapshot, ref: Ref, time: str) -> str:
             else f"{key} of container {after['name']}"
             for key in _find_changed_keys(before, after)
         )
-    return f"changed {listed(differences)}" if differences else ""
+    return f"changed {join_with_and(differences)}" if differences else ""
 
 
 def _find_changed_keys(before: JsonObject, after: JsonObject) -> list[str]:

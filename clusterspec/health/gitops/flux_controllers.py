@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from clusterspec.findings.finding import Finding
-from clusterspec.health.fields import desired
+from clusterspec.health.fields import get_desired_replicas
 from clusterspec.health.scenarios.definitions import SCENARIOS
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.health.workloads.idle import zero_is_meant
+from clusterspec.health.workloads.idle import is_zero_intended
 from clusterspec.health.workloads.stalled_rollouts import SCALED_TO_ZERO
 
 
@@ -17,8 +17,8 @@ def analyze_further(snapshot: Snapshot, _known: Sequence[Finding] = ()) -> Itera
     for ref, deployment in snapshot.of("Deployment").items():
         if (
             SCENARIOS["flux"].applies_to(snapshot, ref)
-            and not desired(ref, deployment)
-            and not zero_is_meant(snapshot, ref)
+            and not get_desired_replicas(ref, deployment)
+            and not is_zero_intended(snapshot, ref)
         ):
             yield Finding.of(
                 SCALED_TO_ZERO,

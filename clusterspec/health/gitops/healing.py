@@ -8,7 +8,7 @@ from collections.abc import Iterator, Sequence
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import of_condition
+from clusterspec.health.fields import quote_condition
 from clusterspec.health.gitops.ownership_conflicts import APPLIED_TWICE
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject
@@ -16,7 +16,7 @@ from clusterspec.kube import argocd
 from clusterspec.kube.conditions import condition
 from clusterspec.kube.gitops import AppliedObject
 from clusterspec.kube.objects import kind_of
-from clusterspec.text import listed
+from clusterspec.text import join_with_and
 
 NEVER_HEALED = Rule(
     "NeverHealed",
@@ -59,7 +59,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
                 NEVER_HEALED,
                 ref,
                 f"after {application.attempts_to_heal} self-heal attempts, it is still OutOfSync because of "
-                f"{listed([str(_to_ref(entry)) for entry in application.differing])}",
+                f"{join_with_and([str(_to_ref(entry)) for entry in application.differing])}",
                 related=map(_to_ref, application.differing),
                 remediation=NEVER_HEALED.remediation.replace(
                     "app diff", f"app diff {ref.namespace}/{ref.name}"
@@ -101,7 +101,7 @@ def _build_conflict_finding(
 ) -> Finding:
     first, *others = sorted(objects)
     warnings = [
-        of_condition(ref, warning)
+        quote_condition(ref, warning)
         for ref in applications
         if (warning := _get_shared_resource_warning(healing[ref]))
     ]
@@ -109,8 +109,8 @@ def _build_conflict_finding(
     return Finding.of(
         APPLIED_TWICE,
         first,
-        f"{listed([*map(str, applications)])} each apply it and overwrite each other, {attempts} times so far"
-        + (f"; likewise {listed([*map(str, others)])}" if others else ""),
+        f"{join_with_and([*map(str, applications)])} each apply it and overwrite each other, {attempts} times so far"
+        + (f"; likewise {join_with_and([*map(str, others)])}" if others else ""),
         *warnings[:1],
         *(Evidence(f"resources of {ref}", str(first)) for ref in applications),
         related=(*applications, *others),

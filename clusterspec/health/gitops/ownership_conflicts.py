@@ -13,7 +13,7 @@ from clusterspec.health.references.index import References
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import table, tables
 from clusterspec.kube import flux
-from clusterspec.text import listed
+from clusterspec.text import join_with_and
 
 WRITTEN_TWICE = Rule(
     "WrittenTwice",
@@ -45,7 +45,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
         # An ExternalSecret may merge into a Secret, and reports ownership conflicts itself.
         certificates = [producer for producer in producers if producer.kind == "Certificate"]
         if len(certificates) > 1:
-            names = listed([*map(str, certificates)])
+            names = join_with_and([*map(str, certificates)])
             message = f"{names} have the same secretName, so it has the certificate of only one"
             yield Finding.of(WRITTEN_TWICE, secret, message, related=certificates, latent=True)
 
@@ -63,7 +63,7 @@ def _check_applied_twice(snapshot: Snapshot) -> Iterator[Finding]:
             yield Finding.of(
                 APPLIED_TWICE,
                 ref,
-                f"{listed([*map(str, kustomizations)])} each apply it and overwrite each other; "
+                f"{join_with_and([*map(str, kustomizations)])} each apply it and overwrite each other; "
                 f"it is at generation {generation}",
                 *(Evidence(f"inventory of {kustomization}", str(ref)) for kustomization in kustomizations),
                 related=kustomizations,

@@ -60,7 +60,7 @@ def _parse_cidrs(cidrs: Iterable[object]) -> tuple[str, ...]:
         return ()
 
 
-def of_annotations(ingress: Ref, annotations: JsonObject) -> Iterator[Guard]:
+def read_annotation_guards(ingress: Ref, annotations: JsonObject) -> Iterator[Guard]:
     """Yield the access controls in an Ingress's ingress-nginx, HAProxy or AWS annotations."""
     for key, value in annotations.items():
         name = key.rpartition("/")[2]
@@ -79,17 +79,17 @@ def middlewares_of_ingress(snapshot: Snapshot, ingress: Ref) -> Middlewares:
     annotation = table(snapshot.get(ingress), "metadata", "annotations").get(
         "traefik.ingress.kubernetes.io/router.middlewares", ""
     )
-    return middlewares_named(snapshot, "", [{"name": name.strip()} for name in str(annotation).split(",")])
+    return resolve_middlewares(snapshot, "", [{"name": name.strip()} for name in str(annotation).split(",")])
 
 
 def middlewares_of_filters(snapshot: Snapshot, route: Ref, filters: Iterable[JsonObject]) -> Middlewares:
     """Return the Traefik middlewares referenced by the filters of an HTTPRoute rule."""
     extensions = (table(entry, "extensionRef") for entry in filters)
     named_reference = [extension for extension in extensions if extension.get("kind") == "Middleware"]
-    return middlewares_named(snapshot, route.namespace, named_reference)
+    return resolve_middlewares(snapshot, route.namespace, named_reference)
 
 
-def middlewares_named(snapshot: Snapshot, namespace: str, references: Iterable[JsonObject]) -> Middlewares:
+def resolve_middlewares(snapshot: Snapshot, namespace: str, references: Iterable[JsonObject]) -> Middlewares:
     """Resolve references (name and namespace, or NAMESPACE-NAME@kubernetescrd) to existing middlewares."""
     resolved: dict[Ref, JsonObject] = {}
     pending = [(namespace, reference) for reference in references]
@@ -110,7 +110,7 @@ def _index_by_qualified_name(snapshot: Snapshot) -> Mapping[str, Ref]:
     return {f"{ref.namespace}-{ref.name}@kubernetescrd": ref for ref in snapshot.of("Middleware")}
 
 
-def of_middlewares(middlewares: Middlewares) -> Iterator[Guard]:
+def read_middleware_guards(middlewares: Middlewares) -> Iterator[Guard]:
     """Yield the access controls that Traefik middlewares enforce."""
     for middleware, spec in middlewares.items():
         if not _BOT_FILTER.search(f"{middleware.name} {table(spec, 'forwardAuth').get('address')}"):
@@ -123,12 +123,12 @@ def of_middlewares(middlewares: Middlewares) -> Iterator[Guard]:
         )
 
 
-def change_paths(middlewares: Middlewares) -> bool:
+def has_path_rewrite(middlewares: Middlewares) -> bool:
     """Whether any of the middlewares rewrites the request path."""
     return any(_PATH_MIDDLEWARES & spec.keys() for spec in middlewares.values())
 
 
-def of_filters(route: Ref, filters: Iterable[JsonObject]) -> Iterator[Guard]:
+def read_filter_guards(route: Ref, filters: Iterable[JsonObject]) -> Iterator[Guard]:
     """Yield the access controls in Gateway API and NGINX Gateway Fabric filters."""
     for entry in filters:
         if entry.get("type") == "ExternalAuth" and not _BOT_FILTER.search(str(entry)):
@@ -139,7 +139,9 @@ def of_filters(route: Ref, filters: Iterable[JsonObject]) -> Iterator[Guard]:
             )
 
 
-def of_policies(snapshot: Snapshot, route: Ref, rule: str, listener: Listener | None) -> Iterator[Guard]:
+def read_policy_guards(
+    snapshot: Snapshot, route: Ref, rule: str, listener: Listener | None
+) -> Iterator[Guard]:
     """Yield the access controls that policies apply to a route rule on one listener.
 
     The most specific policy replaces the others, unless it merges with them: rule, route, listener, Gateway.

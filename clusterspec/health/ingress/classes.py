@@ -19,7 +19,7 @@ _CERTIFICATES_ELSEWHERE = {
 """Controllers that obtain certificates elsewhere, each with its usual IngressClass name."""
 
 
-def serves_its_secrets(snapshot: Snapshot, ingress: JsonObject) -> bool:
+def uses_tls_secrets(snapshot: Snapshot, ingress: JsonObject) -> bool:
     """Whether an Ingress's controller reads certificates from Secrets.
 
     The class name is used only when the IngressClass object is unavailable.

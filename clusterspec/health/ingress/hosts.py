@@ -160,18 +160,18 @@ def published_hosts(snapshot: Snapshot) -> Mapping[str, PublishedHost]:
     return snapshot.derived(_index_hosts)
 
 
-def of_objects(items: Iterable[JsonObject]) -> Mapping[str, PublishedHost]:
+def find_hosts_in_objects(items: Iterable[JsonObject]) -> Mapping[str, PublishedHost]:
     """Return the hosts published by listed or rendered objects. Each object must have a "kind"."""
     return published_hosts(Snapshot(items, datetime.now(UTC), {}))
 
 
-def host_named(hosts: Mapping[str, PublishedHost], name: str) -> PublishedHost | None:
+def find_host(hosts: Mapping[str, PublishedHost], name: str) -> PublishedHost | None:
     """Return the host with this name, or else the most specific wildcard for it."""
     wildcards = (host for host in hosts.values() if routes.includes(host.name, name))
     return hosts.get(name) or max(wildcards, key=lambda host: len(host.name), default=None)
 
 
-def paths_of(snapshot: Snapshot, route: Ref) -> Iterator[tuple[str, Path]]:
+def list_route_paths(snapshot: Snapshot, route: Ref) -> Iterator[tuple[str, Path]]:
     """Yield each host of one route with each of its paths."""
     if route.kind == "Ingress":
         return _list_ingress_paths(snapshot, route)
@@ -188,7 +188,7 @@ def _index_hosts(snapshot: Snapshot) -> Mapping[str, PublishedHost]:
         is_terminating = "deletionTimestamp" in table(item, "metadata")
         if is_terminating or _ACME_SOLVER_LABEL in labels(item) or is_scratch(snapshot, route):
             continue
-        for host, path in paths_of(snapshot, route):
+        for host, path in list_route_paths(snapshot, route):
             if _HOST_NAME.fullmatch(name := host.lower().rstrip(".")):
                 by_host[name].append(path)
     return {name: PublishedHost(name, tuple(dict.fromkeys(by_host[name]))) for name in sorted(by_host)}
@@ -206,8 +206,8 @@ def _list_ingress_paths(snapshot: Snapshot, ingress: Ref) -> Iterator[tuple[str,
         protocol = "grpc"
     middlewares = authentication.middlewares_of_ingress(snapshot, ingress)
     guards = (
-        *authentication.of_annotations(ingress, annotations),
-        *authentication.of_middlewares(middlewares),
+        *authentication.read_annotation_guards(ingress, annotations),
+        *authentication.read_middleware_guards(middlewares),
     )
     for entry in routes.ingress_paths(item, with_default=True):
         is_pattern = _SPECIAL_IN_PATTERN.search(entry.path) and (by_pattern or entry.type != "Prefix")
@@ -217,7 +217,7 @@ def _list_ingress_paths(snapshot: Snapshot, ingress: Ref) -> Iterator[tuple[str,
             "pattern" if is_pattern else entry.match,
             protocol,
             backends=(entry.backend,) if entry.backend else (),
-            listeners=(listeners.of_ingress(snapshot, ingress, entry.host),),
+            listeners=(listeners.get_ingress_listener(snapshot, ingress, entry.host),),
             guards=guards,
             middlewares=tuple(middlewares),
             conditional=annotations.get(f"{_NGINX}canary") == "true",
@@ -225,18 +225,18 @@ def _list_ingress_paths(snapshot: Snapshot, ingress: Ref) -> Iterator[tuple[str,
                 f"{_NGINX}{redirect_type}-redirect" in annotations
                 for redirect_type in ("permanent", "temporal")
             ),
-            rewrites=rewrites or authentication.change_paths(middlewares),
+            rewrites=rewrites or authentication.has_path_rewrite(middlewares),
         )
         yield entry.host, path
 
 
 def _list_gateway_api_paths(snapshot: Snapshot, route: Ref) -> Iterator[tuple[str, Path]]:
-    for host, accepting in listeners.of_route(snapshot, route).items():
+    for host, accepting in listeners.get_route_listeners(snapshot, route).items():
         for rule in routes.gateway_rules(snapshot.get(route)):
             # A policy may be attached to only one of the listeners.
             by_guards = defaultdict[tuple[Guard, ...], list[Listener]](list)
             for listener in accepting or [None]:
-                guards = authentication.of_policies(snapshot, route, rule.name, listener)
+                guards = authentication.read_policy_guards(snapshot, route, rule.name, listener)
                 by_guards[tuple(guards)] += filter(None, [listener])
             for path in _list_rule_paths(snapshot, route, rule):
                 for guards, grouped_listeners in by_guards.items():
@@ -257,20 +257,20 @@ def _list_rule_paths(snapshot: Snapshot, route: Ref, rule: RouteRule) -> Iterato
             _PROTOCOLS.get(route.kind, "http"),
             backends=rule.backends,
             guards=(
-                *authentication.of_filters(route, rule.filters),
-                *authentication.of_middlewares(middlewares),
+                *authentication.read_filter_guards(route, rule.filters),
+                *authentication.read_middleware_guards(middlewares),
             ),
             middlewares=tuple(middlewares),
             conditional=match.conditional,
             redirects="RequestRedirect" in types,
-            rewrites="URLRewrite" in types or authentication.change_paths(middlewares),
+            rewrites="URLRewrite" in types or authentication.has_path_rewrite(middlewares),
         )
 
 
 def _list_traefik_paths(snapshot: Snapshot, route: Ref) -> Iterator[tuple[str, Path]]:
-    listener = listeners.of_ingress_route(snapshot, route)
+    listener = listeners.get_traefik_listener(snapshot, route)
     for rule in routes.ingress_route_rules(snapshot.get(route)):
-        middlewares = authentication.middlewares_named(snapshot, route.namespace, rule.filters)
+        middlewares = authentication.resolve_middlewares(snapshot, route.namespace, rule.filters)
         for match in rule.matches:
             path = Path(
                 route,
@@ -278,10 +278,10 @@ def _list_traefik_paths(snapshot: Snapshot, route: Ref) -> Iterator[tuple[str, P
                 match.match,
                 backends=rule.backends,
                 listeners=(listener,),
-                guards=tuple(authentication.of_middlewares(middlewares)),
+                guards=tuple(authentication.read_middleware_guards(middlewares)),
                 middlewares=tuple(middlewares),
                 conditional=match.conditional,
                 redirects=any("redirectRegex" in spec for spec in middlewares.values()),
-                rewrites=authentication.change_paths(middlewares),
+                rewrites=authentication.has_path_rewrite(middlewares),
             )
             yield match.host, path

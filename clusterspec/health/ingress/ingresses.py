@@ -10,10 +10,10 @@ from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.health.causes.graph import routes
-from clusterspec.health.fields import containers, created, of_event, template
+from clusterspec.health.fields import containers, get_creation_time, quote_event, template
 from clusterspec.health.logs import controllers as operators
 from clusterspec.health.network.addresses import addresses
-from clusterspec.health.network.service_names import service_named
+from clusterspec.health.network.service_names import resolve_service
 from clusterspec.health.references import messages
 from clusterspec.health.references.index import References
 from clusterspec.health.snapshot import Snapshot
@@ -24,9 +24,9 @@ from clusterspec.kube.routes import (
     declared_class,
     is_default_class,
     issuer,
-    published,
+    list_status_addresses,
 )
-from clusterspec.text import listed
+from clusterspec.text import join_with_and
 
 NO_INGRESS_CLASS = Rule(
     "NoIngressClass",
@@ -115,7 +115,9 @@ def _get_annotations(manifest: JsonObject) -> JsonObject:
 
 def _check_duplicate_hosts(snapshot: Snapshot) -> Iterator[Finding]:
     claimed: dict[tuple[str, str, str], tuple[Ref, Ref]] = {}
-    for ingress in sorted(snapshot.of("Ingress"), key=lambda ref: (created(snapshot.get(ref)), ref)):
+    for ingress in sorted(
+        snapshot.of("Ingress"), key=lambda ref: (get_creation_time(snapshot.get(ref)), ref)
+    ):
         manifest = snapshot.get(ingress)
         # A canary shares its host on purpose, and Traefik's routers may differ in entry point or priority.
         if any(key.endswith("/canary") or "/router." in key for key in _get_annotations(manifest)):
@@ -137,7 +139,7 @@ def _check_auth_hosts(snapshot: Snapshot, ingress: Ref, manifest: JsonObject) ->
     """Report unknown auth-url hosts, but only as suspects: the server may be outside the cluster."""
     urls = (value for key, value in _get_annotations(manifest).items() if key.endswith("/auth-url"))
     for host, _ in (address for url in urls for address in addresses(url)):
-        if not service_named(snapshot, host, "") and not routes(snapshot, host):
+        if not resolve_service(snapshot, host, "") and not routes(snapshot, host):
             message = f"its auth-url points to {host}, which matches no Ingress or Service"
             yield Finding.of(UNKNOWN_AUTH_HOST, ingress, message, suspect=True)
 
@@ -151,16 +153,16 @@ def _check_certificate_created(snapshot: Snapshot, ingress: Ref, manifest: JsonO
     absent = [secret for secret in secrets if snapshot.lacks(secret) and not references.makers.get(secret)]
     if not (absent and issuer(manifest) and snapshot.knows("Certificate", ingress.namespace)):
         return
-    events = (of_event(ingress, event) for event in snapshot.events(ingress)[:1])
-    evidence = (*events, *operators.said_of(snapshot, ingress))
+    events = (quote_event(ingress, event) for event in snapshot.events(ingress)[:1])
+    evidence = (*events, *operators.find_errors_about(snapshot, ingress))
     explanation = f": {evidence[0].text}" if evidence else ""
     yield Finding.of(
         CERTIFICATE_NOT_CREATED,
         ingress,
         f"it names an issuer, but cert-manager has not created a Certificate for {absent[0]}{explanation}",
         *evidence,
-        because=messages.blamed(snapshot, explanation, ingress.namespace),
-        young=snapshot.age(created(manifest)) < CERTIFICATE_NOT_CREATED.grace,
+        because=messages.find_blamed_objects(snapshot, explanation, ingress.namespace),
+        young=snapshot.age(get_creation_time(manifest)) < CERTIFICATE_NOT_CREATED.grace,
     )
     # This merges with the finding from `missing`, so that root-cause analysis continues to the Ingress.
     for secret in absent:
@@ -168,7 +170,11 @@ def _check_certificate_created(snapshot: Snapshot, ingress: Ref, manifest: JsonO
 
 
 def _classes_with_an_address(snapshot: Snapshot) -> set[str]:
-    return {class_name(manifest) for manifest in snapshot.of("Ingress").values() if published(manifest)}
+    return {
+        class_name(manifest)
+        for manifest in snapshot.of("Ingress").values()
+        if list_status_addresses(manifest)
+    }
 
 
 def _controller_arguments(snapshot: Snapshot) -> dict[Ref, list[str]]:
@@ -187,7 +193,7 @@ def _is_class_unserved(snapshot: Snapshot, manifest: JsonObject) -> bool:
     The comparison is needed because not every controller publishes addresses.
     """
     served = snapshot.derived(_classes_with_an_address)
-    had_time = snapshot.age(created(manifest)) > CLASS_NOT_SERVED.grace
+    had_time = snapshot.age(get_creation_time(manifest)) > CLASS_NOT_SERVED.grace
     return bool(served) and class_name(manifest) not in served and had_time
 
 
@@ -202,7 +208,9 @@ def _has_own_address(snapshot: Snapshot, manifest: JsonObject) -> bool:
         for other in snapshot.of(kind).values()
         if other is not manifest
     )
-    return not {*published(manifest)} <= {address for other in others for address in published(other)}
+    return not {*list_status_addresses(manifest)} <= {
+        address for other in others for address in list_status_addresses(other)
+    }
 
 
 def _has_lost_its_class(snapshot: Snapshot, manifest: JsonObject) -> bool:
@@ -232,7 +240,7 @@ def _check_missing_class(snapshot: Snapshot, ingress: Ref) -> Iterator[Finding]:
     )
     confirmed = only_nginx or _is_class_unserved(snapshot, manifest)
     lost = _has_lost_its_class(snapshot, manifest)
-    if has_default and published(manifest) and not (confirmed or lost):
+    if has_default and list_status_addresses(manifest) and not (confirmed or lost):
         return
     likely = confirmed or (lost and not has_default)
     explanation = (
@@ -246,7 +254,7 @@ def _check_missing_class(snapshot: Snapshot, ingress: Ref) -> Iterator[Finding]:
             Evidence(f"arguments of {ref}", "none lets it watch Ingresses without a class")
             for ref in controllers
         ),
-        remediation=f"Set ingressClassName to {listed([ref.name for ref in classes])}.",
+        remediation=f"Set ingressClassName to {join_with_and([ref.name for ref in classes])}.",
         check=None if likely else "other",
         level=None if confirmed else "warning",
         suspect=not likely,
@@ -273,7 +281,7 @@ def _check_class(snapshot: Snapshot, ingress: Ref) -> Iterator[Finding]:
         yield Finding.of(
             UNKNOWN_INGRESS_CLASS,
             ingress,
-            f"its annotation {CLASS_ANNOTATION} names the class {name}, and there is only {listed(declared)}",
+            f"its annotation {CLASS_ANNOTATION} names the class {name}, and there is only {join_with_and(declared)}",
             check=None if confirmed else "other",
             suspect=not confirmed,
         )

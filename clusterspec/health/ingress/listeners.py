@@ -9,12 +9,12 @@ from dataclasses import dataclass, replace
 
 from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import containers, labels, selects
-from clusterspec.health.ingress.routes import entrances
+from clusterspec.health.ingress.routes import find_controller_services
 from clusterspec.health.network.services import Service
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, table, tables
 from clusterspec.kube import routes
-from clusterspec.kube.routes import covers, includes, is_named_by, parents, published
+from clusterspec.kube.routes import covers, includes, is_named_by, list_status_addresses, parents
 
 HTTP_PORT, HTTPS_PORT = 80, 443
 _TRAEFIK = "traefik.ingress.kubernetes.io/router."
@@ -53,28 +53,30 @@ class Listener:
         return f"listener {self.name} of {gateway}" if self.name else gateway
 
 
-def of_ingress(snapshot: Snapshot, ingress: Ref, host: str) -> Listener:
+def get_ingress_listener(snapshot: Snapshot, ingress: Ref, host: str) -> Listener:
     """Return the listener that serves one host of an Ingress."""
     item = snapshot.get(ingress)
     annotations = table(item, "metadata", "annotations")
     tls = annotations.get(f"{_TRAEFIK}tls") == "true" or any(
         not entry.hosts or any(covers(name, host) for name in entry.hosts) for entry in routes.tls(item)
     )
-    services = (snapshot.get(service) for service in entrances(snapshot, ingress))
-    addresses = published(item) or [address for service in services for address in published(service)]
+    services = (snapshot.get(service) for service in find_controller_services(snapshot, ingress))
+    addresses = list_status_addresses(item) or [
+        address for service in services for address in list_status_addresses(service)
+    ]
     return _build_controller_listener(snapshot, item, addresses, tls=tls)
 
 
-def of_ingress_route(snapshot: Snapshot, route: Ref) -> Listener:
+def get_traefik_listener(snapshot: Snapshot, route: Ref) -> Listener:
     """Return the Traefik listener of an IngressRoute.
 
     An IngressRoute has no status, so the address is known only if the cluster has exactly one Traefik.
     """
     item = snapshot.get(route)
     traefik_addresses = {
-        tuple(published(service))
+        tuple(list_status_addresses(service))
         for service in snapshot.of("Service").values()
-        if labels(service).get("app.kubernetes.io/name") == "traefik" and published(service)
+        if labels(service).get("app.kubernetes.io/name") == "traefik" and list_status_addresses(service)
     }
     addresses = traefik_addresses.pop() if len(traefik_addresses) == 1 else ()
     tls = routes.tls(item)
@@ -118,7 +120,7 @@ def _is_internal(names: Iterable[str], annotations: JsonObject) -> bool:
     )
 
 
-def of_route(snapshot: Snapshot, route: Ref) -> Mapping[str, tuple[Listener, ...]]:
+def get_route_listeners(snapshot: Snapshot, route: Ref) -> Mapping[str, tuple[Listener, ...]]:
     """Return the hosts of a Gateway API route, each with the listeners that accept it (possibly none).
 
     A route without hostnames inherits them from its listeners.
@@ -129,7 +131,7 @@ def of_route(snapshot: Snapshot, route: Ref) -> Mapping[str, tuple[Listener, ...
     accepted_names = set[str]()
     for parent, reference in parents(route, item):
         for declared in routes.declared_listeners(snapshot.get(parent)):
-            if not is_named_by(reference, declared) or refusal(snapshot, route, parent, declared):
+            if not is_named_by(reference, declared) or explain_rejection(snapshot, route, parent, declared):
                 continue
             listener_hostname = str(declared.get("hostname") or "")
             for name in hostnames or [""]:
@@ -151,7 +153,7 @@ def of_route(snapshot: Snapshot, route: Ref) -> Mapping[str, tuple[Listener, ...
     }
 
 
-def refusal(snapshot: Snapshot, route: Ref, parent: Ref, declared: JsonObject) -> str:
+def explain_rejection(snapshot: Snapshot, route: Ref, parent: Ref, declared: JsonObject) -> str:
     """Return why a listener rejects the route's kind or namespace; "" if it accepts the route."""
     allowed = table(declared, "allowedRoutes")
     kinds = [entry.get("kind") for entry in tables(allowed.get("kinds"))]
@@ -181,7 +183,9 @@ def _build_gateway_listener(snapshot: Snapshot, parent: Ref, declared: JsonObjec
     spec = table(item, "spec")
     name, port = str(declared.get("name") or ""), declared.get("port")
     names = (name, gateway.name, str(spec.get("gatewayClassName")))
-    addresses = published(item) or [str(entry.get("value")) for entry in tables(spec.get("addresses"))]
+    addresses = list_status_addresses(item) or [
+        str(entry.get("value")) for entry in tables(spec.get("addresses"))
+    ]
     annotations = {**table(item, "metadata", "annotations"), **table(spec, "infrastructure", "annotations")}
     internal = _is_internal(names, annotations)
     return Listener(
@@ -208,7 +212,7 @@ def _index_exposed_ports(snapshot: Snapshot) -> Mapping[tuple[str, int | str], i
     """Return the ports of the load balancers, by their address and the port of the container."""
     offered: dict[tuple[str, int | str], int] = {}
     for service, item in snapshot.of("Service").items():
-        addresses = [*published(item), *(table(item, "spec").get("externalIPs") or ())]
+        addresses = [*list_status_addresses(item), *(table(item, "spec").get("externalIPs") or ())]
         pods = Service(snapshot, service).pods().values() if addresses else ()
         declared = (port for pod in pods for entry in containers(pod) for port in tables(entry.get("ports")))
         numbers = {port.get("name"): port["containerPort"] for port in declared}

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.network.service_names import service_named
+from clusterspec.health.network.service_names import resolve_service
 from clusterspec.health.operators import descriptions
 from clusterspec.health.references.model import Reference
 from clusterspec.health.snapshot import Snapshot
@@ -41,7 +41,7 @@ _BY_GROUP_AND_KIND: Mapping[tuple[str, str], _Backends] = {
 _WHERE = "its backend"
 
 
-def of_route(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Reference]:
+def list_route_backends(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Reference]:
     """Yield the backends of a product-specific route; nothing for any other object."""
     kind = (str(item.get("apiVersion")).rpartition("/")[0], item["kind"])
     if kind == ("networking.istio.io", "VirtualService"):
@@ -68,5 +68,5 @@ def _list_istio_backends(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iter
     """
     for protocol in ("http", "tcp", "tls"):
         for host in descriptions.values_at(item, f"spec.{protocol}.route.destination.host"):
-            if service := service_named(snapshot, str(host), ref.namespace):
+            if service := resolve_service(snapshot, str(host), ref.namespace):
                 yield Reference(service, _WHERE, "perhaps")

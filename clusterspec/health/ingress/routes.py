@@ -17,8 +17,8 @@ from clusterspec.kube.routes import (
     gateway_rules,
     hosts,
     is_named_by,
+    list_status_addresses,
     parents,
-    published,
 )
 
 HOST_NOT_ROUTED = Rule(
@@ -59,12 +59,14 @@ def _list_inherited_hostnames(snapshot: Snapshot, route: Ref, item: JsonObject) 
                 yield str(listener["hostname"])
 
 
-def entrances(snapshot: Snapshot, route: Ref) -> list[Ref]:
+def find_controller_services(snapshot: Snapshot, route: Ref) -> list[Ref]:
     """Return the Services of a route's controller, matched by address or else by IngressClass labels."""
     item = snapshot.get(route)
     exposed = snapshot.derived(_exposed_web_services)
     if same_address := [
-        service for service in exposed if {*published(exposed[service])} & {*published(item)}
+        service
+        for service in exposed
+        if {*list_status_addresses(exposed[service])} & {*list_status_addresses(item)}
     ]:
         return same_address
     class_labels = labels(snapshot.get(Ref("IngressClass", "", declared_class(item))))
@@ -81,5 +83,5 @@ def _exposed_web_services(snapshot: Snapshot) -> Mapping[Ref, JsonObject]:
         service: item
         for service, item in snapshot.of("Service").items()
         if _WEB_PORTS & {port["port"] for port in parts(item, "spec", "ports")}
-        and (published(item) or part(item, "spec").get("type") in {"LoadBalancer", "NodePort"})
+        and (list_status_addresses(item) or part(item, "spec").get("type") in {"LoadBalancer", "NodePort"})
     }

@@ -11,17 +11,17 @@ from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import LOGS, Level, Rule
 from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.health.access import rights
-from clusterspec.health.fields import containers, line
+from clusterspec.health.fields import containers, to_single_line
 from clusterspec.health.ingress.routes import routes
 from clusterspec.health.logs import crashes
 from clusterspec.health.logs.lines import FULL
 from clusterspec.health.logs.quotes import of_log
 from clusterspec.health.network.addresses import addresses
-from clusterspec.health.network.name_servers import own_name_servers
-from clusterspec.health.network.service_names import service_named
+from clusterspec.health.network.name_servers import describe_custom_dns
+from clusterspec.health.network.service_names import resolve_service
 from clusterspec.health.pods import restarts
 from clusterspec.health.references import messages
-from clusterspec.health.references.pods import of_pod
+from clusterspec.health.references.pods import list_pod_references
 from clusterspec.health.secrets import values
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, part, parts
@@ -87,26 +87,26 @@ class ContainerLog:
     def last_errors(self) -> str:
         """Return the last error lines together with the most informative line."""
         errors = crashes.error_lines(self.text)[-_LAST_ERRORS:]
-        return "\n".join(dict.fromkeys((*errors, crashes.telling_text(self.text)))) if errors else ""
+        return "\n".join(dict.fromkeys((*errors, crashes.find_raw_key_line(self.text)))) if errors else ""
 
     def complaint(self) -> str:
         """Return the main error, or a repeated last line; "" if there is neither."""
-        key_line = crashes.telling_text(self.text)
+        key_line = crashes.find_raw_key_line(self.text)
         repeated = _DIGITS.sub("", self.text).count(_DIGITS.sub("", key_line)) >= _REPEATS
-        return line(key_line) if repeated or crashes.error_lines(self.text) else ""
+        return to_single_line(key_line) if repeated or crashes.error_lines(self.text) else ""
 
     def list_called_services(self) -> list[Ref]:
         """Return the Services that the container's settings name."""
         spec = {**part(self.snapshot.get(self.pod), "spec"), "containers": [self._spec], "initContainers": []}
-        references = of_pod(self.snapshot, self.pod.namespace, {"spec": spec})
+        references = list_pod_references(self.snapshot, self.pod.namespace, {"spec": spec})
         return [
             *dict.fromkeys(reference.target for reference in references if reference.target.kind == "Service")
         ]
 
     def quote_tail(self) -> list[Evidence]:
         """Quote the last lines, preceded by the most informative line if that came earlier."""
-        lines = [line(text) for text in self.text.splitlines() if text.strip()][-_QUOTED_LINES:]
-        key_line = crashes.telling_line(self.text)
+        lines = [to_single_line(text) for text in self.text.splitlines() if text.strip()][-_QUOTED_LINES:]
+        key_line = crashes.find_key_line(self.text)
         chosen = dict.fromkeys(lines if key_line in lines or not key_line else (key_line, *lines))
         quote = of_log(
             self.pod, self.container, "\n".join(chosen), is_termination_message=self.is_termination_message
@@ -119,9 +119,9 @@ class ContainerLog:
         `server_fails` means that the probe gets a 5xx response, which suggests an unavailable backend.
         """
         snapshot, errors = self.snapshot, replace(self, text=self.last_errors())
-        key_line, hangs = crashes.telling_line(self.text), symptom.rule is INIT_CONTAINER_HANGS
+        key_line, hangs = crashes.find_key_line(self.text), symptom.rule is INIT_CONTAINER_HANGS
         because, called = (
-            list(messages.unreached(snapshot, errors.text, self.pod.namespace)),
+            list(messages.find_unreachable_services(snapshot, errors.text, self.pod.namespace)),
             self.list_called_services(),
         )
         lacks_a_server = server_fails or messages.NO_CONNECTION.search(key_line)
@@ -130,16 +130,16 @@ class ContainerLog:
         level: Level = "warning" if symptom.young else symptom.level
         proven_findings = [*errors.forbidden(level), *errors.full(level)]
         for quote in replace(self, text=errors.text or key_line).quoted():
-            proven_findings += values.blamed(snapshot, self.pod, self.container, quote)
+            proven_findings += values.find_blamed_variables(snapshot, self.pod, self.container, quote)
         unresolved = bool(messages.NO_NAME.search(errors.text))
         if unresolved or hangs:
             proven_findings += errors.absent(
                 [service for service in because if snapshot.lacks(service)], called
             )
-        if name_servers := own_name_servers(snapshot, snapshot.get(self.pod)):
+        if name_servers := describe_custom_dns(snapshot, snapshot.get(self.pod)):
             symptom = self._with_name_servers(symptom, name_servers, because if unresolved else ())
         elif unresolved:
-            because += messages.resolvers(snapshot)
+            because += messages.find_dns_services(snapshot)
         yield replace(
             symptom,
             evidence=(*symptom.evidence, *self.quote_tail()),
@@ -151,7 +151,7 @@ class ContainerLog:
         """Whether a failed connection went to a host outside the cluster, and so to no Service."""
         hosts = [host for host, _ in addresses(error) if "." in host and host[-1].isalpha()]
         inside = (
-            service_named(self.snapshot, host, self.pod.namespace) or routes(self.snapshot, host)
+            resolve_service(self.snapshot, host, self.pod.namespace) or routes(self.snapshot, host)
             for host in hosts
         )
         return bool(hosts and messages.NO_CONNECTION.search(error)) and not any(inside)
@@ -180,18 +180,18 @@ class ContainerLog:
 
     def _may_lack_a_connection(self) -> bool:
         """Whether the log reports a connection failure, or no other known kind of failure."""
-        key_line = crashes.telling_line(self.text)
+        key_line = crashes.find_key_line(self.text)
         return bool(messages.NO_CONNECTION.search(self.text)) or crashes.mechanism_of(key_line) is None
 
     def find_rbac_denials(self, level: Level) -> Iterator[Finding]:
         """Report a ServiceAccount whose request was denied, unless a role now grants the permission."""
         for text in reversed(self.text.splitlines()):
             match = rights.FORBIDDEN.search(text)
-            if match and (denial := rights.denial(self.snapshot, text)) != "granted":
+            if match and (denial := rights.verify_denial(self.snapshot, text)) != "granted":
                 yield Finding.of(
                     FORBIDDEN,
                     Ref("ServiceAccount", match[1], match[2]),
-                    f"the API server denies a request from {self.workload}: {line(match[0])}",
+                    f"the API server denies a request from {self.workload}: {to_single_line(match[0])}",
                     *self.quote_tail(),
                     level="problem" if denial == "confirmed" else level,
                 )
@@ -211,7 +211,7 @@ class ContainerLog:
             mounts = [mount for mount in mounts if mount["mountPath"] in error_line]
         for mount in mounts:
             claim = Ref("PersistentVolumeClaim", self.pod.namespace, str(claims[mount["name"]]))
-            yield Finding.of(VOLUME_FULL, claim, line(error_line), *self.quote_tail(), level=level)
+            yield Finding.of(VOLUME_FULL, claim, to_single_line(error_line), *self.quote_tail(), level=level)
 
     def find_missing_services(self, services: Sequence[Ref], called: Sequence[Ref]) -> Iterator[Finding]:
         """Report missing Services that the configuration names, or that the log clearly uses as hosts."""
@@ -223,9 +223,13 @@ class ContainerLog:
                 yield Finding.of(NOT_FOUND, service, message, *self.quote_tail(), check="other")
 
 
-def last_words(snapshot: Snapshot, workload: Ref, pod: Ref, status: JsonObject) -> ContainerLog:
+def read_final_log(snapshot: Snapshot, workload: Ref, pod: Ref, status: JsonObject) -> ContainerLog:
     """Return a terminated container's log, or its termination message if that is more informative."""
-    name, is_running, end = status["name"], "running" in part(status, "state"), restarts.last_end(status)
+    name, is_running, end = (
+        status["name"],
+        "running" in part(status, "state"),
+        restarts.get_last_termination(status),
+    )
     text = snapshot.log(pod, name, previous=is_running) or snapshot.log(pod, name, previous=not is_running)
     message = "" if end.get("reason") in restarts.NOT_EXECUTED else str(end.get("message") or "")
     is_lost = not text.strip() or text.startswith(_LOG_IS_GONE)

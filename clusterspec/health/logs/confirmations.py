@@ -7,10 +7,10 @@ from dataclasses import replace
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import is_alive, of_event
+from clusterspec.health.fields import is_alive, quote_event
 from clusterspec.health.logs import origins
 from clusterspec.health.network import peers
-from clusterspec.health.network.name_servers import own_name_servers
+from clusterspec.health.network.name_servers import describe_custom_dns
 from clusterspec.health.network.services import Service
 from clusterspec.health.references import messages
 from clusterspec.health.secrets import values
@@ -22,10 +22,10 @@ _FAILED_PROBES = 3
 _RECENT_SECONDS = 120
 
 
-def raised(snapshot: Snapshot, log: Log, finding: Finding) -> Finding:
+def escalate_if_confirmed(snapshot: Snapshot, log: Log, finding: Finding) -> Finding:
     """Escalate a recurring error to a problem if a broken Service or failing probe confirms it."""
     for text in filter(origins.cannot_connect, finding.evidence[0].text.splitlines()):
-        for service in messages.unreached(snapshot, text, log.pod.namespace, anywhere=False):
+        for service in messages.find_unreachable_services(snapshot, text, log.pod.namespace, anywhere=False):
             if fact := _explain_unreachable(snapshot, service, text):
                 return replace(finding, level="problem", message=f"{finding.message}; {service} {fact}")
     ready_for = snapshot.age(condition(snapshot.get(log.pod), "Ready").get("lastTransitionTime"))
@@ -37,7 +37,9 @@ def raised(snapshot: Snapshot, log: Log, finding: Finding) -> Finding:
         # Probes also fail while a container starts.
         recent = snapshot.age(last_seen(event)) < min(ready_for, _RECENT_SECONDS)
         if is_same_container and recent and (event.get("count") or 1) >= _FAILED_PROBES:
-            return replace(finding, level="problem", evidence=(*finding.evidence, of_event(log.pod, event)))
+            return replace(
+                finding, level="problem", evidence=(*finding.evidence, quote_event(log.pod, event))
+            )
     return finding
 
 
@@ -56,10 +58,10 @@ def _explain_unreachable(snapshot: Snapshot, service: Ref, text: str) -> str:
 def with_causes(snapshot: Snapshot, log: Log, finding: Finding) -> Iterator[Finding]:
     """Yield a finding, then findings about the Secrets and Services that its log implicates."""
     causes = [
-        *values.blamed(snapshot, log.pod, log.container, finding.evidence[0]),
-        *peers.misled(snapshot, finding.object, finding.evidence[0]),
+        *values.find_blamed_variables(snapshot, log.pod, log.container, finding.evidence[0]),
+        *peers.check_mixed_backends(snapshot, finding.object, finding.evidence[0]),
     ]
-    servers = own_name_servers(snapshot, snapshot.get(log.pod))
+    servers = describe_custom_dns(snapshot, snapshot.get(log.pod))
     if servers and messages.NO_NAME.search(finding.evidence[0].text):
         finding = replace(
             finding,

@@ -7,7 +7,7 @@ from collections import defaultdict
 
 from clusterspec.findings.finding import Evidence
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import Pods, line
+from clusterspec.health.fields import Pods, to_single_line
 from clusterspec.health.logs import lines
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import table, tables
@@ -20,7 +20,7 @@ _OBJECT_KEYS = (
 )
 
 
-def is_one(snapshot: Snapshot, pod: Ref) -> bool:
+def is_cluster_controller(snapshot: Snapshot, pod: Ref) -> bool:
     """Whether a pod's ServiceAccount has a ClusterRoleBinding."""
     account = table(snapshot.get(pod), "spec").get("serviceAccountName") or "default"
     return (pod.namespace, account) in snapshot.derived(_list_cluster_service_accounts)
@@ -34,7 +34,7 @@ def _list_cluster_service_accounts(snapshot: Snapshot) -> set[tuple[str, str]]:
     }
 
 
-def said_of(snapshot: Snapshot, ref: Ref) -> tuple[Evidence, ...]:
+def find_errors_about(snapshot: Snapshot, ref: Ref) -> tuple[Evidence, ...]:
     """Return the last error of a controller that names an object and its kind."""
     errors = snapshot.derived(_index_errors).get((ref.namespace, ref.name), ())
     return tuple(error for error in errors if ref.kind.lower() in error.text.lower())[-1:]
@@ -42,9 +42,9 @@ def said_of(snapshot: Snapshot, ref: Ref) -> tuple[Evidence, ...]:
 
 def _index_errors(snapshot: Snapshot) -> dict[tuple[str, str], list[Evidence]]:
     by_object = defaultdict[tuple[str, str], list[Evidence]](list)
-    for log in (log for log in snapshot.logs if log.errors and is_one(snapshot, log.pod)):
+    for log in (log for log in snapshot.logs if log.errors and is_cluster_controller(snapshot, log.pod)):
         source = f"error of {snapshot.derived(Pods).top(log.pod)}"
-        for error in lines.stamped(log.errors):
+        for error in lines.parse_timestamped(log.errors):
             for key in (key for pattern in _OBJECT_KEYS for key in pattern.finditer(error.text)):
-                by_object[key["namespace"], key["name"]].append(Evidence(source, line(error.text)))
+                by_object[key["namespace"], key["name"]].append(Evidence(source, to_single_line(error.text)))
     return by_object

@@ -6,7 +6,7 @@ import re
 from itertools import takewhile
 
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import line
+from clusterspec.health.fields import to_single_line
 from clusterspec.health.logs import levels, lines, origins, signatures
 from clusterspec.text import clean
 
@@ -46,12 +46,12 @@ _LAST_ERRORS = 3
 _LINE_CHARACTERS = 2000
 
 
-def telling_line(log: str) -> str:
+def find_key_line(log: str) -> str:
     """Return the line that most likely says why a container has failed; its last line if none does."""
-    return line(telling_text(log))
+    return to_single_line(find_raw_key_line(log))
 
 
-def telling_text(log: str) -> str:
+def find_raw_key_line(log: str) -> str:
     """Return the line that best explains a failure, exactly as it was logged."""
     texts = _without_frames(log)
     errors = _last_failure(texts)

@@ -9,7 +9,7 @@ from dataclasses import replace
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import LOGS, Rule
-from clusterspec.health.fields import SCRATCH, Pods, is_ready, line
+from clusterspec.health.fields import SCRATCH, Pods, is_ready, to_single_line
 from clusterspec.health.logs import confirmations, controllers, final_errors, harmless_errors
 from clusterspec.health.logs import lines as loglines
 from clusterspec.health.logs.lines import Line
@@ -63,7 +63,9 @@ def analyze_further(snapshot: Snapshot, known: Collection[Finding]) -> Iterator[
             since = min(occurrences[0].at for occurrences in recurring_errors)
             state = f"is ready, but has been logging errors since {since:%H:%M} UTC"
             finding = _build_finding(snapshot, log, recurring_errors, state)
-            yield from confirmations.with_causes(snapshot, log, confirmations.raised(snapshot, log, finding))
+            yield from confirmations.with_causes(
+                snapshot, log, confirmations.escalate_if_confirmed(snapshot, log, finding)
+            )
         elif is_ready(pod) and log.ends_in_error:
             yield from _check_final_error(snapshot, log, severe_errors)
         elif table(pod, "status").get("phase") == "Succeeded" and severe_errors:
@@ -105,7 +107,7 @@ def _collect_explained_objects(known: Collection[Finding]) -> set[Ref]:
 
 def _list_errors(snapshot: Snapshot, log: Log) -> list[list[Line]]:
     pod = snapshot.get(log.pod)
-    errors = loglines.repeated(log.errors)
+    errors = loglines.group_errors(log.errors)
     return [
         occurrences
         for occurrences in errors
@@ -114,7 +116,7 @@ def _list_errors(snapshot: Snapshot, log: Log) -> list[list[Line]]:
 
 
 def _check_final_error(snapshot: Snapshot, log: Log, errors: Sequence[Times]) -> Iterator[Finding]:
-    workload, lines = snapshot.derived(Pods).top(log.pod), loglines.stamped(log.errors)
+    workload, lines = snapshot.derived(Pods).top(log.pod), loglines.parse_timestamped(log.errors)
     last = [occurrences for occurrences in errors if (lines[-1].at - occurrences[-1].at).total_seconds() <= 1]
     if workload.kind in {"CronJob", "Job"}:
         if last and final_errors.hangs(snapshot, workload, last[0][-1]):
@@ -122,8 +124,10 @@ def _check_final_error(snapshot: Snapshot, log: Log, errors: Sequence[Times]) ->
                 snapshot, log, last, "is still running and blocks the next Job after this error", JOB_HANGS
             )
     # A controller's retry that succeeds is silent.
-    elif not controllers.is_one(snapshot, log.pod):
-        states = (final_errors.why_it_counts(snapshot, log.pod, occurrences[-1]) for occurrences in last)
+    elif not controllers.is_cluster_controller(snapshot, log.pod):
+        states = (
+            final_errors.explain_significance(snapshot, log.pod, occurrences[-1]) for occurrences in last
+        )
         if state := next(filter(None, states), ""):
             yield from confirmations.with_causes(snapshot, log, _build_finding(snapshot, log, last, state))
 
@@ -143,7 +147,7 @@ def _is_own(snapshot: Snapshot, pod: Ref, text: str, broken: Collection[Ref]) ->
         and not any(ref.name == reconciled[2] for ref in snapshot.of(reconciled[1]))
     ):
         return False  # the object has been deleted since the last retry
-    if not controllers.is_one(snapshot, pod):
+    if not controllers.is_cluster_controller(snapshot, pod):
         return True
     others = {ref.name for ref in (*snapshot.of("Namespace"), *broken)} - {pod.namespace}
     return others.isdisjoint(_WORD.findall(text)) and not loglines.fails_request(text)
@@ -160,13 +164,13 @@ def _build_finding(
             not loglines.rule_of(occurrences[-1].text),
         ),
     )
-    quoted = "\n".join(line(occurrences[-1].text) for occurrences in reversed(errors))
+    quoted = "\n".join(to_single_line(occurrences[-1].text) for occurrences in reversed(errors))
     return Finding.of(
         rule or loglines.rule_of(occurrences[-1].text) or ERROR_LOGGED,
         snapshot.derived(Pods).top(log.pod),
-        f"container {log.container} {state}: {line(occurrences[-1].text)}",
+        f"container {log.container} {state}: {to_single_line(occurrences[-1].text)}",
         of_log(log.pod, log.container, quoted),
-        because=dict.fromkeys(messages.unreached(snapshot, quoted, log.pod.namespace)),
+        because=dict.fromkeys(messages.find_unreachable_services(snapshot, quoted, log.pod.namespace)),
         since=f"{occurrences[0].at:%Y-%m-%dT%H:%M:%SZ}",
         aside=True,
     )

@@ -15,8 +15,8 @@ from clusterspec.health.logs.sources import LogSource, NotRead, Run, Why
 from clusterspec.health.network import clients
 from clusterspec.health.references.messages import NO_CONNECTION
 from clusterspec.health.snapshot import Log, Snapshot, UnreadLog
-from clusterspec.probes.cluster.objects import AT_ONCE
-from clusterspec.probes.together import at_once
+from clusterspec.probes.cluster.objects import MAX_CONCURRENT_REQUESTS
+from clusterspec.probes.together import map_concurrently
 from clusterspec.text import clean
 
 TAIL = 40
@@ -42,9 +42,9 @@ def gather(
     `present` lists the available logs when the source is a file.
     """
     with_logs = {run.pod for run in present or ()}
-    failing = selection.failing(snapshot.objects.values(), with_logs)
-    working = selection.working(snapshot, with_logs)
-    changed = selection.reconfigured(snapshot)
+    failing = selection.select_failing(snapshot.objects.values(), with_logs)
+    working = selection.select_healthy(snapshot, with_logs)
+    changed = selection.select_reconfigured(snapshot)
     reader = _Reader(
         snapshot,
         source,
@@ -52,7 +52,7 @@ def gather(
         working=working[: selection.MOST_WORKING],
         changed=dict([*changed.items()][: selection.MOST_FAILING]),
     )
-    excerpts = at_once(reader.answer, reader.runs, most=AT_ONCE)
+    excerpts = map_concurrently(reader.answer, reader.runs, most=MAX_CONCURRENT_REQUESTS)
     unread = {
         (run.pod, run.container): NotRead(
             Why.BEYOND_LIMIT if present is None or run in present else Why.NOT_IN_FILE
@@ -110,10 +110,10 @@ class _Reader:
     def _read_healthy(self, pod: Ref, read: Callable[..., str], now: datetime) -> tuple[str, str, bool]:
         if not is_ready(self._snapshot.get(pod)):
             end = read(timestamps="true", **_JOB_LOG_OPTIONS)
-            return loglines.omissions(loglines.stamped(end)), last_errors(end, now), False
-        lines = loglines.latest(partial(read, timestamps="true"), now)
+            return loglines.omissions(loglines.parse_timestamped(end)), last_errors(end, now), False
+        lines = loglines.read_tail(partial(read, timestamps="true"), now)
         recent = "\n".join(line.text for line in lines if (now - line.at).total_seconds() < _RECENT_SECONDS)
-        errors = loglines.excerpt(lines, now, operator=controllers.is_one(self._snapshot, pod))
+        errors = loglines.excerpt(lines, now, operator=controllers.is_cluster_controller(self._snapshot, pod))
         return complaints(self._snapshot, pod, recent), errors, bool(errors) and loglines.ends_in_error(lines)
 
     def _read_without_timestamps(self, pod: Ref, read: Callable[..., str]) -> tuple[str, NotRead | None]:
@@ -133,14 +133,14 @@ def _excerpt_failure(log: str) -> str:
     tail = texts[-TAIL:]
     while len(tail) > 1 and sum(map(len, tail)) > _KEPT_CHARACTERS:
         del tail[0]
-    wanted = {crashes.telling_text(log), *crashes.error_lines(log)[-_LAST_ERRORS:]} - {*tail}
+    wanted = {crashes.find_raw_key_line(log), *crashes.error_lines(log)[-_LAST_ERRORS:]} - {*tail}
     earlier_errors = dict.fromkeys(text for text in texts[: -len(tail)] if text in wanted)
     return "\n".join((*earlier_errors, *tail))
 
 
 def last_errors(log: str, now: datetime) -> str:
     """Return the errors at the end of a Job's log, except connection failures that it recovered from."""
-    lines = loglines.stamped(log)
+    lines = loglines.parse_timestamped(log)
     return loglines.excerpt(
         [
             line

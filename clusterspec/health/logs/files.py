@@ -9,8 +9,9 @@ from datetime import datetime, timedelta
 from clusterspec.health.fields import containers
 from clusterspec.health.logs.lines import Line
 from clusterspec.health.logs.sources import NotRead, Run, Why
-from clusterspec.health.logs.timestamps import own_time
-from clusterspec.health.snapshot import Snapshot, moment
+from clusterspec.health.logs.timestamps import parse_timestamp
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.health.snapshot import parse_timestamp as moment
 from clusterspec.jsonobjects import tables
 from clusterspec.text import clean
 
@@ -74,7 +75,7 @@ class FileLogs:
         lines: list[Line] = []
         has_zone, untimed = False, 0
         for text in texts:
-            if timestamp := own_time(text, taken):
+            if timestamp := parse_timestamp(text, taken):
                 lines.append(Line(timestamp[0], text))
                 has_zone, untimed = timestamp[1], 0
             elif lines:

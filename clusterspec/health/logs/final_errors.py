@@ -6,13 +6,13 @@ Healthy programs log errors too, so even a warning requires additional evidence.
 from __future__ import annotations
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import Pods, created, owner
+from clusterspec.health.fields import Pods, get_creation_time, owner
 from clusterspec.health.logs import lines, origins, signatures
 from clusterspec.health.logs.lines import Line
 from clusterspec.health.logs.rules import JOB_HANGS
 from clusterspec.health.network.services import Service
 from clusterspec.health.references.messages import NO_CONNECTION
-from clusterspec.health.references.pods import of_pod
+from clusterspec.health.references.pods import list_pod_references
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.workloads.jobs import is_overrun
 from clusterspec.jsonobjects import table, tables
@@ -24,7 +24,7 @@ _START_SECONDS = 60
 """The assumed startup time of a container without probes."""
 
 
-def why_it_counts(snapshot: Snapshot, pod: Ref, error: Line) -> str:
+def explain_significance(snapshot: Snapshot, pod: Ref, error: Line) -> str:
     """Return a message fragment that says why the error matters; "" if it may be harmless."""
     age, level = snapshot.age(error.at), lines.level(error.text)
     ready_for = snapshot.age(condition(snapshot.get(pod), "Ready").get("lastTransitionTime"))
@@ -57,10 +57,10 @@ def _is_probed(snapshot: Snapshot, pod: Ref) -> bool:
 
 def _is_rolled_out(snapshot: Snapshot, pod: Ref) -> bool:
     """Whether a new template has replaced an earlier one within the hour."""
-    pods, since = snapshot.derived(Pods), created(snapshot.get(owner(snapshot, pod) or pod))
+    pods, since = snapshot.derived(Pods), get_creation_time(snapshot.get(owner(snapshot, pod) or pod))
     replica_sets = (ref for ref in pods.owned.get(pods.top(pod), ()) if ref.kind == "ReplicaSet")
     return snapshot.age(since) < _AFTER_ROLLOUT_SECONDS and any(
-        created(snapshot.get(ref)) < since for ref in replica_sets
+        get_creation_time(snapshot.get(ref)) < since for ref in replica_sets
     )
 
 
@@ -70,7 +70,10 @@ def _find_calling_job(snapshot: Snapshot, pod: Ref, age: float) -> Ref | None:
         status = table(job, "status")
         began, ended = snapshot.age(status.get("startTime")), snapshot.age(status.get("completionTime"))
         if ended - _AFTER_JOB_SECONDS <= age <= began:
-            targets = (use.target for use in of_pod(snapshot, ref.namespace, table(job, "spec", "template")))
+            targets = (
+                use.target
+                for use in list_pod_references(snapshot, ref.namespace, table(job, "spec", "template"))
+            )
             if any(pod in Service(snapshot, target).pods() for target in targets if target.kind == "Service"):
                 return ref
     return None

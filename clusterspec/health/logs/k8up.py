@@ -10,7 +10,7 @@ import re
 from collections.abc import Iterator
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import Pods, created, labels, owner
+from clusterspec.health.fields import Pods, get_creation_time, labels, owner
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import table
 
@@ -33,7 +33,7 @@ def _last_pods(snapshot: Snapshot) -> set[Ref]:
         and table(pod, "status").get("phase") == "Succeeded"
         and (run := snapshot.derived(Pods).top(ref)).kind.partition(".")[0] == "Backup"
     }
-    oldest_first = sorted(runs.values(), key=lambda run: (created(snapshot.get(run)), run))
+    oldest_first = sorted(runs.values(), key=lambda run: (get_creation_time(snapshot.get(run)), run))
     newest = {*{owner(snapshot, run) or run: run for run in oldest_first}.values()}
     return {pod for pod, run in runs.items() if run in newest}
 

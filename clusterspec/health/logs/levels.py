@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import Literal
 
-from clusterspec.jsonobjects import parsed, table
+from clusterspec.jsonobjects import parse_json_object, table
 
 LogLevel = Literal["error", "warning", "info", ""]
 """More severe levels map to "error" and less severe ones to "info". "" means no level."""
@@ -103,7 +103,7 @@ def _extract_level_name(text: str) -> str:
 
 def _extract_json_level(text: str) -> str:
     try:
-        document = parsed(text.encode(errors="replace"))
+        document = parse_json_object(text.encode(errors="replace"))
     except RecursionError:
         document = None
     if document:

@@ -15,12 +15,12 @@ from typing import NamedTuple
 from clusterspec.findings.rule import Rule
 from clusterspec.health.logs import levels, origins, signatures
 from clusterspec.health.logs.rules import CREDENTIALS_REFUSED, ERROR_LOGGED, NO_SPACE_LEFT, REQUESTS_FAIL
-from clusterspec.health.snapshot import moment
+from clusterspec.health.snapshot import parse_timestamp
 from clusterspec.text import clean
 
-FULL = signatures.meaning(NO_SPACE_LEFT)
-REFUSED = signatures.meaning(CREDENTIALS_REFUSED)
-OMITTED = signatures.meaning("omission")
+FULL = signatures.compile_pattern(NO_SPACE_LEFT)
+REFUSED = signatures.compile_pattern(CREDENTIALS_REFUSED)
+OMITTED = signatures.compile_pattern("omission")
 _METHOD = re.compile(r"\b(?:GET|HEAD|POST|PUT|PATCH|DELETE)\b")
 _FAILED_STATUS = re.compile(
     r"HTTP/[\d.]+\" 50[024]\b|"  # "POST /upload HTTP/1.1" 500 12
@@ -68,19 +68,19 @@ class Line:
         return f"{self.at:%Y-%m-%dT%H:%M:%SZ} {self.text}"
 
 
-def stamped(log: str) -> list[Line]:
+def parse_timestamped(log: str) -> list[Line]:
     """Return the lines of a log that was read with `timestamps`."""
     split = (text.partition(" ") for text in clean(log).splitlines())
-    return [Line(at, text) for stamp, _, text in split if text.strip() and (at := moment(stamp))]
+    return [Line(at, text) for stamp, _, text in split if text.strip() and (at := parse_timestamp(stamp))]
 
 
-def latest(read: Callable[..., str], now: datetime) -> list[Line]:
+def read_tail(read: Callable[..., str], now: datetime) -> list[Line]:
     """Return the tail of a log. Read further back if it has errors and covers too little time.
 
     `read` takes the options of the `pods/log` API.
     """
     log = read(tailLines=_TAIL_LINES, limitBytes=_TAIL_LINES * _LINE_CHARACTERS, sinceSeconds=_TAIL_SECONDS)
-    lines = stamped(log)
+    lines = parse_timestamped(log)
     if len(log.splitlines()) < _TAIL_LINES or not _index_errors(lines):
         return lines
     if (now - lines[0].at).total_seconds() > _FLOOD_SECONDS:
@@ -88,7 +88,7 @@ def latest(read: Callable[..., str], now: datetime) -> list[Line]:
     log = read(
         tailLines=_FLOOD_LINES, limitBytes=_FLOOD_LINES * _LINE_CHARACTERS, sinceSeconds=_FLOOD_SECONDS
     )
-    return stamped(log) or lines
+    return parse_timestamped(log) or lines
 
 
 def rule_of(text: str) -> Rule | None:
@@ -209,7 +209,9 @@ def _backs_off(gaps: Sequence[float]) -> bool:
     )
 
 
-def lasting(lines: Sequence[Line], now: datetime, *, operator: bool = False) -> Iterator[tuple[Line, ...]]:
+def find_ongoing_errors(
+    lines: Sequence[Line], now: datetime, *, operator: bool = False
+) -> Iterator[tuple[Line, ...]]:
     """Yield the first and the last two occurrences of each ongoing error.
 
     An `operator` also retries whenever an object changes, so its backoff does not predict the next error.
@@ -248,7 +250,7 @@ def excerpt(lines: Sequence[Line], now: datetime, *, operator: bool = False) -> 
         return ""
     ongoing_lines = (
         line
-        for occurrences in [*lasting(lines, now, operator=operator)][:_KEPT_LASTING]
+        for occurrences in [*find_ongoing_errors(lines, now, operator=operator)][:_KEPT_LASTING]
         for line in occurrences
     )
     # Omit single failed requests: their responses are more informative than their log lines.
@@ -270,7 +272,7 @@ def omissions(lines: Sequence[Line]) -> str:
     return next((line.text for line in reversed(lines) if OMITTED.search(line.text[:_LINE_CHARACTERS])), "")
 
 
-def repeated(errors: str) -> list[list[Line]]:
+def group_errors(errors: str) -> list[list[Line]]:
     """Group the lines of an excerpt by error, the latest error first."""
-    lines = stamped(errors)
+    lines = parse_timestamped(errors)
     return [[lines[index] for index in indexes] for indexes in _index_errors(lines)]

@@ -12,9 +12,9 @@ from clusterspec.health.logs.rules import CANNOT_CONNECT
 
 _FIRST_EPHEMERAL_PORT = 32768
 """The start of Linux's ephemeral port range, which identifies the client side of a connection."""
-_INBOUND = signatures.meaning("inbound")
-_HANG_UP = signatures.meaning("hang-up")
-_ROUTINE = signatures.meaning("routine")
+_INBOUND = signatures.compile_pattern("inbound")
+_HANG_UP = signatures.compile_pattern("hang-up")
+_ROUTINE = signatures.compile_pattern("routine")
 _ADDRESS = r"(?:\d{1,3}(?:\.\d{1,3}){3}|\[[\da-f:.]+\]|::ffff:[\d.]+)"
 # read tcp 10.42.0.8:8443->10.42.0.1:28318: i/o timeout
 _SOCKET = re.compile(rf"{_ADDRESS}:(?P<local>\d+)\S{{0,2}}(?: \w+=\")?->{_ADDRESS}:\d+")

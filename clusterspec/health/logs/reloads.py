@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterator
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import LOGS, Rule
-from clusterspec.health.fields import Pods, containers, is_ready, line
+from clusterspec.health.fields import Pods, containers, is_ready, to_single_line
 from clusterspec.health.logs import lines
 from clusterspec.health.logs.levels import without_zero_counts
 from clusterspec.health.logs.quotes import of_log
@@ -40,7 +40,7 @@ _ACCEPTED = re.compile(
 )
 
 
-def changed(get: Callable[[Ref], JsonObject], pod: JsonObject, container: str) -> dict[Ref, str]:
+def find_changed_mounts(get: Callable[[Ref], JsonObject], pod: JsonObject, container: str) -> dict[Ref, str]:
     """Return the ConfigMaps and Secrets of a container's volumes that were written after its start, with the time."""
     statuses = {status["name"]: status for status in tables(table(pod, "status").get("containerStatuses"))}
     started = table(statuses.get(container), "state", "running").get("startedAt")
@@ -94,7 +94,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     for log in (log for log in snapshot.logs if not log.previous and is_ready(snapshot.get(log.pod))):
         rejections, change_times = (
             rejection(log.text),
-            changed(snapshot.get, snapshot.get(log.pod), log.container),
+            find_changed_mounts(snapshot.get, snapshot.get(log.pod), log.container),
         )
         if rejections and change_times:
             source, workload = (
@@ -104,8 +104,8 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
             yield Finding.of(
                 RELOAD_FAILED,
                 source,
-                f"{workload} rejected the change and still uses the previous configuration: {line(rejections[-1])}",
-                *(of_log(log.pod, log.container, line(text)) for text in rejections),
+                f"{workload} rejected the change and still uses the previous configuration: {to_single_line(rejections[-1])}",
+                *(of_log(log.pod, log.container, to_single_line(text)) for text in rejections),
                 related=(workload,),
                 needed_by=(workload,),
                 latent=True,

@@ -109,7 +109,7 @@ class ApiLogs:
             raise NotRead(Why.KUBELET_UNREACHABLE if isinstance(reply, TimedOut) else Why.FAILED, str(reply))
         if reply.status == HTTPStatus.OK:
             return reply.data
-        message = shapes.redacted(refusal(reply))
+        message = shapes.redact_patterns(refusal(reply))
         gone = reply.status == HTTPStatus.NOT_FOUND and run.pod.name in message
         if gone or reply.status in {HTTPStatus.BAD_REQUEST, HTTPStatus.NO_CONTENT}:
             return None

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import Pods, created, is_ready
+from clusterspec.health.fields import Pods, get_creation_time, is_ready
 from clusterspec.health.logs import k8up, reloads
 from clusterspec.health.logs.sources import Run
 from clusterspec.health.snapshot import Snapshot
@@ -20,7 +20,7 @@ MOST_WORKING = 150
 _MANY_RESTARTS = 3
 
 
-def failing(items: Iterable[JsonObject], preferred: Collection[Ref] = ()) -> list[list[Run]]:
+def select_failing(items: Iterable[JsonObject], preferred: Collection[Ref] = ()) -> list[list[Run]]:
     """Return the runs of each container whose log may explain a finding; those that are not ready first.
 
     preferred: the pods to choose before their siblings, and to put before all others.
@@ -29,7 +29,7 @@ def failing(items: Iterable[JsonObject], preferred: Collection[Ref] = ()) -> lis
         item for item in items if item["kind"] == "Pod" and part(item, "status").get("phase") != "Succeeded"
     ]
     chosen: dict[object, tuple[Ref, JsonObject]] = {}
-    for pod in sorted(pods, key=lambda pod: (ref_of(pod) in preferred, created(pod)), reverse=True):
+    for pod in sorted(pods, key=lambda pod: (ref_of(pod) in preferred, get_creation_time(pod)), reverse=True):
         # The kubelet of a lost node does not answer.
         if "deletionTimestamp" in pod["metadata"] or condition(pod, "Ready").get("reason") == "NodeNotReady":
             continue
@@ -60,7 +60,7 @@ def _has_failed(status: JsonObject) -> bool:
     return has_run and not has_succeeded and (not status.get("ready") or restarts >= _MANY_RESTARTS)
 
 
-def working(snapshot: Snapshot, preferred: Collection[Ref] = ()) -> list[Run]:
+def select_healthy(snapshot: Snapshot, preferred: Collection[Ref] = ()) -> list[Run]:
     """Return the containers of each workload's newest ready pod, and of each CronJob's last pod, the newest first.
 
     The containers of K8up's last backups follow.
@@ -68,7 +68,9 @@ def working(snapshot: Snapshot, preferred: Collection[Ref] = ()) -> list[Run]:
     preferred: pods to choose over their siblings and to list first. A CronJob always uses its last Job.
     """
     chosen: dict[Ref, Ref] = {}
-    for ref, pod in sorted(snapshot.of("Pod").items(), key=lambda pair: created(pair[1]), reverse=True):
+    for ref, pod in sorted(
+        snapshot.of("Pod").items(), key=lambda pair: get_creation_time(pair[1]), reverse=True
+    ):
         workload = snapshot.derived(Pods).top(ref)
         has_succeeded = workload.kind == "CronJob" and part(pod, "status").get("phase") == "Succeeded"
         if has_succeeded or is_ready(pod):
@@ -83,12 +85,12 @@ def working(snapshot: Snapshot, preferred: Collection[Ref] = ()) -> list[Run]:
     ]
 
 
-def reconfigured(snapshot: Snapshot) -> dict[Run, str]:
+def select_reconfigured(snapshot: Snapshot) -> dict[Run, str]:
     """Return when the files of ready containers were last changed after their start, the latest change first."""
     chosen: dict[object, tuple[str, Run]] = {}
     for ref, pod in snapshot.of("Pod").items():
         owner = next((owner.get("uid") for owner in parts(pod, "metadata", "ownerReferences")), ref)
         for spec in parts(pod, "spec", "containers") if is_ready(pod) else ():
-            if change_times := reloads.changed(snapshot.get, pod, spec["name"]):
+            if change_times := reloads.find_changed_mounts(snapshot.get, pod, spec["name"]):
                 chosen.setdefault((owner, spec["name"]), (max(change_times.values()), Run(ref, spec["name"])))
     return {run: at for at, run in sorted(chosen.values(), reverse=True)}

@@ -44,7 +44,7 @@ def any_of(signatures: Iterable[Signature]) -> re.Pattern[str]:
     return re.compile("(?i)" + "|".join(signature.pattern for signature in signatures))
 
 
-def meaning(what: Rule | str) -> re.Pattern[str]:
+def compile_pattern(what: Rule | str) -> re.Pattern[str]:
     """Return the pattern of all phrases with a meaning."""
     return any_of(signature for signature in SIGNATURES if what in (signature.rule, signature.means))
 

@@ -30,7 +30,7 @@ _AHEAD = timedelta(days=31)
 """How far a line may be ahead of `near`, since a dump's time is estimated from its newest object."""
 
 
-def own_time(text: str, near: datetime) -> tuple[datetime, bool] | None:
+def parse_timestamp(text: str, near: datetime) -> tuple[datetime, bool] | None:
     """Return the time of a line, and whether it states its zone; without one it is read as UTC.
 
     near: about when it was written, for a line that states no year.

@@ -60,7 +60,7 @@ def addresses(
     return tuple(dict.fromkeys((match["host"], int(match["port"] or 0)) for match in matches))
 
 
-def names_an_address(name: str) -> bool:
+def is_address_variable(name: str) -> bool:
     """Whether a variable's name suggests an address, such as CART_SERVICE_ADDR or DB_HOST."""
     return _ADDRESS_VARIABLE.search(name) is not None
 
@@ -69,11 +69,13 @@ def bare_addresses(name: str, value: str) -> tuple[tuple[str, int], ...]:
     """Parse a `host:port` value or a list of them. Ports are optional if `name` suggests an address."""
     entries = value.split(",") if len(value) < _MAX_TEXT_LENGTH else []
     matches = [*filter(None, (_BARE_ADDRESS.fullmatch(entry.strip()) for entry in entries))]
-    if len(matches) < len(entries) or not (names_an_address(name) or all(match["port"] for match in matches)):
+    if len(matches) < len(entries) or not (
+        is_address_variable(name) or all(match["port"] for match in matches)
+    ):
         return ()
     return tuple((match["host"], int(match["port"] or 0)) for match in matches)
 
 
-def listening(text: str) -> tuple[int, ...]:
+def extract_listen_ports(text: str) -> tuple[int, ...]:
     """Return the ports on which a setting or a script may tell a server to listen."""
     return tuple(dict.fromkeys(int(port) for port in _LISTENS.findall(text[:_MAX_TEXT_LENGTH])))

@@ -11,20 +11,20 @@ from collections.abc import Iterator
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rules import NOT_FOUND
-from clusterspec.health.fields import Pods, is_ready, line
+from clusterspec.health.fields import Pods, is_ready, to_single_line
 from clusterspec.health.logs import lines
 from clusterspec.health.logs.quotes import of_log
 from clusterspec.health.references.messages import NO_CONNECTION
 from clusterspec.health.references.missing import SERVICE_PORT_NOT_FOUND, lacks_port
 from clusterspec.health.references.model import Reference
-from clusterspec.health.references.pods import of_pod
+from clusterspec.health.references.pods import list_pod_references
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import table
 
 
 def failed_calls(snapshot: Snapshot, pod: Ref, log: str) -> Iterator[tuple[Reference, list[str]]]:
     """Yield each pod setting that points to a missing Service or port, with its last two logged errors."""
-    for setting in of_pod(snapshot, pod.namespace, snapshot.get(pod)):
+    for setting in list_pod_references(snapshot, pod.namespace, snapshot.get(pod)):
         service = snapshot.get(setting.target)
         if setting.target.kind == "Service" and (
             snapshot.lacks(setting.target) or lacks_port(service, setting)
@@ -46,7 +46,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
         client = snapshot.derived(Pods).top(log.pod)
         for setting, failures in failed_calls(snapshot, log.pod, log.text):
             service = setting.target
-            quote = of_log(log.pod, log.container, line(failures[-1]))
+            quote = of_log(log.pod, log.container, to_single_line(failures[-1]))
             if snapshot.lacks(service):
                 yield Finding.of(
                     NOT_FOUND,

@@ -8,14 +8,22 @@ from collections.abc import Iterator, Mapping
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import created, is_ready, labels, line, of_condition, of_event, selects
+from clusterspec.health.fields import (
+    get_creation_time,
+    is_ready,
+    labels,
+    quote_condition,
+    quote_event,
+    selects,
+    to_single_line,
+)
 from clusterspec.health.operators import descriptions
 from clusterspec.health.references import messages
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube.conditions import conditions
-from clusterspec.kube.routes import published
-from clusterspec.text import listed
+from clusterspec.kube.routes import list_status_addresses
+from clusterspec.text import join_with_and
 
 NO_ADDRESS = Rule(
     "NoAddress",
@@ -52,12 +60,12 @@ _ADVERTISEMENTS = ("L2Advertisement", "BGPAdvertisement")
 _ADDRESS_ANNOTATION = re.compile(r"metallb\.[a-z.]+/(?:address-pool|loadBalancerIPs)|lbipam\.cilium\.io/ips")
 
 
-def of_address(snapshot: Snapshot, ref: Ref, pods: Mapping[Ref, JsonObject]) -> Iterator[Finding]:
+def check_external_address(snapshot: Snapshot, ref: Ref, pods: Mapping[Ref, JsonObject]) -> Iterator[Finding]:
     """Yield findings about a Service's external address. `pods` are the pods that the Service selects."""
     item = snapshot.get(ref)
     spec = part(item, "spec")
-    if published(item):
-        yield from unannounced(snapshot, ref, pods)
+    if list_status_addresses(item):
+        yield from check_advertisement(snapshot, ref, pods)
     elif spec.get("type") == "LoadBalancer" and not spec.get("externalIPs"):
         yield _build_no_address_finding(snapshot, ref)
     if spec.get("type", "ClusterIP") == "ClusterIP":
@@ -76,7 +84,7 @@ def _build_no_address_finding(snapshot: Snapshot, ref: Ref) -> Finding:
     )
     message, remediation = "no load balancer has given it an address", NO_ADDRESS.remediation
     if empty_pools:
-        message += f", and no free address is left in {listed([*map(str, empty_pools)])}"
+        message += f", and no free address is left in {join_with_and([*map(str, empty_pools)])}"
     if balancers:
         message += f"; it gets one when a pod of {balancers[0]} is ready"
         remediation = f"Find out why the load balancer has no ready pod: `{balancers[0].kubectl('describe')}`"
@@ -89,13 +97,13 @@ def _build_no_address_finding(snapshot: Snapshot, ref: Ref) -> Finding:
     return Finding.of(
         NO_ADDRESS,
         ref,
-        ": ".join((message, *(line(failure.get("message")) for failure in refusals[:1] or events))),
-        *(of_condition(ref, failure) for failure in refusals),
-        *(of_event(ref, event) for event in events),
+        ": ".join((message, *(to_single_line(failure.get("message")) for failure in refusals[:1] or events))),
+        *(quote_condition(ref, failure) for failure in refusals),
+        *(quote_event(ref, event) for event in events),
         remediation=remediation,
         because=balancers or controllers,
-        young=not explained and snapshot.age(created(item)) < NO_ADDRESS.grace,
-        since=created(item),
+        young=not explained and snapshot.age(get_creation_time(item)) < NO_ADDRESS.grace,
+        since=get_creation_time(item),
     )
 
 
@@ -143,12 +151,16 @@ def _check_service_type(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
         yield Finding.of(NOT_A_LOAD_BALANCER, ref, message, aside=True)
 
 
-def unannounced(snapshot: Snapshot, ref: Ref, pods: Mapping[Ref, JsonObject]) -> Iterator[Finding]:
+def check_advertisement(snapshot: Snapshot, ref: Ref, pods: Mapping[Ref, JsonObject]) -> Iterator[Finding]:
     """Report a Service whose pool has no advertisement, or whose advertisements select no usable node."""
     item = snapshot.get(ref)
     name = _get_annotation(item, "ip-allocated-from-pool")
     for pool in snapshot.of("IPAddressPool"):
-        if pool.name != name or not published(item) or not snapshot.knows("L2Advertisement", pool.namespace):
+        if (
+            pool.name != name
+            or not list_status_addresses(item)
+            or not snapshot.knows("L2Advertisement", pool.namespace)
+        ):
             continue
         advertisements = {
             advertisement: part(manifest, "spec")
@@ -165,7 +177,7 @@ def unannounced(snapshot: Snapshot, ref: Ref, pods: Mapping[Ref, JsonObject]) ->
             yield Finding.of(
                 NOT_ADVERTISED,
                 ref,
-                f"{explanation}, so no node announces {published(item)[0]}",
+                f"{explanation}, so no node announces {list_status_addresses(item)[0]}",
                 remediation="Change the advertisement's nodeSelectors to include a node that can serve it."
                 if advertisements
                 else None,
@@ -189,14 +201,14 @@ def _explain_no_announcing_node(
         if any(selects(selector, labels(node)) for selector in parts(spec, "nodeSelectors") or [{}])
     }
     nodes_of_pods = {part(pod, "spec").get("nodeName", "") for pod in pods.values() if is_ready(pod)}
-    advertisement_names = listed([*map(str, advertisements)])
+    advertisement_names = join_with_and([*map(str, advertisements)])
     if not allowed:
         return f"the nodeSelectors of {advertisement_names} match no node"
     local = part(service, "spec").get("externalTrafficPolicy") == "Local"
     if local and nodes_of_pods and nodes_of_pods.isdisjoint(allowed):
         return (
-            f"its externalTrafficPolicy is Local and its pods are on {listed(sorted(nodes_of_pods))}, "
-            f"but {advertisement_names} selects only {listed(sorted(allowed))}"
+            f"its externalTrafficPolicy is Local and its pods are on {join_with_and(sorted(nodes_of_pods))}, "
+            f"but {advertisement_names} selects only {join_with_and(sorted(allowed))}"
         )
     return ""
 

@@ -7,14 +7,14 @@ from collections.abc import Iterator, Mapping
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import Pods, is_ready, line
+from clusterspec.health.fields import Pods, is_ready, to_single_line
 from clusterspec.health.logs.quotes import of_log
 from clusterspec.health.network.services import Service
 from clusterspec.health.references import messages
 from clusterspec.health.references.index import References
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import part
-from clusterspec.text import listed
+from clusterspec.text import join_with_and
 
 NO_LOCAL_ENDPOINT = Rule(
     "NoLocalEndpoint",
@@ -62,8 +62,8 @@ def _check_service(snapshot: Snapshot, service: Ref) -> Iterator[Finding]:
     yield Finding.of(
         NO_LOCAL_ENDPOINT,
         service,
-        f"its internalTrafficPolicy is Local and its pods are on {listed(sorted(served))}, but the pods of "
-        f"{listed([*map(str, clients)])} on {listed(nodes)} "
+        f"its internalTrafficPolicy is Local and its pods are on {join_with_and(sorted(served))}, but the pods of "
+        f"{join_with_and([*map(str, clients)])} on {join_with_and(nodes)} "
         f"{'fail to reach' if failures else 'are configured to use'} it",
         *[*failures.values()][:1],
         level="problem" if failures else "warning",
@@ -79,9 +79,9 @@ def _get_node_name(snapshot: Snapshot, pod: Ref) -> str:
 def _find_connection_failures(snapshot: Snapshot, service: Ref) -> Mapping[Ref, Evidence]:
     """Return the pods that resolved a Service's name but could not connect, each with its last error."""
     return {
-        log.pod: of_log(log.pod, log.container, line(text))
+        log.pod: of_log(log.pod, log.container, to_single_line(text))
         for log in snapshot.logs
         for text in (log.errors if is_ready(snapshot.get(log.pod)) else log.text).splitlines()
         if not messages.NO_NAME.search(text)
-        and service in messages.unreached(snapshot, text, log.pod.namespace, anywhere=False)
+        and service in messages.find_unreachable_services(snapshot, text, log.pod.namespace, anywhere=False)
     }

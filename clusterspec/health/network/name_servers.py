@@ -5,20 +5,20 @@ from __future__ import annotations
 from clusterspec.health.references import messages
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, part
-from clusterspec.text import listed
+from clusterspec.text import join_with_and
 
 
-def own_name_servers(snapshot: Snapshot, pod: JsonObject) -> str:
+def describe_custom_dns(snapshot: Snapshot, pod: JsonObject) -> str:
     """Describe a pod's DNS servers and the setting that selects them; "" if it uses the cluster DNS."""
     spec = part(pod, "spec")
     policy = spec.get("dnsPolicy") or "ClusterFirst"
     if policy == "None":
         servers: list[str] = part(spec, "dnsConfig").get("nameservers") or []
         cluster_dns_ips = {
-            part(snapshot.get(ref), "spec").get("clusterIP") for ref in messages.resolvers(snapshot)
+            part(snapshot.get(ref), "spec").get("clusterIP") for ref in messages.find_dns_services(snapshot)
         }
         if cluster_dns_ips.isdisjoint(servers[:1]):
-            return f"its own name servers {listed(servers)} (dnsPolicy: None)"
+            return f"its own name servers {join_with_and(servers)} (dnsPolicy: None)"
     elif policy == "Default":
         return "the resolver of its node (dnsPolicy: Default)"
     elif policy == "ClusterFirst" and spec.get("hostNetwork"):

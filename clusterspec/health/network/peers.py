@@ -11,15 +11,15 @@ from collections.abc import Collection, Iterator
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import Pods, desired, is_ready, template
+from clusterspec.health.fields import Pods, get_desired_replicas, is_ready, template
 from clusterspec.health.network.addresses import addresses
 from clusterspec.health.network.rules import SELECTOR_TOO_WIDE
-from clusterspec.health.network.service_names import service_named
+from clusterspec.health.network.service_names import resolve_service
 from clusterspec.health.network.services import Service
 from clusterspec.health.pods.probes import LIVENESS_PROBE_FAILED, READINESS_PROBE_FAILED, STARTUP_PROBE_FAILED
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, table, tables
-from clusterspec.text import listed
+from clusterspec.text import join_with_and
 
 MEMBER_ABSENT = Rule(
     "MemberAbsent",
@@ -38,12 +38,12 @@ _FAILED_PROBES = (LIVENESS_PROBE_FAILED, READINESS_PROBE_FAILED, STARTUP_PROBE_F
 _TAG_OR_DIGEST = re.compile(r"[:@][^/]*$")
 
 
-def misled(snapshot: Snapshot, client: Ref, log: Evidence) -> Iterator[Finding]:
+def check_mixed_backends(snapshot: Snapshot, client: Ref, log: Evidence) -> Iterator[Finding]:
     """Yield the Services in a client's errors that spread its requests over different programs."""
     error_lines = "\n".join(filter(_WRONG_BACKEND_ERROR.search, log.text.splitlines()))
     service_names = {service.name for service in snapshot.of("Service", client.namespace)}
     called_services = {
-        service_named(snapshot, host, client.namespace) for host, _ in addresses(error_lines, service_names)
+        resolve_service(snapshot, host, client.namespace) for host, _ in addresses(error_lines, service_names)
     }
     for service in sorted(filter(None, called_services)):
         pods = Service(snapshot, service).pods().items()
@@ -52,7 +52,7 @@ def misled(snapshot: Snapshot, client: Ref, log: Evidence) -> Iterator[Finding]:
         }
         if len({*programs.values()}) > 1:
             message = (
-                f"it selects {listed(sorted(map(str, programs)))}, which run different programs, "
+                f"it selects {join_with_and(sorted(map(str, programs)))}, which run different programs, "
                 f"and {client} gets errors from it"
             )
             yield Finding.of(
@@ -78,11 +78,11 @@ def analyze_further(snapshot: Snapshot, known: Collection[Finding]) -> Iterator[
     failing = {finding.object for finding in known if finding.rule in _FAILED_PROBES and not finding.young}
     for ref in sorted(failing & snapshot.of("StatefulSet").keys()):
         item = snapshot.get(ref)
-        replicas = desired(ref, item)
+        replicas = get_desired_replicas(ref, item)
         end = table(item, "spec", "ordinals").get("start", 0) + replicas
         specs = tables(table(template(item), "spec").get("containers"))
         for variable in (variable for spec in specs for variable in tables(spec.get("env"))):
             ordinals = re.findall(rf"//{re.escape(ref.name)}-(\d+)\.", variable.get("value", ""))
             if absent := [f"{ref.name}-{ordinal}" for ordinal in ordinals if int(ordinal) >= end]:
-                message = f"{variable['name']} names {listed(absent)}, but spec.replicas is {replicas}"
+                message = f"{variable['name']} names {join_with_and(absent)}, but spec.replicas is {replicas}"
                 yield Finding.of(MEMBER_ABSENT, ref, message)

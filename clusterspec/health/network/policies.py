@@ -12,7 +12,7 @@ from clusterspec.health.fields import Pods, containers, labels, selects
 from clusterspec.health.network.services import Service
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, part, parts
-from clusterspec.text import listed
+from clusterspec.text import join_with_and
 
 BLOCKS_TRAFFIC = Rule(
     "BlocksTraffic",
@@ -25,7 +25,9 @@ BLOCKS_TRAFFIC = Rule(
 )
 
 
-def between(snapshot: Snapshot, client: Ref | None, service: Ref, port: int | str = 0) -> Iterator[Finding]:
+def find_blocking_policies(
+    snapshot: Snapshot, client: Ref | None, service: Ref, port: int | str = 0
+) -> Iterator[Finding]:
     """Report NetworkPolicies that block a workload from a Service port (0 means all ports).
 
     client: the workload, or None for an unknown client in another namespace.
@@ -51,7 +53,7 @@ def between(snapshot: Snapshot, client: Ref | None, service: Ref, port: int | st
         if rules_by_policy and not allowed:
             # A policy with rules was meant to allow something, so it is the likelier mistake.
             first, *others = sorted(rules_by_policy, key=lambda policy: (not rules_by_policy[policy], policy))
-            numbers = listed(
+            numbers = join_with_and(
                 [str(service_port.get("targetPort") or service_port["port"]) for service_port in ports]
             )
             client_name = client or "other namespaces"

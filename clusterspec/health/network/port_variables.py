@@ -13,7 +13,7 @@ from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import Pods, containers
 from clusterspec.health.logs import origins
 from clusterspec.health.network.addresses import addresses
-from clusterspec.health.network.service_names import service_named
+from clusterspec.health.network.service_names import resolve_service
 from clusterspec.health.network.services import Service
 from clusterspec.health.references import messages
 from clusterspec.health.references.missing import SERVICE_PORT_NOT_FOUND, lacks_port
@@ -42,7 +42,7 @@ def wrong_ports(snapshot: Snapshot, namespace: str, settings: Mapping[str, str])
                 (host, port or int(value)) for text in hosts for host, port in addresses(text, service_names)
             ]
         for host, port in endpoints:
-            target = service_named(snapshot, host, namespace)
+            target = resolve_service(snapshot, host, namespace)
             if target and _is_port_missing(snapshot.get(target), target, port):
                 wrong[name] = target
     return wrong
@@ -121,7 +121,8 @@ def _check_container(
 def _has_connection_error(snapshot: Snapshot, pod: Ref, service: Ref, log: Evidence) -> bool:
     """Whether a log reports a failed connection to the Service, or to an unnamed server."""
     return any(
-        service in messages.unreached(snapshot, text, pod.namespace) or not _ANY_ADDRESS.search(text)
+        service in messages.find_unreachable_services(snapshot, text, pod.namespace)
+        or not _ANY_ADDRESS.search(text)
         for text in log.text.splitlines()
         if origins.cannot_connect(text) and not messages.NO_NAME.search(text)
     )
@@ -136,7 +137,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
                 yield from _check_container(snapshot, ref, spec, None)
 
 
-def blamed(snapshot: Snapshot, pod: Ref, container: str, log: Evidence) -> Iterator[Finding]:
+def confirm_wrong_ports(snapshot: Snapshot, pod: Ref, container: str, log: Evidence) -> Iterator[Finding]:
     """Yield the wrong ports of a container whose log says that it cannot connect, as problems."""
     for spec in (spec for spec in containers(snapshot.get(pod)) if spec["name"] == container):
         yield from _check_container(snapshot, pod, spec, log)

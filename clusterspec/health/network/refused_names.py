@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import Pods, is_ready, line
+from clusterspec.health.fields import Pods, is_ready, to_single_line
 from clusterspec.health.logs.quotes import of_log
 from clusterspec.health.network import corefile
 from clusterspec.health.network.services import Service
@@ -16,7 +16,7 @@ from clusterspec.health.references import messages
 from clusterspec.health.references.index import References
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import part
-from clusterspec.text import listed
+from clusterspec.text import join_with_and
 
 NAME_REFUSED = Rule(
     "NameRefused",
@@ -42,8 +42,8 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
         failures = _find_failed_lookups(snapshot)
         refused = [Ref.parse(f"Service {name}") for name in sorted(codes)]
         refused.sort(key=lambda service: service not in failures)
-        response_codes = listed(sorted({*codes.values()}))
-        names = listed([*map(str, refused)], _NAMES_SHOWN)
+        response_codes = join_with_and(sorted({*codes.values()}))
+        names = join_with_and([*map(str, refused)], _NAMES_SHOWN)
         yield Finding.of(
             NAME_REFUSED,
             config_map,
@@ -66,7 +66,7 @@ def _find_dns_config_maps(snapshot: Snapshot) -> list[Ref]:
     """Return the ConfigMaps of the cluster's DNS. Another CoreDNS may serve other clients, with other names."""
     workloads = [
         workload
-        for service in messages.resolvers(snapshot)
+        for service in messages.find_dns_services(snapshot)
         for workload in Service(snapshot, service).workloads()
     ]
     if not workloads:
@@ -81,7 +81,9 @@ def _find_failed_lookups(snapshot: Snapshot) -> Mapping[Ref, Mapping[Ref, Eviden
     for log in snapshot.logs:
         log_text = log.errors if is_ready(snapshot.get(log.pod)) else log.text
         for text in filter(messages.NO_NAME.search, log_text.splitlines()):
-            quote = of_log(log.pod, log.container, line(text))
-            for service in messages.unreached(snapshot, text, log.pod.namespace, anywhere=False):
+            quote = of_log(log.pod, log.container, to_single_line(text))
+            for service in messages.find_unreachable_services(
+                snapshot, text, log.pod.namespace, anywhere=False
+            ):
                 failures[service][snapshot.derived(Pods).top(log.pod)] = quote
     return dict(failures)

@@ -9,10 +9,10 @@ from clusterspec.health.network.addresses import addresses
 from clusterspec.health.references.model import Reference
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import part
-from clusterspec.kube.routes import published
+from clusterspec.kube.routes import list_status_addresses
 
 
-def service_named(snapshot: Snapshot, host: str, namespace: str) -> Ref | None:
+def resolve_service(snapshot: Snapshot, host: str, namespace: str) -> Ref | None:
     """Return the Service that a hostname or IP address refers to from a namespace. It may not exist."""
     if host in snapshot.derived(_index_by_address):
         return snapshot.derived(_index_by_address)[host]
@@ -40,15 +40,17 @@ def _index_by_address(snapshot: Snapshot) -> dict[str, Ref]:
     return {
         address: service
         for service, item in snapshot.of("Service").items()
-        for address in (*published(item), part(item, "spec").get("clusterIP"))
+        for address in (*list_status_addresses(item), part(item, "spec").get("clusterIP"))
         if address and address != "None"
     }
 
 
-def called_in(snapshot: Snapshot, namespace: str, value: object, where: str) -> Iterator[Reference]:
+def find_service_references(
+    snapshot: Snapshot, namespace: str, value: object, where: str
+) -> Iterator[Reference]:
     """Yield the Services mentioned in a setting, as optional references: the setting may be unused."""
     # The scrubber reduces a value to its addresses, each as "//host:port".
     if isinstance(value, str) and "//" in value:
         for host, port in addresses(value):
-            if service := service_named(snapshot, host, namespace):
+            if service := resolve_service(snapshot, host, namespace):
                 yield Reference(service, where, "perhaps", port=port)

@@ -13,12 +13,12 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import Pods, containers, is_ready, labels
-from clusterspec.health.network.addresses import listening
+from clusterspec.health.network.addresses import extract_listen_ports
 from clusterspec.health.network.rules import SELECTOR_TOO_WIDE
-from clusterspec.health.references.pods import of_pod
+from clusterspec.health.references.pods import list_pod_references
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, part, parts
-from clusterspec.text import listed
+from clusterspec.text import join_with_and
 
 TARGET_PORT_NOT_FOUND = Rule(
     "TargetPortNotFound",
@@ -96,7 +96,7 @@ def _main_ports(pod: JsonObject) -> list[JsonObject]:
 
 
 def _config_maps(snapshot: Snapshot, namespace: str, pod: JsonObject) -> set[Ref]:
-    needs = of_pod(snapshot, namespace, pod)
+    needs = list_pod_references(snapshot, namespace, pod)
     return {reference.target for reference in needs if reference.target.kind == "ConfigMap"}
 
 
@@ -107,7 +107,9 @@ def _is_in_settings(snapshot: Snapshot, namespace: str, pod: JsonObject, number:
         settings += (variable.get("value", "") for variable in parts(container, "env"))
     for config_map in _config_maps(snapshot, namespace, pod):
         settings += part(snapshot.get(config_map), "data").values()
-    return any(str(number) == text.rpartition("=")[2] or number in listening(text) for text in settings)
+    return any(
+        str(number) == text.rpartition("=")[2] or number in extract_listen_ports(text) for text in settings
+    )
 
 
 def _has_port(snapshot: Snapshot, namespace: str, pod: JsonObject, target: Port) -> bool | None:
@@ -190,7 +192,7 @@ class Ports:
         return (
             f"its port {port['port']} leads to targetPort {_get_target_port(port)[0]}, but it selects "
             f"the pods of {workload}, "
-            + (f"which only expose {listed(ports)}" if ports else "which declare no port")
+            + (f"which only expose {join_with_and(ports)}" if ports else "which declare no port")
         )
 
     def _needed_by(self, port: JsonObject) -> tuple[Ref, ...]:

@@ -11,18 +11,26 @@ from dataclasses import dataclass
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import Pods, desired, is_alive, is_ready, labels, line, template
+from clusterspec.health.fields import (
+    Pods,
+    get_desired_replicas,
+    is_alive,
+    is_ready,
+    labels,
+    template,
+    to_single_line,
+)
 from clusterspec.health.logs.quotes import of_log
 from clusterspec.health.network import load_balancers
 from clusterspec.health.network.service_ports import Ports
 from clusterspec.health.nodes import absent_pods
 from clusterspec.health.references import messages
 from clusterspec.health.references.index import References
-from clusterspec.health.snapshot import Snapshot, moment
+from clusterspec.health.snapshot import Snapshot, parse_timestamp
 from clusterspec.health.workloads import idle
 from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube.conditions import condition
-from clusterspec.text import listed
+from clusterspec.text import join_with_and
 
 NO_READY_ENDPOINTS = Rule(
     "NoReadyEndpoints",
@@ -141,7 +149,7 @@ class Service:
     def findings(self) -> Iterator[Finding]:
         """Yield all findings for the Service."""
         pods = self.pods()
-        yield from load_balancers.of_address(self.snapshot, self.ref, pods)
+        yield from load_balancers.check_external_address(self.snapshot, self.ref, pods)
         if not self.spec.get("selector"):
             yield from self._check_manual_endpoints()
             return
@@ -154,16 +162,24 @@ class Service:
             return
         elif pods:
             yield from self._report_unready_pods(pods)
-        elif self.snapshot.knows("Pod", self.ref.namespace) and not idle.is_at_rest(self.snapshot, self.ref):
+        elif self.snapshot.knows("Pod", self.ref.namespace) and not idle.is_intentionally_idle(
+            self.snapshot, self.ref
+        ):
             yield from self._report_missing_pods()
 
     def _is_on_absent_nodes(self) -> bool:
         workloads = self.workloads()
-        return bool(workloads) and all(absent_pods.rests(self.snapshot, workload) for workload in workloads)
+        return bool(workloads) and all(
+            absent_pods.is_offline_with_nodes(self.snapshot, workload) for workload in workloads
+        )
 
     def _check_manual_endpoints(self) -> Iterator[Finding]:
         known = self.snapshot.knows("EndpointSlice", self.ref.namespace) and self.ref != _API_SERVER
-        if known and not self._has_ready_endpoint() and not idle.is_at_rest(self.snapshot, self.ref):
+        if (
+            known
+            and not self._has_ready_endpoint()
+            and not idle.is_intentionally_idle(self.snapshot, self.ref)
+        ):
             check = None if self._is_used() else "other"
             yield Finding.of(NO_ENDPOINTS, self.ref, "it has no selector and no ready endpoint", check=check)
 
@@ -195,7 +211,8 @@ class Service:
 
     def _wants_no_pods(self, workloads: Iterable[Ref]) -> bool:
         return all(
-            workload.kind in {"Job", "CronJob"} or not desired(workload, self.snapshot.get(workload))
+            workload.kind in {"Job", "CronJob"}
+            or not get_desired_replicas(workload, self.snapshot.get(workload))
             for workload in workloads
         )
 
@@ -209,7 +226,7 @@ class Service:
         elif self._wants_no_pods(workloads):
             yield from self._report_scaled_to_zero(workloads)
         else:
-            message = f"{listed([*map(str, workloads)])} has no pod"
+            message = f"{join_with_and([*map(str, workloads)])} has no pod"
             yield Finding.of(NO_READY_ENDPOINTS, self.ref, message, related=workloads, because=workloads)
 
     def _report_scaled_to_zero(self, workloads: list[Ref]) -> Iterator[Finding]:
@@ -217,7 +234,7 @@ class Service:
 
         Clients may use service discovery, so the Service can be needed although no object refers to it.
         """
-        if any(idle.zero_is_meant(self.snapshot, workload) for workload in workloads):
+        if any(idle.is_zero_intended(self.snapshot, workload) for workload in workloads):
             return
         scaled = [workload for workload in workloads if workload.kind in {"Deployment", "StatefulSet"}]
         autoscalers = [ref for workload in scaled for ref in idle.autoscalers_of(self.snapshot, workload)]
@@ -226,7 +243,8 @@ class Service:
         yield Finding.of(
             NO_READY_ENDPOINTS,
             self.ref,
-            f"{listed([*map(str, workloads)])} has no pod" + ", since it is scaled to zero" * bool(scaled),
+            f"{join_with_and([*map(str, workloads)])} has no pod"
+            + ", since it is scaled to zero" * bool(scaled),
             *(service_errors or connection_errors)[-1:],
             remediation=f"If this is unintended: `{scaled[0].kubectl('scale', '--replicas=1')}`"
             if scaled
@@ -243,7 +261,7 @@ class Service:
         """Return the namespace's logged connection errors: those that name this Service, and all of them."""
         name = re.compile(rf"(?<![\w.-]){re.escape(self.ref.name)}(?![\w-])")
         errors = [
-            of_log(log.pod, log.container, line(error))
+            of_log(log.pod, log.container, to_single_line(error))
             for log in self.snapshot.logs
             if log.pod.namespace == self.ref.namespace
             for error in log.errors.splitlines()
@@ -266,7 +284,7 @@ class Service:
         return Finding.of(
             SELECTOR_MATCHES_NO_POD,
             self.ref,
-            f"it selects the template of {workload}, but the running pod {pod.name} has {listed([*differing])}",
+            f"it selects the template of {workload}, but the running pod {pod.name} has {join_with_and([*differing])}",
             remediation=f"Find out why the pod is not replaced: `{workload.kubectl('describe')}`",
             related=(workload, pod),
             because=(workload,),
@@ -316,7 +334,7 @@ class Service:
             )
             for endpoint_slice in self.slices()
         )
-        return max((change for change in changes if moment(change)), default="")
+        return max((change for change in changes if parse_timestamp(change)), default="")
 
     def _find_same_name_workloads(self) -> list[Ref]:
         workloads = self.snapshot.derived(Pods).of

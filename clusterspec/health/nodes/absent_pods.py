@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import WORKLOADS, Pods, desired, is_ready, template
-from clusterspec.health.nodes.optional_nodes import is_away
+from clusterspec.health.fields import WORKLOADS, Pods, get_desired_replicas, is_ready, template
+from clusterspec.health.nodes.optional_nodes import is_offline_optional_node
 from clusterspec.health.scheduling import node_fit
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, part
@@ -16,7 +16,7 @@ def is_excused(snapshot: Snapshot, ref: Ref) -> bool:
         return False
     pod, workload = snapshot.get(ref), snapshot.derived(Pods).top(ref)
     node = node_fit.node_of(pod)
-    if node.name and not is_away(snapshot, node):
+    if node.name and not is_offline_optional_node(snapshot, node):
         return False
     # Nothing moves a pod without a controller, such as a static one.
     if node.name and workload.kind in {"DaemonSet", "Pod"}:
@@ -28,16 +28,20 @@ def is_excused(snapshot: Snapshot, ref: Ref) -> bool:
 
 def _is_pinned_to_offline_node(snapshot: Snapshot, namespace: str, spec: JsonObject) -> bool:
     # A node that has left the cluster is known only by its name.
-    if is_away(
+    if is_offline_optional_node(
         snapshot, spec.get("nodeName") or part(spec, "nodeSelector").get("kubernetes.io/hostname", "")
     ):
         return True
     nodes = [
         node
-        for node in node_fit.eligible(snapshot, namespace, spec)
+        for node in node_fit.find_eligible_nodes(snapshot, namespace, spec)
         if not node_fit.deliberate_taints(snapshot.get(node), spec)
     ]
-    return not spec.get("nodeName") and bool(nodes) and all(is_away(snapshot, node) for node in nodes)
+    return (
+        not spec.get("nodeName")
+        and bool(nodes)
+        and all(is_offline_optional_node(snapshot, node) for node in nodes)
+    )
 
 
 def excused_count(snapshot: Snapshot, workload: Ref) -> int:
@@ -51,13 +55,14 @@ def excused_count(snapshot: Snapshot, workload: Ref) -> int:
         nodes = {node_fit.node_of(snapshot.get(ref)) for ref in pods} - {Ref("Node", "", "")}
         nodes |= {
             node
-            for node in node_fit.selected(snapshot, spec)
-            if is_away(snapshot, node) and not node_fit.deliberate_taints(snapshot.get(node), spec)
+            for node in node_fit.find_selected_nodes(snapshot, spec)
+            if is_offline_optional_node(snapshot, node)
+            and not node_fit.deliberate_taints(snapshot.get(node), spec)
         }
         # A DaemonSet that does not tolerate unreachable nodes counts a pod there as misscheduled, not as desired.
         return max(0, len(nodes) - part(item, "status").get("numberMisscheduled", 0))
     if _is_template_pinned_to_offline_node(snapshot, workload):
-        return desired(workload, item)
+        return get_desired_replicas(workload, item)
     # A Deployment has already replaced a deleted pod; a StatefulSet waits for it to go.
     return sum(
         workload.kind == "StatefulSet" or "deletionTimestamp" not in snapshot.get(ref)["metadata"]
@@ -70,7 +75,7 @@ def _is_template_pinned_to_offline_node(snapshot: Snapshot, workload: Ref) -> bo
     return bool(spec) and _is_pinned_to_offline_node(snapshot, workload.namespace, spec)
 
 
-def rests(snapshot: Snapshot, workload: Ref) -> bool:
+def is_offline_with_nodes(snapshot: Snapshot, workload: Ref) -> bool:
     """Whether a workload has no ready pod only because optional nodes are offline.
 
     The workload's Service is then not reported either.
@@ -83,4 +88,4 @@ def rests(snapshot: Snapshot, workload: Ref) -> bool:
     if workload.kind not in WORKLOADS:
         return bool(alive) or _is_template_pinned_to_offline_node(snapshot, workload)
     excused = excused_count(snapshot, workload)
-    return bool(alive or excused) and excused >= desired(workload, snapshot.get(workload))
+    return bool(alive or excused) and excused >= get_desired_replicas(workload, snapshot.get(workload))

@@ -6,13 +6,13 @@ from collections.abc import Iterator, Sequence
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import of_condition
-from clusterspec.health.nodes.optional_nodes import is_away
+from clusterspec.health.fields import quote_condition
+from clusterspec.health.nodes.optional_nodes import is_offline_optional_node
 from clusterspec.health.operators.status_conditions import NODE_UNHEALTHY
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject
 from clusterspec.kube.conditions import conditions
-from clusterspec.text import listed
+from clusterspec.text import join_with_and
 
 NODE_CONDITION_RAISED = Rule(
     "NodeConditionRaised",
@@ -34,11 +34,16 @@ def analyze_further(snapshot: Snapshot, known: Sequence[Finding]) -> Iterator[Fi
     unhealthy = {finding.object for finding in known if finding.rule is NODE_UNHEALTHY}
     for ref, node in snapshot.of("Node").items():
         raised = list(filter(_is_raised, conditions(node)))
-        if raised and ref not in unhealthy and not is_away(snapshot, ref):
+        if raised and ref not in unhealthy and not is_offline_optional_node(snapshot, ref):
             states = [f"{condition.get('type')}={condition.get('status')}" for condition in raised]
-            evidence = (of_condition(ref, condition) for condition in raised)
+            evidence = (quote_condition(ref, condition) for condition in raised)
             yield Finding.of(
-                NODE_CONDITION_RAISED, ref, f"it reports {listed(states)}", *evidence, latent=True, aside=True
+                NODE_CONDITION_RAISED,
+                ref,
+                f"it reports {join_with_and(states)}",
+                *evidence,
+                latent=True,
+                aside=True,
             )
 
 

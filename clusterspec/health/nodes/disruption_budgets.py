@@ -12,7 +12,7 @@ from clusterspec.health.nodes import lifted_budgets
 from clusterspec.health.operators import descriptions
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import table
-from clusterspec.probes.workloads.rollouts import budget_of
+from clusterspec.probes.workloads.rollouts import parse_budget
 
 BLOCKS_EVICTION = Rule(
     "BlocksEviction",
@@ -31,10 +31,10 @@ def is_lifted_for_a_drain(snapshot: Snapshot, budget: Ref) -> bool:
     return descriptions.is_transient(snapshot, snapshot.get(budget)) and not is_single_instance
 
 
-def blocked(snapshot: Snapshot) -> Iterator[Finding]:
+def find_blocking_budgets(snapshot: Snapshot) -> Iterator[Finding]:
     """Report PodDisruptionBudgets that forbid evicting a pod that a drain must evict."""
     for ref, item in snapshot.of("PodDisruptionBudget").items():
-        budget, status = budget_of(item), table(item, "status")
+        budget, status = parse_budget(item), table(item, "status")
         is_exhausted = (
             snapshot.expectations.before_drain and budget.pods and status.get("disruptionsAllowed") == 0
         )
@@ -56,7 +56,7 @@ def blocked(snapshot: Snapshot) -> Iterator[Finding]:
 
 
 def _check_operator_budget(snapshot: Snapshot, budget: Ref) -> Iterator[Finding]:
-    if obstacles := list(lifted_budgets.obstacles(snapshot, budget)):
+    if obstacles := list(lifted_budgets.find_release_obstacles(snapshot, budget)):
         first, *others = obstacles
         more = f" (and {len(others)} more)" if others else ""
         related = tuple(dict.fromkeys(obstacle.about for obstacle in obstacles))

@@ -15,7 +15,7 @@ from clusterspec.findings.rules import CORDONED
 from clusterspec.health.fields import Pods, is_alive, labels, selects
 from clusterspec.health.nodes import roles
 from clusterspec.health.nodes.disruption_budgets import BLOCKS_EVICTION
-from clusterspec.health.nodes.optional_nodes import is_away
+from clusterspec.health.nodes.optional_nodes import is_offline_optional_node
 from clusterspec.health.scheduling import node_fit
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import part
@@ -36,7 +36,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     cordoned = [
         ref
         for ref, node in snapshot.of("Node").items()
-        if part(node, "spec").get("unschedulable") and not is_away(snapshot, ref)
+        if part(node, "spec").get("unschedulable") and not is_offline_optional_node(snapshot, ref)
     ]
     yield from (_build_cordon_finding(snapshot, node) for node in cordoned)
     budgets_by_pod = defaultdict[Ref, list[Ref]](list)
@@ -57,7 +57,7 @@ def _build_cordon_finding(snapshot: Snapshot, node: Ref) -> Finding:
         for ref, volume in snapshot.of("PersistentVolume").items()
         if part(volume, "status").get("phase") == "Bound"
         and part(volume, "spec", "nodeAffinity")
-        and node_fit.homes(snapshot, ref) == [node]
+        and node_fit.find_volume_nodes(snapshot, ref) == [node]
     ]
     message = "it is cordoned, and takes no new pods"
     if local_volumes:

@@ -13,14 +13,14 @@ from clusterspec.health.backups import data, longhorn, stores
 from clusterspec.health.backups.data import Data
 from clusterspec.health.backups.objects import Users
 from clusterspec.health.fields import Pods, is_ready, is_scratch, labels
-from clusterspec.health.nodes.optional_nodes import is_away
+from clusterspec.health.nodes.optional_nodes import is_offline_optional_node
 from clusterspec.health.nodes.roles import is_control_plane
-from clusterspec.health.scheduling.node_fit import claims_of, homes, node_of, volume_of
+from clusterspec.health.scheduling.node_fit import claims_of, find_volume_nodes, node_of, volume_of
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, part
 from clusterspec.kube.objects import Objects, without_ours
 from clusterspec.probes.recovery.scheduler import Cluster, Pod
-from clusterspec.text import listed
+from clusterspec.text import join_with_and
 
 STOPS_WITH_DOMAIN = Rule(
     "StopsWithDomain",
@@ -86,7 +86,7 @@ class Loss:
     data: tuple[GoneData, ...]
 
 
-def domains(snapshot: Snapshot, label: str) -> dict[str, list[Ref]]:
+def group_nodes_by_label(snapshot: Snapshot, label: str) -> dict[str, list[Ref]]:
     """Return the nodes by their value of a label."""
     nodes_by_value = defaultdict[str, list[Ref]](list)
     for ref, node in sorted(snapshot.of("Node").items()):
@@ -95,9 +95,9 @@ def domains(snapshot: Snapshot, label: str) -> dict[str, list[Ref]]:
     return dict(sorted(nodes_by_value.items()))
 
 
-def loss(snapshot: Snapshot, label: str, value: str) -> Loss:
+def simulate_domain_loss(snapshot: Snapshot, label: str, value: str) -> Loss:
     """Return the direct effects of losing the nodes with a label value. Knock-on failures are ignored."""
-    lost = set(domains(snapshot, label)[value])
+    lost = set(group_nodes_by_label(snapshot, label)[value])
     lost_pvcs = {
         claim for claim in snapshot.of("PersistentVolumeClaim") if _is_only_on(snapshot, claim, lost)
     }
@@ -149,7 +149,7 @@ def _find_lost_data(snapshot: Snapshot, nodes: set[Ref], gone: set[Ref]) -> Iter
         claim for claim in snapshot.of("PersistentVolumeClaim") if _is_host_path_on(snapshot, claim, nodes)
     }
     local_pvcs = gone | host_path_pvcs
-    for stored in data.every(snapshot):
+    for stored in data.list_data(snapshot):
         if stored.claims and local_pvcs.issuperset(stored.claims) and not stored.destination_of:
             lost_data = _assess_lost_data(snapshot, stored, local_pvcs | nodes)
             is_settled = lost_data.backup or lost_data.doubt or gone.issuperset(stored.claims)
@@ -168,7 +168,9 @@ def _is_only_on(snapshot: Snapshot, claim: Ref, nodes: set[Ref]) -> bool:
     if on_disks := longhorn.nodes_with_replicas(snapshot, claim):
         return nodes.issuperset(on_disks)
     volume = volume_of(snapshot, claim)
-    reachable = homes(snapshot, volume) if part(snapshot.get(volume), "spec", "nodeAffinity") else []
+    reachable = (
+        find_volume_nodes(snapshot, volume) if part(snapshot.get(volume), "spec", "nodeAffinity") else []
+    )
     return bool(reachable) and nodes.issuperset(reachable)
 
 
@@ -183,7 +185,7 @@ def _schedule_replacement(cluster: Cluster, workload: Ref, pod: JsonObject, gone
     successor = {**pod, "spec": {key: value for key, value in pod["spec"].items() if key != "nodeName"}}
     names = [claim.name for claim in claims_of(workload.namespace, pod["spec"])]
     reasons = cluster.place(Pod.of(workload.namespace, successor, names))
-    return f"no other node accepts it: {listed(sorted(set(reasons.values())), 3)}" if reasons else ""
+    return f"no other node accepts it: {join_with_and(sorted(set(reasons.values())), 3)}" if reasons else ""
 
 
 def _explain_quorum_loss(snapshot: Snapshot, lost: Collection[Ref]) -> str:
@@ -201,7 +203,7 @@ def _assess_lost_data(snapshot: Snapshot, stored: Data, gone: set[Ref]) -> GoneD
     """Determine which copies of lost data survive. `gone` holds the lost nodes and their PVCs."""
     surviving_backups: list[tuple[str, str]] = []
     for backup, copied in stored.whole_copies:
-        store = stores.of(snapshot, backup, copied)
+        store = stores.locate_store(snapshot, backup, copied)
         if _can_survive(store, gone):
             surviving_backups.append((copied.ended, _explain_unknown_location(store, backup.plan)))
     last, doubt = max(
@@ -234,7 +236,7 @@ def _explain_possible_backup(snapshot: Snapshot, stored: Data, gone: set[Ref]) -
     doubts = [stored.doubt] if all(copied.doubt != stored.doubt for copied in stored.copies.values()) else []
     for backup in stored.backups:
         if (copied := stored.copies.get(backup.plan)) and copied.doubt and not copied.part:
-            store = stores.of(snapshot, backup, copied)
+            store = stores.locate_store(snapshot, backup, copied)
             doubts += [copied.doubt] if _can_survive(store, gone) else []
     return next(filter(None, doubts), "")
 
@@ -243,13 +245,13 @@ def _can_survive(store: stores.Store, gone: set[Ref]) -> bool:
     return not (store.is_snapshot or store.is_on_node) and gone.isdisjoint((*store.claims, *store.nodes))
 
 
-def lost_with_one_domain(snapshot: Snapshot) -> Iterator[Finding]:
+def check_failure_domains(snapshot: Snapshot) -> Iterator[Finding]:
     """Report workloads and data that would not survive losing one of `Expectations.failure_domains`."""
     for label in snapshot.expectations.failure_domains:
-        by_value = domains(snapshot, label)
+        by_value = group_nodes_by_label(snapshot, label)
         if len(by_value) <= 1 and snapshot.of("Node"):
             message = (
-                f"the nodes have only the value {listed([*by_value])}"
+                f"the nodes have only the value {join_with_and([*by_value])}"
                 if by_value
                 else "no node has this label"
             )
@@ -257,8 +259,8 @@ def lost_with_one_domain(snapshot: Snapshot) -> Iterator[Finding]:
             yield Finding.of(STOPS_WITH_DOMAIN, Ref("Label", "", label), message, remediation=remediation)
             continue
         for value, nodes in by_value.items():
-            if not all(is_away(snapshot, node) for node in nodes):
-                yield from _report_loss(loss(snapshot, label, value))
+            if not all(is_offline_optional_node(snapshot, node) for node in nodes):
+                yield from _report_loss(simulate_domain_loss(snapshot, label, value))
 
 
 def _report_loss(domain_loss: Loss) -> Iterator[Finding]:

@@ -7,9 +7,9 @@ from collections.abc import Iterator
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import LOGS, Rule
-from clusterspec.health.fields import line
+from clusterspec.health.fields import to_single_line
 from clusterspec.health.logs.sources import Why
-from clusterspec.health.nodes.optional_nodes import may_be_away
+from clusterspec.health.nodes.optional_nodes import is_optional_node
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import table
 from clusterspec.kube.conditions import condition
@@ -42,11 +42,11 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
         node = Ref("Node", "", table(snapshot.get(log.pod), "spec").get("nodeName") or "")
         if condition(snapshot.get(node), "Ready").get("status") != "True":
             continue
-        response = Evidence(f"request for the log of {log.pod}", line(log.detail))
+        response = Evidence(f"request for the log of {log.pod}", to_single_line(log.detail))
         if log.why == Why.KUBELET_REFUSES:
             message = f"authentication or authorization between the API server and its kubelet fails: {response.text}"
             yield Finding.of(KUBELET_REFUSES, node, message, response, aside=True)
         # A node that has just left is still Ready.
-        elif log.why == Why.KUBELET_UNREACHABLE and not may_be_away(snapshot, node):
+        elif log.why == Why.KUBELET_UNREACHABLE and not is_optional_node(snapshot, node):
             message = f"it is Ready, but the API server cannot reach its kubelet: {response.text}"
             yield Finding.of(KUBELET_UNREACHABLE, node, message, response, aside=True)

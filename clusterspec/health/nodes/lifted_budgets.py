@@ -32,7 +32,7 @@ class Obstacle(NamedTuple):
     about: Ref
 
 
-def obstacles(snapshot: Snapshot, budget: Ref) -> Iterator[Obstacle]:
+def find_release_obstacles(snapshot: Snapshot, budget: Ref) -> Iterator[Obstacle]:
     """Yield the reasons why an operator could not release its transient PodDisruptionBudget."""
     owner_ref = owner(snapshot, budget)
     if node := _get_instance_manager_node(snapshot.get(budget)):
@@ -101,7 +101,7 @@ def _can_run_elsewhere(snapshot: Snapshot, pod: Ref, primary_nodes: set[Ref]) ->
     A drain evicts a replica from the primary's node, and the operator waits for it to return elsewhere.
     """
     node, spec = node_fit.node_of(snapshot.get(pod)), table(snapshot.get(pod), "spec")
-    nodes = node_fit.eligible(snapshot, pod.namespace, spec) if node in primary_nodes else [node]
+    nodes = node_fit.find_eligible_nodes(snapshot, pod.namespace, spec) if node in primary_nodes else [node]
     return any(other not in primary_nodes and _is_schedulable(snapshot, other) for other in nodes)
 
 

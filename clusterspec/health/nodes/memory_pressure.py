@@ -9,7 +9,7 @@ from dataclasses import dataclass, replace
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import Pods, is_alive, of_condition, of_event
+from clusterspec.health.fields import Pods, is_alive, quote_condition, quote_event
 from clusterspec.health.logs import crashes
 from clusterspec.health.pods import restarts
 from clusterspec.health.pods.containers import CRASH_LOOP_BACK_OFF, Container
@@ -20,7 +20,7 @@ from clusterspec.health.scheduling.node_fit import node_of
 from clusterspec.health.snapshot import Snapshot, last_seen
 from clusterspec.jsonobjects import part
 from clusterspec.kube.conditions import condition
-from clusterspec.text import counted
+from clusterspec.text import pluralize
 
 NODE_STARVED = Rule(
     "NodeStarved",
@@ -50,7 +50,7 @@ class _Sign:
         return self.newest - _CORRELATION_SECONDS <= age <= self.oldest + _CORRELATION_SECONDS
 
 
-def folded(snapshot: Snapshot, findings: Sequence[Finding]) -> Iterator[Finding]:
+def attribute_to_starved_nodes(snapshot: Snapshot, findings: Sequence[Finding]) -> Iterator[Finding]:
     """Yield the findings, adding an out-of-memory node as the cause of its containers' failures."""
     failing = {pod for finding in findings if _is_termination(finding) for pod in finding.related}
     ended = _group_restarts_by_node(snapshot, {node_of(snapshot.get(pod)) for pod in failing})
@@ -84,7 +84,7 @@ def _group_restarts_by_node(snapshot: Snapshot, nodes: set[Ref]) -> dict[Ref, li
             containers_by_node[node] += (
                 Container(snapshot, snapshot.derived(Pods).top(ref), ref, status, 0)
                 for status in restarts.statuses(pod)
-                if status.get("restartCount") and restarts.last_end(status).get("finishedAt")
+                if status.get("restartCount") and restarts.get_last_termination(status).get("finishedAt")
             )
     return containers_by_node
 
@@ -97,14 +97,14 @@ def _may_be_a_victim(container: Container) -> bool:
     if probe := container.killer() or container.suspected_killer():
         return not probe.is_hopeless and not probe.asks_undeclared_port
     if errors := container.last_words().last_errors():
-        return bool(messages.NO_ANSWER.search(errors)) and "refused" not in crashes.telling_line(errors)
+        return bool(messages.NO_ANSWER.search(errors)) and "refused" not in crashes.find_key_line(errors)
     return ended.get("exitCode") in restarts.SIGNALLED
 
 
 def _find_pressure_signs(snapshot: Snapshot, node: Ref, victims: Sequence[Container]) -> Iterator[_Sign]:
     pressure = condition(snapshot.get(node), "MemoryPressure")
     if pressure.get("status") == "True":
-        yield _Sign(of_condition(node, pressure), snapshot.age(pressure.get("lastTransitionTime")), 0)
+        yield _Sign(quote_condition(node, pressure), snapshot.age(pressure.get("lastTransitionTime")), 0)
     elif _has_past_pressure(snapshot, node):
         age = snapshot.age(pressure["lastTransitionTime"])
         description = f"the pressure ended at {pressure['lastTransitionTime']}"
@@ -112,7 +112,7 @@ def _find_pressure_signs(snapshot: Snapshot, node: Ref, victims: Sequence[Contai
     for event in snapshot.events(node, *_NODE_EVENTS):
         if event["reason"] == "SystemOOM" or "memory" in str(event.get("message")):
             age = snapshot.age(last_seen(event))
-            yield _Sign(of_event(node, event), age, age)
+            yield _Sign(quote_event(node, event), age, age)
     for container in victims:
         if container.ended.get("reason") == "OOMKilled":
             age = snapshot.age(container.ended["finishedAt"])
@@ -136,7 +136,7 @@ def _build_finding(node: Ref, sign: _Sign, victims: Sequence[Container]) -> Find
     workloads = dict.fromkeys(container.workload for container in victims)
     unrequested = sum(not part(victim.spec, "resources", "requests").get("memory") for victim in victims)
     message = (
-        f"it ran out of memory, and {counted(len(victims), 'container')} terminated between {times[0]} and "
+        f"it ran out of memory, and {pluralize(len(victims), 'container')} terminated between {times[0]} and "
         f"{times[-1]}"
     )
     return Finding.of(

@@ -21,16 +21,16 @@ from clusterspec.health.causes.walk import findings
 from clusterspec.health.fields import (
     Pods,
     containers,
-    desired,
+    get_desired_replicas,
     is_alive,
     is_ready,
     is_scratch,
-    of_condition,
     owner,
+    quote_condition,
 )
 from clusterspec.health.nodes import disruption_budgets
 from clusterspec.health.nodes.drains import BUDGETS_OVERLAP
-from clusterspec.health.nodes.optional_nodes import is_away
+from clusterspec.health.nodes.optional_nodes import is_offline_optional_node
 from clusterspec.health.nodes.roles import advice_on_cordon, is_control_plane
 from clusterspec.health.operators.status_conditions import NODE_UNHEALTHY
 from clusterspec.health.references.missing import KEY_NOT_FOUND
@@ -89,10 +89,10 @@ _NEEDED_AT_START = frozenset({"ConfigMap", "Secret", "ServiceAccount", "Priority
 
 
 def _present_nodes(snapshot: Snapshot) -> list[Ref]:
-    return [node for node in snapshot.of("Node") if not is_away(snapshot, node)]
+    return [node for node in snapshot.of("Node") if not is_offline_optional_node(snapshot, node)]
 
 
-def nodes_out_of_service(snapshot: Snapshot) -> Iterator[Finding]:
+def find_out_of_service_nodes(snapshot: Snapshot) -> Iterator[Finding]:
     """Report nodes that could not take over pods: unhealthy, cordoned, or with an unready system pod."""
     for node in _present_nodes(snapshot):
         item = snapshot.get(node)
@@ -100,7 +100,7 @@ def nodes_out_of_service(snapshot: Snapshot) -> Iterator[Finding]:
         if ready.get("status") != "True":
             # No grace period applies: a node that has just restarted is not back in service yet.
             yield Finding.of(
-                NODE_UNHEALTHY, node, "it is not Ready", of_condition(node, ready), reason="NotReady"
+                NODE_UNHEALTHY, node, "it is not Ready", quote_condition(node, ready), reason="NotReady"
             )
         elif table(item, "spec").get("unschedulable"):
             remediation = advice_on_cordon(snapshot, node)
@@ -125,9 +125,9 @@ def _check_system_pods(snapshot: Snapshot) -> Iterator[Finding]:
             yield Finding.of(SYSTEM_POD_NOT_READY, node, message, related=(ref,), because=(workload,))
 
 
-def evictions_unsafe(snapshot: Snapshot) -> Iterator[Finding]:
+def find_unsafe_evictions(snapshot: Snapshot) -> Iterator[Finding]:
     """Report PodDisruptionBudgets that would block a drain, and workloads that would lose their last pods."""
-    yield from disruption_budgets.blocked(snapshot)
+    yield from disruption_budgets.find_blocking_budgets(snapshot)
     yield from (finding for finding in findings(snapshot) if finding.rule is BUDGETS_OVERLAP)
     if snapshot.expectations.before_drain:
         yield from _check_last_replicas(snapshot)
@@ -138,7 +138,7 @@ def _check_last_replicas(snapshot: Snapshot) -> Iterator[Finding]:
     for workload in pods.of:
         item = snapshot.get(workload)
         instances = table(item, "spec").get("instances")
-        desired_count = instances if isinstance(instances, int) else desired(workload, item)
+        desired_count = instances if isinstance(instances, int) else get_desired_replicas(workload, item)
         ready = Counter(node_of(pod).name for _, pod in pods.alive(workload) if is_ready(pod))
         if workload.kind in {"DaemonSet", "Job", "CronJob"} or not 0 < ready.total() < desired_count:
             continue
@@ -158,7 +158,7 @@ def _check_last_replicas(snapshot: Snapshot) -> Iterator[Finding]:
             yield Finding.of(LAST_REPLICA, workload, message, because=(workload,))
 
 
-def would_not_come_back(snapshot: Snapshot) -> Iterator[Finding]:
+def find_restart_blockers(snapshot: Snapshot) -> Iterator[Finding]:
     """Report running pods that could not restart: no eligible node, no capacity, or a missing object."""
 
     def works(workload: Ref) -> bool:
@@ -174,7 +174,7 @@ def would_not_come_back(snapshot: Snapshot) -> Iterator[Finding]:
         ):
             yield finding
     yield from (
-        finding for finding in rescheduling.lost_with_one_node(snapshot) if finding.rule is NO_SPARE_CAPACITY
+        finding for finding in rescheduling.check_node_loss(snapshot) if finding.rule is NO_SPARE_CAPACITY
     )
 
 
@@ -240,11 +240,11 @@ def _get_api_server_minors(snapshot: Snapshot) -> dict[Ref, int]:
 
 
 ANALYZERS: Mapping[Check, Callable[[Snapshot], Iterable[Finding]]] = {
-    "in-service": nodes_out_of_service,
-    "evictions": evictions_unsafe,
-    "comeback": would_not_come_back,
-    "admission": webhooks.stopping_moved_pods,
-    "redundancy": redundancy.degraded,
+    "in-service": find_out_of_service_nodes,
+    "evictions": find_unsafe_evictions,
+    "comeback": find_restart_blockers,
+    "admission": webhooks.find_webhooks_blocking_drain,
+    "redundancy": redundancy.find_degraded_storage,
     "running-backups": running_backups,
     "skew": version_skew,
 }

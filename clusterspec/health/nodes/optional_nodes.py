@@ -48,23 +48,23 @@ def _matches(selector: str, name: str, node: JsonObject) -> bool:
     return any(key in pair and (not equals or pair[key] == value) for pair in pairs)
 
 
-def may_be_away(snapshot: Snapshot, node: Ref | str) -> bool:
+def is_optional_node(snapshot: Snapshot, node: Ref | str) -> bool:
     """Whether a node, given by reference or name, is configured as optional."""
     ref = _to_node_ref(node)
     return bool(ref.name) and is_optional(snapshot.expectations.optional_nodes, ref.name, snapshot.get(ref))
 
 
-def is_away(snapshot: Snapshot, node: Ref | str) -> bool:
+def is_offline_optional_node(snapshot: Snapshot, node: Ref | str) -> bool:
     """Whether an optional node is not Ready, or is known to have left the cluster."""
     ref = _to_node_ref(node)
-    if not may_be_away(snapshot, ref):
+    if not is_optional_node(snapshot, ref):
         return False
     if ref not in snapshot.objects:
         return snapshot.lacks(ref)
     return condition(snapshot.get(ref), "Ready").get("status") != "True"
 
 
-def advice(snapshot: Snapshot, node: Ref, otherwise: str) -> str:
+def build_node_remediation(snapshot: Snapshot, node: Ref, otherwise: str) -> str:
     """Return the remediation for an unhealthy node. An unresponsive worker may be off on purpose."""
     item = snapshot.get(node)
     if condition(item, "Ready").get("status") != "Unknown" or is_control_plane(item):

@@ -31,13 +31,13 @@ def is_control_plane(node: JsonObject) -> bool:
     return any(map(_DECLARED.fullmatch, _list_labels_and_taints(node)))
 
 
-def reserves(key: str, value: str = "") -> bool:
+def is_reservation_marker(key: str, value: str = "") -> bool:
     """Whether a label or taint reserves a node for system components."""
     mark = f"{key}={value}"
     return key == _SYSTEM_PODS_TAINT or bool(_DECLARED.fullmatch(mark) or _HINTED.fullmatch(mark))
 
 
-def reserved(snapshot: Snapshot) -> frozenset[Ref]:
+def get_reserved_nodes(snapshot: Snapshot) -> frozenset[Ref]:
     """Return the nodes reserved by labels, taints or static pods. Advice must never open them to workloads."""
     return snapshot.derived(_find_reserved_nodes)
 
@@ -46,7 +46,7 @@ def _find_reserved_nodes(snapshot: Snapshot) -> frozenset[Ref]:
     marked = (
         ref
         for ref, node in snapshot.of("Node").items()
-        if any(reserves(*mark.split("=", 1)) for mark in _list_labels_and_taints(node))
+        if any(is_reservation_marker(*mark.split("=", 1)) for mark in _list_labels_and_taints(node))
     )
     hosting = (
         Ref("Node", "", part(snapshot.get(pod), "spec").get("nodeName", ""))
@@ -80,4 +80,4 @@ def _advise_if_reserved(snapshot: Snapshot, node: Ref) -> str:
     advice = (
         f"A control-plane node may be unschedulable on purpose. Find out why: `{node.kubectl('describe')}`"
     )
-    return advice if node in reserved(snapshot) else ""
+    return advice if node in get_reserved_nodes(snapshot) else ""

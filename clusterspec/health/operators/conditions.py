@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
-from clusterspec.health.admission.refusals import refusers
+from clusterspec.health.admission.refusals import find_rejecting_objects
 from clusterspec.health.fields import WORKLOADS
 from clusterspec.health.nodes import optional_nodes
 from clusterspec.health.operators import (
@@ -48,8 +48,10 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
 
 
 def _check_node(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
-    finding = status_conditions.failure(snapshot, ref, Status(snapshot, snapshot.get(ref)), at_rest=False)
-    if finding and not optional_nodes.may_be_away(snapshot, ref):
+    finding = status_conditions.check_conditions(
+        snapshot, ref, Status(snapshot, snapshot.get(ref)), at_rest=False
+    )
+    if finding and not optional_nodes.is_optional_node(snapshot, ref):
         yield finding
 
 
@@ -59,7 +61,9 @@ def _is_of_an_absent_node(snapshot: Snapshot, ref: Ref) -> bool:
         return False
     spec = table(snapshot.get(ref), "spec")
     names = (spec.get("nodeName"), spec.get("nodeID"), ref.name if "Node" in ref.kind else None)
-    return any(isinstance(name, str) and optional_nodes.is_away(snapshot, name) for name in names)
+    return any(
+        isinstance(name, str) and optional_nodes.is_offline_optional_node(snapshot, name) for name in names
+    )
 
 
 def _report_suspension(ref: Ref) -> Finding:
@@ -78,14 +82,14 @@ def _check_object(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
     if not table(snapshot.get(ref), "status"):
         yield from reconciliation.findings(snapshot, ref)
         return
-    at_rest = idle.is_at_rest(snapshot, ref)
+    at_rest = idle.is_intentionally_idle(snapshot, ref)
     finding = _find_status_failure(snapshot, ref, at_rest=at_rest)
     if finding and tasks.is_history(snapshot, ref):
         return
     if finding:
-        yield replace(finding, because=dependencies.by(snapshot, finding))
+        yield replace(finding, because=dependencies.find_possible_causes(snapshot, finding))
         for evidence in finding.evidence[:1]:
-            yield from refusers(snapshot, ref, finding.message, evidence)
+            yield from find_rejecting_objects(snapshot, ref, finding.message, evidence)
     if not at_rest and (not finding or finding.level == "warning"):
         yield from reconciliation.findings(snapshot, ref)
     if not at_rest and (not finding or finding.level == "warning" or finding.young):
@@ -96,7 +100,7 @@ def _find_status_failure(snapshot: Snapshot, ref: Ref, *, at_rest: bool) -> Find
     """Return the most severe failure in the status. Conditions win ties: they have a time and a reason."""
     status = Status(snapshot, snapshot.get(ref))
     candidates = [
-        status_conditions.failure(snapshot, ref, status, at_rest=at_rest),
+        status_conditions.check_conditions(snapshot, ref, status, at_rest=at_rest),
         status_fields.known_failure(snapshot, ref),
     ]
     # A PVC's phase is checked with its volume, and a scanner's report describes other objects.

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import line
+from clusterspec.health.fields import to_single_line
 from clusterspec.health.references import messages
 from clusterspec.health.snapshot import Snapshot
 
@@ -31,5 +31,8 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
         definitions = (ref for ref in snapshot.of("CustomResourceDefinition") if ref.name.startswith(stem))
         definition = next(definitions, Ref("CustomResourceDefinition", "", kind))
         yield Finding.of(
-            CONVERSION_FAILS, definition, line(error), because=messages.unreached(snapshot, error, "")
+            CONVERSION_FAILS,
+            definition,
+            to_single_line(error),
+            because=messages.find_unreachable_services(snapshot, error, ""),
         )

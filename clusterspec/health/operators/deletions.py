@@ -7,15 +7,15 @@ from collections.abc import Iterator
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import Pods, of_condition, of_event
-from clusterspec.health.nodes.optional_nodes import is_away
+from clusterspec.health.fields import Pods, quote_condition, quote_event
+from clusterspec.health.nodes.optional_nodes import is_offline_optional_node
 from clusterspec.health.references.index import References
 from clusterspec.health.scheduling import node_fit
 from clusterspec.health.snapshot import Snapshot, last_seen
 from clusterspec.health.storage.binding import claim_of
 from clusterspec.jsonobjects import part
 from clusterspec.kube.conditions import conditions
-from clusterspec.text import listed
+from clusterspec.text import join_with_and
 
 STUCK_TERMINATING = Rule(
     "StuckTerminating",
@@ -66,7 +66,7 @@ def _list_blockers(snapshot: Snapshot, ref: Ref) -> list[Ref]:
 
 def _waits_for_away_node(snapshot: Snapshot, ref: Ref) -> bool:
     if ref.kind in {"Pod", "VolumeAttachment"}:
-        return is_away(snapshot, node_fit.node_of(snapshot.get(ref)))
+        return is_offline_optional_node(snapshot, node_fit.node_of(snapshot.get(ref)))
     awaited = _list_blockers(snapshot, ref)
     return (
         bool(awaited)
@@ -96,8 +96,8 @@ def _report_stuck_deletion(snapshot: Snapshot, ref: Ref) -> Finding:
         event for event in snapshot.events(ref)[:1] if snapshot.age(last_seen(event)) <= snapshot.age(since)
     ]
     evidence = [
-        *(of_condition(ref, condition) for condition in blocking_conditions),
-        *(of_event(ref, event) for event in events),
+        *(quote_condition(ref, condition) for condition in blocking_conditions),
+        *(quote_event(ref, event) for event in events),
     ]
     because, users = _list_blockers(snapshot, ref), _list_users(snapshot, ref)
     undiscovered = " ".join(
@@ -115,7 +115,7 @@ def _report_stuck_deletion(snapshot: Snapshot, ref: Ref) -> Finding:
 
     notes = [f"it has been Terminating since {since}"]
     if finalizers:
-        notes.append(f"it waits for the finalizer {listed(finalizers)}")
+        notes.append(f"it waits for the finalizer {join_with_and(finalizers)}")
     if users:
         notes.append(f"{users[0]} still uses it")
         remediation = (

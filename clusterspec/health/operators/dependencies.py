@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import WORKLOADS, Pods
-from clusterspec.health.gitops.appliers import applied
+from clusterspec.health.gitops.appliers import list_applied_objects
 from clusterspec.health.operators import descriptions, polarity, reconciliation
 from clusterspec.health.operators.status_parts import SUMMARIES
 from clusterspec.health.references import messages
@@ -27,12 +27,12 @@ _TIMED_OUT = re.compile(
 _SOURCE_NOT_READY = re.compile(r"(?i)source\W*(?:\w+ )?(?:is )?not|artifact|chart.*not ready")
 
 
-def by(snapshot: Snapshot, finding: Finding) -> tuple[Ref, ...]:
+def find_possible_causes(snapshot: Snapshot, finding: Finding) -> tuple[Ref, ...]:
     """Return a finding's possible causes: objects its messages name, dependencies, and owned objects."""
     ref = finding.object
     item = snapshot.get(ref)
     text = "\n".join((finding.reason, finding.message, *(evidence.text for evidence in finding.evidence)))
-    blamed = messages.blamed(snapshot, text, ref.namespace)
+    blamed = messages.find_blamed_objects(snapshot, text, ref.namespace)
     because = [
         *blamed,
         *_list_dependencies(snapshot, ref, text),
@@ -42,7 +42,7 @@ def by(snapshot: Snapshot, finding: Finding) -> tuple[Ref, ...]:
     timed_out = _TIMED_OUT.search(text) and all(other.kind == "Service" for other in blamed)
     # An Argo CD Application inherits the worst health of its resources.
     if timed_out or table(item, "status", "health").get("status") in ("Degraded", "Progressing"):
-        because += applied(snapshot, ref, item)
+        because += list_applied_objects(snapshot, ref, item)
     if ref in snapshot.derived(Pods).of:
         because.append(ref)
     undecided = any(

@@ -117,10 +117,10 @@ def _members(value: object) -> list[Any]:
 
 def load(paths: Iterable[Path] = ()) -> tuple[Entry, ...]:
     """Return the entries of the user's files, then the shipped ones. Raises `BadOperatorFile`."""
-    return (*of_owner(paths), *_load_builtin_entries())
+    return (*load_user_entries(paths), *_load_builtin_entries())
 
 
-def of_owner(paths: Iterable[Path]) -> tuple[Entry, ...]:
+def load_user_entries(paths: Iterable[Path]) -> tuple[Entry, ...]:
     """Return the entries of these files alone. Raises `BadOperatorFile`."""
     return tuple(entry for path in paths for entry in _read(path))
 
@@ -244,7 +244,7 @@ def entries_for(snapshot: Snapshot, item: JsonObject) -> list[Entry]:
     return [entry for entry in candidates if entry.holds_for(snapshot, item)]
 
 
-def meaning(snapshot: Snapshot, item: JsonObject) -> Entry | None:
+def find_classification(snapshot: Snapshot, item: JsonObject) -> Entry | None:
     """Return the first entry that says what the state of an object means."""
     return next((entry for entry in entries_for(snapshot, item) if entry.means), None)
 

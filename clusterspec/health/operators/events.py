@@ -8,7 +8,7 @@ from collections.abc import Collection, Iterator
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import WORKLOADS, line, of_event
+from clusterspec.health.fields import WORKLOADS, quote_event, to_single_line
 from clusterspec.health.operators import suspensions
 from clusterspec.health.references import messages
 from clusterspec.health.snapshot import Snapshot, last_seen
@@ -68,14 +68,14 @@ def _check_repeated_event(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
     for event in snapshot.events(ref)[:1]:
         since = str(event.get("firstTimestamp") or event.get("eventTime") or "")
         if since and _FAILED.search(str(event.get("reason"))) and _is_ongoing(snapshot, ref, event, since):
-            message = line(event.get("message"))
+            message = to_single_line(event.get("message"))
             yield Finding.of(
                 EVENT_REPEATS,
                 ref,
                 f"{_count(event)} times since {since}: {message}",
-                of_event(ref, event),
+                quote_event(ref, event),
                 reason=event["reason"],
-                because=messages.blamed(snapshot, message, ref.namespace),
+                because=messages.find_blamed_objects(snapshot, message, ref.namespace),
                 since=since,
                 aside=True,
             )
@@ -101,8 +101,8 @@ def _check_failed_update(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
             yield Finding.of(
                 FAILED_UPDATE,
                 ref,
-                f"its pods still use an old template: {line(event.get('message'))}",
-                of_event(ref, event),
+                f"its pods still use an old template: {to_single_line(event.get('message'))}",
+                quote_event(ref, event),
                 reason=event["reason"],
                 # A webhook or a quota that refuses the change would refuse the new pod too.
                 remediation="Delete these pods, one at a time."

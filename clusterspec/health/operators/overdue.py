@@ -9,9 +9,9 @@ from clusterspec.durations import duration
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import Pods, created
+from clusterspec.health.fields import Pods, get_creation_time
 from clusterspec.health.operators import descriptions, reconciliation
-from clusterspec.health.snapshot import Snapshot, moment
+from clusterspec.health.snapshot import Snapshot, parse_timestamp
 from clusterspec.health.workloads import schedules
 from clusterspec.jsonobjects import JsonObject, table
 
@@ -86,7 +86,9 @@ def _read_timetable(snapshot: Snapshot, item: JsonObject) -> Timetable | None:
             return Timetable(_read_strings(item, entry.schedule), last, of_success=True)
     status = table(item, "status")
     for pattern in (_LAST_SUCCESS, _LAST_RUN):
-        if times := [str(time) for key, time in status.items() if pattern.fullmatch(key) and moment(time)]:
+        if times := [
+            str(time) for key, time in status.items() if pattern.fullmatch(key) and parse_timestamp(time)
+        ]:
             return Timetable(schedules_of(item), max(times), of_success=pattern is _LAST_SUCCESS)
     return None
 
@@ -97,18 +99,20 @@ def finding(snapshot: Snapshot, ref: Ref) -> Finding | None:
     timetable = _read_timetable(snapshot, item) if table(item, "status") else None
     if timetable is None or any(True in descriptions.values_at(item, path) for path in _OFF_PATHS):
         return None
-    return of_timetable(snapshot, ref, timetable)
+    return check_timetable(snapshot, ref, timetable)
 
 
-def of_timetable(snapshot: Snapshot, ref: Ref, timetable: Timetable) -> Finding | None:
+def check_timetable(snapshot: Snapshot, ref: Ref, timetable: Timetable) -> Finding | None:
     """Return a finding if two runs of the timetable were missed. The times may come from other objects."""
     item = snapshot.get(ref)
     # It may have been resumed, or given another schedule, since it last ran.
-    start = max(timetable.last or created(item), reconciliation.last_edit(item), timetable.not_before)
+    start = max(
+        timetable.last or get_creation_time(item), reconciliation.last_edit(item), timetable.not_before
+    )
     late_seconds = max(OVERDUE.grace, 2 * last_duration_seconds(item)) + timetable.late_seconds
     zone = next(iter(_read_strings(item, *_ZONE_PATHS)), "")
     for schedule in timetable.schedules:
-        if due := schedules.missed(
+        if due := schedules.find_missed_start(
             snapshot, schedule, start, zone, starts=_MISSED_STARTS, late_seconds=late_seconds
         ):
             verb = "succeeded" if timetable.of_success else "run"

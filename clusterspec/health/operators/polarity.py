@@ -56,7 +56,7 @@ def is_of_a_backup(condition: JsonObject) -> bool:
     return bool(_BACKUP_TYPE.search(type_of(condition)))
 
 
-def is_meant(condition: JsonObject) -> bool:
+def is_intended(condition: JsonObject) -> bool:
     """Whether a condition's reason describes an intended state, such as Suspended."""
     reason = str(condition.get("reason") or "")
     return bool(_INTENDED_REASON.search(reason)) and not names_failure(reason)
@@ -76,7 +76,7 @@ def is_failing(condition: JsonObject) -> bool:
     """Whether a condition says that something is wrong, or not yet right."""
     name, truth = type_of(condition), truth_of(condition)
     # Knative and Cluster API mark the conditions that do not bear on readiness.
-    if is_meant(condition) or (condition.get("severity") == "Info" and name not in SUMMARIES):
+    if is_intended(condition) or (condition.get("severity") == "Info" and name not in SUMMARIES):
         return False
     negated = bool(_NEGATED.search(name))
     if is_bad_type(condition):

@@ -8,12 +8,12 @@ from collections.abc import Iterator
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import WORKLOADS, Pods, created
+from clusterspec.health.fields import WORKLOADS, Pods, get_creation_time
 from clusterspec.health.references import messages
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, table, tables
 from clusterspec.kube.conditions import conditions
-from clusterspec.text import listed
+from clusterspec.text import join_with_and
 
 NOT_RECONCILED = Rule(
     "NotReconciled",
@@ -94,7 +94,7 @@ def controllers_of(snapshot: Snapshot, ref: Ref) -> list[Ref]:
     return [workload for workload in authorized_workloads if workload.name == writer] or authorized_workloads
 
 
-def naming_controller(snapshot: Snapshot, ref: Ref) -> str:
+def describe_controller(snapshot: Snapshot, ref: Ref) -> str:
     """Return a message suffix that names an object's controller; "" if it is unknown."""
     item = snapshot.get(ref)
     if name := table(item, "spec").get("controllerName"):
@@ -119,7 +119,7 @@ def _check_observed_generation(snapshot: Snapshot, ref: Ref) -> Iterator[Finding
         item["metadata"].get("generation", 0),
     )
     changed = _find_latest_time(_list_writes(item, of_subresource=False)) or (
-        created(item) if generation == 1 else ""
+        get_creation_time(item) if generation == 1 else ""
     )
     if not (isinstance(observed, int) and observed < generation and changed):
         return
@@ -166,7 +166,7 @@ def _check_route_status(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
     item = snapshot.get(ref)
     is_route = str(item.get("apiVersion")).startswith(f"{_GATEWAY_API}/") and ref.kind.endswith("Route")
     # A manifest has neither a time of creation nor a status.
-    if not (is_route and created(item) and snapshot.derived(_has_statuses)):
+    if not (is_route and get_creation_time(item) and snapshot.derived(_has_statuses)):
         return
     reported_gateways = {
         _gateway(ref, table(parent, "parentRef")) for parent in tables(table(item, "status").get("parents"))
@@ -175,11 +175,11 @@ def _check_route_status(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
     if missing_gateways := [
         gateway for gateway in dict.fromkeys(parent_gateways) if gateway and gateway not in reported_gateways
     ]:
-        since = last_edit(item) or created(item)
+        since = last_edit(item) or get_creation_time(item)
         yield Finding.of(
             ROUTE_NOT_ACCEPTED,
             ref,
-            f"no controller has accepted or refused it for {listed([*map(str, missing_gateways)])}",
+            f"no controller has accepted or refused it for {join_with_and([*map(str, missing_gateways)])}",
             remediation="Check that a controller serves the class of that Gateway: "
             f"`{missing_gateways[0].kubectl('describe')}`",
             because=missing_gateways,

@@ -10,9 +10,9 @@ from clusterspec.durations import duration
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Level, Rule
-from clusterspec.health.fields import Pods, created, line, of_condition, of_event
+from clusterspec.health.fields import Pods, get_creation_time, quote_condition, quote_event, to_single_line
 from clusterspec.health.gitops import overtaken
-from clusterspec.health.gitops.appliers import applied
+from clusterspec.health.gitops.appliers import list_applied_objects
 from clusterspec.health.nodes import optional_nodes
 from clusterspec.health.operators import polarity, reconciliation, tasks
 from clusterspec.health.operators.failure_words import names_failure
@@ -73,9 +73,9 @@ class _Failing:
         return f"{'.'.join(self.part.path)} {name}".strip() if self.part.path else ""
 
 
-def failure(snapshot: Snapshot, ref: Ref, status: Status, *, at_rest: bool) -> Finding | None:
+def check_conditions(snapshot: Snapshot, ref: Ref, status: Status, *, at_rest: bool) -> Finding | None:
     """Return a finding for failing conditions. With `at_rest` (intentionally idle), only errors count."""
-    if status.summary and not status.is_ready and polarity.is_meant(status.summary):
+    if status.summary and not status.is_ready and polarity.is_intended(status.summary):
         return None
     failing = [
         candidate
@@ -149,7 +149,7 @@ def _derive_reason_from_type(status_condition: JsonObject) -> tuple[str, str]:
     """Return a reason and a message: "NotReady" for Ready=False, and the condition's own reason in the message."""
     name = type_of(status_condition)
     negate = polarity.is_good_type(status_condition) and truth_of(status_condition) != "True"
-    words = (str(status_condition.get("reason") or ""), line(status_condition.get("message")))
+    words = (str(status_condition.get("reason") or ""), to_single_line(status_condition.get("message")))
     return f"Not{name}" if negate else name, ": ".join(filter(None, words))
 
 
@@ -178,17 +178,17 @@ def _report_node(snapshot: Snapshot, ref: Ref, failing: Sequence[_Failing]) -> F
     events = _last_warnings(snapshot, ref, since)
     if events and truth_of(status_condition) == "Unknown":
         last = events[0]
-        message = f"{message.rstrip('.')}; at {last_seen(last)} it warned of {of_event(ref, last).text}"
-    first, *further = (of_condition(ref, candidate.said) for candidate in failing[:_QUOTED_CONDITIONS])
+        message = f"{message.rstrip('.')}; at {last_seen(last)} it warned of {quote_event(ref, last).text}"
+    first, *further = (quote_condition(ref, candidate.said) for candidate in failing[:_QUOTED_CONDITIONS])
     return Finding.of(
         NODE_UNHEALTHY,
         ref,
         message,
         first,
-        *(of_event(ref, event) for event in events),
+        *(quote_event(ref, event) for event in events),
         *further,
         reason=reason,
-        remediation=optional_nodes.advice(
+        remediation=optional_nodes.build_node_remediation(
             snapshot, ref, f"Read its conditions and Events: `{ref.kubectl('describe')}`"
         ),
         since=since,
@@ -200,10 +200,13 @@ def _report_object(snapshot: Snapshot, ref: Ref, status: Status, failing: Sequen
     status_condition = first.said
     since = str(status_condition.get("lastTransitionTime") or "")
     # The default of a schema has the year 1970.
-    since = created(item) if since.startswith(("1970", "0001")) else since
+    since = get_creation_time(item) if since.startswith(("1970", "0001")) else since
     events = _recent_events(snapshot, ref, since)
-    event_message = line(events[0].get("message")) if events else ""
-    reason, message = str(status_condition.get("reason") or ""), line(status_condition.get("message"))
+    event_message = to_single_line(events[0].get("message")) if events else ""
+    reason, message = (
+        str(status_condition.get("reason") or ""),
+        to_single_line(status_condition.get("message")),
+    )
     if not _ONE_WORD.fullmatch(reason):
         reason, message = _derive_reason_from_type(status_condition)
     retries = bool(events) and condition(item, "Reconciling").get("reason") == "ProgressingWithRetry"
@@ -223,7 +226,7 @@ def _report_object(snapshot: Snapshot, ref: Ref, status: Status, failing: Sequen
     if under_way and not young and since:
         message += f"; unchanged since {since}"
     if under_way and truth_of(status_condition) == "Unknown" and not events:
-        message += reconciliation.naming_controller(snapshot, ref)
+        message += reconciliation.describe_controller(snapshot, ref)
         remediation = reconciliation.advice(snapshot, ref)
     references = snapshot.derived(References).of.get(ref, ())
     is_old = overtaken.is_overtaken(snapshot, ref, reconciliation.last_edit(item))
@@ -231,8 +234,8 @@ def _report_object(snapshot: Snapshot, ref: Ref, status: Status, failing: Sequen
         CONDITION_FAILED,
         ref,
         message,
-        *(of_condition(ref, candidate.said) for candidate in failing[:_QUOTED_CONDITIONS]),
-        *(of_event(ref, event) for event in events),
+        *(quote_condition(ref, candidate.said) for candidate in failing[:_QUOTED_CONDITIONS]),
+        *(quote_event(ref, event) for event in events),
         reason=reason,
         remediation=remediation,
         level=_choose_level(snapshot, ref, status_condition),
@@ -256,7 +259,9 @@ def _choose_level(snapshot: Snapshot, ref: Ref, status_condition: JsonObject) ->
         ref.kind == "GatewayClass" and snapshot.knows("Gateway") and truth_of(status_condition) == "Unknown"
     )
     return (
-        "warning" if unused_class or _NOT_SET_UP.search(line(status_condition.get("message"))) else "problem"
+        "warning"
+        if unused_class or _NOT_SET_UP.search(to_single_line(status_condition.get("message")))
+        else "problem"
     )
 
 
@@ -267,5 +272,7 @@ def _grace_seconds(snapshot: Snapshot, ref: Ref, status_condition: JsonObject) -
     if polarity.is_of_a_backup(status_condition) or tasks.copies_data(ref):
         return _BACKUP_GRACE_SECONDS
     timeout = duration(spec.get("timeout")).total_seconds()
-    waits = ref in snapshot.derived(Pods).of or applied(snapshot, ref, item) or spec.get("dependsOn")
+    waits = (
+        ref in snapshot.derived(Pods).of or list_applied_objects(snapshot, ref, item) or spec.get("dependsOn")
+    )
     return max(timeout, _DEPENDENT_GRACE_SECONDS) if timeout or waits else CONDITION_FAILED.grace

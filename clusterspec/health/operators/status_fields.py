@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Level, Rule
-from clusterspec.health.fields import created, line, of_event
+from clusterspec.health.fields import get_creation_time, quote_event, to_single_line
 from clusterspec.health.operators import descriptions
 from clusterspec.health.operators.failure_words import camel_case, names_failure, names_ill_state, words
 from clusterspec.health.operators.status_parts import Part, Status
@@ -80,7 +80,7 @@ def _choose_level(status: Status, part: Part, key: str) -> Level:
 
 
 def _report_state(ref: Ref, part: Part, key: str, level: Level) -> Finding:
-    state = line(part.fields[key])
+    state = to_single_line(part.fields[key])
     invalid = _join_messages(descriptions.values_at(part.fields, "validationErrors"))
     text = invalid or _read_message(part) or (_read_nested_messages(part) if part.path else "")
     # "its health is Degraded" reads better than "its health.status is Degraded".
@@ -104,7 +104,7 @@ def _advice(ref: Ref) -> str:
 def _read_message(part: Part, keys: Iterable[str] = _TEXT_KEYS) -> str:
     """Return the first explanatory text in a status part. An error may be a mapping with a message."""
     texts = (table(part.fields, key).get("message") or part.fields.get(key) for key in keys)
-    return line(next((text for text in texts if isinstance(text, str) and text), ""))
+    return to_single_line(next((text for text in texts if isinstance(text, str) and text), ""))
 
 
 def _read_nested_messages(part: Part) -> str:
@@ -114,7 +114,7 @@ def _read_nested_messages(part: Part) -> str:
 
 def _join_messages(values: Iterable[object]) -> str:
     texts = [*dict.fromkeys(value for value in values if isinstance(value, str) and value)]
-    return line("; ".join(texts[:_QUOTED_TEXTS]))
+    return to_single_line("; ".join(texts[:_QUOTED_TEXTS]))
 
 
 def _check_pending(snapshot: Snapshot, ref: Ref, top: Part) -> Iterator[Finding]:
@@ -124,12 +124,12 @@ def _check_pending(snapshot: Snapshot, ref: Ref, top: Part) -> Iterator[Finding]
         state = top.states().get(key, "")
         if not _WAITS.fullmatch(state) or not (_read_message(top) or events):
             continue
-        text = _read_message(top) or line(events[0].get("message"))
+        text = _read_message(top) or to_single_line(events[0].get("message"))
         yield Finding.of(
             STATUS_FAILED,
             ref,
             f"its {key} is {state}: {text}",
-            Evidence(f"status of {ref}", text) if _read_message(top) else of_event(ref, events[0]),
+            Evidence(f"status of {ref}", text) if _read_message(top) else quote_event(ref, events[0]),
             reason=camel_case(state),
             remediation=_advice(ref),
             young=not events and _is_new(snapshot, ref),
@@ -152,18 +152,18 @@ def _check_error_fields(snapshot: Snapshot, ref: Ref, top: Part) -> Iterator[Fin
 
 
 def _is_new(snapshot: Snapshot, ref: Ref) -> bool:
-    return snapshot.age(created(snapshot.get(ref))) < STATUS_FAILED.grace
+    return snapshot.age(get_creation_time(snapshot.get(ref))) < STATUS_FAILED.grace
 
 
 def known_failure(snapshot: Snapshot, ref: Ref) -> Finding | None:
     """Return a finding if an operator entry classifies the object's state as a problem or warning."""
     item = snapshot.get(ref)
-    entry = descriptions.meaning(snapshot, item)
+    entry = descriptions.find_classification(snapshot, item)
     if entry is None or entry.means not in {"problem", "warning"}:
         return None
     text = _join_messages(value for path in entry.quote for value in descriptions.values_at(item, path))
     fields = (
-        Evidence(f"{path} of {ref}", line(value))
+        Evidence(f"{path} of {ref}", to_single_line(value))
         for path in entry.when
         for value in descriptions.values_at(item, path)[:1]
         if path.startswith("status.") and isinstance(value, str | int)

@@ -10,7 +10,7 @@ from typing import Any, cast
 
 from clusterspec.health.operators import descriptions
 from clusterspec.health.operators.failure_words import camel_case
-from clusterspec.health.snapshot import Snapshot, moment
+from clusterspec.health.snapshot import Snapshot, parse_timestamp
 from clusterspec.jsonobjects import JsonObject, table, tables
 from clusterspec.kube import argocd
 
@@ -83,7 +83,7 @@ class Part:
 
     def _time(self, name: re.Pattern[str]) -> str:
         times = (value for key, value in self.fields.items() if name.fullmatch(key))
-        return next((str(time) for time in times if moment(time)), "")
+        return next((str(time) for time in times if parse_timestamp(time)), "")
 
 
 class Status:

@@ -22,7 +22,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     """Report manual suspensions. A suspension that is declared in the manifest is intended."""
     for ref, item in snapshot.objects.items():
         for switch, rule in _SWITCHES.items():
-            if write := _write_by_hand(item, switch):
+            if write := _find_manual_write(item, switch):
                 yield _report_suspension(rule, ref, switch, write)
 
 
@@ -31,7 +31,7 @@ def is_suspended(item: JsonObject) -> bool:
     return any(table(item, "spec").get(switch) is True for switch in _SWITCHES)
 
 
-def _write_by_hand(item: JsonObject, switch: str) -> JsonObject | None:
+def _find_manual_write(item: JsonObject, switch: str) -> JsonObject | None:
     if table(item, "spec").get(switch) is not True or "deletionTimestamp" in item["metadata"]:
         return None
     writes = [

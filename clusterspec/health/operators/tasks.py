@@ -7,7 +7,7 @@ from collections import defaultdict
 from collections.abc import Hashable
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import created, labels, owner
+from clusterspec.health.fields import get_creation_time, labels, owner
 from clusterspec.health.operators import overdue
 from clusterspec.health.operators.polarity import has_failed_reason
 from clusterspec.health.operators.status_parts import Part, Status
@@ -84,8 +84,8 @@ def _is_obsolete(snapshot: Snapshot, ref: Ref) -> bool:
 def _read_start_time(item: JsonObject) -> str:
     """Return a task's start time, which can precede its creation: Velero recreates Backups from storage."""
     started = Part((), table(item, "status")).read_start_time()
-    is_earlier = "1971" < started < created(item)  # Go writes the year 1 for no time
-    return started if is_earlier else created(item)
+    is_earlier = "1971" < started < get_creation_time(item)  # Go writes the year 1 for no time
+    return started if is_earlier else get_creation_time(item)
 
 
 def _read_end_time(item: JsonObject) -> str:
@@ -95,7 +95,7 @@ def _read_end_time(item: JsonObject) -> str:
     if summary and summary.get("status") != "True":
         return status.read_end_time()
     changes = (str(task_condition.get("lastTransitionTime") or "") for task_condition in conditions(item))
-    return status.read_end_time() or max((*changes, created(item)))
+    return status.read_end_time() or max((*changes, get_creation_time(item)))
 
 
 def _has_succeeded(snapshot: Snapshot, item: JsonObject) -> bool:

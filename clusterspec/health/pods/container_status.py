@@ -62,7 +62,7 @@ class ContainerStatus:
     @property
     def ended(self) -> JsonObject:
         """The container's last terminated state; empty if it never terminated."""
-        return restarts.last_end(self.status)
+        return restarts.get_last_termination(self.status)
 
     @property
     def _name(self) -> str:
@@ -178,7 +178,7 @@ class ContainerStatus:
 
     def last_words(self) -> ContainerLog:
         """Return the log of the terminated run, or its termination message if that is more informative."""
-        return causes.last_words(self.snapshot, self.workload, self.ref, self.status)
+        return causes.read_final_log(self.snapshot, self.workload, self.ref, self.status)
 
     def _seconds_starting(self) -> float:
         """Return how long the container has been trying to become ready, across its own restarts."""

@@ -12,7 +12,7 @@ from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.findings.rules import NOT_READY
 from clusterspec.health.access import rights
-from clusterspec.health.fields import created, is_ready, line, of_event
+from clusterspec.health.fields import get_creation_time, is_ready, quote_event, to_single_line
 from clusterspec.health.logs import crashes
 from clusterspec.health.logs.causes import INIT_CONTAINER_HANGS
 from clusterspec.health.logs.lines import FULL
@@ -28,11 +28,11 @@ from clusterspec.health.pods.probes import (
     STARTUP_PROBE_FAILED,
 )
 from clusterspec.health.references import messages
-from clusterspec.health.references.pods import of_pod
+from clusterspec.health.references.pods import list_pod_references
 from clusterspec.health.snapshot import last_seen
 from clusterspec.jsonobjects import JsonObject, part
 from clusterspec.kube.conditions import condition
-from clusterspec.text import counted
+from clusterspec.text import pluralize
 
 CRASH_LOOP_BACK_OFF = Rule(
     "CrashLoopBackOff",
@@ -114,7 +114,7 @@ class Container(ContainerStatus):
         probe = self._probe("readiness")
         if self.status.get("ready") and probe.is_flapping(self._started, self.snapshot):
             message = f"is ready, but has failed its readiness probe {probe.count} times since {probe.first_failure}"
-            finding = self._build_finding(READINESS_FLAPS, message, of_event(self.ref, probe.failures[0]))
+            finding = self._build_finding(READINESS_FLAPS, message, quote_event(self.ref, probe.failures[0]))
             yield replace(finding, since=probe.first_failure, aside=True)
 
     def _build_finding(
@@ -137,18 +137,24 @@ class Container(ContainerStatus):
 
     def _report_pull_failure(self, waiting: JsonObject) -> Finding:
         events = self._events("Failed", "Failed to pull")
-        state = Evidence(f"state of {self.ref}", f"{waiting['reason']}: {line(waiting.get('message'))}")
+        state = Evidence(
+            f"state of {self.ref}", f"{waiting['reason']}: {to_single_line(waiting.get('message'))}"
+        )
         finding = self._build_finding(
-            IMAGE_PULL_BACK_OFF, "cannot pull", of_event(self.ref, events[0]) if events else state
+            IMAGE_PULL_BACK_OFF, "cannot pull", quote_event(self.ref, events[0]) if events else state
         )
         # Do not truncate the message: the reason may be in the middle.
         error_text = " ".join(str((events[0] if events else waiting).get("message") or "").split())
-        return image_pulls.explained(
+        return image_pulls.explain_pull_failure(
             self.snapshot, self.ref, finding, str(self.spec.get("image") or ""), error_text
         )
 
     def _report_create_failure(self, waiting: JsonObject) -> Finding:
-        reason, error_text, namespace = waiting["reason"], line(waiting.get("message")), self.ref.namespace
+        reason, error_text, namespace = (
+            waiting["reason"],
+            to_single_line(waiting.get("message")),
+            self.ref.namespace,
+        )
         state = Evidence(f"state of {self.ref}", f"{reason}: {error_text}")
         if restarts.KILLED_AT_START.search(error_text):
             return self._report_oom_kill("at its start", state)
@@ -156,7 +162,7 @@ class Container(ContainerStatus):
         rule = INVALID_IMAGE_NAME if invalid else CREATE_CONTAINER_ERROR
         mentioned = [
             need.target
-            for need in of_pod(self.snapshot, namespace, self.pod)
+            for need in list_pod_references(self.snapshot, namespace, self.pod)
             if need.need == "start" and re.search(rf'["/]{re.escape(need.target.name)}(?![\w.-])', error_text)
         ]
         advice = (
@@ -167,13 +173,13 @@ class Container(ContainerStatus):
         finding = self._build_finding(
             rule, f"cannot be created: {error_text}", state, reason=reason, remediation=advice
         )
-        because = (*mentioned, *messages.blamed(self.snapshot, error_text, namespace))
+        because = (*mentioned, *messages.find_blamed_objects(self.snapshot, error_text, namespace))
         return replace(finding, because=tuple(dict.fromkeys(because)))
 
     def _is_isolated_crash(self, crash: Finding) -> bool:
         """Whether the container is ready after one exit, and its other restarts may be spread over a long time."""
         paused = restarts.seconds_between(self.ended.get("finishedAt"), self._started) >= _BACK_OFF_SECONDS
-        age = self.snapshot.age(created(self.pod))
+        age = self.snapshot.age(get_creation_time(self.pod))
         rarely = math.isfinite(age) and age > self._restarts * _DAY_SECONDS
         backed_off = paused or bool(self._events("BackOff", "Back-off restarting"))
         return (
@@ -183,11 +189,13 @@ class Container(ContainerStatus):
     def crash(self) -> Iterator[Finding]:
         """Yield why the container terminated, then findings for other objects that its log blames."""
         ended, code = self.ended, self.ended.get("exitCode")
-        exit_summary = f"exit code {'?' if code is None else code}, {counted(self._restarts, 'restart')}"
+        exit_summary = f"exit code {'?' if code is None else code}, {pluralize(self._restarts, 'restart')}"
         state = Evidence(f"last state of {self.ref}", f"{ended.get('reason') or 'ended'}, {exit_summary}")
         log = self.last_words()
         # The runtime's own message; any other is the end of the log.
-        not_executed = line(ended.get("message")) if ended.get("reason") in restarts.NOT_EXECUTED else ""
+        not_executed = (
+            to_single_line(ended.get("message")) if ended.get("reason") in restarts.NOT_EXECUTED else ""
+        )
         if ended.get("reason") == "OOMKilled" or restarts.KILLED_AT_START.search(not_executed):
             yield self._report_oom_kill(f"({exit_summary})", state, *log.quote_tail())
         elif killer := self.killer():
@@ -195,7 +203,7 @@ class Container(ContainerStatus):
             finding = self._build_finding(
                 _KILLED_BY[killer.kind],
                 f"{killed} by its {killer.kind} probe {killer.explain(log.complaint())}",
-                *(of_event(self.ref, event) for event in killer.failures[:1]),
+                *(quote_event(self.ref, event) for event in killer.failures[:1]),
                 state,
             )
             yield from log.explain(finding, server_fails="statuscode: 50" in killer.answer)
@@ -207,7 +215,7 @@ class Container(ContainerStatus):
                 self._build_finding(CRASH_LOOP_BACK_OFF, message, state, remediation=advice)
             )
         else:
-            error_text = not_executed or crashes.telling_line(log.text)
+            error_text = not_executed or crashes.find_key_line(log.text)
             mechanism = None if not_executed else crashes.mechanism_of(error_text)
             message = f"keeps exiting ({exit_summary})" if self._restarts else f"exited with code {code}"
             message += f" with {mechanism.reason}" if mechanism else ""
@@ -253,7 +261,7 @@ class Container(ContainerStatus):
 
     def _report_hanging_init(self) -> Iterator[Finding]:
         log = self._log(previous=False)
-        error_text = crashes.telling_line(log.text)
+        error_text = crashes.find_key_line(log.text)
         unserved = any(self._is_unserved(service) for service in log.list_called_services())
         waits = unserved or bool(log.last_errors() or messages.NO_CONNECTION.search(error_text))
         # A Job may do its whole work in an init container, such as a dump before the upload.
@@ -273,7 +281,7 @@ class Container(ContainerStatus):
         probe = startup if startup.spec and self.status.get("started") is False else readiness
         if self._is_task and probe is readiness:
             return  # a task never needs to be ready
-        events = [of_event(self.ref, event) for event in probe.failures[:1]]
+        events = [quote_event(self.ref, event) for event in probe.failures[:1]]
         log = self._log(previous=False)
         if probe.spec or events:
             rule = STARTUP_PROBE_FAILED if probe is startup else READINESS_PROBE_FAILED

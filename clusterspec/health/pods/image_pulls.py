@@ -7,7 +7,7 @@ from dataclasses import replace
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import of_event
+from clusterspec.health.fields import quote_event
 from clusterspec.health.pods import pull_errors
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import part, parts
@@ -36,7 +36,9 @@ INVALID_IMAGE_NAME = Rule(
 )
 
 
-def explained(snapshot: Snapshot, pod: Ref, finding: Finding, image: str, kubelet_message: str) -> Finding:
+def explain_pull_failure(
+    snapshot: Snapshot, pod: Ref, finding: Finding, image: str, kubelet_message: str
+) -> Finding:
     """Complete a "cannot pull" finding with the image and the cause in the kubelet's message."""
     failure, explanation = pull_errors.classify(kubelet_message)
     is_new = snapshot.age(part(snapshot.get(pod), "status").get("startTime")) < IMAGE_PULL_BACK_OFF.grace
@@ -65,7 +67,7 @@ def _add_pull_secrets(snapshot: Snapshot, pod: Ref, finding: Finding) -> Finding
                 return replace(
                     finding,
                     message=f"{finding.message}; the kubelet cannot find its image pull {pull_secret}",
-                    evidence=(*finding.evidence, of_event(pod, event)),
+                    evidence=(*finding.evidence, quote_event(pod, event)),
                     remediation=f"Create {pull_secret}, or correct its name in imagePullSecrets.",
                     because=pull_secrets,
                 )

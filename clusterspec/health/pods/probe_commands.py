@@ -18,7 +18,7 @@ _BEFORE_PROGRAM = re.compile(r"exec|env|if|!|timeout|\d+s?|\w+=[^`(]*")
 _PREAMBLE = re.compile(r"\s*(?:$|#|set [-+]|(?:export )?\w+=\S*\s*$)")
 
 
-def note(pod: JsonObject) -> None:
+def record_probe_programs(pod: JsonObject) -> None:
     """Record the program of each probe's shell script before the command is scrubbed."""
     for container in containers(pod):
         for kind in ("startup", "liveness", "readiness"):

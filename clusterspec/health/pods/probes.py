@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from typing import Literal
 
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import line
+from clusterspec.health.fields import to_single_line
 from clusterspec.health.pods import probe_commands
 from clusterspec.health.pods.restarts import SIGNALLED, lifetime, seconds_between
 from clusterspec.health.snapshot import Snapshot, last_seen
@@ -65,7 +65,7 @@ _FLAPPING_FAILURES = 30
 _FLAPPING_QUIET_SECONDS = 3600
 
 
-def occurrences(event: JsonObject) -> int:
+def count_occurrences(event: JsonObject) -> int:
     """Return how often an Event has occurred."""
     return part(event, "series").get("count") or event.get("count") or 1
 
@@ -109,12 +109,12 @@ class Probe:
     @property
     def answer(self) -> str:
         """The kubelet's last message; "" if there is none."""
-        return line(self.failures[0].get("message")) if self.failures else ""
+        return to_single_line(self.failures[0].get("message")) if self.failures else ""
 
     @property
     def count(self) -> int:
         """The number of recorded failures."""
-        return sum(map(occurrences, self.failures))
+        return sum(map(count_occurrences, self.failures))
 
     @property
     def first_failure(self) -> str:
@@ -135,7 +135,7 @@ class Probe:
     @property
     def is_hopeless(self) -> bool:
         """Whether the probe fails in a way that waiting will not fix."""
-        refused_throughout = "refused" in self.answer and occurrences(self.failures[0]) > self.threshold
+        refused_throughout = "refused" in self.answer and count_occurrences(self.failures[0]) > self.threshold
         return bool(_PERMANENT_ERROR.search(self.answer)) or (
             self.asks_undeclared_port and refused_throughout
         )

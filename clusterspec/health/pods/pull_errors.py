@@ -8,7 +8,7 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass
 
-from clusterspec.health.fields import line
+from clusterspec.health.fields import to_single_line
 from clusterspec.health.references import messages
 
 
@@ -140,5 +140,7 @@ def _classify_single_source(message: str) -> tuple[Failure, str]:
     for failure in _FAILURES:
         if error_match := re.search(failure.pattern, error_text, re.IGNORECASE):
             # The end of an error is nearest to its cause.
-            return failure, failure.text.format(line(clauses[-1]) if failure is UNREACHED else error_match[0])
-    return UNKNOWN, line("".join(clauses[-1:]))
+            return failure, failure.text.format(
+                to_single_line(clauses[-1]) if failure is UNREACHED else error_match[0]
+            )
+    return UNKNOWN, to_single_line("".join(clauses[-1:]))

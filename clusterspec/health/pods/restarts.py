@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import is_alive
 from clusterspec.health.scheduling.node_fit import node_of
-from clusterspec.health.snapshot import Snapshot, moment
+from clusterspec.health.snapshot import Snapshot, parse_timestamp
 from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube.conditions import condition
 
@@ -31,14 +31,14 @@ def statuses(pod: JsonObject) -> list[JsonObject]:
     return [*parts(pod, "status", "initContainerStatuses"), *parts(pod, "status", "containerStatuses")]
 
 
-def last_end(status: JsonObject) -> JsonObject:
+def get_last_termination(status: JsonObject) -> JsonObject:
     """Return a container's last terminated state; empty if it never terminated."""
     return part(status, "state", "terminated") or part(status, "lastState", "terminated")
 
 
 def seconds_between(earlier: object, later: object) -> float:
     """Return the seconds between two Kubernetes timestamps; 0 if either is unknown."""
-    start, end = moment(earlier), moment(later)
+    start, end = parse_timestamp(earlier), parse_timestamp(later)
     return (end - start).total_seconds() if start and end else 0
 
 
@@ -68,7 +68,7 @@ def ended_with_node(snapshot: Snapshot, pod: JsonObject, end: JsonObject) -> boo
         return True
     stopped, survivors = set[Ref](), set[Ref]()
     for other, status in _list_node_containers(snapshot, node):
-        other_end, running = last_end(status), part(status, "state", "running")
+        other_end, running = get_last_termination(status), part(status, "state", "running")
         if (
             _was_stopped(other_end)
             and abs(snapshot.age(other_end.get("finishedAt")) - age) <= _CORRELATION_SECONDS

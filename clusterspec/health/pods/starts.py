@@ -12,16 +12,16 @@ from clusterspec.findings.rules import NOT_READY
 from clusterspec.health.fields import (
     Pods,
     containers,
-    created,
-    desired,
+    get_creation_time,
+    get_desired_replicas,
     is_ready,
-    line,
-    of_condition,
-    of_event,
+    quote_condition,
+    quote_event,
+    to_single_line,
 )
 from clusterspec.health.pods.restarts import KILLED_AT_START, memory_limit
 from clusterspec.health.references import messages
-from clusterspec.health.references.pods import of_pod
+from clusterspec.health.references.pods import list_pod_references
 from clusterspec.health.scheduling.node_fit import node_of
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, part, parts
@@ -100,7 +100,7 @@ _FORBIDDEN_BY_NODE = re.compile(r"SysctlForbidden|AppArmor")
 _EVICTIONS_SECONDS = 3600
 
 
-def not_started(snapshot: Snapshot, workload: Ref, ref: Ref, grace: float) -> Finding:
+def explain_unready_pod(snapshot: Snapshot, workload: Ref, ref: Ref, grace: float) -> Finding:
     """Return why a pod is not ready. grace: the seconds that it may take once its containers are created."""
     pod = snapshot.get(ref)
     status, node = part(pod, "status"), node_of(pod)
@@ -119,23 +119,23 @@ def not_started(snapshot: Snapshot, workload: Ref, ref: Ref, grace: float) -> Fi
         for pod_condition in (*gates, condition(pod, "Ready"))
         if pod_condition and pod_condition.get("status") != "True"
     ]
-    since = status.get("startTime") or created(pod)
+    since = status.get("startTime") or get_creation_time(pod)
     if pending:
         rule, message, grace = CONTAINER_CREATING, "does not start", CONTAINER_CREATING.grace
     else:
         rule, message = NOT_READY, "is not ready"
         message += (
-            f": {line(unmet_conditions[0].get('message') or unmet_conditions[0]['type'])}"
+            f": {to_single_line(unmet_conditions[0].get('message') or unmet_conditions[0]['type'])}"
             if unmet_conditions
             else ""
         )
         since = condition(pod, "Ready").get("lastTransitionTime") or since
-    needs = of_pod(snapshot, ref.namespace, pod) if pending else ()
+    needs = list_pod_references(snapshot, ref.namespace, pod) if pending else ()
     return Finding.of(
         rule,
         workload,
         f"pod {ref.name} {message}",
-        *(of_condition(ref, pod_condition) for pod_condition in unmet_conditions),
+        *(quote_condition(ref, pod_condition) for pod_condition in unmet_conditions),
         remediation=f"Read its Events: `{ref.kubectl('describe')}`",
         related=(ref,),
         because=(*(need.target for need in needs if need.need == "start" and need.volume), node),
@@ -152,7 +152,11 @@ def _seconds_on_node(snapshot: Snapshot, node: Ref, since: object) -> float:
 
 
 def _build_event_finding(snapshot: Snapshot, workload: Ref, ref: Ref, event: JsonObject) -> Finding:
-    pod, rule, message = snapshot.get(ref), _RULE_OF_EVENT[event["reason"]], line(event.get("message"))
+    pod, rule, message = (
+        snapshot.get(ref),
+        _RULE_OF_EVENT[event["reason"]],
+        to_single_line(event.get("message")),
+    )
     node, started, remediation = node_of(pod), part(pod, "status").get("startTime"), rule.remediation
     is_permanent = rule is FAILED_MOUNT and bool(_VOLUME_ABSENT.search(message))
     if KILLED_AT_START.search(message):
@@ -165,7 +169,7 @@ def _build_event_finding(snapshot: Snapshot, workload: Ref, ref: Ref, event: Jso
     elif rule is FAILED_CREATE_POD_SAND_BOX or "driver" in message.lower():
         suspects = _find_unready_node_plugins(snapshot, node, storage="driver" in message.lower())
     else:
-        volumes = (need for need in of_pod(snapshot, ref.namespace, pod) if need.volume)
+        volumes = (need for need in list_pod_references(snapshot, ref.namespace, pod) if need.volume)
         suspects = [
             need.target for need in volumes if f'"{need.volume}"' in message or need.target.name in message
         ]
@@ -173,13 +177,13 @@ def _build_event_finding(snapshot: Snapshot, workload: Ref, ref: Ref, event: Jso
         rule,
         workload,
         message,
-        of_event(ref, event),
+        quote_event(ref, event),
         reason=event["reason"],
         remediation=remediation,
         related=(ref, node) if node.name else (ref,),
-        because=dict.fromkeys((*messages.blamed(snapshot, message, ref.namespace), *suspects)),
+        because=dict.fromkeys((*messages.find_blamed_objects(snapshot, message, ref.namespace), *suspects)),
         young=_seconds_on_node(snapshot, node, started) < rule.grace and not is_permanent,
-        since=started or created(pod),
+        since=started or get_creation_time(pod),
     )
 
 
@@ -197,7 +201,7 @@ def _find_unready_node_plugins(snapshot: Snapshot, node: Ref, *, storage: bool) 
     ]
 
 
-def evicted(snapshot: Snapshot, workload: Ref) -> Iterator[Finding]:
+def check_evictions(snapshot: Snapshot, workload: Ref) -> Iterator[Finding]:
     """Report evicted pods while the workload is short of pods, or when evictions repeat.
 
     An evicted pod remains until garbage collection, so its presence alone is not a problem.
@@ -215,13 +219,13 @@ def evicted(snapshot: Snapshot, workload: Ref) -> Iterator[Finding]:
     ]
     if not recent_evictions:
         return
-    is_short_of_pods = sum(is_ready(pod) for _, pod in pods.alive(workload)) < desired(
+    is_short_of_pods = sum(is_ready(pod) for _, pod in pods.alive(workload)) < get_desired_replicas(
         workload, snapshot.get(workload)
     )
     if is_short_of_pods or len(recent_evictions) > 1:
         since, ref = recent_evictions[-1]
         status, node = part(snapshot.get(ref), "status"), node_of(snapshot.get(ref))
-        status_message = line(status.get("message"))
+        status_message = to_single_line(status.get("message"))
         forbidden = _FORBIDDEN_BY_NODE.match(status["reason"])
         headline = (
             f"{len(recent_evictions)} of its pods were terminated by their node"
@@ -256,4 +260,4 @@ def _is_terminated_by_node(pod: JsonObject) -> bool:
 def _last_change(pod: JsonObject) -> str:
     return max(
         (pod_condition.get("lastTransitionTime") or "" for pod_condition in conditions(pod)), default=""
-    ) or created(pod)
+    ) or get_creation_time(pod)

@@ -9,9 +9,9 @@ from typing import Any, cast
 from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import template
 from clusterspec.health.ingress import route_backends
-from clusterspec.health.network.service_names import called_in
+from clusterspec.health.network.service_names import find_service_references
 from clusterspec.health.references.model import Need, Reference, Role
-from clusterspec.health.references.pods import of_pod, of_present_pods
+from clusterspec.health.references.pods import list_live_pod_references, list_pod_references
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, table, tables
 from clusterspec.kube.conditions import condition
@@ -57,15 +57,15 @@ _CLUSTER_SCOPED = frozenset({"IngressClass", "GatewayClass", "StorageClass", "No
 _HISTORICAL_KINDS = frozenset({"CertificateRequest", "Order", "Challenge"})
 
 
-def of_custom(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Reference]:
+def list_custom_references(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Reference]:
     """Yield the references of an object whose kind has no dedicated extractor."""
     if ref.kind in _HISTORICAL_KINDS or "deletionTimestamp" in item["metadata"]:
         return
     spec = table(item, "spec")
-    yield from of_present_pods(snapshot, ref)
-    yield from route_backends.of_route(snapshot, ref, item)
+    yield from list_live_pod_references(snapshot, ref)
+    yield from route_backends.list_route_backends(snapshot, ref, item)
     if template(item):
-        yield from of_pod(snapshot, ref.namespace, template(item))
+        yield from list_pod_references(snapshot, ref.namespace, template(item))
     if ref.kind == "Gateway":
         yield Reference(Ref("GatewayClass", "", str(spec.get("gatewayClassName"))), "its class")
     if ref.kind == "IngressRoute":
@@ -112,7 +112,7 @@ def _find_references_in_field(snapshot: Snapshot, ref: Ref, field: str, value: o
             if inner_field != "template" and not inner_field.endswith(("Template", "Spec")):
                 yield from _find_references_in_field(snapshot, ref, inner_field, inner)
     else:
-        yield from called_in(snapshot, ref.namespace, value, f"its {field}")
+        yield from find_service_references(snapshot, ref.namespace, value, f"its {field}")
 
 
 def _classify_need(snapshot: Snapshot, ref: Ref, field: str, mapping: JsonObject, target: Ref) -> Need:

@@ -8,12 +8,12 @@ from collections.abc import Iterator
 
 from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import WORKLOADS
-from clusterspec.health.ingress.classes import serves_its_secrets
+from clusterspec.health.ingress.classes import uses_tls_secrets
 from clusterspec.health.network.addresses import addresses
-from clusterspec.health.network.service_names import service_named
-from clusterspec.health.references.custom_resources import of_custom
+from clusterspec.health.network.service_names import resolve_service
+from clusterspec.health.references.custom_resources import list_custom_references
 from clusterspec.health.references.model import Reference
-from clusterspec.health.references.pods import of_workload
+from clusterspec.health.references.pods import list_workload_references
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, part, parts, table
 from clusterspec.kube import routes
@@ -65,9 +65,9 @@ def _secret_written_by(ref: Ref, item: JsonObject) -> str:
 def _list_references(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Reference]:
     spec = table(item, "spec")
     if ref.kind in _KINDS_WITH_PODS:
-        yield from of_workload(snapshot, ref, item)
+        yield from list_workload_references(snapshot, ref, item)
     elif ref.kind == "Ingress":
-        yield from _list_ingress_references(ref, item, has_secrets=serves_its_secrets(snapshot, item))
+        yield from _list_ingress_references(ref, item, has_secrets=uses_tls_secrets(snapshot, item))
         yield from _list_annotation_references(snapshot, ref, part(item, "metadata", "annotations"))
     elif ref.kind in WEBHOOKS:
         for webhook in parts(item, "webhooks"):
@@ -86,11 +86,11 @@ def _list_references(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator
     elif ref.kind == "Service":
         yield from _list_service_references(snapshot, spec)
     elif ref.kind not in {"PersistentVolume", "Node", "CustomResourceDefinition"}:
-        yield from of_custom(snapshot, ref, item)
+        yield from list_custom_references(snapshot, ref, item)
 
 
 def _list_service_references(snapshot: Snapshot, spec: JsonObject) -> Iterator[Reference]:
-    if target := service_named(snapshot, spec.get("externalName") or "", ""):
+    if target := resolve_service(snapshot, spec.get("externalName") or "", ""):
         yield Reference(target, "its externalName")
 
 
@@ -132,7 +132,7 @@ def _list_annotation_references(
             namespace, _, name = value.rpartition("/")
             yield Reference(Ref("Secret", namespace or ingress.namespace, name), where)
         for host, port in addresses(value) if key.endswith("/auth-url") else ():
-            if ".svc" in host and (target := service_named(snapshot, host, "")):
+            if ".svc" in host and (target := resolve_service(snapshot, host, "")):
                 yield Reference(target, where, port=port)
     if snapshot.knows("Middleware"):
         for name in _MIDDLEWARE.findall(annotations.get(_MIDDLEWARES_ANNOTATION, "")):

@@ -10,7 +10,7 @@ from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import template
 from clusterspec.health.logs import signatures
 from clusterspec.health.network.addresses import addresses
-from clusterspec.health.network.service_names import service_named
+from clusterspec.health.network.service_names import resolve_service
 from clusterspec.health.references.index import WEBHOOKS
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import part, parts, table
@@ -47,7 +47,7 @@ _DNS_PORT = 53
 _KINDS = {kind.lower(): kind for kind in ("Secret", "ConfigMap", "ServiceAccount", "PersistentVolumeClaim")}
 
 
-def blamed(snapshot: Snapshot, message: str, namespace: str) -> tuple[Ref, ...]:
+def find_blamed_objects(snapshot: Snapshot, message: str, namespace: str) -> tuple[Ref, ...]:
     """Return the objects that a message reports as missing, awaited, exceeded or unreachable."""
     causes = [
         Ref(_KINDS[kind.lower()], named_namespace or namespace, name)
@@ -62,7 +62,7 @@ def blamed(snapshot: Snapshot, message: str, namespace: str) -> tuple[Ref, ...]:
             for ref in snapshot.of("APIService")
             if (group := ref.name.partition(".")[2]) and group in message
         )
-    return tuple(dict.fromkeys((*causes, *unreached(snapshot, message, namespace))))
+    return tuple(dict.fromkeys((*causes, *find_unreachable_services(snapshot, message, namespace))))
 
 
 def webhooks(snapshot: Snapshot, message: str) -> list[Ref]:
@@ -76,7 +76,9 @@ def webhooks(snapshot: Snapshot, message: str) -> list[Ref]:
     ]
 
 
-def unreached(snapshot: Snapshot, text: str, namespace: str, *, anywhere: bool = True) -> Iterator[Ref]:
+def find_unreachable_services(
+    snapshot: Snapshot, text: str, namespace: str, *, anywhere: bool = True
+) -> Iterator[Ref]:
     """Yield the Services named in connection errors, last line first.
 
     anywhere: match a Service name in any position, not only where a hostname is expected.
@@ -88,10 +90,10 @@ def unreached(snapshot: Snapshot, text: str, namespace: str, *, anywhere: bool =
         hosts = [host for host, _ in addresses(failure, service_names, anywhere=anywhere)]
         hosts += _ADDRESS.findall(failure)
         hosts += _UNRESOLVED.findall(failure) if NO_NAME.search(failure) else ()
-        yield from filter(None, (service_named(snapshot, host, namespace) for host in hosts))
+        yield from filter(None, (resolve_service(snapshot, host, namespace) for host in hosts))
 
 
-def resolvers(snapshot: Snapshot) -> list[Ref]:
+def find_dns_services(snapshot: Snapshot) -> list[Ref]:
     """Return the Service of the cluster's DNS."""
     return [
         ref

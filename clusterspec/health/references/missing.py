@@ -9,14 +9,14 @@ from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.findings.rules import NOT_FOUND
-from clusterspec.health.fields import Pods, created, desired, is_ready, owner
+from clusterspec.health.fields import Pods, get_creation_time, get_desired_replicas, is_ready, owner
 from clusterspec.health.references.index import References
 from clusterspec.health.references.model import Reference
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube.conditions import condition
 from clusterspec.kube.routes import covers
-from clusterspec.text import counted, listed
+from clusterspec.text import join_with_and, pluralize
 
 KEY_NOT_FOUND = Rule(
     "KeyNotFound",
@@ -82,9 +82,9 @@ def _report_missing_object(snapshot: Snapshot, target: Ref, uses: Uses) -> Findi
     elsewhere = [ref.namespace for ref in snapshot.of(target.kind) if ref.name == target.name]
     message = f"it does not exist, but {_describe_users(uses)}"
     if similar:
-        message += f"; there is {listed(similar)}"
+        message += f"; there is {join_with_and(similar)}"
     if elsewhere:
-        message += f"; there is one of this name in {listed(elsewhere)}"
+        message += f"; there is one of this name in {join_with_and(elsewhere)}"
     return _build_finding(snapshot, NOT_FOUND, target, message, uses)
 
 
@@ -94,8 +94,8 @@ def _check_keys(snapshot: Snapshot, target: Ref, item: JsonObject, uses: Uses) -
         (user, reference) for user, reference in uses if reference.key and reference.key not in keys
     ]:
         unmet = _filter_required(unmet) or unmet
-        missing_keys = listed(sorted({reference.key for _, reference in unmet}))
-        present = f"it has only {listed(sorted(keys))}" if keys else "it is empty"
+        missing_keys = join_with_and(sorted({reference.key for _, reference in unmet}))
+        present = f"it has only {join_with_and(sorted(keys))}" if keys else "it is empty"
         message = f"it has no key {missing_keys}, but {_describe_users(unmet)}; {present}"
         yield _build_finding(snapshot, KEY_NOT_FOUND, target, message, unmet)
 
@@ -104,7 +104,7 @@ def _describe_users(uses: Uses) -> str:
     uses = _filter_required(uses) or uses
     user, reference = uses[0]
     others = len({other for other, _ in uses}) - 1
-    also = f" (as {'does' if others == 1 else 'do'} {counted(others, 'other object')})" if others else ""
+    also = f" (as {'does' if others == 1 else 'do'} {pluralize(others, 'other object')})" if others else ""
     return f"{user} needs it for {reference.where}{also}"
 
 
@@ -138,7 +138,7 @@ def _build_finding(snapshot: Snapshot, rule: Rule, target: Ref, message: str, us
         ),
         suspect=not required,
         # A PVC that refers to a missing object has never been bound.
-        since=created(snapshot.get(users[0])) if users[0].kind == "PersistentVolumeClaim" else "",
+        since=get_creation_time(snapshot.get(users[0])) if users[0].kind == "PersistentVolumeClaim" else "",
         # A controller may still write the key.
         permanent=rule is KEY_NOT_FOUND and not producers,
     )
@@ -147,7 +147,7 @@ def _build_finding(snapshot: Snapshot, rule: Rule, target: Ref, message: str, us
 def _is_running(snapshot: Snapshot, ref: Ref) -> bool:
     item = snapshot.get(ref)
     ready = sum(is_ready(pod) for _, pod in snapshot.derived(Pods).alive(ref))
-    return ready >= desired(ref, item) or condition(item, "Ready").get("status") == "True"
+    return ready >= get_desired_replicas(ref, item) or condition(item, "Ready").get("status") == "True"
 
 
 def _list_port_numbers_and_names(service: JsonObject) -> list[str]:
@@ -161,7 +161,7 @@ def _describe_ports(service: JsonObject) -> str:
     for port in parts(service, "spec", "ports"):
         number, name = str(port["port"]), port.get("name")
         descriptions.append(f"{number} ({name})" if name and name != number else number)
-    return listed([*dict.fromkeys(descriptions)])
+    return join_with_and([*dict.fromkeys(descriptions)])
 
 
 def lacks_port(service: JsonObject, reference: Reference) -> bool:

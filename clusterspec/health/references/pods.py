@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import Pods, containers, desired, template
-from clusterspec.health.network.service_names import called_in
+from clusterspec.health.fields import Pods, containers, get_desired_replicas, template
+from clusterspec.health.network.service_names import find_service_references
 from clusterspec.health.references.model import Reference
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, part, table, tables
@@ -20,50 +20,52 @@ _KIND_BY_SPEC_FIELD = {
 }
 
 
-def of_workload(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Reference]:
+def list_workload_references(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Reference]:
     """Yield the references of a workload that has pods or will start some; its ReplicaSets and pods have none."""
     if snapshot.derived(Pods).top(ref) != ref or not _is_active(ref, item):
         return
     selects_no_node = (
-        ref.kind == "DaemonSet" and not desired(ref, item) and part(item, "status").get("observedGeneration")
+        ref.kind == "DaemonSet"
+        and not get_desired_replicas(ref, item)
+        and part(item, "status").get("observedGeneration")
     )
     if not selects_no_node:
-        yield from of_pod(snapshot, ref.namespace, template(item))
-    yield from of_present_pods(snapshot, ref)
+        yield from list_pod_references(snapshot, ref.namespace, template(item))
+    yield from list_live_pod_references(snapshot, ref)
     if ref.kind == "StatefulSet" and (name := part(item, "spec").get("serviceName")):
         # Only peers need the per-pod DNS names that the Service provides.
-        need = "start" if desired(ref, item) > 1 else "perhaps"
+        need = "start" if get_desired_replicas(ref, item) > 1 else "perhaps"
         yield Reference(Ref("Service", ref.namespace, name), "its serviceName", need, role="peers")
 
 
 def _is_active(ref: Ref, item: JsonObject) -> bool:
     job_ended = any(condition(item, name).get("status") == "True" for name in ("Complete", "Failed"))
     pod_ended = part(item, "status").get("phase") in {"Succeeded", "Failed"}
-    at_zero = ref.kind != "DaemonSet" and not desired(ref, item)
+    at_zero = ref.kind != "DaemonSet" and not get_desired_replicas(ref, item)
     deleted = "deletionTimestamp" in item["metadata"]
     return not (job_ended or pod_ended or at_zero or deleted or part(item, "spec").get("suspend"))
 
 
-def of_present_pods(snapshot: Snapshot, workload: Ref) -> Iterator[Reference]:
+def list_live_pod_references(snapshot: Snapshot, workload: Ref) -> Iterator[Reference]:
     """Yield references that are not in the template: StatefulSet PVCs, and those of pods that may differ."""
     item = snapshot.get(workload)
     spec = table(item, "spec")
     keeps_old_pods = spec.get("paused") is True or table(spec, "updateStrategy").get("type") == "OnDelete"
     for _, pod in snapshot.derived(Pods).alive(workload):
         if keeps_old_pods or part(pod, "status").get("phase") == "Pending" or not template(item):
-            yield from of_pod(snapshot, workload.namespace, pod)
+            yield from list_pod_references(snapshot, workload.namespace, pod)
         elif workload.kind == "StatefulSet":
-            yield from _claims(workload.namespace, table(pod, "spec"))
+            yield from _list_pvc_references(workload.namespace, table(pod, "spec"))
 
 
-def of_pod(snapshot: Snapshot, namespace: str, pod: JsonObject) -> Iterator[Reference]:
+def list_pod_references(snapshot: Snapshot, namespace: str, pod: JsonObject) -> Iterator[Reference]:
     """Yield the references of a pod or a template."""
     spec = table(pod, "spec")
     for reading in readings(spec, whole_volumes=True):
         yield from _list_config_references(snapshot, namespace, reading)
     for container in containers(pod):
         yield from _list_service_references(snapshot, namespace, container)
-    yield from _claims(namespace, spec)
+    yield from _list_pvc_references(namespace, spec)
     for secret in tables(spec.get("imagePullSecrets")):
         if secret.get("name"):
             pull_secret = Ref("Secret", namespace, secret["name"])
@@ -75,7 +77,7 @@ def of_pod(snapshot: Snapshot, namespace: str, pod: JsonObject) -> Iterator[Refe
             )
 
 
-def _claims(namespace: str, spec: JsonObject) -> Iterator[Reference]:
+def _list_pvc_references(namespace: str, spec: JsonObject) -> Iterator[Reference]:
     for volume in tables(spec.get("volumes")):
         if claim := table(volume, "persistentVolumeClaim").get("claimName"):
             target, name = Ref("PersistentVolumeClaim", namespace, claim), str(volume.get("name"))
@@ -99,7 +101,7 @@ def _list_config_references(snapshot: Snapshot, namespace: str, reading: Reading
     if reading.container and source.kind == "ConfigMap":
         for key, value in part(snapshot.get(source), "data").items():
             if reading.key in {"", key}:
-                yield from called_in(snapshot, namespace, value, f"the key {key} of {source}")
+                yield from find_service_references(snapshot, namespace, value, f"the key {key} of {source}")
 
 
 def _list_service_references(
@@ -108,6 +110,6 @@ def _list_service_references(
     name = container.get("name")
     for variable in tables(container.get("env")):
         where = f"the variable {variable.get('name')} of container {name}"
-        yield from called_in(snapshot, namespace, variable.get("value"), where)
+        yield from find_service_references(snapshot, namespace, variable.get("value"), where)
     for word in (*(container.get("command") or ()), *(container.get("args") or ())):
-        yield from called_in(snapshot, namespace, word, f"the command of container {name}")
+        yield from find_service_references(snapshot, namespace, word, f"the command of container {name}")

@@ -8,11 +8,11 @@ from collections.abc import Iterator
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import created, labels, selects
+from clusterspec.health.fields import get_creation_time, labels, selects
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, table, tables
 from clusterspec.kube.objects import kind_of
-from clusterspec.text import listed
+from clusterspec.text import join_with_and
 
 TARGET_NOT_FOUND = Rule(
     "TargetNotFound",
@@ -74,11 +74,11 @@ def _describe_unmatched_selectors(snapshot: Snapshot, policy: Ref, selectors: li
             str(selector.get("kind")), None if "namespaces" in selector else policy.namespace
         ).values()
     )
-    return f"its targetSelectors match no {listed(kinds)}" if is_known and not any(selected) else ""
+    return f"its targetSelectors match no {join_with_and(kinds)}" if is_known and not any(selected) else ""
 
 
 def _build_finding(snapshot: Snapshot, policy: Ref, message: str, remediation: str) -> Finding:
-    young = snapshot.age(created(snapshot.get(policy))) < TARGET_NOT_FOUND.grace
+    young = snapshot.age(get_creation_time(snapshot.get(policy))) < TARGET_NOT_FOUND.grace
     return Finding.of(TARGET_NOT_FOUND, policy, message, remediation=remediation, young=young, aside=True)
 
 
@@ -110,9 +110,9 @@ def _report_missing_target(snapshot: Snapshot, ref: Ref, absent: list[Ref], *, h
     return Finding.of(
         TARGET_NOT_FOUND,
         ref,
-        f"it has no effect on {listed([*map(str, absent)])}, which does not exist{hint}",
+        f"it has no effect on {join_with_and([*map(str, absent)])}, which does not exist{hint}",
         level="problem" if protects_nothing else "warning",
         related=absent,
-        young=snapshot.age(created(snapshot.get(ref))) < TARGET_NOT_FOUND.grace,
+        young=snapshot.age(get_creation_time(snapshot.get(ref))) < TARGET_NOT_FOUND.grace,
         aside=True,
     )

@@ -9,7 +9,7 @@ from typing import Literal
 
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Check
-from clusterspec.health.analysis import by_object
+from clusterspec.health.analysis import collect_findings
 from clusterspec.health.causes import walk
 from clusterspec.health.fields import Pods, is_ready, is_scratch
 from clusterspec.health.references.index import References
@@ -18,7 +18,7 @@ from clusterspec.health.scenarios.selection import reports
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import table
 from clusterspec.reports.model import NotJudged
-from clusterspec.text import counted, listed
+from clusterspec.text import join_with_and, pluralize
 
 Extent = Literal["all", "part", "none", "refused", "unknown"]
 """How much of its subject a scenario checked.
@@ -49,13 +49,15 @@ class Coverage:
     lacks_needed_kind: bool = False
 
 
-def of(snapshot: Snapshot, check: Check) -> Coverage:
+def measure_coverage(snapshot: Snapshot, check: Check) -> Coverage:
     """Return a scenario's coverage of a snapshot."""
     coverage = _measure_objects(snapshot, check)
     if check == "references":
         # This scenario is about all objects, so no recording lacks its subject.
         left_out = (
-            NotJudged(part.count, counted(part.count, part.noun), part.why, tuple(dict.fromkeys(part.names)))
+            NotJudged(
+                part.count, pluralize(part.count, part.noun), part.why, tuple(dict.fromkeys(part.names))
+            )
             for part in snapshot.left_out
         )
         coverage = replace(coverage, gaps=(*left_out, *coverage.gaps))
@@ -111,7 +113,9 @@ def _shows_health(snapshot: Snapshot, check: Check, ref: Ref) -> bool:
     """Whether an object is healthy, so that the scenario can pass while other objects are starting."""
     item = snapshot.get(ref)
     if check != "workloads":
-        return all(finding.young or finding.suspect for finding in snapshot.derived(by_object).get(ref, ()))
+        return all(
+            finding.young or finding.suspect for finding in snapshot.derived(collect_findings).get(ref, ())
+        )
     counts = ("readyReplicas", "availableReplicas", "numberReady")
     return is_ready(item) if ref.kind == "Pod" else any(map(table(item, "status").get, counts))
 
@@ -156,7 +160,7 @@ def _explain_no_objects(snapshot: Snapshot, subject: Scenario) -> Coverage:
     if unlisted and snapshot.clock_inferred:
         return Coverage("refused", f"the file has no {subject.noun}")
     if refused := [kind for kind in unlisted if kind in snapshot.unread]:
-        return Coverage("refused", f"{_FORBIDDEN} any {listed(refused)}")
+        return Coverage("refused", f"{_FORBIDDEN} any {join_with_and(refused)}")
     if subject.may_be_empty and not unlisted:
         return Coverage("all")
     return Coverage("none", f"there is no {subject.noun}")
@@ -177,7 +181,7 @@ def _explain_unknown_kind(snapshot: Snapshot, kind: str) -> str:
 def _build_gap(noun: str, why: str, names: Sequence[object]) -> NotJudged:
     sample_names = tuple(map(str, names[:_NAMES_KEPT]))
     return NotJudged(
-        len(names), counted(len(names), noun), why, sample_names, is_about_objects=isinstance(names[0], Ref)
+        len(names), pluralize(len(names), noun), why, sample_names, is_about_objects=isinstance(names[0], Ref)
     )
 
 
@@ -186,7 +190,7 @@ def _list_unread_gaps(
 ) -> Iterator[NotJudged]:
     forbidden = [kind for kind in _forbidden_kinds(snapshot) if not subject.kinds or kind in subject.kinds]
     if forbidden:
-        yield _build_gap("kind", f"{_FORBIDDEN} {listed(forbidden)}", forbidden)
+        yield _build_gap("kind", f"{_FORBIDDEN} {join_with_and(forbidden)}", forbidden)
     for kind in subject.needs:
         if lacking := [ref for ref in objects if not _is_known(snapshot, kind, ref.namespace)]:
             yield _build_gap("object", _explain_unknown_kind(snapshot, kind), lacking)

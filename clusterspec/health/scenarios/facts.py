@@ -12,13 +12,13 @@ from clusterspec.health.fields import WORKLOADS, is_scratch
 from clusterspec.health.scenarios.definitions import SCENARIOS
 from clusterspec.health.scenarios.selection import of_scenario
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.probes.cluster.storage import Claim, claim_of
+from clusterspec.probes.cluster.storage import Claim, parse_pvc
 from clusterspec.probes.workloads.availability import (
     Availability,
     Trouble,
     Unhealthy,
-    counted_pods,
-    kind_of_trouble,
+    classify_reason,
+    count_pods,
 )
 
 
@@ -41,18 +41,18 @@ def unhealthy(snapshot: Snapshot, findings: Mapping[Ref, Sequence[Finding]]) -> 
 
 def _count_pods(snapshot: Snapshot, ref: Ref) -> Unhealthy:
     key = ref.kind, ref.namespace, ref.name
-    return counted_pods(key, snapshot.get(ref)) if ref.kind in WORKLOADS else Unhealthy(*key)
+    return count_pods(key, snapshot.get(ref)) if ref.kind in WORKLOADS else Unhealthy(*key)
 
 
 def _convert_finding(finding: Finding) -> Trouble:
     pod = next((ref.name for ref in finding.related if ref.kind == "Pod"), "")
-    return Trouble(kind_of_trouble(finding.reason), finding.reason, pod, message=finding.message)
+    return Trouble(classify_reason(finding.reason), finding.reason, pod, message=finding.message)
 
 
 def deleted_claims(snapshot: Snapshot) -> list[Claim]:
     """Return the Terminating PVCs, except those that scenarios created."""
     return [
-        claim_of(claim)
+        parse_pvc(claim)
         for ref, claim in snapshot.of("PersistentVolumeClaim").items()
         if "deletionTimestamp" in claim["metadata"] and not is_scratch(snapshot, ref)
     ]

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from clusterspec.findings.ref import Ref
 from clusterspec.health.causes import outages, walk
 from clusterspec.health.causes.model import Cause
-from clusterspec.health.fields import Pods, desired, is_ready, is_scratch
+from clusterspec.health.fields import Pods, get_desired_replicas, is_ready, is_scratch
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.reports.model import Application, Hop, Scenario
 
@@ -86,7 +86,7 @@ def _list_workloads(snapshot: Snapshot, states: States) -> Iterator[Application]
     for ref in sorted(refs, key=lambda ref: (ref.namespace, ref.name, ref.kind)):
         if snapshot.namespace not in {"", ref.namespace} or is_scratch(snapshot, ref):
             continue
-        wanted = desired(ref, snapshot.get(ref))
+        wanted = get_desired_replicas(ref, snapshot.get(ref))
         ready = sum(is_ready(pod) for _, pod in pods.alive(ref))
         keeps_running = ref.kind not in {"CronJob", "Job"}
         detail = f"{ready} of {wanted} ready" if keeps_running else ""

@@ -25,7 +25,7 @@ UNREAD = "what the user may not list"
 _EFFECTS_SHOWN = 3
 
 
-def judge(
+def evaluate_scenario(
     snapshot: Snapshot,
     check: Check,
     acceptances: Sequence[Acceptance],

@@ -104,17 +104,17 @@ _SHARED: Mapping[Check, Callable[[Snapshot, Finding], bool]] = {
     "renewal": lambda _, finding: finding.rule is NOT_RENEWED,
 }
 _ON_REQUEST: Mapping[Check, Callable[[Snapshot], Iterable[Finding]]] = {
-    "next-pods": next_pods.absent_services,
+    "next-pods": next_pods.find_missing_services,
     "renewal": _several_certificates,
     "spreading": lambda snapshot: (
-        *rescheduling.lost_with_one_node(snapshot),
-        *failure_domains.lost_with_one_domain(snapshot),
+        *rescheduling.check_node_loss(snapshot),
+        *failure_domains.check_failure_domains(snapshot),
     ),
-    "controllers": next_pods.without_controller,
-    "administrators": grants.administering_pods,
-    "replicas": stalled_rollouts.without_replicas,
+    "controllers": next_pods.find_unmanaged_pods,
+    "administrators": grants.find_cluster_admin_pods,
+    "replicas": stalled_rollouts.find_scaled_to_zero,
     "budgets": stalled_rollouts.strict_budgets,
-    "rollouts": stalled_rollouts.unfinished,
-    "paused": stalled_rollouts.paused,
+    "rollouts": stalled_rollouts.find_unfinished_rollouts,
+    "paused": stalled_rollouts.find_paused_deployments,
     **next_node.ANALYZERS,
 }

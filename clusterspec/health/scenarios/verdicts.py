@@ -16,7 +16,7 @@ from clusterspec.findings.rule import Check
 from clusterspec.health.backups import table
 from clusterspec.health.scenarios import coverage
 from clusterspec.health.scenarios.definitions import SCENARIOS
-from clusterspec.health.scenarios.results import judge
+from clusterspec.health.scenarios.results import evaluate_scenario
 from clusterspec.health.settings.acceptance import Acceptance, Sorted
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.reports.causes import cause_of
@@ -42,11 +42,11 @@ def _run_scenario(
     snapshot: Snapshot, check: Check, acceptances: Sequence[Acceptance], today: date
 ) -> Scenario:
     subject = SCENARIOS[check]
-    scenario = written()[subject.id]
-    scenario_coverage = coverage.of(snapshot, check)
+    scenario = load_health_scenarios()[subject.id]
+    scenario_coverage = coverage.measure_coverage(snapshot, check)
     if snapshot.namespace and subject.whole_cluster:
         return replace(scenario, verdict=Verdict.UNSUPPORTED, reason=scenario_coverage.why)
-    findings = judge(snapshot, check, acceptances, today)
+    findings = evaluate_scenario(snapshot, check, acceptances, today)
     verdict = Verdict.FAIL if findings.open else _WITHOUT_PROBLEMS[scenario_coverage.extent]
     error = "\n".join(map(str, findings.open)) or scenario_coverage.why
     count = Observation(
@@ -77,7 +77,7 @@ def with_findings(scenario: Scenario, findings: Sorted[Finding]) -> Scenario:
 
 
 @cache
-def written() -> Mapping[str, Scenario]:
+def load_health_scenarios() -> Mapping[str, Scenario]:
     """Return the ``@health`` scenarios from the feature files, by id."""
     scenarios_by_id: dict[str, Scenario] = {}
     for file in sorted(paths.FEATURES.glob("*/*.feature")):

@@ -7,7 +7,7 @@ from contextlib import suppress
 
 from clusterspec.findings.ref import Ref
 from clusterspec.health.nodes.roles import (
-    reserves,
+    is_reservation_marker,
 )
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, part, parts
@@ -46,15 +46,15 @@ def volume_of(snapshot: Snapshot, claim: Ref) -> Ref:
     return Ref("PersistentVolume", "", part(snapshot.get(claim), "spec").get("volumeName", ""))
 
 
-def homes(snapshot: Snapshot, volume: Ref) -> list[Ref]:
+def find_volume_nodes(snapshot: Snapshot, volume: Ref) -> list[Ref]:
     """Return the nodes from which a volume can be used."""
     required = part(snapshot.get(volume), "spec", "nodeAffinity", "required")
-    return selected(
+    return find_selected_nodes(
         snapshot, {"affinity": {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": required}}}
     )
 
 
-def selected(snapshot: Snapshot, spec: JsonObject) -> list[Ref]:
+def find_selected_nodes(snapshot: Snapshot, spec: JsonObject) -> list[Ref]:
     """Return the nodes that match the nodeSelector and the node affinity of a pod, whatever their taints."""
     constraints = {field: part(spec, field) for field in ("nodeSelector", "affinity")}
     return [
@@ -64,15 +64,19 @@ def selected(snapshot: Snapshot, spec: JsonObject) -> list[Ref]:
     ]
 
 
-def eligible(snapshot: Snapshot, namespace: str, spec: JsonObject) -> list[Ref]:
+def find_eligible_nodes(snapshot: Snapshot, namespace: str, spec: JsonObject) -> list[Ref]:
     """Return the selected nodes from which all volumes of a pod can be used."""
     nodes_per_volume = [
-        set(homes(snapshot, volume_of(snapshot, claim))) for claim in claims_of(namespace, spec)
+        set(find_volume_nodes(snapshot, volume_of(snapshot, claim))) for claim in claims_of(namespace, spec)
     ]
-    return [node for node in selected(snapshot, spec) if all(node in nodes for nodes in nodes_per_volume)]
+    return [
+        node
+        for node in find_selected_nodes(snapshot, spec)
+        if all(node in nodes for nodes in nodes_per_volume)
+    ]
 
 
-def would_take(node: JsonObject, spec: JsonObject) -> bool:
+def can_host_pod(node: JsonObject, spec: JsonObject) -> bool:
     """Whether the taints and the size of a node would let a pod run there, if the node were schedulable and empty."""
     return not deliberate_taints(node, spec) and has_room(node, spec)
 
@@ -84,20 +88,20 @@ def tolerates_all(node: JsonObject, spec: JsonObject) -> bool:
 
 def deliberate_taints(node: JsonObject, spec: JsonObject) -> list[JsonObject]:
     """Return the administrator-set taints that keep a pod off a node."""
-    return [taint for taint in _list_untolerated_taints(node, spec) if not tells_state(taint["key"])]
+    return [taint for taint in _list_untolerated_taints(node, spec) if not is_state_taint(taint["key"])]
 
 
 def state_taints(node: JsonObject, spec: JsonObject) -> list[JsonObject]:
     """Return the state taints, such as not-ready, that keep a pod off a node."""
-    return [taint for taint in _list_untolerated_taints(node, spec) if tells_state(taint["key"])]
+    return [taint for taint in _list_untolerated_taints(node, spec) if is_state_taint(taint["key"])]
 
 
-def tells_state(key: str) -> bool:
+def is_state_taint(key: str) -> bool:
     """Whether a controller sets a taint while a node cannot run pods, so that no pod should tolerate it."""
-    return (key.startswith(STATE_TAINTS) or bool(_NOT_STARTED.search(key))) and not reserves(key)
+    return (key.startswith(STATE_TAINTS) or bool(_NOT_STARTED.search(key))) and not is_reservation_marker(key)
 
 
-def closed_since(node: JsonObject, spec: JsonObject) -> str | None:
+def get_unschedulable_since(node: JsonObject, spec: JsonObject) -> str | None:
     """Return since when a cordon or node state has excluded a pod: "" if unknown, None if schedulable."""
     ready = condition(node, "Ready")
     times = [taint.get("timeAdded") or "" for taint in state_taints(node, spec)]
@@ -119,10 +123,10 @@ def _is_tolerated(taint: JsonObject, spec: JsonObject) -> bool:
 
 def has_room(node: JsonObject, spec: JsonObject) -> bool:
     """Whether a node is large enough for a pod, if it were empty."""
-    return not lacking(node, spec)
+    return not list_insufficient_resources(node, spec)
 
 
-def lacking(node: JsonObject, spec: JsonObject) -> list[str]:
+def list_insufficient_resources(node: JsonObject, spec: JsonObject) -> list[str]:
     """Return the resources of which a container requests more than a node has."""
     allocatable = part(node, "status", "allocatable")
     requests = (part(container, "resources", "requests") for container in parts(spec, "containers"))

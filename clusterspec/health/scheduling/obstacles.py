@@ -15,7 +15,7 @@ from clusterspec.health.scheduling import node_fit
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube.conditions import condition
-from clusterspec.text import listed
+from clusterspec.text import join_with_and
 
 VOLUME_NODE_CONFLICT = Rule(
     "VolumeNodeConflict",
@@ -95,7 +95,9 @@ class Verdict:
     closed: Sequence[Ref] = ()
 
 
-def verdict(snapshot: Snapshot, namespace: str, spec: JsonObject, message: str, since: str) -> Verdict:
+def explain_unschedulable(
+    snapshot: Snapshot, namespace: str, spec: JsonObject, message: str, since: str
+) -> Verdict:
     """Explain why a pod is unschedulable, given the scheduler's `message` and the time it went Pending."""
     reasons, nodes = _parse_reasons(message), _Nodes(snapshot, namespace, spec)
     obstacle = reasons[0][0]
@@ -156,7 +158,11 @@ def _parse_reasons(message: str) -> list[tuple[Obstacle, str]]:
 
 def _classify_reason(text: str) -> Obstacle:
     if taint := _NAMED_TAINT.search(text):
-        return _UNSCHEDULABLE if node_fit.tells_state(taint[1]) or roles.reserves(*taint.groups()) else _TAINT
+        return (
+            _UNSCHEDULABLE
+            if node_fit.is_state_taint(taint[1]) or roles.is_reservation_marker(*taint.groups())
+            else _TAINT
+        )
     known = (obstacle for obstacle in _OBSTACLES_BY_PRIORITY if obstacle.pattern)
     return next((kind for kind in known if re.search(kind.pattern, text, re.IGNORECASE)), _UNKNOWN)
 
@@ -202,7 +208,7 @@ def _without_exclusions(spec: JsonObject) -> JsonObject:
 
 
 def _format_names(nodes: Sequence[Ref]) -> str:
-    return listed([node.name for node in nodes])
+    return join_with_and([node.name for node in nodes])
 
 
 class _Nodes:
@@ -220,16 +226,16 @@ class _Nodes:
     def __init__(self, snapshot: Snapshot, namespace: str, spec: JsonObject) -> None:
         self._snapshot, self._spec = snapshot, spec
         nodes = snapshot.of("Node")
-        times = {ref: node_fit.closed_since(node, spec) for ref, node in nodes.items()}
+        times = {ref: node_fit.get_unschedulable_since(node, spec) for ref, node in nodes.items()}
         self._taints = {ref: node_fit.deliberate_taints(node, spec) for ref, node in nodes.items()}
-        self.reserved = roles.reserved(snapshot)
-        self.selected = node_fit.selected(snapshot, spec)
-        self.eligible = node_fit.eligible(snapshot, namespace, spec)
+        self.reserved = roles.get_reserved_nodes(snapshot)
+        self.selected = node_fit.find_selected_nodes(snapshot, spec)
+        self.eligible = node_fit.find_eligible_nodes(snapshot, namespace, spec)
         self.fitting = [ref for ref in self.eligible if times[ref] is None and not self._taints[ref]]
         self.closed = {
             ref: time
             for ref in self.eligible
-            if (time := times[ref]) is not None and node_fit.would_take(nodes[ref], spec)
+            if (time := times[ref]) is not None and node_fit.can_host_pod(nodes[ref], spec)
         }
         self.usable = {
             ref for ref in nodes if times[ref] is None and not (ref in self.reserved and self._taints[ref])
@@ -239,7 +245,7 @@ class _Nodes:
         """Return the unschedulable nodes that displaced the pod, or that are its only option."""
         age = self._snapshot.age
         has_another = any(node_fit.has_room(self._snapshot.get(ref), self._spec) for ref in self.fitting)
-        requested_nodes = set(node_fit.selected(self._snapshot, _without_exclusions(self._spec)))
+        requested_nodes = set(node_fit.find_selected_nodes(self._snapshot, _without_exclusions(self._spec)))
         # Nodes that cannot access the pod's volume are not an alternative.
         without_volume = set(self.selected).difference(self.eligible)
         alternatives = self.usable - without_volume
@@ -301,7 +307,7 @@ class _Nodes:
         present = {pair for node in self._snapshot.of("Node").values() for pair in labels(node).items()}
         selector_labels = part(self._spec, "nodeSelector").items()
         absent = [f"{key}={value}" for key, value in selector_labels if (key, value) not in present]
-        return f"no node has the label {listed(absent)}" if absent else "no node matches that"
+        return f"no node has the label {join_with_and(absent)}" if absent else "no node matches that"
 
     def _describe_untolerated_taints(self, nodes: Sequence[Ref]) -> Iterator[str]:
         nodes_by_taint = defaultdict[str, list[Ref]](list)
@@ -314,8 +320,12 @@ class _Nodes:
 
     def too_small(self, nodes: Sequence[Ref]) -> str:
         """Describe the resources that these nodes could not provide even if they were empty."""
-        lacking = {name for ref in nodes for name in node_fit.lacking(self._snapshot.get(ref), self._spec)}
-        return f"it requests more {listed(sorted(lacking))} than there is on {_format_names(nodes)}"
+        lacking = {
+            name
+            for ref in nodes
+            for name in node_fit.list_insufficient_resources(self._snapshot.get(ref), self._spec)
+        }
+        return f"it requests more {join_with_and(sorted(lacking))} than there is on {_format_names(nodes)}"
 
     def states(self, nodes: Sequence[Ref]) -> list[str]:
         """Describe the state of each unschedulable node among `nodes`."""
@@ -330,7 +340,7 @@ class _Nodes:
 
     def _state(self, ref: Ref) -> str:
         node = self._snapshot.get(ref)
-        if node_fit.closed_since(node, self._spec) is None:
+        if node_fit.get_unschedulable_since(node, self._spec) is None:
             return ""
         if condition(node, "Ready").get("status") != "True":
             return "not Ready"

@@ -7,15 +7,15 @@ from collections.abc import Iterator, Sequence
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import Pods, created, line, of_condition
+from clusterspec.health.fields import Pods, get_creation_time, quote_condition, to_single_line
 from clusterspec.health.scheduling import node_fit, obstacles
-from clusterspec.health.scheduling.node_fit import homes
+from clusterspec.health.scheduling.node_fit import find_volume_nodes
 from clusterspec.health.scheduling.obstacles import VOLUME_NODE_CONFLICT
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.health.storage.claims import adrift
+from clusterspec.health.storage.claims import find_unpinned_host_paths
 from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube.conditions import condition
-from clusterspec.text import listed
+from clusterspec.text import join_with_and
 
 UNSCHEDULABLE = Rule(
     "Unschedulable",
@@ -61,26 +61,28 @@ SCHEDULER_DOWN = Rule(
     needs=("Pod",),
 )
 
-__all__ = ["SCHEDULER", "adrift", "homes", "unscheduled"]
+__all__ = ["SCHEDULER", "explain_unscheduled_pod", "find_unpinned_host_paths", "find_volume_nodes"]
 SCHEDULER = Ref("Lease", "kube-system", "kube-scheduler")
 """Represents the default scheduler, which may run as several pods or outside the cluster."""
 _DEFAULT_SCHEDULER = "default-scheduler"
 
 
-def unscheduled(snapshot: Snapshot, workload: Ref, ref: Ref, pod: JsonObject) -> Iterator[Finding]:
+def explain_unscheduled_pod(
+    snapshot: Snapshot, workload: Ref, ref: Ref, pod: JsonObject
+) -> Iterator[Finding]:
     """Yield why a pod has no node."""
     scheduled_condition = condition(pod, "PodScheduled")
     if not scheduled_condition:
         yield from _report_unprocessed_pod(snapshot, workload, ref, pod)
     elif scheduled_condition.get("reason") == "SchedulingGated":
-        since = scheduled_condition.get("lastTransitionTime") or created(pod)
+        since = scheduled_condition.get("lastTransitionTime") or get_creation_time(pod)
         may_be_queued = part(pod, "spec").get("restartPolicy", "Always") != "Always"
-        gates = listed([gate["name"] for gate in parts(pod, "spec", "schedulingGates")])
+        gates = join_with_and([gate["name"] for gate in parts(pod, "spec", "schedulingGates")])
         yield Finding.of(
             SCHEDULING_GATED,
             workload,
             f"pod {ref.name} is held back by the scheduling gate {gates}".strip(),
-            of_condition(ref, scheduled_condition),
+            quote_condition(ref, scheduled_condition),
             related=(ref,),
             young=may_be_queued or snapshot.age(since) < SCHEDULING_GATED.grace,
             since=since,
@@ -92,7 +94,7 @@ def unscheduled(snapshot: Snapshot, workload: Ref, ref: Ref, pod: JsonObject) ->
 def _report_unprocessed_pod(
     snapshot: Snapshot, workload: Ref, ref: Ref, pod: JsonObject
 ) -> Iterator[Finding]:
-    spec, since = part(pod, "spec"), created(pod)
+    spec, since = part(pod, "spec"), get_creation_time(pod)
     young = snapshot.age(since) < NOT_SCHEDULED.grace
     scheduler = spec.get("schedulerName") or _DEFAULT_SCHEDULER
     message = f"the scheduler {scheduler} has not processed pod {ref.name}"
@@ -143,7 +145,7 @@ def _seconds_since_last_decision(snapshot: Snapshot) -> float:
     Static pods are excluded, because the kubelet sets PodScheduled on them.
     """
     decided = (
-        created(pod)
+        get_creation_time(pod)
         for pod in snapshot.of("Pod").values()
         if condition(pod, "PodScheduled").get("reason") != "SchedulingGated"
         and condition(pod, "PodScheduled")
@@ -157,14 +159,14 @@ def _report_unschedulable_pod(
     snapshot: Snapshot, workload: Ref, ref: Ref, scheduled_condition: JsonObject
 ) -> Finding:
     spec, since = part(snapshot.get(ref), "spec"), scheduled_condition.get("lastTransitionTime") or ""
-    eligible = node_fit.eligible(snapshot, ref.namespace, spec)
-    verdict = obstacles.verdict(
-        snapshot, ref.namespace, spec, line(scheduled_condition.get("message")), since
+    eligible = node_fit.find_eligible_nodes(snapshot, ref.namespace, spec)
+    verdict = obstacles.explain_unschedulable(
+        snapshot, ref.namespace, spec, to_single_line(scheduled_condition.get("message")), since
     )
     obstacle, closed = verdict.obstacle, verdict.closed
     claims = node_fit.claims_of(ref.namespace, spec)
     local_pvcs = [claim for claim in claims if _node_affinity(snapshot, claim)]
-    is_volume_elsewhere = bool(node_fit.selected(snapshot, spec)) and not eligible
+    is_volume_elsewhere = bool(node_fit.find_selected_nodes(snapshot, spec)) and not eligible
     conflict = is_volume_elsewhere or (obstacle is obstacles.VOLUME and not closed)
 
     facts = [*(verdict.facts or ["the scheduler gives no reason"])]
@@ -184,7 +186,7 @@ def _report_unschedulable_pod(
     queues = (
         is_task
         and obstacle is obstacles.ROOM
-        and any(node_fit.would_take(snapshot.get(node), spec) for node in eligible)
+        and any(node_fit.can_host_pod(snapshot.get(node), spec) for node in eligible)
     )
     may_be_transient = (
         obstacle is obstacles.CLAIM or queues or any("deletionTimestamp" in metadata for metadata in siblings)
@@ -193,7 +195,7 @@ def _report_unschedulable_pod(
         VOLUME_NODE_CONFLICT if conflict else UNSCHEDULABLE,
         workload,
         f"no node can run pod {ref.name}: {'; '.join(facts)}",
-        of_condition(ref, scheduled_condition),
+        quote_condition(ref, scheduled_condition),
         remediation=remediation,
         related=(ref, *local_pvcs, *(node_fit.volume_of(snapshot, claim) for claim in local_pvcs)),
         because=claims if obstacle is obstacles.CLAIM else closed,
@@ -216,12 +218,12 @@ def _node_affinity(snapshot: Snapshot, claim: Ref) -> JsonObject:
 
 def _describe_volume_location(snapshot: Snapshot, claim: Ref) -> str:
     volume = node_fit.volume_of(snapshot, claim)
-    if nodes := homes(snapshot, volume):
-        return f"{volume} of {claim} is on {listed([node.name for node in nodes])}"
+    if nodes := find_volume_nodes(snapshot, volume):
+        return f"{volume} of {claim} is on {join_with_and([node.name for node in nodes])}"
     names = [
         name
         for term in parts(_node_affinity(snapshot, claim), "nodeSelectorTerms")
         for expression in parts(term, "matchExpressions")
         for name in expression.get("values") or ()
     ]
-    return f"{volume} of {claim} is on {listed(names)}{', and there is no such node' if snapshot.knows('Node') else ''}"
+    return f"{volume} of {claim} is on {join_with_and(names)}{', and there is no such node' if snapshot.knows('Node') else ''}"

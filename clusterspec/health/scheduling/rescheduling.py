@@ -8,9 +8,9 @@ from collections.abc import Iterator, Mapping, Sequence
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import Pods, labels, line
+from clusterspec.health.fields import Pods, labels, to_single_line
 from clusterspec.health.nodes import roles
-from clusterspec.health.nodes.optional_nodes import is_away
+from clusterspec.health.nodes.optional_nodes import is_offline_optional_node
 from clusterspec.health.scheduling import node_fit
 from clusterspec.health.scheduling.pod_templates import pod_templates
 from clusterspec.health.snapshot import Snapshot
@@ -20,7 +20,7 @@ from clusterspec.kube.objects import without_ours
 from clusterspec.probes.recovery import scheduler
 from clusterspec.probes.recovery.scheduler import Cluster, Pod
 from clusterspec.probes.recovery.templates import Template, claims_of
-from clusterspec.text import counted, listed
+from clusterspec.text import join_with_and, pluralize
 
 NEXT_ROLLOUT_BLOCKED = Rule(
     "NextRolloutBlocked",
@@ -89,11 +89,11 @@ _AUTOSCALER_STATUS = Ref("ConfigMap", "kube-system", "cluster-autoscaler-status"
 
 def analyze_further(snapshot: Snapshot, _known: Sequence[Finding]) -> Iterator[Finding]:
     """Yield the scheduling findings that are always checked. The remaining rules run only in a scenario."""
-    yield from unschedulable(snapshot)
+    yield from check_rescheduling(snapshot)
     yield from infeasible_resizes(snapshot)
 
 
-def unschedulable(snapshot: Snapshot) -> Iterator[Finding]:
+def check_rescheduling(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield the workloads whose pods would not find a node again, or the tainted nodes that are the reason."""
     if snapshot.namespace or not snapshot.of("Node"):
         return
@@ -152,7 +152,7 @@ def _apply_admission(
     snapshot: Snapshot, template: Template, running_pods: Sequence[JsonObject]
 ) -> JsonObject:
     runtime_class = snapshot.get(Ref("RuntimeClass", "", template.spec.get("runtimeClassName") or ""))
-    return scheduler.admitted(template.pod, runtime_class, running_pods[:1])
+    return scheduler.apply_admission_defaults(template.pod, runtime_class, running_pods[:1])
 
 
 def _surges_first(template: Template) -> bool:
@@ -172,7 +172,7 @@ def _format_reasons(reasons: Mapping[str, str]) -> str:
     nodes = defaultdict[str, list[str]](list)
     for node, reason in sorted(reasons.items()):
         nodes[reason].append(node)
-    return "; ".join(f"{listed(names)}: {reason}" for reason, names in nodes.items())
+    return "; ".join(f"{join_with_and(names)}: {reason}" for reason, names in nodes.items())
 
 
 def _report_no_node(
@@ -191,14 +191,14 @@ def _report_stranded_workloads(
 ) -> Finding:
     if taint == scheduler.CORDONED:
         remediation = roles.advice_on_cordon(snapshot, node)
-    elif node_fit.tells_state(taint.removeprefix(scheduler.TAINT)):
+    elif node_fit.is_state_taint(taint.removeprefix(scheduler.TAINT)):
         remediation = f"Find out why the node is unschedulable: `{node.kubectl('describe')}`"
     else:
         remediation = roles.advice_on_taint(snapshot, node)
     return Finding.of(
         NEXT_POD_UNSCHEDULABLE,
         node,
-        f"no other node accepts the pods of {listed([*map(str, workloads)])}, and they would not come back: {taint}",
+        f"no other node accepts the pods of {join_with_and([*map(str, workloads)])}, and they would not come back: {taint}",
         remediation=remediation,
         related=workloads,
         latent=True,
@@ -210,7 +210,7 @@ def infeasible_resizes(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield the workloads with a pod that its node can never resize as asked."""
     for ref, pod in snapshot.of("Pod").items():
         if occupies_node(pod) and (refusal := scheduler.infeasible_resize(pod)):
-            detail = f": {line(refusal['message'])}" if refusal.get("message") else ""
+            detail = f": {to_single_line(refusal['message'])}" if refusal.get("message") else ""
             yield Finding.of(
                 RESIZE_INFEASIBLE,
                 snapshot.derived(Pods).top(ref),
@@ -222,9 +222,9 @@ def infeasible_resizes(snapshot: Snapshot) -> Iterator[Finding]:
             )
 
 
-def lost_with_one_node(snapshot: Snapshot) -> Iterator[Finding]:
+def check_node_loss(snapshot: Snapshot) -> Iterator[Finding]:
     """Report replicated workloads that depend on one node, and nodes whose pods would not fit elsewhere."""
-    present = [node for node in snapshot.of("Node") if not is_away(snapshot, node)]
+    present = [node for node in snapshot.of("Node") if not is_offline_optional_node(snapshot, node)]
     movable = defaultdict[str, list[tuple[Ref, Pod]]](list)
     for workload, template in snapshot.derived(pod_templates).items():
         running_pods = _list_running_pods(snapshot, workload) if workload.kind != "CronJob" else []
@@ -259,7 +259,7 @@ def _check_spread(workload: Ref, template: Template, running_pods: Sequence[Json
     node, pod_count = nodes.most_common(1)[0]
     if len(nodes) == 1:
         yield Finding.of(
-            ALL_ON_ONE_NODE, workload, f"it has {counted(pod_count, 'pod')}, all on the node {node}"
+            ALL_ON_ONE_NODE, workload, f"it has {pluralize(pod_count, 'pod')}, all on the node {node}"
         )
     elif (
         workload.kind == "StatefulSet"

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import created
+from clusterspec.health.fields import get_creation_time
 from clusterspec.health.scenarios.definitions import SCENARIOS
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.kube.conditions import condition
@@ -29,7 +29,7 @@ def analyze_further(snapshot: Snapshot, known: Sequence[Finding]) -> Iterator[Fi
     for kind in SCENARIOS["stores"].kinds:
         for ref, store in snapshot.of(kind).items():
             # A manifest that was never applied has no time of creation, and no status.
-            if (since := created(store)) and not condition(store, "Ready") and ref not in reported:
+            if (since := get_creation_time(store)) and not condition(store, "Ready") and ref not in reported:
                 yield Finding.of(
                     STORE_NOT_VALIDATED,
                     ref,

@@ -104,7 +104,7 @@ _FILE_NAME = re.compile(r".+\.(?:crt|pem|p12|pfx|jks|keytab|sso|zip|gz|json|ya?m
 _CREDENTIAL_NAME = re.compile(r"(?i)pass|token|secret|key")
 
 
-def flaws(plain: dict[str, str]) -> dict[str, list[str]]:
+def detect_flaws(plain: dict[str, str]) -> dict[str, list[str]]:
     """Return the keys that have each flaw."""
     keys_by_rule = {
         rule: [key for key in plain if pattern.match(plain[key])] for rule, pattern in _FLAW_PATTERNS.items()
@@ -147,13 +147,13 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
                 )
 
 
-def blamed(snapshot: Snapshot, pod: Ref, container: str, log: Evidence) -> Iterator[Finding]:
+def find_blamed_variables(snapshot: Snapshot, pod: Ref, container: str, log: Evidence) -> Iterator[Finding]:
     """Report a container's flawed variables that its log names, or that may be the rejected credential.
 
     The finding is a problem if the log names the variable or the container has no other credential. The findings of
     `port_variables` are included.
     """
-    yield from port_variables.blamed(snapshot, pod, container, log)
+    yield from port_variables.confirm_wrong_ports(snapshot, pod, container, log)
     variables = [*_list_secret_variables(snapshot, pod, container)]
     refused = REFUSED.search(log.text) is not None
     credentials = [name for name, _, _ in variables if refused and _CREDENTIAL_NAME.search(name)]

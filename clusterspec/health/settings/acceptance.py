@@ -82,7 +82,7 @@ def _matches_pattern(text: str, pattern: str) -> bool:
     return text.endswith(rest[-1], position)
 
 
-def matching(
+def find_matching_entries(
     subject: str, reason: str, acceptances: Iterable[Acceptance], rule: Rule | None = None, slug: str = ""
 ) -> list[Acceptance]:
     """Return the entries that match an object and any name of its finding, the latest expiry first.
@@ -97,7 +97,7 @@ def matching(
     return sorted(entries, key=lambda entry: entry.expires, reverse=True)
 
 
-def why_accepted(entry: Acceptance) -> str:
+def describe_acceptance(entry: Acceptance) -> str:
     """Return an entry's expiry date and justification as one line."""
     return f"accepted until {entry.expires}: {entry.reason}"
 
@@ -109,7 +109,9 @@ def accept(findings: Iterable[F], acceptances: Iterable[Acceptance], today: date
     accepted: list[tuple[F, str]] = []
     matched = set[str]()
     for finding in findings:
-        entries = matching(str(finding.object), finding.reason, acceptances, finding.rule, finding.slug)
+        entries = find_matching_entries(
+            str(finding.object), finding.reason, acceptances, finding.rule, finding.slug
+        )
         matched.update(map(label, entries))
         if not entries:
             still_open.append(finding)
@@ -117,5 +119,5 @@ def accept(findings: Iterable[F], acceptances: Iterable[Acceptance], today: date
             message = f"{finding.message} (accepted only until {entries[0].expires})"
             still_open.append(replace(finding, message=message))
         else:
-            accepted.append((finding, why_accepted(entries[0])))
+            accepted.append((finding, describe_acceptance(entries[0])))
     return Sorted(tuple(still_open), tuple(accepted), matched=frozenset(matched))

@@ -13,17 +13,19 @@ from clusterspec.health.operators.status_fields import STATUS_FAILED, is_quoted
 
 QUOTING = (STATUS_FAILED, CONDITION_FAILED, EVENT_REPEATS)
 """The rules whose findings take their reason from a controller's status or Event."""
-A_SLIP = 0.9
+TYPO_SIMILARITY = 0.9
 """A word at least this similar to a known reason is treated as a typo of it."""
 _CAMEL_CASE = re.compile(r"[A-Z][A-Za-z0-9]{1,100}")
 
 
 def may_be_quoted(word: str) -> bool:
     """Whether a word is CamelCase like a controller's reason, and is not a typo of a rule name."""
-    return bool(_CAMEL_CASE.fullmatch(word)) and not get_close_matches(word, catalogue.reasons(), 1, A_SLIP)
+    return bool(_CAMEL_CASE.fullmatch(word)) and not get_close_matches(
+        word, catalogue.reasons(), 1, TYPO_SIMILARITY
+    )
 
 
-def quoting(word: str) -> tuple[Rule, ...]:
+def find_quoting_rules(word: str) -> tuple[Rule, ...]:
     """Return the rules that can report a controller's failure reason; empty if the word is not one."""
     return QUOTING if is_quoted(word) and may_be_quoted(word) else ()
 
@@ -34,6 +36,6 @@ def is_known(reason: str) -> bool:
         reason in catalogue.reasons()
         or reason in slugs.RULE_NAMES
         or reason in catalogue.list_repository_checks()
-        or any(reason in rule.names for rule in catalogue.called(reason))
-        or bool(quoting(reason))
+        or any(reason in rule.names for rule in catalogue.find_rules_by_name(reason))
+        or bool(find_quoting_rules(reason))
     )

@@ -35,14 +35,14 @@ def suppress_causes(
     def mark_cause(cause: Cause) -> Cause:
         rule = catalogue.rule_of(cause.rule or cause.reason)
         entries_by_object = [
-            acceptance.matching(name, cause.reason, acceptances, rule, cause.slug)
+            acceptance.find_matching_entries(name, cause.reason, acceptances, rule, cause.slug)
             for name in _list_objects(cause, scenario)
         ]
         matched_labels.update(acceptance.label(entry) for entries in entries_by_object for entry in entries)
         if expectations.is_disabled(cause.reason, rule, cause.slug):
             return replace(cause, accepted=_DISABLED)
         if all(entries and entries[0].expires >= today for entries in entries_by_object):
-            return replace(cause, accepted=acceptance.why_accepted(entries_by_object[0][0]))
+            return replace(cause, accepted=acceptance.describe_acceptance(entries_by_object[0][0]))
         return cause
 
     causes = [mark_cause(cause) for cause in scenario.diagnosis]

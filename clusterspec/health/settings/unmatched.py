@@ -20,7 +20,7 @@ from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.snapshots.scrubbing import REDACTED
 from clusterspec.jsonobjects import JsonObject, table
 from clusterspec.reports.model import NotJudged
-from clusterspec.text import listed, sentence
+from clusterspec.text import join_with_and, sentence
 
 _MIN_SIMILARITY = 0.75
 
@@ -72,7 +72,7 @@ def _is_in_scope(snapshot: Snapshot, pattern: str) -> bool:
 
 def _check_backup_requirements(snapshot: Snapshot) -> Iterator[_Unmatched]:
     for pattern in snapshot.expectations.promised_backups:
-        qualified_names = [data.place(stored.ref) for stored in data.every(snapshot)]
+        qualified_names = [data.format_name(stored.ref) for stored in data.list_data(snapshot)]
         # If all PVCs are known, the mismatch is reported as a problem instead.
         is_problem = not snapshot.namespace and snapshot.knows(CLAIM, pattern.rpartition("/")[0])
         if _is_in_scope(snapshot, pattern) and not is_problem and not _has_match(qualified_names, pattern):
@@ -80,8 +80,8 @@ def _check_backup_requirements(snapshot: Snapshot) -> Iterator[_Unmatched]:
                 f"no PVC or database that was read has such a name{_suggest_name(pattern, qualified_names)}"
             )
             yield _Unmatched("backup requirement", pattern, explanation)
-        for stored in data.every(snapshot):
-            if stored.doubt and fnmatchcase(data.place(stored.ref), pattern):
+        for stored in data.list_data(snapshot):
+            if stored.doubt and fnmatchcase(data.format_name(stored.ref), pattern):
                 yield _Unmatched("backup requirement", pattern, stored.doubt, "cannot be checked")
 
 
@@ -92,7 +92,9 @@ def _has_match(names: Iterable[str], pattern: str) -> bool:
 def _check_idle_workloads(snapshot: Snapshot) -> Iterator[_Unmatched]:
     for pattern in snapshot.expectations.idle_workloads:
         qualified_names = [
-            data.place(ref) for ref, item in snapshot.objects.items() if "replicas" in table(item, "spec")
+            data.format_name(ref)
+            for ref, item in snapshot.objects.items()
+            if "replicas" in table(item, "spec")
         ]
         if (
             _is_in_scope(snapshot, pattern)
@@ -117,13 +119,13 @@ def _check_disabled_rules(snapshot: Snapshot) -> Iterator[_Unmatched]:
     """Yield disabled reasons that look like typos of rule names. Others may be an operator's own reasons."""
     for reason in sorted(snapshot.expectations.disabled):
         if not reasons.is_known(reason) and (
-            suggestion := _suggest_name(reason, catalogue.reasons(), reasons.A_SLIP)
+            suggestion := _suggest_name(reason, catalogue.reasons(), reasons.TYPO_SIMILARITY)
         ):
             yield _Unmatched("disabled rule", reason, f"no rule has this name{suggestion}")
 
 
 def _check_operator_entries(snapshot: Snapshot) -> Iterator[_Unmatched]:
-    entries = descriptions.of_owner(snapshot.expectations.operator_files)
+    entries = descriptions.load_user_entries(snapshot.expectations.operator_files)
     by_kind = defaultdict[tuple[str, str], list[JsonObject]](list)
     for item in snapshot.objects.values() if entries else ():
         by_kind[group_kind(item)].append(item)
@@ -195,7 +197,7 @@ def _explain_impossible_match(where: str, values: Sequence[object], patterns: Se
     texts = {descriptions.as_text(value) for value in values if not isinstance(value, dict)}
     failing = [pattern for pattern in patterns if pattern.strip("*?") and not _has_match(texts, pattern)]
     if failing and not texts:
-        yield f"{where} is a table, which cannot be {listed(failing)}"
+        yield f"{where} is a table, which cannot be {join_with_and(failing)}"
     elif failing and any(text.startswith(REDACTED) for text in texts):
         yield f'a snapshot drops the text of {where}, so only "" and "?*" can be compared with it'
     else:

@@ -140,7 +140,7 @@ class _Reader:
 
     def add(self, name: str, packed: Stream, depth: int) -> None:
         """Add a file. `depth` is the number of archive and compression layers around it."""
-        stream = streams.unpacked(packed)
+        stream = streams.decompress_stream(packed)
         if stream is not packed and depth <= _MAX_DEPTH:
             self.add(_PACKED_SUFFIX.sub("", name), stream, depth + 1)
             return
@@ -167,7 +167,7 @@ class _Reader:
             self._omissions.add(Omitted.BEYOND_LIMIT, name)
             self._omissions.record_damage(name, "is nested too deeply or is too large")
         elif is_tar:
-            self._add_all(name, streams.of_tar(stream), depth)
+            self._add_all(name, streams.iter_tar(stream), depth)
             if stream.cut:
                 self._omissions.record_damage(name, "ends early, or is damaged")
         elif len(content := stream.read(self._limit + 1)) <= self._limit:
@@ -178,10 +178,10 @@ class _Reader:
     def _add_zip(self, name: str, file: IO[bytes], depth: int) -> None:
         try:
             with zipfile.ZipFile(file) as archive:
-                self._add_all(name, self._without_password(name, streams.of_zip(archive)), depth)
+                self._add_all(name, self._without_password(name, streams.iter_zip(archive)), depth)
         except zipfile.BadZipFile:
             file.seek(0)
-            self._add_all(name, streams.of_cut_zip(Stream(file)), depth)
+            self._add_all(name, streams.iter_truncated_zip(Stream(file)), depth)
             self._omissions.record_damage(name, "ends early, or is damaged")
 
     def _without_password(

@@ -18,7 +18,17 @@ from clusterspec.health.snapshots.documents import Parsed, of_json
 from clusterspec.health.snapshots.omissions import Omissions, Omitted
 from clusterspec.jsonobjects import JsonObject
 
-__all__ = ["Contents", "is_plain_json", "logs", "objects", "of_json", "parse", "read", "sort", "why_empty"]
+__all__ = [
+    "Contents",
+    "explain_empty",
+    "is_plain_json",
+    "logs",
+    "objects",
+    "of_json",
+    "parse",
+    "read",
+    "sort",
+]
 _START = "==== START logs"
 _DUMPED_LOG = re.compile(rf"(?m)^{_START} for container (\S+) of pod ([^\s/]+)/(\S+) ====\n")
 """The log marker of `kubectl cluster-info dump`. A log's last line may have no newline."""
@@ -111,11 +121,11 @@ def _parse_file(contents: Contents, name: str, text: str, *, cut: bool) -> None:
 def _decode_text(content: bytes) -> str:
     """Decode leniently: logs can contain any bytes, and truncation can split a character."""
     with suppress(userfiles.Unreadable):
-        return userfiles.decoded(content)
+        return userfiles.decode_text(content)
     if b"\0" in content[:4]:
         for cut in range(1, 4):
             with suppress(userfiles.Unreadable):
-                return userfiles.decoded(content[:-cut])
+                return userfiles.decode_text(content[:-cut])
     return content.decode("utf-8-sig", "replace").replace("\r\n", "\n")
 
 
@@ -224,7 +234,7 @@ def _match_log_files(texts: Mapping[str, bytes], paths: LogPaths, omissions: Omi
     return logs_by_run
 
 
-def why_empty(files: Files, contents: Contents) -> str:
+def explain_empty(files: Files, contents: Contents) -> str:
     """Return why a recording has no object."""
     alone = len(contents.parsed) + len(files.texts) == 1
     if errors := [
@@ -255,7 +265,9 @@ def parse(files: Mapping[str, bytes]) -> Contents:
 def objects(documents: Iterable[tuple[str, Any]]) -> tuple[list[JsonObject], dict[str, set[str]]]:
     """Return the objects, and for each kind the namespaces of which a bundle has the whole list."""
     listings = stored_objects.listings(documents)
-    return [item for listing in listings for item in listing.items], stored_objects.stated(listings)
+    return [item for listing in listings for item in listing.items], stored_objects.infer_complete_from_paths(
+        listings
+    )
 
 
 def logs(files: Mapping[str, bytes], items: Iterable[JsonObject]) -> dict[Run, str]:

@@ -12,11 +12,11 @@ from datetime import UTC, datetime
 from pathlib import Path
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import created
+from clusterspec.health.fields import get_creation_time
 from clusterspec.health.logs import excerpts as log_excerpts
 from clusterspec.health.logs.files import FileLogs
 from clusterspec.health.logs.sources import Run
-from clusterspec.health.snapshot import Log, Snapshot, UnreadLog, last_seen, moment
+from clusterspec.health.snapshot import Log, Snapshot, UnreadLog, last_seen, parse_timestamp
 from clusterspec.health.snapshots import archives, dumps, field_types, stored_objects
 from clusterspec.health.snapshots.archives import LARGEST, Unreadable
 from clusterspec.health.snapshots.documents import Partial
@@ -95,7 +95,7 @@ def _scrub_objects(
     """Return a snapshot without free-form values. `Scrubber.finish` redacts the messages later."""
     items = [_convert_to_core_event(item) for item in items]
     now = taken or max(
-        filter(None, map(moment, _list_timestamps(items))), default=datetime.now(UTC)
+        filter(None, map(parse_timestamp, _list_timestamps(items))), default=datetime.now(UTC)
     ).astimezone(UTC)
     items = [item for item in items if item["kind"] != "Event" or item.get("type") != "Normal"]
     if complete is None:
@@ -121,7 +121,7 @@ def _convert_to_core_event(item: JsonObject) -> JsonObject:
 
 def _list_timestamps(items: Iterable[JsonObject]) -> Iterator[object]:
     for item in items:
-        yield last_seen(item) if item["kind"] == "Event" else created(item)
+        yield last_seen(item) if item["kind"] == "Event" else get_creation_time(item)
         yield table(item, "spec").get("renewTime")
         for condition in conditions(item):
             yield from (condition.get("lastTransitionTime"), condition.get("lastHeartbeatTime"))
@@ -169,9 +169,9 @@ def from_json(document: JsonObject) -> Snapshot:
                 Ref.parse(log["pod"]),
                 log["container"],
                 # An earlier release knew fewer forms of secrets.
-                shapes.redacted(log["text"]),
+                shapes.redact_patterns(log["text"]),
                 log["previous"],
-                shapes.redacted(log.get("errors", "")),
+                shapes.redact_patterns(log.get("errors", "")),
                 log.get("endsInError") is True,
             )
             for log in document["logs"]
@@ -249,7 +249,7 @@ def _load_files(files: archives.Files) -> Snapshot:
         return _load_saved_snapshot(snapshot_documents[0][1], omissions)
     listings, logs = dumps.sort(files, contents)
     if not (items := [item for listing in listings for item in listing.items]):
-        raise Unreadable(dumps.why_empty(files, contents))
+        raise Unreadable(dumps.explain_empty(files, contents))
     field_types.normalize_identities(items)
     if stored_objects.are_manifests(items):
         lost = f", and {omissions.incomplete}" if omissions.incomplete else ""
@@ -260,7 +260,7 @@ def _load_files(files: archives.Files) -> Snapshot:
     field_types.normalize_objects(item for listing in listings for item in listing.items)
     complete = stored_objects.complete(listings, incomplete=bool(omissions.incomplete))
     known = {kind: namespaces for kind, namespaces in complete.items() if kind not in contents.unread}
-    snapshot, unused = _with_logs(stored_objects.each_once(listings), logs, None, known)
+    snapshot, unused = _with_logs(stored_objects.deduplicate_objects(listings), logs, None, known)
     omissions.add(Omitted.OTHER_LOG, *(f"{run.pod}, container {run.container}" for run in unused))
     snapshot.unread = contents.unread
     snapshot.left_out, snapshot.incomplete = omissions.left_out, omissions.incomplete

@@ -32,10 +32,10 @@ def without_assigned(text: str) -> str:
     return _ASSIGNED.sub(rf"\g<keep>{REDACTED}", text)
 
 
-def of_field(value: str) -> str:
+def redact_field(value: str) -> str:
     """Remove credentials, query strings and header values from a field, keeping its host and path."""
     value = _LOGIN.sub(_strip_credentials, _QUERY.sub("", value))
-    return shapes.redacted(_MATCHED.sub(rf"\g<keep>{REDACTED}", value))
+    return shapes.redact_patterns(_MATCHED.sub(rf"\g<keep>{REDACTED}", value))
 
 
 def without_long_tokens(text: str) -> str:
@@ -43,12 +43,12 @@ def without_long_tokens(text: str) -> str:
     return _WORD.sub(lambda word: REDACTED if is_token(word[0]) else word[0], text)
 
 
-def of_git(text: str) -> str:
+def redact_git_text(text: str) -> str:
     """Return a commit's subject, or another text from Git, without secrets. The ids of commits stay."""
     component = match[0] if (match := _COMPONENT.match(text)) else ""
-    rest = without_assigned(of_field(text[len(component) :]))
+    rest = without_assigned(redact_field(text[len(component) :]))
     if _ABOUT_A_SECRET.search(text):
-        for token in sorted(tokens.repeated_in(rest, [rest], ()), key=len, reverse=True):
+        for token in sorted(tokens.find_leaked_tokens(rest, [rest], ()), key=len, reverse=True):
             rest = rest.replace(token, REDACTED)
     return component + _WORD.sub(
         lambda word: word[0] if _DIGEST.fullmatch(word[0]) else without_long_tokens(word[0]), rest
@@ -57,7 +57,7 @@ def of_git(text: str) -> str:
 
 def is_token(word: str) -> bool:
     """Whether a word looks like a random token."""
-    return any(tokens.repeated_in(word, [word], ()))
+    return any(tokens.find_leaked_tokens(word, [word], ()))
 
 
 def _strip_credentials(login: re.Match[str]) -> str:

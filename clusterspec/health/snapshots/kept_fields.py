@@ -74,7 +74,7 @@ _FREE = frozenset({"values", "valuesObject", "parameters", "elements", "annotati
 """Fields whose keys are user-defined. `**` does not descend into them."""
 
 
-def taken_from(item: JsonObject) -> list[tuple[JsonObject, str, str | list[str]]]:
+def extract_fields(item: JsonObject) -> list[tuple[JsonObject, str, str | list[str]]]:
     """Remove the allowlisted fields before scrubbing, and return each as (mapping, key, value)."""
     if argocd.is_application(item):
         argocd.number_settings(item)

@@ -15,15 +15,15 @@ from clusterspec.health.logs.requests import ApiLogs, NoLogs
 from clusterspec.health.pods.restarts import NOT_EXECUTED
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.snapshots.scrubbing import Scrubber
-from clusterspec.jsonobjects import JsonObject, parsed, part, parts
+from clusterspec.jsonobjects import JsonObject, parse_json_object, part, parts
 from clusterspec.kube.fields import name_of
 from clusterspec.kube.objects import EVERYWHERE
 from clusterspec.probes.cluster import objects
-from clusterspec.probes.cluster.api_discovery import asked_as, listable
+from clusterspec.probes.cluster.api_discovery import discover_listable_kinds, get_with_media_type
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.cluster.resources import Served
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 
 Secrets = Literal["none", "names", "keys"]
 """How much of Secrets to read. "names" transfers no values; "keys" transfers and discards them."""
@@ -91,7 +91,7 @@ def _take(
     logs: bool,
 ) -> Snapshot:
     optional = api.unrecorded()
-    served, now = listable(api)
+    served, now = discover_listable_kinds(api)
     wanted = [kind for kind in served if _is_relevant(kind) and (kind.kind != "Secret" or secrets != "none")]
     responses = _list_kinds(api, wanted, namespace, keys=secrets == "keys")
     items: list[JsonObject] = []
@@ -160,7 +160,7 @@ def _list_kinds(
 
     for turn in range(3):
         batch = [kind for kind in kinds if {"Pod": 0, "Secret": 2}.get(kind.name, 1) == turn]
-        responses |= at_once(list_kind, batch, most=objects.AT_ONCE)
+        responses |= map_concurrently(list_kind, batch, most=objects.MAX_CONCURRENT_REQUESTS)
     return responses
 
 
@@ -193,22 +193,22 @@ def _list_secrets(api: Api, path: str) -> list[JsonObject]:
 
 def _names_of_secrets(api: Api, namespaces: Sequence[str]) -> list[JsonObject]:
     """List Secret names as tables, since metadata can leak values. Tables omit namespaces, so query each."""
-    secrets_by_namespace = at_once(
-        partial(_table_of_secrets, api.unrecorded()), namespaces, most=objects.AT_ONCE
+    secrets_by_namespace = map_concurrently(
+        partial(_table_of_secrets, api.unrecorded()), namespaces, most=objects.MAX_CONCURRENT_REQUESTS
     )
     return [secret for secrets in secrets_by_namespace.values() for secret in secrets]
 
 
 def _table_of_secrets(api: Api, namespace: str) -> list[JsonObject]:
     query = urlencode({"includeObject": "None", **_SELECTORS["Secret"]})
-    data, _ = asked_as(
+    data, _ = get_with_media_type(
         api, "the names of the secrets", f"/api/v1/namespaces/{namespace}/secrets?{query}", _TABLE
     )
-    rows = (row["cells"] for row in parts(parsed(data) or {}, "rows"))
+    rows = (row["cells"] for row in parts(parse_json_object(data) or {}, "rows"))
     return [{"metadata": {"name": name, "namespace": namespace}, "type": kind} for name, kind, *_ in rows]
 
 
 def worth_reading(items: list[JsonObject]) -> Iterator[tuple[Ref, str, bool]]:
     """Yield the pod, the container and whether its previous run, for the logs that may explain a finding."""
-    for runs in selection.failing(items)[: selection.MOST_FAILING]:
+    for runs in selection.select_failing(items)[: selection.MOST_FAILING]:
         yield from runs

@@ -94,21 +94,21 @@ def _spellings(kind: Kind) -> Iterator[str]:
 _BY_WORD = {word: kind for kind in reversed(_KINDS) for word in _spellings(kind)}
 
 
-def called(name: str) -> Kind | None:
+def find_by_name(name: str) -> Kind | None:
     """Return the kind with this name, in any spelling: "pods", "pod-disruption-budgets", "pvcs"."""
     return _BY_WORD.get("".join(_WORD.findall(name.lower())))
 
 
-def named_by(path: str) -> list[Kind]:
+def find_in_path(path: str) -> list[Kind]:
     """Return the kinds that a path names, from its end: "config/pod/shop/web.json", "core_v1_pods.json"."""
     kinds: list[Kind] = []
     for component in reversed(path.lower().split("/")):
         names = (component.partition(".")[0], *reversed(_WORD.findall(component)))
-        kinds += filter(None, map(called, names))
+        kinds += filter(None, map(find_by_name, names))
     return kinds
 
 
-def of(item: JsonObject, path: str) -> Kind | None:
+def infer_kind(item: JsonObject, path: str) -> Kind | None:
     """Infer an object's kind from its selfLink, its distinctive fields or its file path."""
     if link := _SELF_LINK.fullmatch(str(table(item, "metadata").get("selfLink"))):
         kind = _BY_WORD.get(link["plural"])
@@ -118,7 +118,7 @@ def of(item: JsonObject, path: str) -> Kind | None:
     groups = {_group(str(entry["apiVersion"])) for entry in writers if entry.get("apiVersion")}
     if item.get("apiVersion"):
         groups = {_group(str(item["apiVersion"]))}
-    candidates = (*(kind for kind in _KINDS if kind.telling), *named_by(path))
+    candidates = (*(kind for kind in _KINDS if kind.telling), *find_in_path(path))
     return next(
         (
             kind

@@ -20,10 +20,15 @@ from clusterspec.health.certificates.x509 import public_facts
 from clusterspec.health.fields import containers, template
 from clusterspec.health.logs import signatures
 from clusterspec.health.network import corefile, port_variables
-from clusterspec.health.network.addresses import addresses, bare_addresses, listening, names_an_address
+from clusterspec.health.network.addresses import (
+    addresses,
+    bare_addresses,
+    extract_listen_ports,
+    is_address_variable,
+)
 from clusterspec.health.pods import probe_commands
 from clusterspec.health.references.index import NAMES_A_SECRET
-from clusterspec.health.secrets.values import FIELD, flaws
+from clusterspec.health.secrets.values import FIELD, detect_flaws
 from clusterspec.health.snapshot import Log, Snapshot
 from clusterspec.health.snapshots import free_text, kept_fields, tokens
 from clusterspec.health.snapshots.deduplication import Siblings
@@ -109,7 +114,7 @@ class Scrubber:
             metadata = item["metadata"]
             self._names.update((metadata["name"], metadata.get("namespace") or ""))
             if item["kind"] == "Pod":
-                probe_commands.note(item)
+                probe_commands.record_probe_programs(item)
             elif item["kind"] == "Service":
                 self._services.update((metadata["name"], f"{metadata['name']}.{metadata.get('namespace')}"))
         self._directory = Snapshot(
@@ -121,7 +126,7 @@ class Scrubber:
         for item in items:
             siblings(item)
         for item in items:
-            kept = kept_fields.taken_from(item)
+            kept = kept_fields.extract_fields(item)
             self._scrub_object(item)
             for holder, key, value in kept:
                 holder[key] = (
@@ -136,7 +141,7 @@ class Scrubber:
         logged = "\n".join(f"{log.text}\n{log.errors}" for log in logs)
         self._drop_unconfirmed_hosts(logged)
         full_text = "\n".join({*(holder[key] for holder, key in self._texts), logged})
-        for token in tokens.repeated_in(full_text, self._settings, (*self._names, *self._public)):
+        for token in tokens.find_leaked_tokens(full_text, self._settings, (*self._names, *self._public)):
             self._values.setdefault(token, "a setting")
         # Mask only values that occur: computing all encodings of thousands of values would take seconds.
         secrets = {
@@ -172,7 +177,7 @@ class Scrubber:
         if item["kind"] in {"Secret", "ConfigMap"} and version == "v1":
             self._scrub_data(item)
         for container in containers(template(item)) if item["kind"] in {"Deployment", "StatefulSet"} else ():
-            if settings := data_paths.unmounted(container):
+            if settings := data_paths.find_unmounted_data_settings(container):
                 container[data_paths.FIELD] = settings
         self._public.update(str(container.get("image")) for container in containers(template(item)))
         is_custom = not _BUILT_IN.fullmatch(version)
@@ -214,7 +219,7 @@ class Scrubber:
             self._remember_secret(key, value, secret=True)
         if validity := public_facts(plain.get("tls.crt", "")):
             item["status"] = validity
-        if value_flaws := flaws(plain):
+        if value_flaws := detect_flaws(plain):
             item[FIELD] = value_flaws
         if wrong := port_variables.wrong_ports(
             self._directory, item["metadata"].get("namespace") or "", plain
@@ -244,7 +249,7 @@ class Scrubber:
         bare = () if _SECRET_NAME.search(name) else bare_addresses(name, value)
         if bare and reduced.startswith(REDACTED) and "//" not in reduced:
             holder[key] = " ".join((reduced, *(_url(host, port) for host, port in bare)))
-            if names_an_address(name) and all(port for _, port in bare):
+            if is_address_variable(name) and all(port for _, port in bare):
                 self._public.update(host for host, _ in bare)
             else:
                 self._unconfirmed.append((holder, key, reduced, [host for host, _ in bare]))
@@ -257,13 +262,13 @@ class Scrubber:
             endpoints = addresses(value, self._services)
             self._public.update(host for host, _ in endpoints)
             hosts = (_url(host, port) for host, port in endpoints)
-            kept = " ".join((REDACTED, *hosts, *(f":{port}" for port in listening(value))))
+            kept = " ".join((REDACTED, *hosts, *(f":{port}" for port in extract_listen_ports(value))))
             self._reduced[value] = value if _HARMLESS.fullmatch(value) else kept
         return self._reduced[value]
 
     def _scrub_field(self, value: str) -> str:
         """Redact the secrets in a kept field, and remember them because messages may repeat them."""
-        kept = value if _PLAIN.fullmatch(value) else free_text.of_field(value)
+        kept = value if _PLAIN.fullmatch(value) else free_text.redact_field(value)
         if kept != value:
             self._remember_secret("a setting", value, secret=False)
         return kept

@@ -8,7 +8,7 @@ from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Any, cast
 
-from clusterspec.health.fields import created
+from clusterspec.health.fields import get_creation_time
 from clusterspec.health.snapshot import last_seen
 from clusterspec.health.snapshots import object_kinds
 from clusterspec.health.snapshots.documents import ALWAYS_WITH_STATUS, Partial
@@ -41,7 +41,7 @@ class Listing:
 def place_in_bundle(name: str) -> tuple[object_kinds.Kind | None, str, str]:
     """Return the kind of a bundle's file, its folder, and the rest of its name: mostly a namespace."""
     folder, _, namespace = name.partition(RESOURCES)[2].rpartition(".")[0].partition("/")
-    return object_kinds.called(folder), folder, namespace
+    return object_kinds.find_by_name(folder), folder, namespace
 
 
 def listings(documents: Iterable[tuple[str, Any]]) -> list[Listing]:
@@ -69,7 +69,7 @@ def _build_listing(name: str, document: Any) -> Listing:
                 listing.left_out.append((Omitted.WITHOUT_NAME, name))
             continue
         type_meta = {"kind": item.get("kind") or kind, "apiVersion": item.get("apiVersion") or version}
-        if not type_meta["kind"] and (guess := object_kinds.of(item, name)):
+        if not type_meta["kind"] and (guess := object_kinds.infer_kind(item, name)):
             type_meta, listing.guessed = {"kind": guess.name, "apiVersion": guess.version}, True
         if type_meta["kind"]:
             listing.items.append({**item, **type_meta})
@@ -83,7 +83,7 @@ def _build_listing(name: str, document: Any) -> Listing:
 def _has_server_metadata(item: JsonObject) -> bool:
     # OpenShift gives the manifest of a static pod a uid.
     has_uid = item["metadata"].get("uid") and (item["kind"] != "Pod" or item.get("status"))
-    return bool(created(item) or has_uid or (item["kind"] == "Event" and last_seen(item)))
+    return bool(get_creation_time(item) or has_uid or (item["kind"] == "Event" and last_seen(item)))
 
 
 def _has_content(value: Any) -> bool:
@@ -143,7 +143,7 @@ def drop_manifests(every: Collection[Listing], omissions: Omissions) -> None:
         listing.items = kept
 
 
-def each_once(every: Iterable[Listing]) -> list[JsonObject]:
+def deduplicate_objects(every: Iterable[Listing]) -> list[JsonObject]:
     """Return the objects without duplicates, keeping the newest version of each."""
     newest: dict[object, JsonObject] = {}
     for item in (item for listing in every for item in listing.items):
@@ -159,7 +159,7 @@ def _version(item: JsonObject) -> tuple[int, str]:
     return len(number), number
 
 
-def stated(every: Collection[Listing]) -> dict[str, set[str]]:
+def infer_complete_from_paths(every: Collection[Listing]) -> dict[str, set[str]]:
     """Map each kind to the namespaces that the file paths show to be listed completely, even if empty."""
     complete = defaultdict[str, set[str]](set)
     namespaces = {item["metadata"].get("namespace") for listing in every for item in listing.items}
@@ -168,7 +168,7 @@ def stated(every: Collection[Listing]) -> dict[str, set[str]]:
         if bundle_kind and listing.kind:
             complete[listing.kind].add(namespace or EVERYWHERE)
         elif not listing.items:
-            path_kinds = object_kinds.named_by(listing.file.rpartition("/")[2])
+            path_kinds = object_kinds.find_in_path(listing.file.rpartition("/")[2])
             kind = listing.kind or next((kind.name for kind in path_kinds), "")
             kind_namespaces = [field for field in _FIELD.findall(listing.file) if field in namespaces]
             if kind and kind_namespaces:
@@ -183,7 +183,7 @@ def complete(every: Collection[Listing], *, incomplete: bool) -> Mapping[str, se
     has_selection = len({listing.file for listing in with_objects}) > 1 and any(
         listing.is_list or listing.guessed for listing in with_objects
     )
-    by_place = stated(every)
+    by_place = infer_complete_from_paths(every)
     namespaces_by_kind = defaultdict[str, set[str]](
         set, {kind: set(kind_namespaces) for kind, kind_namespaces in by_place.items()}
     )

@@ -80,7 +80,7 @@ class Stream:
             return b""
 
 
-def unpacked(stream: Stream) -> Stream:
+def decompress_stream(stream: Stream) -> Stream:
     """Decompress a stream based on its magic bytes. Browsers may decompress a file but keep its suffix."""
     head = stream.peek(16)
     opener = next((opener for magic, opener in _COMPRESSIONS.items() if re.match(magic, head)), None)
@@ -115,7 +115,7 @@ class _Member:
         return content
 
 
-def of_tar(stream: Stream) -> Iterator[tuple[str, Stream]]:
+def iter_tar(stream: Stream) -> Iterator[tuple[str, Stream]]:
     """Yield the files of a tar. Afterwards `stream.cut` says whether it is incomplete."""
     try:
         with tarfile.open(fileobj=cast("Any", stream), mode="r:", errors="replace") as archive:
@@ -129,7 +129,7 @@ def of_tar(stream: Stream) -> Iterator[tuple[str, Stream]]:
     stream.cut |= stream.last != bytes(tarfile.BLOCKSIZE)
 
 
-def of_zip(archive: zipfile.ZipFile) -> Iterator[tuple[str, Stream]]:
+def iter_zip(archive: zipfile.ZipFile) -> Iterator[tuple[str, Stream]]:
     """Yield the files of a zip. Raises RuntimeError if one has a password or an unknown compression."""
     for entry in archive.infolist():
         if not entry.is_dir():
@@ -155,7 +155,7 @@ class _Deflated:
         return content
 
 
-def of_cut_zip(stream: Stream) -> Iterator[tuple[str, Stream]]:
+def iter_truncated_zip(stream: Stream) -> Iterator[tuple[str, Stream]]:
     """Yield the files of a truncated zip from their local headers. zipfile needs the central directory."""
     while len(header := stream.read(_ZIP_HEADER.size)) == _ZIP_HEADER.size and header.startswith(_ZIP_ENTRY):
         flags, compression, size, name_length, extra_length = _ZIP_HEADER.unpack(header)

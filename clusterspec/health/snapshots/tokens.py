@@ -27,7 +27,7 @@ _CASE_CHANGES = 0.4
 _SETTING_CHARACTERS = 200_000
 
 
-def repeated_in(text: str, settings: Iterable[str], public: Iterable[str]) -> Iterator[str]:
+def find_leaked_tokens(text: str, settings: Iterable[str], public: Iterable[str]) -> Iterator[str]:
     """Yield the settings, and the words of settings, that look like a token and occur in a text.
 
     public: the names of objects and hosts, which may have random parts too.

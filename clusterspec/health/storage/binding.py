@@ -10,7 +10,7 @@ from clusterspec.health.fields import labels, selects
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube.quantities import quantity
-from clusterspec.text import listed
+from clusterspec.text import join_with_and
 
 
 def claim_of(volume: JsonObject) -> Ref:
@@ -19,7 +19,7 @@ def claim_of(volume: JsonObject) -> Ref:
     return Ref("PersistentVolumeClaim", claim.get("namespace", ""), claim.get("name", ""))
 
 
-def misfits(snapshot: Snapshot, ref: Ref) -> dict[Ref, str]:
+def find_mismatched_volumes(snapshot: Snapshot, ref: Ref) -> dict[Ref, str]:
     """Return why each available candidate volume does not match a PVC, closest match first."""
     pvc_spec = part(snapshot.get(ref), "spec")
     mismatches: dict[Ref, list[str]] = {}
@@ -30,12 +30,12 @@ def misfits(snapshot: Snapshot, ref: Ref) -> dict[Ref, str]:
         if reasons:
             mismatches[name] = reasons
     return {
-        name: listed(mismatches[name])
+        name: join_with_and(mismatches[name])
         for name in sorted(mismatches, key=lambda name: (len(mismatches[name]), name))
     }
 
 
-def taken(snapshot: Snapshot, ref: Ref) -> dict[Ref, Ref]:
+def find_bound_matches(snapshot: Snapshot, ref: Ref) -> dict[Ref, Ref]:
     """Return the volumes that would match a PVC but are already bound, each with the PVC that holds it."""
     pvc_spec = part(snapshot.get(ref), "spec")
     return {
@@ -77,6 +77,6 @@ def _describe_mismatches(pvc_spec: JsonObject, volume: JsonObject) -> Iterator[s
         if quantity(capacity) < quantity(requested):
             yield f"has a capacity of {capacity}, less than the {requested} requested"
     if lacking := {*(pvc_spec.get("accessModes") or ())} - {*(spec.get("accessModes") or ())}:
-        yield f"lacks the access mode {listed(sorted(lacking))}"
+        yield f"lacks the access mode {join_with_and(sorted(lacking))}"
     if (mode := spec.get("volumeMode", "Filesystem")) != pvc_spec.get("volumeMode", "Filesystem"):
         yield f"has the volumeMode {mode}"

@@ -8,14 +8,14 @@ from dataclasses import dataclass
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import Pods, created, line, of_event, template
+from clusterspec.health.fields import Pods, get_creation_time, quote_event, template, to_single_line
 from clusterspec.health.references import messages
 from clusterspec.health.references.index import References
 from clusterspec.health.scheduling import node_fit
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.storage import binding
 from clusterspec.jsonobjects import JsonObject, part
-from clusterspec.text import listed
+from clusterspec.text import join_with_and
 
 CLAIM_PENDING = Rule(
     "ClaimPending",
@@ -100,8 +100,8 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
             yield from _check_pending_pvc(snapshot, ref, claim)
     for ref, volume in snapshot.of("PersistentVolume").items():
         if (status := part(volume, "status")).get("phase") == "Failed":
-            yield Finding.of(VOLUME_FAILED, ref, line(status.get("message")))
-    yield from adrift(snapshot)
+            yield Finding.of(VOLUME_FAILED, ref, to_single_line(status.get("message")))
+    yield from find_unpinned_host_paths(snapshot)
 
 
 def _check_pending_pvc(snapshot: Snapshot, ref: Ref, claim: JsonObject) -> Iterator[Finding]:
@@ -133,7 +133,7 @@ def _check_pending_pvc(snapshot: Snapshot, ref: Ref, claim: JsonObject) -> Itera
     provisioner = storage_class.get("provisioner", _NO_PROVISIONER)
     static = provisioner == _NO_PROVISIONER or bool(spec.get("volumeName") or spec.get("selector"))
     explanation = next(_explain_unbound(snapshot, ref, static=static), None)
-    rule, notes = CLAIM_PENDING, [line(event.get("message")) for event in events]
+    rule, notes = CLAIM_PENDING, [to_single_line(event.get("message")) for event in events]
     remediation = f"Read its Events: `{ref.kubectl('describe')}`"
     # An empty class is deliberate: it requests a statically provisioned volume.
     if spec.get("storageClassName") is None and not spec.get("volumeName"):
@@ -154,14 +154,14 @@ def _check_pending_pvc(snapshot: Snapshot, ref: Ref, claim: JsonObject) -> Itera
         ref,
         "; ".join(notes)
         or f"no volume has been provisioned by {storage_class.get('provisioner') or 'its class'}",
-        *(of_event(ref, event) for event in events),
+        *(quote_event(ref, event) for event in events),
         reason=str(events[0].get("reason") or "") if events else "",
         remediation=remediation,
         check="other" if waits_for_pod else None,
         related=(*needs, *([explanation.volume] if explanation else ())),
         because=(*needs, *provisioners),
-        young=not notes and snapshot.age(created(claim)) < CLAIM_PENDING.grace,
-        since=created(claim),
+        young=not notes and snapshot.age(get_creation_time(claim)) < CLAIM_PENDING.grace,
+        since=get_creation_time(claim),
     )
 
 
@@ -181,12 +181,12 @@ def _explain_unbound(snapshot: Snapshot, ref: Ref, *, static: bool) -> Iterator[
             )
     if not static:
         return
-    bound_volumes = binding.taken(snapshot, ref)
+    bound_volumes = binding.find_bound_matches(snapshot, ref)
     if len(bound_volumes) == 1:
         ((name, holder),) = bound_volumes.items()
         text = f"{name} would fit, but is already bound to {holder}"
         yield _Explanation(name, text, "Give it a PersistentVolume of its own.")
-    for name, mismatch in binding.misfits(snapshot, ref).items():
+    for name, mismatch in binding.find_mismatched_volumes(snapshot, ref).items():
         yield _Explanation(
             name, f"{name} is free, but {mismatch}", "Change the PVC or this volume so that they match."
         )
@@ -197,7 +197,7 @@ def _explain_unbound(snapshot: Snapshot, ref: Ref, *, static: bool) -> Iterator[
         yield _Explanation(name, text, "Give it a PersistentVolume of its own.")
 
 
-def adrift(snapshot: Snapshot) -> Iterator[Finding]:
+def find_unpinned_host_paths(snapshot: Snapshot) -> Iterator[Finding]:
     """Report hostPath volumes without node affinity whose pod can run on several nodes.
 
     A volume that is dynamically provisioned or has a multi-node access mode is assumed to be on a shared file system.
@@ -210,14 +210,14 @@ def adrift(snapshot: Snapshot) -> Iterator[Finding]:
             continue
         for user, _ in snapshot.derived(References).to.get(claim, ()):
             pod = part(template(snapshot.get(user)), "spec")
-            selected = node_fit.selected(snapshot, pod)
-            nodes = [node.name for node in selected if node_fit.would_take(snapshot.get(node), pod)]
+            selected = node_fit.find_selected_nodes(snapshot, pod)
+            nodes = [node.name for node in selected if node_fit.can_host_pod(snapshot.get(node), pod)]
             if pod and len(nodes) > 1 and not pod.get("nodeName") and user.kind not in {"Pod", "DaemonSet"}:
                 yield Finding.of(
                     NO_NODE_AFFINITY,
                     ref,
                     f"it is the hostPath {spec['hostPath'].get('path')} without nodeAffinity, "
-                    f"so {user} finds its data on only one of {listed(nodes)}",
+                    f"so {user} finds its data on only one of {join_with_and(nodes)}",
                     related=(claim, user),
                     latent=True,
                 )

@@ -24,7 +24,7 @@ _DISPOSABLE_DATA = re.compile(
 _PATH = re.compile(r"(?:sqlite\w*:///|file:(?://)?)?(/[^\s$?]*)(?:\?.*)?")
 
 
-def unmounted(container: JsonObject) -> list[str]:
+def find_unmounted_data_settings(container: JsonObject) -> list[str]:
     """Return a container's data path settings, unless any of those paths overlaps a volume mount."""
     mounts = [
         _normalize_directory(str(mount.get("mountPath"))) for mount in tables(container.get("volumeMounts"))

@@ -10,7 +10,7 @@ from clusterspec.findings.rule import Rule
 from clusterspec.health.backups import emptiness
 from clusterspec.health.backups.objects import Users, is_made_by_a_tool, uid_of
 from clusterspec.health.backups.tools import group_kind
-from clusterspec.health.fields import created, desired, is_scratch, labels, owner
+from clusterspec.health.fields import get_creation_time, get_desired_replicas, is_scratch, labels, owner
 from clusterspec.health.scheduling.node_fit import volume_of
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.storage.binding import claim_of
@@ -82,7 +82,7 @@ def _check_driver_volume(snapshot: Snapshot, claim: Ref, ref: Ref) -> Iterator[F
             claim,
             f"it is bound to {ref}, but {csi['driver']} has no {kind[1]} {handle}",
             related=(ref,),
-            young=snapshot.age(created(snapshot.get(ref))) < VOLUME_DATA_GONE.grace,
+            young=snapshot.age(get_creation_time(snapshot.get(ref))) < VOLUME_DATA_GONE.grace,
         )
 
 
@@ -92,7 +92,7 @@ def _check_recreated_pvc(snapshot: Snapshot, claim: Ref, former: Ref) -> Iterato
     former_uid = str(table(old, "spec", "claimRef").get("uid") or "")
     is_another = not former_uid or former_uid != uid_of(manifest)
     # A volume that is older than its PVC was deliberately chosen for its data.
-    is_new = bool(new) and created(old) < created(manifest) <= created(new)
+    is_new = bool(new) and get_creation_time(old) < get_creation_time(manifest) <= get_creation_time(new)
     if not (is_retained and is_another and is_new) or _is_temporary(snapshot, claim):
         return
     evidence = emptiness.evidence(snapshot, claim, old)
@@ -103,11 +103,11 @@ def _check_recreated_pvc(snapshot: Snapshot, claim: Ref, former: Ref) -> Iterato
     yield Finding.of(
         CLAIM_MADE_ANEW,
         claim,
-        f"it was recreated at {created(manifest)}, and its former volume, {former}, is Released; {state}",
+        f"it was recreated at {get_creation_time(manifest)}, and its former volume, {former}, is Released; {state}",
         # A replica gets its data from its peers.
         level="problem" if evidence and not _has_peers(snapshot, claim) else "warning",
         related=(former,),
-        since=created(manifest),
+        since=get_creation_time(manifest),
     )
 
 
@@ -120,5 +120,5 @@ def _is_temporary(snapshot: Snapshot, claim: Ref) -> bool:
 def _has_peers(snapshot: Snapshot, claim: Ref) -> bool:
     users = snapshot.derived(Users).workloads.get(claim, ())
     return "cnpg.io/cluster" in labels(snapshot.get(claim)) or any(
-        user.kind == "StatefulSet" and desired(user, snapshot.get(user)) > 1 for user in users
+        user.kind == "StatefulSet" and get_desired_replicas(user, snapshot.get(user)) > 1 for user in users
     )

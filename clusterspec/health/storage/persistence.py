@@ -9,7 +9,7 @@ from itertools import pairwise
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import Pods, containers, created, desired, template
+from clusterspec.health.fields import Pods, containers, get_creation_time, get_desired_replicas, template
 from clusterspec.health.references.index import References
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.storage import data_paths
@@ -115,7 +115,9 @@ def _check_data_paths(workload: Ref, item: JsonObject) -> Iterator[Finding]:
             if mount.get("name") in claims and not mount.get("readOnly")
         ]
         for setting in container.get(data_paths.FIELD, ()):
-            if persistent_mounts or (data_paths.DATABASE.fullmatch(setting) and desired(workload, item) == 1):
+            if persistent_mounts or (
+                data_paths.DATABASE.fullmatch(setting) and get_desired_replicas(workload, item) == 1
+            ):
                 location = (
                     f"outside its volume at {', '.join(persistent_mounts)}"
                     if persistent_mounts
@@ -133,7 +135,7 @@ def _check_empty_dir_database(workload: Ref, item: JsonObject) -> Iterator[Findi
 
     Other workloads are exempt: a Deployment may be a queue or a cache, and replicas restore each other.
     """
-    if workload.kind != "StatefulSet" or desired(workload, item) != 1:
+    if workload.kind != "StatefulSet" or get_desired_replicas(workload, item) != 1:
         return
     for mount, volume in _list_mounts(item):
         if "emptyDir" in volume and _DATABASE_FOLDER.fullmatch(mount.get("mountPath", "")):
@@ -157,23 +159,25 @@ def _check_unmounted_pvcs(snapshot: Snapshot, workload: Ref) -> Iterator[Finding
                 f"its containers do not mount {claim} or any other persistent volume, so its data is lost with its pod",
                 related=(claim,),
                 latent=True,
-                young=snapshot.age(created(item)) < CLAIM_NOT_MOUNTED.grace,
+                young=snapshot.age(get_creation_time(item)) < CLAIM_NOT_MOUNTED.grace,
             )
 
 
 def _check_replaced_pvcs(snapshot: Snapshot, deployment: Ref) -> Iterator[Finding]:
     """Report a rollout that switched to a new, empty PVC. A PVC created earlier may have been populated."""
     owned = snapshot.derived(Pods).owned.get(deployment, ())
-    replica_sets = sorted((snapshot.get(ref) for ref in owned if ref.kind == "ReplicaSet"), key=created)
+    replica_sets = sorted(
+        (snapshot.get(ref) for ref in owned if ref.kind == "ReplicaSet"), key=get_creation_time
+    )
     for volume, name in _claims_by_volume(snapshot.get(deployment)).items():
         new = Ref("PersistentVolumeClaim", deployment.namespace, name)
         for earlier, later in pairwise(replica_sets):
             old = Ref(new.kind, new.namespace, _claims_by_volume(earlier).get(volume, name))
-            rollout_age = snapshot.age(created(later))
+            rollout_age = snapshot.age(get_creation_time(later))
             if old == new or _claims_by_volume(later).get(volume) != name or rollout_age >= _WEEK_SECONDS:
                 continue
             came_with_rollout = (
-                abs(snapshot.age(created(snapshot.get(new))) - rollout_age) < _SAME_ROLLOUT_SECONDS
+                abs(snapshot.age(get_creation_time(snapshot.get(new))) - rollout_age) < _SAME_ROLLOUT_SECONDS
             )
             is_empty = came_with_rollout and not table(snapshot.get(new), "spec", "dataSourceRef")
             is_abandoned = table(snapshot.get(old), "status").get("phase") == "Bound" and not _is_used(
@@ -186,5 +190,5 @@ def _check_replaced_pvcs(snapshot: Snapshot, deployment: Ref) -> Iterator[Findin
                     f"its volume {volume} is now the new PVC {name}; its data is in {old}, which no pod mounts",
                     related=(old, new),
                     latent=True,
-                    since=created(later),
+                    since=get_creation_time(later),
                 )

@@ -10,7 +10,7 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import DESCRIBE, Rule
 from clusterspec.health.backups.tools import group_kind
-from clusterspec.health.fields import line
+from clusterspec.health.fields import to_single_line
 from clusterspec.health.operators import descriptions
 from clusterspec.health.snapshot import Snapshot
 
@@ -40,7 +40,7 @@ def is_replicated_storage(snapshot: Snapshot, ref: Ref) -> bool:
     return bool(_find_entries(*group_kind(snapshot.get(ref))))
 
 
-def degraded(snapshot: Snapshot) -> Iterator[Finding]:
+def find_degraded_storage(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield each degraded object once."""
     for ref, item in snapshot.objects.items():
         entries = (entry for entry in _find_entries(*group_kind(item)) if entry.holds_for(snapshot, item))
@@ -48,4 +48,6 @@ def degraded(snapshot: Snapshot) -> Iterator[Finding]:
             quoted = "; ".join(
                 str(value) for path in entry.quote for value in descriptions.values_at(item, path)
             )
-            yield Finding.of(STORAGE_DEGRADED, ref, ": ".join(filter(None, (entry.why, line(quoted)))))
+            yield Finding.of(
+                STORAGE_DEGRADED, ref, ": ".join(filter(None, (entry.why, to_single_line(quoted))))
+            )

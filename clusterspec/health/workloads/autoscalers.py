@@ -6,11 +6,11 @@ from collections.abc import Iterator
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import of_condition
+from clusterspec.health.fields import quote_condition
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, table, tables
 from clusterspec.kube.conditions import condition
-from clusterspec.text import listed
+from clusterspec.text import join_with_and
 
 AUTOSCALER_AT_MAXIMUM = Rule(
     "AutoscalerAtMaximum",
@@ -39,7 +39,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
         if is_pinned and max(utilization.values(), default=0) <= _FULL_UTILIZATION_PERCENT:
             continue
         target, since = table(spec, "scaleTargetRef"), limited.get("lastTransitionTime") or ""
-        used = listed(
+        used = join_with_and(
             [f"{percent} % of their {resource} request" for resource, percent in utilization.items()]
         )
         yield Finding.of(
@@ -47,7 +47,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
             ref,
             f"{target.get('kind')} {target.get('name')} needs more pods than its maxReplicas of "
             f"{spec.get('maxReplicas')}" + (f": they use {used}" if utilization else ""),
-            of_condition(ref, limited),
+            quote_condition(ref, limited),
             since=since,
             young=snapshot.age(since) < AUTOSCALER_AT_MAXIMUM.grace,
             aside=True,

@@ -9,14 +9,21 @@ from dataclasses import replace
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.admission.refusals import refused, refusers
-from clusterspec.health.fields import WORKLOADS, Pods, desired, is_ready, line, of_condition
+from clusterspec.health.admission.refusals import check_pod_admission, find_rejecting_objects
+from clusterspec.health.fields import (
+    WORKLOADS,
+    Pods,
+    get_desired_replicas,
+    is_ready,
+    quote_condition,
+    to_single_line,
+)
 from clusterspec.health.nodes import absent_pods, memory_pressure
-from clusterspec.health.nodes.optional_nodes import is_away
+from clusterspec.health.nodes.optional_nodes import is_offline_optional_node
 from clusterspec.health.pods import starts
 from clusterspec.health.pods.containers import Container
 from clusterspec.health.pods.image_pulls import IMAGE_PULL_BACK_OFF
-from clusterspec.health.pods.probes import READINESS_PROBE_FAILED, occurrences
+from clusterspec.health.pods.probes import READINESS_PROBE_FAILED, count_occurrences
 from clusterspec.health.pods.restarts import statuses
 from clusterspec.health.pods.starts import (
     EVICTED,
@@ -25,7 +32,7 @@ from clusterspec.health.pods.starts import (
     FAILED_MOUNT,
 )
 from clusterspec.health.scheduling.node_fit import node_of
-from clusterspec.health.scheduling.pending_pods import unscheduled
+from clusterspec.health.scheduling.pending_pods import explain_unscheduled_pod
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.workloads import idle, pod_revisions, rollouts, shared_servers
 from clusterspec.health.workloads.stalled_rollouts import SCALED_TO_ZERO
@@ -81,7 +88,7 @@ START_RETRIED = Rule(
     own_reasons=("ErrImagePull",),
 )
 
-__all__ = ["analyze", "of_pods", "refused", "refusers"]
+__all__ = ["analyze", "check_pod_admission", "check_workload_pods", "find_rejecting_objects"]
 _ROLLOUT_SECONDS = 120
 """Grace period for a new pod while other pods of its workload are serving."""
 _EVICTION_SECONDS = 360
@@ -105,16 +112,18 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
         for ref in dict.fromkeys((*declared, *pods.of))
         if ref.kind not in {"Job", "CronJob"}
         and "deletionTimestamp" not in snapshot.get(ref)["metadata"]
-        and not absent_pods.rests(snapshot, ref)
+        and not absent_pods.is_offline_with_nodes(snapshot, ref)
         for finding in _check_workload(snapshot, ref)
     ]
-    return shared_servers.folded(snapshot, [*memory_pressure.folded(snapshot, findings)])
+    return shared_servers.group_by_shared_server(
+        snapshot, [*memory_pressure.attribute_to_starved_nodes(snapshot, findings)]
+    )
 
 
 def _check_workload(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
-    findings = [*of_pods(snapshot, ref), *starts.evicted(snapshot, ref)]
+    findings = [*check_workload_pods(snapshot, ref), *starts.check_evictions(snapshot, ref)]
     if ref.kind in WORKLOADS:
-        findings += (*refused(snapshot, ref), *rollouts.blocked(snapshot, ref))
+        findings += (*check_pod_admission(snapshot, ref), *rollouts.check_blocked_rollout(snapshot, ref))
         findings += _check_workload_status(
             snapshot, ref, [finding for finding in findings if finding.object == ref]
         )
@@ -135,7 +144,7 @@ def _add_ready_counts(snapshot: Snapshot, ref: Ref, findings: Sequence[Finding])
     serving = sum(
         is_ready(pod) and name not in failing_pods for name, pod in snapshot.derived(Pods).alive(ref)
     )
-    desired_count = desired(ref, item)
+    desired_count = get_desired_replicas(ref, item)
     for finding in findings:
         if finding.object != ref:
             yield finding
@@ -183,7 +192,7 @@ def _count_ready_pods(ref: Ref, item: JsonObject) -> int:
     return max(part(item, "status").get(field, 0) for field in fields)
 
 
-def of_pods(snapshot: Snapshot, workload: Ref) -> Iterator[Finding]:
+def check_workload_pods(snapshot: Snapshot, workload: Ref) -> Iterator[Finding]:
     """Yield findings for a workload's failing pods, starting with pods of the current template."""
     alive = dict(snapshot.derived(Pods).alive(workload))
     grace = _ROLLOUT_SECONDS if any(map(is_ready, alive.values())) else READINESS_PROBE_FAILED.grace
@@ -193,7 +202,7 @@ def of_pods(snapshot: Snapshot, workload: Ref) -> Iterator[Finding]:
         if (not is_ready(pod) or any(status.get("restartCount") for status in statuses(pod)))
         and not absent_pods.is_excused(snapshot, ref)
     ]
-    outdated = pod_revisions.outdated(snapshot, workload) if failing_pods else set[Ref]()
+    outdated = pod_revisions.find_outdated_pods(snapshot, workload) if failing_pods else set[Ref]()
     failing_pods = pod_revisions.newest_first(snapshot, failing_pods)
     current_findings = [
         finding
@@ -230,7 +239,7 @@ def _warn_about_retries(snapshot: Snapshot, findings: Sequence[Finding]) -> Iter
             is_pull = finding.rule is IMAGE_PULL_BACK_OFF
             events = snapshot.events(finding.related[0], finding.reason)
             # The first attempts to set up a volume or sandbox often fail during a healthy start.
-            if is_pull or sum(map(occurrences, events)) >= _MIN_ATTEMPTS:
+            if is_pull or sum(map(count_occurrences, events)) >= _MIN_ATTEMPTS:
                 yield Finding.of(
                     START_RETRIED,
                     finding.object,
@@ -252,10 +261,10 @@ def _check_pod(snapshot: Snapshot, workload: Ref, ref: Ref, grace: float) -> Ite
         condition(pod, "PodScheduled").get("status"),
     )
     if scheduled == "False" or not (node.name or scheduled or statuses(pod) or running):
-        yield from unscheduled(snapshot, workload, ref, pod)
+        yield from explain_unscheduled_pod(snapshot, workload, ref, pod)
     elif node_ready.get("status") == "Unknown" or (node_ready.get("status") == "False" and not is_ready(pod)):
         since = node_ready.get("lastTransitionTime") or ""
-        away = is_away(snapshot, node)
+        away = is_offline_optional_node(snapshot, node)
         yield Finding.of(
             NODE_NOT_READY,
             workload,
@@ -278,15 +287,15 @@ def _check_pod(snapshot: Snapshot, workload: Ref, ref: Ref, grace: float) -> Ite
         # A task never needs to be ready.
         is_task = part(pod, "spec").get("restartPolicy", "Always") != "Always"
         if not is_ready(pod) and not (is_task and running):
-            yield starts.not_started(snapshot, workload, ref, grace)
+            yield starts.explain_unready_pod(snapshot, workload, ref, grace)
 
 
 def _check_workload_status(snapshot: Snapshot, ref: Ref, findings: Sequence[Finding]) -> Iterator[Finding]:
     """Yield workload-level problems that the existing findings do not explain."""
     item = snapshot.get(ref)
     progress, excused = condition(item, "Progressing"), absent_pods.excused_count(snapshot, ref)
-    if not desired(ref, item):
-        if not excused and not idle.zero_is_meant(snapshot, ref):
+    if not get_desired_replicas(ref, item):
+        if not excused and not idle.is_zero_intended(snapshot, ref):
             rule = SELECTS_NO_NODE if ref.kind == "DaemonSet" else SCALED_TO_ZERO
             yield Finding.of(rule, ref, "it is scaled to 0")
     elif any(not finding.young and finding.level == "problem" for finding in findings):
@@ -299,12 +308,12 @@ def _check_workload_status(snapshot: Snapshot, ref: Ref, findings: Sequence[Find
             yield Finding.of(
                 PROGRESS_DEADLINE_EXCEEDED,
                 ref,
-                line(progress.get("message")),
-                of_condition(ref, progress),
+                to_single_line(progress.get("message")),
+                quote_condition(ref, progress),
                 remediation=f"Find out why its new pods do not become available: `{ref.kubectl('describe')}`",
                 since=progress.get("lastTransitionTime") or "",
             )
-    elif _count_ready_pods(ref, item) + excused < desired(ref, item) and not any(
+    elif _count_ready_pods(ref, item) + excused < get_desired_replicas(ref, item) and not any(
         finding.young for finding in findings
     ):
         yield _report_unavailable(snapshot, ref)
@@ -324,12 +333,14 @@ def _report_unavailable(snapshot: Snapshot, ref: Ref) -> Finding:
         *deleted.values(),
     ]
     failing = [
-        of_condition(ref, workload_condition)
+        quote_condition(ref, workload_condition)
         for workload_condition in conditions(item)
         if workload_condition.get("status") == "False"
     ]
     remediation = f"Read its Events: `{ref.kubectl('describe')}`"
-    if stranded := [name for name in deleted if is_away(snapshot, node_of(workload_pods[name]))]:
+    if stranded := [
+        name for name in deleted if is_offline_optional_node(snapshot, node_of(workload_pods[name]))
+    ]:
         message = (
             f"it waits for pod {stranded[0].name} to terminate on {node_of(workload_pods[stranded[0]])}, "
             "which is offline"

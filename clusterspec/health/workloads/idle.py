@@ -22,7 +22,7 @@ _MINIMUM_PATHS = ("spec.minReplicas", "spec.minReplicaCount", "spec.replicas.min
 _OWNER_LEVELS = 6
 
 
-def zero_is_meant(snapshot: Snapshot, workload: Ref) -> bool:
+def is_zero_intended(snapshot: Snapshot, workload: Ref) -> bool:
     """Whether zero replicas would be intentional for a workload. The caller checks the replica count.
 
     Zero is intentional if the user declared the workload idle, if a working autoscaler or on-demand starter manages
@@ -37,7 +37,10 @@ def zero_is_meant(snapshot: Snapshot, workload: Ref) -> bool:
     return (
         (workload.kind not in WORKLOADS and _has_zero_replicas(item))
         or _is_declared_idle(snapshot, item)
-        or (operator is not None and (is_at_rest(snapshot, operator) or _is_ready(snapshot.get(operator))))
+        or (
+            operator is not None
+            and (is_intentionally_idle(snapshot, operator) or _is_ready(snapshot.get(operator)))
+        )
     )
 
 
@@ -69,7 +72,7 @@ def _can_scale_to_zero(snapshot: Snapshot, autoscaler: Ref) -> bool:
     return next(iter(minimums), default) == 0 or table(item, "spec").get("idleReplicaCount") == 0
 
 
-def is_at_rest(snapshot: Snapshot, ref: Ref) -> bool:
+def is_intentionally_idle(snapshot: Snapshot, ref: Ref) -> bool:
     """Whether an object, or one that owns it, is stopped, paused or not set up on purpose, and so may be unready."""
     current: Ref | None = ref
     for _ in range(_OWNER_LEVELS):
@@ -93,7 +96,7 @@ def _has_zero_replicas(item: JsonObject) -> bool:
 
 
 def _is_declared_idle(snapshot: Snapshot, item: JsonObject) -> bool:
-    entry = descriptions.meaning(snapshot, item)
+    entry = descriptions.find_classification(snapshot, item)
     return entry is not None and entry.means == "idle"
 
 

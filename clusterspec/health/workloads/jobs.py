@@ -11,8 +11,16 @@ from typing import Any
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import LOGS, Rule
-from clusterspec.health.admission.refusals import refused
-from clusterspec.health.fields import Pods, containers, created, labels, line, of_condition, of_event
+from clusterspec.health.admission.refusals import check_pod_admission
+from clusterspec.health.fields import (
+    Pods,
+    containers,
+    get_creation_time,
+    labels,
+    quote_condition,
+    quote_event,
+    to_single_line,
+)
 from clusterspec.health.logs.lines import OMITTED
 from clusterspec.health.logs.quotes import of_log
 from clusterspec.health.nodes import absent_pods
@@ -21,7 +29,7 @@ from clusterspec.health.pods.containers import Container
 from clusterspec.health.pods.memory_kills import OOM_KILLED
 from clusterspec.health.snapshot import Log, Snapshot
 from clusterspec.health.workloads import schedules
-from clusterspec.health.workloads.availability import of_pods
+from clusterspec.health.workloads.availability import check_workload_pods
 from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube import argocd, flux
 from clusterspec.kube.conditions import condition
@@ -90,7 +98,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     for ref, cron_job in snapshot.of("CronJob").items():
         if part(cron_job, "spec").get("suspend"):
             yield Finding.of(SUSPENDED, ref, "it starts no Jobs", check="other", latent=True)
-        elif not absent_pods.rests(snapshot, ref):
+        elif not absent_pods.is_offline_with_nodes(snapshot, ref):
             yield from _check_cron_job(snapshot, ref, cron_job)
     for ref, job in snapshot.of("Job").items():
         if snapshot.derived(Pods).top(ref).kind != "CronJob" and not part(job, "spec").get("suspend"):
@@ -110,7 +118,7 @@ def _check_cron_job(snapshot: Snapshot, ref: Ref, cron_job: JsonObject) -> Itera
 
 def _list_owned_by_age(snapshot: Snapshot, owner: Ref, kind: str) -> list[Ref]:
     owned = (ref for ref in snapshot.derived(Pods).owned.get(owner, ()) if ref.kind == kind)
-    return sorted(owned, key=lambda ref: (created(snapshot.get(ref)), ref))
+    return sorted(owned, key=lambda ref: (get_creation_time(snapshot.get(ref)), ref))
 
 
 def _check_backup_logs(snapshot: Snapshot) -> Iterator[Finding]:
@@ -121,8 +129,8 @@ def _check_backup_logs(snapshot: Snapshot) -> Iterator[Finding]:
             yield Finding.of(
                 BACKUP_INCOMPLETE,
                 ref,
-                f"its last Job succeeded, but left out data: {line(log.text)}",
-                of_log(log.pod, log.container, line(log.text)),
+                f"its last Job succeeded, but left out data: {to_single_line(log.text)}",
+                of_log(log.pod, log.container, to_single_line(log.text)),
                 latent=True,
             )
 
@@ -134,10 +142,10 @@ def _is_backup(snapshot: Snapshot, ref: Ref, log: Log) -> bool:
         for container in containers(snapshot.get(log.pod))
         if container["name"] == log.container
     )
-    return names_a_backup(ref.name, log.container, log.text.lower(), *programs)
+    return has_backup_name(ref.name, log.container, log.text.lower(), *programs)
 
 
-def names_a_backup(*names: str) -> bool:
+def has_backup_name(*names: str) -> bool:
     """Whether any of these names, images or commands suggests a backup."""
     return any(map(_BACKUP.search, names))
 
@@ -157,7 +165,7 @@ def _is_failure_current(snapshot: Snapshot, ref: Ref, job: JsonObject) -> bool:
     stem = _GENERATED_SUFFIX.sub("", ref.name)
     if any(
         f"{other.name}-".startswith(f"{stem}-")
-        and created(later) > created(job)
+        and get_creation_time(later) > get_creation_time(job)
         and _get_final_condition(later).get("type") == "Complete"
         for other, later in snapshot.of("Job", ref.namespace).items()
     ):
@@ -169,18 +177,18 @@ def _is_failure_current(snapshot: Snapshot, ref: Ref, job: JsonObject) -> bool:
     )
     return (
         bool(from_git)
-        or snapshot.age(_get_final_condition(job).get("lastTransitionTime") or created(job))
+        or snapshot.age(_get_final_condition(job).get("lastTransitionTime") or get_creation_time(job))
         < _HISTORY_SECONDS
     )
 
 
 def _check_unfinished_jobs(snapshot: Snapshot, ref: Ref, jobs: Sequence[Ref]) -> Iterator[Finding]:
-    findings = [*of_pods(snapshot, ref)]
+    findings = [*check_workload_pods(snapshot, ref)]
     findings += (
         finding
         for job in jobs
         if not _get_final_condition(snapshot.get(job))
-        for finding in refused(snapshot, job)
+        for finding in check_pod_admission(snapshot, job)
     )
     return (replace(finding, check="jobs") if finding.object == ref else finding for finding in findings)
 
@@ -193,13 +201,13 @@ def _check_last_run(
     if (
         ended
         and _get_final_condition(last := snapshot.get(ended[-1]))["type"] == "Failed"
-        and success <= created(last)
+        and success <= get_creation_time(last)
     ):
         yield from _report_failed_job(snapshot, ref, ended[-1])
     elif (
         success < start
         and not status.get("active")
-        and all(created(snapshot.get(job)) < start for job in jobs)
+        and all(get_creation_time(snapshot.get(job)) < start for job in jobs)
     ):
         # The Job itself has been removed, or the snapshot has none.
         command = f"kubectl create job {ref.name[:50]}-by-hand -n {ref.namespace} --from=cronjob/{ref.name}"
@@ -214,7 +222,7 @@ def _check_last_run(
 
 
 def _report_failed_job(snapshot: Snapshot, ref: Ref, job: Ref) -> Iterator[Finding]:
-    failure, since = _get_final_condition(snapshot.get(job)), created(snapshot.get(job))
+    failure, since = _get_final_condition(snapshot.get(job)), get_creation_time(snapshot.get(job))
     headline = f"{job} failed: {failure.get('reason')}"
     failed = [
         container
@@ -224,8 +232,8 @@ def _report_failed_job(snapshot: Snapshot, ref: Ref, job: Ref) -> Iterator[Findi
         if (container := Container(snapshot, ref, pod, status, 0)).ended.get("exitCode")
     ]
     if not failed:
-        message = "; ".join(filter(None, (headline, line(failure.get("message")))))
-        yield Finding.of(JOB_FAILED, ref, message, of_condition(job, failure), related=(job,), since=since)
+        message = "; ".join(filter(None, (headline, to_single_line(failure.get("message")))))
+        yield Finding.of(JOB_FAILED, ref, message, quote_condition(job, failure), related=(job,), since=since)
         return
     # The kubelet ends a sidecar by a signal once the other containers have ended.
     crash, *related_findings = min(failed, key=lambda container: container.is_sidecar).crash()
@@ -233,7 +241,7 @@ def _report_failed_job(snapshot: Snapshot, ref: Ref, job: Ref) -> Iterator[Findi
         OOM_KILLED if crash.rule is OOM_KILLED else JOB_FAILED,
         ref,
         f"{headline}; {crash.message}",
-        of_condition(job, failure),
+        quote_condition(job, failure),
         *crash.evidence,
         remediation=crash.remediation,
         check="jobs",
@@ -292,10 +300,10 @@ def _find_first_missed_start(
     snapshot: Snapshot, cron_job: JsonObject, starts: int, late_seconds: float = 0
 ) -> datetime | None:
     spec, last = part(cron_job, "spec"), part(cron_job, "status").get("lastScheduleTime")
-    return schedules.missed(
+    return schedules.find_missed_start(
         snapshot,
         spec.get("schedule"),
-        last or created(cron_job),
+        last or get_creation_time(cron_job),
         spec.get("timeZone") or "",
         starts=starts,
         late_seconds=late_seconds,
@@ -324,7 +332,7 @@ def _check_schedule(
     if not first:
         return
     since = first.strftime("%Y-%m-%dT%H:%M:%SZ")
-    events = [of_event(ref, event) for event in snapshot.events(ref)[:1]]
+    events = [quote_event(ref, event) for event in snapshot.events(ref)[:1]]
     detail = f"; {active[0]} still runs" if active else "".join(f"; {event.text}" for event in events)
     yield Finding.of(
         SCHEDULE_MISSED,

@@ -62,7 +62,7 @@ def analyze_further(snapshot: Snapshot, _known: Sequence[Finding] = ()) -> Itera
                 )
 
 
-def absent_services(snapshot: Snapshot) -> Iterator[Finding]:
+def find_missing_services(snapshot: Snapshot) -> Iterator[Finding]:
     """Warn about missing same-namespace Services in a pod template. The address may be unused."""
     for workload, template in snapshot.derived(pod_templates).items():
         for container in containers(template.pod):
@@ -83,7 +83,7 @@ def absent_services(snapshot: Snapshot) -> Iterator[Finding]:
                     )
 
 
-def without_controller(snapshot: Snapshot) -> Iterator[Finding]:
+def find_unmanaged_pods(snapshot: Snapshot) -> Iterator[Finding]:
     """Report long-running pods that no controller would recreate."""
     for pod in running_pods(snapshot.derived(without_ours)):
         is_long_running = pod["spec"].get("restartPolicy", "Always") == "Always"

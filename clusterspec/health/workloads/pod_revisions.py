@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import Pods, containers, created, owner, template
+from clusterspec.health.fields import Pods, containers, get_creation_time, owner, template
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject
 from clusterspec.kube.rollouts import RolloutStatus
 
 
-def outdated(snapshot: Snapshot, workload: Ref) -> set[Ref]:
+def find_outdated_pods(snapshot: Snapshot, workload: Ref) -> set[Ref]:
     """Return the active pods with an older template, compared by revision or else by images."""
     pods = dict(snapshot.derived(Pods).alive(workload))
     revisions = {ref: _get_revisions(snapshot, workload, ref) for ref in pods}
@@ -23,7 +23,7 @@ def outdated(snapshot: Snapshot, workload: Ref) -> set[Ref]:
 
 def newest_first(snapshot: Snapshot, pods: list[Ref]) -> list[Ref]:
     """Sort pods newest first, because newer pods are more likely to use the current template."""
-    return sorted(pods, key=lambda ref: created(snapshot.get(ref)), reverse=True)
+    return sorted(pods, key=lambda ref: get_creation_time(snapshot.get(ref)), reverse=True)
 
 
 def _get_revisions(snapshot: Snapshot, workload: Ref, pod: Ref) -> tuple[str, str]:

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
-from clusterspec.health.analysis import by_object
+from clusterspec.health.analysis import collect_findings
 from clusterspec.health.fields import Pods, is_alive, is_ready
 from clusterspec.health.scenarios import facts
 from clusterspec.health.snapshot import Snapshot
@@ -18,7 +18,7 @@ from clusterspec.kube.conditions import condition
 from clusterspec.probes.cluster import snapshots
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.workloads.availability import Availability, counted_pods, kind_of_trouble
+from clusterspec.probes.workloads.availability import Availability, classify_reason, count_pods
 
 _RESTARTS, _LATELY_SECONDS = 3, 30
 """A container with this many restarts, the last one this recent, is crash-looping even if it is Ready."""
@@ -43,7 +43,7 @@ def availability(api: Api) -> Availability:
     snapshot = of_objects(
         [*items, *_list_warning_events(api)], taken=raw_snapshot.taken, complete=raw_snapshot.complete
     )
-    findings_by_object = snapshot.derived(by_object)
+    findings_by_object = snapshot.derived(collect_findings)
     reasons = {
         ref: [finding for finding in findings_by_object.get(ref, ()) if finding.check == "workloads"]
         for ref in waiting
@@ -77,7 +77,7 @@ def _must_be_ready(snapshot: Snapshot, ref: Ref) -> bool:
     """Whether to wait for an object even without a finding: it lacks pods, or is an unready service pod."""
     item = snapshot.get(ref)
     if ref.kind != "Pod":
-        counted = counted_pods((ref.kind, ref.namespace, ref.name), item)
+        counted = count_pods((ref.kind, ref.namespace, ref.name), item)
         return counted.ready < counted.desired
     is_long_running = part(item, "spec").get("restartPolicy", "Always") == "Always"
     is_running = part(item, "status").get("phase") == "Running"
@@ -86,7 +86,7 @@ def _must_be_ready(snapshot: Snapshot, ref: Ref) -> bool:
 
 def _is_persistent(finding: Finding) -> bool:
     """Whether a finding indicates more than a pod that is still starting."""
-    return kind_of_trouble(finding.reason) != "other" or not (finding.young or finding.warning)
+    return classify_reason(finding.reason) != "other" or not (finding.young or finding.warning)
 
 
 def _list_warning_events(api: Api) -> list[JsonObject]:

@@ -15,7 +15,7 @@ from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, part
 from clusterspec.kube.conditions import condition
 from clusterspec.kube.rollouts import RolloutStatus
-from clusterspec.text import counted, listed
+from clusterspec.text import join_with_and, pluralize
 
 ROLLOUT_BLOCKED = Rule(
     "RolloutBlocked",
@@ -29,7 +29,7 @@ ROLLOUT_BLOCKED = Rule(
 )
 
 
-def blocked(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
+def check_blocked_rollout(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
     """Report a workload whose ready pods keep an old template until a node returns.
 
     The node is not listed as the cause: accepting that a node is offline must not hide the blocked rollout.
@@ -62,8 +62,8 @@ def blocked(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
     yield Finding.of(
         ROLLOUT_BLOCKED,
         ref,
-        f"its rollout is blocked, with {counted(outdated, 'pod')} still outdated: "
-        f"the pods for {listed([node.name for node in nodes])} (not Ready) {explanation}",
+        f"its rollout is blocked, with {pluralize(outdated, 'pod')} still outdated: "
+        f"the pods for {join_with_and([node.name for node in nodes])} (not Ready) {explanation}",
         *(
             Evidence(f"condition Ready of {node}", f"not True since {absent[node] or 'an unknown time'}")
             for node in nodes
@@ -96,7 +96,9 @@ def _daemon_set_limit(snapshot: Snapshot, ref: Ref, pods: Sequence[JsonObject]) 
     # The controller counts a node without an available pod, also while the old one is still Terminating there.
     target_nodes = {node_fit.node_of(pod) for pod in pods}
     target_nodes.update(
-        node for node in node_fit.selected(snapshot, spec) if node_fit.tolerates_all(snapshot.get(node), spec)
+        node
+        for node in node_fit.find_selected_nodes(snapshot, spec)
+        if node_fit.tolerates_all(snapshot.get(node), spec)
     )
     return "maxUnavailable", rollout.max_unavailable, [node for node in absent if node in target_nodes]
 
@@ -114,7 +116,9 @@ def _awaited_nodes(snapshot: Snapshot, pods: Mapping[Ref, JsonObject]) -> list[R
     absent, nodes = snapshot.derived(_absent_nodes), set[Ref]()
     for ref, pod in pods.items():
         node = node_fit.node_of(pod)
-        candidates = [node] if node.name else node_fit.eligible(snapshot, ref.namespace, part(pod, "spec"))
+        candidates = (
+            [node] if node.name else node_fit.find_eligible_nodes(snapshot, ref.namespace, part(pod, "spec"))
+        )
         if all(candidate in absent for candidate in candidates):
             nodes.update(candidates)
     return sorted(nodes)

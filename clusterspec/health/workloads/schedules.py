@@ -13,7 +13,7 @@ from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 from cronsim import CronSim, CronSimError
 
 from clusterspec import durations
-from clusterspec.health.snapshot import Snapshot, moment
+from clusterspec.health.snapshot import Snapshot, parse_timestamp
 
 _MACROS = {
     "@hourly": "0 * * * *",
@@ -51,7 +51,7 @@ _DST_ZONE_NAMES = (
 """One representative time zone for each daylight saving rule."""
 
 
-def missed(
+def find_missed_start(
     snapshot: Snapshot,
     schedule: object,
     last: object,
@@ -74,7 +74,7 @@ def missed(
         last_was_due: `last` is exactly a time of the schedule, as ``lastScheduleTime`` is. That rules out most zones.
 
     """
-    since, expression = moment(last), str(schedule or "").strip()
+    since, expression = parse_timestamp(last), str(schedule or "").strip()
     if since is None:
         return None
     if prefixed := _ZONE_PREFIX.fullmatch(expression):
@@ -100,8 +100,11 @@ def is_overdue(
     starts: int = 1,
     late_seconds: float = 0,
 ) -> bool:
-    """Whether a schedule should have started again since `last`; see `missed`."""
-    return missed(snapshot, schedule, last, zone, starts=starts, late_seconds=late_seconds) is not None
+    """Whether a schedule should have started again since `last`; see `find_missed_start`."""
+    return (
+        find_missed_start(snapshot, schedule, last, zone, starts=starts, late_seconds=late_seconds)
+        is not None
+    )
 
 
 def longest_gap_seconds(snapshot: Snapshot, schedule: str) -> float:

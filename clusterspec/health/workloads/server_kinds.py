@@ -60,7 +60,7 @@ KINDS = (
 )
 
 
-def refusing(log: str, error: str) -> ServerKind | None:
+def identify_server_kind(log: str, error: str) -> ServerKind | None:
     """Return the server type named in an error or its stack trace. Other lines may concern other servers."""
     frames = [
         text for text in log.rpartition(error)[2].splitlines()[1:_MAX_STACK_FRAMES] if text[:1].isspace()

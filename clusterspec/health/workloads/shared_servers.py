@@ -12,11 +12,11 @@ from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import LOGS, Rule
 from clusterspec.health.fields import Pods, is_ready
 from clusterspec.health.logs import crashes
-from clusterspec.health.logs.causes import ContainerLog, last_words
+from clusterspec.health.logs.causes import ContainerLog, read_final_log
 from clusterspec.health.logs.quotes import log_quotes
 from clusterspec.health.logs.rules import CREDENTIALS_REFUSED, RESOURCE_EXHAUSTED
 from clusterspec.health.network.addresses import addresses
-from clusterspec.health.network.service_names import service_named
+from clusterspec.health.network.service_names import resolve_service
 from clusterspec.health.network.services import Service
 from clusterspec.health.pods.restarts import statuses
 from clusterspec.health.snapshot import Snapshot
@@ -73,7 +73,7 @@ class _Client:
         return [host for host, _ in addresses(text, local)]
 
     def _services(self, hosts: Iterable[str]) -> list[Ref]:
-        services = (service_named(self.log.snapshot, host, self.log.pod.namespace) for host in hosts)
+        services = (resolve_service(self.log.snapshot, host, self.log.pod.namespace) for host in hosts)
         return [service for service in services if service]
 
     def _servers(self, services: Iterable[Ref], kind: ServerKind | None) -> set[Ref]:
@@ -124,7 +124,7 @@ def _get_single(servers: set[Ref]) -> Ref | None:
     return next(iter(servers)) if len(servers) == 1 else None
 
 
-def folded(snapshot: Snapshot, findings: Sequence[Finding]) -> Iterator[Finding]:
+def group_by_shared_server(snapshot: Snapshot, findings: Sequence[Finding]) -> Iterator[Finding]:
     """Yield a finding per shared server, then all findings, with rejected clients linked to their server."""
     failing = {
         pod: finding.object
@@ -158,10 +158,10 @@ def _find_rejected_clients(snapshot: Snapshot, failing: dict[Ref, Ref]) -> Itera
     for pod, workload in failing.items():
         for status in statuses(snapshot.get(pod)):
             present = ContainerLog(snapshot, workload, pod, status["name"], snapshot.log(pod, status["name"]))
-            for log in (present, last_words(snapshot, workload, pod, status)):
-                error = crashes.telling_text(log.text)
+            for log in (present, read_final_log(snapshot, workload, pod, status)):
+                error = crashes.find_raw_key_line(log.text)
                 if refusal := _classify_rejection(error):
-                    yield _Client(log, refusal, error, server_kinds.refusing(log.text, error))
+                    yield _Client(log, refusal, error, server_kinds.identify_server_kind(log.text, error))
 
 
 def _classify_rejection(text: str) -> Rule | None:
@@ -195,7 +195,7 @@ def _build_finding(subject: Ref, message: str, remediation: str, clients: Sequen
     return Finding.of(
         CLIENTS_REFUSED,
         subject,
-        f"{message}: {crashes.telling_line(log.text)}",
+        f"{message}: {crashes.find_key_line(log.text)}",
         *log.quote_tail(),
         remediation=remediation,
         related=workloads,

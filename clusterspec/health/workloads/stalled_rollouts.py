@@ -9,12 +9,12 @@ from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import Pods, is_scratch
 from clusterspec.health.nodes.disruption_budgets import BLOCKS_EVICTION, is_lifted_for_a_drain
-from clusterspec.health.nodes.optional_nodes import is_away
+from clusterspec.health.nodes.optional_nodes import is_offline_optional_node
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.health.workloads.idle import zero_is_meant
+from clusterspec.health.workloads.idle import is_zero_intended
 from clusterspec.jsonobjects import part, parts
-from clusterspec.probes.workloads.rollouts import Rollout, budget_of, rollout_of
-from clusterspec.text import counted
+from clusterspec.probes.workloads.rollouts import Rollout, parse_budget, parse_rollout
+from clusterspec.text import pluralize
 
 PAUSED = Rule(
     "Paused",
@@ -49,23 +49,23 @@ SCALED_TO_ZERO = Rule(
 def rollouts_of(snapshot: Snapshot) -> dict[Ref, Rollout]:
     """Return the rollout state of every workload that was not created by a scenario."""
     return {
-        ref: rollout_of(kind, workload)
+        ref: parse_rollout(kind, workload)
         for kind in ROLLOUT_UNFINISHED.needs
         for ref, workload in snapshot.of(kind).items()
         if not is_scratch(snapshot, ref)
     }
 
 
-def unfinished(snapshot: Snapshot) -> Iterator[Finding]:
+def find_unfinished_rollouts(snapshot: Snapshot) -> Iterator[Finding]:
     """Report workloads that still have outdated pods, except DaemonSet pods on offline optional nodes."""
     for ref, rollout in rollouts_of(snapshot).items():
         pods = snapshot.derived(Pods).of.get(ref, ()) if rollout.old and ref.kind == "DaemonSet" else ()
         node_names = {_get_target_node(snapshot, pod) for pod in pods}
-        if rollout.old > sum(is_away(snapshot, node) for node in node_names):
+        if rollout.old > sum(is_offline_optional_node(snapshot, node) for node in node_names):
             yield Finding.of(
                 ROLLOUT_UNFINISHED,
                 ref,
-                f"it has {counted(rollout.old, 'pod')} of an earlier version",
+                f"it has {pluralize(rollout.old, 'pod')} of an earlier version",
                 remediation=f"Find out why they are not replaced: `{ref.kubectl('describe')}`",
                 because=(ref,),
             )
@@ -79,7 +79,7 @@ def _get_target_node(snapshot: Snapshot, ref: Ref) -> str:
     return spec.get("nodeName") or next((name for field in fields for name in field.get("values") or ()), "")
 
 
-def paused(snapshot: Snapshot) -> Iterator[Finding]:
+def find_paused_deployments(snapshot: Snapshot) -> Iterator[Finding]:
     """Report paused Deployments, regardless of who paused them."""
     for ref, rollout in rollouts_of(snapshot).items():
         if rollout.paused:
@@ -89,10 +89,10 @@ def paused(snapshot: Snapshot) -> Iterator[Finding]:
             )
 
 
-def without_replicas(snapshot: Snapshot) -> Iterator[Finding]:
+def find_scaled_to_zero(snapshot: Snapshot) -> Iterator[Finding]:
     """Report Deployments and StatefulSets that are unintentionally scaled to 0."""
     for ref, rollout in rollouts_of(snapshot).items():
-        if rollout.idle and not zero_is_meant(snapshot, ref):
+        if rollout.idle and not is_zero_intended(snapshot, ref):
             remediation = "Scale it up, or add it to cluster.idle_workloads if zero replicas are intended."
             yield Finding.of(SCALED_TO_ZERO, ref, "it is scaled to 0", remediation=remediation)
 
@@ -100,7 +100,7 @@ def without_replicas(snapshot: Snapshot) -> Iterator[Finding]:
 def strict_budgets(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield the PodDisruptionBudgets that allow no eviction even while all their pods are healthy."""
     for ref, item in snapshot.of("PodDisruptionBudget").items():
-        if (budget := budget_of(item)).blocks and not is_lifted_for_a_drain(snapshot, ref):
+        if (budget := parse_budget(item)).blocks and not is_lifted_for_a_drain(snapshot, ref):
             message = (
                 f"it requires {budget.needed} of {budget.pods} pods healthy, so their nodes cannot be drained"
             )

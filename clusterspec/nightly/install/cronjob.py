@@ -13,14 +13,14 @@ from typing import Any
 import yaml
 
 from clusterspec import paths, rbac
-from clusterspec.inventory.problem import Problem
-from clusterspec.inventory.write import flattened
+from clusterspec.inventory.problem import UserError
+from clusterspec.inventory.write import flatten_inventory
 from clusterspec.nightly.install import intervals, pod
 from clusterspec.nightly.install.plan import FIRST_HEARTBEAT, Plan
 
 NAMESPACE = "clusterspec"
 SECRET = "clusterspec-credentials"  # noqa: S105 - its name
-MOST_SHARDS = 20
+MAX_SHARDS = 20
 Object = dict[str, Any]
 
 
@@ -40,20 +40,20 @@ class CronJob:
         """Raise ``Problem`` for the first setting with which the nightly runs could never pass."""
         plan = self.plan
         if plan.inventory.cluster.provider == "lab" or plan.profile == "all":
-            raise Problem(
+            raise UserError(
                 "nightly runs that build or disrupt a cluster would stop their own pods",
                 "use a systemd timer",
             )
         if not re.fullmatch(r"[a-z0-9][\w.:/@-]*", self.image, re.ASCII):
-            raise Problem(
+            raise UserError(
                 "the pods need an image", "push one as docs/nightly.md explains, and pass it with --image"
             )
-        if not 0 <= self.shards <= MOST_SHARDS:
-            raise Problem(
-                f"a nightly run cannot have {self.shards} shards", f"choose from 0 to {MOST_SHARDS}"
+        if not 0 <= self.shards <= MAX_SHARDS:
+            raise UserError(
+                f"a nightly run cannot have {self.shards} shards", f"choose from 0 to {MAX_SHARDS}"
             )
         if plan.profile == "conformance" and not self.wide:
-            raise Problem(
+            raise UserError(
                 "the profile conformance needs roles that read every Secret, and can become root on a node",
                 "add --wide-rights, or --profile=readonly",
             )
@@ -61,7 +61,7 @@ class CronJob:
     @cached_property
     def contents(self) -> pod.Contents:
         """The files and credentials that the pods mount."""
-        return pod.contents(self.plan)
+        return pod.build_contents(self.plan)
 
     def build_prerequisites(self) -> list[Object]:
         """Return the objects that the pods need, except the Secret, in the order in which to apply them."""
@@ -89,9 +89,11 @@ class CronJob:
         ]
 
     def _build_roles(self, profile: str) -> list[Object]:
-        permissions = rbac.of_profile(rbac.committed(), profile)
+        permissions = rbac.get_profile_permissions(rbac.load_recorded_permissions(), profile)
         return list(
-            yaml.safe_load_all(rbac.manifest(permissions, rbac.secrets(flattened(self.plan.inventory))))
+            yaml.safe_load_all(
+                rbac.manifest(permissions, rbac.secrets(flatten_inventory(self.plan.inventory)))
+            )
         )
 
     def schedule(self) -> Object:

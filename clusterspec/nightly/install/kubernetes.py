@@ -10,11 +10,11 @@ from http import HTTPStatus
 from typing import Any
 
 from clusterspec import text
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.jsonobjects import part, parts
 from clusterspec.nightly.install.cronjob import NAMESPACE, SECRET, CronJob, Object
 from clusterspec.nightly.install.plan import NoHeartbeat
-from clusterspec.probes.cluster.kubeapi import Api, parsed, refusal
+from clusterspec.probes.cluster.kubeapi import Api, parse_json_object, refusal
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.waiting import NeverHappened, Timeouts, eventually
 
@@ -50,7 +50,7 @@ def install(cronjob: CronJob, api: Api) -> Iterator[str]:
     if required_variables := [
         f"${variable}" for variable in unset_variables if variable in cronjob.plan.variables(needed=True)
     ]:
-        raise Problem(
+        raise UserError(
             f"the pods have no value for {', '.join(required_variables)}",
             "set these variables, and install again",
         )
@@ -161,7 +161,7 @@ def _send(api: Api, method: str, path: str, body: Mapping[str, Any], kind: str) 
             f"{method} {resource_path}: {refusal(reply)}",
             "correct this, and install again as an administrator",
         )
-    return parsed(reply.data) or {}
+    return parse_json_object(reply.data) or {}
 
 
 def _get_collection_path(manifest: Object) -> str:

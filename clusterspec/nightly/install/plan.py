@@ -9,7 +9,7 @@ from datetime import time
 from pathlib import Path
 
 from clusterspec.inventory import Inventory
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.nightly import heartbeat
 from clusterspec.nightly.profiles import FREQUENT, PROFILES
 
@@ -19,7 +19,7 @@ STATE = Path("/var/lib/clusterspec-nightly")
 _AFTER_THE_DEADLINE = 2 * 3600
 
 
-class NoHeartbeat(Problem):
+class NoHeartbeat(UserError):
     """The first heartbeat did not arrive, so no nightly run was scheduled."""
 
 
@@ -74,7 +74,7 @@ class Plan:
         settings = self.inventory.nightly
         if settings.heartbeat is None:
             return "Without [nightly.heartbeat], no message tells you when the nightly runs stop."
-        return heartbeat.advice(settings.heartbeat, settings.deadline, self.every)
+        return heartbeat.recommend_settings(settings.heartbeat, settings.deadline, self.every)
 
     @property
     def proof(self) -> str:
@@ -96,30 +96,30 @@ class Plan:
         """Raise ``Problem`` for the first setting that is invalid or would make the runs useless."""
         cluster = self.inventory.cluster
         if not self.inventory.nightly.channels:
-            raise Problem(
+            raise UserError(
                 f"{self.file} has no heartbeat and no other channel, so nobody would be notified of the results",
                 "add [nightly.heartbeat], or notifications to [nightly]: docs/nightly.md",
             )
         if self.profile not in PROFILES:
-            raise Problem(f"there is no profile {self.profile!r}", f"choose one of {', '.join(PROFILES)}")
+            raise UserError(f"there is no profile {self.profile!r}", f"choose one of {', '.join(PROFILES)}")
         if not re.fullmatch(r"[A-Za-z0-9][A-Za-z0-9_.-]{0,62}", self.name):
-            raise Problem(
+            raise UserError(
                 f"{self.name!r} is not a valid unit name", "use only letters, digits and hyphens in --name"
             )
         if self.zone and self.zone not in zoneinfo.available_timezones():
-            raise Problem(f"there is no time zone {self.zone!r}", "name one such as Europe/Berlin")
+            raise UserError(f"there is no time zone {self.zone!r}", "name one such as Europe/Berlin")
         if self.every and self.profile not in FREQUENT:
-            raise Problem(
+            raise UserError(
                 f"the profile {self.profile} changes too much to run several times a day",
                 "add --profile=readonly, or leave out --every",
             )
         if self.every and self.inventory.nightly.plant_faults:
-            raise Problem(
+            raise UserError(
                 "each of these frequent runs would inject a fault", "remove nightly.plant_faults, or --every"
             )
         disrupts = self.profile == "all" or self.inventory.nightly.plant_faults
         if cluster.provider != "lab" and (disrupts or self.confirmed) and self.confirmed != cluster.name:
-            raise Problem(
+            raise UserError(
                 f"nightly runs may disrupt {cluster.name} only if you confirm its name",
                 f"add --confirm-target={cluster.name}",
             )

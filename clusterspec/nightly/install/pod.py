@@ -16,7 +16,7 @@ import tomli_w
 
 from clusterspec import paths, userfiles
 from clusterspec.inventory import Credential, VantageSpec, write
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.nightly.install.plan import STATE, Plan
 from clusterspec.probes.secret_stores import printed
 from clusterspec.resources import baseline
@@ -56,11 +56,11 @@ def _resolve_command(name: str, credential: Credential) -> Credential:
     return Credential(file=printed.file(name, credential.command)) if credential.command else credential
 
 
-def contents(plan: Plan) -> Contents:
+def build_contents(plan: Plan) -> Contents:
     """Build the pod's contents. Raises ``Problem`` if the inventory needs something unavailable in a pod."""
     inventory, settings = plan.inventory, plan.inventory.nightly
     if settings.pages:
-        raise Problem("a pod cannot write to nightly.pages", "use [nightly.bucket] in its place")
+        raise UserError("a pod cannot write to nightly.pages", "use [nightly.bucket] in its place")
     kubeconfig_name = inventory.cluster.kubeconfig
     vantages = {name: vantage for name, vantage in inventory.vantages.items() if name != "workstation"}
     pod_inventory = dataclasses.replace(
@@ -112,7 +112,7 @@ def _adapt_pins(file: Path) -> str:
     try:
         text = userfiles.text(file)
     except (OSError, userfiles.Unreadable) as error:
-        raise Problem(
+        raise UserError(
             f"{file} cannot be read: {error}", "regenerate it with `clusterspec report pin`"
         ) from None
     for line in (paths.DEPLOY / "kubernetes/pod.pins").read_text(encoding="utf-8").splitlines():
@@ -124,7 +124,7 @@ def _find_paths(value: object, dotted_key: str) -> Iterator[tuple[str, Path]]:
     """Yield the dotted key and path of every file that a part of an inventory refers to."""
     if isinstance(value, Path):
         if value.is_dir():
-            raise Problem(
+            raise UserError(
                 f"a pod cannot read the folder of {dotted_key}",
                 "install a copy of the inventory without it, with its own pins",
             )
@@ -158,14 +158,14 @@ def _read_known_host(name: str, vantage: VantageSpec) -> str:
     if vantage.kind == "local":
         return ""
     if vantage.kind != "ssh":
-        raise Problem(f"a pod cannot enter the namespace of vantages.{name}", 'give it kind = "ssh"')
+        raise UserError(f"a pod cannot enter the namespace of vantages.{name}", 'give it kind = "ssh"')
     if vantage.identity_file is None:
-        raise Problem(f"a pod has no ssh key for vantages.{name}", "set its identity_file")
+        raise UserError(f"a pod has no ssh key for vantages.{name}", "set its identity_file")
     known_hosts = Path("~/.ssh/known_hosts").expanduser()
     argv = ["ssh-keygen", "-F", str(vantage.host), "-f", str(known_hosts)]
     entries = subprocess.run(argv, capture_output=True, text=True, check=False).stdout
     if not entries:
-        raise Problem(
+        raise UserError(
             f"{known_hosts} does not have {vantage.host}, the host of vantages.{name}", "log in there once"
         )
     return entries
@@ -187,14 +187,14 @@ def _read_file(file: Path) -> bytes:
         with file.open("rb") as opened:
             return opened.read(_MAX_BYTES + 1)
     except OSError as error:
-        raise Problem(
+        raise UserError(
             f"{file} cannot be read: {error.strerror}", "correct the path or the permissions"
         ) from None
 
 
 def _check_size(files: dict[str, bytes], description: str) -> dict[str, bytes]:
     if sum(map(len, files.values())) > _MAX_BYTES:
-        raise Problem(
+        raise UserError(
             f"{description} exceed the 1 MB size limit of a Kubernetes object", "use a systemd timer"
         )
     return files

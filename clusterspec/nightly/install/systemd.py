@@ -14,7 +14,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from clusterspec import paths
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.nightly.install import intervals
 from clusterspec.nightly.install.plan import FIRST_HEARTBEAT, STATE, NoHeartbeat, Plan
 
@@ -66,7 +66,7 @@ class Service:
         try:
             return pwd.getpwuid(owner).pw_name
         except KeyError:
-            raise Problem(f"{self.plan.file} belongs to no user", "change its owner with chown") from None
+            raise UserError(f"{self.plan.file} belongs to no user", "change its owner with chown") from None
 
     def files(self) -> dict[str, str]:
         """Render the unit files, keyed by file name."""
@@ -188,7 +188,7 @@ class Service:
         )
 
 
-def take_home_of_owner(inventory: Path) -> None:
+def use_owner_home(inventory: Path) -> None:
     """Under sudo, let ~ in an inventory mean the home of its owner, as it does in the service."""
     with suppress(OSError, KeyError):
         if os.geteuid() == 0 and (owner := inventory.stat().st_uid):
@@ -227,13 +227,13 @@ def install(service: Service) -> Iterator[str]:
 
 def _check_prerequisites(service: Service) -> None:
     if not _RUNTIME_UNITS.is_dir():
-        raise Problem(
+        raise UserError(
             "systemd does not run on this machine", "use --scheduler=kubernetes, or --write-to=FOLDER"
         )
     if os.geteuid() != 0:
-        raise Problem("only root can install units", "run this command with sudo, or use --write-to=FOLDER")
+        raise UserError("only root can install units", "run this command with sudo, or use --write-to=FOLDER")
     if missing_files := service.list_missing_credentials(needed=True):
-        raise Problem(
+        raise UserError(
             f"the service has no value for {', '.join(f'${path.name}' for path in missing_files)}",
             f"write each value to its file, readable only by root: {', '.join(map(str, missing_files))}",
         )
@@ -301,6 +301,6 @@ def _add_header(unit: str) -> str:
 def _quote_word(word: str) -> str:
     """Quote one word for a unit file (see systemd.syntax), escaping % specifiers."""
     if not word.isprintable():
-        raise Problem(f"{word!r} has a character that a unit cannot have", "rename it")
+        raise UserError(f"{word!r} has a character that a unit cannot have", "rename it")
     word = word.replace("%", "%%")
     return word if re.fullmatch(r"[\w@%+=:,./-]+", word) else '"' + re.sub(r'(["\\])', r"\\\1", word) + '"'

@@ -19,9 +19,9 @@ from clusterspec.probes.browser import forms
 from clusterspec.probes.browser.errors import BrowserError
 from clusterspec.probes.browser.outcomes import Arrived, NeedsPerson, Refused, Stuck
 from clusterspec.probes.browser.screens import Control, Screen, Window
-from clusterspec.probes.browser.session import SECONDS, host_of, place
+from clusterspec.probes.browser.session import SECONDS, host_of, strip_query
 from clusterspec.probes.oidc.entrances import is_authorization_request
-from clusterspec.probes.oidc.relying_party import start_of
+from clusterspec.probes.oidc.relying_party import parse_authorization_request
 from clusterspec.probes.outcomes import NetworkFailure
 
 if TYPE_CHECKING:
@@ -105,7 +105,7 @@ class _Login:
         redirect_urls = (
             url
             for url in later_urls
-            if host_of(url) != self._account.provider or place(url) == self._callback
+            if host_of(url) != self._account.provider or strip_query(url) == self._callback
         )
         first_redirect = next(redirect_urls, "")
         return bool(first_redirect) and "error" not in parse_qs(urlsplit(first_redirect).query)
@@ -116,7 +116,7 @@ class _Login:
             if outcome := self._advance():
                 return outcome
         return Stuck(
-            place(self._window.page.url), "", f"the login did not finish within {_MAX_ACTIONS} pages"
+            strip_query(self._window.page.url), "", f"the login did not finish within {_MAX_ACTIONS} pages"
         )
 
     def _advance(self) -> Outcome | None:
@@ -156,7 +156,7 @@ class _Login:
     def _callback(self) -> str:
         """The redirect URI of the first authorization request; "" before there is one."""
         requests = [url for url in self._window.visited if is_authorization_request(url)]
-        return place(start_of(requests[0]).redirect_uri) if requests else ""
+        return strip_query(parse_authorization_request(requests[0]).redirect_uri) if requests else ""
 
     def _is_at_provider(self, screen: Screen) -> bool:
         if screen.host != self._account.provider:
@@ -164,11 +164,11 @@ class _Login:
         if screen.host != host_of(self._url):
             return True
         # The website and the provider share a host, so only the request and its callback distinguish them.
-        return bool(self._callback) and self._callback not in map(place, self._window.visited)
+        return bool(self._callback) and self._callback not in map(strip_query, self._window.visited)
 
     def _is_back(self, screen: Screen) -> bool:
         at_website = screen.host == host_of(self._url) and not self._is_at_provider(screen)
-        return at_website and (self.sent_password or self._callback in map(place, self._window.visited))
+        return at_website and (self.sent_password or self._callback in map(strip_query, self._window.visited))
 
     def _is_at_callback(self, screen: Screen) -> bool:
         """Return whether the browser is on a callback page where a script may still redeem the code."""
@@ -182,20 +182,22 @@ class _Login:
             return False
         if not self._is_at_provider(screen):
             is_foreign = bool(self._callback) and screen.host != host_of(self._url)
-            offer = None if self.sent_password or is_foreign else forms.login_offer(screen, self._offered)
-            self._offered += [forms.key_of(offer)] if offer else []
+            offer = (
+                None if self.sent_password or is_foreign else forms.find_login_button(screen, self._offered)
+            )
+            self._offered += [forms.get_button_key(offer)] if offer else []
             return self._try_click(offer)
-        fields = forms.fields_of(screen)
+        fields = forms.classify_fields(screen)
         if self.is_accepted and (fields.name or fields.password) and not self._repeated:
             # The website has a login of its own behind the proxy's, and the provider keeps no session.
             self.sent_password, self._sent_name, self._repeated = False, False, True
         if self.sent_password:
-            choice = None if fields.password else forms.way_to_website(screen, self._pressed)
+            choice = None if fields.password else forms.find_consent_button(screen, self._pressed)
         elif screen.fields:
             return self._try_credentials(screen, fields)
         else:
-            choice = forms.way_to_password(screen, self._pressed)
-        self._pressed |= {forms.key_of(choice)} if choice else set()
+            choice = forms.find_password_button(screen, self._pressed)
+        self._pressed |= {forms.get_button_key(choice)} if choice else set()
         return self._try_click(choice)
 
     def _try_credentials(self, screen: Screen, fields: forms.Fields) -> bool:
@@ -253,23 +255,24 @@ class _Login:
         status = self._window.status
         if status >= HTTPStatus.BAD_REQUEST:
             return Refused(
-                screen.host, f"HTTP {status} at {place(screen.url)}: {_format_excerpt(screen.lines)}"
+                screen.host, f"HTTP {status} at {strip_query(screen.url)}: {_format_excerpt(screen.lines)}"
             )
-        if forms.asks_for_login(screen, self._offered) and self._is_public(place(screen.url)):
+        if forms.asks_for_login(screen, self._offered) and self._is_public(strip_query(screen.url)):
             return Refused(
-                screen.host, f"{place(screen.url)} asks for a login again: {_format_excerpt(screen.lines)}"
+                screen.host,
+                f"{strip_query(screen.url)} asks for a login again: {_format_excerpt(screen.lines)}",
             )
-        if self._offered and not self._reopened and place(screen.url) != place(self._url):
+        if self._offered and not self._reopened and strip_query(screen.url) != strip_query(self._url):
             self._reopened = True
             self._window.page.goto(self._url, wait_until="domcontentloaded")
             return None
-        return Arrived(place(screen.url), screen.title)
+        return Arrived(strip_query(screen.url), screen.title)
 
     def _explain_stop(self, screen: Screen) -> Outcome:
         """Explain why the login cannot continue from an idle page."""
         status, provider = self._window.status, self._account.provider
         if self._window.failure:
-            return Stuck(place(self._window.visited[-1]), "", self._window.failure)
+            return Stuck(strip_query(self._window.visited[-1]), "", self._window.failure)
         if status >= HTTPStatus.INTERNAL_SERVER_ERROR:
             reason = f"HTTP {status}: {_format_excerpt(screen.lines)}"
         elif self._is_at_provider(screen) and self.is_accepted:
@@ -286,16 +289,16 @@ class _Login:
             reason = f"it offers no login at {provider} (HTTP {status})"
         else:
             reason = f"the login continues at {screen.host}, but the password is only entered at {provider}"
-        return Stuck(place(screen.url), screen.title, reason)
+        return Stuck(strip_query(screen.url), screen.title, reason)
 
     def _explain_stop_at_provider(self, screen: Screen) -> Outcome:
-        fields, url = forms.fields_of(screen), place(screen.url)
+        fields, url = forms.classify_fields(screen), strip_query(screen.url)
         new_text = _format_excerpt(tuple(line for line in screen.lines if line not in self._lines_before))
         if not screen.url.startswith("https://"):
             return Stuck(url, screen.title, "the page has no TLS, so no password is typed")
         if fields.password and self.sent_password and not fields.new_password:
             return Refused(THE_PROVIDER, new_text or "it asks for the password again")
-        if wants := forms.beyond_a_password(screen, after_password=self.sent_password):
+        if wants := forms.describe_extra_input(screen, after_password=self.sent_password):
             return NeedsPerson(url, wants, self.sent_password)
         if self._sent_name:
             return Refused(THE_PROVIDER, new_text or "it asks for the name again")

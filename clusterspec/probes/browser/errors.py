@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from clusterspec import extras
 
-if TYPE_CHECKING or not extras.lacking("browser"):
+if TYPE_CHECKING or not extras.describe_missing("browser"):
     from playwright.sync_api import Error as BrowserError
     from playwright.sync_api import TimeoutError as BrowserTimedOut
 else:

@@ -51,7 +51,7 @@ class Fields:
     further: tuple[Control, ...] = ()
 
 
-def fields_of(screen: Screen) -> Fields:
+def classify_fields(screen: Screen) -> Fields:
     """Classify the input fields of a page."""
     masked_fields = [control for control in screen.fields if control.type == "password"]
     codes = [control for control in screen.fields if _is_code(control)]
@@ -78,14 +78,14 @@ def submit_button(screen: Screen, last: Control) -> Control | None:
     return next((button for button in following_buttons if _CONTINUE_LABELS.search(button.label)), None)
 
 
-def login_offer(screen: Screen, pressed: Collection[str]) -> Control | None:
+def find_login_button(screen: Screen, pressed: Collection[str]) -> Control | None:
     """Return a website's login button, preferring SSO. pressed: the keys of buttons to skip."""
-    has_password = fields_of(screen).password is not None
+    has_password = classify_fields(screen).password is not None
     min_rank = offers.SINGLE_SIGN_ON if has_password else offers.ANY_LOGIN
     ranked = [
         (offers.rank(button.label, button.url), button)
         for button in screen.buttons
-        if key_of(button) not in pressed
+        if get_button_key(button) not in pressed
     ]
     best = max(ranked, key=lambda entry: entry[0], default=None)
     return best[1] if best and best[0] >= min_rank else None
@@ -95,22 +95,23 @@ def asks_for_login(screen: Screen, offered: Collection[str]) -> bool:
     """Return whether a page is a signed-out page. offered: the login buttons seen before signing in."""
     if any(offers.is_sign_out(button.label, button.url) for button in screen.buttons):
         return False
-    return fields_of(screen).password is not None or any(
-        offers.SIGN_IN.fullmatch(button.label) or key_of(button) in offered for button in screen.buttons
+    return classify_fields(screen).password is not None or any(
+        offers.SIGN_IN.fullmatch(button.label) or get_button_key(button) in offered
+        for button in screen.buttons
     )
 
 
-def way_to_password(screen: Screen, pressed: Collection[str]) -> Control | None:
+def find_password_button(screen: Screen, pressed: Collection[str]) -> Control | None:
     """Return the button that selects password login on a page without fields."""
-    buttons = [button for button in _list_safe_buttons(screen) if key_of(button) not in pressed]
+    buttons = [button for button in _list_safe_buttons(screen) if get_button_key(button) not in pressed]
     plain = [button for button in buttons if not _is_other_login_method(button)]
     password_buttons = [button for button in plain if _BY_PASSWORD.search(button.label)]
     return next(iter(password_buttons), None) or _find_continue_button(plain, buttons)
 
 
-def way_to_website(screen: Screen, pressed: Collection[str]) -> Control | None:
+def find_consent_button(screen: Screen, pressed: Collection[str]) -> Control | None:
     """Return the button that skips a prompt or grants consent after the password was submitted."""
-    buttons = [button for button in screen.buttons if key_of(button) not in pressed]
+    buttons = [button for button in screen.buttons if get_button_key(button) not in pressed]
     if skip_button := next((button for button in buttons if _SKIP_LABELS.search(button.label)), None):
         return skip_button
     if screen.fields or _detect_second_factor(screen):
@@ -121,9 +122,9 @@ def way_to_website(screen: Screen, pressed: Collection[str]) -> Control | None:
     ) or _find_continue_button(harmless, [])
 
 
-def beyond_a_password(screen: Screen, *, after_password: bool) -> str:
+def describe_extra_input(screen: Screen, *, after_password: bool) -> str:
     """Describe any input that a page requires besides a username and password, or return ""."""
-    fields = fields_of(screen)
+    fields = classify_fields(screen)
     if fields.new_password:
         return "a new password"
     unknown = (
@@ -140,12 +141,12 @@ def _detect_second_factor(screen: Screen) -> str:
     text = " ".join(screen.lines)
     if screen.passkey:
         return "a passkey"
-    if fields_of(screen).code or _SECOND_FACTOR.search(text):
+    if classify_fields(screen).code or _SECOND_FACTOR.search(text):
         return "a second factor"
     return "a passkey" if _PASSKEY.search(text) else ""
 
 
-def key_of(button: Control) -> str:
+def get_button_key(button: Control) -> str:
     """Return a key that identifies a button across page loads."""
     return f"{button.label} {offers.path_of(button.url)}".strip()
 

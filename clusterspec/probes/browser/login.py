@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, cast
 
 from clusterspec.probes import deadlines
 from clusterspec.probes.browser.outcomes import Landed, Refused, SignedIn, Stuck
-from clusterspec.probes.browser.session import SECONDS, BrowserError, BrowserTimedOut, Visitor, place
-from clusterspec.probes.browser.site import halted
+from clusterspec.probes.browser.session import SECONDS, BrowserError, BrowserTimedOut, Visitor, strip_query
+from clusterspec.probes.browser.site import report_stuck
 from clusterspec.probes.outcomes import NetworkFailure
 
 if TYPE_CHECKING:
@@ -87,7 +87,7 @@ def sign_out(
             return (
                 was_signed_in
                 if isinstance(was_signed_in, Stuck)
-                else halted(visitor.page, "there is no session to end")
+                else report_stuck(visitor.page, "there is no session to end")
             )
         application.sign_out(visitor.page, site)
         provider.sign_out(visitor.page, issuer, client_id, f"{site.url}/")
@@ -130,5 +130,5 @@ def _classify_browser_error(visitor: Visitor, error: BrowserError) -> Stuck | Ne
         reason = error.message.splitlines()[0]
         open_pages = [page for page in visitor.context.pages if not page.is_closed()]
         last_page = open_pages[-1] if open_pages else visitor.page
-        return Stuck(place(last_page.url), last_page.title() if open_pages else "", reason)
+        return Stuck(strip_query(last_page.url), last_page.title() if open_pages else "", reason)
     return visitor.failure(error)

@@ -23,7 +23,7 @@ NICE = -7
 
 
 @contextmanager
-def raised() -> Generator[None]:
+def raise_priority() -> Generator[None]:
     """Let the programs that this thread starts inside the block inherit `NICE`."""
     previous_priority = os.getpriority(os.PRIO_PROCESS, 0)
     with suppress(PermissionError):

@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, cast
 
 from clusterspec.probes.browser.errors import BrowserError
-from clusterspec.probes.browser.session import host_of, place
+from clusterspec.probes.browser.session import host_of, strip_query
 
 if TYPE_CHECKING:
     from playwright.sync_api import ElementHandle, JSHandle, Page, Request, Response
@@ -205,7 +205,7 @@ class Window:
     def _on_request_failed(self, request: Request) -> None:
         self._on_request_finished(request)
         if _is_page(request) and "ERR_ABORTED" not in (request.failure or ""):
-            self.failure = f"{place(request.url)} does not load: {request.failure}"
+            self.failure = f"{strip_query(request.url)} does not load: {request.failure}"
 
 
 def _is_page(request: Request) -> bool:

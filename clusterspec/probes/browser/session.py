@@ -124,13 +124,13 @@ class Visitor:
             title = self.page.title()
         except BrowserError:
             text = title = ""
-        return Visit(place(self.page.url), title, status, text, tuple(self._console))
+        return Visit(strip_query(self.page.url), title, status, text, tuple(self._console))
 
     def check_tls_trust(self, url: str) -> NetworkFailure | None:
         """Return why no secret may be entered at this URL; None if it may."""
         url_parts = urlsplit(url)
         if url_parts.scheme != "https":
-            return Untrusted(f"{place(url)} has none")
+            return Untrusted(f"{strip_query(url)} has none")
         return self._verify_certificate(url_parts.hostname or "")
 
     def failure(self, error: BrowserError) -> NetworkFailure:
@@ -140,7 +140,7 @@ class Visitor:
         match = _NET_ERROR.search(error.message)
         code = match[1] if match else ""
         if code == "ERR_CERT_AUTHORITY_INVALID":
-            trust.require_all_given()
+            trust.require_private_cas()
         if code.startswith("ERR_CERT_"):
             return Untrusted(code)
         if code.startswith("ERR_SSL_"):
@@ -179,7 +179,7 @@ class Visitor:
     def _verify_certificate(self, host: str) -> NetworkFailure | None:
         if self._roots is None or host in self._verified_hosts or host == LOOPBACK:
             return None
-        tls_failure = trust.shows(self.vantage, host, self._roots)
+        tls_failure = trust.verify_host_certificate(self.vantage, host, self._roots)
         if tls_failure is None:
             self._verified_hosts.add(host)
         return tls_failure
@@ -250,7 +250,7 @@ class Browser:
     def _ensure_started(self) -> Chromium:
         if self._chromium is not None and self._chromium.is_connected():
             return self._chromium
-        if line := extras.lacking("browser"):
+        if line := extras.describe_missing("browser"):
             raise CannotObserve("anything in a browser", "this machine", line)
         from playwright.sync_api import sync_playwright  # noqa: PLC0415 - an optional dependency
 
@@ -259,8 +259,8 @@ class Browser:
         if program is None:
             raise CannotObserve("anything in a browser", "this machine", "chromium is not installed")
         if self._playwright is None:
-            trust.establish(self.folder, self.roots or trust.added_to_this_machine(self.folder))
-            with _override_tmpdir(self.folder), priority.raised():
+            trust.create_trust_store(self.folder, self.roots or trust.export_private_cas(self.folder))
+            with _override_tmpdir(self.folder), priority.raise_priority():
                 self._playwright = sync_playwright().start()
         try:
             self._chromium = self._playwright.chromium.launch(
@@ -281,7 +281,7 @@ class Browser:
         return self._chromium
 
 
-def place(url: str) -> str:
+def strip_query(url: str) -> str:
     """Return a URL without its query and fragment."""
     return url.partition("?")[0].partition("#")[0]
 

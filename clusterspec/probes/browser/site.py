@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any, Protocol, cast
 from urllib.parse import urlsplit
 
 from clusterspec.probes.browser.outcomes import Stuck
-from clusterspec.probes.browser.session import place
+from clusterspec.probes.browser.session import strip_query
 
 if TYPE_CHECKING:
     from collections.abc import Generator, Mapping
@@ -60,7 +60,11 @@ class Site:
         """Open the front page and return `Stuck` on an HTTP error. A redirect to the identity provider is allowed."""
         response = page.goto(f"{self.url}/", wait_until="domcontentloaded")
         status = response.status if response else 0
-        return halted(page, f"its front page is HTTP {status}") if self.shows(page) and status != OK else None
+        return (
+            report_stuck(page, f"its front page is HTTP {status}")
+            if self.shows(page) and status != OK
+            else None
+        )
 
 
 @dataclass(frozen=True, slots=True)
@@ -112,7 +116,7 @@ def cookies_for(page: Page, site: Site) -> Held:
 
 
 @contextmanager
-def holding(page: Page, held: Held) -> Generator[None]:
+def restore_cookies(page: Page, held: Held) -> Generator[None]:
     """Restore old cookies inside the block, then delete them and any replacements."""
     page.context.add_cookies(cast("Any", list(held.cookies)))
     try:
@@ -124,29 +128,29 @@ def holding(page: Page, held: Held) -> Generator[None]:
             )
 
 
-def allowed(page: Page, what: str, status: int, refused: int) -> bool | Stuck:
+def interpret_access_status(page: Page, what: str, status: int, refused: int) -> bool | Stuck:
     """Return True for 200, False for the documented refusal, `Stuck` for any other status."""
     if status in {OK, refused}:
         return status == OK
-    return halted(page, f"{what}: HTTP {status}, expected {OK} or {refused}")
+    return report_stuck(page, f"{what}: HTTP {status}, expected {OK} or {refused}")
 
 
-def halted(page: Page, because: str) -> Stuck:
+def report_stuck(page: Page, because: str) -> Stuck:
     """Return a `Stuck` outcome for the current page."""
-    return Stuck(place(page.url), page.title(), because)
+    return Stuck(strip_query(page.url), page.title(), because)
 
 
 def follow(page: Page, selector: str, called: str) -> Stuck | None:
     """Click a link to another page; return `Stuck` if it does not exist."""
     link = page.locator(selector).filter(visible=True)
     if not link.count():
-        return halted(page, f"there is no link {called}")
+        return report_stuck(page, f"there is no link {called}")
     with page.expect_navigation(wait_until="domcontentloaded"):
         link.first.click(no_wait_after=True)
     return None
 
 
-def ask(
+def fetch_json(
     page: Page,
     path: str,
     *,

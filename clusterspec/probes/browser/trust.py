@@ -1,6 +1,6 @@
 """The root certificates that a browser trusts: an NSS database, as Chromium on Linux reads it.
 
-Chromium also trusts its built-in roots, which cannot be removed. `shows` therefore checks a host's certificate against
+Chromium also trusts its built-in roots, which cannot be removed. `verify_host_certificate` therefore checks a host's certificate against
 the given roots only, by a TLS handshake of its own.
 """
 
@@ -25,7 +25,7 @@ _SECONDS = 20.0
 _HTTPS_PORT = 443
 
 
-def establish(home: Path, roots: Path | None) -> None:
+def create_trust_store(home: Path, roots: Path | None) -> None:
     """Create the database below a browser's HOME; it trusts every certificate in `roots` (PEM) for servers.
 
     None: no database, so that only the built-in roots are trusted.
@@ -45,12 +45,12 @@ def establish(home: Path, roots: Path | None) -> None:
         )
 
 
-def added_to_this_machine(folder: Path) -> Path | None:
+def export_private_cas(folder: Path) -> Path | None:
     """Write this machine's trusted private CAs to a PEM file and return its path, or None if there are none.
 
     Chromium reads neither the system CA bundle nor SSL_CERT_FILE. CAs can only be added with certutil.
     """
-    added = authorities.added()
+    added = authorities.read_extra_cas()
     if not added or shutil.which("certutil") is None:
         return None
     file = folder / "machine-roots.pem"
@@ -58,13 +58,15 @@ def added_to_this_machine(folder: Path) -> Path | None:
     return file
 
 
-def require_all_given() -> None:
+def require_private_cas() -> None:
     """Raise CannotObserve if private CAs cannot be added to the browser, which makes its TLS errors meaningless."""
-    if authorities.added():
-        _program()
+    if authorities.read_extra_cas():
+        _find_certutil()
 
 
-def shows(vantage: Vantage, host: str, roots: Path, *, timeout: float = 5.0) -> NetworkFailure | None:
+def verify_host_certificate(
+    vantage: Vantage, host: str, roots: Path, *, timeout: float = 5.0
+) -> NetworkFailure | None:
     """Return why a host's certificate is not trusted by these roots; None if it is."""
     handshake = tls.handshake(vantage, host, _HTTPS_PORT, host, roots, timeout=timeout)
     if isinstance(handshake, NetworkFailure):
@@ -73,7 +75,7 @@ def shows(vantage: Vantage, host: str, roots: Path, *, timeout: float = 5.0) -> 
 
 
 @cache
-def _program() -> str:
+def _find_certutil() -> str:
     path = shutil.which("certutil")
     if path is None:
         raise CannotObserve(
@@ -83,7 +85,7 @@ def _program() -> str:
 
 
 def _run_certutil(store: Path, *arguments: str, stdin: str = "") -> None:
-    argv = [_program(), "-d", f"sql:{store}", *arguments]
+    argv = [_find_certutil(), "-d", f"sql:{store}", *arguments]
     process = subprocess.run(
         argv,
         input=stdin,

@@ -65,7 +65,7 @@ def _resolve_pod_cidrs(objects: Objects, ranges: Ranges | None) -> Ranges:
     }
 
 
-def of_nodes(objects: Objects, ranges: Ranges | None = None) -> Iterator[Level]:
+def measure_nodes(objects: Objects, ranges: Ranges | None = None) -> Iterator[Level]:
     """Yield each node's pod count and pod CIDR usage."""
     ranges = _resolve_pod_cidrs(objects, ranges)
     pods = Counter(pod["spec"]["nodeName"] for pod in running_pods(objects))
@@ -87,7 +87,7 @@ def of_nodes(objects: Objects, ranges: Ranges | None = None) -> Iterator[Level]:
             )
 
 
-def of_networks(
+def measure_networks(
     objects: Objects, pods: IPv4Network | None, services: IPv4Network | None, ranges: Ranges | None = None
 ) -> Iterator[Level]:
     """Yield the ranges of the pod network, the addresses of the Service network, and the node ports."""
@@ -120,7 +120,7 @@ def of_networks(
     yield Level(Ref("Network", "", "nodes"), "node ports", len(ports), _NODE_PORTS, POOL_NEARLY_FULL, advice)
 
 
-def of_pools(objects: Objects) -> Iterator[Level]:
+def measure_pools(objects: Objects) -> Iterator[Level]:
     """Yield MetalLB's pools that assign addresses by themselves; one with a single address is meant to be full."""
     ingresses = (
         ingress
@@ -152,7 +152,7 @@ def notable_size(config_map: JsonObject) -> int:
     return size if size > _MAX_CONFIG_MAP_BYTES // 4 else 0
 
 
-def of_config_maps(objects: Objects) -> Iterator[Level]:
+def measure_config_maps(objects: Objects) -> Iterator[Level]:
     """Yield the ConfigMaps that have more than a quarter of the size that the API accepts."""
     for item in objects.all("ConfigMap"):
         if size := item.get(SIZE_FIELD) or notable_size(item):
@@ -167,7 +167,7 @@ def of_config_maps(objects: Objects) -> Iterator[Level]:
             )
 
 
-def of_etcd(states: Mapping[str, Status | NetworkFailure], vantage: str) -> Iterator[Level]:
+def measure_etcd(states: Mapping[str, Status | NetworkFailure], vantage: str) -> Iterator[Level]:
     """Yield the database size of each etcd member. Raises CannotObserve if a member has no status."""
     for node, status in states.items():
         if isinstance(status, NetworkFailure) or not status.database_bytes:

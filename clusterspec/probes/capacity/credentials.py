@@ -14,7 +14,7 @@ from cryptography import x509
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import JsonObject, parsed, part, parts
+from clusterspec.jsonobjects import JsonObject, parse_json_object, part, parts
 from clusterspec.kube.fields import name_of, namespace_of, values_of
 from clusterspec.kube.objects import Objects, ref_of
 from clusterspec.probes.capacity.levels import Expiry
@@ -37,10 +37,12 @@ _JWT = re.compile(rb"\beyJ[\w-]+\.(eyJ[\w-]+)\.[\w-]+")
 _TOKEN = re.compile(rb"(?<![\w.])(hv[sb]\.[\w-]{24,}|s\.[A-Za-z0-9]{24})(?![\w.-])")
 _MAX_DEPTH = 8
 KINDS = ("Certificate", "Secret", "ConfigMap")
-"""The kinds that `in_objects` reads."""
+"""The kinds that `list_object_expiries` reads."""
 
 
-def in_objects(objects: Objects, window: timedelta, rotated: Collection[str] = ()) -> Iterator[Expiry]:
+def list_object_expiries(
+    objects: Objects, window: timedelta, rotated: Collection[str] = ()
+) -> Iterator[Expiry]:
     """Yield the expiry dates of certificates and JWTs.
 
     Secrets of Certificates are skipped, because other scenarios cover their renewal. So are unexpired,
@@ -57,19 +59,19 @@ def in_objects(objects: Objects, window: timedelta, rotated: Collection[str] = (
             continue
         owned = bool(parts(item, "metadata", "ownerReferences")) or ref_of(item) in rotated
         for key, value in values_of(item).items():
-            for description, begins, ends in _lifetimes(value):
+            for description, begins, ends in _parse_lifetimes(value):
                 if not (owned and ends - begins < window and ends > now):
                     yield Expiry(ref_of(item), f"{description} in its key {key}", ends)
 
 
-def _lifetimes(value: bytes) -> Iterator[tuple[str, datetime, datetime]]:
+def _parse_lifetimes(value: bytes) -> Iterator[tuple[str, datetime, datetime]]:
     yield from _parse_certificate_lifetime(value)
     for encoded in _CLIENT.findall(value):
         with suppress(ValueError):
             yield from _parse_certificate_lifetime(b64decode(encoded))
     for payload in _JWT.findall(value):
         with suppress(KeyError, OverflowError, TypeError, ValueError):
-            claims = parsed(urlsafe_b64decode(payload + b"==")) or {}
+            claims = parse_json_object(urlsafe_b64decode(payload + b"==")) or {}
             times = (
                 datetime.fromtimestamp(timestamp, UTC) for timestamp in (claims.get("iat", 0), claims["exp"])
             )
@@ -108,7 +110,7 @@ def vault_tokens(api: Api, vault: Reader) -> tuple[list[Expiry], list[Finding]]:
         for key, value in values_of(item).items():
             for token in set(_TOKEN.findall(value)):
                 reply = vault.send("POST", "auth/token/lookup", {"token": token.decode()})
-                body = parsed(reply.content) or {}
+                body = parse_json_object(reply.content) or {}
                 if reply.status_code == HTTPStatus.OK:
                     ends += _get_token_expiry(ref_of(item), key, part(body, "data"))
                 elif re.search(r"(bad|invalid) token", str(body.get("errors"))) and vault.get(
@@ -135,7 +137,7 @@ def _get_token_expiry(secret: Ref, key: str, details: JsonObject) -> Iterator[Ex
             yield Expiry(secret, f"the token of Vault in its key {key}", ends)
 
 
-def in_vault(vault: Reader) -> Iterator[Expiry]:
+def list_vault_expiries(vault: Reader) -> Iterator[Expiry]:
     """Yield the expiry dates of default PKI issuers and of values subject to `delete_version_after`."""
     for mount, details in vault.mounts("sys/mounts").items():
         if details["type"] == "pki" and vault.names(f"{mount}/issuers"):

@@ -85,7 +85,7 @@ class Level:
         return f"{self.name}: {self.amount(self.used)} of {self.amount(self.limit)}"
 
 
-def extended(history: Mapping[str, Series], levels: Iterable[Level], now: float) -> dict[str, Series]:
+def extend_history(history: Mapping[str, Series], levels: Iterable[Level], now: float) -> dict[str, Series]:
     """Return the history with these levels, and without old samples."""
     updated = {
         name: [sample for sample in series if 0 < now - sample[0] < _RETENTION]
@@ -116,7 +116,7 @@ def growth(series: Series) -> float:
     return max(statistics.median(slopes), 0.0) if sum(rises) > 1 and any(rises[-2:]) else 0.0
 
 
-def running_out(
+def forecast_exhaustion(
     levels: Iterable[Level], history: Mapping[str, Series], now: float, days: int
 ) -> list[Finding]:
     """Return the levels that are nearly full, or will be full within some days. history: with these levels."""
@@ -153,7 +153,7 @@ class Expiry:
         return f"{self.object}: {self.what} until {self.ends:%Y-%m-%d %H:%M} UTC"
 
 
-def ending(expiries: Iterable[Expiry], now: datetime, days: int) -> list[Finding]:
+def find_expiring(expiries: Iterable[Expiry], now: datetime, days: int) -> list[Finding]:
     """Return findings for credentials that have expired or expire within `days`."""
     return in_order(
         Finding.of(

@@ -71,10 +71,10 @@ for folder; do
 done
 """
 KINDS = ("Node", "Pod", "PersistentVolumeClaim", "PersistentVolume", *WORKLOADS)
-"""The kinds that `of_summary` and `folders` read."""
+"""The kinds that `read_kubelet_levels` and `folders` read."""
 
 
-def of_summary(api: Api, objects: Objects, node: str) -> list[Level]:
+def read_kubelet_levels(api: Api, objects: Objects, node: str) -> list[Level]:
     """Return the levels in the summary of a node's kubelet. Raises CannotObserve."""
     proxy = f"/api/v1/nodes/{node}/proxy"
     summary = api.get(f"the summary of {node}", f"{proxy}/stats/summary") or {}
@@ -180,7 +180,7 @@ def folders(objects: Objects) -> dict[str, dict[Ref, JsonObject]]:
     return volumes_by_node
 
 
-def of_folders(node: Vantage, volumes: Mapping[Ref, JsonObject]) -> list[Level]:
+def measure_host_paths(node: Vantage, volumes: Mapping[Ref, JsonObject]) -> list[Level]:
     """Measure the `folders` of one node, each in 20 seconds at most. Raises CannotObserve."""
     paths = [volume["hostPath"]["path"] for volume in volumes.values()]
     process = node.run(("/bin/sh", "-c", _MEASURE, "sh", *paths), timeout=30.0 + 20 * len(paths))

@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import TYPE_CHECKING, Any
 
-from clusterspec.jsonobjects import parsed, part
+from clusterspec.jsonobjects import parse_json_object, part
 from clusterspec.probes.cluster.kubeapi import refusal
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 
@@ -99,7 +99,7 @@ def may_annotate_node(api: Api, identity: Identity, node: str) -> Allowed | Deni
     return _request_as(api, identity, "PATCH", f"/api/v1/nodes/{node}?dryRun=All", f"node {node}", body)
 
 
-def may(api: Api, verb: str, resource: str, group: str = "", namespace: str = "") -> bool:
+def can_perform(api: Api, verb: str, resource: str, group: str = "", namespace: str = "") -> bool:
     """Tell whether the operator may do this: ("create", "pods/exec"). namespace: "" for all.
 
     The API server keeps no object of this review. Raises CannotObserve without an answer.
@@ -124,7 +124,7 @@ def may(api: Api, verb: str, resource: str, group: str = "", namespace: str = ""
         raise CannotObserve(what, api.vantage.name, str(reply))
     if reply.status not in _OK:
         raise CannotObserve(what, api.vantage.name, refusal(reply))
-    allowed = part(parsed(reply.data) or {}, "status").get("allowed")
+    allowed = part(parse_json_object(reply.data) or {}, "status").get("allowed")
     if not isinstance(allowed, bool):
         raise CannotObserve(what, api.vantage.name, "the response is not a SelfSubjectAccessReview")
     return allowed
@@ -134,10 +134,10 @@ def bootstrap_tokens(api: Api) -> tuple[BootstrapToken, ...]:
     """Return the tokens by which nodes join the cluster."""
     what, path = "the bootstrap tokens", "/api/v1/namespaces/kube-system/secrets"
     secrets = api.list(what, path, fieldSelector="type=bootstrap.kubernetes.io/token")
-    return tuple(map(_token, secrets))
+    return tuple(map(_parse_token, secrets))
 
 
-def needlessly_permanent(tokens: tuple[BootstrapToken, ...]) -> list[BootstrapToken]:
+def find_permanent_tokens(tokens: tuple[BootstrapToken, ...]) -> list[BootstrapToken]:
     """Return the tokens that never expire, except the one that Talos keeps for its machine configuration.
 
     If several tokens look like the Talos token, all are returned, because at least one is a leftover.
@@ -147,7 +147,7 @@ def needlessly_permanent(tokens: tuple[BootstrapToken, ...]) -> list[BootstrapTo
     return [token for token in permanent if [token] != talos_tokens]
 
 
-def _token(item: dict[str, Any]) -> BootstrapToken:
+def _parse_token(item: dict[str, Any]) -> BootstrapToken:
     data = part(item, "data")
     expiration, groups = (
         b64decode(data.get(key) or "").decode() for key in ("expiration", "auth-extra-groups")

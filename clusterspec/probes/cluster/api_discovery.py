@@ -8,17 +8,17 @@ from datetime import UTC, datetime
 from email.utils import parsedate_to_datetime
 from http import HTTPStatus
 
-from clusterspec.jsonobjects import JsonObject, parsed, part, parts
+from clusterspec.jsonobjects import JsonObject, parse_json_object, part, parts
 from clusterspec.probes.cluster import objects
 from clusterspec.probes.cluster.kubeapi import Api, refusal
 from clusterspec.probes.cluster.resources import Served
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 
 _DISCOVERY = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList,application/json"
 
 
-def asked_as(api: Api, what: str, path: str, accept: str) -> tuple[bytes, Mapping[str, str]]:
+def get_with_media_type(api: Api, what: str, path: str, accept: str) -> tuple[bytes, Mapping[str, str]]:
     """Request a path in a given media type and return the body and headers. Raises CannotObserve."""
     reply = api.request("GET", path, what=what, extra={"Accept": accept})
     if isinstance(reply, NetworkFailure):
@@ -28,15 +28,15 @@ def asked_as(api: Api, what: str, path: str, accept: str) -> tuple[bytes, Mappin
     return reply.data, reply.headers
 
 
-def listable(api: Api) -> tuple[list[Served], datetime]:
+def discover_listable_kinds(api: Api) -> tuple[list[Served], datetime]:
     """Return the kinds that can be listed, each in its preferred version, and the server's time."""
     served_kinds: dict[tuple[str, str], Served] = {}
     now = datetime.now(UTC)
     for root in ("/api", "/apis"):
-        data, headers = asked_as(api, "the kinds of the API", root, _DISCOVERY)
+        data, headers = get_with_media_type(api, "the kinds of the API", root, _DISCOVERY)
         with suppress(ValueError):
             now = parsedate_to_datetime(headers.get("Date", ""))
-        document = parsed(data) or {}
+        document = parse_json_object(data) or {}
         if document.get("kind") != "APIGroupDiscoveryList":
             return _discover_by_group(api), now
         for group in parts(document, "items"):
@@ -62,7 +62,7 @@ def _discover_by_group(api: Api) -> list[Served]:
 
     groups = {path: group for group, paths in objects.versions(api).items() for path in paths}
     served_kinds: dict[tuple[str, str], Served] = {}
-    for path, resources in at_once(kinds, groups, most=objects.AT_ONCE).items():
+    for path, resources in map_concurrently(kinds, groups, most=objects.MAX_CONCURRENT_REQUESTS).items():
         for resource in resources:
             name, namespaced = resource["name"], bool(resource.get("namespaced"))
             if "/" not in name and "list" in (resource.get("verbs") or ()):

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from cronsim import CronSim, CronSimError
 
-from clusterspec.jsonobjects import JsonObject, parsed, part, parts
+from clusterspec.jsonobjects import JsonObject, parse_json_object, part, parts
 from clusterspec.probes.outcomes import CannotObserve
 
 if TYPE_CHECKING:
@@ -213,7 +213,7 @@ def etcd_value(pod: Vantage, key: str) -> str:
 def _read_revision(pod: Vantage, what: str, argv: tuple[str, ...], *within: str) -> Revision:
     """Return the revision in a program's JSON, inside the objects `within`."""
     text = _run_command(pod, what, *argv)
-    revision = part(parsed(text.encode()) or {}, *within).get("revision")
+    revision = part(parse_json_object(text.encode()) or {}, *within).get("revision")
     if not revision:
         raise CannotObserve(what, pod.name, f"it is not in {text[:100]!r}")
     return Revision(int(revision))

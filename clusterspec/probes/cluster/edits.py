@@ -12,7 +12,7 @@ from clusterspec.jsonobjects import part, parts
 from clusterspec.probes.cluster import objects
 from clusterspec.probes.cluster.kubeapi import PAGE
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -39,7 +39,9 @@ def edits(api: Api, *, secrets: bool = True) -> Mapping[str, str]:
     excluded_kinds = _CONTROLLER_CREATED_KINDS if secrets else _CONTROLLER_CREATED_KINDS | {_SECRET}
     with api.burst:
         kinds = [kind for kind in objects.kinds(api) if kind.name not in excluded_kinds]
-        edits_by_kind = at_once(lambda kind: _list_edits(api, kind), kinds, most=objects.AT_ONCE)
+        edits_by_kind = map_concurrently(
+            lambda kind: _list_edits(api, kind), kinds, most=objects.MAX_CONCURRENT_REQUESTS
+        )
     return dict(sorted(edit for kind_edits in edits_by_kind.values() for edit in kind_edits.items()))
 
 

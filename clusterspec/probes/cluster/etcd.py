@@ -7,7 +7,7 @@ import re
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import JsonObject, parsed, part, parts
+from clusterspec.jsonobjects import JsonObject, parse_json_object, part, parts
 from clusterspec.probes.outcomes import Malformed, NetworkFailure
 from clusterspec.probes.web import http
 
@@ -138,7 +138,7 @@ def _post_json(
     )
     if isinstance(reply, NetworkFailure):
         return reply
-    document = parsed(reply.body)
+    document = parse_json_object(reply.body)
     if reply.status != _OK:
         reason = reply.text if document is None else document.get("message") or document.get("error")
         return EtcdRefused(reply.status, str(reason or "no reason given"))

@@ -65,7 +65,7 @@ class Forwarded:
         del host
         what = f"port {port} of the pod {self.namespace}/{self.pod}"
         if self.recorded:
-            rights.need(*rights_in(self.namespace))
+            rights.need(*list_required_permissions(self.namespace))
         path = f"/api/v1/namespaces/{self.namespace}/pods/{self.pod}/portforward?ports={port}"
         try:
             tunnel = self._open_websocket(what, path, timeout)
@@ -124,7 +124,7 @@ class Forwarded:
                     local.sendall(data)
 
 
-def rights_in(namespace: str) -> list[rights.Right]:
+def list_required_permissions(namespace: str) -> list[rights.Right]:
     """Return the permissions for port forwarding. An API server may check a WebSocket for either verb."""
     return [rights.Right(verb, "pods/portforward", namespace) for verb in ("create", "get")]
 

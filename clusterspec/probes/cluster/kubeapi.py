@@ -16,7 +16,7 @@ from urllib.parse import urlencode, urlsplit
 
 import urllib3
 
-from clusterspec.jsonobjects import JsonObject, parsed, part, parts
+from clusterspec.jsonobjects import JsonObject, parse_json_object, part, parts
 from clusterspec.probes import deadlines, sent
 from clusterspec.probes.cluster import kubeauth, kubeclient, labs, rights
 from clusterspec.probes.cluster import kubeconfig as kubeconfigs
@@ -95,9 +95,9 @@ class Api:
         self._recorded = recorded
         self.burst = Burst()
         try:
-            self._access = kubeconfigs.of(kubeconfig)
+            self._access = kubeconfigs.load_context(kubeconfig)
             labs.Guard(self._access).admit(vantage)
-            self.client = kubeclient.connecting(self._access, vantage, address, reuse=self.burst)
+            self.client = kubeclient.create_client(self._access, vantage, address, reuse=self.burst)
         except Unusable as error:
             raise CannotObserve(_API, vantage.name, str(error)) from None
         except kubeauth.NoCredential as error:
@@ -181,7 +181,7 @@ class Api:
             return None
         if reply.status not in _OK:
             raise CannotObserve(what, self.vantage.name, refusal(reply))
-        document = parsed(reply.data)
+        document = parse_json_object(reply.data)
         if not document:
             reason = f"the response is not a JSON object: {reply.data[:100]!r}"
             raise CannotObserve(what, self.vantage.name, reason)
@@ -211,7 +211,7 @@ class Api:
         """Return all objects of a collection, page by page. Raises as `get`; metadata: as there."""
         if self._cache is not None:
             if self._recorded:
-                rights.need(*rights.of_request("GET", path, {}))
+                rights.need(*rights.list_request_permissions("GET", path, {}))
             list_all = partial(self.unrecorded()._pages, what)  # noqa: SLF001 - of this class
             if (cached_items := self._cache.answer(path, selectors, list_all, metadata=metadata)) is not None:
                 return cached_items
@@ -237,7 +237,7 @@ class Api:
         if kind:
             headers["Content-Type"] = kind
         if self._recorded:
-            rights.need(*rights.of_request(method, path, headers))
+            rights.need(*rights.list_request_permissions(method, path, headers))
         remaining_seconds = self._timeout
         reply = self._send(method, path, what, body, headers)
         for _ in range(_RETRIES):
@@ -248,7 +248,7 @@ class Api:
             remaining_seconds -= seconds
             reply = self._send(method, path, what, body, headers)
         if not isinstance(reply, NetworkFailure) and reply.status == HTTPStatus.UNAUTHORIZED:
-            kubeauth.refused(self._access)
+            kubeauth.invalidate_credential(self._access)
         return reply
 
     def connect(self, what: str) -> tuple[socket.socket, list[tuple[str, str]]]:
@@ -261,7 +261,7 @@ class Api:
         authorization = self._sign_in()
         sent.announce_request({"authorization": authorization}, None)
         try:
-            sock = pools.opened(self._pools, self.server, min(_CONNECT_TIMEOUT, self._timeout))
+            sock = pools.open_connection(self._pools, self.server, min(_CONNECT_TIMEOUT, self._timeout))
         except (urllib3.exceptions.HTTPError, OSError) as error:
             raise CannotObserve(what, self.vantage.name, str(classify(error) or error)) from error
         auth_headers = [("Authorization", authorization)] if authorization else []
@@ -334,5 +334,5 @@ def is_forbidden(error: CannotObserve) -> bool:
 
 
 def _parse_status(data: bytes) -> JsonObject:
-    document = parsed(data) or {}
+    document = parse_json_object(data) or {}
     return document if document.get("kind") == "Status" else {}

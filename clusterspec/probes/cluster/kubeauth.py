@@ -27,7 +27,7 @@ import kubernetes.client
 import kubernetes.config
 
 from clusterspec import userfiles
-from clusterspec.jsonobjects import JsonObject, parsed, part, parts
+from clusterspec.jsonobjects import JsonObject, parse_json_object, part, parts
 from clusterspec.probes import memory, sent
 
 if TYPE_CHECKING:
@@ -37,7 +37,7 @@ PLUGIN_SECONDS = 120.0
 """The timeout for a credential plugin, long enough to sign in with a browser."""
 _RENEWAL_MARGIN_SECONDS = 10.0
 """A credential is renewed this many seconds before it expires."""
-_PAUSE = 10.0
+_MIN_CACHE_SECONDS = 10.0
 """A plugin's result is cached for at least this many seconds, even if it failed or was rejected."""
 _TOKEN = re.compile(r"[ -~]+")
 _CLUSTER_KEYS = (
@@ -76,7 +76,7 @@ def credential(config: Kubeconfig, seconds: float) -> Credential:
     return _get_plugin(config).credential(seconds)
 
 
-def refused(config: Kubeconfig) -> None:
+def invalidate_credential(config: Kubeconfig) -> None:
     """Note that the server did not accept the credential, so that a plugin is asked for a new one."""
     if config.user.get("exec"):
         _get_plugin(config).invalidate()
@@ -101,7 +101,7 @@ def in_memory(content: str | bytes, *_: object, **__: object) -> str:
     data = content.encode() if isinstance(content, str) else content
     if b"PRIVATE KEY" in data:
         sent.announce("the client's private key", data.decode(errors="replace"))
-    return str(memory.kept("kubeconfig", data))
+    return str(memory.get_cached_file("kubeconfig", data))
 
 
 _config.kube_config._create_temp_file_with_content = in_memory  # noqa: SLF001 - it has no option for this
@@ -210,24 +210,24 @@ class _Plugin:
 
     def invalidate(self) -> None:
         with self._lock:
-            self._until = min(self._until, self._answered + _PAUSE)
+            self._until = min(self._until, self._answered + _MIN_CACHE_SECONDS)
 
     def _renew(self, terminal: bool) -> None:  # noqa: FBT001 - the argument of a thread
         try:
             answer, renew_at = self._parse_credential(self._run_plugin(terminal=terminal))
         except NoCredential as error:
-            answer, renew_at = f"{self._name} {error}", time.time() + _PAUSE
+            answer, renew_at = f"{self._name} {error}", time.time() + _MIN_CACHE_SECONDS
         except (AttributeError, KeyError, TypeError, ValueError) as error:
             answer, renew_at = (
                 f"{self._name} or its output is malformed ({type(error).__name__})",
-                time.time() + _PAUSE,
+                time.time() + _MIN_CACHE_SECONDS,
             )
         with self._lock:
             self._answer, self._answered, self._until, self._running = answer, time.time(), renew_at, None
 
     def _parse_credential(self, output: bytes) -> tuple[Credential, float]:
         """Return the credential of an ExecCredential, and the Unix time at which to renew it."""
-        status = part(parsed(output) or {}, "status")
+        status = part(parse_json_object(output) or {}, "status")
         token, certificate, key = map(status.get, ("token", "clientCertificateData", "clientKeyData"))
         if not (token or (certificate and key)):
             raise NoCredential("printed no ExecCredential with a token or a certificate")

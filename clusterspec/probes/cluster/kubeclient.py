@@ -16,7 +16,7 @@ from clusterspec.probes.cluster import kubeauth
 from clusterspec.probes.cluster.kubefiles import Unusable
 from clusterspec.probes.network.pools import Burst, dial_from
 from clusterspec.probes.network.socks import Proxied
-from clusterspec.probes.network.verification import as_clients_do
+from clusterspec.probes.network.verification import disable_strict_x509
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeconfig import Kubeconfig
@@ -28,7 +28,7 @@ _POOL_SIZE = 16
 """The connection pool size per server. The client's default depends on the CPU count."""
 
 
-def connecting(
+def create_client(
     access: Kubeconfig, vantage: Vantage, address: str | None, *, reuse: bool | Burst = False
 ) -> Any:
     """Return an `ApiClient` without credentials. address: instead of the server. Raises Unusable, NoCredential."""
@@ -61,7 +61,7 @@ def _configure(configuration: Any, access: Kubeconfig, address: str | None) -> N
             login = unquote(f"{proxy.username}:{proxy.password or ''}")
             configuration.proxy_headers = urllib3.make_headers(proxy_basic_auth=login)
         if proxy.scheme == "https" and configuration.ssl_ca_cert:
-            configuration.proxy_ssl_context = ssl_context = as_clients_do(ssl.create_default_context())
+            configuration.proxy_ssl_context = ssl_context = disable_strict_x509(ssl.create_default_context())
             ssl_context.load_verify_locations(cadata=memory.read(Path(configuration.ssl_ca_cert)).decode())
     elif cluster.get("proxy-url") and proxy.scheme != "socks5":
         raise Unusable(f"the proxy-url of {access} has no known scheme", "use http, https or socks5")

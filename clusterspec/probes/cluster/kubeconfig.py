@@ -121,7 +121,7 @@ _lock = threading.RLock()
 os.register_at_fork(after_in_child=_copies.clear)
 
 
-def of(path: Path) -> Kubeconfig:
+def load_context(path: Path) -> Kubeconfig:
     """Return the context behind a `Kubeconfig.path`, or the current context of any other file. Raises Unusable.
 
     A copy takes over credentials that were renewed in its files, as long as their context still has the same server,
@@ -145,7 +145,7 @@ def name_of(path: Path) -> str:
     return str(copy.config if copy else path)
 
 
-def adopted(path: Path) -> Kubeconfig:
+def load_from_process(path: Path) -> Kubeconfig:
     """Load the context from another process's `Kubeconfig.path`. Raises Unusable if that process has exited."""
     try:
         document = cast("JsonObject", json.loads(memory.read(path)))
@@ -181,14 +181,16 @@ class Contexts:
         self._named = os.pathsep.join(map(str, self._files))
         self.current = ""
         merged: dict[str, dict[str, JsonObject]] = {section: {} for section in kubefiles.SECTIONS}
-        for file, document in zip(self._files, documents or map(kubefiles.parsed, self._files), strict=True):
+        for file, document in zip(
+            self._files, documents or map(kubefiles.parse_file, self._files), strict=True
+        ):
             self.current = self.current or str(document.get("current-context") or "")
             for section, section_entries in merged.items():
                 for name, entry in kubefiles.entries(file, document, section).items():
                     section_entries.setdefault(name, entry)
         self.clusters, self.contexts, self.users = merged.values()
         if not (self.contexts or self.current):
-            raise kubefiles.none(self._named)
+            raise kubefiles.build_invalid_file_error(self._named)
 
     def find_by_server(self, server: str) -> list[str]:
         """The names of the contexts with this API server, in the order of the files."""

@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable
     from pathlib import Path
 
-LARGEST = 16 * 2**20
+MAX_FILE_BYTES = 16 * 2**20
 """The maximum file size in bytes."""
 _MAX_VALUES = 1_000_000
 """The maximum number of YAML values in a file after expanding aliases."""
@@ -33,14 +33,16 @@ class Unusable(Exception):
 def entries(file: Path, document: JsonObject, section: str) -> dict[str, JsonObject]:
     """Return the entries of a section by their names, with absolute paths. Raises Unusable."""
     key = SECTIONS[section]
-    format_error = none(file, f"{section} must be a list, each item with a name and a {key}")
+    format_error = build_invalid_file_error(
+        file, f"{section} must be a list, each item with a name and a {key}"
+    )
     raw_entries: Any = document.get(section) or []
     entries_by_name: dict[str, JsonObject] = {}
     try:
         for entry in raw_entries:
             name = str(entry["name"])
             if name in entries_by_name:
-                raise none(file, f'it has two {section} with the name "{name}"')
+                raise build_invalid_file_error(file, f'it has two {section} with the name "{name}"')
             entries_by_name[name] = _resolve_paths(dict(entry.get(key) or {}), file.parent)
     except (AttributeError, KeyError, TypeError, ValueError):
         raise format_error from None
@@ -56,11 +58,11 @@ def _resolve_paths(entry: dict[str, Any], folder: Path) -> JsonObject:
     return {**entry, **paths}
 
 
-def parsed(file: Path) -> JsonObject:
+def parse_file(file: Path) -> JsonObject:
     """Return the content of a file; an empty one has none. Raises Unusable."""
     text = ""
     try:
-        text = userfiles.text(file, limit=LARGEST)
+        text = userfiles.text(file, limit=MAX_FILE_BYTES)
         _check_yaml_limits(text)
         # The client's own parser is in Python, and takes longer than a request.
         document: object = yaml.load(text, Loader=yaml.CSafeLoader)
@@ -68,16 +70,16 @@ def parsed(file: Path) -> JsonObject:
         message = f"kubeconfig {file} cannot be read: {error.strerror}"
         raise Unusable(message, "correct the path or the permissions") from None
     except userfiles.Unreadable as error:
-        raise none(file, f"it is {error}") from None
+        raise build_invalid_file_error(file, f"it is {error}") from None
     except (yaml.YAMLError, ValueError) as error:
         # Its own message quotes the file, which contains credentials.
         mark: Any = getattr(error, "problem_mark", None)
         position = f" at line {mark.line + 1}, column {mark.column + 1}" if mark else ""
         line = "".join(text.split("\n")[mark.line : mark.line + 1]) if mark else ""
         tab = " (a tab, where YAML needs spaces)" if "\t" in line else ""
-        raise none(file, f"it is not YAML{position}{tab}") from None
+        raise build_invalid_file_error(file, f"it is not YAML{position}{tab}") from None
     if not isinstance(document, dict | None):
-        raise none(file)
+        raise build_invalid_file_error(file)
     return cast("JsonObject", document or {})
 
 
@@ -94,14 +96,16 @@ def _check_yaml_limits(text: str) -> None:
             anchor, before = open_collections.pop()
             sizes[anchor] = values - before
         values += sizes.get(event.anchor, 1) if isinstance(event, yaml.AliasEvent) else 1
-        if len(open_collections) > userfiles.DEEPEST:
-            raise userfiles.Unreadable(f"nested too deeply (more than {userfiles.DEEPEST} levels)")
+        if len(open_collections) > userfiles.MAX_NESTING_DEPTH:
+            raise userfiles.Unreadable(f"nested too deeply (more than {userfiles.MAX_NESTING_DEPTH} levels)")
         if values > _MAX_VALUES:
             raise userfiles.Unreadable(
                 f"above the limit of {_MAX_VALUES:,} values, counting what its aliases repeat"
             )
 
 
-def none(file: object, why: str = "it needs clusters, contexts, current-context, users") -> Unusable:
+def build_invalid_file_error(
+    file: object, why: str = "it needs clusters, contexts, current-context, users"
+) -> Unusable:
     """Return the error for a file that is not a kubeconfig."""
     return Unusable(f"{file} is not a kubeconfig", f"correct it, or name another file: {why}")

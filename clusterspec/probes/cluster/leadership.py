@@ -27,7 +27,7 @@ class Leadership:
         return f"{self.holder or 'no leader'}, renewed {when}"
 
 
-def of(api: Api, component: str, namespace: str = "kube-system") -> Leadership | None:
+def get_leadership(api: Api, component: str, namespace: str = "kube-system") -> Leadership | None:
     """Return the lease of a component; None if there is none.
 
     The lease of a dead leader stays; only a live one renews it.

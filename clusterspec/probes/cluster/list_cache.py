@@ -39,7 +39,7 @@ class ListCache:
         whole: lists a collection without a selector. If it raises CannotObserve, the error is cached too.
         """
         match = COLLECTION.fullmatch(path)
-        is_selected = selectors.of_request(query.get("labelSelector", ""), query.get("fieldSelector", ""))
+        is_selected = selectors.compile_query(query.get("labelSelector", ""), query.get("fieldSelector", ""))
         if not match or not is_selected or query.keys() - {"labelSelector", "fieldSelector"}:
             return None
         namespace, plural = match["namespace"], match["plural"]

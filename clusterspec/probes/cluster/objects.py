@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from clusterspec.jsonobjects import part, parts
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.workloads import rollouts
 
 if TYPE_CHECKING:
@@ -24,7 +24,7 @@ _VOLATILE_RESOURCES = frozenset(
     {"events", "leases", "endpoints", "endpointslices", "componentstatuses", "bindings"}
 )
 _COMPUTED = "events.k8s.io"
-AT_ONCE = 8
+MAX_CONCURRENT_REQUESTS = 8
 """The maximum number of concurrent requests, so that listing every kind does not overload the API server."""
 _VOLATILE_METADATA = ("resourceVersion", "managedFields", "generation")
 _GITOPS = ("argocd.argoproj.io", "fluxcd.io")
@@ -94,7 +94,7 @@ class Changes:
         return "; ".join(parts) or "nothing changed"
 
 
-def everything(api: Api) -> Mapping[str, Object]:
+def snapshot_objects(api: Api) -> Mapping[str, Object]:
     """Return all objects by their keys, except the Jobs of CronJobs and their pods.
 
     Raises:
@@ -122,7 +122,7 @@ def everything(api: Api) -> Mapping[str, Object]:
 
 
 def items(api: Api, only: Container[str] | None = None) -> Iterator[tuple[str, JsonObject]]:
-    """Yield all objects, each with its kind ("PLURAL.GROUP"). only: of these kinds. Raises as `everything`.
+    """Yield all objects, each with its kind ("PLURAL.GROUP"). only: of these kinds. Raises as `snapshot_objects`.
 
     They include the data of Secrets, which must not be recorded.
     """
@@ -159,8 +159,10 @@ def kinds(api: Api, only: str | None = None) -> list[Kind]:
         for path in version_paths
     ]
     with api.burst:
-        served = at_once(
-            lambda path: parts(api.get(f"the kinds of {path}", path) or {}, "resources"), paths, most=AT_ONCE
+        served = map_concurrently(
+            lambda path: parts(api.get(f"the kinds of {path}", path) or {}, "resources"),
+            paths,
+            most=MAX_CONCURRENT_REQUESTS,
         )
     kinds_by_key: dict[tuple[str, str], Kind] = {}
     for path, kind in ((path, kind) for path, resources in served.items() for kind in resources):
@@ -195,7 +197,7 @@ def _summarize_object(item: JsonObject, kind: str) -> Object:
         namespace=metadata.get("namespace", ""),
         name=metadata["name"],
         uid=metadata.get("uid", ""),
-        content=_digest(item),
+        content=_compute_digest(item),
         generation=metadata.get("generation", 0),
         labels={**(metadata.get("labels") or {}), **_get_gitops_annotations(metadata)},
     )
@@ -207,7 +209,7 @@ def _get_gitops_annotations(metadata: JsonObject) -> dict[str, str]:
     return {key: value for key, value in annotation_values.items() if key.partition("/")[0].endswith(_GITOPS)}
 
 
-def _digest(item: JsonObject) -> str:
+def _compute_digest(item: JsonObject) -> str:
     metadata = {key: value for key, value in item["metadata"].items() if key not in _VOLATILE_METADATA}
     annotation_values = part(metadata, "annotations")
     metadata["annotations"] = {

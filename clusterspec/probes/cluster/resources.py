@@ -11,7 +11,7 @@ from clusterspec.kube.objects import kind_of
 from clusterspec.probes.cluster import objects
 from clusterspec.probes.cluster.kubeobjects import Condition
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api
@@ -65,7 +65,7 @@ class Resource:
         return f"{self.kind} {self.name}: {'; '.join(descriptions) or 'no conditions'}"
 
 
-def served(api: Api, name: str) -> tuple[Served, ...]:
+def find_served_kinds(api: Api, name: str) -> tuple[Served, ...]:
     """Return the kinds of this name, "Certificate" or "Certificate.cert-manager.io": one of each API group.
 
     Raises:
@@ -86,7 +86,7 @@ def served(api: Api, name: str) -> tuple[Served, ...]:
         except CannotObserve as error:
             return error
 
-    responses = at_once(kinds, list(groups), most=objects.AT_ONCE)
+    responses = map_concurrently(kinds, list(groups), most=objects.MAX_CONCURRENT_REQUESTS)
     kinds_by_group: dict[str, Served] = {}
     for path, group in groups.items():
         response = responses[path]
@@ -112,13 +112,13 @@ def resource(api: Api, kind: Served, namespace: str, name: str) -> Resource | No
     return None if item is None else _parse_resource(kind, qualified_name, item)
 
 
-def every(api: Api, name: str) -> tuple[Resource, ...]:
-    """Return the objects of a kind as `served` names it; none if the cluster lacks the kind. Raises CannotObserve."""
+def list_resources(api: Api, name: str) -> tuple[Resource, ...]:
+    """Return the objects of a kind as `find_served_kinds` names it; none if the cluster lacks the kind. Raises CannotObserve."""
     return tuple(
         _parse_resource(
             kind, f"{item['metadata'].get('namespace', '')}/{item['metadata']['name']}".lstrip("/"), item
         )
-        for kind in served(api, name)
+        for kind in find_served_kinds(api, name)
         for item in api.list(f"the {kind.plural}", f"{kind.path}/{kind.plural}")
     )
 

@@ -51,7 +51,7 @@ def need(*rights: Right) -> None:
     _needed.update(rights)
 
 
-def taken() -> frozenset[Right]:
+def take_recorded_permissions() -> frozenset[Right]:
     """Return and clear the permissions that this process has recorded."""
     permissions = frozenset(_needed)
     _needed.difference_update(permissions)
@@ -66,7 +66,7 @@ def need_exec(namespace: str) -> None:
     )
 
 
-def of_request(method: str, path: str, headers: Mapping[str, str]) -> Iterator[Right]:
+def list_request_permissions(method: str, path: str, headers: Mapping[str, str]) -> Iterator[Right]:
     """Yield the permissions that a request needs.
 
     For an impersonated request, the operator only needs permission to impersonate.

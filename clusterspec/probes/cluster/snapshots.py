@@ -10,10 +10,10 @@ from clusterspec.jsonobjects import JsonObject
 from clusterspec.kube.fields import is_ours
 from clusterspec.kube.objects import EVERYWHERE, Objects
 from clusterspec.probes.cluster import objects, rights
-from clusterspec.probes.cluster.api_discovery import listable
+from clusterspec.probes.cluster.api_discovery import discover_listable_kinds
 from clusterspec.probes.cluster.resources import Served
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api
@@ -92,7 +92,7 @@ def _list_kind(api: Api, kind: str) -> list[JsonObject]:
     return [{**item, "kind": kind, "apiVersion": api_version(kind)} for item in manifests]
 
 
-def take_what_is_served(api: Api, kinds: Mapping[str, Collection[str]]) -> Objects:
+def snapshot_served_kinds(api: Api, kinds: Mapping[str, Collection[str]]) -> Objects:
     """Take a snapshot in whichever API versions the cluster serves. Failed lists are recorded in `unread`.
 
     kinds: kind names by API group. Raises CannotObserve if the API does not respond.
@@ -105,9 +105,9 @@ def take_what_is_served(api: Api, kinds: Mapping[str, Collection[str]]) -> Objec
             return error
         return [{**item, "kind": kind.kind, "apiVersion": kind.version} for item in manifests]
 
-    served, now = listable(api)
+    served, now = discover_listable_kinds(api)
     wanted = [kind for kind in served if kind.kind in kinds.get(kind.group, ())]
-    responses = at_once(try_list, wanted, most=objects.AT_ONCE).items()
+    responses = map_concurrently(try_list, wanted, most=objects.MAX_CONCURRENT_REQUESTS).items()
     lists = {kind.name: response for kind, response in responses if isinstance(response, list)}
     unread = {
         kind.name: response.because for kind, response in responses if isinstance(response, CannotObserve)
@@ -116,9 +116,9 @@ def take_what_is_served(api: Api, kinds: Mapping[str, Collection[str]]) -> Objec
     return Objects(items, now, dict.fromkeys(lists, (EVERYWHERE,)), unread=unread)
 
 
-def rights_to_list(*kinds: str) -> list[rights.Right]:
+def get_list_permissions(*kinds: str) -> list[rights.Right]:
     """Return the permissions needed to list all objects of these kinds."""
-    return [right for kind in kinds for right in rights.of_request("GET", _PATHS[kind], {})]
+    return [right for kind in kinds for right in rights.list_request_permissions("GET", _PATHS[kind], {})]
 
 
 def api_version(kind: str) -> str:

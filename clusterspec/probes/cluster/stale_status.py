@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 _LEASES = "kube-node-lease"
 
 
-def of(api: Api, node: str, cut: datetime) -> tuple[str, ...]:
+def find_stale_status(api: Api, node: str, cut: datetime) -> tuple[str, ...]:
     """Describe a node's lease and pod statuses that have not been updated since the power cut (UTC).
 
     A node that returns quickly never becomes NotReady, nor do its pods: until its kubelet reports them again, they are
@@ -25,7 +25,7 @@ def of(api: Api, node: str, cut: datetime) -> tuple[str, ...]:
         CannotObserve: as every reader of `probes.kubernetes`.
 
     """
-    lease = leadership.of(api, node, _LEASES)
+    lease = leadership.get_leadership(api, node, _LEASES)
     renewed = lease.renewed if lease else None
     stale_lease = (
         () if renewed and renewed > cut else (f"{node} has not renewed its lease since {cut:%H:%M:%S}",)

@@ -134,10 +134,10 @@ def claims(api: Api, namespace: str = "", selector: str = "") -> tuple[Claim, ..
         f"/api/v1/{namespace_path}persistentvolumeclaims",
         labelSelector=selector,
     )
-    return tuple(sorted(map(claim_of, manifests), key=lambda pvc: (pvc.namespace, pvc.name)))
+    return tuple(sorted(map(parse_pvc, manifests), key=lambda pvc: (pvc.namespace, pvc.name)))
 
 
-def unbound(api: Api, selector: str = "") -> tuple[Claim, ...]:
+def find_unbound_pvcs(api: Api, selector: str = "") -> tuple[Claim, ...]:
     """Return the PVCs that are not Bound, except those waiting for a first consumer. selector: a label selector."""
     late_binding_classes = {entry.name for entry in classes(api) if entry.waits_for_pod}
     mounted_pvcs = {
@@ -157,7 +157,7 @@ def unbound(api: Api, selector: str = "") -> tuple[Claim, ...]:
     )
 
 
-def mounted(api: Api, namespace: str) -> Mapping[str, tuple[str, ...]]:
+def list_mounted_pvcs(api: Api, namespace: str) -> Mapping[str, tuple[str, ...]]:
     """Return the names of the PVCs that each pod of a namespace mounts, by the pod's name."""
     manifests = api.list(f"the pods of {namespace}", f"/api/v1/namespaces/{namespace}/pods")
     return {part(item, "metadata")["name"]: _get_pvc_names(part(item, "spec")) for item in manifests}
@@ -213,7 +213,7 @@ def _get_pinned_node(spec: JsonObject) -> str:
     return nodes.pop() if len(nodes) == 1 else ""
 
 
-def claim_of(item: JsonObject) -> Claim:
+def parse_pvc(item: JsonObject) -> Claim:
     """Parse a PersistentVolumeClaim from the API."""
     metadata, spec = part(item, "metadata"), part(item, "spec")
     return Claim(

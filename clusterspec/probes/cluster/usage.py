@@ -31,7 +31,7 @@ class PodUsage:
         return f"{self.namespace}/{self.name} uses {self.memory_bytes / 2**20:.1f} MiB"
 
 
-def of_pods(api: Api, namespace: str) -> tuple[PodUsage, ...]:
+def list_pod_usage(api: Api, namespace: str) -> tuple[PodUsage, ...]:
     """Return the resource use of the pods of a namespace, sorted; pods without metrics are missing.
 
     Raises CannotObserve also without a metrics-server (404, 503).

@@ -57,7 +57,9 @@ def revisions(api: Api, url: str, since: datetime) -> frozenset[str]:
     return frozenset(applied_revisions)
 
 
-def on_server(vantage: Vantage, remote: git.Remote, applied: Collection[str]) -> tuple[AppliedCommit, ...]:
+def look_up_commits(
+    vantage: Vantage, remote: git.Remote, applied: Collection[str]
+) -> tuple[AppliedCommit, ...]:
     """Look revisions up on the Git server; sorted. Raises as `git.commits`, and without a revision."""
     pairs = sorted(
         (revision.reference, revision.digest)

@@ -56,7 +56,7 @@ class Remote:
             # Without the quotes, ssh reads a path with a space as two files.
             ssh += ["-o", "StrictHostKeyChecking=yes", "-o", f'UserKnownHostsFile="{self.known_hosts}"']
         helper = "" if self.token is None else f"!{_HELPER.replace('{file}', shlex.quote(str(self.token)))}"
-        trust = authorities.for_git(self.roots) if self.url.startswith("https:") else ()
+        trust = authorities.build_git_env(self.roots) if self.url.startswith("https:") else ()
         return (
             *("env", "GIT_TERMINAL_PROMPT=0", *trust, f"GIT_SSH_COMMAND={shlex.join(ssh)}"),
             *("git", "-c", f"credential.helper={helper}", *arguments),
@@ -98,7 +98,7 @@ def branches(
     )
     matches = [_COMMIT.fullmatch(line) for line in process.stdout.splitlines()]
     if process.returncode or not all(matches):
-        raise CannotObserve(f"the branches of {remote.url}", vantage.name, said(process))
+        raise CannotObserve(f"the branches of {remote.url}", vantage.name, get_error_message(process))
     return {line[2]: line[1] for line in matches if line}
 
 
@@ -110,7 +110,9 @@ def commits(vantage: Vantage, remote: Remote, branch: str, *, timeout: float = 6
         if not process.returncode:
             process = vantage.run(remote.command(f"--git-dir={folder}", "rev-list", "HEAD"), timeout=timeout)
     if process.returncode or not _HASHES.fullmatch(process.stdout):
-        raise CannotObserve(f"the history of {branch} at {remote.url}", vantage.name, said(process))
+        raise CannotObserve(
+            f"the history of {branch} at {remote.url}", vantage.name, get_error_message(process)
+        )
     return frozenset(process.stdout.split())
 
 
@@ -126,6 +128,6 @@ def other_host() -> str:
     return f"git.invalid {Ed25519PrivateKey.generate().public_key().public_bytes(*form).decode()}\n"
 
 
-def said(done: Completed) -> str:
+def get_error_message(done: Completed) -> str:
     """Return the message of a git command, without the command."""
     return (done.stderr or done.stdout).strip() or f"git exited with code {done.returncode}"

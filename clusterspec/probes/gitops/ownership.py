@@ -16,7 +16,7 @@ from clusterspec.kube import flux
 from clusterspec.probes.cluster import objects
 from clusterspec.probes.gitops.flux import object_key
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator, Mapping, Sequence
@@ -107,7 +107,7 @@ class Holdings:
         return f"{self.objects} objects; drifted from Git: {'; '.join(map(str, self.found)) or 'none'}"
 
 
-def beside_git(api: Api, kustomizations: Collection[Kustomization]) -> Holdings:
+def find_drift(api: Api, kustomizations: Collection[Kustomization]) -> Holdings:
     """Search all objects without an owner reference, with one request for each kind and page.
 
     An object with nothing but a name has no field manager, and is not found.
@@ -118,7 +118,9 @@ def beside_git(api: Api, kustomizations: Collection[Kustomization]) -> Holdings:
     """
     owners = {key: kustomization.key for kustomization in kustomizations for key in kustomization.objects}
     with api.burst:
-        listed = at_once(lambda kind: _list_metadata(api, kind), objects.kinds(api), most=objects.AT_ONCE)
+        listed = map_concurrently(
+            lambda kind: _list_metadata(api, kind), objects.kinds(api), most=objects.MAX_CONCURRENT_REQUESTS
+        )
     all_objects = [(kind, item) for kind, items in listed.items() for item in items]
     if not all_objects:
         raise CannotObserve(
@@ -127,7 +129,7 @@ def beside_git(api: Api, kustomizations: Collection[Kustomization]) -> Holdings:
     return Holdings(len(all_objects), tuple(sorted(_find_drifted(all_objects, owners))))
 
 
-def twice(kustomizations: Collection[Kustomization]) -> tuple[Shared, ...]:
+def find_shared_objects(kustomizations: Collection[Kustomization]) -> tuple[Shared, ...]:
     """Return the objects that several Kustomizations have applied, sorted."""
     owners: dict[str, list[str]] = {}
     for kustomization in kustomizations:

@@ -53,7 +53,7 @@ def cluster_dns(api: Api, namespace: str) -> ClusterDns:
     )
 
 
-def answered_by(vantage: Vantage, address: str) -> frozenset[str]:
+def list_responding_upstreams(vantage: Vantage, address: str) -> frozenset[str]:
     """Return the addresses of the name servers that answered a pod with `ClusterDns.measured`. Raises CannotObserve."""
     reply = http.get(vantage, f"http://{address}:{METRICS_PORT}/metrics")
     if not isinstance(reply, Response) or not reply.text.startswith("# HELP"):
@@ -61,16 +61,16 @@ def answered_by(vantage: Vantage, address: str) -> frozenset[str]:
     return frozenset(_ANSWERED.findall(reply.text))
 
 
-def forwarded(api: Api, zone: str) -> str:
+def get_forward_address(api: Api, zone: str) -> str:
     """Return the last address in the `forward` line of a zone's block; "" without one. Raises CannotObserve."""
     block = _read_corefile(api).partition(f"{zone}:53")[2]
     forwards = [line.split() for line in block.splitlines() if line.strip().startswith("forward ")]
     return forwards[0][-1] if forwards else ""
 
 
-def loops(api: Api) -> bool:
+def has_forwarding_loop(api: Api) -> bool:
     """Return whether public names are forwarded to a loopback address, where CoreDNS itself answers."""
-    return forwarded(api, ".").startswith("127.")
+    return get_forward_address(api, ".").startswith("127.")
 
 
 def _read_corefile(api: Api) -> str:

@@ -127,7 +127,9 @@ def queries(
             ):
                 while pending:
                     question, started_at = dns.message.make_query(*pending[0], flags=flags), time.monotonic()
-                    answers[pending[0]] = _answer(_query_over_tcp(question, sock, timeout), "tcp", started_at)
+                    answers[pending[0]] = _parse_answer(
+                        _query_over_tcp(question, sock, timeout), "tcp", started_at
+                    )
                     pending.popleft()
         if pending:
             name_and_type = pending.popleft()
@@ -164,7 +166,7 @@ def exchange(
     try:
         if tcp or not isinstance(vantage, DatagramVantage):
             with vantage.dial(server, port, timeout=timeout) as sock:
-                return _answer(_query_over_tcp(question, sock, timeout), "tcp", started_at)
+                return _parse_answer(_query_over_tcp(question, sock, timeout), "tcp", started_at)
         with vantage.dial_udp(server, port, timeout=timeout) as sock:
             reply = dns.query.udp(
                 question,
@@ -173,7 +175,7 @@ def exchange(
                 port=port,
                 sock=sock,
             )
-            return _answer(reply, "udp", started_at)
+            return _parse_answer(reply, "udp", started_at)
     except dns.exception.Timeout:
         return record_timeout(timeout)
     except dns.exception.DNSException as error:
@@ -192,7 +194,7 @@ def _query_over_tcp(
     return dns.query.tcp(question, "", timeout=deadlines.scale_timeout(timeout), sock=sock)
 
 
-def _answer(reply: dns.message.Message, transport: str, started_at: float) -> Answer:
+def _parse_answer(reply: dns.message.Message, transport: str, started_at: float) -> Answer:
     return Answer(
         rcode=dns.rcode.to_text(reply.rcode()),
         records=_format_records(reply.answer),

@@ -48,7 +48,7 @@ def addresses(vantage: Vantage, name: str) -> tuple[str, ...]:
     return tuple(sorted(map(str, resolved_addresses)))
 
 
-def at_server(
+def resolve_at_server(
     vantage: Vantage, name: str, server: str, port: int = dns.PORT
 ) -> tuple[str, ...] | NetworkFailure:
     """Return the addresses that one name server has for a name, sorted; in at most 10 s."""

@@ -135,7 +135,7 @@ def _resolve_at_server(
         ndots=settings.ndots,
     )
     if domain := _find_matched_domain(name, domain, by_domain[domain]):
-        unknown = [(made_up(domain), rdtype) for rdtype in _TYPES]
+        unknown = [(generate_unknown_hostname(domain), rdtype) for rdtype in _TYPES]
         wildcard_answers = dns.queries(vantage, server, unknown, timeout=timeout, recurse=True)
         return replace(lookup, domain=domain, by_wildcard=bool(_collect_records(wildcard_answers.values())))
     return lookup
@@ -153,12 +153,14 @@ def _find_matched_domain(name: str, domain: str, answers: Iterable[Answer | Netw
     return domain
 
 
-def made_up(domain: str) -> str:
+def generate_unknown_hostname(domain: str) -> str:
     """Return a random, uncached hostname in a domain that only a wildcard can match."""
     return f"unknown-{secrets.token_hex(4)}.{domain}"
 
 
-def misleading(lookups: Mapping[str, Lookup], at_node: Mapping[str, tuple[str, ...]]) -> Iterator[Finding]:
+def find_search_wildcards(
+    lookups: Mapping[str, Lookup], at_node: Mapping[str, tuple[str, ...]]
+) -> Iterator[Finding]:
     """Yield each wildcard that makes pods resolve a hostname differently from their node.
 
     Both arguments are keyed by node. If the node has no answer, the cluster DNS answer for the exact name is used. A
@@ -190,7 +192,7 @@ def misleading(lookups: Mapping[str, Lookup], at_node: Mapping[str, tuple[str, .
         )
 
 
-def wildcard_of(domain: str, answers: Iterable[Answer | NetworkFailure]) -> Iterator[Finding]:
+def find_zone_wildcard(domain: str, answers: Iterable[Answer | NetworkFailure]) -> Iterator[Finding]:
     """Yield a finding if the domain's name server returned records for a random hostname."""
     if records := _collect_records(answers):
         data = ", ".join(dict.fromkeys(record.split(" ", 2)[2] for record in records))

@@ -91,7 +91,7 @@ class Ahead:
 Standing = InStep | Lag | Late | Broken | Ahead
 
 
-def newer(one: int, other: int) -> bool:
+def is_newer(one: int, other: int) -> bool:
     """Tell whether one serial comes after another (RFC 1982)."""
     return dns.serial.Serial(one, _BITS) > dns.serial.Serial(other, _BITS)
 
@@ -118,9 +118,9 @@ def lag(
         latest: the primary's serial now, if it has changed since.
 
     """
-    if newer(secondary, primary if latest is None else latest):
+    if is_newer(secondary, primary if latest is None else latest):
         return Ahead(primary if latest is None else latest, secondary)
-    if not newer(primary, secondary):
+    if not is_newer(primary, secondary):
         return InStep(secondary)
     age = now - first_seen
     if age < refresh:

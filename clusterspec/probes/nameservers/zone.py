@@ -109,7 +109,7 @@ def values(records: Iterable[Record], name: str, rdtype: str) -> tuple[str, ...]
     )
 
 
-def private(records: Iterable[Record]) -> tuple[Record, ...]:
+def find_private_records(records: Iterable[Record]) -> tuple[Record, ...]:
     """Return the A and AAAA records with a private address (RFC 1918, RFC 6598, loopback ...), sorted."""
     addresses = (record for record in records if record.rdtype in {"A", "AAAA"})
     return tuple(sorted(record for record in addresses if is_private(record.data)))

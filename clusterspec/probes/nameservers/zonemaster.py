@@ -7,7 +7,7 @@ import shlex
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, cast
 
-from clusterspec.jsonobjects import JsonObject, listed
+from clusterspec.jsonobjects import JsonObject, require_object_list
 from clusterspec.probes.outcomes import CannotObserve
 
 if TYPE_CHECKING:
@@ -90,7 +90,7 @@ def _build_script(domain: str, root: str | None) -> str:
 def _parse_entries(text: str) -> list[JsonObject]:
     """Parse Zonemaster's log, which is a list or, in newer releases, an object that contains the list."""
     parsed: Any = json.loads(text)
-    return listed(cast("JsonObject", parsed)[_RESULTS] if isinstance(parsed, dict) else parsed)
+    return require_object_list(cast("JsonObject", parsed)[_RESULTS] if isinstance(parsed, dict) else parsed)
 
 
 def _format_arguments(arguments: Any) -> str:

@@ -52,7 +52,7 @@ def holders(api: Api) -> tuple[Holder, ...]:
     return tuple(sorted(services, key=lambda holder: (holder.namespace, holder.name)))
 
 
-def terminating(api: Api) -> tuple[Holder, ...]:
+def list_terminating_holders(api: Api) -> tuple[Holder, ...]:
     """Return the Services in terminating namespaces, whose addresses become free soon. Raises as `holders`."""
     namespaces = api.list("the namespaces", "/api/v1/namespaces")
     names = {

@@ -17,7 +17,7 @@ from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.probes import kubernetes
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 
 if TYPE_CHECKING:
     from clusterspec.probes.kubernetes import Api, Pod
@@ -151,7 +151,9 @@ class Agents:
     def run_debug_command(self, *command: str) -> dict[Pod, Any]:
         """Run a `cilium-dbg` command in each ready agent and return the parsed output by pod."""
         ready = [pod for pod in (self.pods() or {}).values() if pod.ready]
-        return at_once(lambda pod: self._run_in_agent(pod, command), ready, most=_MAX_CONCURRENT_COMMANDS)
+        return map_concurrently(
+            lambda pod: self._run_in_agent(pod, command), ready, most=_MAX_CONCURRENT_COMMANDS
+        )
 
     def _run_in_agent(self, pod: Pod, command: tuple[str, ...]) -> Any:
         agent = self.enter(pod.namespace, pod.name, CONTAINER)
@@ -166,7 +168,7 @@ def _make_pod_ref(pod: Pod) -> Ref:
     return Ref("Pod", pod.namespace, pod.name)
 
 
-def unhealthy(agents: Agents) -> Iterator[Finding]:
+def find_unhealthy_agents(agents: Agents) -> Iterator[Finding]:
     """Yield findings for nodes without a ready agent and for failures that the ready agents report."""
     yield from agents.find_missing_agents()
     for pod, status in agents.run_debug_command("status").items():
@@ -188,7 +190,7 @@ def _find_status_problems(status: JsonObject) -> Iterator[tuple[Rule, str]]:
             yield CONTROLLER_FAILING, f"{controller['name']}: {controller['status'].get('last-failure-msg')}"
 
 
-def without_operator(api: Api, namespace: str, name: str) -> Iterator[Finding]:
+def check_operator(api: Api, namespace: str, name: str) -> Iterator[Finding]:
     """Yield the operator if none of its pods is ready. One is enough: the others only wait for its Lease."""
     deployment = kubernetes.deployment(api, namespace, name)
     if deployment is None or not deployment.ready:
@@ -215,7 +217,7 @@ def has_endpoints(api: Api) -> bool:
     )
 
 
-def unmanaged(api: Api) -> Iterator[Finding]:
+def find_unmanaged_pods(api: Api) -> Iterator[Finding]:
     """Yield the running pods without a ready CiliumEndpoint that has their address."""
     # The pods first: an endpoint is older than its running pod.
     pods = networked_pods(api)
@@ -261,7 +263,7 @@ def _get_qualified_name(item: JsonObject) -> str:
     return f"{item['metadata']['namespace']}/{item['metadata']['name']}"
 
 
-def unreplaced(agents: Agents) -> Iterator[Finding]:
+def check_kube_proxy_replacement(agents: Agents) -> Iterator[Finding]:
     """Yield each kube-proxy that runs, and each node whose agent is absent or leaves Services to it."""
     dependent_nodes = [*agents.find_missing_agents(), *_find_kube_proxy_users(agents)]
     advice = (
@@ -309,7 +311,7 @@ def frontends(api: Api) -> dict[tuple[str, int], str]:
     return services_by_frontend
 
 
-def untranslated(agents: Agents, wanted: Mapping[tuple[str, int], str]) -> Iterator[Finding]:
+def find_untranslated_services(agents: Agents, wanted: Mapping[tuple[str, int], str]) -> Iterator[Finding]:
     """Yield the nodes whose agent lacks one of these `frontends`."""
     for pod, services in agents.run_debug_command("service", "list").items():
         realized = (part(service, "status", "realized", "frontend-address") for service in services or ())

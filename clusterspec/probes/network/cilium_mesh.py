@@ -16,7 +16,7 @@ from clusterspec.findings.rule import Rule
 from clusterspec.jsonobjects import part, parts
 from clusterspec.probes.network.cilium import API
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 
 if TYPE_CHECKING:
     from clusterspec.probes.kubernetes import Api
@@ -78,7 +78,9 @@ def responders(api: Api) -> tuple[Responder, ...]:
     return tuple(all_responders)
 
 
-def silent(vantage: Vantage, asked: Sequence[Responder], port: int = PORT) -> dict[Responder, str]:
+def find_unreachable_responders(
+    vantage: Vantage, asked: Sequence[Responder], port: int = PORT
+) -> dict[Responder, str]:
     """Return the error for each responder that a vantage point cannot reach.
 
     Needs BusyBox and takes at most 60 s. Raises CannotObserve.
@@ -96,7 +98,7 @@ def silent(vantage: Vantage, asked: Sequence[Responder], port: int = PORT) -> di
     }
 
 
-def unreached(
+def check_node_mesh(
     every: Sequence[Responder], nodes: Iterable[str], at: Callable[[str], Vantage]
 ) -> Iterator[Finding]:
     """Yield findings for nodes without a pod network responder and for failed connections between nodes."""
@@ -109,10 +111,14 @@ def unreached(
         node: [responder for responder in every if responder.node != node and responder.node in vantages]
         for node in vantages
     }
-    yield from blamed(at_once(lambda node: silent(vantages[node], peers[node]), vantages, most=8))
+    yield from attribute_failures(
+        map_concurrently(
+            lambda node: find_unreachable_responders(vantages[node], peers[node]), vantages, most=8
+        )
+    )
 
 
-def blamed(failures: Mapping[str, Mapping[Responder, str]]) -> Iterator[Finding]:
+def attribute_failures(failures: Mapping[str, Mapping[Responder, str]]) -> Iterator[Finding]:
     """Report the target node if all of several peers fail to reach it, and otherwise each source node.
 
     failures: the unreachable responders and their errors, by source node.

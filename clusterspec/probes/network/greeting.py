@@ -30,7 +30,9 @@ class Greeting:
         return f"{self.namespace}/{self.pod} on {self.node}"
 
 
-def ask(vantage: Vantage, host: str, port: int = PORT, *, timeout: float = 10.0) -> Greeting | NetworkFailure:
+def fetch_greeting(
+    vantage: Vantage, host: str, port: int = PORT, *, timeout: float = 10.0
+) -> Greeting | NetworkFailure:
     """Return the greeting at this host and port, in `timeout` seconds including `kubectl exec`.
 
     Raises as `probes.web.http.request`.
@@ -39,7 +41,7 @@ def ask(vantage: Vantage, host: str, port: int = PORT, *, timeout: float = 10.0)
     return reply if isinstance(reply, NetworkFailure) else parse(reply.status, reply.body)
 
 
-def ask_through_api(api: Api, namespace: str, pod: str) -> Greeting | NetworkFailure:
+def fetch_greeting_via_api(api: Api, namespace: str, pod: str) -> Greeting | NetworkFailure:
     """Return the greeting of a pod through the API server's pod proxy."""
     path = f"/api/v1/namespaces/{namespace}/pods/{pod}:{PORT}/proxy/"
     reply = api.request("GET", path, what=f"pod {namespace}/{pod}")

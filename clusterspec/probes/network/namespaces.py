@@ -110,7 +110,7 @@ def dial(
     raise CannotResolve(host, "it has no address")
 
 
-def inside(namespace: Path | None, work: Callable[[], T], timeout: float | None) -> T:
+def call_in_namespace(namespace: Path | None, work: Callable[[], T], timeout: float | None) -> T:
     """Call a function in a new thread inside the namespace.
 
     Raises:
@@ -181,7 +181,7 @@ def _connect_socket(
         sock = socket.socket(family, kind)
     else:
         # No timeout: a busy machine must not look like a network timeout, and a late socket would leak.
-        sock = inside(namespace, lambda: socket.socket(family, kind), None)
+        sock = call_in_namespace(namespace, lambda: socket.socket(family, kind), None)
     try:
         sock.settimeout(timeout)
         if kind == socket.SOCK_STREAM:
@@ -205,7 +205,7 @@ def addresses(
         return _resolve_with_servers(namespace, host, timeout, nameservers, cgroup)
     # In a thread even without a namespace, because getaddrinfo has no timeout.
     try:
-        address_infos = inside(
+        address_infos = call_in_namespace(
             namespace, lambda: socket.getaddrinfo(host, None, type=socket.SOCK_STREAM), timeout
         )
     except socket.gaierror as error:

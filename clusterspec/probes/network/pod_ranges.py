@@ -24,7 +24,7 @@ def pod_ranges(api: Api) -> dict[str, tuple[str, ...]]:
         node.name: (node.pod_cidr,) if "." in node.pod_cidr else () for node in kubernetes.nodes(api)
     }
     # Always record this permission, because roles are derived from lab runs, which may have no Cilium.
-    rights.need(*rights.of_request("GET", _CILIUM, {}))
+    rights.need(*rights.list_request_permissions("GET", _CILIUM, {}))
     if api.get("the API of Cilium", _GROUP, optional=True):
         for item in api.list("the nodes of Cilium", _CILIUM):
             cilium_ranges = tuple(

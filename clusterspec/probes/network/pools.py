@@ -21,7 +21,7 @@ from urllib3.exceptions import ConnectTimeoutError, NameResolutionError, NewConn
 from urllib3.util import create_urllib3_context, resolve_cert_reqs
 
 from clusterspec.probes import deadlines, memory, sent
-from clusterspec.probes.network.verification import as_clients_do
+from clusterspec.probes.network.verification import disable_strict_x509
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
@@ -101,7 +101,7 @@ def dial_from(pools: urllib3.PoolManager, vantage: Vantage, *, reuse: bool | Bur
     cast("Any", pools).pool_classes_by_scheme = classes
 
 
-def opened(pools: urllib3.PoolManager, url: str, timeout: float) -> socket.socket:
+def open_connection(pools: urllib3.PoolManager, url: str, timeout: float) -> socket.socket:
     """Return a new connection as the manager would use it for a URL: through its proxy, and after the TLS handshake."""
     pool: Any = pools.connection_from_url(url)
     connection = pool._new_conn()  # noqa: SLF001 - urllib3 offers no connection without a request
@@ -123,10 +123,10 @@ def _attach_tls_context(conn: Any, pool: HTTPSConnectionPool) -> None:
     if not verify or ((pool.ca_certs or pool.cert_file) and conn.assert_hostname is None):
         files = (pool.ca_certs if verify else None, pool.cert_file, pool.key_file)
         with _tls_load_lock:
-            conn.ssl_context = _trusting(*map(_fingerprint_file, files), verify=verify)
+            conn.ssl_context = _load_tls_context(*map(_fingerprint_file, files), verify=verify)
         conn.ca_certs = conn.cert_file = conn.key_file = None
     elif conn.ssl_context is None:
-        conn.ssl_context = as_clients_do(create_urllib3_context())
+        conn.ssl_context = disable_strict_x509(create_urllib3_context())
         if not (conn.ca_certs or conn.ca_cert_dir):
             conn.ssl_context.load_default_certs()
 
@@ -140,10 +140,14 @@ def _fingerprint_file(path: str | None) -> tuple[str, bytes] | None:
 
 
 @lru_cache(maxsize=16)
-def _trusting(*files: tuple[str, bytes] | None, verify: bool) -> ssl.SSLContext:
+def _load_tls_context(*files: tuple[str, bytes] | None, verify: bool) -> ssl.SSLContext:
     """Return a TLS context for a CA file, a certificate and a key. Cached, as loading costs as much as a request."""
-    context = as_clients_do(create_urllib3_context(cert_reqs=None if verify else ssl.CERT_NONE))
-    with memory.unshared([file[0] if file else "" for file in files]) as (authorities, certificate, key):
+    context = disable_strict_x509(create_urllib3_context(cert_reqs=None if verify else ssl.CERT_NONE))
+    with memory.use_private_pipes([file[0] if file else "" for file in files]) as (
+        authorities,
+        certificate,
+        key,
+    ):
         if authorities:
             context.load_verify_locations(authorities)
         elif verify:

@@ -85,13 +85,13 @@ class _Dialler:
         return cls(argv, b"--connected--\n", b"--reached--\n")
 
 
-def wrapped(prefix: Sequence[str], argv: Sequence[str], *, joined: bool) -> tuple[str, ...]:
+def wrap_command(prefix: Sequence[str], argv: Sequence[str], *, joined: bool) -> tuple[str, ...]:
     """Return a command that runs a program through the prefix and prints a marker to prove that it ran."""
     command = ("sh", "-c", _RUN, "sh", *argv)
     return (*prefix, shlex.join(command)) if joined else (*prefix, *command)
 
 
-def unwrapped(code: int, stderr: str, argv: Sequence[str], vantage: str) -> str:
+def unwrap_stderr(code: int, stderr: str, argv: Sequence[str], vantage: str) -> str:
     """Return the standard error of a wrapped program itself.
 
     Raises:
@@ -120,7 +120,7 @@ def dial(vantage: str, prefix: Sequence[str], host: str, port: int, timeout: flo
 
     """
     # Once it is connected, the program has read its credentials.
-    with memory.unshared(prefix) as private_prefix:
+    with memory.use_private_pipes(prefix) as private_prefix:
         return _dial(vantage, private_prefix, host, port, timeout)
 
 

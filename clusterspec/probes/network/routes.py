@@ -7,7 +7,7 @@ import re
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from clusterspec.jsonobjects import listed
+from clusterspec.jsonobjects import require_object_list
 from clusterspec.probes.outcomes import CannotObserve
 
 if TYPE_CHECKING:
@@ -105,7 +105,7 @@ def _read_mtu(vantage: Vantage, interface: str, timeout: float) -> int:
 
 def _parse_first_entry(text: str, what: str, vantage: str, output: str) -> dict[str, Any]:
     try:
-        entries = listed(json.loads(text))
+        entries = require_object_list(json.loads(text))
     except ValueError:
         raise CannotObserve(what, vantage, output) from None
     if not entries:

@@ -109,7 +109,9 @@ def _build_backend(service: JsonObject, pod: JsonObject) -> Iterator[Backend]:
             yield Backend(ref_of(service), ref_of(pod), *process, ports, new)
 
 
-def listening(found: Sequence[Backend], at_node: Callable[[str], Vantage]) -> dict[Backend, list[Socket]]:
+def read_listening_sockets(
+    found: Sequence[Backend], at_node: Callable[[str], Vantage]
+) -> dict[Backend, list[Socket]]:
     """Return the listening sockets of each running backend. Raises CannotObserve, also if there are none at all."""
     sockets: dict[str, list[Socket]] = {}
     for node in sorted({backend.node for backend in found}):
@@ -132,7 +134,7 @@ def _parse_socket(text: str) -> Socket:
     return (isinstance(address, IPv6Address) and address.ipv4_mapped) or address, int(port, 16)
 
 
-def unreachable(sockets: Mapping[Backend, Sequence[Socket]]) -> list[Finding]:
+def find_unreachable_services(sockets: Mapping[Backend, Sequence[Socket]]) -> list[Finding]:
     """Return findings for Services with no listening pod. One is enough, since only a leader may listen."""
     by_service = defaultdict[Ref, list[Finding | None]](list)
     for backend, pod_sockets in sockets.items():

@@ -13,7 +13,7 @@ from clusterspec.probes import deadlines
 from clusterspec.probes.nameservers.search_list import Lookup
 from clusterspec.probes.network.greeting import PORT
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 
 if TYPE_CHECKING:
     from clusterspec.probes.vantage import Vantage
@@ -65,15 +65,17 @@ Lookups = Mapping[str, Lookup | NetworkFailure]
 """DNS lookup results by node."""
 
 
-def offer(pods: Mapping[str, Vantage], size: int) -> None:
+def serve_large_file(pods: Mapping[str, Vantage], size: int) -> None:
     """Make each test pod serve a file of `size` bytes. pods: by node. Raises CannotObserve."""
-    written = at_once(lambda node: pods[node].run(["sh", "-c", _WRITES, "sh", str(size)]), pods)
+    written = map_concurrently(lambda node: pods[node].run(["sh", "-c", _WRITES, "sh", str(size)]), pods)
     for node, process in written.items():
         if process.returncode:
             raise CannotObserve("a large response", pods[node].name, process.stderr.strip())
 
 
-def stalled(pods: Mapping[str, Vantage], addresses: Mapping[str, str], size: int) -> Iterator[Finding]:
+def find_stalled_downloads(
+    pods: Mapping[str, Vantage], addresses: Mapping[str, str], size: int
+) -> Iterator[Finding]:
     """Yield each node whose pod cannot download the large file from the next node's pod within ten seconds.
 
     `pods` and `addresses` are keyed by node.
@@ -88,7 +90,7 @@ def stalled(pods: Mapping[str, Vantage], addresses: Mapping[str, str], size: int
         return pods[node].run(["sh", "-c", script, "sh", origin], timeout=_COMMAND_SECONDS).stdout.split()
 
     findings: dict[str, Finding] = {}
-    for node, received in at_once(sizes, nodes).items():
+    for node, received in map_concurrently(sizes, nodes).items():
         if len(received) != 2:  # noqa: PLR2004 - the small file and the large one
             raise CannotObserve("a download", pods[node].name, "its shell printed no sizes")
         small, large = map(int, received)
@@ -103,14 +105,14 @@ def stalled(pods: Mapping[str, Vantage], addresses: Mapping[str, str], size: int
     yield from _merge_common_failure(findings, pods)
 
 
-def shut_in(
+def find_egress_failures(
     pods: Mapping[str, Vantage], host: str, port: int, lookups: Lookups | None = None
 ) -> Iterator[Finding]:
     """Yield each node whose pod cannot connect to a server. lookups: each pod's DNS result for the host."""
     seconds = deadlines.scale_timeout(_SILENT_SECONDS)
     connect_command = ["sh", "-c", f'nc -w {seconds:.0f} "$1" "$2" </dev/null', "sh", host, str(port)]
     dns_failures, findings = _collect_dns_failures(lookups or {}, host), dict[str, Finding]()
-    for node, process in at_once(
+    for node, process in map_concurrently(
         lambda node: pods[node].run(connect_command, timeout=_COMMAND_SECONDS), pods
     ).items():
         if process.returncode:
@@ -123,7 +125,7 @@ def shut_in(
         yield replace(finding, remediation=_ALL_NODES_ADVICE) if is_common else finding
 
 
-def unresolved(lookups: Lookups, host: str) -> Iterator[Finding]:
+def find_dns_failures(lookups: Lookups, host: str) -> Iterator[Finding]:
     """Yield each node whose pod could not resolve a hostname."""
     yield from _merge_common_failure(_collect_dns_failures(lookups, host), lookups)
 

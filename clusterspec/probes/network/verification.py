@@ -5,7 +5,7 @@ from __future__ import annotations
 import ssl
 
 
-def as_clients_do(context: ssl.SSLContext) -> ssl.SSLContext:
+def disable_strict_x509(context: ssl.SSLContext) -> ssl.SSLContext:
     """Disable the strict X.509 checks that Python 3.13 enables, and return the context.
 
     Browsers, curl and kubectl accept certificates without key identifiers, which many private CAs issue.

@@ -38,9 +38,9 @@ __all__ = [
     "NodeService",
     "ServiceState",
     "clock",
+    "estimate_clock_offset",
     "interfaces",
     "pod_host",
-    "rough_clock",
     "services",
     "shell_host",
 ]
@@ -186,7 +186,7 @@ def clock(api: Api, name: str) -> ClockOffset:
     raise CannotObserve(f"the clock of {name}", api.vantage.name, "its Date header does not change")
 
 
-def rough_clock(api: Api, name: str) -> ClockOffset:
+def estimate_clock_offset(api: Api, name: str) -> ClockOffset:
     """Estimate a node's clock offset from one request, with over 0.5 s of uncertainty. Raises as `clock`."""
     sample = _sample_clock(api, name)
     earliest, latest = sample.shown - sample.ended, sample.shown + 1 - sample.began

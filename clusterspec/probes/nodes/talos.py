@@ -14,7 +14,7 @@ from itertools import pairwise
 from typing import TYPE_CHECKING
 
 from clusterspec import durations
-from clusterspec.jsonobjects import parsed, part
+from clusterspec.jsonobjects import parse_json_object, part
 from clusterspec.probes.cluster.etcd import EtcdRefused, Member, Status
 from clusterspec.probes.network import tcp
 from clusterspec.probes.nodes.supervised import NodeService, ServiceState
@@ -104,7 +104,7 @@ def dns_servers(
     process = vantage.run(
         [*_build_talosctl_argv(node, talosconfig), "get", "resolvers", "--output", "json"], timeout=timeout
     )
-    spec = part(parsed(process.stdout.encode()) or {}, "spec")
+    spec = part(parse_json_object(process.stdout.encode()) or {}, "spec")
     if process.returncode or "dnsServers" not in spec:
         raise CannotObserve(f"the resolvers of {node}", vantage.name, str(process))
     return tuple(map(str, spec["dnsServers"] or ()))

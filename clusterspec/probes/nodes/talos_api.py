@@ -13,7 +13,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import JsonObject, Shape, parts, shaped
+from clusterspec.jsonobjects import JsonObject, Shape, parts, require_shape
 from clusterspec.probes.nodes.talos import API_PORT
 from clusterspec.probes.outcomes import CannotObserve, Malformed, NetworkFailure, Truncated, classify
 
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
     from clusterspec.probes.vantage import Vantage
 
-OF_THE_CLIENT = re.compile(
+CLIENT_AUTH_ERROR = re.compile(
     r"code = (?:PermissionDenied|Unauthenticated)|\bx509: |remote error: tls: \w* ?certificate"
 )
 """Matches errors caused by the client's talosconfig, which say nothing about the node."""
@@ -86,7 +86,7 @@ def version(
     process = vantage.run(talosctl(talosconfig, "--nodes", node, *endpoint, "version"), timeout=timeout)
     if not process.returncode and (tag := _TAG.search(process.stdout)):
         return tag[1]
-    if (unavailable := _NO_ANSWER.search(process.stderr)) and not OF_THE_CLIENT.search(process.stderr):
+    if (unavailable := _NO_ANSWER.search(process.stderr)) and not CLIENT_AUTH_ERROR.search(process.stderr):
         return Unanswered(unavailable[1].strip())
     raise CannotObserve(f"the version of {node}", vantage.name, str(process))
 
@@ -139,7 +139,7 @@ def reboot(vantage: Vantage, node: str, talosconfig: Path | None, timeout: float
         raise CannotObserve(f"a reboot of {node}", vantage.name, str(process))
 
 
-def stranger(vantage: Vantage, address: str, timeout: float = 10.0) -> Stranger | NetworkFailure:
+def connect_anonymously(vantage: Vantage, address: str, timeout: float = 10.0) -> Stranger | NetworkFailure:
     """Connect to a node's API without a certificate, and send no request. It takes 3 x `timeout` seconds at most.
 
     With TLS 1.3 the client's handshake ends before the server has verified it, so the next bytes decide.
@@ -170,7 +170,7 @@ def _get_resources(
     if process.returncode:
         raise CannotObserve(f"the {kind} of {node}", vantage.name, str(process))
     try:
-        return shaped(list(_parse_json_stream(process.stdout)), [shape])
+        return require_shape(list(_parse_json_stream(process.stdout)), [shape])
     except ValueError as error:
         raise CannotObserve(f"the {kind} of {node}", vantage.name, f"talosctl's output: {error}") from None
 

@@ -14,7 +14,7 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.findings.rules import CORDONED, NOT_READY
-from clusterspec.probes.nodes.talos_api import OF_THE_CLIENT, talosctl
+from clusterspec.probes.nodes.talos_api import CLIENT_AUTH_ERROR, talosctl
 from clusterspec.probes.outcomes import CannotObserve
 
 if TYPE_CHECKING:
@@ -243,7 +243,7 @@ def health(
         return report
     # This check's own two errors contain "with IPs". Any other error is about reaching the Kubernetes API.
     is_api_unreachable = report.failed == _FIRST_OF_KUBERNETES and " with IPs " not in report.because
-    if report.because and not is_api_unreachable and not OF_THE_CLIENT.search(report.because):
+    if report.because and not is_api_unreachable and not CLIENT_AUTH_ERROR.search(report.because):
         return report
     reason = (
         f"waiting for {report.failed}: {report.because or 'no result in time'}"

@@ -12,7 +12,7 @@ from clusterspec.probes.observability import routing, rules
 from clusterspec.probes.observability.prometheus import CONFIGURATION_REJECTED
 from clusterspec.probes.observability.routing import Matcher
 from clusterspec.probes.observability.rules import NO_RULE
-from clusterspec.probes.observability.servers import Server, loaded, span, total, unix
+from clusterspec.probes.observability.servers import Server, parse_unix_time, parse_yaml_config, span, total
 
 NOT_FIRING = Rule(
     "NotFiring",
@@ -73,7 +73,7 @@ _ANYTHING = "Zq7 any_value-0.9"
 
 def configuration(server: Server) -> JsonObject:
     """Return the active configuration, in which Alertmanager redacts secrets."""
-    return loaded(part(server.json("/api/v2/status"), "config").get("original", ""))
+    return parse_yaml_config(part(server.json("/api/v2/status"), "config").get("original", ""))
 
 
 def alerts(server: Server, labels: Mapping[str, str]) -> list[JsonObject]:
@@ -82,7 +82,7 @@ def alerts(server: Server, labels: Mapping[str, str]) -> list[JsonObject]:
     return [alert for alert in all_alerts if labels.items() <= alert["labels"].items()]
 
 
-def not_firing(prometheus: Server, name: str, labels: Mapping[str, str]) -> Iterator[Finding]:
+def check_firing(prometheus: Server, name: str, labels: Mapping[str, str]) -> Iterator[Finding]:
     """Yield a finding if no alert of this name fires with these labels."""
     if any(
         alert.name == name and labels.items() <= alert.labels.items() for alert in rules.firing(prometheus)
@@ -96,7 +96,9 @@ def not_firing(prometheus: Server, name: str, labels: Mapping[str, str]) -> Iter
         yield _report_missing_rule(name)
 
 
-def not_active(prometheus: Server, server: Server, name: str, labels: Mapping[str, str]) -> Iterator[Finding]:
+def check_active(
+    prometheus: Server, server: Server, name: str, labels: Mapping[str, str]
+) -> Iterator[Finding]:
     """Yield why an alert that fires is not active in Alertmanager."""
     matching = alerts(server, {"alertname": name, **labels})
     # Alertmanager keeps an alert for minutes after it last heard of it.
@@ -117,17 +119,17 @@ def not_active(prometheus: Server, server: Server, name: str, labels: Mapping[st
             yield Finding.of(INHIBITED, Ref("Alert", "", name), "another alert mutes it")
 
 
-def inactive(prometheus: Server, server: Server, name: str) -> Iterable[Finding]:
+def check_alert_path(prometheus: Server, server: Server, name: str) -> Iterable[Finding]:
     """Return where an alert gets stuck between its rule and Alertmanager."""
-    return tuple(not_firing(prometheus, name, {})) or not_active(prometheus, server, name, {})
+    return tuple(check_firing(prometheus, name, {})) or check_active(prometheus, server, name, {})
 
 
-def unrouted(prometheus: Server, server: Server) -> Iterator[Finding]:
+def find_unrouted(prometheus: Server, server: Server) -> Iterator[Finding]:
     """Yield a finding for each receiver that gets critical alerts but has no integration."""
     routes, lost = configuration(server), dict[str, set[str]]()
     critical = [rule for rule in rules.alerting(prometheus) if rule.labels.get("severity") == rules.CRITICAL]
     if not critical:
-        yield rules.without_critical_rule(prometheus)
+        yield rules.report_no_critical_rule(prometheus)
     for rule in critical:
         receivers = routing.receivers(routes, rule.labels)
         if not any(receiver.integrations for receiver in receivers):
@@ -140,7 +142,7 @@ def unrouted(prometheus: Server, server: Server) -> Iterator[Finding]:
         yield Finding.of(ALERT_NOT_ROUTED, Ref("Receiver", "", name), message)
 
 
-def misrouted(
+def check_route(
     prometheus: Server, server: Server, name: str, labels: Mapping[str, str], receiver: str
 ) -> Iterator[Finding]:
     """Yield why the alert for a pod with these labels would not reach this receiver, or would page someone else."""
@@ -186,7 +188,7 @@ def silences(server: Server, longest: float) -> Iterator[Finding]:
             continue
         matchers, duration = (
             matchers_of(silence),
-            unix(silence["endsAt"]) - unix(silence["startsAt"]),
+            parse_unix_time(silence["endsAt"]) - parse_unix_time(silence["startsAt"]),
         )
         name, evidence = (
             Ref("Silence", "", silence["id"]),
@@ -211,7 +213,7 @@ def silences(server: Server, longest: float) -> Iterator[Finding]:
             )
 
 
-def not_reloaded(servers: Sequence[Server]) -> Iterator[Finding]:
+def check_replicas(servers: Sequence[Server]) -> Iterator[Finding]:
     """Yield a finding for each replica that rejected its configuration or is missing peers."""
     for server in servers:
         if total(server.metrics().get("alertmanager_config_last_reload_successful")) != 1:

@@ -9,9 +9,9 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.observability.logs import Question
-from clusterspec.probes.observability.servers import SCENARIOS, unix
+from clusterspec.probes.observability.servers import SCENARIOS, parse_unix_time
 from clusterspec.probes.observability.shipping import NOT_COLLECTED, Pipeline, container_logs
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 
 _RECENT_SECONDS, _HOUR_SECONDS = 60, 3600
 _EARLIER_SECONDS, _LATER_SECONDS = 30, 600
@@ -29,12 +29,12 @@ def has_pod_label(pipeline: Pipeline, now: float) -> bool:
     return any(pipeline.store.values(pipeline.labels.pod, now - _HOUR_SECONDS, now + _LATER_SECONDS))
 
 
-def uncollected(pipeline: Pipeline, running: Collection[JsonObject], now: float) -> Iterator[Finding]:
+def find_uncollected(pipeline: Pipeline, running: Collection[JsonObject], now: float) -> Iterator[Finding]:
     """Yield findings for nodes and namespaces with pods whose latest lines are not in the store."""
     labels, pods = pipeline.labels, _sample_pods(pipeline, running)
     recent = pipeline.store.counts((labels.namespace, labels.pod), now - _RECENT_SECONDS, now)
     quiet = (name for name in pods if name not in recent)
-    stored = at_once(lambda name: _is_stored(pipeline, pods[name], now), quiet, most=_CONCURRENCY)
+    stored = map_concurrently(lambda name: _is_stored(pipeline, pods[name], now), quiet, most=_CONCURRENCY)
     arriving = {pod["spec"]["nodeName"] for name, pod in pods.items() if stored.get(name, True)}
     missing = dict[Ref, list[str]]()
     for name in (name for name, is_stored in stored.items() if is_stored is False):
@@ -87,4 +87,4 @@ def _is_stored(pipeline: Pipeline, pod: JsonObject, now: float) -> bool | None:
 
 def _parse_timestamps(log: str) -> list[float]:
     """Return the times of the lines that have a text."""
-    return [unix(time) for time in _STAMPED.findall(log)]
+    return [parse_unix_time(time) for time in _STAMPED.findall(log)]

@@ -38,7 +38,7 @@ class Sent:
     failed: float = 0.0
 
 
-def sent(servers: Iterable[Server]) -> Sent:
+def count_notifications(servers: Iterable[Server]) -> Sent:
     """Return the notification counters, summed over all replicas."""
     replica_metrics = [server.metrics() for server in servers]
     attempts = sum(
@@ -75,21 +75,21 @@ class Followed:
     def misrouted(self, more: Mapping[str, str]) -> Iterator[Finding]:
         """Yield why the alert, with these labels too, would not reach the receiver, or would page someone else."""
         servers = self.alertmanagers()
-        self.before = sent(servers)
+        self.before = count_notifications(servers)
         labels = {**self.labels, **more}
-        return alertmanager.misrouted(self.prometheus(), servers[0], self.name, labels, self.receiver)
+        return alertmanager.check_route(self.prometheus(), servers[0], self.name, labels, self.receiver)
 
     def not_firing(self) -> tuple[Finding, ...]:
         """Return a finding if the alert is not firing."""
-        counters = sent(self.alertmanagers())
-        if findings := tuple(alertmanager.not_firing(self.prometheus(), self.name, self.labels)):
+        counters = count_notifications(self.alertmanagers())
+        if findings := tuple(alertmanager.check_firing(self.prometheus(), self.name, self.labels)):
             self.before = counters
         return findings
 
     def still_firing(self) -> Iterator[Finding]:
         """Yield a finding if the alert is still firing."""
-        counters = sent(self.alertmanagers())
-        if not any(alertmanager.not_firing(self.prometheus(), self.name, self.labels)):
+        counters = count_notifications(self.alertmanagers())
+        if not any(alertmanager.check_firing(self.prometheus(), self.name, self.labels)):
             self.before = counters
             yield Finding.of(
                 NOT_RESOLVED, Ref("Alert", "", self.name), "the alert still fires although its cause is gone"
@@ -99,10 +99,10 @@ class Followed:
         """Return why the receiver was not told that it is "firing" or "resolved"."""
         servers = self.alertmanagers()
         if state == FIRING and (
-            stuck := tuple(alertmanager.not_active(self.prometheus(), servers[0], self.name, self.labels))
+            stuck := tuple(alertmanager.check_active(self.prometheus(), servers[0], self.name, self.labels))
         ):
             return stuck
-        now, evidence = sent(servers), ()
+        now, evidence = count_notifications(servers), ()
         failed = now.failed > self.before.failed
         try:
             if (

@@ -21,7 +21,7 @@ from clusterspec.probes.observability import alertmanager, prometheus, promql, r
 from clusterspec.probes.observability.alertmanager import ALERT_NOT_ROUTED, INHIBITED, SILENCED
 from clusterspec.probes.observability.intervals import WEEK_MINUTES, Week
 from clusterspec.probes.observability.relabelling import Dropped
-from clusterspec.probes.observability.servers import SCENARIOS, Failed, Server, unix
+from clusterspec.probes.observability.servers import SCENARIOS, Failed, Server, parse_unix_time
 
 ALERT_DROPPED = Rule(
     "AlertDropped",
@@ -66,13 +66,13 @@ class Obstacle:
     chosen: bool = False
 
 
-def unsent(metrics: Server, alerts: Server, now: float) -> Iterator[Finding]:
+def find_unsent_critical(metrics: Server, alerts: Server, now: float) -> Iterator[Finding]:
     """Yield what keeps critical alerts from every receiver at some time of the week.
 
     It is a warning if the rule's alerts about other objects are sent, or if a silence names the alert.
     """
-    if not (critical := rules.of_severity(metrics, rules.CRITICAL)):
-        yield rules.without_critical_rule(metrics)
+    if not (critical := rules.list_by_severity(metrics, rules.CRITICAL)):
+        yield rules.report_no_critical_rule(metrics)
     pipeline, stopped = _Way.load(metrics, alerts, now), dict[tuple[Obstacle, bool], set[str]]()
     for rule in critical:
         obstacle_lists = [pipeline.obstacles(labels) for labels in pipeline.examples(rule)]
@@ -81,13 +81,13 @@ def unsent(metrics: Server, alerts: Server, now: float) -> Iterator[Finding]:
     yield from _build_findings(stopped, "critical", pipeline.week)
 
 
-def never_sent(metrics: Server, alerts: Server, now: float) -> Iterator[Finding]:
+def find_muted_warnings(metrics: Server, alerts: Server, now: float) -> Iterator[Finding]:
     """Yield findings for warnings that have a working receiver but are muted all week.
 
     Dropping, silencing or not routing a warning is legitimate, as is muting it at night.
     """
     pipeline, stopped = _Way.load(metrics, alerts, now), dict[tuple[Obstacle, bool], set[str]]()
-    for rule in rules.of_severity(metrics, rules.WARNING):
+    for rule in rules.list_by_severity(metrics, rules.WARNING):
         obstacle_lists = [pipeline.find_permanent_obstacles(labels) for labels in pipeline.examples(rule)]
         for obstacle in (
             {obstacle for obstacles in obstacle_lists for obstacle in obstacles}
@@ -186,8 +186,8 @@ class _Way:
             *(matcher for inhibition in inhibitions for matcher in routing.matchers(inhibition, "target_")),
         )
         return {matcher.label for matcher in conditions}.union(
-            routing.read_by(part(self.configuration, "route")),
-            *map(relabelling.read_by, self.relabellings),
+            routing.list_matched_labels(part(self.configuration, "route")),
+            *map(relabelling.list_source_labels, self.relabellings),
             *(inhibition.get("equal") or () for inhibition in inhibitions),
         )
 
@@ -211,7 +211,7 @@ class _Way:
         ]
 
     def _relabel(self, labels: Labels) -> Labels | Dropped:
-        results = [relabelling.relabelled(labels, steps) for steps in self.relabellings]
+        results = [relabelling.relabel(labels, steps) for steps in self.relabellings]
         return next((result for result in results if not isinstance(result, Dropped)), results[0])
 
     def _sources(self, inhibition: JsonObject) -> list[Labels]:
@@ -246,7 +246,9 @@ class _Way:
         for silence in self.silences:
             matchers = alertmanager.matchers_of(silence)
             if routing.accept(matchers, labels) and (
-                minutes := self.week.between(unix(silence["startsAt"]), unix(silence["endsAt"]))
+                minutes := self.week.between(
+                    parse_unix_time(silence["startsAt"]), parse_unix_time(silence["endsAt"])
+                )
             ):
                 yield Obstacle(
                     Ref("Silence", "", silence["id"]),

@@ -11,7 +11,7 @@ from urllib.parse import parse_qs, urlsplit
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.order import distinct, in_order
 from clusterspec.findings.ref import Ref
-from clusterspec.jsonobjects import JsonObject, Shape, part, parts, shaped
+from clusterspec.jsonobjects import JsonObject, Shape, part, parts, require_shape
 from clusterspec.probes.cluster.forwarding import Forwarded
 from clusterspec.probes.observability import rules
 from clusterspec.probes.observability.servers import SCENARIOS, Failed, Server, is_ready
@@ -141,9 +141,9 @@ def _query_pod(api: Api, pod: _Pod, path: str, shape: Shape) -> Any:
     )
     try:
         try:
-            return shaped(server.json(path), shape)
+            return require_shape(server.json(path), shape)
         except CannotObserve:
-            return shaped(_query_by_proxy(api, pod, path), shape)
+            return require_shape(_query_by_proxy(api, pod, path), shape)
     except Failed as failed:
         raise CannotObserve(what, api.vantage.name, failed.finding.message) from None
     except ValueError as error:

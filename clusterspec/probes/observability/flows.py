@@ -47,7 +47,7 @@ _EVENTS = ("_total", "_count", "_sum", "_bucket")
 """A program may offer such a metric only after the first event since its start."""
 
 
-def of_series(server: Server, past: Past, running: Iterable[JsonObject], now: float) -> Iterator[Finding]:
+def check_series(server: Server, past: Past, running: Iterable[JsonObject], now: float) -> Iterator[Finding]:
     """Yield jobs whose series collapse or multiply, pods that are no longer scraped, and metrics that alerts lost."""
     readers = dict[str, set[str]]()
     for selector, alerts in series.read(server).items():
@@ -87,7 +87,7 @@ def of_series(server: Server, past: Past, running: Iterable[JsonObject], now: fl
             if (
                 is_lost
                 and (change := history.count(name).detect_collapse(1))
-                and not series.offering(server, metric)
+                and not series.list_exposing_targets(server, metric)
             ):
                 names = ", ".join(sorted(readers[metric]))
                 message = f"the job is up but lacks {metric} {change.since}; the metric is read by {names}"
@@ -101,7 +101,7 @@ def _read_series_at(server: Server, metrics: Collection[str], at: float) -> Read
     sizes = prometheus.query(server, "max by (job) (scrape_samples_post_metric_relabeling and up == 1)", at)
     if not sizes:
         return {}
-    pods = series.stored(server, ["up"], ("namespace", "pod"), at)
+    pods = series.list_stored_series(server, ["up"], ("namespace", "pod"), at)
     return {
         **{f"job {sample.labels.get('job', '')}": sample.value for sample in sizes},
         **{
@@ -111,7 +111,7 @@ def _read_series_at(server: Server, metrics: Collection[str], at: float) -> Read
         },
         **{
             f"metric {labels['__name__']} {labels.get('job', '')}": 1.0
-            for labels in series.stored(server, metrics, ("job",), at)
+            for labels in series.list_stored_series(server, metrics, ("job",), at)
         },
     }
 
@@ -138,7 +138,7 @@ def _check_job(history: History, job: str, monitor: Ref) -> Iterator[Finding]:
         )
 
 
-def of_lines(
+def check_log_lines(
     store: Store, label: str, past: Past, running: Iterable[JsonObject], now: float
 ) -> Iterator[Finding]:
     """Yield the namespaces that have fallen silent, or flood the store. label: the one with a line's namespace."""
@@ -179,7 +179,7 @@ def of_lines(
             )
 
 
-def of_notifications(metrics: Server, alerts: Ref, past: Past, now: float) -> Iterator[Finding]:
+def check_notifications(metrics: Server, alerts: Ref, past: Past, now: float) -> Iterator[Finding]:
     """Yield findings if steady notifications have stopped or surged. alerts: the Alertmanager object."""
 
     def rates(end: float, seconds: int = _NOTIFICATIONS_SECONDS) -> Reading:

@@ -12,7 +12,7 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.findings.rules import NOT_FOUND
-from clusterspec.jsonobjects import JsonObject, parsed, part, parts
+from clusterspec.jsonobjects import JsonObject, parse_json_object, part, parts
 from clusterspec.probes.observability.servers import Server
 
 NO_DATA_SOURCE = Rule(
@@ -54,14 +54,14 @@ _VARIABLE = re.compile(r"\$\{(\w+)(?::\w+)?\}|\$(\w+)|\[\[(\w+)\]\]")
 _LABEL_VALUES = re.compile(r"\s*label_values\((?:(.+),)?\s*(\w+)\s*\)\s*", re.DOTALL)
 
 
-def unhealthy(server: Server) -> Iterator[Finding]:
+def check_data_sources(server: Server) -> Iterator[Finding]:
     """Yield a finding for each broken data source, or if there is no data source."""
     sources: list[JsonObject] = server.json("/api/datasources")
     if not sources:
         yield Finding.of(NO_DATA_SOURCE, server.object, "Grafana has no data source")
     for source in sources:
         reply = server.ask(f"/api/datasources/uid/{source['uid']}/health")
-        health = parsed(reply.body) or {}
+        health = parse_json_object(reply.body) or {}
         if health.get("status") == "OK":
             continue
         if path := _THROUGH.get(source["type"]):
@@ -73,19 +73,19 @@ def unhealthy(server: Server) -> Iterator[Finding]:
         yield Finding.of(DATA_SOURCE_UNHEALTHY, Ref("DataSource", "", source["name"]), message)
 
 
-def titled(server: Server, title: str) -> list[JsonObject]:
+def find_dashboards(server: Server, title: str) -> list[JsonObject]:
     """Return the dashboards with this title."""
     return [hit for hit in server.json("/api/search", type="dash-db", query=title) if hit["title"] == title]
 
 
-def without_data(
+def check_dashboards(
     server: Server, titles: Iterable[str], nodes: Mapping[str, str], now: float
 ) -> Iterator[Finding]:
     """Yield each of these dashboards that lacks a node, or has an empty panel for one. nodes: addresses by name."""
     sources: list[JsonObject] = server.json("/api/datasources")
     for title in titles:
         name = Ref("Dashboard", "", title)
-        hits = titled(server, title)
+        hits = find_dashboards(server, title)
         if not hits:
             advice = "Check its provisioning, or correct dashboards.of_nodes in the inventory."
             yield Finding.of(NOT_FOUND, name, f"{server.object} does not have it", remediation=advice)
@@ -172,7 +172,7 @@ class _Dashboard:
         path = "/api/ds/query"
         reply = self.server.ask(path, {"from": "now-10m", "to": "now", "queries": queries})
         # If a query fails, the status is 400 or 207, and the others have their results.
-        results = part(parsed(reply.body) or {}, "results")
+        results = part(parse_json_object(reply.body) or {}, "results")
         if not results:
             raise self.server.unusable(path, reply)
         frames = (frame for result in results.values() for frame in parts(result, "frames"))

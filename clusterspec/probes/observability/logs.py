@@ -12,7 +12,7 @@ from typing import Protocol
 
 from clusterspec.durations import seconds
 from clusterspec.jsonobjects import part, parts
-from clusterspec.probes.observability.servers import Server, loaded, total, unix
+from clusterspec.probes.observability.servers import Server, parse_unix_time, parse_yaml_config, total
 from clusterspec.probes.outcomes import CannotObserve
 
 _NANO = 10**9
@@ -149,7 +149,7 @@ class Loki:
         return self._get_shortest_retention(only_deleting=True)
 
     def _get_shortest_retention(self, *, only_deleting: bool) -> float | None:
-        config = loaded(self.server.text("/config"))
+        config = parse_yaml_config(self.server.text("/config"))
         limits, tables = part(config, "limits_config"), part(config, "table_manager")
         # The target "all" runs no table manager, whatever is configured for one. Beside other targets, a pod may.
         targets = str(config.get("target", "")).split(",")
@@ -270,4 +270,4 @@ def _format_window(start: float, end: float) -> str:
 
 def _parse_nanoseconds(text: str) -> int:
     whole, _, fraction = text.removesuffix("Z").partition(".")
-    return int(unix(f"{whole}Z")) * _NANO + int(fraction.ljust(9, "0"))
+    return int(parse_unix_time(f"{whole}Z")) * _NANO + int(fraction.ljust(9, "0"))

@@ -36,7 +36,7 @@ def is_counted(metrics: Server) -> bool:
     return bool(prometheus.query(metrics, f"count({_TRIED})"))
 
 
-def failing(metrics: Server, alerts: Ref, now: float) -> Iterator[Finding]:
+def find_failing_integrations(metrics: Server, alerts: Ref, now: float) -> Iterator[Finding]:
     """Yield each integration whose last request has failed, or of which requests keep failing while others pass."""
     failures = _find_increases(metrics, _FAILED, now)
     successes = _find_increases(metrics, f"{_TRIED} - {_FAILED}", now) if failures else {}

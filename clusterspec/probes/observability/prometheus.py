@@ -12,7 +12,14 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.jsonobjects import JsonObject, part, parts
-from clusterspec.probes.observability.servers import SCENARIOS, Sample, Server, custom, loaded, span
+from clusterspec.probes.observability.servers import (
+    SCENARIOS,
+    Sample,
+    Server,
+    list_custom_resources,
+    parse_yaml_config,
+    span,
+)
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api
@@ -132,7 +139,7 @@ def query(server: Server, expression: str, at: float | None = None) -> list[Samp
 
 def configuration(server: Server) -> JsonObject:
     """Return the active configuration, in which Prometheus redacts secrets."""
-    return loaded(part(server.json("/api/v1/status/config"), "data").get("yaml", ""))
+    return parse_yaml_config(part(server.json("/api/v1/status/config"), "data").get("yaml", ""))
 
 
 def targets(server: Server) -> tuple[Target, ...]:
@@ -158,7 +165,7 @@ def targets(server: Server) -> tuple[Target, ...]:
     )
 
 
-def down(server: Server) -> Iterator[Finding]:
+def find_down_targets(server: Server) -> Iterator[Finding]:
     """Yield a finding for each target that is down, or if there are no targets."""
     active_targets = targets(server)
     if not active_targets:
@@ -166,7 +173,7 @@ def down(server: Server) -> Iterator[Finding]:
     yield from (target.down for target in active_targets if target.health != "up")
 
 
-def unexported(server: Server, nodes: Mapping[str, str], jobs: Iterable[str]) -> Iterator[Finding]:
+def check_node_targets(server: Server, nodes: Mapping[str, str], jobs: Iterable[str]) -> Iterator[Finding]:
     """Yield where a job has no target on a node, or one that is down. nodes: the address of each, by name."""
     active_targets = targets(server)
     for job in jobs:
@@ -184,11 +191,11 @@ def monitors(api: Api) -> tuple[Ref, ...]:
     return tuple(
         Ref(kind, monitor["metadata"]["namespace"], monitor["metadata"]["name"])
         for kind in ("ServiceMonitor", "PodMonitor")
-        for monitor in custom(api, OPERATOR, f"{kind.lower()}s")
+        for monitor in list_custom_resources(api, OPERATOR, f"{kind.lower()}s")
     )
 
 
-def idle(server: Server, declared: Collection[Ref]) -> Iterator[Finding]:
+def find_idle_monitors(server: Server, declared: Collection[Ref]) -> Iterator[Finding]:
     """Yield each scrape pool without a target, and each of these monitors of which Prometheus knows nothing."""
     pools = [str(config["job_name"]) for config in parts(configuration(server), "scrape_configs")]
     used = {target.pool for target in targets(server)}
@@ -201,7 +208,7 @@ def idle(server: Server, declared: Collection[Ref]) -> Iterator[Finding]:
         yield Finding.of(NOT_LOADED, monitor, f"{server.object} has no scrape pool for it")
 
 
-def stale(server: Server) -> Iterator[Finding]:
+def find_stale_jobs(server: Server) -> Iterator[Finding]:
     """Yield each job whose newest sample is overdue."""
     samples = query(server, "time() - max by (job) (timestamp(up))")
     ages = {sample.labels.get("job", ""): sample.value for sample in samples}
@@ -225,7 +232,7 @@ def overdue(interval: float) -> float:
     return 3 * interval + 30
 
 
-def not_reloaded(server: Server) -> Iterator[Finding]:
+def check_reload(server: Server) -> Iterator[Finding]:
     """Yield a finding if the last reload of the configuration failed."""
     state = part(server.json("/api/v1/status/runtimeinfo"), "data")
     if state.get("reloadConfigSuccess") is not True:

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
 from clusterspec.jsonobjects import JsonObject
-from clusterspec.probes.observability.routing import compiled
+from clusterspec.probes.observability.routing import compile_go_regex
 
 _REFERENCE = re.compile(r"\$(?:(\$)|\{(\w+)\}|(\w+))")
 
@@ -25,12 +25,12 @@ class Dropped:
         return f"step {self.position} ({self.step.get('action')} [{sources}] {self.step.get('regex', '')})"
 
 
-def read_by(steps: Iterable[JsonObject]) -> set[str]:
+def list_source_labels(steps: Iterable[JsonObject]) -> set[str]:
     """Return the labels on whose values the steps depend."""
     return {label for step in steps for label in step.get("source_labels") or ()}
 
 
-def relabelled(labels: Mapping[str, str], steps: Iterable[JsonObject]) -> dict[str, str] | Dropped:
+def relabel(labels: Mapping[str, str], steps: Iterable[JsonObject]) -> dict[str, str] | Dropped:
     """Apply steps from the running Prometheus configuration to the labels. Raises CannotObserve."""
     present = dict(labels)
     for position, step in enumerate(steps, start=1):
@@ -46,7 +46,7 @@ def _apply_step(step: JsonObject, labels: dict[str, str]) -> dict[str, str] | No
     sources = (labels.get(label, "") for label in step.get("source_labels") or ())
     value = str(step.get("separator", ";")).join(sources)
     # Prometheus prints an empty expression as null, and leaves out an empty replacement.
-    pattern = compiled(str(step.get("regex", "(.*)") or ""))
+    pattern = compile_go_regex(str(step.get("regex", "(.*)") or ""))
     replacement, match = str(step.get("replacement", "")), pattern.fullmatch(value)
     is_equal = labels.get(target, "") == value
     drops = {"drop": bool(match), "keep": not match, "dropequal": is_equal, "keepequal": not is_equal}

@@ -126,7 +126,7 @@ def _report_lost_data(server: Server, what: str, age: float, now: float) -> Find
     )
 
 
-def of_metrics(server: Server, now: float) -> Usage:
+def measure_metrics_store(server: Server, now: float) -> Usage:
     """Return Prometheus' disk usage. Until it has a few blocks, assume the minimum of one byte per sample."""
     server_metrics = server.metrics()
 
@@ -144,7 +144,7 @@ def of_metrics(server: Server, now: float) -> Usage:
     return Usage(server.object, blocks + working, growth, working, _metrics_retention(server), limit)
 
 
-def of_logs(store: Store, metrics: Server | None, now: float) -> Usage | None:
+def measure_log_store(store: Store, metrics: Server | None, now: float) -> Usage | None:
     """Return a log store's space; None if neither it nor Prometheus knows how much it holds."""
     server, kept = store.server, store.deletes_after() if isinstance(store, Loki) else store.retention()
     # Average over at least a day, because startup logs are not representative.
@@ -165,7 +165,7 @@ def of_logs(store: Store, metrics: Server | None, now: float) -> Usage | None:
     return None if used is None else Usage(server.object, used, used / age, kept=kept)
 
 
-def on_volume(usage: Usage, api: Api, server: Server, metrics: Server | None) -> Usage:
+def add_volume_size(usage: Usage, api: Api, server: Server, metrics: Server | None) -> Usage:
     """Add the volume size to `usage`, from kubelet metrics or else from the PVCs' capacity."""
     free = _volumes(metrics, server, "available")
     if free is not None:
@@ -179,7 +179,7 @@ def on_volume(usage: Usage, api: Api, server: Server, metrics: Server | None) ->
     )
 
 
-def cramped(usage: Usage, promised: float) -> Iterator[Finding]:
+def check_space(usage: Usage, promised: float) -> Iterator[Finding]:
     """Yield a finding if a store is full or will fill up before it reaches its retention.
 
     A store that never deletes needs space for the required period in addition to its current data.

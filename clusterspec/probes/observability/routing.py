@@ -21,7 +21,7 @@ _CLASSES = {
 }
 
 
-def compiled(expression: str, what: str = "") -> re.Pattern[str]:
+def compile_go_regex(expression: str, what: str = "") -> re.Pattern[str]:
     """Compile a Go regular expression. what: its name in errors. Raises CannotObserve."""
     pattern = re.sub(r"\[:(\w+):\]", lambda name: _CLASSES.get(name[1], name[0]), expression)
     try:
@@ -45,7 +45,7 @@ class Matcher:
         return same is not self.operator.startswith("!")
 
     def _matches(self, value: str) -> bool:
-        return compiled(self.value, f"the matcher {self}").fullmatch(value) is not None
+        return compile_go_regex(self.value, f"the matcher {self}").fullmatch(value) is not None
 
     def __str__(self) -> str:
         return f'{self.label}{self.operator}"{self.value}"'
@@ -84,9 +84,11 @@ def routes(configuration: JsonObject, labels: Mapping[str, str]) -> tuple[Route,
     )
 
 
-def read_by(route: JsonObject) -> set[str]:
+def list_matched_labels(route: JsonObject) -> set[str]:
     """Return the labels on which a route, or one below it, decides."""
-    return {matcher.label for matcher in matchers(route)}.union(*map(read_by, parts(route, "routes")))
+    return {matcher.label for matcher in matchers(route)}.union(
+        *map(list_matched_labels, parts(route, "routes"))
+    )
 
 
 def accept(conditions: Iterable[Matcher], labels: Mapping[str, str]) -> bool:

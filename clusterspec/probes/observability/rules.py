@@ -14,7 +14,13 @@ from clusterspec.findings.rule import Rule
 from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.observability import prometheus
 from clusterspec.probes.observability.prometheus import NOT_LOADED
-from clusterspec.probes.observability.servers import SCENARIOS, Server, custom, span, unix
+from clusterspec.probes.observability.servers import (
+    SCENARIOS,
+    Server,
+    list_custom_resources,
+    parse_unix_time,
+    span,
+)
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api
@@ -130,7 +136,7 @@ def alerting(server: Server) -> tuple[AlertingRule, ...]:
     )
 
 
-def of_severity(server: Server, severity: str) -> list[AlertingRule]:
+def list_by_severity(server: Server, severity: str) -> list[AlertingRule]:
     """Return the alerting rules of a severity."""
     return [rule for rule in alerting(server) if rule.labels.get("severity") == severity]
 
@@ -162,10 +168,10 @@ def critical(server: Server) -> Iterator[Finding]:
                 ALERT_FIRING, alert.object, alert.says or "this critical alert fires", reason=alert.name
             )
     if not any(rule.labels.get("severity") == CRITICAL for rule in alerting(server)):
-        yield without_critical_rule(server)
+        yield report_no_critical_rule(server)
 
 
-def without_critical_rule(server: Server) -> Finding:
+def report_no_critical_rule(server: Server) -> Finding:
     """Return the finding for a Prometheus in which no critical alert can fire."""
     advice = "Load the rules, and give those that need a person the label severity=critical."
     return Finding.of(
@@ -175,7 +181,7 @@ def without_critical_rule(server: Server) -> Finding:
 
 def declared(api: Api) -> list[JsonObject]:
     """Return the PrometheusRules that have a rule."""
-    resources = custom(api, prometheus.OPERATOR, "prometheusrules")
+    resources = list_custom_resources(api, prometheus.OPERATOR, "prometheusrules")
     return [
         resource
         for resource in resources
@@ -183,7 +189,7 @@ def declared(api: Api) -> list[JsonObject]:
     ]
 
 
-def failing(server: Server, objects: Iterable[JsonObject]) -> Iterator[Finding]:
+def find_failing_rules(server: Server, objects: Iterable[JsonObject]) -> Iterator[Finding]:
     """Yield the rules with an error, the groups that are overdue, and those PrometheusRules that are not loaded."""
     rule_groups, now = groups(server), prometheus.query(server, "vector(time())")[0].value
     if not rule_groups:
@@ -217,7 +223,7 @@ def _check_group(group: JsonObject, now: float) -> Iterator[Finding]:
                 remediation=advice,
             )
     # A group that was never evaluated has the year 1, also in the first interval after a start.
-    last = max(unix(group["lastEvaluation"]), 0) if group["lastEvaluation"] > "1970" else 0
+    last = max(parse_unix_time(group["lastEvaluation"]), 0) if group["lastEvaluation"] > "1970" else 0
     if now - last > prometheus.overdue(group["interval"]):
         state = f"was last evaluated {span(now - last)} ago" if last else "has not been evaluated"
         message = f"the group {state}; its interval is {span(group['interval'])}"

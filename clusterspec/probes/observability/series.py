@@ -40,7 +40,7 @@ JOB_RENAMED = Rule(
 )
 
 
-OF_MACHINES = (
+HOST_METRICS = (
     "node_cpu_seconds_total",
     "node_filesystem_avail_bytes",
     "node_load1",
@@ -77,7 +77,7 @@ def read(server: Server) -> dict[Selector, set[str]]:
     return readers
 
 
-def offering(server: Server, metric: str) -> set[tuple[str, str]]:
+def list_exposing_targets(server: Server, metric: str) -> set[tuple[str, str]]:
     """Return job and instance of the targets that offer a metric. Prometheus notes that before it relabels."""
     targets = (
         item["target"]
@@ -87,7 +87,7 @@ def offering(server: Server, metric: str) -> set[tuple[str, str]]:
     return {(target.get("job", ""), target.get("instance", "")) for target in targets}
 
 
-def stored(
+def list_stored_series(
     server: Server, metrics: Collection[str], by: Iterable[str], at: float | None = None
 ) -> list[Mapping[str, str]]:
     """Return the values of these labels, and `__name__`, among the series of these metrics."""
@@ -98,7 +98,7 @@ def stored(
 
 def jobs_for_nodes(server: Server, nodes: Mapping[str, str], usual: Collection[str]) -> tuple[str, ...]:
     """Return the `usual` jobs that exist, plus the job that scrapes node-exporter on most nodes."""
-    targets, exporters = prometheus.targets(server), offering(server, _NODE_EXPORTER_METRIC)
+    targets, exporters = prometheus.targets(server), list_exposing_targets(server, _NODE_EXPORTER_METRIC)
     existing = [job for job in usual if any(target.job == job for target in targets)]
     exporting = Counter(
         target.job
@@ -113,9 +113,9 @@ def jobs_for_nodes(server: Server, nodes: Mapping[str, str], usual: Collection[s
     )
 
 
-def lacking_on_nodes(server: Server, nodes: Mapping[str, str], jobs: Collection[str]) -> Iterator[Finding]:
+def check_node_series(server: Server, nodes: Mapping[str, str], jobs: Collection[str]) -> Iterator[Finding]:
     """Yield each of these jobs that stores nothing, or lacks host metrics. nodes: addresses by name."""
-    yield from prometheus.unexported(server, nodes, jobs)
+    yield from prometheus.check_node_targets(server, nodes, jobs)
     targets = [
         target for target in prometheus.targets(server) if target.job in jobs and target.health == "up"
     ]
@@ -124,28 +124,31 @@ def lacking_on_nodes(server: Server, nodes: Mapping[str, str], jobs: Collection[
     for job, monitor in {target.job: target.monitor for target in targets if target.job in empty}.items():
         message = f"the targets of the job {job} are up, and no sample of theirs is stored"
         yield Finding.of(SERIES_DROPPED, monitor, message)
-    exporters, present = offering(server, _NODE_EXPORTER_METRIC), stored(server, OF_MACHINES, _NODE_LABELS)
+    exporters, present = (
+        list_exposing_targets(server, _NODE_EXPORTER_METRIC),
+        list_stored_series(server, HOST_METRICS, _NODE_LABELS),
+    )
     lacking = dict[tuple[Ref, tuple[str, ...]], list[str]]()
     for target in (target for target in targets if target.identity in exporters and target.job not in empty):
         for node in (node for node, address in nodes.items() if target.is_on(node, address)):
             names = {target.labels.get("instance"), node, nodes[node]}
             node_metrics = {labels["__name__"] for labels in present if not names.isdisjoint(labels.values())}
-            if absent := tuple(metric for metric in OF_MACHINES if metric not in node_metrics):
+            if absent := tuple(metric for metric in HOST_METRICS if metric not in node_metrics):
                 lacking.setdefault((target.monitor, absent), []).append(node)
     for (monitor, absent), names in lacking.items():
         message = f"its targets are up, and Prometheus has no {', '.join(absent)} of {', '.join(names)}"
-        if any(offering(server, metric) >= exporters for metric in absent):
+        if any(list_exposing_targets(server, metric) >= exporters for metric in absent):
             yield Finding.of(SERIES_DROPPED, monitor, message)
         else:
             yield Finding.of(SERIES_MISSING, monitor, message)
 
 
-def unreadable(server: Server) -> Iterator[Finding]:
+def find_unreadable_series(server: Server) -> Iterator[Finding]:
     """Yield findings for scraped metrics that alerts cannot read. Metrics that no target exposes are fine."""
     wanted, targets = read(server), prometheus.targets(server)
     for metric in _CONTAINER_METRICS:
         wanted.setdefault(Selector(metric), set())
-    present = stored(server, {selector.metric for selector in wanted}, ("job", "instance"))
+    present = list_stored_series(server, {selector.metric for selector in wanted}, ("job", "instance"))
     stored_series = dict[str, set[tuple[str, str]]]()
     for labels in present:
         stored_series.setdefault(labels["__name__"], set()).add(
@@ -164,7 +167,7 @@ def _keep_predictable_steps(steps: Iterable[JsonObject]) -> list[JsonObject]:
     """Return the steps, replacing any that depend on unknown sample labels with a no-op."""
     known, predictable = {"__name__", "job", "instance", "node"}, list[JsonObject]()
     for step in steps:
-        is_known = relabelling.read_by([step]) <= known
+        is_known = relabelling.list_source_labels([step]) <= known
         (known.add if is_known else known.discard)(step.get("target_label", ""))
         predictable.append(step if is_known else {"action": "keep"})
     return predictable
@@ -178,7 +181,7 @@ def _find_dropped(
     stored_series: Mapping[str, set[tuple[str, str]]],
 ) -> Iterator[Finding]:
     """A metric counts as dropped if a step drops it, the target offers it, and it is not stored."""
-    sources, alike = sorted(relabelling.read_by(steps)), dict[tuple[str, ...], list[Target]]()
+    sources, alike = sorted(relabelling.list_source_labels(steps)), dict[tuple[str, ...], list[Target]]()
     for target in targets:
         alike.setdefault(tuple(target.labels.get(label, "") for label in sources), []).append(target)
     for selector, alerts in wanted.items():
@@ -189,10 +192,10 @@ def _find_dropped(
             lacking = [
                 target for target in group if target.identity not in kept and (not jobs or target.job in jobs)
             ]
-            result = lacking and relabelling.relabelled({**lacking[0].labels, "__name__": metric}, steps)
+            result = lacking and relabelling.relabel({**lacking[0].labels, "__name__": metric}, steps)
             if not isinstance(result, Dropped):
                 continue
-            offered = offering(server, metric)
+            offered = list_exposing_targets(server, metric)
             if places := sorted(
                 {target.node or target.identity[1] for target in lacking if target.identity in offered}
             ):

@@ -200,7 +200,7 @@ class Backend:
                 Forwarded(self.api, namespace, pod["metadata"]["name"]),
                 f"http://localhost:{port}{self.path.rstrip('/')}",
                 self.headers,
-                unix(service["metadata"]["creationTimestamp"]),
+                parse_unix_time(service["metadata"]["creationTimestamp"]),
                 namespace,
                 _list_pvc_names(pod),
                 self.public_host,
@@ -234,7 +234,7 @@ def is_ready(pod: JsonObject) -> bool:
     return states.get("Ready") == "True" and "deletionTimestamp" not in pod["metadata"]
 
 
-def custom(api: Api, group: str, plural: str) -> list[JsonObject]:
+def list_custom_resources(api: Api, group: str, plural: str) -> list[JsonObject]:
     """Return the objects of a kind outside the scenarios' namespaces; none if the cluster does not know the kind."""
     path = f"/apis/{group}/{plural}"
     probe = api.request("GET", f"{path}?limit=1", what=f"the {plural}")
@@ -249,7 +249,7 @@ def total(samples: Iterable[Sample] | None) -> float:
     return sum(sample.value for sample in samples or ())
 
 
-def loaded(text: str) -> JsonObject:
+def parse_yaml_config(text: str) -> JsonObject:
     """Return a configuration that a server prints as YAML. Raises CannotObserve."""
     try:
         return yaml.load(text, getattr(yaml, "CSafeLoader", yaml.SafeLoader)) or {}  # noqa: S506 - both are safe
@@ -259,7 +259,7 @@ def loaded(text: str) -> JsonObject:
         ) from None
 
 
-def unix(text: str) -> float:
+def parse_unix_time(text: str) -> float:
     """Return the Unix time of a time in RFC 3339."""
     return datetime.fromisoformat(text).timestamp()
 

@@ -229,12 +229,12 @@ class Pipeline:
         """Determine whether the store rejected the lines or the collector did not send them."""
         server = self.store.server
         usage = (
-            retention.of_logs(self.store, None, printed.since)
+            retention.measure_log_store(self.store, None, printed.since)
             if isinstance(self.store, VictoriaLogs)
             else None
         )
         if usage and usage.refusing:
-            return next(retention.cramped(usage, 0.0))
+            return next(retention.check_space(usage, 0.0))
         pod = self._collector_on(node)
         if self.collector and (pod is None or not is_ready(pod)):
             return Finding.of(
@@ -289,7 +289,7 @@ class Pipeline:
         return max(collectors, key=is_ready, default=None)
 
 
-def running(api: Api) -> list[JsonObject]:
+def list_running_pods(api: Api) -> list[JsonObject]:
     """Return the running pods."""
     return api.list("the running pods", "/api/v1/pods", fieldSelector="status.phase=Running")
 

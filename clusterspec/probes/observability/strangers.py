@@ -13,8 +13,8 @@ from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube import routes
-from clusterspec.probes.observability.servers import Server, custom
-from clusterspec.probes.together import at_once
+from clusterspec.probes.observability.servers import Server, list_custom_resources
+from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.web import http
 
 if TYPE_CHECKING:
@@ -56,7 +56,7 @@ class Entrance:
 def entrances(api: Api, namespace: str, node: str) -> tuple[Entrance, ...]:
     """Return every address that a namespace exposes, since a proxy may front the store. node: a node IP."""
     ingresses = api.list("the ingresses", f"/apis/networking.k8s.io/v1/namespaces/{namespace}/ingresses")
-    http_routes = custom(api, "gateway.networking.k8s.io/v1", "httproutes")
+    http_routes = list_custom_resources(api, "gateway.networking.k8s.io/v1", "httproutes")
     services = api.list("the services", f"/api/v1/namespaces/{namespace}/services")
     exposed = (
         *(entrance for ingress in ingresses for entrance in _list_ingress_addresses(ingress)),
@@ -71,7 +71,7 @@ def entrances(api: Api, namespace: str, node: str) -> tuple[Entrance, ...]:
     return tuple(dict.fromkeys(exposed))
 
 
-def open_to_all(
+def find_anonymous_access(
     product: str, server: Server, among: Iterable[Entrance], *, internet: Vantage, lan: Vantage
 ) -> Iterator[Finding]:
     """Yield findings for addresses that serve data anonymously. Raises `Failed` if the control query fails."""
@@ -87,7 +87,7 @@ def open_to_all(
             http.get(vantage, entrance.url + path, verify=False, headers=tenant, timeout=5.0), marker
         )
 
-    for entrance, is_open in at_once(serves_data, among, most=8).items():
+    for entrance, is_open in map_concurrently(serves_data, among, most=8).items():
         if is_open:
             message = f"{entrance.url}{path} answers without a login, with the data of {server.object}"
             yield Finding.of(OPEN_TO_STRANGERS, entrance.object, message)

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import JsonObject, parsed, part, parts
+from clusterspec.jsonobjects import JsonObject, parse_json_object, part, parts
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.web import http
 
@@ -93,7 +93,7 @@ class Trace:
         return f"the trace {self.id} with {len(self.spans)} spans"
 
 
-def refused(vantage: Vantage, collector: Ref, url: str, trace: Trace) -> Iterator[Finding]:
+def send_trace(vantage: Vantage, collector: Ref, url: str, trace: Trace) -> Iterator[Finding]:
     """Send a trace, and yield a finding unless all spans are accepted. collector: the object at `url`."""
     service = {"key": "service.name", "value": {"stringValue": "clusterspec"}}
     spans = [_encode_span(trace, span) for span in trace.spans]
@@ -105,12 +105,12 @@ def refused(vantage: Vantage, collector: Ref, url: str, trace: Trace) -> Iterato
     if isinstance(reply, NetworkFailure):
         yield Finding.of(OTLP_CLOSED, collector, f"{url} from {vantage.name}: {reply}")
     elif reply.status != HTTPStatus.OK or int(
-        part(parsed(reply.body) or {}, "partialSuccess").get("rejectedSpans", 0)
+        part(parse_json_object(reply.body) or {}, "partialSuccess").get("rejectedSpans", 0)
     ):
         yield Finding.of(SPANS_REJECTED, collector, str(reply))
 
 
-def incomplete(kind: str, server: Server, trace: Trace) -> Iterator[Finding]:
+def check_stored_trace(kind: str, server: Server, trace: Trace) -> Iterator[Finding]:
     """Yield a finding if the store lacks the trace or its spans differ from those sent."""
     path = f"/api/traces/{trace.id}"
     reply = server.ask(path)

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 from urllib.parse import quote, urljoin, urlsplit
 
 from clusterspec.jsonobjects import JsonObject, part, parts
-from clusterspec.probes.oidc.pages import written
+from clusterspec.probes.oidc.pages import extract_text
 from clusterspec.probes.oidc.signin import CREDENTIALS, DISABLED, FORBIDDEN, REDIRECT_URI, Denied
 from clusterspec.probes.oidc.walk import Page, Walker, host_of
 from clusterspec.probes.outcomes import Malformed, NetworkFailure
@@ -74,7 +74,7 @@ def submit(walker: Walker, page: Page, username: str, password: str) -> Page | D
 
 def refusal(page: Page) -> Denied:
     """See `Pages.refusal`."""
-    message = written(page.text, *_MESSAGE_ELEMENTS)
+    message = extract_text(page.text, *_MESSAGE_ELEMENTS)
     return Denied(
         _classify_error(message) or (FORBIDDEN if page.status in _DENIED_STATUS else ""), page.status, message
     )

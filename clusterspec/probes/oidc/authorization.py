@@ -15,9 +15,9 @@ from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.probes.describe import describe
 from clusterspec.probes.oidc import codes, offers, pages
-from clusterspec.probes.oidc.entrances import AS_A_BROWSER, MOST_REDIRECTS, is_outage, onward
-from clusterspec.probes.oidc.relying_party import start_of
-from clusterspec.probes.oidc.walk import Page, bare, host_of
+from clusterspec.probes.oidc.entrances import BROWSER_HEADERS, MOST_REDIRECTS, get_redirect_target, is_outage
+from clusterspec.probes.oidc.relying_party import parse_authorization_request
+from clusterspec.probes.oidc.walk import Page, host_of, strip_query
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.web import redirects
 
@@ -76,8 +76,8 @@ class Reply:
             return f"the error {describe(self.error, _MAX_EXCERPT)} from {self.page.host}"
         if self.leaves_to or not self.refuses:
             return str(self.page)
-        words = pages.written(self.page.text, "main", "body") or " ".join(self.page.text.split())
-        return f"HTTP {self.page.status} from {bare(self.page.url)}: {describe(words, _MAX_EXCERPT)}"
+        words = pages.extract_text(self.page.text, "main", "body") or " ".join(self.page.text.split())
+        return f"HTTP {self.page.status} from {strip_query(self.page.url)}: {describe(words, _MAX_EXCERPT)}"
 
 
 @dataclass(frozen=True, slots=True)
@@ -120,10 +120,10 @@ def reply(stranger: Stranger, login: str, session: Mapping[str, str] | None = No
         CannotObserve: as `Vantage.dial`; or a filter in front of the provider turns programs away.
 
     """
-    walker, redirect_uri = stranger.walker(), bare(start_of(login).redirect_uri)
+    walker, redirect_uri = stranger.walker(), strip_query(parse_authorization_request(login).redirect_uri)
 
     def fetch_page(url: str) -> Page | NetworkFailure:
-        page = walker.get(url, {**AS_A_BROWSER, **(session or {})})
+        page = walker.get(url, {**BROWSER_HEADERS, **(session or {})})
         if isinstance(page, Page) and (
             page.status == HTTPStatus.TOO_MANY_REQUESTS or "cf-mitigated" in page.headers
         ):
@@ -133,9 +133,11 @@ def reply(stranger: Stranger, login: str, session: Mapping[str, str] | None = No
     last = redirects.follow(
         login,
         fetch_page,
-        lambda hop: urlsplit(hop.target)[:2] == urlsplit(hop.url)[:2] and bare(hop.target) != redirect_uri,
+        lambda hop: (
+            urlsplit(hop.target)[:2] == urlsplit(hop.url)[:2] and strip_query(hop.target) != redirect_uri
+        ),
         requests=MOST_REDIRECTS,
-        target=lambda _, page: onward(page),
+        target=lambda _, page: get_redirect_target(page),
     )
     if isinstance(last, NetworkFailure):
         return Reply(last)
@@ -157,25 +159,29 @@ def foreign_redirect(
         CannotObserve: as `reply`; or the client's own request fails, so that a refusal would show nothing.
 
     """
-    request = start_of(login)
+    request = parse_authorization_request(login)
     client, provider = request.client_id, request.host
     if urlsplit(request.redirect_uri).scheme not in {"http", "https"}:
         return ForeignRedirect(client, provider, undecided="gets no redirect URI from the browser")
     for silent in (True, False):
         extra_params = {"prompt": "none"} if silent else {}
-        control = reply(stranger, codes.altered(request.location, **extra_params), session)
+        control = reply(stranger, codes.replace_query_params(request.location, **extra_params), session)
         if not silent and (control.is_outage or control.refuses):
-            raise _unseen(stranger, request, f"its own request gets {control}")
+            raise _build_error(stranger, request, f"its own request gets {control}")
         replies = {
-            uri: reply(stranger, codes.altered(request.location, redirect_uri=uri, **extra_params), session)
+            uri: reply(
+                stranger,
+                codes.replace_query_params(request.location, redirect_uri=uri, **extra_params),
+                session,
+            )
             for uri in _foreign_uris(request.redirect_uri)
         }
         for uri, foreign in replies.items():
             if host_of(foreign.leaves_to) == host_of(uri):
                 return ForeignRedirect(client, provider, accepted=uri)
             if _is_unanswered(foreign):
-                raise _unseen(stranger, request, str(foreign))
-        redirects_to_own = bare(control.leaves_to) == bare(request.redirect_uri)
+                raise _build_error(stranger, request, str(foreign))
+        redirects_to_own = strip_query(control.leaves_to) == strip_query(request.redirect_uri)
         if redirects_to_own or (
             not silent and all(_differs(foreign, control) for foreign in replies.values())
         ):
@@ -198,6 +204,6 @@ def _differs(foreign: Reply, control: Reply) -> bool:
     return foreign.refuses or foreign.is_outage or (control.has_form and not foreign.has_form)
 
 
-def _unseen(stranger: Stranger, request: Start, reason: str) -> CannotObserve:
+def _build_error(stranger: Stranger, request: Start, reason: str) -> CannotObserve:
     what = f"the redirect URIs of the client {request.client_id!r} at {request.host}"
     return CannotObserve(what, stranger.vantage.name, reason)

@@ -57,14 +57,14 @@ def request(
     return Request(f"{authorization_endpoint}{separator}{urlencode(query)}", state, nonce)
 
 
-def altered(url: str, **changed: str) -> str:
+def replace_query_params(url: str, **changed: str) -> str:
     """Return a URL with some parameters of its query changed."""
     parts = urlsplit(url)
     query = {name: values[0] for name, values in parse_qs(parts.query).items()} | changed
     return urlunsplit((parts.scheme, parts.netloc, parts.path, urlencode(query), parts.fragment))
 
 
-def arrive(walker: Walker, kind: str, url: str) -> LoginPage | Callback | Denied | NetworkFailure:
+def open_authorization(walker: Walker, kind: str, url: str) -> LoginPage | Callback | Denied | NetworkFailure:
     """Open an authorization request; with a session at the provider it redirects back at once."""
     page = walker.follow(walker.get(url), lambda location: host_of(location) != host_of(url))
     if isinstance(page, NetworkFailure):
@@ -84,7 +84,7 @@ def sign_in(
 
     About 15 requests at most, each with the walker's timeout.
     """
-    first = arrive(walker, kind, url)
+    first = open_authorization(walker, kind, url)
     if not isinstance(first, LoginPage):
         return first
     page = PROVIDERS[kind].submit(walker, first.page, username, password.reveal())

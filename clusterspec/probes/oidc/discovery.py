@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, cast
 
-from clusterspec.jsonobjects import JsonObject, parsed
+from clusterspec.jsonobjects import JsonObject, parse_json_object
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.web import http
 from clusterspec.probes.web.http import Response
@@ -85,5 +85,5 @@ def discover(
     response = http.get(vantage, address_of(issuer), verify=roots, timeout=timeout)
     if isinstance(response, NetworkFailure):
         return response
-    document = parsed(response.body) if response.status == _OK else None
+    document = parse_json_object(response.body) if response.status == _OK else None
     return response if document is None else Discovery(issuer, document)

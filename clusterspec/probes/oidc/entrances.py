@@ -15,8 +15,8 @@ from urllib.parse import parse_qs, unquote, urlsplit
 
 from clusterspec.probes.oidc import offers
 from clusterspec.probes.oidc.offers import Offer, Outline
-from clusterspec.probes.oidc.relying_party import Start, start_of
-from clusterspec.probes.oidc.walk import Page, Walker, bare, host_of
+from clusterspec.probes.oidc.relying_party import Start, parse_authorization_request
+from clusterspec.probes.oidc.walk import Page, Walker, host_of, strip_query
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.pki import authorities
 from clusterspec.probes.web import redirects
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
     from clusterspec.probes.vantage import Vantage
 
-AS_A_BROWSER: Mapping[str, str] = {"Accept": "text/html,*/*;q=0.8", "Accept-Language": "en"}
+BROWSER_HEADERS: Mapping[str, str] = {"Accept": "text/html,*/*;q=0.8", "Accept-Language": "en"}
 """Browser-like headers. Proxies redirect browsers to the login, but return 401 to other clients."""
 MOST_REDIRECTS = 10
 _MAX_CLICKS = 2
@@ -65,7 +65,7 @@ class Entrance:
     @property
     def request(self) -> Start | None:
         """The authorization request; None without a login, and for a portal."""
-        return start_of(self.login) if is_authorization_request(self.login) else None
+        return parse_authorization_request(self.login) if is_authorization_request(self.login) else None
 
     @property
     def outage(self) -> Page | NetworkFailure | None:
@@ -76,11 +76,11 @@ class Entrance:
         if self.login:
             request = self.request
             client = f" as the client {request.client_id!r}" if request else ""
-            return f"{bare(self.url)} leads to {bare(self.login)}{client}"
+            return f"{strip_query(self.url)} leads to {strip_query(self.login)}{client}"
         if self.dead_end is not None:
-            return f"the login that {bare(self.url)} offers ends with {self.dead_end}"
+            return f"the login that {strip_query(self.url)} offers ends with {self.dead_end}"
         without = " without a browser" if self.needs_browser else ""
-        return f"{bare(self.url)} leads to no provider{without}: {self.answer}"
+        return f"{strip_query(self.url)} leads to no provider{without}: {self.answer}"
 
 
 @dataclass(frozen=True, slots=True)
@@ -105,7 +105,7 @@ class Stranger:
         """Whether a host is in `hosts` or shares a parent domain with one, as a misspelt hostname would."""
         domain = host.partition(".")[2]
         is_sibling = "." in domain and any(known.partition(".")[2] == domain for known in self.hosts)
-        return host in self.hosts or (is_sibling and not is_of_a_cluster(host))
+        return host in self.hosts or (is_sibling and not is_cluster_internal(host))
 
     def walker(self) -> Walker:
         """Return a client without cookies."""
@@ -118,12 +118,16 @@ class Stranger:
     def is_served(self, url: str) -> bool:
         """Whether a visitor without a cookie gets a page of this host, be it the website's own login."""
         answer = self.page(url)
-        return isinstance(answer, Page) and answer.status < HTTPStatus.MULTIPLE_CHOICES and not onward(answer)
+        return (
+            isinstance(answer, Page)
+            and answer.status < HTTPStatus.MULTIPLE_CHOICES
+            and not get_redirect_target(answer)
+        )
 
     def entrance(self, url: str) -> Entrance:
         """Follow the login of a website, by a dozen requests at most for each of its links."""
         walker = self.walker()
-        entrance = self._follow(walker, url, _MAX_CLICKS, {bare(url)})
+        entrance = self._follow(walker, url, _MAX_CLICKS, {strip_query(url)})
         cookies = {
             cookie.name for cookie in walker.jar if f".{host_of(url)}".endswith(cookie.domain.lstrip("."))
         }
@@ -133,19 +137,19 @@ class Stranger:
         answer, portal = self._follow_redirects(walker, url)
         if isinstance(answer, NetworkFailure):
             return Entrance(url, answer, portal)
-        if is_authorization_request(onward(answer)):
-            return Entrance(url, answer, onward(answer))
-        if onward(answer) or is_outage(answer):
+        if is_authorization_request(get_redirect_target(answer)):
+            return Entrance(url, answer, get_redirect_target(answer))
+        if get_redirect_target(answer) or is_outage(answer):
             return Entrance(url, answer, portal)
         page = offers.outline(answer.text, answer.url)
         entrance = Entrance(url, answer, portal, needs_browser=_needs_browser(page, answer.host))
-        visited.add(bare(answer.url))
+        visited.add(strip_query(answer.url))
         for offer in _links(page, answer.host)[:_MAX_LINKS_PER_PAGE] if clicks else ():
             if is_authorization_request(offer.url):
                 return replace(entrance, login=offer.url)
-            if bare(offer.url) in visited:
+            if strip_query(offer.url) in visited:
                 continue
-            visited.add(bare(offer.url))
+            visited.add(strip_query(offer.url))
             further = self._follow(walker, offer.url, clicks - 1, visited)
             if further.login:
                 return replace(entrance, login=further.login, dead_end=None)
@@ -163,13 +167,13 @@ class Stranger:
         A redirect to another host that is no login, such as that of a former name, is not followed.
         """
         answer = _follow_within_host(walker, url, {})
-        portal = onward(answer) if isinstance(answer, Page) else ""
+        portal = get_redirect_target(answer) if isinstance(answer, Page) else ""
         if is_authorization_request(portal) or not is_portal(portal, host_of(url)):
             return answer, ""
         return (_follow_within_host(walker, portal, {}) if self.may_ask(host_of(portal)) else answer), portal
 
 
-def onward(page: Page) -> str:
+def get_redirect_target(page: Page) -> str:
     """Return the target of an HTTP redirect or meta refresh; "" if there is none."""
     if page.location or "http-equiv" not in page.text:
         return page.location
@@ -192,7 +196,7 @@ def is_portal(url: str, website: str) -> bool:
     return f"//{website}" in query or encoded in query or bool(offers.rank("", url))
 
 
-def is_of_a_cluster(host: str) -> bool:
+def is_cluster_internal(host: str) -> bool:
     """Return whether a hostname is reachable only inside a cluster or pod."""
     return _INTERNAL_HOST.fullmatch(host) is not None
 
@@ -205,10 +209,10 @@ def is_outage(answer: Page | NetworkFailure) -> bool:
 def _follow_within_host(walker: Walker, url: str, headers: Mapping[str, str]) -> Page | NetworkFailure:
     last = redirects.follow(
         url,
-        lambda url: walker.get(url, {**AS_A_BROWSER, **headers}),
+        lambda url: walker.get(url, {**BROWSER_HEADERS, **headers}),
         lambda hop: host_of(hop.target) == hop.answer.host and not is_authorization_request(hop.target),
         requests=MOST_REDIRECTS,
-        target=lambda _, page: onward(page),
+        target=lambda _, page: get_redirect_target(page),
     )
     return last if isinstance(last, NetworkFailure) else last.answer
 

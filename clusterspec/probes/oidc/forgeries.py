@@ -16,7 +16,7 @@ from http import HTTPStatus
 from typing import TYPE_CHECKING
 
 from clusterspec.probes.oidc import entrances, offers
-from clusterspec.probes.oidc.walk import Page, bare, host_of
+from clusterspec.probes.oidc.walk import Page, host_of, strip_query
 from clusterspec.probes.outcomes import CannotObserve, Malformed, NetworkFailure
 
 if TYPE_CHECKING:
@@ -62,7 +62,7 @@ class Tried:
         return _REMEDIATIONS.get(self.identity, "")
 
     def __str__(self) -> str:
-        return f"{self.identity} {'opens' if self.opens else 'does not open'} {bare(self.url)}: {self.answer}"
+        return f"{self.identity} {'opens' if self.opens else 'does not open'} {strip_query(self.url)}: {self.answer}"
 
 
 def is_closed(entrance: Entrance) -> bool:
@@ -73,7 +73,7 @@ def is_closed(entrance: Entrance) -> bool:
     return bool(entrance.login) or response.status == HTTPStatus.UNAUTHORIZED or _is_login_page(response)
 
 
-def forged(entrance: Entrance, username: str) -> Mapping[str, Mapping[str, str]]:
+def build_forged_headers(entrance: Entrance, username: str) -> Mapping[str, Mapping[str, str]]:
     """Return the headers of each forgery, by its name. They are sent apart, since a bad token ends a request early."""
     email = username if "@" in username else f"{username}@{entrance.host.partition('.')[2]}"
     token = _unsigned_token(entrance, username, email)
@@ -88,7 +88,7 @@ def forged(entrance: Entrance, username: str) -> Mapping[str, Mapping[str, str]]
     }
 
 
-def altered(cookies: Cookies) -> Cookies:
+def corrupt_cookies(cookies: Cookies) -> Cookies:
     """Return cookies with every fourth letter or digit changed, so that their shape stays."""
 
     def changed(value: str) -> str:
@@ -105,7 +105,7 @@ def cookie_header(cookies: Cookies) -> Mapping[str, str]:
     return {"Cookie": "; ".join(f"{name}={value}" for name, value in cookies)}
 
 
-def present(stranger: Stranger, url: str, identity: str, headers: Mapping[str, str]) -> Tried:
+def try_identity(stranger: Stranger, url: str, identity: str, headers: Mapping[str, str]) -> Tried:
     """Request a page with an identity, and if that succeeds, again anonymously as a control.
 
     Raises:
@@ -125,7 +125,7 @@ def present(stranger: Stranger, url: str, identity: str, headers: Mapping[str, s
 
 def _is_withheld(response: Page) -> bool:
     """Return whether a visitor gets a demand for a login instead of a page."""
-    if onward := entrances.onward(response):
+    if onward := entrances.get_redirect_target(response):
         return entrances.is_authorization_request(onward) or entrances.is_portal(onward, response.host)
     return response.status in {HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN} or _is_login_page(response)
 
@@ -137,11 +137,13 @@ def _fetch_page(stranger: Stranger, url: str, headers: Mapping[str, str]) -> Pag
         return response
     if isinstance(response, Page) and response.status not in _NO_ANSWER:
         return response
-    raise CannotObserve(f"who may open {bare(url)}", stranger.vantage.name, str(response))
+    raise CannotObserve(f"who may open {strip_query(url)}", stranger.vantage.name, str(response))
 
 
 def _is_success(page: Page) -> bool:
-    return HTTPStatus.OK <= page.status < HTTPStatus.MULTIPLE_CHOICES and not entrances.onward(page)
+    return HTTPStatus.OK <= page.status < HTTPStatus.MULTIPLE_CHOICES and not entrances.get_redirect_target(
+        page
+    )
 
 
 def _is_served(page: Page) -> bool:

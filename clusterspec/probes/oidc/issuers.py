@@ -18,7 +18,7 @@ from clusterspec.findings.rule import Rule
 from clusterspec.jsonobjects import JsonObject, parts
 from clusterspec.probes.oidc import discovery, keys, offers
 from clusterspec.probes.oidc.discovery import Discovery
-from clusterspec.probes.oidc.entrances import is_of_a_cluster
+from clusterspec.probes.oidc.entrances import is_cluster_internal
 from clusterspec.probes.oidc.keys import Keys
 from clusterspec.probes.oidc.walk import host_of
 from clusterspec.probes.outcomes import NetworkFailure
@@ -119,12 +119,12 @@ class Provider:
         return f"{self.document}; its keys: {'not requested' if self.keys is None else self.keys}"
 
 
-def of_client(issuer: str, client_id: str) -> str:
+def substitute_client_id(issuer: str, client_id: str) -> str:
     """Return an issuer with the client ID in place of `CLIENT`."""
     return issuer.replace(CLIENT, quote(client_id, safe=""))
 
 
-def above(url: str) -> list[str]:
+def list_parent_urls(url: str) -> list[str]:
     """Return a URL and each shorter one, down to its origin."""
     parsed = urlsplit(url)
     names = [name for name in parsed.path.partition("/.well-known/")[0].split("/") if name]
@@ -132,12 +132,12 @@ def above(url: str) -> list[str]:
     return ["/".join((origin, *names[:length])) for length in range(len(names), -1, -1)]
 
 
-def named(stranger: Stranger, issuer: str) -> Provider:
+def fetch_configured_provider(stranger: Stranger, issuer: str) -> Provider:
     """Request the document of an issuer that the inventory names, and its keys."""
-    return _fetch_keys(stranger, replace(described(stranger, issuer), named=True))
+    return _fetch_keys(stranger, replace(fetch_provider(stranger, issuer), named=True))
 
 
-def described(stranger: Stranger, issuer: str) -> Provider:
+def fetch_provider(stranger: Stranger, issuer: str) -> Provider:
     """Request the document of an issuer."""
     response = discovery.discover(stranger.vantage, issuer, stranger.roots, timeout=stranger.timeout)
     return Provider(issuer, stranger.vantage.name, response)
@@ -149,7 +149,7 @@ def search(stranger: Stranger, entrance: Entrance, likely: str = "") -> Provider
     likely: an issuer to try first. A host that does not answer ends the search, and is returned.
     """
     for issuer in _candidates(entrance, likely):
-        provider = described(stranger, issuer)
+        provider = fetch_provider(stranger, issuer)
         response = provider.document
         if isinstance(response, Discovery) and response.issuer and provider.serves(entrance):
             return _fetch_keys(stranger, provider)
@@ -170,7 +170,7 @@ def document_findings(provider: Provider) -> Iterator[Finding]:
         message = f"its discovery document lacks {', '.join(document.missing)}"
         yield Finding.of(DISCOVERY_INCOMPLETE, provider.object, message, *evidence)
     endpoint = document.url("authorization_endpoint")
-    if endpoint and (not endpoint.startswith("https://") or is_of_a_cluster(_host(endpoint))):
+    if endpoint and (not endpoint.startswith("https://") or is_cluster_internal(_host(endpoint))):
         message = f"the provider sends browsers to {endpoint!r}, which is not a public HTTPS address"
         yield Finding.of(PROVIDER_ADDRESS_INTERNAL, provider.object, message, *evidence)
     # A document that was searched for may be a copy, or be shared by many issuers.
@@ -198,21 +198,21 @@ def key_findings(provider: Provider) -> Iterator[Finding]:
 
 
 def _candidates(entrance: Entrance, likely: str) -> list[str]:
-    shorter, request = above(entrance.login), entrance.request
+    shorter, request = list_parent_urls(entrance.login), entrance.request
     if request is None:
         return shorter[-1:]
     # A client ID may be random, while its issuer is called as the website.
     names = (request.client_id, entrance.host.partition(".")[0])
     patterns = [f"{shorter[-1]}{path}" for path in _PER_CLIENT_PATHS]
-    first = [of_client(likely, request.client_id)] if host_of(likely) == entrance.provider else []
-    client_issuers = (of_client(pattern, name) for name in names for pattern in patterns)
+    first = [substitute_client_id(likely, request.client_id)] if host_of(likely) == entrance.provider else []
+    client_issuers = (substitute_client_id(pattern, name) for name in names for pattern in patterns)
     return list(dict.fromkeys((*first, *shorter[1:], *client_issuers)))
 
 
 def _fetch_keys(stranger: Stranger, provider: Provider) -> Provider:
     """Fetch the provider's keys, unless their URL is cluster-internal."""
     uri = provider.document.url("jwks_uri") if isinstance(provider.document, Discovery) else ""
-    if not uri.startswith(("https://", "http://")) or is_of_a_cluster(_host(uri)):
+    if not uri.startswith(("https://", "http://")) or is_cluster_internal(_host(uri)):
         return provider
     return replace(provider, keys=keys.keys(stranger.vantage, uri, stranger.roots, timeout=stranger.timeout))
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from clusterspec.probes.oidc.pages import form, written
+from clusterspec.probes.oidc.pages import extract_text, form
 from clusterspec.probes.oidc.signin import CREDENTIALS, DISABLED, FORBIDDEN, REDIRECT_URI, Denied
 from clusterspec.probes.oidc.walk import Page, Walker, host_of
 from clusterspec.probes.outcomes import NetworkFailure
@@ -46,6 +46,6 @@ def submit(walker: Walker, page: Page, username: str, password: str) -> Page | D
 
 def refusal(page: Page) -> Denied:
     """See `Pages.refusal`. A correct password of a user without permission is answered with 401 or 403."""
-    message = written(page.text, *_MESSAGE_ELEMENTS, *_TITLES)
+    message = extract_text(page.text, *_MESSAGE_ELEMENTS, *_TITLES)
     reason = next((reason for words, reason in _REASONS_BY_MESSAGE.items() if words in message.lower()), "")
     return Denied(reason or (FORBIDDEN if page.status in _DENIED else ""), page.status, message)

@@ -11,7 +11,7 @@ from joserfc.errors import JoseError
 from joserfc.jwk import KeySet
 from joserfc.util import urlsafe_b64decode
 
-from clusterspec.jsonobjects import JsonObject, parsed, parts
+from clusterspec.jsonobjects import JsonObject, parse_json_object, parts
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.web import http
 from clusterspec.probes.web.http import Response
@@ -82,7 +82,7 @@ def keys(
     response = http.get(vantage, jwks_uri, verify=roots, timeout=timeout)
     if isinstance(response, NetworkFailure):
         return response
-    document = parsed(response.body) if response.status == _OK else None
+    document = parse_json_object(response.body) if response.status == _OK else None
     if document is None or "keys" not in document:
         return response
     public_keys = tuple(
@@ -110,6 +110,6 @@ def _key_set(published: Keys) -> KeySet:
 
 def _decode_segment(segment: str) -> JsonObject:
     try:
-        return parsed(urlsafe_b64decode(segment.encode())) or {}
+        return parse_json_object(urlsafe_b64decode(segment.encode())) or {}
     except ValueError:
         return {}

@@ -72,7 +72,7 @@ def elements(html: str) -> tuple[Element, ...]:
     )
 
 
-def written(html: str, *marks: str) -> str:
+def extract_text(html: str, *marks: str) -> str:
     """Return the text of the first element with one of these ids, classes or tags, tried in their order."""
     page = elements(html)
     for mark in marks:

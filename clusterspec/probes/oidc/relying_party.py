@@ -9,8 +9,8 @@ from http import HTTPStatus
 from typing import TYPE_CHECKING, Protocol, cast
 from urllib.parse import parse_qs, urlsplit
 
-from clusterspec.jsonobjects import listed, part
-from clusterspec.probes.oidc.walk import Page, bare, host_of
+from clusterspec.jsonobjects import part, require_object_list
+from clusterspec.probes.oidc.walk import Page, host_of, strip_query
 from clusterspec.probes.outcomes import CannotObserve
 
 if TYPE_CHECKING:
@@ -82,7 +82,7 @@ class Start:
             name for name, value in (("state", self.state), ("nonce", self.nonce)) if value
         )
         return (
-            f"to {bare(self.location)}: client_id={self.client_id} redirect_uri={self.redirect_uri}"
+            f"to {strip_query(self.location)}: client_id={self.client_id} redirect_uri={self.redirect_uri}"
             f" response_type={self.response_type} scope={' '.join(self.scopes)}, {included or 'no state'}"
             f"{f', PKCE {self.challenge_method}' if self.challenge_method else ''}"
         )
@@ -134,14 +134,14 @@ class Refusal:
         return f"refused with HTTP {self.status}: {self.message or 'no message'} ({session})"
 
 
-def started(page: Page | NetworkFailure) -> Start | Page | NetworkFailure:
+def parse_login_start(page: Page | NetworkFailure) -> Start | Page | NetworkFailure:
     """Return the authorization request that a page redirects to; otherwise the page itself."""
     if isinstance(page, Page) and page.location and "client_id" in parse_qs(urlsplit(page.location).query):
-        return start_of(page.location)
+        return parse_authorization_request(page.location)
     return page
 
 
-def start_of(location: str) -> Start:
+def parse_authorization_request(location: str) -> Start:
     """Parse an authorization request; a missing parameter is ""."""
     query = parse_qs(urlsplit(location).query)
 
@@ -161,15 +161,15 @@ def start_of(location: str) -> Start:
     )
 
 
-def unseen(what: str, vantage: Vantage, seen: object) -> CannotObserve:
+def build_response_error(what: str, vantage: Vantage, seen: object) -> CannotObserve:
     """Return the exception for an answer that is not the expected one."""
     return CannotObserve(what, vantage.name, str(seen))
 
 
-def unread(what: str, vantage: Vantage, seen: object) -> CannotObserve:
+def build_admin_error(what: str, vantage: Vantage, seen: object) -> CannotObserve:
     """Return the exception for an unexpected response to an administrator's request, explaining a 401."""
     if getattr(seen, "status", None) != HTTPStatus.UNAUTHORIZED:
-        return unseen(what, vantage, seen)
+        return build_response_error(what, vantage, seen)
     cause = (
         "the administrator's credential is refused (401). An application keeps its password when the Secret is "
         "regenerated: reset the password in the application, or give the inventory an access token (Gitea)"
@@ -188,7 +188,9 @@ def reason(message: str, words: Mapping[str, str]) -> str:
     return next((cause for word, cause in words.items() if word in message.lower()), "")
 
 
-def known(page: Page | NetworkFailure, key: str, vantage: Vantage, *within: str) -> str | NetworkFailure:
+def parse_username(
+    page: Page | NetworkFailure, key: str, vantage: Vantage, *within: str
+) -> str | NetworkFailure:
     """Return the username from a current-user API response; "" for HTTP 401 or 403.
 
     key: the username's key, nested inside `within`. Raises CannotObserve for any other response, such as a proxy's.
@@ -199,16 +201,18 @@ def known(page: Page | NetworkFailure, key: str, vantage: Vantage, *within: str)
         return ""
     name = part(page.json or {}, *within).get(key)
     if page.status != OK or not name:
-        raise unseen("the signed-in user", vantage, page)
+        raise build_response_error("the signed-in user", vantage, page)
     return str(name)
 
 
 def objects_of(page: Page | NetworkFailure, what: str, vantage: Vantage) -> list[JsonObject]:
     """Return an answer that is a list of JSON objects. Raises CannotObserve for any other."""
     try:
-        return listed(json.loads(page.text) if isinstance(page, Page) and page.status == OK else None)
+        return require_object_list(
+            json.loads(page.text) if isinstance(page, Page) and page.status == OK else None
+        )
     except ValueError:
-        raise unread(what, vantage, page) from None
+        raise build_admin_error(what, vantage, page) from None
 
 
 def texts(item: JsonObject, key: str) -> list[str]:

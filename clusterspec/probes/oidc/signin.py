@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Protocol
 from urllib.parse import parse_qs, urlencode, urlsplit, urlunsplit
 
-from clusterspec.probes.oidc.walk import Page, bare
+from clusterspec.probes.oidc.walk import Page, strip_query
 
 if TYPE_CHECKING:
     from clusterspec.probes.oidc.walk import Walker
@@ -35,7 +35,7 @@ class Callback:
     @property
     def redirect_uri(self) -> str:
         """The URL without its query."""
-        return bare(self.url)
+        return strip_query(self.url)
 
     @property
     def code(self) -> str:

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Protocol
 from urllib.parse import quote_plus, urlencode
 
-from clusterspec.jsonobjects import JsonObject, parsed
+from clusterspec.jsonobjects import JsonObject, parse_json_object
 from clusterspec.probes.describe import describe
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.web import http
@@ -117,9 +117,9 @@ def exchange(
     )
     if isinstance(response, NetworkFailure):
         return response
-    body = parsed(response.body)
+    body = parse_json_object(response.body)
     if response.status != _OK or not (body and body.get("access_token")):  # REQUIRED by RFC 6749 5.1
-        return refused(response.status, body, response.text)
+        return parse_token_error(response.status, body, response.text)
     expires = str(body.get("expires_in") or 0)
     return Tokens(
         str(body.get("id_token") or ""),
@@ -128,7 +128,7 @@ def exchange(
     )
 
 
-def refused(status: int, found: JsonObject | None, text: str = "") -> RefusedExchange:
+def parse_token_error(status: int, found: JsonObject | None, text: str = "") -> RefusedExchange:
     """Parse an error response from the token endpoint."""
     found = found or {}
     description = found.get("error_description") or (text if "error" not in found else "")
@@ -143,5 +143,5 @@ def userinfo(
     response = http.get(vantage, endpoint, verify=roots, headers=headers, timeout=timeout)
     if isinstance(response, NetworkFailure):
         return response
-    claims = parsed(response.body) if response.status == _OK else None
+    claims = parse_json_object(response.body) if response.status == _OK else None
     return claims if claims and claims.get("sub") else response  # REQUIRED by Core 5.3.2

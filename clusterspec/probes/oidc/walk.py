@@ -10,9 +10,9 @@ from urllib.parse import urlencode, urlsplit
 
 from requests.cookies import RequestsCookieJar
 
-from clusterspec.jsonobjects import JsonObject, parsed
+from clusterspec.jsonobjects import JsonObject, parse_json_object
 from clusterspec.probes.describe import describe
-from clusterspec.probes.oidc.pages import written
+from clusterspec.probes.oidc.pages import extract_text
 from clusterspec.probes.outcomes import Malformed, NetworkFailure
 from clusterspec.probes.web import http, redirects
 
@@ -50,15 +50,15 @@ class Page:
     @property
     def json(self) -> JsonObject | None:
         """The body as a JSON object; None if it is something else."""
-        return parsed(self.text.encode())
+        return parse_json_object(self.text.encode())
 
     def __str__(self) -> str:
-        target = bare(self.location)
-        title = describe(written(self.text, "title", "h1"), 120)
-        return f"HTTP {self.status} from {bare(self.url)}{f', a redirect to {target}' if target else f': {title}'}"
+        target = strip_query(self.location)
+        title = describe(extract_text(self.text, "title", "h1"), 120)
+        return f"HTTP {self.status} from {strip_query(self.url)}{f', a redirect to {target}' if target else f': {title}'}"
 
 
-def bare(url: str) -> str:
+def strip_query(url: str) -> str:
     """Return a URL without its query and fragment, which may hold secrets."""
     return url.partition("#")[0].partition("?")[0]
 

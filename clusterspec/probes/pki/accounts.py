@@ -30,7 +30,7 @@ def settings(api: Api, name: str) -> JsonObject:
     return part(_get_issuer(api, name), "spec", "acme")
 
 
-def lacking(api: Api, name: str, directory: str, shown_as: str) -> tuple[Finding, ...]:
+def check_registration(api: Api, name: str, directory: str, shown_as: str) -> tuple[Finding, ...]:
     """Return why an issuer is not Ready with an account at this directory. shown_as: its name in the finding."""
     issuer = _get_issuer(api, name)
     ready = part(

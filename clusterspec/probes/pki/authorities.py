@@ -52,16 +52,16 @@ def extend_bundle(bundle: Path) -> Path:
     """Return a PEM file with the CAs of a bundle and the private CAs that `trusting` has added."""
     if _CA_FILE_VARIABLE not in os.environ or not bundle.is_file():
         return bundle
-    return memory.kept("authorities", b"".join(certificates(bundle).values()) + added())
+    return memory.get_cached_file("authorities", b"".join(certificates(bundle).values()) + read_extra_cas())
 
 
-def added(roots: Path | None = None) -> bytes:
+def read_extra_cas(roots: Path | None = None) -> bytes:
     """Return the extra CAs, in PEM, for a program with built-in public CAs: `roots`, or the private CAs."""
     public = {} if roots else certificates(Path(certifi.where()))
     return b"".join(text for key, text in certificates(trusted(roots)).items() if key not in public)
 
 
-def for_git(roots: Path | None = None) -> tuple[str, ...]:
+def build_git_env(roots: Path | None = None) -> tuple[str, ...]:
     """Return `env` assignments that make git trust the same CAs; empty if the user configured none.
 
     git reads the system CAs by itself, and a variable would override the user's `http.sslCAInfo`.
@@ -81,7 +81,7 @@ def _build_system_bundle(file: str | None, folder: str | None, _changed: tuple[i
         with contextlib.suppress(OSError):
             in_folder |= certificates(entry) if _HASHED.fullmatch(entry.name) else {}
     if in_folder.keys() - in_file.keys():
-        return memory.kept("authorities", b"".join((in_file | in_folder).values()))
+        return memory.get_cached_file("authorities", b"".join((in_file | in_folder).values()))
     return Path(file if file and in_file else certifi.where())
 
 

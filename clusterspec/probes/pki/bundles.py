@@ -15,7 +15,7 @@ from clusterspec.probes.pki import authorities
 
 
 @contextlib.contextmanager
-def beside_the_system(file: Path) -> Generator[Path]:
+def merge_with_system_cas(file: Path) -> Generator[Path]:
     """Yield a PEM file with the certificates of a file and the machine's. Raises OSError or ValueError."""
     try:
         extra_cas = x509.load_pem_x509_certificates(file.read_bytes())

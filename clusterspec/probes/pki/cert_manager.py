@@ -163,13 +163,13 @@ def challenges(api: Api, namespace: str = "") -> tuple[IssuanceStep, ...]:
     return tuple(map(_parse_challenge, api.list("the challenges", path)))
 
 
-def presented(api: Api) -> frozenset[str]:
+def list_presented_challenges(api: Api) -> frozenset[str]:
     """Return the types of challenge ("DNS-01") of the last hour, by their events."""
     matches = (_PRESENTED.search(event.message) for event in events(api))
     return frozenset(match[1] for match in matches if match)
 
 
-def stored(api: Api, namespace: str, secret: str) -> Certificate | None:
+def read_stored_certificate(api: Api, namespace: str, secret: str) -> Certificate | None:
     """Return the certificate in a Secret; None without one. Raises CannotObserve."""
     what = f"the certificate in Secret {namespace}/{secret}"
     resource = api.get(what, f"/api/v1/namespaces/{namespace}/secrets/{secret}", optional=True) or {}

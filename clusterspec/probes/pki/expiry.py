@@ -12,7 +12,7 @@ from clusterspec.jsonobjects import part, parts
 from clusterspec.probes import memory
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.pki import certificates, tls
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
@@ -42,7 +42,7 @@ class Validity:
         return f"{self.owner}: valid for {self.days} days"
 
 
-def of_servers(
+def read_server_validity(
     vantage: Vantage, places: Mapping[str, str], port: int
 ) -> tuple[Validity | NetworkFailure, ...]:
     """Return the certificate that each server presents. places: addresses by the servers' names."""
@@ -51,16 +51,16 @@ def of_servers(
         handshake = tls.handshake(vantage, places[name], port, None)
         return handshake if isinstance(handshake, NetworkFailure) else Validity.of(name, handshake.not_after)
 
-    return tuple(at_once(read_validity, places).values())
+    return tuple(map_concurrently(read_validity, places).values())
 
 
-def of_the_operator(api: Api) -> tuple[Validity, ...]:
+def read_kubeconfig_validity(api: Api) -> tuple[Validity, ...]:
     """Return the client certificate of the kubeconfig; none if it authenticates otherwise."""
     file: Any = api.client.configuration.cert_file
     return _parse_validities("the kubeconfig", memory.read(Path(file))) if file else ()
 
 
-def of_authorities(api: Api) -> tuple[Validity, ...]:
+def read_ca_validity(api: Api) -> tuple[Validity, ...]:
     """Return the CAs that the API server trusts for clients and for its front proxy."""
     config = part(api.get("the CAs of the API server", _AUTHENTICATION, optional=True) or {}, "data")
     return tuple(
@@ -71,7 +71,7 @@ def of_authorities(api: Api) -> tuple[Validity, ...]:
     )
 
 
-def of_webhooks(api: Api) -> tuple[Validity, ...]:
+def read_webhook_validity(api: Api) -> tuple[Validity, ...]:
     """Return the CAs by which the API server verifies webhooks and aggregated APIs."""
     return tuple(
         validity

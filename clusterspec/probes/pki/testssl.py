@@ -6,7 +6,7 @@ import json
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import listed
+from clusterspec.jsonobjects import require_object_list
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.pki import authorities
 
@@ -87,7 +87,7 @@ def scan(
 
     """
     what = f"the TLS of {host} with testssl.sh"
-    trusted = authorities.added(roots)
+    trusted = authorities.read_extra_cas(roots)
     process = vantage.run(("sh", "-c", _SCRIPT, "sh", host, address), timeout=timeout, stdin=trusted)
     report = parse(process.stdout)
     if not report.findings or process.returncode:
@@ -101,7 +101,7 @@ def scan(
 def parse(text: str) -> Report:
     """Parse testssl.sh's flat JSON. Any other text gives an empty report."""
     try:
-        lines = listed(json.loads(text))
+        lines = require_object_list(json.loads(text))
     except ValueError:
         return Report(())
     return Report(

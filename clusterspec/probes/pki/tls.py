@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any, cast
 from cryptography import x509
 
 from clusterspec.probes import memory
-from clusterspec.probes.network.verification import as_clients_do
+from clusterspec.probes.network.verification import disable_strict_x509
 from clusterspec.probes.outcomes import NetworkFailure, Untrusted, classify
 from clusterspec.probes.pki import authorities
 from clusterspec.probes.pki.certificates import alternative_names
@@ -121,8 +121,8 @@ def trusting(ca: Path | None, *, named: bool = True) -> ssl.SSLContext:
 
 @lru_cache(maxsize=16)
 def _create_context(file: Path, _content: bytes, *, named: bool) -> ssl.SSLContext:
-    with memory.unshared([str(file)]) as (ca_file,):
-        context = as_clients_do(ssl.create_default_context(cafile=ca_file))
+    with memory.use_private_pipes([str(file)]) as (ca_file,):
+        context = disable_strict_x509(ssl.create_default_context(cafile=ca_file))
     context.check_hostname = named
     return context
 

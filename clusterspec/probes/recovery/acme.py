@@ -14,7 +14,7 @@ from joserfc.errors import JoseError
 from joserfc.jwk import ECKey, RSAKey
 from joserfc.registry import HeaderParameter
 
-from clusterspec.jsonobjects import parsed, part
+from clusterspec.jsonobjects import parse_json_object, part
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import http
@@ -37,7 +37,7 @@ class Account:
 def account(vantage: Vantage, directory: str, pem: bytes, verify: bool | Path) -> Account:  # noqa: FBT001 - as in `http`
     """Look up the account of a private key; none is created. Raises CannotObserve if the CA is busy."""
     reply = http.get(vantage, directory, verify=verify)
-    urls = (parsed(reply.body) if isinstance(reply, http.Response) else None) or {}
+    urls = (parse_json_object(reply.body) if isinstance(reply, http.Response) else None) or {}
     if "newAccount" not in urls or "newNonce" not in urls:
         return Account(_describe_refusal(vantage, reply))
     identities = tuple(part(urls, "meta").get("caaIdentities") or ())
@@ -58,7 +58,7 @@ def account(vantage: Vantage, directory: str, pem: bytes, verify: bool | Path) -
         )
         body, headers = json.dumps(signed).encode(), {"Content-Type": "application/jose+json"}
         reply = http.request(vantage, "POST", urls["newAccount"], verify=verify, headers=headers, body=body)
-        document = (parsed(reply.body) if isinstance(reply, http.Response) else None) or {}
+        document = (parse_json_object(reply.body) if isinstance(reply, http.Response) else None) or {}
         if document.get("status") == "valid":
             return Account("", identities)
         if not str(document.get("type")).endswith(":badNonce"):
@@ -81,7 +81,7 @@ def _describe_refusal(vantage: Vantage, reply: http.Response | NetworkFailure) -
         return str(reply)
     if reply.status == HTTPStatus.TOO_MANY_REQUESTS or reply.status >= HTTPStatus.INTERNAL_SERVER_ERROR:
         raise CannotObserve("the ACME account", vantage.name, str(reply))
-    document = parsed(reply.body) or {}
+    document = parse_json_object(reply.body) or {}
     if "type" in document:
         return f"{str(document['type']).rpartition(':')[2]}: {document.get('detail', '')}"
     return f"the account is {document['status']}" if "status" in document else str(reply)

@@ -38,7 +38,7 @@ def webhooks(objects: Objects) -> list[tuple[JsonObject, JsonObject]]:
 def refusals(api: Api, next_pods: Iterable[NextPod]) -> Iterator[Finding]:
     """Yield the quota or the webhook that refuses a next pod, or else its workload."""
     # Webhooks are listed only after a rejection, but the RBAC role must always allow it.
-    rights.need(*snapshots.rights_to_list(*_WEBHOOKS))
+    rights.need(*snapshots.get_list_permissions(*_WEBHOOKS))
     configurations = cache(partial(snapshots.take, api, *_WEBHOOKS))
     for pod in (pod for pod in next_pods if pod.refused):
         workload = Ref.read(pod.workload)

@@ -112,16 +112,16 @@ def _get_last_write(source: JsonObject) -> str:
     return max([*writes, part(source, "metadata").get("creationTimestamp") or ""])
 
 
-def at_start(found: Sequence[Value], remembered: Mapping[str, str]) -> dict[str, str]:
+def get_startup_fingerprints(found: Sequence[Value], remembered: Mapping[str, str]) -> dict[str, str]:
     """Return the fingerprint that each value had at its container's start, where this or an earlier run saw it."""
     earlier = {value.name: remembered[value.name] for value in found if value.name in remembered}
     return earlier | {value.name: value.fingerprint for value in found if value.written <= value.started}
 
 
-def untried(
+def find_untested_changes(
     found: Sequence[Value], known: Mapping[str, str], at_node: Callable[[str], Vantage]
 ) -> list[Finding]:
-    """Return the values that differ from those at the start. known: of `at_start`. Raises CannotObserve."""
+    """Return the values that differ from those at the start. known: of `get_startup_fingerprints`. Raises CannotObserve."""
     rights.need_exec("that of the probe")  # only a run that finds a later write uses it
     outputs: dict[tuple[str, ...], str] = {}
 

@@ -97,7 +97,7 @@ def _list_pod_logins(objects: Objects, pod: JsonObject) -> Iterator[Login]:
                     yield Login(*place, ref_of(secret), key, script, value)
 
 
-def refused(found: Sequence[Login], inside: Callable[[Login], Vantage]) -> list[Finding]:
+def find_rejected_passwords(found: Sequence[Login], inside: Callable[[Login], Vantage]) -> list[Finding]:
     """Try each login once. Raises CannotObserve if one fails for another reason than its password."""
     findings: list[Finding] = []
     for login in found:
@@ -109,7 +109,7 @@ def refused(found: Sequence[Login], inside: Callable[[Login], Vantage]) -> list[
 
 def accepts(login: Login, password: bytes, place: Vantage) -> bool:
     """Return whether the database accepts a password now, also one that it has refused before. Raises CannotObserve."""
-    with refusals.expected():
+    with refusals.allow_retries():
         return not _try_login(replace(login, password=password), place)
 
 

@@ -20,7 +20,7 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.order import distinct, in_order
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import parsed, part, parts
+from clusterspec.jsonobjects import parse_json_object, part, parts
 from clusterspec.kube.fields import name_of, values_of
 from clusterspec.kube.objects import Objects
 from clusterspec.probes.cluster import rights, snapshots
@@ -28,7 +28,7 @@ from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.recovery import scheduler
 from clusterspec.probes.recovery.templates import Template, containers_of
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import anonymous, http, redirects
 
@@ -149,7 +149,7 @@ class Registries:
         granted = send("GET", f"{challenge['realm']}?{urlencode(query)}", basic)
         if isinstance(granted, NetworkFailure) or granted.status != HTTPStatus.OK:
             return granted
-        token = parsed(granted.body) or {}
+        token = parse_json_object(granted.body) or {}
         bearer = f"Bearer {token.get('token') or token.get('access_token')}"
         # A registry may issue the same token for all repositories, and accept it only for some.
         return send("HEAD", url, bearer, server=f"{host}/{image.repository}")
@@ -158,7 +158,7 @@ class Registries:
 Answers = Mapping[Pull, "http.Response | NetworkFailure"]
 
 
-def served(answers: Answers) -> set[str]:
+def list_served_repositories(answers: Answers) -> set[str]:
     """Return the repositories of which an image is served, each with its registry."""
     return {
         pull.image.name
@@ -192,7 +192,7 @@ def unpullable(
 
     """
     # A kind is listed only if a template needs it, but a role must serve any cluster.
-    rights.need(*snapshots.rights_to_list("Node", "ServiceAccount", "Secret"))
+    rights.need(*snapshots.get_list_permissions("Node", "ServiceAccount", "Secret"))
     take = cache(partial(snapshots.take, api))
     findings: list[Finding] = []
     users: dict[Pull, list[tuple[Template, str]]] = {}
@@ -208,7 +208,7 @@ def unpullable(
                 pull = Pull(image, tuple(_list_pull_credentials(take, template, image.registry)))
                 users.setdefault(pull, []).append((template, image_name))
     unclear: list[str] = []
-    for pull, reply in judged(at_once(registries.answer, users, most=8)).items():
+    for pull, reply in judged(map_concurrently(registries.answer, users, most=8)).items():
         rule = REGISTRY_UNREACHABLE if isinstance(reply, NetworkFailure) else _BY_STATUS.get(reply.status)
         detail = (
             f"{pull.image.registry}: {reply if isinstance(reply, NetworkFailure) else f'HTTP {reply.status}'}"
@@ -257,8 +257,8 @@ def _list_pull_credentials(
     for reference in parts(template.spec, "imagePullSecrets") or parts(account, "imagePullSecrets"):
         secret = take("Secret").get(Ref("Secret", template.namespace, reference.get("name", "")))
         values = values_of(secret) if secret else {}
-        auths = part(parsed(values.get(".dockerconfigjson", b"")) or {}, "auths")
-        for server, login in (auths or parsed(values.get(".dockercfg", b"")) or {}).items():
+        auths = part(parse_json_object(values.get(".dockerconfigjson", b"")) or {}, "auths")
+        for server, login in (auths or parse_json_object(values.get(".dockercfg", b"")) or {}).items():
             host = server.split("://")[-1].partition("/")[0].removeprefix("index.")
             if fnmatchcase(registry, host):
                 credentials = f"{login.get('username')}:{login.get('password')}"

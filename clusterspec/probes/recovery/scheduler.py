@@ -177,7 +177,9 @@ def _remove_not_ready_taints(node: JsonObject) -> JsonObject:
     return {**node, "spec": {**part(node, "spec"), "taints": taints}}
 
 
-def admitted(template: JsonObject, runtime_class: JsonObject, own: Iterable[JsonObject] = ()) -> JsonObject:
+def apply_admission_defaults(
+    template: JsonObject, runtime_class: JsonObject, own: Iterable[JsonObject] = ()
+) -> JsonObject:
     """Return a pod template with what admission adds to its pods for the scheduler.
 
     own: the pods that were made from it, whose tolerations show what other plugins and webhooks add.

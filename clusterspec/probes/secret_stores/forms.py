@@ -24,10 +24,10 @@ _TOKENS = re.compile(
 
 def holds_secret(value: str) -> bool:
     """Whether a text contains a secret that its form identifies, such as the password in a URL."""
-    candidates = (candidate for pattern in (IN_URL, _IN_TEXT) for candidate in captured(pattern, value))
+    candidates = (candidate for pattern in (IN_URL, _IN_TEXT) for candidate in find_captures(pattern, value))
     return bool(_TOKENS.search(value)) or any(not INNOCENT.fullmatch(candidate) for candidate in candidates)
 
 
-def captured(pattern: re.Pattern[str], value: str) -> list[str]:
+def find_captures(pattern: re.Pattern[str], value: str) -> list[str]:
     """Return the first nonempty group of each match of a pattern."""
     return [next(filter(None, match.groups())) for match in pattern.finditer(value)]

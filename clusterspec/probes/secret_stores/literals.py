@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING, Any, cast
 from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.cluster import objects
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.secret_stores.forms import IN_URL, INNOCENT, captured, holds_secret
+from clusterspec.probes.secret_stores.forms import IN_URL, INNOCENT, find_captures, holds_secret
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api
@@ -113,7 +113,7 @@ def of_secrets(api: Api) -> Search:
     return Search(len(set(needles.values())), count, tuple(sorted(literals)))
 
 
-def of_environments(api: Api) -> Search:
+def find_env_literals(api: Api) -> Search:
     """Search containers for environment variables that have a secret as a literal value, by their names or values.
 
     Raises:
@@ -172,7 +172,7 @@ def _list_search_values(secret: JsonObject) -> Iterator[tuple[str, str]]:
         except (binascii.Error, UnicodeDecodeError):
             continue  # binary values do not occur in texts
         origin = f"{key} of Secret {metadata.get('namespace')}/{metadata.get('name')}"
-        candidates = captured(IN_URL, value)
+        candidates = find_captures(IN_URL, value)
         if candidates or not (_PUBLIC_KEYS.search(key) or value.startswith(_PUBLIC_VALUES)):
             candidates.append(value)
         for candidate in candidates:

@@ -25,8 +25,8 @@ def text(name: str, command: Sequence[str]) -> str:
         process = subprocess.run(
             command, stdin=subprocess.DEVNULL, capture_output=True, timeout=SECONDS, check=False
         )
-        if process.returncode == 0 and len(process.stdout) <= userfiles.LARGEST:
-            value = userfiles.decoded(process.stdout).rstrip("\n")
+        if process.returncode == 0 and len(process.stdout) <= userfiles.MAX_FILE_BYTES:
+            value = userfiles.decode_text(process.stdout).rstrip("\n")
             sent.announce(name, value)
             return value
         reason = (
@@ -50,4 +50,4 @@ def content(value: str) -> bytes:
 
 def file(name: str, command: Sequence[str]) -> Path:
     """Return a file in memory with what the command prints; it lasts as long as this process. Raises as `text`."""
-    return memory.kept(name, content(text(name, command)))
+    return memory.get_cached_file(name, content(text(name, command)))

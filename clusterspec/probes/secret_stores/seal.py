@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import parsed
+from clusterspec.jsonobjects import parse_json_object
 from clusterspec.probes.cluster.kubeapi import refusal
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.secret_stores.vault import PORT, VaultRefused
@@ -30,5 +30,5 @@ def status(api: Api, namespace: str, pod: str) -> SealStatus | NetworkFailure:
     reply = api.request("GET", path, what=f"the seal status of {namespace}/{pod}")
     if isinstance(reply, NetworkFailure):
         return reply
-    sealed = (parsed(reply.data) or {}).get("sealed")
+    sealed = (parse_json_object(reply.data) or {}).get("sealed")
     return SealStatus(sealed) if isinstance(sealed, bool) else VaultRefused(reply.status, refusal(reply))

@@ -92,7 +92,7 @@ def keys(api: Api, namespace: str) -> tuple[Key, ...]:
     return tuple(sorted(map(_parse_key, key_secrets), key=lambda key: (key.certificate.not_before, key.name)))
 
 
-def served(api: Api, namespace: str, service: str = CONTROLLER) -> Certificate:
+def fetch_certificate(api: Api, namespace: str, service: str = CONTROLLER) -> Certificate:
     """Return the certificate that the controller serves to kubeseal.
 
     Raises:
@@ -132,7 +132,7 @@ def seal(certificate: bytes, namespace: str, name: str, value: bytes) -> str:
     return b64encode(sealed).decode()
 
 
-def unsealed(api: Api, key: bytes, selector: str = "") -> Mapping[str, Mapping[str, str]]:
+def decrypt_to_digests(api: Api, key: bytes, selector: str = "") -> Mapping[str, Mapping[str, str]]:
     """Return the digest of each value that a private key (PEM) decrypts, by "NAMESPACE/NAME" and key.
 
     A value that the key does not decrypt has the digest "". Raises CannotObserve, also without an RSA key.

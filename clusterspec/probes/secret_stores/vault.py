@@ -18,7 +18,7 @@ import hvac
 import hvac.exceptions
 import requests
 
-from clusterspec.jsonobjects import JsonObject, parsed, part, parts
+from clusterspec.jsonobjects import JsonObject, parse_json_object, part, parts
 from clusterspec.probes.digests import digest
 from clusterspec.probes.network.pools import Bounded
 from clusterspec.probes.outcomes import Malformed, NetworkFailure, TimedOut, classify
@@ -158,7 +158,7 @@ def ask(client: VaultClient, call: Callable[[Any], T]) -> T | NetworkFailure:
         except _errors.VaultError as error:
             refused = VaultRefused(_STATUS.get(type(error), 0), _format_errors(text := str(error.text or "")))
             # Vault's errors are JSON; a proxy's 404 is no missing secret.
-            return Malformed(str(refused)) if parsed(text.encode()) is None else refused
+            return Malformed(str(refused)) if parse_json_object(text.encode()) is None else refused
         except (requests.RequestException, OSError) as error:
             failure = TimedOut(client.timeout) if bounded.expired else classify(error, after=client.timeout)
             if failure is None:
@@ -173,7 +173,7 @@ def ask(client: VaultClient, call: Callable[[Any], T]) -> T | NetworkFailure:
 
 def _format_errors(text: str) -> str:
     """Return the list "errors" of a response as text."""
-    message = ", ".join(map(str, (parsed(text.encode()) or {}).get("errors") or ())) or text
+    message = ", ".join(map(str, (parse_json_object(text.encode()) or {}).get("errors") or ())) or text
     return " ".join(message[:300].split()) or "no reason given"
 
 
@@ -293,7 +293,7 @@ def _request_json(client: VaultClient, call: Callable[[Any], Any]) -> JsonObject
     reply = ask(client, call)
     if isinstance(reply, NetworkFailure):
         return reply
-    body = parsed(reply.content) if isinstance(reply, requests.Response) else reply
+    body = parse_json_object(reply.content) if isinstance(reply, requests.Response) else reply
     return cast("JsonObject", body) if isinstance(body, dict) else Malformed("not a JSON object")
 
 

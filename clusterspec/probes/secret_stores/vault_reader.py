@@ -8,7 +8,7 @@ from http import HTTPStatus
 
 import requests
 
-from clusterspec.jsonobjects import JsonObject, parsed, part
+from clusterspec.jsonobjects import JsonObject, parse_json_object, part
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.secret_stores.vault import VaultClient
 from clusterspec.probes.web import http
@@ -38,7 +38,7 @@ class Reader:
     def get(self, path: str) -> JsonObject:
         """Return the data of a path; empty if there is none, or if the path cannot be read at all."""
         reply = self.send("GET", path)
-        body = parsed(reply.content)
+        body = parse_json_object(reply.content)
         if body is not None and reply.status_code in {HTTPStatus.NOT_FOUND, HTTPStatus.METHOD_NOT_ALLOWED}:
             return {}
         if body is None or reply.status_code != HTTPStatus.OK:
@@ -74,7 +74,7 @@ _ROLES = {
 
 
 @contextmanager
-def reading(client: VaultClient) -> Generator[Reader]:
+def open_reader(client: VaultClient) -> Generator[Reader]:
     """Provide a reader with the client's token."""
     with http.session(client.vantage, verify=client.roots, timeout=3 * client.timeout) as web:
         yield Reader(client, web)

@@ -161,7 +161,7 @@ def _has_moved(old: Mapping[str, str], routed: set[str], guarded: set[str]) -> b
     return bool(routes) and routed.issuperset(routes) and is_guarded
 
 
-def losses(accepted: Settings, present: Settings) -> list[Finding]:
+def find_losses(accepted: Settings, present: Settings) -> list[Finding]:
     """Return the objects that are gone or have lost a part. A rebuilt cluster has new volumes and addresses.
 
     Raises CannotObserve if the kind of an accepted object could not be listed.

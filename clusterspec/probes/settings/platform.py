@@ -40,7 +40,7 @@ _DECLARING = frozenset(
 """The field managers of GitOps tools, and of Kubernetes' own roles."""
 
 
-def of_vault(vault: Reader) -> Settings:
+def read_vault_settings(vault: Reader) -> Settings:
     """Return Vault's engines, auth methods, roles, policies, groups, quotas, audit devices and seal."""
     settings: dict[str, object] = {f"Vault setting {path}": vault.get(path) for path in _SINGLE}
     for mount, mount_info in vault.mounts("sys/mounts").items():
@@ -67,7 +67,7 @@ def of_vault(vault: Reader) -> Settings:
     return {name: flat(values, _VOLATILE_KEYS) for name, values in settings.items()}
 
 
-def of_zone(inside: Vantage, zone: str) -> Settings:
+def read_zone_settings(inside: Vantage, zone: str) -> Settings:
     """Return a zone's records and metadata in PowerDNS, without the serial, challenges, and what external-dns owns."""
     records = powerdns.records(inside, zone)
     markers = {

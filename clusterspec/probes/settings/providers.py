@@ -8,7 +8,7 @@ from typing import Any
 from urllib.parse import quote
 
 from clusterspec.findings.ref import Ref
-from clusterspec.jsonobjects import JsonObject, part, parts, shaped
+from clusterspec.jsonobjects import JsonObject, part, parts, require_shape
 from clusterspec.kube.fields import SCRATCH
 from clusterspec.probes.capacity.levels import Expiry
 from clusterspec.probes.settings.recorded import Settings, flat
@@ -66,7 +66,7 @@ def of_keycloak(ask: Ask, realm: str) -> Settings:
     """Return a realm as its export has it, its users with their groups and roles, and the administrators."""
     base = f"/admin/realms/{quote(realm, safe='')}"
     export_path = f"{base}/partial-export?exportClients=true&exportGroupsAndRoles=true"
-    export: JsonObject = shaped(ask("POST", export_path), {"clients": [dict]})
+    export: JsonObject = require_shape(ask("POST", export_path), {"clients": [dict]})
     settings: dict[str, object] = {}
     for key, (word, name) in _KEYCLOAK_LISTS.items():
         settings |= {
@@ -111,9 +111,9 @@ def _index_by_name(item: JsonObject) -> JsonObject:
 
 def _read_users(ask: Ask, realm: str) -> dict[str, object]:
     base, users = f"/admin/realms/{quote(realm, safe='')}/users", dict[str, object]()
-    for user in shaped(ask("GET", f"{base}?max={_USERS}&briefRepresentation=true"), [dict]):
+    for user in require_shape(ask("GET", f"{base}?max={_USERS}&briefRepresentation=true"), [dict]):
         if not SCRATCH.search(user["username"]):
-            mapped: JsonObject = shaped(ask("GET", f"{base}/{user['id']}/role-mappings"), dict)
+            mapped: JsonObject = require_shape(ask("GET", f"{base}/{user['id']}/role-mappings"), dict)
             clients = part(mapped, "clientMappings").items()
             users[f"Keycloak user {realm}/{user['username']}"] = {
                 "enabled": user["enabled"],
@@ -132,7 +132,7 @@ def _read_users(ask: Ask, realm: str) -> dict[str, object]:
 def ends_in_keycloak(ask: Ask, realm: str) -> Iterator[Expiry]:
     """Yield the expiry of the certificates of active keys, and of client secrets under a policy of rotation."""
     base = f"/admin/realms/{quote(realm, safe='')}"
-    for key in shaped(ask("GET", f"{base}/keys"), {"keys": [dict]})["keys"]:
+    for key in require_shape(ask("GET", f"{base}/keys"), {"keys": [dict]})["keys"]:
         if key.get("validTo") and key.get("status") == "ACTIVE":
             ends = datetime.fromtimestamp(key["validTo"] / 1000, UTC)
             yield Expiry(
@@ -140,7 +140,7 @@ def ends_in_keycloak(ask: Ask, realm: str) -> Iterator[Expiry]:
                 f"the certificate of its key for {key['algorithm']}",
                 ends,
             )
-    for client in shaped(ask("GET", f"{base}/clients"), [dict]):
+    for client in require_shape(ask("GET", f"{base}/clients"), [dict]):
         if seconds := int(part(client, "attributes").get("client.secret.expiration.time") or 0):
             yield Expiry(
                 Ref("Keycloak", "", f"client {client['clientId']}"),
@@ -149,7 +149,7 @@ def ends_in_keycloak(ask: Ask, realm: str) -> Iterator[Expiry]:
             )
 
 
-def of_authentik(listed: Listed) -> Settings:
+def read_authentik_settings(listed: Listed) -> Settings:
     """Return authentik's applications, providers, flows, stages, policies, users and groups; references are by name."""
     objects: dict[str, JsonObject] = {}
     for path, (word, key) in _AUTHENTIK.items():
@@ -198,7 +198,7 @@ def _resolve_references(item: JsonObject, names: dict[str, str]) -> JsonObject:
     return {key.replace("signing_key", "signing_key_pair"): named(value) for key, value in fields.items()}
 
 
-def ends_in_authentik(listed: Listed) -> Iterator[Expiry]:
+def list_authentik_expiries(listed: Listed) -> Iterator[Expiry]:
     """Yield the expiry of API tokens and app passwords, and of the certificates by which providers sign."""
     for resource in listed("/core/tokens/"):
         if (

@@ -84,7 +84,7 @@ def _strip_signature(text: str) -> str:
     return _SIGNED.sub("?…", text)
 
 
-def of_the_platform(settings: Settings) -> dict[str, Mapping[str, str]]:
+def exclude_scenario_objects(settings: Settings) -> dict[str, Mapping[str, str]]:
     """Return the settings without the objects that scenarios create."""
     return {name: values for name, values in sorted(settings.items()) if not SCRATCH.search(name)}
 

@@ -37,7 +37,7 @@ _DEFAULT_POLICY_PATHS = re.compile(
 _BOUND = ("bound_claims", "bound_subject")
 
 
-def open_to_anybody(vault: Reader) -> list[Finding]:
+def find_open_access(vault: Reader) -> list[Finding]:
     """Return findings for unrestricted roles and for excessive permissions in the default policy.
 
     Raises CannotObserve.

@@ -18,7 +18,7 @@ from requests.cookies import RequestsCookieJar
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import ANY, Shape, shaped
+from clusterspec.jsonobjects import ANY, Shape, require_shape
 from clusterspec.probes import refusals
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.vantage import Vantage
@@ -155,7 +155,7 @@ class Visitor:
     def validate_shape(self, path: str, found: object, shape: Shape) -> Any:
         """Return the JSON from a path. Raises CannotObserve if it has another shape."""
         try:
-            return shaped(found, shape)
+            return require_shape(found, shape)
         except ValueError as error:
             raise CannotObserve(f"https://{self.host}{path}", self.vantage.name, str(error)) from None
 
@@ -188,12 +188,12 @@ class Visitor:
         configured_password = self.password_of(account)
         if configured_password and works(configured_password):
             return configured_password == published
-        return configured_password != published and refusals.guess(
+        return configured_password != published and refusals.try_default_password(
             self.host, account, published, lambda: works(published)
         )
 
 
-def internals(visitor: Visitor) -> Iterator[Finding]:
+def find_exposed_internals(visitor: Visitor) -> Iterator[Finding]:
     """Yield findings for internal endpoints that a website exposes publicly. Raises CannotObserve."""
     for path, pattern in _INTERNALS.items():
         reply = visitor.ask(path)

@@ -6,7 +6,7 @@ import re
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from clusterspec.jsonobjects import JsonObject, parsed, part
+from clusterspec.jsonobjects import JsonObject, parse_json_object, part
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Completed, Vantage
 
@@ -103,7 +103,7 @@ class Client:
         return self.vantage.run([*self.command, *words], timeout=40.0)
 
     def _json(self, process: Completed, key: str) -> JsonObject:
-        document = parsed(process.stdout.encode())
+        document = parse_json_object(process.stdout.encode())
         if document is None or key not in document:
             # Without the output: it may have a link by which anybody could register this machine.
             reason = process.stderr.strip() or f"it prints no {key}"

@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any, TypeVar
 from urllib.parse import urlsplit
 
-from clusterspec.jsonobjects import JsonObject, listed
+from clusterspec.jsonobjects import JsonObject, require_object_list
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, Unreachable
 from clusterspec.probes.pki import tls
 from clusterspec.probes.vantage import Vantage
@@ -72,7 +72,10 @@ class Headscale:
         return self._request(
             "node",
             lambda document: tuple(
-                sorted(map(_parse_member, listed(document["nodes"])), key=lambda member: int(member.id))
+                sorted(
+                    map(_parse_member, require_object_list(document["nodes"])),
+                    key=lambda member: int(member.id),
+                )
             ),
         )
 
@@ -82,7 +85,9 @@ class Headscale:
         def find_own_key(document: JsonObject) -> ApiKey:
             # Newer versions list the prefix with stars in place of the rest.
             (entry,) = (
-                entry for entry in listed(document["apiKeys"]) if entry["prefix"].rstrip("*") in self.key()
+                entry
+                for entry in require_object_list(document["apiKeys"])
+                if entry["prefix"].rstrip("*") in self.key()
             )
             return ApiKey(entry["id"], _parse_expiry(entry.get("expiration")))
 
@@ -127,7 +132,7 @@ class Headscale:
         if response.status in _BEHIND_PROXY:
             return Unreachable(f"its proxy answers HTTP {response.status}")
         if response.status != HTTPStatus.OK:
-            refused = logins.refuses(response.status, response.text)
+            refused = logins.is_credential_rejected(response.status, response.text)
             reason = "the API key is refused; has it expired?" if refused else f"HTTP {response.status}"
             raise CannotObserve(url, self.vantage.name, reason)
         try:

@@ -241,7 +241,7 @@ def _report_not_joined(plan: Plan, machine: str) -> Finding:
     return Finding.of(NOT_JOINED, node(machine), f"no node of the tailnet has {what}")
 
 
-def of_membership(plan: Plan, members: Members) -> Iterator[Finding]:
+def check_membership(plan: Plan, members: Members) -> Iterator[Finding]:
     """Yield the machines without exactly one node. The owner's other devices do not count."""
     for machine, nodes in plan.entries(members).items():
         if not nodes:
@@ -267,7 +267,7 @@ def _advise_on_duplicates(plan: Plan, twins: Members) -> str:
     )
 
 
-def of_connections(plan: Plan, members: Members, vps: Status) -> Iterator[Finding]:
+def check_connections(plan: Plan, members: Members, vps: Status) -> Iterator[Finding]:
     """Yield the machines that are not connected to the control server; or that server, if no node is."""
     if members and not any(member.online for member in members) and vps.state == RUNNING:
         message = "its API answers and the VPS' client runs, but no node is connected"
@@ -281,7 +281,7 @@ def of_connections(plan: Plan, members: Members, vps: Status) -> Iterator[Findin
             yield Finding.of(OFFLINE, node(machine), str(current[machine]))
 
 
-def of_routers(plan: Plan, members: Members) -> Iterator[Finding]:
+def check_routers(plan: Plan, members: Members) -> Iterator[Finding]:
     """Yield the routers that could not serve the route, and other nodes that could take a part of it."""
     current, route = plan.current(members), ip_network(plan.route)
     for name in plan.routers:
@@ -316,7 +316,7 @@ def of_routers(plan: Plan, members: Members) -> Iterator[Finding]:
             yield Finding.of(FOREIGN_ROUTER, node(member.name), message)
 
 
-def of_holder(plan: Plan, members: Members, now: datetime) -> Iterator[Finding]:
+def check_primary_router(plan: Plan, members: Members, now: datetime) -> Iterator[Finding]:
     """Yield why no working node serves the route."""
     holder = plan.holder(members)
     if holder is None:
@@ -358,7 +358,7 @@ def of_holder(plan: Plan, members: Members, now: datetime) -> Iterator[Finding]:
         )
 
 
-def of_successor(plan: Plan, members: Members, lost: str, now: datetime) -> Iterator[Finding]:
+def check_failover(plan: Plan, members: Members, lost: str, now: datetime) -> Iterator[Finding]:
     """Yield why no other router than the lost one serves the route."""
     holder = plan.holder(members)
     if holder and holder.name == lost:
@@ -366,9 +366,9 @@ def of_successor(plan: Plan, members: Members, lost: str, now: datetime) -> Iter
             f"{lost} is lost, and still counts as {'online' if holder.online else 'offline'} with the route"
         )
         yield Finding.of(LOSS_UNNOTICED, CONTROL, message)
-    elif unserved := list(of_holder(plan, members, now)):
+    elif unserved := list(check_primary_router(plan, members, now)):
         yield from [
-            finding for finding in of_routers(plan, members) if finding.object != node(lost)
+            finding for finding in check_routers(plan, members) if finding.object != node(lost)
         ] or unserved
 
 
@@ -380,7 +380,7 @@ def needs_control(found: Finding) -> Finding:
     return Finding.of(RELAYED, node(VPS), message, found.message)
 
 
-def of_vps(plan: Plan, vps: Status, lost: str = "") -> Iterator[Finding]:
+def check_vps(plan: Plan, vps: Status, lost: str = "") -> Iterator[Finding]:
     """Yield why the client of the VPS does not use the route. lost: a router that it must no longer use."""
     if vps.state != RUNNING:
         yield Finding.of(CLIENT_NOT_RUNNING, node(VPS), f"its state is {vps.state}", *vps.health)
@@ -396,7 +396,9 @@ def of_vps(plan: Plan, vps: Status, lost: str = "") -> Iterator[Finding]:
         yield Finding.of(ROUTE_OUTDATED, node(VPS), f"the VPS still sends to {lost}", *vps.health)
 
 
-def of_forwarding(router: str, pong: Pong | None, failed: Mapping[str, NetworkFailure]) -> Iterator[Finding]:
+def check_forwarding(
+    router: str, pong: Pong | None, failed: Mapping[str, NetworkFailure]
+) -> Iterator[Finding]:
     """Yield why the VPS does not reach what answers at home. failed: by address and port."""
     if not failed:
         return
@@ -419,7 +421,7 @@ def of_forwarding(router: str, pong: Pong | None, failed: Mapping[str, NetworkFa
         )
 
 
-def of_paths(pongs: Mapping[str, Pong | None]) -> Iterator[Finding]:
+def check_direct_paths(pongs: Mapping[str, Pong | None]) -> Iterator[Finding]:
     """Yield the routers to which the VPS has no direct path; or the VPS, if all are relayed."""
     relayed = {name: pong.via for name, pong in pongs.items() if pong and not pong.direct}
     if relayed and len(relayed) == len(pongs):
@@ -432,7 +434,7 @@ def of_paths(pongs: Mapping[str, Pong | None]) -> Iterator[Finding]:
             yield Finding.of(RELAYED, node(name), f"the VPS reaches it only by {pong.via}")
 
 
-def of_own_routes(name: str, hops: Mapping[str, Hop | NoRoute]) -> Iterator[Finding]:
+def check_local_routes(name: str, hops: Mapping[str, Hop | NoRoute]) -> Iterator[Finding]:
     """Yield a node that sends to VIPs of its own network through the tunnel."""
     if far := [
         to for to, hop in hops.items() if isinstance(hop, Hop) and hop.interface.startswith("tailscale")
@@ -443,7 +445,7 @@ def of_own_routes(name: str, hops: Mapping[str, Hop | NoRoute]) -> Iterator[Find
         yield Finding.of(OWN_NETWORK_THROUGH_TUNNEL, node(name), message)
 
 
-def of_keys(plan: Plan, members: Members, key: ApiKey, now: datetime) -> Iterator[Finding]:
+def check_key_expiry(plan: Plan, members: Members, key: ApiKey, now: datetime) -> Iterator[Finding]:
     """Yield findings for node keys and clusterspec's API key if they have expired or expire soon."""
     login_advice = "Log the node in again with a pre-auth key, so that it never expires."
     expiries = [(node(name), member.expires, login_advice) for name, member in plan.current(members).items()]
@@ -458,7 +460,7 @@ def of_keys(plan: Plan, members: Members, key: ApiKey, now: datetime) -> Iterato
             )
 
 
-def of_certificate(plan: Plan, shown: Handshake | NetworkFailure, now: datetime) -> Iterator[Finding]:
+def check_certificate(plan: Plan, shown: Handshake | NetworkFailure, now: datetime) -> Iterator[Finding]:
     """Yield what is wrong with the certificate of the control server."""
     if isinstance(shown, NetworkFailure):
         yield unreachable(shown)

@@ -33,36 +33,40 @@ class Survey:
 
     def membership(self) -> Findings:
         """Check that each machine has exactly one node."""
-        return self._check_members(lambda members: rules.of_membership(self.plan, members))
+        return self._check_members(lambda members: rules.check_membership(self.plan, members))
 
     def connections(self) -> Findings:
         """Check that each machine is connected to the control server."""
         return self._check_members(
-            lambda members: rules.of_connections(self.plan, members, self.vps.status())
+            lambda members: rules.check_connections(self.plan, members, self.vps.status())
         )
 
     def routers(self) -> Findings:
         """Check that the route is advertised by the routers only, and approved."""
-        return self._check_members(lambda members: rules.of_routers(self.plan, members))
+        return self._check_members(lambda members: rules.check_routers(self.plan, members))
 
     def holder(self) -> Findings:
         """Check that a working node serves the route."""
-        return self._check_members(lambda members: rules.of_holder(self.plan, members, datetime.now(UTC)))
+        return self._check_members(
+            lambda members: rules.check_primary_router(self.plan, members, datetime.now(UTC))
+        )
 
     def keys(self) -> Findings:
         """Check that no key expires soon."""
         key = self.control.own_key()
         if isinstance(key, NetworkFailure):
             return (rules.unreachable(key),)
-        return self._check_members(lambda members: rules.of_keys(self.plan, members, key, datetime.now(UTC)))
+        return self._check_members(
+            lambda members: rules.check_key_expiry(self.plan, members, key, datetime.now(UTC))
+        )
 
     def certificate(self) -> Findings:
         """Check that the control server's certificate is trusted and does not expire soon."""
-        return tuple(rules.of_certificate(self.plan, self.control.certificate(), datetime.now(UTC)))
+        return tuple(rules.check_certificate(self.plan, self.control.certificate(), datetime.now(UTC)))
 
     def acceptance(self) -> Findings:
         """Check that the VPS has the route. This does not need the control server."""
-        return tuple(rules.of_vps(self.plan, self.vps.status()))
+        return tuple(rules.check_vps(self.plan, self.vps.status()))
 
     def paths(self) -> Findings:
         """Check that the VPS has a direct path to each router."""
@@ -76,17 +80,17 @@ class Survey:
             return ()
         status = self.vps.status()
         router = status.router(self.plan.route)
-        if (vps_findings := tuple(rules.of_vps(self.plan, status))) or router is None:
+        if (vps_findings := tuple(rules.check_vps(self.plan, status))) or router is None:
             return vps_findings
-        return tuple(rules.of_forwarding(router.name, self.vps.ping(router.addresses[0]), failed))
+        return tuple(rules.check_forwarding(router.name, self.vps.ping(router.addresses[0]), failed))
 
     def failover(self, lost: str, places: Iterable[Place]) -> Findings:
         """Check that another router took over from `lost`, and that the VPS reaches an endpoint through it."""
         return (
             self._check_members(
-                lambda members: rules.of_successor(self.plan, members, lost, datetime.now(UTC))
+                lambda members: rules.check_failover(self.plan, members, lost, datetime.now(UTC))
             )
-            or tuple(rules.of_vps(self.plan, self.vps.status(), lost))
+            or tuple(rules.check_vps(self.plan, self.vps.status(), lost))
             # A VIP that the lost node held moves in its own time.
             or self.forwarding(places, all_of_them=False)
         )
@@ -101,7 +105,7 @@ class Survey:
 
     def _paths(self, members: tuple[Member, ...]) -> Iterable[Finding]:
         current = self.plan.current(members)
-        return rules.of_paths(
+        return rules.check_direct_paths(
             {
                 name: self._best_path(current[name].addresses[0]) if name in current else None
                 for name in self.plan.routers
@@ -118,7 +122,7 @@ class Survey:
         return (rules.unreachable(members),) if isinstance(members, NetworkFailure) else tuple(rule(members))
 
 
-def answering(home: Vantage, places: Iterable[Place]) -> tuple[Place, ...]:
+def filter_reachable(home: Vantage, places: Iterable[Place]) -> tuple[Place, ...]:
     """Return the places that accept a connection from the nodes' network. Raises CannotObserve if none does."""
     places = tuple(places)
     failed = _find_unreachable(home, places)

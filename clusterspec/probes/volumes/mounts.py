@@ -139,7 +139,7 @@ def _is_read_only(objects: Objects, claim: JsonObject) -> bool:
     )
 
 
-def observed(node: Vantage, mounts: Sequence[Mount]) -> list[Mounted]:
+def read_mounts(node: Vantage, mounts: Sequence[Mount]) -> list[Mounted]:
     """Return these mounts of one node, each in 5 seconds at most. Raises CannotObserve.
 
     One is left out if its container has ended meanwhile, or if its path leads through a symbolic link.
@@ -152,11 +152,13 @@ def observed(node: Vantage, mounts: Sequence[Mount]) -> list[Mounted]:
             "the PVC mounts", node.name, process.stderr.strip() or "some mounts could not be read"
         )
     return [
-        actual for mount, answer in zip(mounts, answers, strict=True) if (actual := parsed(mount, answer))
+        actual
+        for mount, answer in zip(mounts, answers, strict=True)
+        if (actual := parse_mountinfo(mount, answer))
     ]
 
 
-def parsed(mount: Mount, answer: str) -> Mounted | None:
+def parse_mountinfo(mount: Mount, answer: str) -> Mounted | None:
     """Return a mount from the lines of proc_pid_mountinfo(5), and a last line with the result of statfs."""
     *lines, last = answer.splitlines() or [""]
     # A later mount hides an earlier one at the same place.

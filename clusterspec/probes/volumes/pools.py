@@ -31,7 +31,7 @@ _STATUS = re.compile(r"^(\S+): \d+ (\d+) thin-pool (?:\d+ (\d+)/(\d+) (\d+)/(\d+
 _SECTOR_BYTES = 512
 
 
-def of_lvm(node: Vantage, name: str) -> list[Level]:
+def measure_thin_pools(node: Vantage, name: str) -> list[Level]:
     """Return the data and the metadata of a node's thin pools, in 30 seconds at most. Raises CannotObserve."""
     process = node.run(("/bin/sh", "-c", _SCRIPT), timeout=30.0)
     if process.returncode:
@@ -43,10 +43,10 @@ def of_lvm(node: Vantage, name: str) -> list[Level]:
             raise CannotObserve(
                 "the thin pools", node.name, f"dmsetup printed {line[:80]!r}, which is not a pool status"
             )
-    return list(of_status(name, process.stdout))
+    return list(parse_dmsetup_status(name, process.stdout))
 
 
-def of_status(node: str, status: str) -> Iterator[Level]:
+def parse_dmsetup_status(node: str, status: str) -> Iterator[Level]:
     """Yield the levels in the output of ``dmsetup status``. Raises CannotObserve for a pool that has failed."""
     for pool, sectors, metadata_used, metadata, used, blocks in _STATUS.findall(status):
         if not blocks:
@@ -72,7 +72,7 @@ def of_status(node: str, status: str) -> Iterator[Level]:
         )
 
 
-def of_longhorn(node: JsonObject) -> Iterator[Level]:
+def measure_longhorn_disks(node: JsonObject) -> Iterator[Level]:
     """Yield the disks of a Node of Longhorn, whose replicas are sparse files."""
     for name, disk in table(node, "status", "diskStatus").items():
         if size := table(disk).get("storageMaximum"):

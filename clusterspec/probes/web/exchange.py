@@ -58,7 +58,7 @@ class Endpoint:
         return f"[{self.address}]:{self.port}" if ":" in self.address else f"{self.address}:{self.port}"
 
 
-def ask(
+def send_request(
     endpoint: Endpoint,
     path: str,
     headers: Mapping[str, str] = _NO_HEADERS,

@@ -62,6 +62,6 @@ def visit(vantage: Vantage, host: str, path: str) -> Visit | NetworkFailure:
     return Visit(host, path, last_hop.answer.status, barrier.evidence, barrier.doubt)
 
 
-def asks(url: str, answer: Response) -> str:
+def describe_login_barrier(url: str, answer: Response) -> str:
     """Return how the answer to a request for this URL asks for a login; "" if it does not."""
     return barriers.detect_barrier(url, (), answer).evidence

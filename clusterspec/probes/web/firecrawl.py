@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import parsed, part
+from clusterspec.jsonobjects import parse_json_object, part
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.web import http
 
@@ -47,7 +47,9 @@ WRONG_PAGE = Rule(
 )
 
 
-def unscraped(vantage: Vantage, origin: str, url: str, text: str, roots: Path | None) -> tuple[Finding, ...]:
+def check_scrape(
+    vantage: Vantage, origin: str, url: str, text: str, roots: Path | None
+) -> tuple[Finding, ...]:
     """Return why Firecrawl at "https://HOST" does not return a page with this text.
 
     Raises:
@@ -62,7 +64,7 @@ def unscraped(vantage: Vantage, origin: str, url: str, text: str, roots: Path | 
         return (Finding.of(SCRAPE_FAILED, _FIRECRAWL, str(reply)),)
     if reply.status == HTTPStatus.UNAUTHORIZED:
         raise CannotObserve(f"a scrape of {url}", vantage.name, f"Firecrawl requires an API key: {reply}")
-    document = parsed(reply.body) or {}
+    document = parse_json_object(reply.body) or {}
     if document.get("success") is not True:
         return (Finding.of(SCRAPE_FAILED, _FIRECRAWL, str(document.get("error") or reply)[:300]),)
     # Firecrawl also reports success for an error page.

@@ -92,7 +92,7 @@ def classes(api: Api) -> tuple[IngressClass, ...]:
     return tuple(sorted(map(ingress_class, manifests), key=lambda entry: entry.name))
 
 
-def without_secret(api: Api, among: Iterable[Ingress]) -> Mapping[str, str]:
+def find_missing_tls_secrets(api: Api, among: Iterable[Ingress]) -> Mapping[str, str]:
     """Return the hosts whose TLS Secret does not exist, each with that Secret as "NAMESPACE/NAME"."""
     secrets_by_host = {
         host: (ingress.namespace, secret)
@@ -121,7 +121,7 @@ def _parse_ingress(item: JsonObject) -> Ingress:
         class_name=routes.class_name(item),
         tls=routes.tls_secrets(item),
         issuer=routes.issuer(item),
-        addresses=tuple(sorted(routes.published(item))),
+        addresses=tuple(sorted(routes.list_status_addresses(item))),
         rootless=tuple(
             host for host in hosts if _is_rootless([entry.path for entry in paths if entry.host == host])
         ),

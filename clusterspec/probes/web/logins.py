@@ -12,7 +12,7 @@ from urllib.parse import parse_qsl
 
 import requests
 
-from clusterspec.jsonobjects import parsed
+from clusterspec.jsonobjects import parse_json_object
 from clusterspec.probes import refusals
 from clusterspec.probes.refusals import NOT_SENT_AGAIN, Credential, Refusal
 
@@ -31,7 +31,7 @@ _OAUTH_ERRORS = frozenset({"invalid_client", "invalid_grant", "invalid_token", "
 _FORM = "application/x-www-form-urlencoded"
 
 
-def refuses(status: int, text: str) -> bool:
+def is_credential_rejected(status: int, text: str) -> bool:
     """Return whether an answer says that the credential of its request is not valid."""
     return (
         status == HTTPStatus.UNAUTHORIZED
@@ -97,10 +97,10 @@ def _detect_refusal(reply: requests.Response, form: dict[str, str]) -> Refusal |
     # RFC 6750, 3.1: the credential is valid, but not for this.
     if status < HTTPStatus.BAD_REQUEST or "insufficient_scope" in reply.headers.get("WWW-Authenticate", ""):
         return None
-    error = str((parsed(reply.content) or {}).get("error"))
+    error = str((parse_json_object(reply.content) or {}).get("error"))
     # RFC 6749, 5.2: a wrong password may be answered with 400.
     wrong_password = form.get("grant_type") == "password" and error == "invalid_grant"
-    if wrong_password or refuses(status, reply.content.decode(errors="replace")):
+    if wrong_password or is_credential_rejected(status, reply.content.decode(errors="replace")):
         return Refusal(status, error if error in _OAUTH_ERRORS else "")
     return None
 

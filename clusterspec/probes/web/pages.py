@@ -21,7 +21,7 @@ from clusterspec.probes.web.redirects import Hop, last_hop
 if TYPE_CHECKING:
     from clusterspec.probes.vantage import Vantage
 
-MOST_REDIRECTS = 10
+MAX_REDIRECTS = 10
 _WORD_CHARACTER = r"[0-9A-Za-z\u00c0-\u052f]"
 """Latin, Greek and Cyrillic: Chinese and Japanese have no spaces between words."""
 _WORD_START = rf"(?:(?<!{_WORD_CHARACTER})|(?<=\\[nt]))(?<!\b(?i:not)[ _-])"
@@ -56,7 +56,7 @@ class Page:
     @property
     def loops(self) -> bool:
         """Whether the redirects loop or exceed the limit."""
-        return self.repeats or len(self.redirects) > MOST_REDIRECTS
+        return self.repeats or len(self.redirects) > MAX_REDIRECTS
 
     @property
     def dead_end(self) -> bool:
@@ -121,7 +121,7 @@ def visit(
     """
     page = follow(vantage, url, roots, abroad=abroad)
     return (
-        Malformed(f"more than {MOST_REDIRECTS} redirects") if isinstance(page, Page) and page.loops else page
+        Malformed(f"more than {MAX_REDIRECTS} redirects") if isinstance(page, Page) and page.loops else page
     )
 
 
@@ -139,5 +139,5 @@ def follow(
         is_permitted = target.hostname == host or (abroad and not Page.at(hop).asks)
         return is_permitted and target.scheme in {"http", "https"}
 
-    final_hop = last_hop(url, fetch, may_follow, requests=MOST_REDIRECTS + 1)
+    final_hop = last_hop(url, fetch, may_follow, requests=MAX_REDIRECTS + 1)
     return Page.at(final_hop) if isinstance(final_hop, Hop) else final_hop

@@ -38,7 +38,7 @@ class Routing:
     forbidden: tuple[str, ...] = ()
 
 
-def need_rights(groups: Mapping[str, Mapping[str, str]] = PLURALS) -> None:
+def record_list_permissions(groups: Mapping[str, Mapping[str, str]] = PLURALS) -> None:
     """Record list permissions for all these kinds, so that a derived role also works on clusters with more CRDs."""
     names = (f"{plural}.{group}" for group, plurals in groups.items() for plural in plurals.values())
     rights.need(*(rights.Right("list", name) for name in names))
@@ -46,7 +46,7 @@ def need_rights(groups: Mapping[str, Mapping[str, str]] = PLURALS) -> None:
 
 def routing(api: Api, groups: Mapping[str, Mapping[str, str]] = PLURALS) -> Routing:
     """List the routes, Gateways, middlewares and policies, or other kinds. Raises CannotObserve."""
-    need_rights(groups)
+    record_list_permissions(groups)
     items: list[JsonObject] = []
     forbidden: list[str] = []
     for group, plurals in groups.items():
@@ -63,7 +63,7 @@ def routing(api: Api, groups: Mapping[str, Mapping[str, str]] = PLURALS) -> Rout
     return Routing(tuple(items), tuple(forbidden))
 
 
-def listed(api: Api) -> list[JsonObject]:
+def list_routing_objects(api: Api) -> list[JsonObject]:
     """Return the objects of `routing`."""
     return list(routing(api).items)
 

@@ -23,7 +23,7 @@ _TOO_LARGE = 413
 _SERVER_ERROR = 500
 _STATUS = re.compile(rb"HTTP/1\.\d (\d{3})\b")
 _MAX_LINE_BYTES = 1000
-_AWAITED = 10.0
+_RESPONSE_SECONDS = 10.0
 """Seconds to wait for a proxy to respond to the Content-Length header, which needs no body."""
 
 
@@ -76,14 +76,14 @@ class Session:
 
     def announce(self, size: int) -> Announced | NetworkFailure:
         """Send only the headers of a POST with a `size`-byte body, and return the first response."""
-        self.secure.settimeout(deadlines.scale_timeout(_AWAITED))
+        self.secure.settimeout(deadlines.scale_timeout(_RESPONSE_SECONDS))
         try:
             self.secure.sendall(
                 _build_request("POST", self.host, f"Content-Length: {size}", "Expect: 100-continue")
             )
             status = _read_status(self.secure)
         except (OSError, EOFError) as error:
-            return _classify_or_raise(error, _AWAITED)
+            return _classify_or_raise(error, _RESPONSE_SECONDS)
         return status if isinstance(status, NetworkFailure) else Announced(status)
 
     def status(self, timeout: float = 10.0) -> int | NetworkFailure:

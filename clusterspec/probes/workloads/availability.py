@@ -80,12 +80,12 @@ class Availability:
         return "; ".join(map(str, self.unavailable)) or f"{self.objects} workloads and pods, all available"
 
 
-def kind_of_trouble(reason: str) -> Kind:
+def classify_reason(reason: str) -> Kind:
     """Return the kind of trouble for one of Kubernetes' reasons."""
     return _KINDS.get(reason, "other")
 
 
-def counted_pods(key: Key, item: JsonObject) -> Unhealthy:
+def count_pods(key: Key, item: JsonObject) -> Unhealthy:
     """Return a workload with the numbers of its pods, and without troubles."""
     status = RolloutStatus(key[0], item)
     ready = max(status.ready, part(item, "status").get("availableReplicas", 0))

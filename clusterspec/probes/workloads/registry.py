@@ -6,7 +6,7 @@ from functools import partial
 from typing import TYPE_CHECKING
 from urllib.parse import quote, urlsplit
 
-from clusterspec.jsonobjects import listed, parsed
+from clusterspec.jsonobjects import parse_json_object, require_object_list
 from clusterspec.probes.outcomes import Malformed, NetworkFailure
 from clusterspec.probes.web import http
 
@@ -40,7 +40,7 @@ def images(
     system_info = get(f"{api}/systeminfo")
     if isinstance(system_info, NetworkFailure):
         return system_info
-    if system_info.status != _OK or "auth_mode" not in (parsed(system_info.body) or {}):
+    if system_info.status != _OK or "auth_mode" not in (parse_json_object(system_info.body) or {}):
         return _parse_repositories(get(f"{endpoint.rstrip('/')}/v2/_catalog?n=1000"))
     project = parts.path.removeprefix("/v2").strip("/")
     repositories: set[str] = set()
@@ -64,7 +64,8 @@ def _parse_repositories(
     try:
         if project:
             return frozenset(
-                str(repository["name"]).removeprefix(f"{project}/") for repository in listed(reply.json())
+                str(repository["name"]).removeprefix(f"{project}/")
+                for repository in require_object_list(reply.json())
             )
         return frozenset(map(str, reply.json()["repositories"] or ()))
     except (ValueError, TypeError, KeyError, AttributeError):

@@ -103,7 +103,7 @@ def containers(api: Api) -> tuple[Container, ...]:
     )
 
 
-def waited_for(api: Api, namespace: str = "") -> tuple[WaitedFor, ...]:
+def list_startup_waits(api: Api, namespace: str = "") -> tuple[WaitedFor, ...]:
     """Return the Secrets and ConfigMaps that pods of a namespace ("": of all) lacked at their start, sorted.
 
     They are found in Events, which the API server deletes after an hour.
@@ -127,7 +127,7 @@ def waiting(api: Api) -> tuple[Waiting, ...]:
     return tuple(sorted(blocked, key=str))
 
 
-def backed_off(api: Api, since: datetime) -> tuple[str, ...]:
+def list_backoff_events(api: Api, since: datetime) -> tuple[str, ...]:
     """Return the BackOff Events since a time (UTC), as "POD: MESSAGE": crashes and failed image pulls.
 
     They include pods that are deleted by now.

@@ -6,7 +6,7 @@ import re
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import JsonObject, parsed, part, parts
+from clusterspec.jsonobjects import JsonObject, parse_json_object, part, parts
 from clusterspec.kube.rollouts import RolloutStatus
 from clusterspec.probes.cluster.kubeapi import refusal
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
@@ -103,7 +103,7 @@ class ApiService:
 
 def rollouts(api: Api, selector: str = "") -> tuple[Rollout, ...]:
     """Return all Deployments, DaemonSets and StatefulSets, sorted. selector: by labels."""
-    workloads = [rollout_of(kind, item) for kind, item in _list_workloads(api, selector)]
+    workloads = [parse_rollout(kind, item) for kind, item in _list_workloads(api, selector)]
     return tuple(sorted(workloads, key=lambda rollout: (rollout.namespace, rollout.kind, rollout.name)))
 
 
@@ -128,10 +128,10 @@ def budgets(api: Api, selector: str = "") -> tuple[Budget, ...]:
     resources = api.list(
         "the PodDisruptionBudgets", "/apis/policy/v1/poddisruptionbudgets", labelSelector=selector
     )
-    return tuple(map(budget_of, resources))
+    return tuple(map(parse_budget, resources))
 
 
-def budget_of(item: JsonObject) -> Budget:
+def parse_budget(item: JsonObject) -> Budget:
     """Parse a PodDisruptionBudget."""
     metadata, status = part(item, "metadata"), part(item, "status")
     return Budget(
@@ -154,7 +154,7 @@ def _list_workloads(api: Api, selector: str) -> Iterable[tuple[str, JsonObject]]
             yield kind, item
 
 
-def rollout_of(kind: str, item: JsonObject) -> Rollout:
+def parse_rollout(kind: str, item: JsonObject) -> Rollout:
     """Parse a Deployment, a DaemonSet or a StatefulSet."""
     metadata, status = part(item, "metadata"), RolloutStatus(kind, item)
     return Rollout(
@@ -187,7 +187,7 @@ def _dry_run_pod(api: Api, kind: str, item: JsonObject) -> NextPod:
         raise CannotObserve(f"the next pod of {what}", api.vantage.name, str(reply))
     if reply.status in _ACCEPTED:
         return NextPod(what)
-    message = str((parsed(reply.data) or {}).get("message") or "")
+    message = str((parse_json_object(reply.data) or {}).get("message") or "")
     # A webhook chooses the status of its denial.
     if not (reply.status in _REFUSED or _WEBHOOK.search(message)) or "cannot create resource" in message:
         raise CannotObserve(f"the next pod of {what}", api.vantage.name, refusal(reply))

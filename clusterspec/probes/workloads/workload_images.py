@@ -28,7 +28,7 @@ def image_of(api: Api, namespace: str, daemonset: str) -> str:
     return str(containers[0]["image"])
 
 
-def on_nodes(api: Api) -> frozenset[str]:
+def list_node_images(api: Api) -> frozenset[str]:
     """Return the images in the status of the nodes; a kubelet lists 50 of them by default."""
     nodes = api.list("the images of the nodes", "/api/v1/nodes")
     return frozenset(
@@ -39,7 +39,7 @@ def on_nodes(api: Api) -> frozenset[str]:
     )
 
 
-def running(api: Api) -> Mapping[str, str]:
+def list_running_images(api: Api) -> Mapping[str, str]:
     """Return tag and digest of the images that pods run, by repository: "1.24 3f1c0a9be2d4". Raises CannotObserve."""
     by_repository: dict[str, set[str]] = {}
     for pod in api.list("the pods of all namespaces", "/api/v1/pods"):

@@ -10,7 +10,7 @@ from clusterspec.repository import baseline, waivers
 from clusterspec.repository.against import data_is_kept, fields_can_change, revision
 from clusterspec.repository.against.revision import Revision
 from clusterspec.repository.audit import Audit
-from clusterspec.repository.checking import Terms
+from clusterspec.repository.checking import AuditConfig
 from clusterspec.repository.read import read
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.waivers import Waivers
@@ -18,14 +18,14 @@ from clusterspec.repository.waivers import Waivers
 RULES = (data_is_kept.DECISION, fields_can_change.DECISION)
 
 
-def earlier(terms: Terms, commit: Revision, temporary: Path) -> Repository:
+def read_commit(terms: AuditConfig, commit: Revision, temporary: Path) -> Repository:
     """Export a commit and parse it like a checkout. Its files stay in ``temporary`` for the rules to read."""
     folder = temporary / "earlier"
     names = revision.write(terms.root, commit, folder)
     return read(folder, temporary, terms.kinds, names)
 
 
-def judge(terms: Terms, repository: Repository, before: Repository) -> Audit:
+def audit_change(terms: AuditConfig, repository: Repository, before: Repository) -> Audit:
     """Audit the checkout, and waive the findings that the earlier commit also has.
 
     Both are checked with the current rules, so a rule that the change enables reports no old findings.
@@ -48,7 +48,7 @@ def judge(terms: Terms, repository: Repository, before: Repository) -> Audit:
     )
 
 
-def _has_same_waivers(repository: Repository, before: Repository, terms: Terms) -> bool:
+def _has_same_waivers(repository: Repository, before: Repository, terms: AuditConfig) -> bool:
     files = {waiver.place.file for waiver in terms.waivers.waivers}
     return bool(files) and all(
         before.files.read_lossy(file) == repository.files.read_lossy(file) for file in files

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from clusterspec.repository.against import owners, pruning
-from clusterspec.repository.against.owners import CLAIM_OF_VALUES, Held, Ownership
+from clusterspec.repository.against.owners import CLAIM_OF_VALUES, OwnedObject, Ownership
 from clusterspec.repository.against.pruning import Deletion
 from clusterspec.repository.decision import Decision, Unsure, Violation
 from clusterspec.repository.repository import Repository
@@ -37,7 +37,7 @@ _PROTECTION_BY_OWNER_KIND = {
 
 def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """Report objects with data that are pruned, deleted with their owner, or moved to another owner."""
-    before, after = owners.compared(repo)
+    before, after = owners.index_before_and_after(repo)
     kinds_with_data = {key[:3] for key, (owned, *_) in before.held.items() if _holds_data(owned.object)}
     for entries in before.held.values():
         for owned in entries:
@@ -54,7 +54,7 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
             # A second owner that manages the object before and after the change keeps claiming it.
             if (before.owners(owned.key) & after.owners(owned.key)) - {owned.owner}:
                 continue
-            if deletion := pruning.deletion(owned, before, after):
+            if deletion := pruning.predict_deletion(owned, before, after):
                 yield _build_finding(owned, deletion, after)
 
 
@@ -78,7 +78,7 @@ def _holds_data(obj: Object) -> bool:
     )
 
 
-def _build_finding(owned: Held, deletion: Deletion, after: Ownership) -> Violation | Unsure:
+def _build_finding(owned: OwnedObject, deletion: Deletion, after: Ownership) -> Violation | Unsure:
     dropped, owner = deletion.dropped, deletion.dropped.owner
     deleted = "it" if dropped is owned else f"{dropped.key}, which takes it along"
     new_owner = deletion.heir or min(filter(None, after.owners(owned.key) - {owned.owner}), default=None)

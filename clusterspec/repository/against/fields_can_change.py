@@ -8,7 +8,7 @@ from typing import Any
 
 from clusterspec.kube.flux import exemption
 from clusterspec.repository.against import owners, pruning
-from clusterspec.repository.against.owners import Held, Ownership
+from clusterspec.repository.against.owners import OwnedObject, Ownership
 from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.reading import flux
 from clusterspec.repository.reading.clusters import ENCRYPTED, data
@@ -68,7 +68,7 @@ _HOOKS = ("helm.sh/hook", "argocd.argoproj.io/hook")
 
 def check(repo: Repository) -> Iterator[Violation]:
     """Report updates that the API server rejects, unless the object is recreated and holds no data."""
-    before, after = owners.compared(repo)
+    before, after = owners.index_before_and_after(repo)
     for key, (owned, *others) in after.held.items():
         earlier = before.first(key)
         if earlier is None or others or len(before.held[key]) > 1 or _is_short_lived(earlier.object):
@@ -144,7 +144,7 @@ def _is_short_lived(obj: Object) -> bool:
     return has_ttl or bool(obj.get("metadata", "generateName")) or any(hook in annotations for hook in _HOOKS)
 
 
-def _is_forced(owned: Held, after: Ownership) -> bool:
+def _is_forced(owned: OwnedObject, after: Ownership) -> bool:
     """Whether the object's owner deletes and recreates it when an update is rejected."""
     if (owner := after.first(owned.owner)) is None:
         return False

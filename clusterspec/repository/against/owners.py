@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 from typing import NamedTuple
 
 from clusterspec.repository.reading import argo, flux
-from clusterspec.repository.reading.argo import Source, Synced
+from clusterspec.repository.reading.argo import Source, SourceOutput
 from clusterspec.repository.reading.flux import Cluster
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.repository import Repository
@@ -35,7 +35,7 @@ class Key(NamedTuple):
 
 
 @dataclass(frozen=True, slots=True)
-class Held:
+class OwnedObject:
     """An object with its owner and the Helm release that it belongs to, if any."""
 
     key: Key
@@ -61,7 +61,7 @@ class Ownership:
 
     def __init__(self, repo: Repository, names: Mapping[str, str]) -> None:
         """Build the index. ``names`` maps the root folder of a Flux cluster to the name to use in keys."""
-        self.held: dict[Key, list[Held]] = defaultdict(list)
+        self.held: dict[Key, list[OwnedObject]] = defaultdict(list)
         self.partial: set[Key] = set()
         for cluster in repo.clusters:
             self._add_flux(repo, cluster, names.get(cluster.name, cluster.name))
@@ -75,10 +75,10 @@ class Ownership:
         )
         for obj in unowned:
             if (obj.kind, obj.at()) not in indexed and (key := _object_key("", obj)) not in self.held:
-                self.held[key].append(Held(key, obj))
+                self.held[key].append(OwnedObject(key, obj))
         self.held = dict(self.held)
 
-    def first(self, key: Key | None) -> Held | None:
+    def first(self, key: Key | None) -> OwnedObject | None:
         """An object, with any of its owners."""
         return self.held[key][0] if key is not None and key in self.held else None
 
@@ -91,14 +91,14 @@ class Ownership:
     ) -> None:
         for obj in objects:
             if (key := _object_key(cluster, obj)) != owner:
-                self.held[key].append(Held(key, obj, owner, release))
+                self.held[key].append(OwnedObject(key, obj, owner, release))
 
     def _add_flux(self, repo: Repository, cluster: Cluster, name: str) -> None:
         def key_of(renderer: str) -> Key:
-            return Key(name, flux.GROUP, "Kustomization", *_graph.of_renderer(renderer))
+            return Key(name, flux.GROUP, "Kustomization", *_graph.parse_renderer_key(renderer))
 
         root = key_of("/".join(cluster.root.key))
-        self.held[root].append(Held(root, _graph.as_applied(cluster, cluster.root)))
+        self.held[root].append(OwnedObject(root, _graph.as_applied(cluster, cluster.root)))
         for obj in cluster.objects:
             owner = key_of(obj.renderer)
             is_child = flux.is_kustomization(obj) and not obj.namespace
@@ -114,11 +114,13 @@ class Ownership:
             self.partial.add(owner)
         self._add(cluster, release.rendered or () if release.local else _infer_pvcs(release), owner, release)
 
-    def _add_argo(self, synced: Synced) -> None:
+    def _add_argo(self, synced: SourceOutput) -> None:
         source = synced.source
         owner = Key("", argo.GROUP, "Application", "", source.name)
         if source.object.kind == "ApplicationSet" and owner not in self.held:
-            self.held[owner].append(Held(owner, _build_application(source), _object_key("", source.object)))
+            self.held[owner].append(
+                OwnedObject(owner, _build_application(source), _object_key("", source.object))
+            )
         if not synced.whole:
             self.partial |= {owner, _object_key("", source.object)}
         destination = get(source.application, "spec", "destination", default={})
@@ -169,7 +171,7 @@ def _infer_pvcs(release: HelmRelease) -> Iterator[Object]:
         )
 
 
-def compared(repo: Repository) -> tuple[Ownership, Ownership]:
+def index_before_and_after(repo: Repository) -> tuple[Ownership, Ownership]:
     """Return the ownership before and after a change. A sole cluster keeps its identity if its root moves."""
 
     def both() -> tuple[Ownership, Ownership]:

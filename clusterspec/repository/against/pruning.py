@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from clusterspec.kube.flux import exemption
-from clusterspec.repository.against.owners import Held, Key, Ownership
+from clusterspec.repository.against.owners import Key, OwnedObject, Ownership
 from clusterspec.repository.reading import argo, flux
 from clusterspec.repository.values import Object, get
 
@@ -22,11 +22,13 @@ class Deletion:
     pruned object, if any.
     """
 
-    dropped: Held
+    dropped: OwnedObject
     heir: Key | None
 
 
-def deletion(held: Held, before: Ownership, after: Ownership, depth: int = 0) -> Deletion | None:
+def predict_deletion(
+    held: OwnedObject, before: Ownership, after: Ownership, depth: int = 0
+) -> Deletion | None:
     """Return why an object is deleted, or None if it is kept.
 
     The annotations and labels from before the change apply, because those are the ones in the cluster.
@@ -34,7 +36,7 @@ def deletion(held: Held, before: Ownership, after: Ownership, depth: int = 0) ->
     owner = before.first(held.owner)
     if owner is None or depth > _MAX_OWNER_DEPTH:
         return None
-    owner_deletion = deletion(owner, before, after, depth + 1)
+    owner_deletion = predict_deletion(owner, before, after, depth + 1)
     if owner_deletion is not None and _is_deleted_with_owner(owner, held, before):
         return owner_deletion
     current_owner = after.first(owner.key)
@@ -46,10 +48,10 @@ def deletion(held: Held, before: Ownership, after: Ownership, depth: int = 0) ->
     return Deletion(held, min(filter(None, owners - {owner.key}), default=None))
 
 
-def _is_reinstalled(held: Held, after: Ownership) -> bool:
+def _is_reinstalled(held: OwnedObject, after: Ownership) -> bool:
     """Flux uninstalls a release whose name, namespace or storage changes."""
 
-    def identity(owned: Held) -> tuple[object, ...]:
+    def identity(owned: OwnedObject) -> tuple[object, ...]:
         if (release := owned.release) is None or release.object.kind != "HelmRelease":
             return ()
         storage = release.object.get("spec", "storageNamespace") or release.object.namespace
@@ -60,7 +62,7 @@ def _is_reinstalled(held: Held, after: Ownership) -> bool:
     )
 
 
-def _prunes(owner: Object, held: Held) -> bool:
+def _prunes(owner: Object, held: OwnedObject) -> bool:
     """Whether an owner that stays deletes an object which it no longer has."""
     if flux.is_kustomization(owner):
         # The root Kustomization that `flux bootstrap` creates has pruning enabled.
@@ -74,7 +76,7 @@ def _prunes(owner: Object, held: Held) -> bool:
     return not _helm_keeps(held.object)
 
 
-def _is_deleted_with_owner(owner: Held, held: Held, before: Ownership) -> bool:
+def _is_deleted_with_owner(owner: OwnedObject, held: OwnedObject, before: Ownership) -> bool:
     """Whether deleting an owner also deletes the object."""
     obj = owner.object
     if obj.kind == "ApplicationSet":

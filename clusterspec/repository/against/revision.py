@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from clusterspec.repository.reading import history, limits
-from clusterspec.repository.reading.paths import leaves
+from clusterspec.repository.reading.paths import is_outside_root
 
 _SYMLINK_MODE = "120000"
 _SHORT_HASH_LENGTH = 8
@@ -63,7 +63,7 @@ def write(root: Path, revision: Revision, folder: Path) -> list[str]:
     entries = [
         (*metadata.split(), name)
         for metadata, _, name in (line.partition("\t") for line in os.fsdecode(listing).split("\0") if line)
-        if not leaves(name) and {"..", ".git"}.isdisjoint(name.split("/"))
+        if not is_outside_root(name) and {"..", ".git"}.isdisjoint(name.split("/"))
     ]
     if any(kind == "blob" and not size.isdecimal() for _, kind, _, size, _ in entries):
         raise NoRevision(f"this clone lacks files of {revision}; fetch it without a filter")

@@ -11,11 +11,11 @@ from typing import Any
 
 from clusterspec.repository.reading import charts
 from clusterspec.repository.reading.argo_generators import Generators
-from clusterspec.repository.reading.argo_templates import OPEN, filled
+from clusterspec.repository.reading.argo_templates import OPEN, fill_template
 from clusterspec.repository.reading.charts import ByFile
 from clusterspec.repository.reading.files import Files
 from clusterspec.repository.reading.helm import Chart, HelmRelease, Layer
-from clusterspec.repository.reading.paths import base_of, folder_of, join, within
+from clusterspec.repository.reading.paths import base_of, folder_of, is_within, join
 from clusterspec.repository.values import Map, Object, Place, get, maps
 
 GROUP = "argoproj.io"
@@ -51,7 +51,7 @@ class Source:
 
 
 @dataclass(frozen=True, slots=True)
-class Synced:
+class SourceOutput:
     """The objects or Helm release that one source yields. ``whole`` is false if part of it was unreadable."""
 
     source: Source
@@ -75,7 +75,7 @@ def sources(obj: Object, folders: Iterable[str], files: Files | None = None) -> 
     for parameters in (
         Generators(folders, files).parameters(obj.get("spec", "generators")) if template_path else [{}]
     ):
-        application = filled(obj.get(*template_path, default={}), parameters)
+        application = fill_template(obj.get(*template_path, default={}), parameters)
         name = str(get(application, "metadata", "name", default=obj.name))
         namespace = str(get(application, "spec", "destination", "namespace", default=""))
         for steps in places:
@@ -83,11 +83,11 @@ def sources(obj: Object, folders: Iterable[str], files: Files | None = None) -> 
                 yield Source(obj, steps, body, name, "" if OPEN in namespace else namespace, application)
 
 
-def takes(source: Source, file: str) -> bool:
+def includes_file(source: Source, file: str) -> bool:
     """Whether a directory source includes a file."""
     directory = get(source.body, "directory", default={})
     if folder_of(file) != source.path and not (
-        directory.get("recurse") is True and within(file, source.path)
+        directory.get("recurse") is True and is_within(file, source.path)
     ):
         return False
     relative = file.removeprefix(source.path).lstrip("/")
@@ -102,7 +102,7 @@ def _matches(file: str, pattern: str) -> bool:
     return any(fnmatch.fnmatchcase(file, before + choice.strip() + after) for choice in choices.split(","))
 
 
-def changes(source: Source) -> dict[str, Any]:
+def kustomize_overrides(source: Source) -> dict[str, Any]:
     """Translate a source's Kustomize overrides to the fields of a Flux Kustomization spec."""
     overrides = get(source.body, "kustomize", default={})
     spec = {
@@ -145,7 +145,7 @@ def has_open_values(source: Source) -> bool:
 def release(source: Source, local: Chart | None, by_file: ByFile) -> HelmRelease:
     """The release of a source that is a chart."""
     helm = get(source.body, "helm", default={})
-    layers = [layer for name, _ in value_files(source) for layer in charts.of_file(by_file, name)]
+    layers = [layer for name, _ in value_files(source) for layer in charts.read_values_file(by_file, name)]
     for key in ("valuesObject", "values"):
         if isinstance(helm.get(key), Map):
             layers.append(Layer(helm[key], partial(source.at, "helm", key)))
@@ -157,16 +157,16 @@ def release(source: Source, local: Chart | None, by_file: ByFile) -> HelmRelease
             has_its_lines = written.count("\n") == helm[key].count("\n")
             layers += (
                 layer if has_its_lines else Layer(layer.values, partial(_fixed_place, place))
-                for layer in charts.of_text(helm[key], place)
+                for layer in charts.parse_values(helm[key], place)
             )
     for index, parameter in enumerate(maps(helm.get("parameters"))):
         value = parameter.get("value")
         if not parameter.get("forceString"):
             value = {"true": True, "false": False}.get(str(value), value)
         layers.append(
-            charts.of_setting(str(parameter.get("name")), value, source.at("helm", "parameters", index))
+            charts.parse_set_value(str(parameter.get("name")), value, source.at("helm", "parameters", index))
         )
-    return charts.asked(
+    return charts.build_release(
         source.object,
         source.path if local else source.text("chart") or base_of(source.text("repoURL")),
         source.text("targetRevision"),

@@ -8,7 +8,7 @@ from typing import Any
 
 from clusterspec.kube.selectors import selects
 from clusterspec.repository.reading import limits, yamls
-from clusterspec.repository.reading.argo_templates import OPEN, PARTIAL, filled, normalized
+from clusterspec.repository.reading.argo_templates import OPEN, PARTIAL, fill_template, normalize_name
 from clusterspec.repository.reading.files import Files
 from clusterspec.repository.reading.helm import merge
 from clusterspec.repository.reading.paths import base_of, folder_of, join
@@ -55,7 +55,7 @@ class Generators:
         parameter_sets = [*self._expand_directories(git), *self._expand_files(git)] or [_UNKNOWN]
         values = get(git, "values") or get(generator, "clusters", "values")
         return (
-            [parameters | {"values": filled(values, parameters)} for parameters in parameter_sets]
+            [parameters | {"values": fill_template(values, parameters)} for parameters in parameter_sets]
             if values
             else parameter_sets
         )
@@ -66,7 +66,7 @@ class Generators:
         for outer in self._expand_and_filter(first):
             # The second generator may use the parameters of the first.
             parameter_sets += (
-                merge(inner, outer) for inner in self._expand_and_filter(filled(second, outer))
+                merge(inner, outer) for inner in self._expand_and_filter(fill_template(second, outer))
             )
             if len(parameter_sets) >= MOST_APPLICATIONS:
                 break
@@ -107,7 +107,7 @@ class Generators:
         for name in (name for name in self._files.names if _matches_patterns(name, patterns)):
             try:
                 documents, parse_error = yamls.documents(name, self._files.text(name).expandtabs(2))
-            except (OSError, UnicodeDecodeError, limits.Beyond):
+            except (OSError, UnicodeDecodeError, limits.LimitExceeded):
                 documents, parse_error = (), True
             body: Any = _UNKNOWN if parse_error else documents[0].body if documents else {}
             for content in maps(body if isinstance(body, list) else [body]):
@@ -131,11 +131,11 @@ def _with_path(content: Parameters, git: dict[str, Any], folder: str, filename: 
     path = {
         "path": folder or ".",
         "basename": base_of(folder),
-        "basenameNormalized": normalized(base_of(folder)),
+        "basenameNormalized": normalize_name(base_of(folder)),
         "segments": folder.split("/"),
     }
     if filename:
-        path |= {"filename": filename, "filenameNormalized": normalized(filename)}
+        path |= {"filename": filename, "filenameNormalized": normalize_name(filename)}
     prefix = git.get("pathParamPrefix")
     return {**content, **({str(prefix): {"path": path}} if prefix else {"path": path})}
 

@@ -31,7 +31,7 @@ class _Unknown(Exception):
     """The repository does not determine the value of a template action."""
 
 
-def normalized(name: str) -> str:
+def normalize_name(name: str) -> str:
     """Convert a name to a valid Kubernetes name, as Argo CD does."""
     return re.sub(r"[^-a-z0-9.]", "-", name.lower())[:_MAX_NAME_LENGTH].strip("-.")
 
@@ -69,7 +69,7 @@ _FUNCTIONS: Mapping[str, Callable[..., Any]] = {
     "index": get,
     "lower": str.lower,
     "nindent": lambda width, text: f"\n{_indent_text(width, text)}",
-    "normalize": normalized,
+    "normalize": normalize_name,
     "or": lambda *values: next(filter(None, values), values[-1]),
     "replace": _replace_text,
     "toJson": _as_json,
@@ -82,16 +82,16 @@ _FUNCTIONS: Mapping[str, Callable[..., Any]] = {
 }
 
 
-def filled(value: Any, parameters: Parameters) -> Any:
+def fill_template(value: Any, parameters: Parameters) -> Any:
     """Substitute the parameters into every string of a value."""
     if not parameters:
         return value
     if isinstance(value, dict):
         mapping = Map()
-        mapping.update({key: filled(inner, parameters) for key, inner in value.items()})
+        mapping.update({key: fill_template(inner, parameters) for key, inner in value.items()})
         return mapping
     if isinstance(value, list):
-        return [filled(inner, parameters) for inner in value]
+        return [fill_template(inner, parameters) for inner in value]
     if isinstance(value, str) and OPEN in value:
         return _ACTION.sub(lambda action: _render_action(action, parameters), value)
     return value

@@ -10,9 +10,9 @@ from dataclasses import dataclass, replace
 from clusterspec.repository.reading import flux
 from clusterspec.repository.reading.deliveries import Deliveries, Delivery, Undelivered
 from clusterspec.repository.reading.flux import FluxKustomization
-from clusterspec.repository.reading.kustomizations import NAMES, Index, Reach
+from clusterspec.repository.reading.kustomizations import NAMES, Index, RenderInputs
 from clusterspec.repository.reading.kustomize import Rendered, Renderer
-from clusterspec.repository.reading.paths import folder_of, join, leaves, within
+from clusterspec.repository.reading.paths import folder_of, is_outside_root, is_within, join
 from clusterspec.repository.reading.rendering import Rendering
 from clusterspec.repository.reading.sources import path_of
 from clusterspec.repository.values import Object, Unread, get
@@ -24,7 +24,7 @@ class Build:
 
     delivery: Delivery
     known: Index
-    reach: Reach
+    reach: RenderInputs
     rendered: Future[Rendered]
 
 
@@ -101,7 +101,11 @@ class Builds:
     ) -> Build | None:
         path, index, ignored = kustomization.path or "", self._rendering.known, delivery.ignored
         if path not in index.files.folders:
-            outside = "lies outside of the repository" if leaves(path) else "is no folder of the repository"
+            outside = (
+                "lies outside of the repository"
+                if is_outside_root(path)
+                else "is no folder of the repository"
+            )
             # The missing folder might define objects that others need, unless it is a separate cluster.
             self._record_unread(
                 kustomization,
@@ -211,7 +215,7 @@ class Builds:
 
 def _find_original_folder(copies: Mapping[str, str], path: str) -> str:
     """Return the repository folder from which an artifact path gets its kustomization, or else its first file."""
-    below = (name for name in copies if within(name, path))
+    below = (name for name in copies if is_within(name, path))
     name = min(below, key=lambda name: (name not in [join(path, filename) for filename in NAMES], name))
     rest = name[len(path) :].lstrip("/")
     return (

@@ -8,8 +8,8 @@ from functools import partial
 from typing import Any
 
 from clusterspec.repository.reading import limits, yamls
-from clusterspec.repository.reading.helm import Chart, HelmRelease, Layer, merge, merged
-from clusterspec.repository.reading.paths import base_of, folder_of, join, within
+from clusterspec.repository.reading.helm import Chart, HelmRelease, Layer, merge, merge_layers
+from clusterspec.repository.reading.paths import base_of, folder_of, is_within, join
 from clusterspec.repository.values import Document, Map, Object, Place, get, line, maps
 
 __all__ = ["CHART", "GROUP", "charts", "folders", "is_template", "merge", "releases"]
@@ -29,7 +29,7 @@ def folders(names: Iterable[str]) -> tuple[str, ...]:
 
 def is_template(name: str, charts: Iterable[str]) -> bool:
     """Whether a file is a template of a chart, which is not YAML before it is rendered."""
-    return "templates/" in name and any(within(name, join(chart, "templates")) for chart in charts)
+    return "templates/" in name and any(is_within(name, join(chart, "templates")) for chart in charts)
 
 
 def charts(documents: Iterable[Document]) -> tuple[Chart, ...]:
@@ -48,7 +48,7 @@ def charts(documents: Iterable[Document]) -> tuple[Chart, ...]:
     )
 
 
-def of_file(by_file: ByFile, name: str) -> Iterator[Layer]:
+def read_values_file(by_file: ByFile, name: str) -> Iterator[Layer]:
     """The values in a file."""
     return (
         Layer(document.body, document.at)
@@ -57,7 +57,7 @@ def of_file(by_file: ByFile, name: str) -> Iterator[Layer]:
     )
 
 
-def of_text(text: str, place: Place) -> Iterator[Layer]:
+def parse_values(text: str, place: Place) -> Iterator[Layer]:
     """Parse Helm values from a YAML string that starts on the line after ``place``."""
     for document in yamls.documents(place.file, text)[0]:
         if isinstance(document.body, Map):
@@ -68,7 +68,7 @@ def _offset_place(place: Place, body: Map, *path: str | int) -> Place:
     return Place(place.file, place.line + line(body, *path))
 
 
-def of_setting(name: str, value: Any, place: Place) -> Layer:
+def parse_set_value(name: str, value: Any, place: Place) -> Layer:
     """One value at a path with dots, as ``--set`` gives it."""
     for key in reversed(re.split(r"(?<!\\)\.", name, maxsplit=limits.DEEPEST)):
         inner, value = value, Map(place.line)
@@ -114,7 +114,7 @@ def _parse_release(
     local_chart = local.get(join("", chart)) if reference.get("kind") in ("GitRepository", "Bucket") else None
     files = get(spec, "valuesFiles", default=[]) if local_chart else []
     layers = (
-        *(layer for name in files for layer in of_file(by_file, join("", str(name)))),
+        *(layer for name in files for layer in read_values_file(by_file, join("", str(name)))),
         *_read_values_from(obj, objects_by_key, by_file),
         Layer(obj.get("spec", "values", default=Map()), partial(obj.at, "spec", "values")),
     )
@@ -125,7 +125,7 @@ def _parse_release(
         source_kind=str(reference.get("kind", "")),
         release_name=str(obj.get("spec", "releaseName") or (f"{target}-{obj.name}" if target else obj.name)),
         namespace=target or obj.namespace,
-        values=merged(layers),
+        values=merge_layers(layers),
         local=local_chart,
         place=place,
         layers=layers,
@@ -146,10 +146,10 @@ def _read_values_from(
         ):
             continue
         if isinstance(target := source.get("targetPath"), str):
-            yield of_setting(target, text, config_map.at("data", key))
+            yield parse_set_value(target, text, config_map.at("data", key))
             continue
         file = "" if config_map.source else _find_generator_file(by_file, config_map, key)
-        for layer in of_text(text, config_map.at("data", key)):
+        for layer in parse_values(text, config_map.at("data", key)):
             yield Layer(layer.values, by_file[file][0].at) if file in by_file else layer
 
 
@@ -166,7 +166,7 @@ def _find_generator_file(by_file: ByFile, obj: Object, key: str) -> str:
     return ""
 
 
-def asked(
+def build_release(
     by: Object, chart: str, version: Any, place: Place, layers: Iterable[Layer], **known: Any
 ) -> HelmRelease:
     """Build a release that has no HelmRelease. Optional keywords: ``local``, ``release_name``, ``namespace``."""
@@ -178,7 +178,7 @@ def asked(
         source_kind="GitRepository" if known.get("local") else REPOSITORY,
         release_name=str(known.get("release_name") or by.name),
         namespace=str(known.get("namespace") or ""),
-        values=merged(all_layers),
+        values=merge_layers(all_layers),
         local=known.get("local"),
         place=place,
         layers=all_layers,
@@ -190,17 +190,21 @@ def named_chart(name: str, document: Document) -> Object:
     return Object("", "Chart", "", name, Map(), document)
 
 
-def of_kustomization(document: Document, own: Mapping[str, Chart], by_file: ByFile) -> Iterator[HelmRelease]:
+def kustomization_releases(
+    document: Document, own: Mapping[str, Chart], by_file: ByFile
+) -> Iterator[HelmRelease]:
     """The charts that a kustomization inflates."""
     folder = folder_of(document.file)
     home = str(get(document.body, "helmGlobals", "chartHome", default="charts"))
     for index, entry in enumerate(get(document.body, "helmCharts", default=[])):
         name = str(get(entry, "name", default=""))
         files = (get(entry, "valuesFile"), *get(entry, "additionalValuesFiles", default=[]))
-        layers = [layer for file in files if file for layer in of_file(by_file, join(folder, str(file)))]
+        layers = [
+            layer for file in files if file for layer in read_values_file(by_file, join(folder, str(file)))
+        ]
         if inline := get(entry, "valuesInline", default=Map()):
             layers.append(Layer(inline, partial(document.at, "helmCharts", index, "valuesInline")))
-        yield asked(
+        yield build_release(
             named_chart(name, document),
             name,
             get(entry, "version"),
@@ -227,14 +231,14 @@ def dependencies(release: HelmRelease, by_file: ByFile) -> Iterator[HelmRelease]
         for lock in locks
         for dependency in maps(get(lock.body, "dependencies"))
     }
-    layers = (*of_file(by_file, join(chart.folder, "values.yaml")), *release.layers)
+    layers = (*read_values_file(by_file, join(chart.folder, "values.yaml")), *release.layers)
     for document in documents:
         for index, dependency in enumerate(get(document.body, "dependencies", default=[])):
             if str(get(dependency, "repository") or "file://").startswith("file://"):
                 continue
             name = str(get(dependency, "name"))
             key = str(get(dependency, "alias") or name)
-            yield asked(
+            yield build_release(
                 named_chart(chart.name, chart.document),
                 name,
                 locked.get(name) or get(dependency, "version"),

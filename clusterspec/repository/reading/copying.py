@@ -10,7 +10,7 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from fnmatch import fnmatchcase
 from itertools import takewhile
 
-from clusterspec.repository.reading.paths import base_of, join, within
+from clusterspec.repository.reading.paths import base_of, is_within, join
 
 _GLOB = re.compile(r"[*?\[\]]")
 _CAPTURE = re.compile(r"(?<!\$)\{(\w+)\}")
@@ -24,7 +24,7 @@ def base(pattern: str) -> str:
     return "/".join(takewhile(lambda segment: not _GLOB.search(segment), join("", pattern).split("/")))
 
 
-def copied(
+def plan_copy(
     names: Collection[str], pattern: str, to: str, excluded: Sequence[str], present: Collection[str]
 ) -> dict[str, str] | None:
     """Map each destination path of a copy to its source. Return None if nothing matches, which fails in Flux.
@@ -39,7 +39,7 @@ def copied(
             )
             path = join(target, base_of(base_path)) if is_folder else target
             return {} if _is_excluded(base_path, "", excluded) else {path: base_path}
-        below = [name for name in names if within(name, base_path)]
+        below = [name for name in names if is_within(name, base_path)]
         depth = len(base_path.split("/")) + 1 if base_path else 1
         kept = (name for name in below if not _is_left_out(name, depth, base_path, excluded))
         return (
@@ -53,7 +53,7 @@ def copied(
     return {
         join(target, _relative(name, stripped)): name
         for name in names
-        if within(name, base_path) and _begins_with(name.split("/"), segments)
+        if is_within(name, base_path) and _begins_with(name.split("/"), segments)
         if not _is_left_out(name, len(segments), base_path, excluded)
     } or None
 
@@ -67,7 +67,7 @@ def captures(pattern: str, folders: Iterable[str]) -> Iterator[dict[str, str]]:
             yield dict(zip(names, match.groups(), strict=True))
 
 
-def filled(text: object, values: dict[str, str]) -> str:
+def fill_placeholders(text: object, values: dict[str, str]) -> str:
     """Substitute values for the placeholders in a string."""
     return _CAPTURE.sub(lambda match: values.get(match[1], match[0]), str(text or ""))
 

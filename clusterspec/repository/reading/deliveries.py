@@ -14,7 +14,7 @@ from typing import Any
 from clusterspec.repository.reading import copying, sourceignore
 from clusterspec.repository.reading.files import Files
 from clusterspec.repository.reading.kustomizations import Ignored
-from clusterspec.repository.reading.paths import base_of, join, parents, within
+from clusterspec.repository.reading.paths import base_of, is_within, join, parents
 from clusterspec.repository.reading.sources import SYSTEM, Sources, address, nearest
 from clusterspec.repository.values import Object, Place, Unread, get, maps
 
@@ -64,7 +64,7 @@ class Delivery:
 
     def is_open(self, path: str) -> bool:
         """Whether something at or below a path comes from elsewhere."""
-        return any(within(path, folder) or within(folder, path) for folder in self.open)
+        return any(is_within(path, folder) or is_within(folder, path) for folder in self.open)
 
     def lacks(self, path: str) -> bool:
         """Whether the artifact definitely lacks a file or folder."""
@@ -83,7 +83,7 @@ class _Artifact:
 
     @property
     def name(self) -> str:
-        return copying.filled(
+        return copying.fill_placeholders(
             self.generator.get("spec", "artifacts", self.index, "name"), self.values
         ).lower()
 
@@ -171,7 +171,7 @@ class Deliveries:
     def _load_ignore_rules(self, source: Object | None) -> Ignored:
         ignore_text = str(source.get("spec", "ignore", default="")) if source else ""
         if ignore_text not in self._ignore_rules:
-            self._ignore_rules[ignore_text] = sourceignore.ignored(self._files, ignore_text)
+            self._ignore_rules[ignore_text] = sourceignore.build_ignore_filter(self._files, ignore_text)
         return self._ignore_rules[ignore_text]
 
     def _build_pushed_source(self, source: Object | None, kind: str) -> Delivery:
@@ -206,7 +206,9 @@ class Deliveries:
             checked_out = Files(
                 self._files.root, tuple(name for name in self._files.names if name.startswith(sparse))
             )
-            rules = sourceignore.ignored(checked_out, str(source.get("spec", "ignore", default="")))
+            rules = sourceignore.build_ignore_filter(
+                checked_out, str(source.get("spec", "ignore", default=""))
+            )
             delivery = replace(
                 delivery, ignored=lambda name: not name.startswith(sparse) or rules(name), defects=defects
             )
@@ -233,7 +235,7 @@ class Deliveries:
             sure &= "${" not in origin + target
             for path, file in other.files.items() if other.sure else ():
                 copy = join(target, path[len(origin) :].lstrip("/"))
-                if within(path, origin) and not self._load_ignore_rules(source)(copy):
+                if is_within(path, origin) and not self._load_ignore_rules(source)(copy):
                     copies[copy] = file
         return Delivery(self._files, None, copies, tuple(external_folders), sure=sure, defects=tuple(defects))
 
@@ -260,7 +262,7 @@ class Deliveries:
                 delivery = self.resolve_source(reference, generator) or self._external
                 if self._prefix and delivery.copies is None:
                     below = {
-                        path: file for path, file in delivery.files.items() if within(path, self._prefix)
+                        path: file for path, file in delivery.files.items() if is_within(path, self._prefix)
                     }
                     return replace(
                         delivery, copies={path[len(self._prefix) + 1 :]: below[path] for path in below}
@@ -283,18 +285,19 @@ class Deliveries:
         defects: list[Undelivered] = []
         sure = True
         for index, copy in enumerate(maps(generator.get(*steps))):
-            origin = copying.filled(copy.get("from"), artifact.values)
+            origin = copying.fill_placeholders(copy.get("from"), artifact.values)
             alias, _, pattern = origin.partition("/")
-            to = copying.filled(copy.get("to"), artifact.values).partition("/")[2].lstrip("/")
+            to = copying.fill_placeholders(copy.get("to"), artifact.values).partition("/")[2].lstrip("/")
             source, top = self._resolve_alias(generator, alias), copying.base(pattern)
             if "${" in origin + to or copy.get("strategy") == "Extract":
                 external_folders.append("" if "${" in to else join("", to))
                 continue
             sure &= source.sure
             excluded = [
-                copying.filled(exclusion, artifact.values) for exclusion in get(copy, "exclude", default=[])
+                copying.fill_placeholders(exclusion, artifact.values)
+                for exclusion in get(copy, "exclude", default=[])
             ]
-            planned_copies = copying.copied(source.files, pattern, to, excluded, copies)
+            planned_copies = copying.plan_copy(source.files, pattern, to, excluded, copies)
             if source.is_open(top):
                 external_folders.append(join("", to))
             elif planned_copies is None and source.sure:
@@ -306,7 +309,7 @@ class Deliveries:
                 elif base_of(path):
                     copies[path] = source.files[name]
         # Flux's default ignore rules apply when the artifact is packed.
-        unpacked = sourceignore.ignored(Files(self._files.root, ()))
+        unpacked = sourceignore.build_ignore_filter(Files(self._files.root, ()))
         packed = {path: file for path, file in copies.items() if not unpacked(path)}
         return Delivery(
             self._files, None, packed, tuple(external_folders), frozenset(merged), sure, tuple(defects)

@@ -89,7 +89,7 @@ class Files:
         """The content of a file. Raises ``OSError``, ``limits.Beyond``."""
         with (self.root / name).open("rb") as file:
             if (size := os.fstat(file.fileno()).st_size) > limit:
-                raise limits.Beyond(
+                raise limits.LimitExceeded(
                     f"it has {size / limits.MIB:.1f} MiB, above the limit of {limit // limits.MIB} MiB"
                 )
             return file.read()
@@ -104,7 +104,7 @@ class Files:
         """Return a file's text with undecodable bytes replaced, or None if it cannot be read."""
         try:
             return self.data(name).decode("utf-8", "replace").replace("\0", "")
-        except (OSError, limits.Beyond):
+        except (OSError, limits.LimitExceeded):
             return None
 
     def begin(self, name: str, size: int = 4096) -> str:

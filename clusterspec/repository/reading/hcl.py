@@ -68,8 +68,8 @@ def read(files: Files) -> Terraform:
             continue
         try:
             source = files.text(name, limits.LARGEST_SOURCE).encode()
-            root = trees.parsed("hcl", source)
-        except (OSError, UnicodeDecodeError, limits.Beyond) as error:
+            root = trees.parse_source("hcl", source)
+        except (OSError, UnicodeDecodeError, limits.LimitExceeded) as error:
             unread.append(files.failure(name, "hcl", error))
             continue
         if root.has_error:
@@ -98,8 +98,8 @@ def _within_limits(
     try:
         yield
     except RecursionError:
-        unread.append(files.failure(name, "hcl", limits.Beyond("it is nested too deeply")))
-    except limits.Beyond as error:
+        unread.append(files.failure(name, "hcl", limits.LimitExceeded("it is nested too deeply")))
+    except limits.LimitExceeded as error:
         unread.append(files.failure(name, "hcl", error))
 
 
@@ -129,7 +129,7 @@ def _record_declarations(folder: Folder, root: Node) -> None:
 
 def _parse_blocks(file: str, folder: Folder, body: Node | None, depth: int) -> Iterator[Block]:
     if depth > limits.DEEPEST:
-        raise limits.Beyond("it is nested too deeply")
+        raise limits.LimitExceeded("it is nested too deeply")
     for block in _children_of_type(body, "block"):
         kind, labels, inner = _split_block(block)
         attributes = Map(block.start_point.row + 1)

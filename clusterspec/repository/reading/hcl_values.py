@@ -84,7 +84,7 @@ _UNKNOWN = object()
 def _evaluate_node(node: Node, folder: Folder) -> Any:  # noqa: C901, PLR0911, PLR0912 - one case for each kind of expression
     folder.steps += 1
     if folder.steps > limits.MOST_STEPS:
-        raise limits.Beyond(f"its expressions take more than the limit of {limits.MOST_STEPS:,} steps")
+        raise limits.LimitExceeded(f"its expressions take more than the limit of {limits.MOST_STEPS:,} steps")
     children = [child for child in node.children if child.is_named and child.type != "comment"]
     match node.type:
         case "expression" | "literal_value" | "collection_value":

@@ -77,7 +77,7 @@ def merge(under: Mapping[str, Any], over: Mapping[str, Any]) -> Map:
     return merged
 
 
-def merged(layers: tuple[Layer, ...]) -> Map:
+def merge_layers(layers: tuple[Layer, ...]) -> Map:
     """Merge the values of all layers. Later layers take precedence."""
     values = Map()
     for layer in layers:

@@ -16,9 +16,9 @@ import yaml
 from clusterspec.repository.reading import limits, yamls
 from clusterspec.repository.reading.charts import CHART
 from clusterspec.repository.reading.helm import Chart, HelmRelease
-from clusterspec.repository.reading.kubernetes import bodies, of_body
-from clusterspec.repository.reading.kustomize import Rendered, plain, unquoted
-from clusterspec.repository.reading.paths import base_of, join, within
+from clusterspec.repository.reading.kubernetes import bodies, build_object
+from clusterspec.repository.reading.kustomize import Rendered, plain, strip_quoted_content
+from clusterspec.repository.reading.paths import base_of, is_within, join
 from clusterspec.repository.reading.rendering import Rendering
 from clusterspec.repository.values import Object, Place, Unread, get, maps
 
@@ -56,7 +56,7 @@ class Charts:
                 yield replace(release, rendered=self._parse_output(release, release.local, future.result()))
 
     def _list_files(self, chart: Chart) -> list[str]:
-        return [name for name in (*self._files.names, *self._files.links) if within(name, chart.folder)]
+        return [name for name in (*self._files.names, *self._files.links) if is_within(name, chart.folder)]
 
     def _start_render(self, release: HelmRelease, chart: Chart) -> Future[Rendered]:
         self.used.add(chart.folder)
@@ -81,7 +81,7 @@ class Charts:
                 return Rendered()
             try:
                 self._stage(chart, work_dir / "chart", 0)
-            except (OSError, limits.Beyond) as error:
+            except (OSError, limits.LimitExceeded) as error:
                 return Rendered(error=f"a file of it is not read: {getattr(error, 'strerror', error)}")
             (work_dir / "values.yaml").write_text(yaml.safe_dump(plain(release.values)), encoding="utf-8")
             output = runner.run("helm", [*arguments, _NO_SCHEMA])
@@ -108,7 +108,7 @@ class Charts:
 
     def _stage(self, chart: Chart, destination: Path, depth: int) -> None:
         if depth > _MAX_NESTING:
-            raise limits.Beyond(f"charts are nested above the limit of {_MAX_NESTING} levels")
+            raise limits.LimitExceeded(f"charts are nested above the limit of {_MAX_NESTING} levels")
         subcharts = self._find_subcharts(chart)
         available = {subchart.name for subchart in subcharts.values()}
         destination.mkdir(parents=True)
@@ -127,7 +127,7 @@ class Charts:
             ):
                 continue
             if self._files.size(name) > limits.LARGEST_MANIFEST:
-                raise limits.Beyond(
+                raise limits.LimitExceeded(
                     f"{name} is above the limit of {limits.LARGEST_MANIFEST // limits.MIB} MiB"
                 )
             (destination / relative_path).parent.mkdir(parents=True, exist_ok=True)
@@ -157,7 +157,7 @@ class Charts:
             error = error or next((unread.why for unread in parse_errors), "")
             text = self._files.read_lossy(file) or ""
             for body in (body for document in documents for body in bodies(document.body)):
-                obj = of_body(body, None)
+                obj = build_object(body, None)
                 namespace = obj.namespace or release.namespace
                 obj = replace(
                     obj, namespace=namespace, generated_in=file, renderer=str(release), template=text
@@ -170,7 +170,7 @@ class Charts:
         text = "\n".join(
             self._files.read_lossy(name) or "" for name in names if not name.endswith((".md", ".tgz"))
         )
-        reason = f"the chart {chart.folder or '.'} is not rendered: {unquoted(' '.join(error.split()))}"
+        reason = f"the chart {chart.folder or '.'} is not rendered: {strip_quoted_content(' '.join(error.split()))}"
         self._rendering.record_unread(
             Unread(
                 Place(chart.document.file),

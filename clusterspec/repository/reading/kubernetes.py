@@ -68,11 +68,11 @@ def scopes(objects: Iterable[Object]) -> Scopes:
     )
 
 
-def written(documents: Iterable[Document]) -> Iterator[Object]:
+def parse_objects(documents: Iterable[Document]) -> Iterator[Object]:
     """Yield the objects in the documents, with each item of a List as a separate object."""
     for document in documents:
         for body in bodies(document.body):
-            yield of_body(body, Document(document.file, body.line, body))
+            yield build_object(body, Document(document.file, body.line, body))
 
 
 def bodies(body: object) -> Iterator[Map]:
@@ -87,7 +87,7 @@ def bodies(body: object) -> Iterator[Map]:
         yield body
 
 
-def of_body(body: Map, source: Document | None) -> Object:
+def build_object(body: Map, source: Document | None) -> Object:
     """Build an ``Object`` from a parsed manifest."""
     return Object(
         api_version=str(body.get("apiVersion", "")),

@@ -18,7 +18,15 @@ import yaml
 
 from clusterspec.repository.reading import limits, yamls
 from clusterspec.repository.reading.files import Files
-from clusterspec.repository.reading.paths import COPIES, base_of, folder_of, join, leaves, parents, within
+from clusterspec.repository.reading.paths import (
+    COPIES,
+    base_of,
+    folder_of,
+    is_outside_root,
+    is_within,
+    join,
+    parents,
+)
 from clusterspec.repository.values import Document, Map, Place, Unread, get, walk
 
 NAMES = ("kustomization.yaml", "kustomization.yml", "Kustomization")
@@ -58,7 +66,7 @@ class Entry:
 
 
 @dataclass(slots=True)
-class Own:
+class ParsedKustomization:
     """One kustomization's local entries, the field paths of its removed entries, and the reasons for removal."""
 
     entries: list[Entry] = field(default_factory=list[Entry])
@@ -67,7 +75,7 @@ class Own:
 
 
 @dataclass(slots=True)
-class Reach:
+class RenderInputs:
     """The inputs of a render: files by role, kustomization folders, and the first blocking problem.
 
     ``withheld`` means that the problem is a file missing from the source artifact.
@@ -86,7 +94,7 @@ class Index:
     def __init__(self, files: Files, documents: Iterable[Document], unread: Iterable[Unread] = ()) -> None:
         """unread: the files that Kustomize must not be given."""
         self.files = files
-        self._reached: dict[tuple[str, tuple[str, ...], Ignored | None], Reach] = {}
+        self._reached: dict[tuple[str, tuple[str, ...], Ignored | None], RenderInputs] = {}
         self.by_file: dict[str, list[Document]] = {}
         for document in documents:
             self.by_file.setdefault(document.file, []).append(document)
@@ -108,7 +116,7 @@ class Index:
         files = replace(self.files, copies=copies, open=tuple(opened))
         return Index(files, chain.from_iterable(self.by_file.values()), self._unread.values())
 
-    def in_the_repository(self, reach: Reach) -> Reach:
+    def in_the_repository(self, reach: RenderInputs) -> RenderInputs:
         """Translate the artifact paths in a render's inputs back to repository paths."""
         if not self.files.copies:
             return reach
@@ -136,7 +144,9 @@ class Index:
         """Yield the resources of the kustomization that Flux generates for a folder that has none."""
         seen: set[str] = set()
         for name in (*self.files.entries, *self.files.refused):
-            if not within(name, folder) or not (name.endswith((".yaml", ".yml")) or base_of(name) in NAMES):
+            if not is_within(name, folder) or not (
+                name.endswith((".yaml", ".yml")) or base_of(name) in NAMES
+            ):
                 continue
             if ignored is not None and ignored(name):
                 continue
@@ -149,17 +159,17 @@ class Index:
                 seen.add(enclosing[-1])
                 yield enclosing[-1]
 
-    def reach(self, folder: str, more: Iterable[str] = (), ignored: Ignored | None = None) -> Reach:
+    def reach(self, folder: str, more: Iterable[str] = (), ignored: Ignored | None = None) -> RenderInputs:
         """Return the inputs for rendering a folder and ``more`` folders. ``ignored`` tests for excluded files."""
         key = (folder, tuple(more), ignored)
         if key not in self._reached:
             self._reached[key] = self._collect_inputs(*key)
         return self._reached[key]
 
-    def _collect_inputs(self, folder: str, more: tuple[str, ...], ignored: Ignored | None) -> Reach:
+    def _collect_inputs(self, folder: str, more: tuple[str, ...], ignored: Ignored | None) -> RenderInputs:
         first = [folder] if folder in self.names else self.made_up(folder, ignored)
         waiting = [Entry(resource, RESOURCE, Place(folder or ".")) for resource in (*first, *more)][::-1]
-        inputs = Reach()
+        inputs = RenderInputs()
         while waiting:
             entry = waiting.pop()
             path = self.files.real(entry.path)
@@ -167,7 +177,7 @@ class Index:
                 if path in inputs.folders:
                     continue
                 inputs.folders.add(path)
-                parsed = self.own.get(path, Own())
+                parsed = self.own.get(path, ParsedKustomization())
                 waiting += reversed(parsed.entries)
                 inputs.unread += parsed.unread
                 entry = Entry(self.names[path], PATCH, entry.place)
@@ -201,13 +211,13 @@ class Index:
             return f"it is not rendered, as {above} is unread"
         return f"{path} does not exist in the repository"
 
-    def text(self, reach: Reach) -> str | None:
+    def text(self, reach: RenderInputs) -> str | None:
         """Return the combined text of a render's input files, or None if any is unreadable."""
         texts = [self.files.read_lossy(name) if name in self.files else None for name in reach.files]
         return None if None in texts else "\n".join(filter(None, texts))
 
-    def _parse_kustomization(self, folder: str, document: Document) -> Own:
-        parsed = Own()
+    def _parse_kustomization(self, folder: str, document: Document) -> ParsedKustomization:
+        parsed = ParsedKustomization()
         for steps, value in walk(document.body):
             shape = tuple("*" if isinstance(step, int) else step.lower() for step in steps)
             if len(shape) == 1 and shape[0] in _HELM:
@@ -222,7 +232,7 @@ class Index:
         return parsed
 
     def _record_entry(
-        self, parsed: Own, folder: str, reference: str, role: str, place: Place
+        self, parsed: ParsedKustomization, folder: str, reference: str, role: str, place: Place
     ) -> Unread | None:
         """Record an entry, or return the reason why it must be removed."""
         inline = "\n" in reference or reference.lstrip().startswith("{")
@@ -232,7 +242,7 @@ class Index:
             return None
         path = join(folder, reference)
         exists = self.files.real(path) in self.files or self.files.real(path) in self.files.folders
-        is_of_another_source = not exists and any(within(path, external) for external in self.files.open)
+        is_of_another_source = not exists and any(is_within(path, external) for external in self.files.open)
         if is_of_another_source or (
             is_remote(reference) and (not exists or _SURELY_REMOTE.search(reference))
         ):
@@ -240,7 +250,7 @@ class Index:
             reason = f"{address} lies elsewhere, and nothing is fetched"
             text = "" if role == DATA else address
             return Unread(place, "rendered", reason, text=text, elsewhere=True, cause="address")
-        if not self.files.copies and (leaves(path) or leaves(self.files.real(path))):
+        if not self.files.copies and (is_outside_root(path) or is_outside_root(self.files.real(path))):
             return Unread(place, "rendered", f"{reference} lies outside of the repository")
         if role == PLUGIN and exists:
             bodies = [document.body for document in self.by_file.get(self.files.real(path), ())]
@@ -249,7 +259,9 @@ class Index:
         parsed.entries.append(Entry(path, role, place))
         return None
 
-    def _record_plugin(self, parsed: Own, folder: str, bodies: list[Any], place: Place) -> Unread | None:
+    def _record_plugin(
+        self, parsed: ParsedKustomization, folder: str, bodies: list[Any], place: Place
+    ) -> Unread | None:
         """Record the files of built-in generators and transformers; any other would run a program."""
         if not bodies or any(
             get(body, "apiVersion") != "builtin" or "Helm" in str(get(body, "kind")) for body in bodies
@@ -305,7 +317,7 @@ class Index:
         sanitized["patches"] = targeted
 
 
-def of_documents(documents: Iterable[Document]) -> Index:
+def index_documents(documents: Iterable[Document]) -> Index:
     """The index of a repository of which only these documents are known."""
     all_documents = tuple(documents)
     return Index(

@@ -25,12 +25,12 @@ from clusterspec.repository.reading.kustomizations import (
     NAMES,
     Ignored,
     Index,
-    Reach,
+    RenderInputs,
+    index_documents,
     is_remote,
-    of_documents,
     plain,
 )
-from clusterspec.repository.reading.paths import COPIES, base_of, folder_of, join, leaves
+from clusterspec.repository.reading.paths import COPIES, base_of, folder_of, is_outside_root, join
 from clusterspec.repository.reading.programs import Rendered, Runner
 from clusterspec.repository.values import Document, Map, Object, Place, Unread, get, maps
 
@@ -63,12 +63,12 @@ class Kustomizations:
 
     def tops(self) -> tuple[str, ...]:
         """The folders that no other one refers to, without components."""
-        return of_documents(self.documents.values()).tops()
+        return index_documents(self.documents.values()).tops()
 
 
 def find(documents: Iterable[Document]) -> Kustomizations:
     """The kustomizations among the documents."""
-    known = of_documents(documents)
+    known = index_documents(documents)
     refers = {
         folder: frozenset(entry.path for entry in parsed.entries if entry.path in known.documents)
         for folder, parsed in known.own.items()
@@ -116,9 +116,9 @@ class Renderer:
 
     def made_up(self, folder: str) -> Iterator[str]:
         """The resources that Flux takes from a folder without a kustomization."""
-        return self.known.made_up(folder, sourceignore.ignored(self._files))
+        return self.known.made_up(folder, sourceignore.build_ignore_filter(self._files))
 
-    def reach(self, folder: str, spec: Mapping[str, Any], ignored: Ignored | None = None) -> Reach:
+    def reach(self, folder: str, spec: Mapping[str, Any], ignored: Ignored | None = None) -> RenderInputs:
         """Return the inputs needed to render a folder."""
         return self.known.reach(folder, self._components(folder, spec), ignored)
 
@@ -167,7 +167,7 @@ class Renderer:
         return [
             component
             for component in components
-            if not lenient or leaves(component) or self._files.real(component) in self._files.folders
+            if not lenient or is_outside_root(component) or self._files.real(component) in self._files.folders
         ]
 
     def _build_wrapper(self, folder: str, spec: Mapping[str, Any], ignored: Ignored | None) -> dict[str, Any]:
@@ -227,10 +227,10 @@ class Renderer:
         )
         last = next((cause.strip(" ':") for cause in reversed(causes) if cause.strip(" ':")), message)
         last = re.sub(r"^(?:read|couldn't make target for path) .*?is a directory': ", "", last)
-        return unquoted(last.replace("../", "")) or "kustomize failed without a message"
+        return strip_quoted_content(last.replace("../", "")) or "kustomize failed without a message"
 
 
-def unquoted(message: str) -> str:
+def strip_quoted_content(message: str) -> str:
     """Truncate an error message before any quoted file content."""
     return _QUOTED_VALUE.sub("…", message)[:_LONGEST_MESSAGE]
 
@@ -341,7 +341,7 @@ def _find_source_document(body: Map, file: str, sources: Mapping[str, list[Docum
 
 def place_of_error(folder: str, error: str, known: Index | Kustomizations) -> Place:
     """The file that an error names, else the first line of the kustomization."""
-    known = known if isinstance(known, Index) else of_documents(known.documents.values())
+    known = known if isinstance(known, Index) else index_documents(known.documents.values())
     for file in re.findall(r"[\w./-]+\.ya?ml", error):
         for name in (file, join(folder, file)):
             if name in known.files:

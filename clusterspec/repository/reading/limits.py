@@ -28,5 +28,5 @@ RENDER_PROCESSOR_SECONDS = 60
 RENDER_MEMORY = 2048 * MIB
 
 
-class Beyond(ValueError):
+class LimitExceeded(ValueError):
     """A file exceeds a limit. The message says which."""

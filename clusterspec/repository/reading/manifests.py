@@ -52,7 +52,7 @@ def _is_manifest(files: Files, name: str) -> bool:
 def _parse_file(files: Files, name: str) -> tuple[tuple[Document, ...], tuple[Unread, ...]]:
     try:
         text = files.text(name)
-    except (OSError, UnicodeDecodeError, limits.Beyond) as error:
+    except (OSError, UnicodeDecodeError, limits.LimitExceeded) as error:
         return (), (files.failure(name, "yaml", error),)
     documents, errors = yamls.documents(name, text)
     if HIDDEN.search(name) and base_of(name) not in NAMES and not _MANIFEST_MARKER.search(text):

@@ -35,10 +35,10 @@ class Text:
 
 def read(files: Files) -> tuple[Text, ...]:
     """Read all Markdown files, replacing invalid UTF-8."""
-    return opened(files)[0]
+    return read_with_errors(files)[0]
 
 
-def opened(files: Files) -> tuple[tuple[Text, ...], tuple[Unread, ...]]:
+def read_with_errors(files: Files) -> tuple[tuple[Text, ...], tuple[Unread, ...]]:
     """Return the parsed Markdown files and the unreadable ones."""
     documents: list[Text] = []
     unread: list[Unread] = []
@@ -47,7 +47,7 @@ def opened(files: Files) -> tuple[tuple[Text, ...], tuple[Unread, ...]]:
             continue
         try:
             text = files.data(name, limits.LARGEST_SOURCE).decode("utf-8-sig", "replace")
-        except (OSError, limits.Beyond) as error:
+        except (OSError, limits.LimitExceeded) as error:
             unread.append(files.failure(name, "markdown", error))
         else:
             documents.append(Text(name, tuple(_parse_lines(text))))

@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from dataclasses import replace
 
 from clusterspec.repository.reading import argo, charts
-from clusterspec.repository.reading.argo import Source, Synced
+from clusterspec.repository.reading.argo import Source, SourceOutput
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.reading.helm_template import Charts
 from clusterspec.repository.reading.kustomize import Render
@@ -19,7 +19,7 @@ _MAX_NESTING = 10
 """Maximum nesting depth of the app-of-apps pattern."""
 
 
-class Others:
+class NonFluxReader:
     """Collects the objects and releases that Flux does not manage.
 
     ``applied`` holds the objects of Argo CD Applications, and ``foreign`` their sources in other repositories.
@@ -41,7 +41,7 @@ class Others:
         self.releases: list[HelmRelease] = []
         self.unused_releases: list[HelmRelease] = []
         self.foreign: list[Source] = []
-        self.synced: list[Synced] = []
+        self.synced: list[SourceOutput] = []
 
     @property
     def unused(self) -> list[Object]:
@@ -67,7 +67,9 @@ class Others:
         )
         for folder in sorted(self._rendering.folders):
             if (document := self._known.documents.get(folder)) is not None:
-                chart_releases = list(charts.of_kustomization(document, self._helm.own, self._known.by_file))
+                chart_releases = list(
+                    charts.kustomization_releases(document, self._helm.own, self._known.by_file)
+                )
                 applied = folder in inflated or any(
                     folder in self._known.reach(top).folders for top in self._taken if chart_releases
                 )
@@ -78,7 +80,7 @@ class Others:
             is_library = get(chart.document.body, "type") == "library"
             if folder not in self._helm.used and not is_library and not NOT_APPLIED.search(f"{folder}/"):
                 chart_object = charts.named_chart(chart.name, chart.document)
-                standalone = charts.asked(
+                standalone = charts.build_release(
                     chart_object, folder, chart.version, chart.document.at(), (), local=chart
                 )
                 (release,) = self._helm.render_releases([standalone])
@@ -101,7 +103,7 @@ class Others:
                 source for source in sources if not source.text("chart") and source.path in folders - {""}
             )
             self._own.update(address(source.text("repoURL")) for source in local_sources)
-            synced: list[Synced] = []
+            synced: list[SourceOutput] = []
             for source in sources:
                 if (
                     key := (source.at(), f"{source.name} {source.namespace} {source.body}")
@@ -121,11 +123,11 @@ class Others:
                 *(obj for release in releases for obj in release.rendered or ()),
             ]
 
-    def _collect_output(self, source: Source) -> Synced:
+    def _collect_output(self, source: Source) -> SourceOutput:
         objects_before, unread_before = len(self.applied), len(self._rendering.unread)
         release = next(iter(self._read_source(source)), None)
         whole = all(unread.cause == "chart" for unread in self._rendering.unread[unread_before:])
-        return Synced(source, tuple(self.applied[objects_before:]), release, whole)
+        return SourceOutput(source, tuple(self.applied[objects_before:]), release, whole)
 
     def _read_source(self, source: Source) -> list[HelmRelease]:
         """Read a source; return its release if it is a chart."""
@@ -181,7 +183,7 @@ class Others:
 
     def _render_kustomization(self, source: Source, path: str) -> tuple[Object, ...]:
         self._taken.add(path)
-        spec, renderer = argo.changes(source), self._rendering.renderer
+        spec, renderer = argo.kustomize_overrides(source), self._rendering.renderer
         if not spec and path in self._tops:
             return self._tops[path]
         rendered = renderer.start_render(path, spec).result()
@@ -193,7 +195,7 @@ class Others:
 
     def _read_directory(self, source: Source, path: str) -> list[Object]:
         real = replace(source, body={**source.body, "path": path})
-        objects = [obj for obj in self._written if argo.takes(real, obj.file)]
+        objects = [obj for obj in self._written if argo.includes_file(real, obj.file)]
         if any(folder_of(name) == path for name in self._known.files.with_suffixes(".jsonnet")):
             self._record_unread(source, "path", f"the path {path or '.'} has Jsonnet, which is not run", None)
         elif not objects:

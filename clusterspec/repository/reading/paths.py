@@ -38,17 +38,17 @@ def join(folder: str, entry: str) -> str:
     return "" if path == "." else path
 
 
-def shown(text: str) -> str:
+def to_printable(text: str) -> str:
     """Replace undecodable bytes from file names, so that the text is valid Unicode."""
     return text.encode(errors="surrogateescape").decode(errors="replace")
 
 
-def leaves(path: str) -> bool:
+def is_outside_root(path: str) -> bool:
     """Whether a result of ``join`` lies outside of the repository."""
     return path == ".." or path.startswith(("../", "/"))
 
 
-def within(path: str, folder: str) -> bool:
+def is_within(path: str, folder: str) -> bool:
     """Whether a path is the folder, or lies below it."""
     return not folder or path == folder or path.startswith(f"{folder}/")
 

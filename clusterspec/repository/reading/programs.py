@@ -47,12 +47,12 @@ def command(program: str) -> tuple[str, ...]:
     # `make setup` installs both programs next to the Python interpreter.
     if executable := shutil.which(program) or shutil.which(program, path=Path(sys.executable).parent):
         return os.path.abspath(executable), verb  # noqa: PTH100 - a link keeps its name
-    from clusterspec.inventory.problem import Problem  # noqa: PLC0415 - slow to import, and rarely needed
+    from clusterspec.inventory.problem import UserError  # noqa: PLC0415 - slow to import, and rarely needed
     from clusterspec.provisioning.lab.artifacts import conda  # noqa: PLC0415
 
     try:
         return str(conda.programs(program) / program), verb
-    except (Problem, OSError) as error:
+    except (UserError, OSError) as error:
         if program == "kustomize" and (kubectl := shutil.which("kubectl")):
             return kubectl, "kustomize"
         cause = str(error).partition("\n")[0]

@@ -10,7 +10,7 @@ import yaml
 from clusterspec.repository.reading import kustomize, yamls
 from clusterspec.repository.reading.files import Files
 from clusterspec.repository.reading.kubernetes import Scopes
-from clusterspec.repository.reading.kustomizations import PATCH, Index, Reach
+from clusterspec.repository.reading.kustomizations import PATCH, Index, RenderInputs
 from clusterspec.repository.reading.kustomize import Render, Rendered, Renderer
 from clusterspec.repository.values import Document, Object, Place, Unread
 
@@ -37,7 +37,12 @@ class Rendering:
         self.unread.append(unread)
 
     def record_render(
-        self, folder: str, reach: Reach, rendered: Rendered, renderer: str = "", fallback: Place | None = None
+        self,
+        folder: str,
+        reach: RenderInputs,
+        rendered: Rendered,
+        renderer: str = "",
+        fallback: Place | None = None,
     ) -> bool:
         """Record the used and the missing inputs of a render, and return whether it succeeded.
 
@@ -76,7 +81,7 @@ class Rendering:
         try:
             parsed = [body for _, body in yamls.parse(text)]
         except yaml.YAMLError as error:
-            reason = f"what was rendered for {renderer} is not read: {yamls.why('', error)}"
+            reason = f"what was rendered for {renderer} is not read: {yamls.describe_error('', error)}"
             self.record_unread(Unread(place, "rendered", reason, text, renderer=renderer))
             return ()
         objects = kustomize.objects(parsed, self._sources, renderer, files or self.files)

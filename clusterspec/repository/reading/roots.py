@@ -9,8 +9,8 @@ from dataclasses import dataclass
 from clusterspec.repository.reading import flux
 from clusterspec.repository.reading.flux import FluxKustomization
 from clusterspec.repository.reading.hcl import Block
-from clusterspec.repository.reading.kustomizations import Index, of_documents
-from clusterspec.repository.reading.paths import HIDDEN, NOT_APPLIED, base_of, folder_of, join, within
+from clusterspec.repository.reading.kustomizations import Index, index_documents
+from clusterspec.repository.reading.paths import HIDDEN, NOT_APPLIED, base_of, folder_of, is_within, join
 from clusterspec.repository.reading.sources import SYSTEM, Sources, path_of
 from clusterspec.repository.values import Document, Expression, Map, Object, get
 
@@ -31,7 +31,7 @@ class Root:
     guessed: bool = False
 
 
-def located(
+def locate_roots(
     written: tuple[Object, ...],
     documents: Iterable[Document],
     blocks: Iterable[Block],
@@ -79,7 +79,9 @@ def find(
 ) -> tuple[FluxKustomization, ...]:
     """The root Kustomizations whose folder exists."""
     all_documents = tuple(documents)
-    roots = located(written, all_documents, blocks, of_documents(all_documents), Sources(written, folders))
+    roots = locate_roots(
+        written, all_documents, blocks, index_documents(all_documents), Sources(written, folders)
+    )
     return tuple(root.kustomization for root in roots if root.kustomization.path in folders)
 
 
@@ -164,7 +166,7 @@ def _infer_roots(
     unreferenced = [
         obj
         for obj in kustomizations
-        if obj.file not in included and not any(within(obj.file, path) for path in applied if path)
+        if obj.file not in included and not any(is_within(obj.file, path) for path in applied if path)
     ]
     tops = {top: known.reach(top).files for top in known.tops()} if unreferenced else {}
     candidates: dict[str, Object] = {}
@@ -174,7 +176,7 @@ def _infer_roots(
     cluster_folders = [folder for folder in candidates if _CLUSTER_FOLDER.search(folder)]
     chosen: list[str] = []
     for folder in sorted(cluster_folders or candidates):
-        if not any(within(folder, above) for above in chosen):
+        if not any(is_within(folder, above) for above in chosen):
             chosen.append(folder)
     for folder in chosen:
         root = _build_root(None, folder, candidates[folder].source)

@@ -58,7 +58,7 @@ _SHAPES = {
 }
 
 
-def wrong(objects: Iterable[Object]) -> Iterator[Unread]:
+def find_type_errors(objects: Iterable[Object]) -> Iterator[Unread]:
     """Yield an ``Unread`` for each field that has the wrong type."""
     for obj in objects:
         for steps, expected_type in _SHAPES.get((obj.group, obj.kind), ()):

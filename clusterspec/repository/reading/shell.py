@@ -63,13 +63,13 @@ def read(files: Files, blocks: tuple[Block, ...]) -> Scripts:
     unread: list[Unread] = []
     for place, text in (*_read_script_files(files, unread), *_read_provisioners(blocks)):
         try:
-            root = trees.parsed("bash", text.encode())
+            root = trees.parse_source("bash", text.encode())
             scripts.append(
                 Script(place, tuple(_extract_commands(root, place, _find_constant_variables(root))), text)
             )
         except RecursionError:
             unread.append(Unread(place, "shell", "it is nested too deeply", text))
-        except limits.Beyond as error:
+        except limits.LimitExceeded as error:
             unread.append(Unread(place, "shell", str(error), text))
         else:
             if root.has_error and (reason := _check_bash_syntax(text)):
@@ -84,7 +84,7 @@ def _read_script_files(files: Files, unread: list[Unread]) -> Iterator[tuple[Pla
         if is_script and not HIDDEN.search(name):
             try:
                 data = files.data(name, limits.LARGEST_SOURCE)
-            except (OSError, limits.Beyond) as error:
+            except (OSError, limits.LimitExceeded) as error:
                 unread.append(files.failure(name, "shell", error))
             else:
                 yield Place(name), data.decode("utf-8-sig", "replace").replace("\r\n", "\n")
@@ -156,7 +156,7 @@ def _extract_commands(root: Node, place: Place, variables: Mapping[str, str]) ->
         command = Command(words, Place(place.file, place.line + node.start_point.row))
         yield command
         if inner := _text_to_run(words):
-            yield from _extract_commands(trees.parsed("bash", inner.encode()), command.place, variables)
+            yield from _extract_commands(trees.parse_source("bash", inner.encode()), command.place, variables)
 
 
 def _text_to_run(words: tuple[str, ...]) -> str:

@@ -8,7 +8,7 @@ from pathspec import GitIgnoreSpec
 
 from clusterspec.repository.reading.files import Files
 from clusterspec.repository.reading.kustomizations import Ignored
-from clusterspec.repository.reading.paths import base_of, folder_of, parents, within
+from clusterspec.repository.reading.paths import base_of, folder_of, is_within, parents
 
 NAME = ".sourceignore"
 _DEFAULT = """
@@ -20,7 +20,7 @@ _MAX_WILDCARDS = 6
 """Patterns with more wildcards are skipped, because matching them can be very slow."""
 
 
-def ignored(files: Files, of_source: str = "") -> Ignored:
+def build_ignore_filter(files: Files, of_source: str = "") -> Ignored:
     """Return a predicate that tests whether a file is excluded. ``of_source`` is the source's ``spec.ignore``."""
     ignore_files = sorted(
         (name for name in files.names if base_of(name) == NAME), key=lambda name: name.count("/")
@@ -38,7 +38,7 @@ def ignored(files: Files, of_source: str = "") -> Ignored:
     def last(path: str) -> int:
         """The position from the end of the last pattern that matches a file, or a folder with its slash."""
         for position, (folder, pattern) in enumerate(patterns):
-            if within(path, folder) and pattern.match_file(path[len(folder) :].lstrip("/")) is not None:
+            if is_within(path, folder) and pattern.match_file(path[len(folder) :].lstrip("/")) is not None:
                 return position
         return len(patterns)
 

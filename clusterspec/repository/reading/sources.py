@@ -7,7 +7,7 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from clusterspec.repository.reading import flux
-from clusterspec.repository.reading.paths import join, parents, within
+from clusterspec.repository.reading.paths import is_within, join, parents
 from clusterspec.repository.values import Object, get, maps
 
 SYSTEM = "flux-system"
@@ -33,7 +33,7 @@ def nearest(candidates: Iterable[Object], reference: Any, by: Object) -> Object 
         candidates,
         key=lambda obj: (
             obj.namespace != namespace,
-            -sum(within(obj.file, folder) for folder in parents(by.file)),
+            -sum(is_within(obj.file, folder) for folder in parents(by.file)),
         ),
         default=None,
     )

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 _CHUNK_BYTES = 1024
 
 
-def parsed(language: str, source: bytes) -> Node:
+def parse_source(language: str, source: bytes) -> Node:
     """Parse "bash" or "hcl" source and return the root node.
 
     Raises ``limits.Beyond`` on timeout: the parser takes quadratic time on some invalid input.
@@ -31,7 +31,7 @@ def parsed(language: str, source: bytes) -> Node:
     if len(source) > limits.QUICK_SOURCE:
         parser.parse(piece)
         if time.thread_time() >= deadline:
-            raise limits.Beyond(f"it was not parsed within {limits.PARSE_SECONDS} seconds")
+            raise limits.LimitExceeded(f"it was not parsed within {limits.PARSE_SECONDS} seconds")
     return parser.parse(source).root_node
 
 

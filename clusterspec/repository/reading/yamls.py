@@ -49,7 +49,7 @@ def documents(file: str, text: str) -> tuple[tuple[Document, ...], tuple[Unread,
     except yaml.YAMLError as error:
         mark = getattr(error, "problem_mark", None)
         place = Place(file, mark.line + 1 if mark else 1)
-        return tuple(parsed), (Unread(place, "yaml", why(text, error), text=text),)
+        return tuple(parsed), (Unread(place, "yaml", describe_error(text, error), text=text),)
     return tuple(parsed), ()
 
 
@@ -181,7 +181,7 @@ def _convert_scalar(tag: str, text: str) -> Any:
         return text
 
 
-def why(text: str, error: yaml.YAMLError) -> str:
+def describe_error(text: str, error: yaml.YAMLError) -> str:
     """Describe a parse error without quoting the text, which may contain secrets."""
     problem = str(getattr(error, "problem", "") or error).partition("\n")[0]
     if isinstance(error, _LimitError):

@@ -35,7 +35,7 @@ def by_cluster(repo: Repository) -> Iterator[Applied]:
         )
 
 
-def managed(repo: Repository) -> list[Object]:
+def list_managed_objects(repo: Repository) -> list[Object]:
     """Return the objects that Flux or Argo CD is known to apply. Without Flux, ``repo.objects`` has all objects."""
 
     def collect_objects() -> list[Object]:
@@ -52,7 +52,7 @@ def is_left_out(repo: Repository, obj: Object) -> bool:
 
     Unencrypted Secrets are exempt: they are templates, or are applied manually.
     """
-    files = repo.once("managed files", lambda: {applied.file for applied in managed(repo)})
+    files = repo.once("managed files", lambda: {applied.file for applied in list_managed_objects(repo)})
     folders = repo.once("managed folders", lambda: set(map(folder_of, files)))
     is_plain_secret = obj.kind == "Secret" and "sops" not in obj.body
     is_beside = obj.file not in files and folder_of(obj.file) in folders and not obj.template

@@ -56,13 +56,15 @@ def is_never_attached(repo: Repository, claim: Claim) -> bool:
 
 def _has_only_unattached_storage(repo: Repository, classes: tuple[_StorageClass, ...]) -> bool:
     """Whether all storage that the repository installs or mentions, and so the default class, needs no attach."""
-    charts = (*map(_charts.name_of, repo.releases), *_charts.beforehand(repo))
+    charts = (*map(_charts.name_of, repo.releases), *_charts.list_preinstalled_charts(repo))
     drivers = [storage_class.driver for storage_class in classes]
     drivers += (chart for chart in charts if _ATTACHES.search(chart) or "provisioner" in chart)
     if drivers:
         return all(map(_NEVER_ATTACHED.search, drivers))
     # A platform that is installed with charts but has no storage chart uses the distribution's local storage.
-    return len(repo.releases) >= _MIN_PLATFORM_RELEASES or any(_mentions.saying(repo, _LOCAL_STORAGE_HINT))
+    return len(repo.releases) >= _MIN_PLATFORM_RELEASES or any(
+        _mentions.find_matching_files(repo, _LOCAL_STORAGE_HINT)
+    )
 
 
 def _find_storage_classes(repo: Repository) -> Iterator[_StorageClass]:

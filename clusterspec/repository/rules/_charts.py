@@ -128,7 +128,7 @@ def groups(release: HelmRelease) -> tuple[str, ...]:
     return GROUPS.get(name_of(release), ())
 
 
-def defined(chart: str, among: Iterable[str]) -> set[str]:
+def infer_api_groups(chart: str, among: Iterable[str]) -> set[str]:
     """Return the API groups that a chart is known to define, or else the groups named after it (keda.sh)."""
     if chart in GROUPS:
         return set(GROUPS[chart])
@@ -137,7 +137,7 @@ def defined(chart: str, among: Iterable[str]) -> set[str]:
     return {group for group in among if names & set(group.split(".")[:-1])}
 
 
-def beforehand(repo: Repository) -> Iterator[str]:
+def list_preinstalled_charts(repo: Repository) -> Iterator[str]:
     """Yield the charts that helmfile, Ansible or Terraform installs. These tools run before Flux is installed."""
     for document in repo.documents:
         if get(document.body, "apiVersion"):
@@ -147,10 +147,10 @@ def beforehand(repo: Repository) -> Iterator[str]:
                 yield base(value)
         # A release is usually named after its chart, whose URL may be templated elsewhere.
         yield from (str(release.get("name")) for release in maps(get(document.body, "releases")))
-    yield from (chart for _, chart in by_terraform(repo.blocks))
+    yield from (chart for _, chart in list_terraform_releases(repo.blocks))
 
 
-def by_terraform(blocks: Iterable[Block]) -> Iterator[tuple[Block, str]]:
+def list_terraform_releases(blocks: Iterable[Block]) -> Iterator[tuple[Block, str]]:
     """The Helm releases of Terraform, with the names of their charts."""
     return (
         (block, base(str(block.body.get("chart", ""))))

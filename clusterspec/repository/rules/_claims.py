@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rules._words import is_off, rows, table
+from clusterspec.repository.rules._words import as_list, as_mapping, is_off
 from clusterspec.repository.values import Object, Place, get, maps, walk
 
 _VOLUME_KEYS = frozenset({"accessMode", "accessModes", "storageClass", "storageClassName"})
@@ -66,10 +66,10 @@ def _parse_claim(obj: Object, path: tuple[str | int, ...], owner: str, name: str
 def _claims_in_values(release: HelmRelease) -> Iterator[Claim]:
     """Yield a PVC for each section of a release's values that requests a volume."""
     for path, section in walk(release.values):
-        value = table(section)
+        value = as_mapping(section)
         if _VOLUME_KEYS.isdisjoint(value) or is_off(release.values, path):
             continue
-        modes = rows(value.get("accessModes")) or [value[key] for key in ("accessMode",) if value.get(key)]
+        modes = as_list(value.get("accessModes")) or [value[key] for key in ("accessMode",) if value.get(key)]
         key = next(
             (
                 candidate

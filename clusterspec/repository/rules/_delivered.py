@@ -18,7 +18,7 @@ _EXPECTED = "a source that delivers it"
 _TERRAFORM = "infra.contrib.fluxcd.io"
 
 
-def lacking(repo: Repository) -> Iterator[Violation]:
+def find_missing_content(repo: Repository) -> Iterator[Violation]:
     """Report each path that an object needs and its source artifact definitely lacks."""
     for supply in repo.supplies:
         explained = {(defect.place, defect.found) for defect in supply.undelivered}
@@ -68,7 +68,7 @@ def _check_missing_generator(
     """Report a missing artifact only if its name is a typo or the change removed it: any controller may create it."""
     name, place = str(obj.get(*field_path, "name")), obj.at(*field_path)
     similar = sorted(
-        other for other in supply.deliveries.artifacts if _spelling.is_one_slip_away(name, other)
+        other for other in supply.deliveries.artifacts if _spelling.is_one_edit_away(name, other)
     )
     earlier = repo.earlier.supplies if repo.earlier else ()
     if similar or any(name in old_supply.deliveries.artifacts for old_supply in earlier):

@@ -13,7 +13,7 @@ PAST = re.compile(
     re.IGNORECASE,
 )
 """Folders and files about the past, or with examples."""
-OTHERWISE = re.compile(
+NOT_CURRENT = re.compile(
     r"\b(?:create|e\.g\.|earlier|examples?(?![.\w])|former(?:ly)?|instead of|legacy|no longer|obsolete|old|once|"
     r"planned|previously|removed|renamed|renumbered|retired|to be|todo|used to|was|were|will|would)\b",
     re.IGNORECASE,
@@ -28,7 +28,7 @@ def current(repo: Repository) -> Iterator[Text]:
 
 def lines(text: Text) -> Iterator[Line]:
     """The lines of a document about the current state."""
-    return (line for line in text.lines if not OTHERWISE.search(f"{line.heading} {line.text}"))
+    return (line for line in text.lines if not NOT_CURRENT.search(f"{line.heading} {line.text}"))
 
 
 def why_not_applicable(repo: Repository) -> str:

@@ -28,7 +28,7 @@ def as_applied(cluster: Cluster, kustomization: FluxKustomization) -> Object:
 
 def parent(cluster: Cluster, kustomization: FluxKustomization) -> FluxKustomization | None:
     """The Kustomization that yields this one; None for the root."""
-    owner = cluster.by_key.get(of_renderer(kustomization.object.renderer))
+    owner = cluster.by_key.get(parse_renderer_key(kustomization.object.renderer))
     return owner if owner is not None and owner.key != kustomization.key else None
 
 
@@ -42,7 +42,7 @@ def ancestors(cluster: Cluster, kustomization: FluxKustomization) -> Iterator[Fl
         owner = parent(cluster, owner)
 
 
-def before(cluster: Cluster) -> Mapping[Key, frozenset[Key]]:
+def compute_prerequisites(cluster: Cluster) -> Mapping[Key, frozenset[Key]]:
     """Map each Kustomization to the Kustomizations that are ready before it is first applied.
 
     These are its dependencies, everything that they depend on or wait for, and the dependencies of its ancestors.
@@ -87,7 +87,7 @@ def _closure(needs: Mapping[Key, set[Key]], awaited: Mapping[Key, set[Key]], sta
     return frozenset(reachable)
 
 
-def of_renderer(renderer: str) -> Key:
+def parse_renderer_key(renderer: str) -> Key:
     """Convert an object's ``renderer`` ("namespace/name") to the key of its Kustomization."""
     namespace, _, name = renderer.partition("/")
     return namespace, name

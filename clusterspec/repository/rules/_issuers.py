@@ -34,10 +34,10 @@ class Request:
 
 def issuers(cluster: Cluster) -> dict[tuple[str, str, str], Object]:
     """The issuers of a cluster, by the ``key`` of requests for them."""
-    return among(cluster.objects)
+    return index_issuers(cluster.objects)
 
 
-def among(objects: Iterable[Object]) -> dict[tuple[str, str, str], Object]:
+def index_issuers(objects: Iterable[Object]) -> dict[tuple[str, str, str], Object]:
     """Index the issuers among the objects by ``Request.key``."""
     return {
         (obj.kind, obj.namespace if obj.kind == "Issuer" else "", obj.name): obj
@@ -48,10 +48,10 @@ def among(objects: Iterable[Object]) -> dict[tuple[str, str, str], Object]:
 
 def requests(repo: Repository, cluster: Cluster) -> Iterator[Request]:
     """Every certificate, annotation and value of a chart that names an issuer."""
-    return requested(cluster.objects, repo.releases_in(cluster))
+    return find_issuer_references(cluster.objects, repo.releases_in(cluster))
 
 
-def requested(objects: Iterable[Object], releases: Iterable[HelmRelease]) -> Iterator[Request]:
+def find_issuer_references(objects: Iterable[Object], releases: Iterable[HelmRelease]) -> Iterator[Request]:
     """Yield the issuer references in these objects and Helm releases."""
     for obj in objects:
         if obj.kind == "Certificate" and obj.group == GROUP:

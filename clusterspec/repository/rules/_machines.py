@@ -7,7 +7,7 @@ from typing import Any
 
 from clusterspec.repository.reading.hcl import all_blocks
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rules._words import table
+from clusterspec.repository.rules._words import as_mapping
 from clusterspec.repository.values import Place, get, walk
 
 Path = tuple[str | int, ...]
@@ -25,7 +25,7 @@ def values(repo: Repository) -> Iterator[tuple[Callable[..., Place], Path, Any]]
 
 
 def _is_machine(body: Any) -> bool:
-    fields = table(body)
+    fields = as_mapping(body)
     talos_keys = {
         "machine",
         "cluster",

@@ -85,7 +85,7 @@ class Makers:
         for written_as in (kind, "ExternalSecret", "SealedSecret") if kind == "Secret" else (kind,):
             yield from (
                 Maker(UNREAD, description)
-                for description in _unseen.makers(self._repo, written_as, target.name)
+                for description in _unseen.find_unrendered_creators(self._repo, written_as, target.name)
             )
         yield from self._find_manual_creators(target)
 
@@ -196,7 +196,9 @@ class Makers:
         for obj in self._applied.objects if kind in ("ConfigMap", "Secret") else ():
             if ENCRYPTED in obj.kind + obj.name:
                 yield Maker(UNREAD, f"{obj.file}, whose names are encrypted too", named=False)
-        for file in _mentions.of_charts(self._repo, target.namespace) if kind in _COMMON_KINDS else ():
+        for file in (
+            _mentions.find_installs_into(self._repo, target.namespace) if kind in _COMMON_KINDS else ()
+        ):
             yield Maker(CHART, f"what {file} installs", named=False)
         for obj in self._unapplied_objects:
             is_target = (obj.kind, obj.name) == (kind, target.name) or (
@@ -206,7 +208,7 @@ class Makers:
                 yield Maker(BY_HAND, f"somebody who applies {obj.file}", named=False)
         yield from (
             Maker(BY_HAND, f"what {file} describes", named=False)
-            for file in _mentions.of(self._repo, kind, target.name)
+            for file in _mentions.find_files_creating(self._repo, kind, target.name)
         )
 
     @cached_property

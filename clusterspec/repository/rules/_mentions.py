@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterator
 
 from clusterspec.repository.reading import charts, limits
-from clusterspec.repository.reading.paths import within
+from clusterspec.repository.reading.paths import is_within
 from clusterspec.repository.repository import Repository
 
 _SKIPPED_SUFFIXES = (".png", ".jpg", ".jpeg", ".gif", ".webp", ".svg", ".pdf", ".tgz", ".gz", ".zip", ".lock")
@@ -14,7 +14,7 @@ _HELM = re.compile(r"helm (?:install|upgrade)|helm_release|core\.helm|^releases:
 _SHORT_KINDS = {"ConfigMap": "cm|config_map", "Namespace": "ns", "PersistentVolumeClaim": "pvc|volume_claim"}
 
 
-def of(repo: Repository, kind: str, name: str) -> Iterator[str]:
+def find_files_creating(repo: Repository, kind: str, name: str) -> Iterator[str]:
     """Yield the files that mention creating an object."""
     name_regex = rf"(?<![\w-]){re.escape(name)}(?![\w-])"
     kind_regex = "|".join(filter(None, (re.escape(kind), _SHORT_KINDS.get(kind))))
@@ -31,7 +31,7 @@ def of(repo: Repository, kind: str, name: str) -> Iterator[str]:
     return (file for file, text in texts.items() if name in text and pattern.search(text))
 
 
-def of_charts(repo: Repository, namespace: str) -> Iterator[str]:
+def find_installs_into(repo: Repository, namespace: str) -> Iterator[str]:
     """The files that install a chart into a namespace: by Helm itself, a helmfile, Ansible or Terraform."""
     namespace_pattern = re.compile(rf"(?:\s-n|namespace)\W{{1,20}}{re.escape(namespace)}(?![\w-])")
     texts = repo.once("other texts", lambda: _read_non_manifests(repo))
@@ -42,13 +42,13 @@ def of_charts(repo: Repository, namespace: str) -> Iterator[str]:
     )
 
 
-def installing(repo: Repository, chart: str) -> Iterator[str]:
+def find_chart_installs(repo: Repository, chart: str) -> Iterator[str]:
     """Yield the files that install a chart with the Helm CLI. ``chart`` is a regex for its name."""
     command = rf"helm\s+(?:install|upgrade|template)(?:\\\n|[^\n]){{0,400}}?[\s/](?:{chart})(?![\w-])"
-    return saying(repo, re.compile(command))
+    return find_matching_files(repo, re.compile(command))
 
 
-def saying(repo: Repository, pattern: re.Pattern[str]) -> Iterator[str]:
+def find_matching_files(repo: Repository, pattern: re.Pattern[str]) -> Iterator[str]:
     """Yield the non-manifest files that match a pattern."""
     texts = repo.once("other texts", lambda: _read_non_manifests(repo))
     return (file for file, text in texts.items() if pattern.search(text))
@@ -65,5 +65,5 @@ def _read_non_manifests(repo: Repository) -> dict[str, str]:
         if file not in manifests
         and not file.endswith((*_SKIPPED_SUFFIXES, "kustomization.yaml"))
         and not file.startswith("clusterspec-")
-        and (file.endswith(".md") or not any(within(file, folder) for folder in own_charts))
+        and (file.endswith(".md") or not any(is_within(file, folder) for folder in own_charts))
     }

@@ -10,13 +10,13 @@ from clusterspec.repository.rules import _spelling
 from clusterspec.repository.values import Object, Place
 
 
-def wrong(repo: Repository) -> Iterator[Violation]:
+def find_wrong_paths(repo: Repository) -> Iterator[Violation]:
     """Report paths that are a typo of an existing folder, or whose folder the change removed."""
     for referrer, path, place in _list_referenced_paths(repo):
         unread = next((unread for unread in repo.unread if unread.place == place), None)
         if unread is None or unread.elsewhere or path in repo.files.folders:
             continue
-        similar = sorted(folder for folder in repo.files.folders if _spelling.is_one_slip_away(path, folder))
+        similar = sorted(folder for folder in repo.files.folders if _spelling.is_one_edit_away(path, folder))
         if similar or (repo.earlier and path in repo.earlier.files.folders):
             message = f"its path {path} is no folder of the repository" + "".join(
                 f", and there is {folder}" for folder in similar[:1]

@@ -13,7 +13,7 @@ from clusterspec.repository.values import Object, Place, maps
 
 
 @dataclass(frozen=True, slots=True)
-class Part:
+class AddressRange:
     """One address range of a pool. ``said`` is its text; ``ends`` is None unless it is a valid IPv4 range."""
 
     pool: Object
@@ -42,19 +42,21 @@ def pools(objects: tuple[Object, ...]) -> tuple[Object, ...]:
     )
 
 
-def parts(pool: Object) -> Iterator[Part]:
+def parts(pool: Object) -> Iterator[AddressRange]:
     """Yield the address ranges of a pool."""
     if pool.kind == "IPAddressPool":
         written = pool.get("spec", "addresses")
         # A variable of Flux may stand for the whole list.
-        for number, text in enumerate([written] if isinstance(written, str) else _words.rows(written)):
-            yield Part(pool, str(text), pool.at("spec", "addresses", number), _words.span(str(text)))
+        for number, text in enumerate([written] if isinstance(written, str) else _words.as_list(written)):
+            yield AddressRange(
+                pool, str(text), pool.at("spec", "addresses", number), _words.parse_address_range(str(text))
+            )
         return
     for key in ("blocks", "cidrs"):
         for number, block in enumerate(maps(pool.get("spec", key, default=[]))):
             first, last = block.get("start"), block.get("stop")
             text = f"{first}-{last or first}" if first else str(block.get("cidr"))
-            yield Part(pool, text, pool.at("spec", key, number), _words.span(text))
+            yield AddressRange(pool, text, pool.at("spec", key, number), _words.parse_address_range(text))
 
 
 def why_not_applicable(repo: Repository) -> str:

@@ -23,7 +23,7 @@ class SourceReference:
     place: Place
 
 
-def external(repo: Repository) -> Iterator[Object]:
+def list_external_secrets(repo: Repository) -> Iterator[Object]:
     """The ExternalSecrets that reach a cluster; without a cluster, those in the files."""
     objects = (*repo.objects, *repo.charted)
     return (obj for obj in objects if obj.kind in KINDS and obj.group == GROUP)
@@ -62,7 +62,7 @@ def generators(obj: Object) -> Iterator[SourceReference]:
             )
 
 
-def remote(obj: Object) -> Iterator[tuple[str, str, Place]]:
+def list_remote_keys(obj: Object) -> Iterator[tuple[str, str, Place]]:
     """Yield (Secret key, remote key, location) for each fetched value. The Secret key is "" for ``dataFrom``."""
     spec = spec_path(obj)
     for number, entry in enumerate(maps(obj.get(*spec, "data", default=[]))):
@@ -75,4 +75,4 @@ def remote(obj: Object) -> Iterator[tuple[str, str, Place]]:
 
 def why_not_applicable(repo: Repository) -> str:
     """Why a rule about external secrets does not apply; an empty string when it does."""
-    return "" if next(external(repo), None) else "there are no ExternalSecrets here"
+    return "" if next(list_external_secrets(repo), None) else "there are no ExternalSecrets here"

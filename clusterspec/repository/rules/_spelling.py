@@ -13,10 +13,10 @@ _MIN_WORD_LENGTH = 4
 """Minimum word length for a typo. Shorter words differ by one letter on purpose, such as rw and ro."""
 
 
-def meant(repo: Repository, name: str, others: Iterable[str], file: str) -> str:
+def find_intended_name(repo: Repository, name: str, others: Iterable[str], file: str) -> str:
     """Return the intended name: one edit away, where the misspelt word occurs only in ``file``. Otherwise ""."""
     for other in sorted(others):
-        if is_one_slip_away(name, other):
+        if is_one_edit_away(name, other):
             words = set(_WORD.findall(name)) - set(_WORD.findall(other))
             if any(_may_be_typo(word, name, other) and is_only_in(repo, word, file) for word in words):
                 return other
@@ -49,7 +49,7 @@ def _may_be_typo(word: str, name: str, other: str) -> bool:
     return not is_numbered and len(word) >= _MIN_WORD_LENGTH - is_swap
 
 
-def is_one_slip_away(name: str, other: str) -> bool:
+def is_one_edit_away(name: str, other: str) -> bool:
     """Whether two names differ by one insertion, deletion, substitution or transposition."""
     prefix_length = next(
         (index for index, letter in enumerate(name) if other[index : index + 1] != letter), len(name)

@@ -17,7 +17,7 @@ from clusterspec.repository.rules._gaps import Gap, Rendered
 from clusterspec.repository.rules._makers import BY_HAND, Maker, Makers
 from clusterspec.repository.rules._words import PLACEHOLDER
 from clusterspec.repository.values import Object, get
-from clusterspec.text import listed
+from clusterspec.text import join_with_and
 
 _KINDS_OF_OTHER_RULES = re.compile(r"(?:Cluster)?(?:Issuer|SecretStore)|StorageClass")
 _ROLES_OF_OTHER_RULES = ("prerequisite", "generator", "issuer")
@@ -35,14 +35,14 @@ _STRICT_GROUPS = re.compile(r"|apps|batch|.*\.k8s\.io|.*\.fluxcd\.io|traefik\..*
 """API groups in which a reference defaults to the object's namespace. Operators may default to their own."""
 
 
-class Unresolved:
+class ReferenceChecker:
     """Evaluates the unresolved references of one cluster."""
 
     def __init__(self, repo: Repository, applied: Applied) -> None:
         self._repo, self._applied = repo, applied
         self._rendered = Rendered(applied)
         # A manifest that no Argo CD Application applies may be a leftover, a patch or a base.
-        managed = set(map(id, _applied.managed(repo)))
+        managed = set(map(id, _applied.list_managed_objects(repo)))
         self._gaps = [
             gap
             for gap in self._rendered.gaps()
@@ -77,7 +77,7 @@ class Unresolved:
         ):
             return None
         names = self._names.get((target.kind, target.namespace), ())
-        name = _spelling.meant(self._repo, target.name, names, gap.place.file)
+        name = _spelling.find_intended_name(self._repo, target.name, names, gap.place.file)
         intended = Ref(target.kind, target.namespace, name)
         is_defined = self._rendered.has(intended)
         # If neither name is defined, either could be the typo.
@@ -209,7 +209,10 @@ class Unresolved:
             reason = f"whether {maker.sort} makes the {target}: not rendered here: {maker.said}"
             return None if maker.certain else Unsure(gap.place, user, reason, "maker")
         return _report_missing_object(
-            gap, listed(similar) if (similar := list(map(str, self._rendered.find_similar(target)))) else ""
+            gap,
+            join_with_and(similar)
+            if (similar := list(map(str, self._rendered.find_similar(target))))
+            else "",
         )
 
     def _find_creator(self, gap: Gap) -> Maker | None:
@@ -324,7 +327,7 @@ def _report_missing_part(gap: Gap) -> Iterator[Violation]:
         gap.place,
         str(gap.user),
         f"it needs the {gap.lacks} {gap.wanted} of {gap.target} for {gap.where}"
-        f", and there is only {listed(list(gap.offered))}",
+        f", and there is only {join_with_and(list(gap.offered))}",
         f"a {gap.lacks} that the {gap.target.kind} has",
         cause=f"{gap.target} {gap.lacks}",
     )

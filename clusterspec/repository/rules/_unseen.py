@@ -19,15 +19,15 @@ _EMBEDDING_KINDS = {"Composition", "Object", "ResourceSet"}
 
 def unless_source_unread(repo: Repository, violation: Violation, kind: str, name: str) -> Violation | Unsure:
     """Return a missing-object violation, or ``Unsure`` if an unrendered input may define the object."""
-    if (maker := next(makers(repo, kind, name), None)) is None:
+    if (maker := next(find_unrendered_creators(repo, kind, name), None)) is None:
         return violation
-    if _spelling.meant(repo, name, {obj.name for obj in repo.kinds(kind)}, violation.place.file):
+    if _spelling.find_intended_name(repo, name, {obj.name for obj in repo.kinds(kind)}, violation.place.file):
         return violation
     reason = f"whether {maker} makes the {kind} {name}"
     return Unsure(violation.place, violation.object, reason, cause=f"{kind} {name}")
 
 
-def makers(repo: Repository, kind: str, name: str) -> Iterator[str]:
+def find_unrendered_creators(repo: Repository, kind: str, name: str) -> Iterator[str]:
     """The charts, generators, Terraform, scripts and unread files that may define an object."""
     name_pattern = re.compile(rf"(?<![\w-]){re.escape(name)}(?![\w-])")
     manifest_pattern = re.compile(rf"kind\W{{1,6}}{re.escape(kind)}\b.{{0,300}}?metadata", re.DOTALL)

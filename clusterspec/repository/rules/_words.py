@@ -19,12 +19,12 @@ PLACEHOLDER = re.compile(r"\$\{|\$\(|\{\{|^\$[A-Za-z_]|^ENC\[|<path:|^ref\+|\bop
 """Matches a placeholder that another tool replaces later."""
 
 
-def table(value: Any) -> dict[str, Any]:
+def as_mapping(value: Any) -> dict[str, Any]:
     """Return the value if it is a mapping, or else an empty mapping."""
     return value if isinstance(value, dict) else {}
 
 
-def rows(value: Any) -> list[Any]:
+def as_list(value: Any) -> list[Any]:
     """Return the value if it is a list, or else an empty list."""
     return value if isinstance(value, list) else []
 
@@ -36,7 +36,7 @@ def is_off(values: Any, path: tuple[str | int, ...]) -> bool:
 
 def variable(path: tuple[str | int, ...], value: Any) -> tuple[str, Any]:
     """Return the name and value of a setting, which is a mapping entry or a container ``env`` item."""
-    fields = table(value)
+    fields = as_mapping(value)
     if "name" in fields and "value" in fields:
         return str(fields["name"]), fields["value"]
     return str(path[-1]) if path else "", value
@@ -47,7 +47,7 @@ def strings(value: Any) -> Iterator[tuple[tuple[str | int, ...], str]]:
     return ((path, text) for path, text in walk(value) if isinstance(text, str))
 
 
-def everywhere(repo: Repository) -> tuple[tuple[Place, str], ...]:
+def list_all_strings(repo: Repository) -> tuple[tuple[Place, str], ...]:
     """Return every string in the repository's YAML, Terraform and script commands, with its location."""
     return repo.once("everywhere", lambda: tuple(_collect_strings(repo)))
 
@@ -73,7 +73,7 @@ def addresses(text: str) -> Iterator[IPv4Address]:
             continue
 
 
-def span(part: str) -> tuple[IPv4Address, IPv4Address] | None:
+def parse_address_range(part: str) -> tuple[IPv4Address, IPv4Address] | None:
     """First and last address of "FIRST-LAST", a network or one address; None for anything else. Strict."""
     first, dash, last = part.replace(" ", "").partition("-")
     try:

@@ -10,7 +10,7 @@ from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _machines
 from clusterspec.repository.values import Place
 
-SAID = re.compile(r"[\"']?bind-address[\"']?\s*[=:]\s*[\"']([^\"'\s]*)[\"']")
+BIND_ADDRESS = re.compile(r"[\"']?bind-address[\"']?\s*[=:]\s*[\"']([^\"'\s]*)[\"']")
 
 
 def check(repo: Repository) -> Iterator[Violation]:
@@ -28,7 +28,7 @@ def _find_bind_addresses(repo: Repository) -> Iterator[tuple[Place, str]]:
         if is_address and not other_components:
             yield locate(*path), value
     for place, text in _machines.texts(repo):
-        yield from ((place, address) for address in SAID.findall(text.partition("apiServer")[2]))
+        yield from ((place, address) for address in BIND_ADDRESS.findall(text.partition("apiServer")[2]))
 
 
 def _skip_reason(repo: Repository) -> str:

@@ -50,7 +50,7 @@ def _get_pod_setting(server: Server, inside: tuple[str, ...], *values: str) -> t
 
 def _check_denylist(server: Server) -> Iterator[Violation]:
     annotations, place = _get_pod_setting(server, ("metadata", "annotations"), "podAnnotations")
-    denylist = str(_words.table(annotations).get(DENYLIST, ""))
+    denylist = str(_words.as_mapping(annotations).get(DENYLIST, ""))
     missing = [port for port in ("53/TCP", "53/UDP") if port not in denylist]
     if missing:
         message = f"its pods' annotation {DENYLIST} lacks {' and '.join(missing)}"
@@ -59,7 +59,7 @@ def _check_denylist(server: Server) -> Iterator[Violation]:
 
 def _has_cilium(repo: Repository) -> bool:
     """Whether Terraform or Flux installs Cilium."""
-    by_terraform = (chart for _, chart in _charts.by_terraform(repo.blocks))
+    by_terraform = (chart for _, chart in _charts.list_terraform_releases(repo.blocks))
     return "cilium" in {*by_terraform, *map(_charts.name_of, repo.releases)}
 
 
@@ -145,7 +145,7 @@ def _check_kubelet(repo: Repository, server: Server) -> Iterator[Violation]:
         "talos" in document.file for document in repo.documents
     )
     keys = (str(path) for source in (*repo.documents, *repo.blocks) for path, _ in walk(source.body))
-    texts = (text for _, text in _words.everywhere(repo))
+    texts = (text for _, text in _words.list_all_strings(repo))
     if machines and not any("allowed-unsafe-sysctls" in text for text in chain(texts, keys)):
         message = f"no machine's kubelet allows {SYSCTL}, and refuses its pods"
         yield Violation(

@@ -29,7 +29,7 @@ def check(repo: Repository) -> Iterator[Violation]:
 
 
 def _find_cni_releases(layer: _layers.Layer) -> Iterator[Block]:
-    return (release for release, chart in _charts.by_terraform(layer.blocks) if chart in CHARTS)
+    return (release for release, chart in _charts.list_terraform_releases(layer.blocks) if chart in CHARTS)
 
 
 def _check_release(repo: Repository, release: Block, resources: dict[str, Block]) -> Iterator[Violation]:

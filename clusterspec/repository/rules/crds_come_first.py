@@ -24,7 +24,7 @@ BUILTIN = (
     "events.k8s.io",
     "internal.apiserver.k8s.io",
 )
-OF_KUBERNETES = (
+KUBERNETES_GROUPS = (
     "admissionregistration.k8s.io",
     "apiextensions.k8s.io",
     "apiregistration.k8s.io",
@@ -42,9 +42,9 @@ OF_KUBERNETES = (
     "storage.k8s.io",
     "storagemigration.k8s.io",
 )
-OF_FLUX = (".toolkit.fluxcd.io", "source.extensions.fluxcd.io", "fluxcd.controlplane.io")
+FLUX_GROUPS = (".toolkit.fluxcd.io", "source.extensions.fluxcd.io", "fluxcd.controlplane.io")
 """API groups that are installed with Flux."""
-OF_THE_CLUSTER = ("cilium.io", "helm.cattle.io", "k3s.cattle.io", "talos.dev")
+PREINSTALLED_GROUPS = ("cilium.io", "helm.cattle.io", "k3s.cattle.io", "talos.dev")
 """API groups of distributions and CNI plugins, which must exist before Flux can run."""
 PROJECTS = {"gateway.networking.k8s.io": "gateway-api", "monitoring.coreos.com": "prometheus-operator"}
 _OPERATOR = "flux-operator"
@@ -52,15 +52,15 @@ _OPERATOR = "flux-operator"
 
 def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """Report custom resources that are applied before their CRD, once per Kustomization and API group."""
-    preinstalled = set(_charts.beforehand(repo))
+    preinstalled = set(_charts.list_preinstalled_charts(repo))
     for cluster in repo.clusters:
-        before = _graph.before(cluster)
+        before = _graph.compute_prerequisites(cluster)
         by_renderer = {"/".join(key): member for key, member in cluster.by_key.items()}
         used = _group_custom_resources(cluster)
         # Objects that two Kustomizations apply are reported by the one-owner rule.
         shared = {key for key, count in Counter(obj.key for obj in cluster.objects).items() if count > 1}
         groups = {group for _, group in used}
-        bootstrap = {group for chart in preinstalled for group in _charts.defined(chart, groups)}
+        bootstrap = {group for chart in preinstalled for group in _charts.infer_api_groups(chart, groups)}
         bootstrap |= {group for group in groups if _is_bootstrapped(repo, group)}
         providers = _find_providers(repo, cluster, groups)
         for (renderer, group), objects in used.items():
@@ -122,10 +122,10 @@ def _is_bootstrapped(repo: Repository, group: str) -> bool:
     names = "|".join(map(re.escape, {group, PROJECTS.get(group, group)}))
     charts = [chart for chart, groups in _charts.GROUPS.items() if group in groups]
     # Editor schemas have similar URLs, but end in .json.
-    files = _mentions.saying(repo, re.compile(rf"https://\S*(?:{names})\S*\.ya?ml\b"))
+    files = _mentions.find_matching_files(repo, re.compile(rf"https://\S*(?:{names})\S*\.ya?ml\b"))
     return (
         any(files)
-        or (bool(charts) and any(_mentions.installing(repo, "|".join(charts))))
+        or (bool(charts) and any(_mentions.find_chart_installs(repo, "|".join(charts))))
         or _is_in_bootstrap(repo, group)
     )
 
@@ -144,19 +144,26 @@ def _is_in_bootstrap(repo: Repository, group: str) -> bool:
 def _has_unseen_bootstrap(repo: Repository, preinstalled: set[str]) -> bool:
     """Whether the bootstrap is outside the repository: Flux Operator is used, but no file installs it first."""
     is_by_operator = any(_charts.name_of(release) == _OPERATOR for release in repo.releases)
-    return is_by_operator and _OPERATOR not in preinstalled and not any(_mentions.installing(repo, _OPERATOR))
+    return (
+        is_by_operator
+        and _OPERATOR not in preinstalled
+        and not any(_mentions.find_chart_installs(repo, _OPERATOR))
+    )
 
 
 def _children(cluster: Cluster, keys: frozenset[_graph.Key]) -> Iterator[_graph.Key]:
     return (
-        child.key for child in cluster.kustomizations if _graph.of_renderer(child.object.renderer) in keys
+        child.key
+        for child in cluster.kustomizations
+        if _graph.parse_renderer_key(child.object.renderer) in keys
     )
 
 
 def _may_have_unread_crds(repo: Repository, keys: set[_graph.Key], group: str) -> bool:
     """Whether one of these Kustomizations has unreadable input that may define the API group."""
     return any(
-        _graph.of_renderer(unread.renderer) in keys and _unseen.may_define(unread, _unseen.DEFINITION, group)
+        _graph.parse_renderer_key(unread.renderer) in keys
+        and _unseen.may_define(unread, _unseen.DEFINITION, group)
         for unread in repo.unread
     )
 
@@ -184,13 +191,13 @@ class _Provider:
 def _find_providers(repo: Repository, cluster: Cluster, groups: set[str]) -> dict[str, list[_Provider]]:
     providers: dict[str, list[_Provider]] = defaultdict(list)
     for obj in cluster.kinds("CustomResourceDefinition"):
-        key = _graph.of_renderer(obj.renderer)
+        key = _graph.parse_renderer_key(obj.renderer)
         providers[str(obj.get("spec", "group"))].append(_Provider(key, str(obj), staged=True))
     for release in repo.releases_in(cluster):
-        key = _graph.of_renderer(release.object.renderer)
+        key = _graph.parse_renderer_key(release.object.renderer)
         crds = (obj for obj in release.rendered or () if obj.kind == "CustomResourceDefinition")
         sure = {*_charts.groups(release), *(str(obj.get("spec", "group")) for obj in crds)}
-        for group in sure | _charts.defined(_charts.name_of(release), groups):
+        for group in sure | _charts.infer_api_groups(_charts.name_of(release), groups):
             providers[group].append(_Provider(key, str(release), staged=False, sure=group in sure))
     return providers
 
@@ -198,7 +205,9 @@ def _find_providers(repo: Repository, cluster: Cluster, groups: set[str]) -> dic
 def _group_custom_resources(cluster: Cluster) -> Mapping[tuple[str, str], list[Object]]:
     used: dict[tuple[str, str], list[Object]] = defaultdict(list)
     for obj in cluster.objects:
-        if obj.group not in (*BUILTIN, *OF_KUBERNETES, *OF_THE_CLUSTER) and not obj.group.endswith(OF_FLUX):
+        if obj.group not in (*BUILTIN, *KUBERNETES_GROUPS, *PREINSTALLED_GROUPS) and not obj.group.endswith(
+            FLUX_GROUPS
+        ):
             used[obj.renderer, obj.group].append(obj)
     return used
 

@@ -8,7 +8,7 @@ from ipaddress import IPv4Address
 from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _documents, _words
-from clusterspec.repository.rules.gates_wait_for_what_exists import configured
+from clusterspec.repository.rules.gates_wait_for_what_exists import list_configured_networks
 from clusterspec.repository.values import Place
 
 
@@ -17,7 +17,7 @@ def check(repo: Repository) -> Iterator[Violation]:
 
     Other unknown addresses may belong to other networks.
     """
-    networks = configured(repo)
+    networks = list_configured_networks(repo)
     known = sorted(
         {network.network_address for network in networks if network.prefixlen == network.max_prefixlen}
     )

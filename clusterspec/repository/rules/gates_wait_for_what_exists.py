@@ -27,7 +27,7 @@ MADE_BY_MANIFESTS = {
     "StatefulSet",
 }
 URL = re.compile(r"https?://((?:\d{1,3}\.){3}\d{1,3})(?::(\d+))?")
-OF_THE_API = {"", "6443", "50000"}
+API_PORTS = {"", "6443", "50000"}
 """Ports on which the API VIP serves the Kubernetes and Talos APIs."""
 
 
@@ -116,7 +116,7 @@ def _check_object(repo: Repository, wait: Wait) -> Iterator[Violation | Unsure]:
 
 
 def _check_addresses(repo: Repository) -> Iterator[Violation]:
-    known = configured(repo)
+    known = list_configured_networks(repo)
     api_vips = vips(repo)
     uses_host_network = any(
         obj.get(*at, "spec", "hostNetwork") for obj in repo.objects if (at := _pods.template(obj)) is not None
@@ -131,7 +131,7 @@ def _check_addresses(repo: Repository) -> Iterator[Violation]:
                     yield Violation(
                         command.place, f"gate for {address}", message, "an address that is configured"
                     )
-                elif address in api_vips and port not in OF_THE_API and not uses_host_network:
+                elif address in api_vips and port not in API_PORTS and not uses_host_network:
                     message = f"a gate asks port {port} of {address}, the VIP of the API, where nothing else listens"
                     yield Violation(
                         command.place, f"gate for {address}", message, "the address of the service itself"
@@ -148,7 +148,7 @@ def _find_polled_urls(script: Script, command: Command) -> Iterator[tuple[IPv4Ad
             yield ip, port
 
 
-def configured(repo: Repository) -> tuple[IPv4Network, ...]:
+def list_configured_networks(repo: Repository) -> tuple[IPv4Network, ...]:
     """Return every IPv4 address in the manifests and Terraform, and every network up to the size of a /16."""
     networks: set[IPv4Network] = set()
     texts = [text for document in repo.documents for _, text in _words.strings(document.body)]
@@ -156,7 +156,7 @@ def configured(repo: Repository) -> tuple[IPv4Network, ...]:
     for text in texts:
         networks |= {IPv4Network(address) for address in _words.addresses(text)}
         for part in re.findall(r"(?:\d{1,3}\.){3}\d{1,3}(?:/\d{1,2}|\s*-\s*(?:\d{1,3}\.){3}\d{1,3})", text):
-            if (ends := _words.span(part)) and int(ends[1]) - int(ends[0]) < 2**16:
+            if (ends := _words.parse_address_range(part)) and int(ends[1]) - int(ends[0]) < 2**16:
                 networks |= (
                     {IPv4Network(int(address)) for address in range(int(ends[0]), int(ends[1]) + 1)}
                     if "-" in part

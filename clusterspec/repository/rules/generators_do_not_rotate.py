@@ -19,7 +19,7 @@ SATISFIES = "a refreshInterval of 8760h or more (or 0), refreshPolicy CreatedOnc
 
 def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """Report ExternalSecrets that regenerate a random value more often than once a year."""
-    for secret in _secrets.external(repo):
+    for secret in _secrets.list_external_secrets(repo):
         spec = _secrets.spec_path(secret)
         random = [use for use in _secrets.generators(secret) if use.kind in RANDOM]
         if not random or secret.get(*spec, "refreshPolicy") in ("CreatedOnce", "OnChange"):
@@ -47,7 +47,7 @@ DECISION = Decision(
     incident="eso-generator-rotates",
     applies=lambda repo: (
         ""
-        if any(True for secret in _secrets.external(repo) for _ in _secrets.generators(secret))
+        if any(True for secret in _secrets.list_external_secrets(repo) for _ in _secrets.generators(secret))
         else "no ExternalSecret takes its value from a generator"
     ),
     check=_parked.only_applied(check),

@@ -21,7 +21,7 @@ BUILTIN = {"", "apps", "batch", "autoscaling", "networking.k8s.io", "policy", "r
 def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """Report health checks on objects that do not exist, or that are created only after the check."""
     for cluster in repo.clusters:
-        before = _graph.before(cluster)
+        before = _graph.compute_prerequisites(cluster)
         for kustomization in cluster.kustomizations:
             for target in kustomization.health_checks:
                 if "${" not in target.namespace + target.name:
@@ -40,12 +40,14 @@ def _check_target(
     target: Reference,
     before: Mapping[_graph.Key, frozenset[_graph.Key]],
 ) -> Iterator[Violation | Unsure]:
-    owners = {_graph.of_renderer(obj.renderer) for obj in cluster.objects if _matches_target(obj, target)}
+    owners = {
+        _graph.parse_renderer_key(obj.renderer) for obj in cluster.objects if _matches_target(obj, target)
+    }
     unknown: list[HelmRelease] = []
     for release in repo.releases_in(cluster):
         is_created = _is_created_by(release, target)
         if is_created:
-            owners.add(_graph.of_renderer(release.object.renderer))
+            owners.add(_graph.parse_renderer_key(release.object.renderer))
         elif is_created is None:
             unknown.append(release)
     in_time = {

@@ -15,11 +15,11 @@ from clusterspec.repository.values import Object, walk
 def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """Report Certificates, annotations and Helm values that refer to an undefined issuer."""
     for objects, releases in _group_by_cluster(repo):
-        known = _issuers.among(objects)
+        known = _issuers.index_issuers(objects)
         names = ", ".join(sorted({str(issuer) for issuer in known.values()})) or "none"
         # A manifest without a namespace gets one when it is applied.
         anywhere = {(kind, name) for kind, _, name in known}
-        for request in _issuers.requested(objects, releases):
+        for request in _issuers.find_issuer_references(objects, releases):
             cause = f"{request.kind} {request.name}"
             if request.key in known or (request.kind, "", request.name) in known:
                 continue
@@ -49,7 +49,7 @@ def _group_by_cluster(repo: Repository) -> Iterator[tuple[tuple[Object, ...], tu
 
 
 def _skip_reason(repo: Repository) -> str:
-    issuers = _issuers.among((*repo.objects, *repo.charted))
+    issuers = _issuers.index_issuers((*repo.objects, *repo.charted))
     return "" if issuers else "this repository deploys no cert-manager issuer"
 
 

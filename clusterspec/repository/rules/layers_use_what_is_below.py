@@ -12,9 +12,19 @@ from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules._layers import Layer, layers, no_layers
 from clusterspec.repository.rules._words import strings
 
-OF_SERVICES = {"authentik", "gitea", "grafana", "harbor", "keycloak", "matrix", "minio", "powerdns", "vault"}
+SERVICE_PROVIDERS = {
+    "authentik",
+    "gitea",
+    "grafana",
+    "harbor",
+    "keycloak",
+    "matrix",
+    "minio",
+    "powerdns",
+    "vault",
+}
 """Terraform providers for services that GitOps deploys to the cluster."""
-OF_CLUSTER = {"flux", "helm", "kubectl", "kubernetes"}
+CLUSTER_PROVIDERS = {"flux", "helm", "kubectl", "kubernetes"}
 """Terraform providers that use the Kubernetes API."""
 MAKES_CLUSTER = {"k0s", "k3d_cluster", "kind_cluster", "rke_cluster", "talos_machine_bootstrap"}
 MAKES_GITOPS = re.compile(r"^(flux_bootstrap_git|argocd_.*)$")
@@ -59,13 +69,13 @@ def _check_providers(
         return
     for required in block.inner("required_providers"):
         for name in required.body:
-            later = gitops if name in OF_SERVICES else cluster if name in OF_CLUSTER else None
+            later = gitops if name in SERVICE_PROVIDERS else cluster if name in CLUSTER_PROVIDERS else None
             too_early = later is not None and (
-                layer.number <= later if name in OF_SERVICES else layer.number < later
+                layer.number <= later if name in SERVICE_PROVIDERS else layer.number < later
             )
             if too_early:
                 description = (
-                    "a service that GitOps brings" if name in OF_SERVICES else "the cluster's own API"
+                    "a service that GitOps brings" if name in SERVICE_PROVIDERS else "the cluster's own API"
                 )
                 yield Violation(
                     required.at(name),

@@ -9,7 +9,7 @@ from urllib.parse import urlsplit
 from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _machines
-from clusterspec.repository.rules._words import rows, table
+from clusterspec.repository.rules._words import as_list, as_mapping
 from clusterspec.repository.values import Place, get
 
 UPSTREAMS = {"docker.io": ("registry-1.docker.io", "docker.io", "index.docker.io", "mirror.gcr.io")}
@@ -23,7 +23,7 @@ def check(repo: Repository) -> Iterator[Violation]:
     """
     for registry, mirror, place in mirrors(repo):
         endpoints = [
-            str(get(endpoint, "url", default=endpoint)) for endpoint in rows(mirror.get("endpoints"))
+            str(get(endpoint, "url", default=endpoint)) for endpoint in as_list(mirror.get("endpoints"))
         ]
         hosts = {urlsplit(endpoint).hostname for endpoint in endpoints}
         upstream = hosts & set(UPSTREAMS.get(registry, (registry,)))
@@ -39,11 +39,11 @@ def check(repo: Repository) -> Iterator[Violation]:
 def mirrors(repo: Repository) -> Iterator[tuple[str, dict[str, Any], Place]]:
     """The mirrored registries, each with its configuration and its place."""
     for locate, path, value in _machines.values(repo):
-        fields = table(value)
+        fields = as_mapping(value)
         if path and path[-1] == "mirrors":
             for registry, mirror in fields.items():
                 if get(mirror, "endpoints"):
-                    yield registry, table(mirror), locate(*path, registry)
+                    yield registry, as_mapping(mirror), locate(*path, registry)
         elif fields.get("kind") == "RegistryMirrorConfig":
             yield str(fields.get("name")), fields, locate(*path)
 

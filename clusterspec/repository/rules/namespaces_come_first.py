@@ -17,9 +17,9 @@ _BUILTIN_NAMESPACES = ("default", "kube-node-lease", "kube-public", "kube-system
 def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """Report objects whose namespace is created only by Kustomizations that wait for the object's Kustomization."""
     for cluster in repo.clusters:
-        before, creators = _graph.before(cluster), _find_namespace_creators(repo, cluster)
+        before, creators = _graph.compute_prerequisites(cluster), _find_namespace_creators(repo, cluster)
         for obj in cluster.objects:
-            owner, namespace = _graph.of_renderer(obj.renderer), obj.namespace
+            owner, namespace = _graph.parse_renderer_key(obj.renderer), obj.namespace
             if namespace not in creators or namespace in (*_BUILTIN_NAMESPACES, cluster.root.key[0]):
                 continue
             # Dependency cycles are reported by another rule.
@@ -29,7 +29,7 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
                 continue
             creator = "/".join(min(creators[namespace]))
             place, cause = obj.at("metadata", "namespace"), f"{obj.renderer} {namespace}"
-            if file := next(_mentions.of(repo, "Namespace", namespace), None):
+            if file := next(_mentions.find_files_creating(repo, "Namespace", namespace), None):
                 yield Unsure(
                     place, str(obj), f"whether what {file} describes makes its namespace first", cause
                 )
@@ -49,12 +49,12 @@ def _find_namespace_creators(repo: Repository, cluster: Cluster) -> dict[str, se
     """Map each namespace to the Kustomizations that create it, directly or through a Helm release."""
     creators: dict[str, set[_graph.Key]] = defaultdict(set)
     for obj in cluster.kinds("Namespace"):
-        creators[obj.name].add(_graph.of_renderer(obj.renderer))
+        creators[obj.name].add(_graph.parse_renderer_key(obj.renderer))
     for release in repo.releases_in(cluster):
         names = [obj.name for obj in release.rendered or () if obj.kind == "Namespace"]
         names += [release.namespace] * (release.object.get("spec", "install", "createNamespace") is True)
         for name in names:
-            creators[name].add(_graph.of_renderer(release.object.renderer))
+            creators[name].add(_graph.parse_renderer_key(release.object.renderer))
     return creators
 
 

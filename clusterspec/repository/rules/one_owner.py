@@ -7,7 +7,7 @@ from collections.abc import Iterator
 
 from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.reading.flux import Cluster
-from clusterspec.repository.reading.paths import within
+from clusterspec.repository.reading.paths import is_within
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _graph
 from clusterspec.repository.values import Object
@@ -47,7 +47,7 @@ def _cause(cluster: Cluster, *renderers: str) -> str:
     outer_path, inner_path = paths.get(outer), paths.get(inner)
     return (
         outer
-        if outer_path is not None and inner_path is not None and within(inner_path, outer_path)
+        if outer_path is not None and inner_path is not None and is_within(inner_path, outer_path)
         else f"{outer} {inner}"
     )
 

@@ -10,7 +10,7 @@ from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.reading.flux import Cluster
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _pools, _words
-from clusterspec.repository.rules._pools import Part
+from clusterspec.repository.rules._pools import AddressRange
 from clusterspec.repository.values import Object, Place, walk
 
 ADDRESSES = {
@@ -35,7 +35,7 @@ def check(repo: Repository) -> Iterator[Violation]:
         yield from _check_services(repo, cluster, parts)
 
 
-def _check_range(part: Part) -> Iterator[Violation]:
+def _check_range(part: AddressRange) -> Iterator[Violation]:
     if part.ends is None:
         message = (
             f"{part.said} is no network and no range"
@@ -51,7 +51,7 @@ def _check_range(part: Part) -> Iterator[Violation]:
         )
 
 
-def _check_overlaps(parts: list[Part]) -> Iterator[Violation]:
+def _check_overlaps(parts: list[AddressRange]) -> Iterator[Violation]:
     ranges = [(address_range, address_range.ends) for address_range in parts if address_range.ends]
     for (earlier, (first, last)), (other, (begin, end)) in combinations(ranges, 2):
         # A pool that two Kustomizations apply is reported by the one-owner rule.
@@ -61,7 +61,7 @@ def _check_overlaps(parts: list[Part]) -> Iterator[Violation]:
             yield Violation(other.place, str(other.pool), message, "pools without a common address", _RANGES)
 
 
-def _check_auto_assign(repo: Repository, cluster: Cluster, parts: list[Part]) -> Iterator[Violation]:
+def _check_auto_assign(repo: Repository, cluster: Cluster, parts: list[AddressRange]) -> Iterator[Violation]:
     """Report single-address pools that one Service requests explicitly but that are auto-assigned to any Service."""
     if not any(obj.kind == "IPAddressPool" for obj in _pools.pools(cluster.objects)):
         return
@@ -82,7 +82,7 @@ def _check_auto_assign(repo: Repository, cluster: Cluster, parts: list[Part]) ->
             )
 
 
-def _check_services(repo: Repository, cluster: Cluster, parts: list[Part]) -> Iterator[Violation]:
+def _check_services(repo: Repository, cluster: Cluster, parts: list[AddressRange]) -> Iterator[Violation]:
     names = {address_range.pool.name for address_range in parts}
     has_all_ranges = not any(
         part.is_other for pool in _pools.pools(cluster.objects) for part in _pools.parts(pool)

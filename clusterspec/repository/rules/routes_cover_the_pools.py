@@ -61,12 +61,12 @@ def routes(repo: Repository) -> Iterator[Route]:
 
 
 def _find_route_settings(repo: Repository) -> Iterator[tuple[Place, str]]:
-    for place, text in _words.everywhere(repo):
+    for place, text in _words.list_all_strings(repo):
         yield from ((place, match) for match in ROUTES.findall(text))
     for document in repo.documents:
         for path, value in walk(document.body):
             if path and path[-1] in KEYS:
-                entries = _words.rows(value) or [value]
+                entries = _words.as_list(value) or [value]
                 yield from (
                     (document.at(*path), str(entry)) for entry in entries if re.match(r"\d", str(entry))
                 )

@@ -12,7 +12,7 @@ from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.reading.paths import base_of, folder_of, join
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _attachment, _charts, _claims, _parked, _pods
-from clusterspec.repository.rules._words import is_off, table
+from clusterspec.repository.rules._words import as_mapping, is_off
 from clusterspec.repository.values import Object, get, maps, walk
 
 SATISFIES = "strategy Recreate"
@@ -22,7 +22,7 @@ Path = tuple[str, ...]
 
 
 @dataclass(frozen=True, slots=True)
-class Known:
+class ChartStrategy:
     """How a well-known chart configures its Deployment strategy, according to its README and values.
 
     ``strategy`` is the values path of the setting, and ``default`` its default. ``volume`` tests whether a release's
@@ -38,11 +38,15 @@ def _make_enabled_test(*path: str, default: bool) -> Callable[[HelmRelease], boo
     return lambda release: get(release.values, *path, "enabled", default=default) is True
 
 
-KNOWN: dict[str, Known] = {
-    "gitea": Known(("strategy", "type"), _make_enabled_test("persistence", default=True)),
-    "grafana": Known(("deploymentStrategy", "type"), _make_enabled_test("persistence", default=False)),
-    "harbor": Known(("updateStrategy", "type"), _make_enabled_test("persistence", default=True)),
-    "matrix-synapse": Known(("synapse", "strategy", "type"), _make_enabled_test("persistence", default=True)),
+KNOWN: dict[str, ChartStrategy] = {
+    "gitea": ChartStrategy(("strategy", "type"), _make_enabled_test("persistence", default=True)),
+    "grafana": ChartStrategy(
+        ("deploymentStrategy", "type"), _make_enabled_test("persistence", default=False)
+    ),
+    "harbor": ChartStrategy(("updateStrategy", "type"), _make_enabled_test("persistence", default=True)),
+    "matrix-synapse": ChartStrategy(
+        ("synapse", "strategy", "type"), _make_enabled_test("persistence", default=True)
+    ),
 }
 GRAFANA_INSIDE = "kube-prometheus-stack"
 """A chart that includes Grafana as a subchart, with the same values under ``grafana``."""
@@ -179,7 +183,9 @@ def _find_volume_path(release: HelmRelease) -> tuple[str | int, ...]:
     return ()
 
 
-def _check_known_chart(release: HelmRelease, chart_info: Known, subchart: str = "") -> Iterator[Violation]:
+def _check_known_chart(
+    release: HelmRelease, chart_info: ChartStrategy, subchart: str = ""
+) -> Iterator[Violation]:
     prefix = (subchart,) if subchart else ()
     if subchart:
         if get(release.values, subchart, "enabled", default=True) is False:
@@ -212,10 +218,10 @@ def _check_known_chart(release: HelmRelease, chart_info: Known, subchart: str = 
 
 
 def _check_app_template(release: HelmRelease) -> Iterator[Violation]:
-    controllers = table(get(release.values, "controllers"))
+    controllers = as_mapping(get(release.values, "controllers"))
     volumes = [
         volume
-        for volume in map(table, table(get(release.values, "persistence")).values())
+        for volume in map(as_mapping, as_mapping(get(release.values, "persistence")).values())
         if volume
         and volume.get("enabled", True) is not False
         and volume.get("type", "persistentVolumeClaim") == "persistentVolumeClaim"

@@ -15,9 +15,9 @@ def check(repo: Repository) -> Iterator[Violation]:
     """Report SealedSecrets that are applied after Vault, and ExternalSecrets that are applied before it."""
     persistent = _read_layer_00(repo)
     for cluster in repo.clusters:
-        before = _graph.before(cluster)
+        before = _graph.compute_prerequisites(cluster)
         stores = {
-            (obj.kind, obj.name): _graph.of_renderer(obj.renderer)
+            (obj.kind, obj.name): _graph.parse_renderer_key(obj.renderer)
             for obj in cluster.kinds("ClusterSecretStore", "SecretStore")
         }
         for secret in cluster.kinds("SealedSecret"):
@@ -47,7 +47,7 @@ def _check_sealed_secret(
         {
             "/".join(key)
             for key in stores.values()
-            if key in before.get(_graph.of_renderer(secret.renderer), ())
+            if key in before.get(_graph.parse_renderer_key(secret.renderer), ())
         }
     )
     if after and secret.file not in persistent:
@@ -66,8 +66,8 @@ def _check_external_secrets(
     stores: Mapping[tuple[str, str], _graph.Key],
 ) -> Iterator[Violation]:
     cluster_objects = set(map(id, cluster.objects))
-    for secret in (obj for obj in _secrets.external(repo) if id(obj) in cluster_objects):
-        user = _graph.of_renderer(secret.renderer)
+    for secret in (obj for obj in _secrets.list_external_secrets(repo) if id(obj) in cluster_objects):
+        user = _graph.parse_renderer_key(secret.renderer)
         for use in _secrets.stores(secret):
             provider = stores.get((use.kind, use.name))
             if provider is not None and user in before.get(provider, ()):

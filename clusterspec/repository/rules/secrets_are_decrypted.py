@@ -22,7 +22,7 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """Report encrypted objects in a Kustomization without decryption, or in an Application without a plugin."""
     for cluster in repo.clusters:
         for obj in filter(_is_encrypted, cluster.objects):
-            owner = cluster.by_key.get(_graph.of_renderer(obj.renderer))
+            owner = cluster.by_key.get(_graph.parse_renderer_key(obj.renderer))
             if owner is None or _graph.as_applied(cluster, owner).get("spec", "decryption", "provider"):
                 continue
             if owner is cluster.root and _bootstrap_decrypts(repo, cluster):

@@ -11,7 +11,7 @@ from dataclasses import replace
 from functools import partial
 from typing import Any, TypeGuard
 
-from clusterspec.probes.secret_stores.forms import IN_URL, captured, holds_secret
+from clusterspec.probes.secret_stores.forms import IN_URL, find_captures, holds_secret
 from clusterspec.repository.decision import Decision, Violation, kinds
 from clusterspec.repository.reading import argo, flux
 from clusterspec.repository.reading.hcl import Block, all_blocks
@@ -20,7 +20,7 @@ from clusterspec.repository.reading.kustomizations import NAMES as KUSTOMIZATION
 from clusterspec.repository.reading.paths import base_of
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _parked, _pods, _secret_names, _secret_samples
-from clusterspec.repository.rules._words import NOT_APPLIED, PLACEHOLDER, table
+from clusterspec.repository.rules._words import NOT_APPLIED, PLACEHOLDER, as_mapping
 from clusterspec.repository.values import Expression, Map, Object, Place, get, maps, walk
 
 _HMAC_KEY = os.urandom(32)
@@ -30,12 +30,12 @@ SECRET = re.compile(
     re.IGNORECASE,
 )
 """Keys whose value is a secret."""
-NAMES = re.compile(
+REFERENCE_KEY = re.compile(
     r"(?:existing|vault|ref$|name$|path$|file$|policy|field|property|enabled|create|mount|class|audiences?|ttl|type)",
     re.IGNORECASE,
 )
 """Keys that refer to or describe a secret, rather than hold one."""
-ABOUT = {
+REFERENCE_FIELDS = {
     "secretKeys",
     "secretKeyRef",
     "remoteRef",
@@ -46,7 +46,7 @@ ABOUT = {
     "secretRef",
 }
 """Fields whose nested strings are key names, not secret values."""
-OPEN = re.compile(
+NON_SECRET_KEY = re.compile(
     r"(?:user(name)?|host(name)?|url|uri|endpoint|port|email|name|domain|region|bucket|database|db|"
     r"address|client.?id|project|repository|schema|server|type|(?<![a-z])ip)$",
     re.IGNORECASE,
@@ -72,7 +72,7 @@ SAMPLE = re.compile(
     re.IGNORECASE,
 )
 """Placeholders that tell the reader to insert a secret."""
-USUAL = re.compile(
+EXAMPLE_SECRET = re.compile(
     r"change.?(?:me|it|this)|^(?:my|test|fake|sample|super|some)|password|secret|token|^admin$", re.IGNORECASE
 )
 """Typical example passwords. In a manifest that may be applied, they count as real secrets."""
@@ -185,7 +185,7 @@ def _scan_charts(repo: Repository) -> Iterator[Violation]:
 def _is_written(template: str, value: str, *, is_sample: bool) -> bool:
     """Whether a real secret is in the file, rather than a sample or a value that a chart template computes."""
     text = value.strip()
-    if SAMPLE.search(text) or (is_sample and USUAL.search(text)):
+    if SAMPLE.search(text) or (is_sample and EXAMPLE_SECRET.search(text)):
         return False
     return (
         not template
@@ -252,7 +252,7 @@ def _is_placeholder(repo: Repository, file: str, value: str) -> bool:
     if _parked.is_applied(repo, file):
         return False
     if _parked.is_left_over(repo, file) or _secret_samples.is_named_as_sample(file):
-        return bool(USUAL.search(value))
+        return bool(EXAMPLE_SECRET.search(value))
     # A user who runs Helm manually supplies the real secret at that point.
     return "values" in base_of(file) and bool(_secret_samples.TO_CHANGE.fullmatch(value))
 
@@ -260,11 +260,13 @@ def _is_placeholder(repo: Repository, file: str, value: str) -> bool:
 def _find_literals(obj: Object) -> Iterator[tuple[str, str, str]]:
     """Yield the field, key and value of each confidential plaintext entry in a Secret."""
     for field in ("data", "stringData"):
-        for key, value in table(obj.get(field)).items():
+        for key, value in as_mapping(obj.get(field)).items():
             text = _decode_base64(value) if field == "data" else value
             if not isinstance(text, str) or "ENC[" in text:
                 continue
-            if (_is_literal(text) and holds_secret(text)) or (not OPEN.search(key) and _is_secret(key, text)):
+            if (_is_literal(text) and holds_secret(text)) or (
+                not NON_SECRET_KEY.search(key) and _is_secret(key, text)
+            ):
                 yield field, key, text
 
 
@@ -341,16 +343,16 @@ def _scan_values(
 
 def _fingerprint_secret(secret: str) -> str:
     """Return a key that groups uses of the same password. The HMAC key is random, so nothing is revealed."""
-    password = next(iter(captured(IN_URL, secret)), secret)
+    password = next(iter(find_captures(IN_URL, secret)), secret)
     return hmac.new(_HMAC_KEY, password.encode(errors="replace"), "sha256").hexdigest()
 
 
 def _is_secret_setting(path: tuple[str | int, ...], value: Any) -> bool:
     key = str(path[-1])
-    if not isinstance(value, str) or not SECRET.search(key) or NAMES.search(key):
+    if not isinstance(value, str) or not SECRET.search(key) or REFERENCE_KEY.search(key):
         return False
     parent_keys = {str(parent) for parent in path[:-1]}
-    if parent_keys & ABOUT or any(
+    if parent_keys & REFERENCE_FIELDS or any(
         str(parent).lower().endswith(("secretref", "keyref", "secretkeys", "fromsecret"))
         for parent in parent_keys
     ):
@@ -401,7 +403,7 @@ def _scan_terraform(block: Block) -> Iterator[Violation]:
     for key, value in body.items():
         if (
             SECRET.search(key)
-            and not NAMES.search(key)
+            and not REFERENCE_KEY.search(key)
             and _is_literal(value)
             and not _looks_like_name(key, value)
             and _is_written("", value, is_sample=bool(NOT_APPLIED.search(block.file)))

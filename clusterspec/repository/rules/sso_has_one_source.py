@@ -21,7 +21,7 @@ SATISFIES = "one Vault path that Terraform writes and that both the client and t
 
 def check(repo: Repository) -> Iterator[Violation]:
     """Report SSO credentials that are generated for one side only, or that have two sources."""
-    for external_secret in _secrets.external(repo):
+    for external_secret in _secrets.list_external_secrets(repo):
         if _is_credential(external_secret):
             for use in _secrets.generators(external_secret):
                 message = f"{use.kind} {use.name} makes this end's credentials, and the provider has others"
@@ -32,7 +32,7 @@ def check(repo: Repository) -> Iterator[Violation]:
 
 def _is_credential(external_secret: Object) -> bool:
     target = str(external_secret.get(*_secrets.spec_path(external_secret), "target", "name", default=""))
-    keys = [key for key, _, _ in _secrets.remote(external_secret)] + list(
+    keys = [key for key, _, _ in _secrets.list_remote_keys(external_secret)] + list(
         external_secret.get("spec", "target", "template", "data", default={})
     )
     return any(re.search(r"client[_-]?secret", key, re.IGNORECASE) for key in keys) or bool(
@@ -45,9 +45,9 @@ def _is_credential(external_secret: Object) -> bool:
 def _check_store_paths(repo: Repository) -> Iterator[Violation]:
     """Report Secrets whose client credentials come from two different paths in the store."""
     sources: dict[tuple[str, str], list[tuple[str, Place, Object]]] = defaultdict(list)
-    for external_secret in _secrets.external(repo):
+    for external_secret in _secrets.list_external_secrets(repo):
         target = str(external_secret.get("spec", "target", "name", default=external_secret.name))
-        for key, path, place in _secrets.remote(external_secret):
+        for key, path, place in _secrets.list_remote_keys(external_secret):
             if re.search(r"client[_-]?(secret|id)", key, re.IGNORECASE):
                 sources[external_secret.namespace, target].append(
                     (path.removeprefix("kv/"), place, external_secret)
@@ -93,7 +93,9 @@ def _skip_reason(repo: Repository) -> str:
         block.labels and PROVIDERS.match(block.labels[0]) for block in repo.blocks if block.kind == "resource"
     ):
         return ""
-    has_credentials = any(_is_credential(external_secret) for external_secret in _secrets.external(repo))
+    has_credentials = any(
+        _is_credential(external_secret) for external_secret in _secrets.list_external_secrets(repo)
+    )
     return "" if has_credentials else "this repository manages no SSO client credentials"
 
 

@@ -27,11 +27,21 @@ DEFAULTS = {
     "nfs-subdir-external-provisioner": "nfs-client",
 }
 """The default names of the StorageClasses that each chart creates."""
-OF_THE_CLUSTER = re.compile(
+PREINSTALLED_CLASSES = re.compile(
     r"default|gp2|hostpath|local-path|managed(-.+)?|microk8s-hostpath|(standard|premium)(-rwo)?"
 )
 """StorageClasses that distributions and cloud providers preinstall."""
-MAKERS = ("csi", "ceph", "provisioner", "openebs", "longhorn", "piraeus", "linstor", "topolvm", "storage")
+STORAGE_CHART_WORDS = (
+    "csi",
+    "ceph",
+    "provisioner",
+    "openebs",
+    "longhorn",
+    "piraeus",
+    "linstor",
+    "topolvm",
+    "storage",
+)
 """Substrings that identify storage charts, which may create StorageClasses with unknown names."""
 
 
@@ -39,7 +49,11 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """Report PVCs that request an undefined StorageClass."""
     known = set(_list_defined_classes(repo))
     storage_charts = sorted(
-        {release.chart for release in repo.releases if any(part in release.chart for part in MAKERS)}
+        {
+            release.chart
+            for release in repo.releases
+            if any(part in release.chart for part in STORAGE_CHART_WORDS)
+        }
     )
     for claim in _claims.claims(repo):
         name = claim.class_name
@@ -58,7 +72,7 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
                     f"whether {', '.join(storage_charts)} makes the class {name}",
                     name,
                 )
-            elif (is_usual := OF_THE_CLUSTER.fullmatch(name)) or _is_relied_on(repo, name):
+            elif (is_usual := PREINSTALLED_CLASSES.fullmatch(name)) or _is_relied_on(repo, name):
                 reason = f"whether the cluster comes with the class {name}"
                 yield Unsure(claim.class_place, claim.owner, reason, name, outside=not is_usual)
             elif driver := _find_unread_driver(repo, name, known):
@@ -74,7 +88,7 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
 def _list_defined_classes(repo: Repository) -> Iterator[str]:
     """The names of the classes that manifests and the values of charts define."""
     yield from (obj.name for obj in (*repo.written, *repo.manifests) if obj.kind == "StorageClass")
-    for chart in (*map(_charts.name_of, repo.releases), *_charts.beforehand(repo)):
+    for chart in (*map(_charts.name_of, repo.releases), *_charts.list_preinstalled_charts(repo)):
         yield from DEFAULTS.get(chart, "").split()
     for release in repo.releases:
         yield from _classes_in_values(release)
@@ -99,7 +113,7 @@ def _find_unread_driver(repo: Repository, name: str, known: set[str]) -> str:
         return ""
     for release in repo.releases:
         chart = _charts.name_of(release)
-        if release.rendered is None and any(part in chart for part in MAKERS):
+        if release.rendered is None and any(part in chart for part in STORAGE_CHART_WORDS):
             # A chart with several storage engines creates a class for each, prefixed with the chart name.
             is_named_after_it = name.startswith(f"{chart}-") and chart != "longhorn"
             is_defined_there = any(
@@ -109,8 +123,11 @@ def _find_unread_driver(repo: Repository, name: str, known: set[str]) -> str:
             has_no_class = chart not in DEFAULTS and not any(_classes_in_values(release))
             if is_named_after_it or is_defined_there or (has_no_class and not _has_class(repo, chart)):
                 return str(release)
-    drivers = rf"[\w-]*(?:{'|'.join(MAKERS)})[\w-]*"
-    files = chain(_mentions.installing(repo, drivers), _mentions.of(repo, "StorageClass", name))
+    drivers = rf"[\w-]*(?:{'|'.join(STORAGE_CHART_WORDS)})[\w-]*"
+    files = chain(
+        _mentions.find_chart_installs(repo, drivers),
+        _mentions.find_files_creating(repo, "StorageClass", name),
+    )
     return next((f"what {file} describes" for file in files), "")
 
 
@@ -139,7 +156,7 @@ def _skip_reason(repo: Repository) -> str:
     if not any(claim.class_name not in {None, *NONE} for claim in _claims.claims(repo)):
         return "no PVC in this repository names a StorageClass"
     if not set(_list_defined_classes(repo)) and not any(
-        any(part in release.chart for part in MAKERS) for release in repo.releases
+        any(part in release.chart for part in STORAGE_CHART_WORDS) for release in repo.releases
     ):
         return "this repository defines no StorageClass, so the cluster must provide them"
     return ""

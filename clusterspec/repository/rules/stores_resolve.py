@@ -16,7 +16,7 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
     cluster_scoped = {
         (kind, name) for kind, namespace, name in known if not namespace or kind.startswith("Cluster")
     }
-    for secret in _secrets.external(repo):
+    for secret in _secrets.list_external_secrets(repo):
         for reference in _secrets.stores(secret):
             if reference.kind == "ClusterSecretStore":
                 if (reference.kind, reference.name) not in cluster_scoped:

@@ -12,12 +12,12 @@ from clusterspec.repository.rules import _applied, _delivered, _paths
 def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """Report references to folders, objects, keys, ports and listeners that nothing defines or could create."""
     # The cluster rules import the Kubernetes client, which takes almost a second.
-    from clusterspec.repository.rules._unresolved import Unresolved  # noqa: PLC0415
+    from clusterspec.repository.rules._unresolved import ReferenceChecker  # noqa: PLC0415
 
-    yield from _paths.wrong(repo)
-    yield from _delivered.lacking(repo)
+    yield from _paths.find_wrong_paths(repo)
+    yield from _delivered.find_missing_content(repo)
     for applied in _applied.by_cluster(repo):
-        yield from Unresolved(repo, applied).findings()
+        yield from ReferenceChecker(repo, applied).findings()
 
 
 DECISION = Decision(

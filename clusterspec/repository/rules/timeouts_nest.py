@@ -12,7 +12,7 @@ from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _graph
 from clusterspec.repository.values import get
 
-HELM = 300.0
+DEFAULT_HELM_TIMEOUT = 300.0
 """The default timeout of a HelmRelease, in seconds."""
 
 
@@ -60,7 +60,7 @@ def _list_awaited_objects(
             kustomization.wait or (obj.kind, obj.namespace, obj.name) in checked
         ):
             release = releases.get((str(obj.key), obj.renderer))
-            yield str(obj), _release_timeout(release) if release else HELM
+            yield str(obj), _release_timeout(release) if release else DEFAULT_HELM_TIMEOUT
     for other in cluster.kustomizations:
         awaited = kustomization.wait or ("Kustomization", *other.key) in checked
         if awaited and other.object.renderer == renderer and other.key != kustomization.key:
@@ -80,7 +80,7 @@ def _release_timeout(release: HelmRelease) -> float | None:
         release.object.get("spec", *path) for path in (("install", "timeout"), ("upgrade", "timeout"))
     ]
     timeout = release.object.get("spec", "timeout")
-    default = HELM if timeout is None else parse_go(timeout)
+    default = DEFAULT_HELM_TIMEOUT if timeout is None else parse_go(timeout)
     timeouts = [default if duration is None else parse_go(duration) for duration in configured]
     known = [duration for duration in timeouts if duration is not None]
     return max(known) if len(known) == len(timeouts) else None

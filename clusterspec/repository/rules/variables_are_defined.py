@@ -26,7 +26,7 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
             if not any(repo.is_provided(str(source)) for source in unset.unread_sources):
                 yield from _check_undefined(cluster, unset)
         for obj in cluster.objects:
-            owner = cluster.by_key.get(_graph.of_renderer(obj.renderer))
+            owner = cluster.by_key.get(_graph.parse_renderer_key(obj.renderer))
             if owner and owner.source and not _graph.as_applied(cluster, owner).get("spec", "postBuild"):
                 yield from _check_unexpanded(cluster, obj)
 

@@ -7,7 +7,7 @@ import sys
 from collections.abc import Sequence
 from pathlib import Path
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab.artifacts import build, conda, system, watching
 
 _TOOLS = ("kubectl", "kustomize", "helm")
@@ -34,28 +34,28 @@ def main(arguments: Sequence[str] | None = None) -> int:
         if args.list:
             _print_line("\n".join(map(str, build.status())))
         elif args.only:
-            with watching.shown(args.only) as progress:
-                folder = build.only(args.only, progress)
+            with watching.show_build_progress(args.only) as progress:
+                folder = build.build_artifact(args.only, progress)
             _print_line(str(folder))
         elif args.source:
-            _print_line(str(build.laid_out(args.source)))
+            _print_line(str(build.prepare_source_folder(args.source)))
         elif args.system:
-            with watching.shown(system.NAME) as progress:
+            with watching.show_build_progress(system.NAME) as progress:
                 build.debian_system(progress)
         elif args.tools:
             _install_tools(args.tools)
         else:
-            with watching.shown() as progress:
+            with watching.show_build_progress() as progress:
                 artifacts = build.ensure(progress)
             _print_line(f"programs in {artifacts.bin}")
-    except Problem as problem:
+    except UserError as problem:
         sys.stderr.write(f"error: {problem}\n")
         return 1
     return 0
 
 
 def _install_tools(folder: Path) -> None:
-    if conda.is_served():
+    if conda.is_platform_supported():
         conda.install(_TOOLS, folder)
     else:
         _print_line(

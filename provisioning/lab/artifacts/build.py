@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab.artifacts import (
     cache,
     conda,
@@ -28,11 +28,11 @@ from clusterspec.provisioning.lab.artifacts import pins as pinned
 from clusterspec.provisioning.lab.artifacts import system as systems
 from clusterspec.provisioning.lab.artifacts.lanes import Lanes
 from clusterspec.provisioning.lab.artifacts.pins import CondaPrograms, GoModule, Pins, Wheel
-from clusterspec.provisioning.lab.artifacts.places import Place, obtain
+from clusterspec.provisioning.lab.artifacts.places import CacheLayout, obtain
 from clusterspec.provisioning.lab.artifacts.progress import Progress, Task, silent
 from clusterspec.provisioning.lab.artifacts.supply import Supply
 from clusterspec.provisioning.lab.images import definitions, layout, seed
-from clusterspec.provisioning.lab.images.staging import Made
+from clusterspec.provisioning.lab.images.staging import ImageSources
 from clusterspec.provisioning.lab.variants import names as variant_names
 
 Versions = Mapping[str, str]
@@ -100,12 +100,12 @@ def ensure(
     cache. ``root`` is the cache folder, by default ``cache.default_root()``; ``kubernetes`` is a version of pins.toml,
     by default its first; ``variants`` are those of the lab.
     """
-    with begun(progress, root, kubernetes, variants) as (artifacts, _):
+    with build_in_background(progress, root, kubernetes, variants) as (artifacts, _):
         return artifacts
 
 
 @contextlib.contextmanager
-def begun(
+def build_in_background(
     progress: Progress = silent,
     root: Path | None = None,
     kubernetes: str | None = None,
@@ -118,13 +118,13 @@ def begun(
     Yields the future locations of the artifacts, and a `Supply` that tracks which are ready. The block starts when
     the Debian system is ready, and exits when all artifacts are. An error in the block cancels the builds.
     """
-    place = Place(root or cache.default_root())
+    place = CacheLayout(root or cache.default_root())
     pins = pinned.load(variants=variants)
     installed, images = pins.conda_pins(kubernetes), definitions.load(variants=variants)
     go = toolchain.find_if_needed(pins)
     system = systems.folder_of(pins, place)
-    folders = trees.of(pins, go, _pinned_debian_versions(pins), system)
-    image_sources = Made(
+    folders = trees.list_trees(pins, go, _pinned_debian_versions(pins), system)
+    image_sources = ImageSources(
         _link_programs(pins, installed, go, place),
         {tree.name: place.store.entry(tree.name, tree.key) for tree in folders},
         system,
@@ -174,17 +174,17 @@ def programs(kubernetes: str | None = None, variants: Sequence[str] = ()) -> Pat
     """Return `Artifacts.bin` without building anything: its links lead to programs that may not exist yet."""
     pins = pinned.load(variants=variants)
     go = toolchain.find_if_needed(pins)
-    return _link_programs(pins, pins.conda_pins(kubernetes), go, Place(cache.default_root()))
+    return _link_programs(pins, pins.conda_pins(kubernetes), go, CacheLayout(cache.default_root()))
 
 
 def debian_system(progress: Progress = silent, root: Path | None = None) -> Path:
     """Return the default lab's Debian system, built if necessary, and point the tool launchers to that system."""
     return _obtain_system(
-        pinned.load(), Place(root or cache.default_root()), Task(progress, systems.NAME, 1, 1)
+        pinned.load(), CacheLayout(root or cache.default_root()), Task(progress, systems.NAME, 1, 1)
     )
 
 
-def _obtain_system(pins: Pins, place: Place, task: Task) -> Path:
+def _obtain_system(pins: Pins, place: CacheLayout, task: Task) -> Path:
     system = systems.obtain(pins, place, task)
     tools.provide(system, place.root, is_partial=bool(pins.system_packages))
     return system
@@ -196,7 +196,7 @@ def _pinned_debian_versions(pins: Pins) -> Versions:
 
 
 def _source_download_jobs(
-    pins: Pins, go: toolchain.Go, place: Place, lanes: Lanes
+    pins: Pins, go: toolchain.Go, place: CacheLayout, lanes: Lanes
 ) -> list[Callable[[], None]]:
     """Return jobs that download the sources of the later go.mod folders while the first one compiles."""
     missing: dict[Path, list[GoModule]] = {}
@@ -210,12 +210,12 @@ def _source_download_jobs(
     ]
 
 
-def only(name: str, progress: Progress = silent, root: Path | None = None) -> Path:
+def build_artifact(name: str, progress: Progress = silent, root: Path | None = None) -> Path:
     """Build or download the programs of one artifact, by its name in pins.toml; return their folder."""
     if name == systems.NAME:
         return debian_system(progress, root)
     pins = _load_pins_for(name)
-    place, task = Place(root or cache.default_root()), Task(progress, name, 1, 1)
+    place, task = CacheLayout(root or cache.default_root()), Task(progress, name, 1, 1)
     if name in {pin.name for pin in (*pins.condas, *pins.tools)}:
         return conda.obtain(pins.conda(name), place, task)
     return program(pins.module(name), toolchain.find(pins.toolchain), place, task)
@@ -234,10 +234,10 @@ def _load_pins_for(name: str) -> Pins:
     return next(matching_pins, pinned.load())
 
 
-def laid_out(name: str, root: Path | None = None) -> Path:
+def prepare_source_folder(name: str, root: Path | None = None) -> Path:
     """Return the permanent folder in which one Go artifact is built, with the changed modules of its go.mod."""
     pins = _load_pins_for(name)
-    place = Place(root or cache.default_root())
+    place = CacheLayout(root or cache.default_root())
     module = pins.module(name)
     if not module.changed:
         return module.folder
@@ -250,7 +250,7 @@ def laid_out(name: str, root: Path | None = None) -> Path:
 def status(root: Path | None = None, variants: Sequence[str] = ()) -> tuple[Status, ...]:
     """Return the artifacts that do not depend on this machine, and whether each is cached; nothing is built."""
     pins = pinned.load(variants=variants)
-    place = Place(root or cache.default_root())
+    place = CacheLayout(root or cache.default_root())
     store, system = place.store, systems.folder_of(pins, place)
     go = toolchain.find_if_needed(pins)
     keys = [(module.name, module.version, gobuild.key(module, go)) for module in pins.modules]
@@ -258,7 +258,7 @@ def status(root: Path | None = None, variants: Sequence[str] = ()) -> tuple[Stat
     keys += [(wheel.name, wheel.version, wheels.key(wheel)) for wheel in pins.wheels]
     keys += [
         (tree.name, tree.version, tree.key)
-        for tree in trees.of(pins, go, _pinned_debian_versions(pins), system)
+        for tree in trees.list_trees(pins, go, _pinned_debian_versions(pins), system)
     ]
     keys.append((MANIFESTS, "", manifests.key(pins)))
     return tuple(
@@ -272,10 +272,10 @@ def save(file: Path, root: Path | None = None) -> str:
     The Debian system and the images are omitted, so that each machine gets current security updates. Raises Problem
     if no artifact is cached.
     """
-    pins, store = pinned.load(), Place(root or cache.default_root()).store
+    pins, store = pinned.load(), CacheLayout(root or cache.default_root()).store
     entries = [row.entry for row in status(root) if row.cached]
     if not entries:
-        raise Problem(
+        raise UserError(
             "the cache has none of the artifacts in pins.toml", "build them: `clusterspec lab cache`"
         )
     others = [(pin.name, conda.key(pin)) for pin in (*pins.condas, *pins.tools)]
@@ -285,10 +285,10 @@ def save(file: Path, root: Path | None = None) -> str:
 
 def restore(file: Path, sha256: str | None = None, root: Path | None = None) -> list[str]:
     """Import the artifacts of a cache archive and return their names. Raises Problem if the archive is damaged."""
-    return saving.restore(file, Place(root or cache.default_root()).store, sha256)
+    return saving.restore(file, CacheLayout(root or cache.default_root()).store, sha256)
 
 
-def program(module: GoModule, go: toolchain.Go, place: Place, task: Task) -> Path:
+def program(module: GoModule, go: toolchain.Go, place: CacheLayout, task: Task) -> Path:
     """Return the folder with the programs of one Go module."""
 
     def make(folder: Path) -> None:
@@ -299,12 +299,14 @@ def program(module: GoModule, go: toolchain.Go, place: Place, task: Task) -> Pat
     return obtain(module.name, gobuild.key(module, go), make, place, task)
 
 
-def _obtain_wheel_programs(wheel: Wheel, place: Place, task: Task) -> Path:
+def _obtain_wheel_programs(wheel: Wheel, place: CacheLayout, task: Task) -> Path:
     """Return the folder with the programs of one Python package."""
     return obtain(wheel.name, wheels.key(wheel), lambda folder: wheels.copy(wheel, folder), place, task)
 
 
-def _link_programs(pins: Pins, installed: Sequence[CondaPrograms], go: toolchain.Go, place: Place) -> Path:
+def _link_programs(
+    pins: Pins, installed: Sequence[CondaPrograms], go: toolchain.Go, place: CacheLayout
+) -> Path:
     """Return a folder for PATH with a symlink to every program."""
     keyed = (
         *((pin.name, gobuild.key(pin, go), pin.binaries) for pin in pins.modules),
@@ -325,7 +327,7 @@ def _link_programs(pins: Pins, installed: Sequence[CondaPrograms], go: toolchain
     return place.store.obtain("programs", key, make) / "bin"
 
 
-def _obtain_manifests(pins: Pins, go: toolchain.Go, place: Place, task: Task) -> Path:
+def _obtain_manifests(pins: Pins, go: toolchain.Go, place: CacheLayout, task: Task) -> Path:
     """Return the folder with the products' own manifests."""
 
     def make(folder: Path) -> None:
@@ -334,12 +336,16 @@ def _obtain_manifests(pins: Pins, go: toolchain.Go, place: Place, task: Task) ->
     return obtain(MANIFESTS, manifests.key(pins), make, place, task)
 
 
-def _seed_key(images: Sequence[definitions.Image], image_sources: Made, versions: Versions) -> str:
+def _seed_key(images: Sequence[definitions.Image], image_sources: ImageSources, versions: Versions) -> str:
     return seed.key_of(layout.key(images, image_sources, versions).encode(), versions)
 
 
 def _obtain_image_seed(
-    images: Sequence[definitions.Image], image_sources: Made, versions: Versions, place: Place, task: Task
+    images: Sequence[definitions.Image],
+    image_sources: ImageSources,
+    versions: Versions,
+    place: CacheLayout,
+    task: Task,
 ) -> Path:
     """Return the folder with a containerd root, in which all images are imported and unpacked."""
 

@@ -24,11 +24,11 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 
 MANIFEST = "manifest.json"
 _DIGITS = 12
-_TICK = 0.05
+_TIMESTAMP_RESOLUTION = 0.05
 """The resolution of file timestamps, in seconds. An entry that is hashed faster is cheap to verify again."""
 _POLL = 1.0  # seconds between two calls of `waiting`
 
@@ -97,7 +97,9 @@ class Store:
             (unfinished / MANIFEST).write_text(json.dumps(manifest, indent=1, sort_keys=True))
             remove(entry)
             unfinished.rename(entry)
-            if time.monotonic() - built_at > _TICK:  # its files have just been read, for the manifest
+            if (
+                time.monotonic() - built_at > _TIMESTAMP_RESOLUTION
+            ):  # its files have just been read, for the manifest
                 self._verification_marker(entry).write_text(_metadata_hash(entry, digest))
         return entry
 
@@ -142,13 +144,15 @@ def _metadata_hash(entry: Path, digest: str) -> str:
 def content_hash(file: Path) -> bytes:
     """Return a file's SHA-256. For a top-level file of a cache entry, use the hash in the verified manifest."""
     manifest = file.with_name(MANIFEST)
-    facts = json.loads(manifest.read_bytes())["files"][file.name] if manifest.exists() else _facts(file)
+    facts = (
+        json.loads(manifest.read_bytes())["files"][file.name] if manifest.exists() else _describe_path(file)
+    )
     return bytes.fromhex(facts["sha256"])
 
 
 def describe(folder: Path) -> dict[str, dict[str, Any]]:
     """Map every path below ``folder``, except the manifest, to its mode and its content hash or link target."""
-    return {path: _facts(folder / path) for path in walk(folder)}
+    return {path: _describe_path(folder / path) for path in walk(folder)}
 
 
 def walk(folder: Path) -> Iterator[str]:
@@ -161,7 +165,7 @@ def walk(folder: Path) -> Iterator[str]:
                 yield path
 
 
-def _facts(path: Path) -> dict[str, Any]:
+def _describe_path(path: Path) -> dict[str, Any]:
     status = path.lstat()
     facts: dict[str, Any] = {"mode": oct(status.st_mode)}
     if stat.S_ISLNK(status.st_mode):
@@ -178,7 +182,7 @@ def difference(expected: Mapping[str, Mapping[str, Any]], folder: Path) -> str |
     for path in sorted(expected.keys() ^ actual_paths):
         return f"{path} is {'missing' if path in expected else 'not in the manifest'}"
     for path, facts in expected.items():
-        if _facts(folder / path) != facts:
+        if _describe_path(folder / path) != facts:
             return f"{path} has changed"
     return None
 
@@ -200,7 +204,7 @@ def refuse_mounts(folder: Path) -> None:
     for line in table.read_bytes().splitlines() if table.exists() else ():
         unescaped = re.sub(rb"\\([0-7]{3})", lambda code: bytes([int(code[1], 8)]), line.split()[4])
         if top in (point := Path(os.fsdecode(unescaped))).parents:
-            raise Problem(f"{folder} was not removed, because {point} is a mount point", "unmount it")
+            raise UserError(f"{folder} was not removed, because {point} is a mount point", "unmount it")
 
 
 def remove(path: Path) -> None:

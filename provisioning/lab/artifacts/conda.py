@@ -10,10 +10,10 @@ import sys
 from collections.abc import Iterable
 from pathlib import Path
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab.artifacts import cache, gobuild, pins, places, processes
 from clusterspec.provisioning.lab.artifacts.pins import CondaPrograms
-from clusterspec.provisioning.lab.artifacts.places import Place
+from clusterspec.provisioning.lab.artifacts.places import CacheLayout
 from clusterspec.provisioning.lab.artifacts.progress import Progress, State, Task, silent
 
 _DOWNLOAD = Path(__file__).with_name("download.py")
@@ -24,7 +24,9 @@ def programs(name: str, version: str | None = None, progress: Progress = silent)
 
     Needs neither root nor Go. Raises Problem if the download fails.
     """
-    return obtain(pins.load().conda(name, version), Place(cache.default_root()), Task(progress, name, 1, 1))
+    return obtain(
+        pins.load().conda(name, version), CacheLayout(cache.default_root()), Task(progress, name, 1, 1)
+    )
 
 
 def install(names: Iterable[str], folder: Path) -> None:
@@ -35,7 +37,7 @@ def install(names: Iterable[str], folder: Path) -> None:
             shutil.copy(programs(name) / program, folder / program)
 
 
-def is_served() -> bool:
+def is_platform_supported() -> bool:
     """Return whether the pinned builds run on this machine."""
     return (platform.system(), platform.machine()) == ("Linux", "x86_64")
 
@@ -46,7 +48,7 @@ def key(pin: CondaPrograms) -> str:
     return cache.key({"conda": json.dumps(inputs, sort_keys=True).encode()})
 
 
-def obtain(pin: CondaPrograms, place: Place, task: Task) -> Path:
+def obtain(pin: CondaPrograms, place: CacheLayout, task: Task) -> Path:
     """Return the folder with the programs of ``pin``, from the cache or downloaded now."""
     return places.obtain(
         pin.name, key(pin), lambda into: _download_programs(pin, into, place.log(pin.name), task), place, task
@@ -56,10 +58,10 @@ def obtain(pin: CondaPrograms, place: Place, task: Task) -> Path:
 def _download_programs(pin: CondaPrograms, into: Path, log: Path, task: Task) -> None:
     """Download and extract only the programs. They need no dependency other than the host's C library."""
     manual_advice = f"install {', '.join(pin.programs)} yourself"
-    if not is_served():
-        raise Problem(f"{pin.name} is pinned for Linux on x86-64 only", manual_advice)
+    if not is_platform_supported():
+        raise UserError(f"{pin.name} is pinned for Linux on x86-64 only", manual_advice)
     if importlib.util.find_spec("rattler") is None:
-        raise Problem(
+        raise UserError(
             f"{pin.name} cannot be downloaded without py-rattler",
             f"pip install py-rattler, or {manual_advice}",
         )
@@ -75,7 +77,7 @@ def _download_programs(pin: CondaPrograms, into: Path, log: Path, task: Task) ->
     for program in pin.programs:
         program_path = next(unpacked.glob(f"*/bin/{program}"), None)
         if program_path is None:
-            raise Problem(
+            raise UserError(
                 f"no package of {pin.name} {pin.version} has {program}", "correct `programs` in pins.toml"
             )
         program_path.resolve().rename(into / program)

@@ -6,7 +6,7 @@ import subprocess
 from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab.artifacts import system as systems
 from clusterspec.provisioning.lab.artifacts.pins import DebianPackage
 
@@ -25,10 +25,10 @@ def versions(packages: Sequence[DebianPackage], system: Path = systems.HOST) -> 
     try:
         process = subprocess.run(query, capture_output=True, text=True, timeout=30, check=False)
     except OSError as error:
-        raise Problem(f"dpkg-query cannot be run: {error}", "run `make setup-lab`") from error
+        raise UserError(f"dpkg-query cannot be run: {error}", "run `make setup-lab`") from error
     if process.returncode > 1 or (process.returncode and not process.stdout and is_lab_system):
         message = f"the programs of {system} do not run: {process.stderr.strip()}"
-        raise Problem(message, rebuild_advice if is_lab_system else "run `make setup-lab`")
+        raise UserError(message, rebuild_advice if is_lab_system else "run `make setup-lab`")
     installed = {
         name: upstream(version)
         for name, status, version in (line.split(" ", 2) for line in process.stdout.splitlines())
@@ -36,9 +36,9 @@ def versions(packages: Sequence[DebianPackage], system: Path = systems.HOST) -> 
     }
     if missing := [name for name in names if name not in installed]:
         advice = rebuild_advice if is_lab_system else f"apt-get install {' '.join(missing)}"
-        raise Problem(f"Debian packages are missing: {', '.join(missing)}", advice)
+        raise UserError(f"Debian packages are missing: {', '.join(missing)}", advice)
     if mismatches := list(_find_mismatches(packages, installed, system)):
-        raise Problem(
+        raise UserError(
             f"the packages in {system} differ from pins.toml:\n  " + "\n  ".join(mismatches),
             "correct pins.toml",
         )

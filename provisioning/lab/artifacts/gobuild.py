@@ -10,7 +10,7 @@ from collections.abc import Callable, Generator, Mapping, Sequence
 from contextlib import contextmanager
 from pathlib import Path
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab.artifacts import cache, processes, source, toolchain
 from clusterspec.provisioning.lab.artifacts.pins import Check, GoModule
 from clusterspec.provisioning.lab.artifacts.progress import State, Task
@@ -44,7 +44,7 @@ def build(module: GoModule, go: Go, into: Path, *, build_cache: Path, log: Path,
         "-ldflags",
         " ".join(settings.ldflags),
     ]
-    with using(build_cache), prepared(module, go, build_cache) as folder:
+    with lock_build_cache(build_cache), prepare_build_folder(module, go, build_cache) as folder:
         processes.run(
             [*argv, "-o", f"{into}/", *module.binaries.values()],
             log=log,
@@ -52,7 +52,7 @@ def build(module: GoModule, go: Go, into: Path, *, build_cache: Path, log: Path,
             environment=toolchain.environment(settings, build_cache),
             tick=lambda: task.report_state(State.BUILDING, _describe_progress(log)),
         )
-    _rename(module.binaries, into)
+    _rename_binaries(module.binaries, into)
     if module.check:
         verify(module.check, into)
 
@@ -84,7 +84,7 @@ def download(
         modules_by_settings.setdefault(
             (pin.settings.flags, *sorted(pin.settings.environment.items())), []
         ).append(pin)
-    with using(build_cache), prepared(module, go, build_cache) as folder:
+    with lock_build_cache(build_cache), prepare_build_folder(module, go, build_cache) as folder:
         for pins in modules_by_settings.values():
             settings = pins[0].settings
             packages = [package for pin in pins for package in pin.binaries.values()]
@@ -94,7 +94,7 @@ def download(
 
 
 @contextmanager
-def prepared(module: GoModule, go: Go, build_cache: Path) -> Generator[Path]:
+def prepare_build_folder(module: GoModule, go: Go, build_cache: Path) -> Generator[Path]:
     """Yield the go.mod folder to build in: the pinned folder, or a copy that includes the patched modules.
 
     The copy is created once for all programs of the go.mod, and is discarded with Go's build cache.
@@ -114,7 +114,7 @@ def prepared(module: GoModule, go: Go, build_cache: Path) -> Generator[Path]:
     yield cache.Store(build_cache / "sources").obtain(module.folder.name, digest, make) / "source"
 
 
-def _rename(binaries: Mapping[str, str], folder: Path) -> None:
+def _rename_binaries(binaries: Mapping[str, str], folder: Path) -> None:
     """Rename a program from Go's name (the last part of its package, without /v3) to the lab's."""
     for name, package in binaries.items():
         built = folder / Path(_VERSION_SUFFIX.sub("", package)).name
@@ -126,7 +126,7 @@ def verify(check: Check, folder: Path) -> None:
     program, *arguments = check.command
     output = processes.output([str(folder / program), *arguments])
     if check.prints not in output:
-        raise Problem(
+        raise UserError(
             f"`{' '.join(check.command)}` prints {output[:200]!r}, not {check.prints!r}",
             "correct `check` or `ldflags` in pins.toml",
         )
@@ -142,7 +142,7 @@ def _describe_progress(log: Path) -> str:
 
 
 @contextmanager
-def using(build_cache: Path) -> Generator[None]:
+def lock_build_cache(build_cache: Path) -> Generator[None]:
     """Hold a shared lock on Go's build cache, so that no process removes it."""
     build_cache.mkdir(parents=True, exist_ok=True)
     with build_cache.with_suffix(".lock").open("w") as lock:

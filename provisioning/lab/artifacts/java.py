@@ -22,7 +22,7 @@ def environment() -> dict[str, str]:
     return variables | {"MAVEN_SKIP_RC": "1"}
 
 
-def trusting(folder: Path) -> str:
+def write_trust_store(folder: Path) -> str:
     """Write a trust store with the CAs that Python trusts here; return Java's options for it."""
     with warnings.catch_warnings(
         action="ignore"

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from clusterspec.provisioning.lab.artifacts import cache, charts
 from clusterspec.provisioning.lab.artifacts.pins import GoModule, Pins
-from clusterspec.provisioning.lab.artifacts.source import original
+from clusterspec.provisioning.lab.artifacts.source import download_source
 from clusterspec.provisioning.lab.artifacts.toolchain import Go
 
 CHARTS = "charts"
@@ -37,7 +37,7 @@ def export(pins: Pins, go: Go, into: Path, *, build_cache: Path) -> None:
     """Write each module's manifest files to the folder of its name below ``into``, and all charts to `CHARTS`."""
     chart_files: list[charts.Files] = []
     for module in _modules_with_manifests(pins):
-        source = original(module, go, build_cache)
+        source = download_source(module, go, build_cache)
         for pattern in module.manifests:
             (into / module.name).mkdir(exist_ok=True)
             for file in source.glob(pattern):

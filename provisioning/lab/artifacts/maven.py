@@ -10,7 +10,7 @@ import zipfile
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab.artifacts import cache, java, processes
 from clusterspec.provisioning.lab.artifacts import system as systems
 from clusterspec.provisioning.lab.artifacts.pins import MavenTree
@@ -62,14 +62,14 @@ def _download(tree: MavenTree, scratch: Path, log: Path, task: Task, system: Pat
         ),
         log=log,
         cwd=scratch,
-        environment=java.environment() | {"MAVEN_OPTS": java.trusting(scratch)},
+        environment=java.environment() | {"MAVEN_OPTS": java.write_trust_store(scratch)},
         tick=lambda: task.report_state(State.BUILDING, "downloading"),
     )
     archive = local.joinpath(*group.split("."), name, tree.version, f"{name}-{tree.version}.{tree.type}")
     with archive.open("rb") as file:
         actual_digest = hashlib.file_digest(file, "sha256").hexdigest()
     if actual_digest != tree.sha256:
-        raise Problem(
+        raise UserError(
             f"{tree.artifact}:{tree.version} has sha256 {actual_digest}, but {tree.sha256} is pinned",
             "compare it with the published hash, and correct pins.toml if that is right",
         )

@@ -12,7 +12,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab.artifacts import cache, processes
 
 SUITE = "bookworm"
@@ -45,7 +45,7 @@ def prepare(scratch: Path, log: Path, tick: Callable[[], None], suite: str = SUI
     Problem on failure.
     """
     if shutil.which("apt-get") is None:
-        raise Problem(
+        raise UserError(
             "the lab's Debian system is built by mmdebstrap, and this machine has no apt",
             "install apt and mmdebstrap, and Debian's archive keyring as /" + _KEYRING,
         )

@@ -11,9 +11,9 @@ from dataclasses import asdict, dataclass, field, fields, replace
 from pathlib import Path
 from typing import Any
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab.artifacts.system_path import SystemPath
-from clusterspec.provisioning.lab.variants import Subset, find_subset, having, taken
+from clusterspec.provisioning.lab.variants import Subset, find_paths, find_subset, list_borrowed
 
 HERE = Path(__file__).parent
 PINS = HERE / "pins.toml"
@@ -282,12 +282,12 @@ class Pins:
         all_pins = (*self.condas, *self.tools)
         if not (matching_pins := [pin for pin in all_pins if pin.name == name]):
             names = ", ".join(dict.fromkeys(pin.name for pin in all_pins))
-            raise Problem(f"no conda-forge artifact is called {name!r}", f"use one of: {names}")
+            raise UserError(f"no conda-forge artifact is called {name!r}", f"use one of: {names}")
         for pin in matching_pins:
             if version in (None, pin.version):
                 return pin
         versions = ", ".join(pin.version for pin in matching_pins)
-        raise Problem(f"the lab has no {name} {version}", f"use one of: {versions}")
+        raise UserError(f"the lab has no {name} {version}", f"use one of: {versions}")
 
     def conda_pins(self, kubernetes: str | None = None) -> tuple[CondaPrograms, ...]:
         """Return the conda-forge programs that a lab with this Kubernetes version installs."""
@@ -300,7 +300,7 @@ class Pins:
             if module.name == name:
                 return module
         names = ", ".join(pin.name for pin in (*self.conda_pins(), *self.modules))
-        raise Problem(f"no artifact is called {name!r}", f"use one of: {names}")
+        raise UserError(f"no artifact is called {name!r}", f"use one of: {names}")
 
 
 def load(path: Path = PINS, modules: Path = MODULES, variants: Sequence[str] = ()) -> Pins:
@@ -311,9 +311,9 @@ def load(path: Path = PINS, modules: Path = MODULES, variants: Sequence[str] = (
     pins = _load(path, modules, None)
     if subset := find_subset(variants):
         pins = _select_subset(pins, subset)
-    for file in having(variants, PINS.name):
+    for file in find_paths(variants, PINS.name):
         pins = _load(file, file.with_name(MODULES.name), pins)
-    for variant, name in taken(variants):
+    for variant, name in list_borrowed(variants):
         pins = _copy_pin(pins, name, load(path, modules, [variant]))
     return pins
 
@@ -348,12 +348,12 @@ def _load(path: Path, modules: Path, base_pins: Pins | None) -> Pins:
         data = tomllib.loads(path.read_text())
         pins = _parse(data, modules) if base_pins is None else _merge_variant_pins(base_pins, data, modules)
     except (OSError, tomllib.TOMLDecodeError, KeyError, TypeError, AttributeError) as error:
-        raise Problem(
+        raise UserError(
             f"{path} cannot be read: {type(error).__name__}: {error}", "correct that file"
         ) from error
     mistakes = [*_unknown_keys(data), *_inconsistencies(pins)]
     if mistakes:
-        raise Problem(
+        raise UserError(
             f"{path} is inconsistent:\n  " + "\n  ".join(mistakes), "correct that file or the go.mod folder"
         )
     return pins

@@ -5,13 +5,13 @@ from __future__ import annotations
 from dataclasses import dataclass
 from pathlib import Path
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab.artifacts import cache
 from clusterspec.provisioning.lab.artifacts.progress import State, Task
 
 
 @dataclass(frozen=True, slots=True)
-class Place:
+class CacheLayout:
     """The folders below the cache's root."""
 
     root: Path
@@ -31,7 +31,7 @@ class Place:
         return self.root / "logs" / f"{name}.log"
 
 
-def obtain(name: str, key: str, make: cache.Make, place: Place, task: Task) -> Path:
+def obtain(name: str, key: str, make: cache.Make, place: CacheLayout, task: Task) -> Path:
     """Return a cache entry, built if necessary; the task shows whether it is cached, awaited or being built."""
     was_built = False
 
@@ -54,4 +54,4 @@ def obtain(name: str, key: str, make: cache.Make, place: Place, task: Task) -> P
 
 
 def _summarize_error(error: BaseException) -> str:
-    return error.says.splitlines()[0] if isinstance(error, Problem) else type(error).__name__
+    return error.says.splitlines()[0] if isinstance(error, UserError) else type(error).__name__

@@ -8,7 +8,7 @@ import subprocess
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 
 _TAIL = 15  # lines of the log shown in an error
 _TICK = 1.0  # seconds
@@ -48,7 +48,7 @@ def run(
     if code != 0:
         # Skip enter.sh and the system folder, which do not identify the program.
         words = argv[2:] if Path(argv[0]).name == "enter.sh" else argv
-        raise Problem(
+        raise UserError(
             f"{called or ' '.join(words[:2])} exited with status {code}:\n{tail(log)}", f"read {log}"
         )
 
@@ -74,11 +74,11 @@ def output(argv: Sequence[str], environment: Mapping[str, str] | None = None, *,
             env=None if environment is None else dict(environment),
         )
     except subprocess.CalledProcessError as error:
-        raise Problem(
+        raise UserError(
             f"{' '.join(argv)} exited with status {error.returncode}: {error.output.strip()}", ""
         ) from error
     except (OSError, subprocess.TimeoutExpired) as error:
-        raise Problem(f"{' '.join(argv)} failed: {error}", "") from error
+        raise UserError(f"{' '.join(argv)} failed: {error}", "") from error
     return process.stdout.strip()
 
 

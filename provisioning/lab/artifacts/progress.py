@@ -70,7 +70,7 @@ _redirections: list[Progress] = []
 
 
 @contextlib.contextmanager
-def redirected(to: Progress) -> Generator[None]:
+def redirect_progress(to: Progress) -> Generator[None]:
     """Send the updates of every ``Console`` to another callback while a progress display owns the terminal."""
     _redirections.append(to)
     try:

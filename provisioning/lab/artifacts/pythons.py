@@ -57,7 +57,7 @@ def build(tree: PythonTree, into: Path, log: Path, task: Task, system: Path = sy
         systems.file(system, _LIBRARY),
         _LIBRARY.copy_in(into),
         ignore=shutil.ignore_patterns(*_LIBRARY_WITHOUT),
-        copy_function=lambda source, to: shutil.copy2(systems.followed(system, Path(source)), to),
+        copy_function=lambda source, to: shutil.copy2(systems.resolve_in_system(system, Path(source)), to),
     )
     compile_all(into, log, task, system)
 

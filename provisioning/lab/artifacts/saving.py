@@ -16,7 +16,7 @@ import zlib
 from collections.abc import Iterable, Iterator
 from pathlib import Path, PurePosixPath
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab.artifacts import cache
 
 _NAME = re.compile(r"[a-z][a-z0-9-]*")
@@ -35,7 +35,7 @@ def save(entries: Iterable[Path], file: Path) -> str:
                     archive.add(entry / path, f"{entry.name}/{path}", recursive=False)
         unfinished.replace(file)
     except OSError as error:
-        raise Problem(f"{file} cannot be written: {error.strerror}", "choose another path") from error
+        raise UserError(f"{file} cannot be written: {error.strerror}", "choose another path") from error
     finally:
         if unfinished.is_file():
             unfinished.unlink()
@@ -50,18 +50,18 @@ def restore(file: Path, store: cache.Store, sha256: str | None = None) -> list[s
     """
     try:
         if sha256 is not None and (actual_digest := _sha256(file)) != sha256.strip().lower():
-            raise Problem(
+            raise UserError(
                 f"{file} has sha256 {actual_digest}, not {sha256}", "copy the file again, or correct the hash"
             )
         with tarfile.open(file, "r|gz") as archive:
             entries = itertools.groupby(archive, lambda member: member.name.partition("/")[0])
             return [_restore_entry(archive, members, store) for _, members in entries]
     except (tarfile.TarError, zlib.error, EOFError, ValueError) as error:
-        raise Problem(
+        raise UserError(
             f"{file} is damaged, or is not a saved cache: {error}", "save the cache again"
         ) from error
     except OSError as error:
-        raise Problem(f"{file} cannot be restored: {error}", "") from error
+        raise UserError(f"{file} cannot be restored: {error}", "") from error
 
 
 def _restore_entry(archive: tarfile.TarFile, members: Iterator[tarfile.TarInfo], store: cache.Store) -> str:

@@ -10,7 +10,7 @@ from collections.abc import Iterable, Mapping
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab.artifacts import cache, processes, toolchain
 from clusterspec.provisioning.lab.artifacts.pins import Edit, GoModule
 from clusterspec.provisioning.lab.artifacts.toolchain import Go
@@ -18,7 +18,7 @@ from clusterspec.provisioning.lab.artifacts.toolchain import Go
 _NOT_COMPILED = shutil.ignore_patterns("*_test.go", "testdata", "*.png", "*.gif", "*.jpg", "*.pdf")
 
 
-def original(module: GoModule, go: Go, build_cache: Path) -> Path:
+def download_source(module: GoModule, go: Go, build_cache: Path) -> Path:
     """The read-only folder with the source of ``module``, verified by go.sum; downloaded if necessary.
 
     Raises Problem if go.sum lacks its hash or has a different hash.
@@ -27,7 +27,7 @@ def original(module: GoModule, go: Go, build_cache: Path) -> Path:
     go_sum = module.folder / "go.sum"
     # Without a line in go.sum, Go would ask a checksum server for the hash.
     if not any(line.startswith(line_prefix) for line in go_sum.read_text().splitlines()):
-        raise Problem(f"{go_sum} has no hash of {module.module} {module.version}", "add the line")
+        raise UserError(f"{go_sum} has no hash of {module.module} {module.version}", "add the line")
     # In the pinned folder Go would look for the changed copies, which do not exist yet.
     with TemporaryDirectory(prefix="go-sum-") as folder:
         Path(folder, "go.mod").write_text("module download\n")
@@ -43,11 +43,11 @@ def original(module: GoModule, go: Go, build_cache: Path) -> Path:
 def lay_out(module: GoModule, go: Go, build_cache: Path, folder: Path) -> Path:
     """Create ``folder`` as the module's go.mod folder, with all its changed modules."""
     for patched_module in module.changed:
-        changed(patched_module, original(patched_module, go, build_cache), folder)
+        create_patched_copy(patched_module, download_source(patched_module, go, build_cache), folder)
     return folder
 
 
-def changed(module: GoModule, product: Path, folder: Path) -> Path:
+def create_patched_copy(module: GoModule, product: Path, folder: Path) -> Path:
     """Create ``folder`` as a go.mod folder, or add to it, with a copy of ``product`` that has the module's changes.
 
     Raises Problem if the product lacks a file, or if a text to edit does not occur exactly once in it. go.mod and
@@ -69,22 +69,22 @@ def changed(module: GoModule, product: Path, folder: Path) -> Path:
 
 def _apply_patches(module: GoModule, copy: Path) -> None:
     for pattern in module.without:
-        for path in _files(module, copy, pattern, "without"):
+        for path in _match_files(module, copy, pattern, "without"):
             path.unlink()
     for replaced, replacement in module.instead.items():
-        for path in _files(module, copy, replaced, "instead"):
+        for path in _match_files(module, copy, replaced, "instead"):
             shutil.copyfile(module.folder / replacement, path)
     for file, imports in module.unimported.items():
-        for path in _files(module, copy, file, "unimported"):
+        for path in _match_files(module, copy, file, "unimported"):
             path.write_text(_remove_imports(module, file, path.read_text(), imports))
     for edit in module.edits:
         path = copy / edit.file
         path.write_text(_apply_edit(module, edit, path.read_text() if path.is_file() else ""))
 
 
-def _files(module: GoModule, copy: Path, pattern: str, key: str) -> list[Path]:
+def _match_files(module: GoModule, copy: Path, pattern: str, key: str) -> list[Path]:
     if not (matching_paths := sorted(copy.glob(pattern))):
-        raise Problem(f"{module.module} {module.version} has no {pattern}", f"correct `{key}` in pins.toml")
+        raise UserError(f"{module.module} {module.version} has no {pattern}", f"correct `{key}` in pins.toml")
     return matching_paths
 
 
@@ -92,7 +92,7 @@ def _remove_imports(module: GoModule, file: str, text: str, imports: Iterable[st
     for package in imports:
         text, removed_count = re.subn(rf'(?m)^\t(?:\w+ )?"{re.escape(package)}".*\n', "", text)
         if not removed_count:
-            raise Problem(
+            raise UserError(
                 f"{file} of {module.module} {module.version} does not import {package}",
                 "correct `unimported` in pins.toml",
             )
@@ -102,11 +102,11 @@ def _remove_imports(module: GoModule, file: str, text: str, imports: Iterable[st
 def _apply_edit(module: GoModule, edit: Edit, text: str) -> str:
     location, advice = f"{edit.file} of {module.module} {module.version}", "correct `edits` in pins.toml"
     if text.count(edit.text) != 1:
-        raise Problem(f"{location} has {edit.text!r} {text.count(edit.text)} times", advice)
+        raise UserError(f"{location} has {edit.text!r} {text.count(edit.text)} times", advice)
     before, _, after = text.partition(edit.text)
     if edit.until is not None:
         if edit.until not in after:
-            raise Problem(f"{location} has no {edit.until!r} after {edit.text!r}", advice)
+            raise UserError(f"{location} has no {edit.until!r} after {edit.text!r}", advice)
         after = after[after.index(edit.until) :] if edit.until else ""
     return before + edit.by + after
 

@@ -15,7 +15,7 @@ from collections.abc import Callable, Generator, Iterable, Sequence
 from clusterspec.provisioning.lab.artifacts.lanes import Lanes
 from clusterspec.provisioning.lab.artifacts.progress import Progress, Task
 
-_LOOK = 1.0
+_POLL_SECONDS = 1.0
 """Seconds after which a wait returns, so that its caller can show progress or give up."""
 
 
@@ -72,7 +72,7 @@ class Supply:
         if unknown := wanted.difference(self.names):
             raise LookupError(f"no artifact is called {', '.join(sorted(unknown))}")
         with self._changed:
-            self._changed.wait_for(lambda: self.failure or wanted <= self._ready, _LOOK)
+            self._changed.wait_for(lambda: self.failure or wanted <= self._ready, _POLL_SECONDS)
             if self.failure:
                 raise self.failure
             return tuple(sorted(wanted - self._ready))

@@ -18,10 +18,10 @@ from collections.abc import Iterable, Sequence
 from pathlib import Path, PurePath
 
 from clusterspec import paths
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab.artifacts import cache, mirrors, places, processes
 from clusterspec.provisioning.lab.artifacts.pins import Pins
-from clusterspec.provisioning.lab.artifacts.places import Place
+from clusterspec.provisioning.lab.artifacts.places import CacheLayout
 from clusterspec.provisioning.lab.artifacts.progress import State, Task
 from clusterspec.provisioning.lab.artifacts.system_path import SystemPath
 
@@ -63,12 +63,12 @@ def key(pins: Pins) -> str:
     return cache.key({"recipe": _RECIPE, "packages": " ".join(packages(pins)).encode()})
 
 
-def folder_of(pins: Pins, place: Place) -> Path:
+def folder_of(pins: Pins, place: CacheLayout) -> Path:
     """Return the folder of the system, whether it exists or not."""
     return (place.store.entry(NAME, key(pins)) / "root").resolve()
 
 
-def obtain(pins: Pins, place: Place, task: Task) -> Path:
+def obtain(pins: Pins, place: CacheLayout, task: Task) -> Path:
     """Return the folder of the system, from the cache or installed now; needs root. Raises Problem on failure."""
 
     def make(folder: Path) -> None:
@@ -79,7 +79,7 @@ def obtain(pins: Pins, place: Place, task: Task) -> Path:
     return folder_of(pins, place)
 
 
-def _download_options(pins: Pins, place: Place, folder: Path) -> list[str]:
+def _download_options(pins: Pins, place: CacheLayout, folder: Path) -> list[str]:
     """Return mmdebstrap's options that reuse the .deb files of cached systems, and keep those of a smaller lab."""
     archives = '"$1"/var/cache/apt/archives'
     options = ["--skip=download/empty", "--skip=essential/unlink", f"--setup-hook=mkdir -p {archives}"]
@@ -94,7 +94,7 @@ def _download_options(pins: Pins, place: Place, folder: Path) -> list[str]:
 
 def _install(names: Iterable[str], folder: Path, log: Path, task: Task, options: Sequence[str]) -> None:
     if os.geteuid() != 0:
-        raise Problem("only root can build the lab's Debian system", "run the command as root")
+        raise UserError("only root can build the lab's Debian system", "run the command as root")
     log.parent.mkdir(parents=True, exist_ok=True)
     log.write_text("")
 
@@ -162,19 +162,19 @@ def file(system: Path, path: SystemPath | PurePath | str) -> Path:
             resolved = system if resolved == system else resolved.parent
         elif (resolved / name).is_symlink():
             if (links := links + 1) > _MAX_SYMLINKS:
-                raise Problem(f"{path} is a symlink loop in {system}", "name another file")
+                raise UserError(f"{path} is a symlink loop in {system}", "name another file")
             remaining_parts[:0] = (resolved / name).readlink().parts
         else:
             resolved /= name
     return resolved
 
 
-def followed(system: Path, path: Path) -> Path:
+def resolve_in_system(system: Path, path: Path) -> Path:
     """Resolve a host path below a system's folder, following symlinks inside the system and not on the host."""
-    return file(system, inner(system, path))
+    return file(system, path_in_system(system, path))
 
 
-def inner(system: Path, path: Path) -> Path:
+def path_in_system(system: Path, path: Path) -> Path:
     """Return the path by which the programs of a system see a file of this machine."""
     return HOST / path.relative_to(system) if path.is_relative_to(system) else path
 

@@ -8,7 +8,7 @@ import sys
 from dataclasses import dataclass
 from pathlib import Path
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab.artifacts import processes
 from clusterspec.provisioning.lab.artifacts.pins import BuildSettings, Pins, Toolchain
 
@@ -33,14 +33,14 @@ def find(wanted: Toolchain) -> Go:
     venv_go = Path(sys.prefix, "bin", "go")
     program = str(venv_go) if venv_go.exists() else shutil.which("go")
     if program is None:
-        raise Problem("there is no Go toolchain", advice)
+        raise UserError("there is no Go toolchain", advice)
     # The package's `go` is a Python script; the compiler proper is below GOROOT.
     go_env = processes.output(
         [program, "env", "GOROOT", "GOVERSION", "GOARCH"], os.environ | {"GOTOOLCHAIN": "local"}
     ).splitlines()
     root, version, architecture = go_env[-3:]
     if version != f"go{wanted.version}":
-        raise Problem(f"{program} is {version}, but go{wanted.version} is pinned", advice)
+        raise UserError(f"{program} is {version}, but go{wanted.version} is pinned", advice)
     return Go(Path(root, "bin", "go"), version, architecture)
 
 

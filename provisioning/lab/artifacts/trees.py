@@ -9,11 +9,11 @@ from pathlib import Path
 from clusterspec.provisioning.lab.artifacts import maven, places, pythons, source, unpacked
 from clusterspec.provisioning.lab.artifacts import system as systems
 from clusterspec.provisioning.lab.artifacts.pins import DebianTree, GoModule, MavenTree, Pins, PythonTree
-from clusterspec.provisioning.lab.artifacts.places import Place
+from clusterspec.provisioning.lab.artifacts.places import CacheLayout
 from clusterspec.provisioning.lab.artifacts.progress import Task
 from clusterspec.provisioning.lab.artifacts.toolchain import Go
 
-_Make = Callable[[Place, Path, Task], None]
+_Make = Callable[[CacheLayout, Path, Task], None]
 
 
 @dataclass(frozen=True, slots=True)
@@ -25,12 +25,14 @@ class Tree:
     key: str
     make: _Make
 
-    def obtain(self, place: Place, task: Task) -> Path:
+    def obtain(self, place: CacheLayout, task: Task) -> Path:
         """The folder, from the cache or built now."""
         return places.obtain(self.name, self.key, lambda folder: self.make(place, folder, task), place, task)
 
 
-def of(pins: Pins, go: Go, packages: Mapping[str, str], system: Path = systems.HOST) -> tuple[Tree, ...]:
+def list_trees(
+    pins: Pins, go: Go, packages: Mapping[str, str], system: Path = systems.HOST
+) -> tuple[Tree, ...]:
     """Return every tree in the pins; ``packages`` are the versions of the Debian packages of ``system``."""
     return (
         *(_go_source_tree(module, go) for module in pins.modules if module.folders),
@@ -41,28 +43,28 @@ def of(pins: Pins, go: Go, packages: Mapping[str, str], system: Path = systems.H
 
 
 def _go_source_tree(module: GoModule, go: Go) -> Tree:
-    def make(place: Place, folder: Path, _: Task) -> None:
-        source.export(module.folders, source.original(module, go, place.build_cache), folder)
+    def make(place: CacheLayout, folder: Path, _: Task) -> None:
+        source.export(module.folders, source.download_source(module, go, place.build_cache), folder)
 
     return Tree(f"{module.name}-folders", module.version, source.key(module), make)
 
 
 def _python_tree(tree: PythonTree, interpreter: str, system: Path) -> Tree:
-    def make(place: Place, folder: Path, task: Task) -> None:
+    def make(place: CacheLayout, folder: Path, task: Task) -> None:
         pythons.build(tree, folder, place.log(tree.name), task, system)
 
     return Tree(tree.name, tree.version, pythons.key(tree, interpreter), make)
 
 
 def _maven_tree(tree: MavenTree, system: Path) -> Tree:
-    def make(place: Place, folder: Path, task: Task) -> None:
+    def make(place: CacheLayout, folder: Path, task: Task) -> None:
         maven.build(tree, folder, place.log(tree.name), task, system)
 
     return Tree(tree.name, tree.version, maven.key(tree), make)
 
 
 def _debian_tree(tree: DebianTree, system: Path) -> Tree:
-    def make(place: Place, folder: Path, task: Task) -> None:
+    def make(place: CacheLayout, folder: Path, task: Task) -> None:
         unpacked.build(tree, folder, place.log(tree.name), task, system)
 
     return Tree(tree.name, tree.version, unpacked.key(tree), make)

@@ -13,7 +13,7 @@ from collections.abc import Iterable
 from dataclasses import asdict
 from pathlib import Path
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab.artifacts import cache, debian, mirrors, processes, pythons
 from clusterspec.provisioning.lab.artifacts import system as systems
 from clusterspec.provisioning.lab.artifacts.pins import DebianTree
@@ -56,7 +56,7 @@ def unpack(tree: DebianTree, files: Iterable[Path], into: Path, log: Path) -> No
 def _check_series(tree: DebianTree, file: Path) -> None:
     actual_version = debian.upstream(processes.output(("dpkg-deb", "--field", str(file), "Version")))
     if not f"{actual_version}.".startswith(f"{tree.version}."):
-        raise Problem(
+        raise UserError(
             f"{tree.packages[0]} is {actual_version}, but {tree.version} is pinned", "correct pins.toml"
         )
 

@@ -13,7 +13,7 @@ from dataclasses import asdict, dataclass, field
 from pathlib import Path
 
 from clusterspec.provisioning.lab.artifacts import build, cache, pins, progress, system
-from clusterspec.provisioning.lab.artifacts.places import Place
+from clusterspec.provisioning.lab.artifacts.places import CacheLayout
 from clusterspec.provisioning.lab.artifacts.progress import Progress, State, Tick
 from clusterspec.provisioning.terminal import reference
 from clusterspec.provisioning.terminal.display import Display
@@ -25,7 +25,7 @@ _PACKAGES = re.compile(r"(\d+) packages")
 _STEPS = 20
 
 
-def measured(root: Path) -> Path:
+def durations_file(root: Path) -> Path:
     """Return the cache file with the durations of the last run that built most of the artifacts."""
     return root / "logs" / "durations.json"
 
@@ -149,7 +149,7 @@ class Watch:
                 self._built[tick.name] = built
                 # Record only mostly cold builds: Go's build cache makes partial rebuilds unrepresentative.
                 if len(self._built) > max(tick.total / 2, 1):
-                    _save_durations(measured(self._root), self._built)
+                    _save_durations(durations_file(self._root), self._built)
 
     def _start_stage(self, first: Tick) -> Artifacts:
         self.stage = self._make()
@@ -172,7 +172,7 @@ class Watch:
             self._display.say(line)
 
 
-def to_build(cached: Iterable[str], factor: float = 1.0) -> Artifacts:
+def create_build_stage(cached: Iterable[str], factor: float = 1.0) -> Artifacts:
     """Return the stage for all uncached artifacts, with the reference durations multiplied by ``factor``."""
     timings, cached_names = reference.load().artifacts, set(cached)
     return Artifacts(
@@ -184,12 +184,12 @@ def to_build(cached: Iterable[str], factor: float = 1.0) -> Artifacts:
     )
 
 
-def on(
+def report_to_display(
     display: Display, factor: float = 1.0, variants: Sequence[str] = ()
 ) -> contextlib.AbstractContextManager[None]:
     """Show on this display the artifacts that a build of the lab obtains by itself."""
-    return progress.redirected(
-        Watch(display, lambda: to_build(_artifacts_to_skip(variants), factor), cache.default_root())
+    return progress.redirect_progress(
+        Watch(display, lambda: create_build_stage(_artifacts_to_skip(variants), factor), cache.default_root())
     )
 
 
@@ -199,19 +199,21 @@ def _artifacts_to_skip(variants: Sequence[str] = ()) -> list[str]:
         build.IMAGES,
         *(status.name for status in build.status(variants=variants) if not status.cached),
     }
-    if not system.folder_of(pins.load(variants=variants), Place(cache.default_root())).exists():
+    if not system.folder_of(pins.load(variants=variants), CacheLayout(cache.default_root())).exists():
         missing.add(system.NAME)
     return [name for name in reference.load().artifacts if name not in missing]
 
 
 @contextlib.contextmanager
-def shown(only: str | None = None) -> Generator[Progress]:
+def show_build_progress(only: str | None = None) -> Generator[Progress]:
     """Show the build of all artifacts, or of one, on the standard error."""
     root, timings = cache.default_root(), reference.load()
-    details = emptied("progress.log")
+    details = create_empty_log("progress.log")
     display = Display(sys.stderr, Outlook([], reference.slowness()), details=details)
     watch = Watch(
-        display, lambda: to_build(timings.artifacts.keys() - {only} if only else _artifacts_to_skip()), root
+        display,
+        lambda: create_build_stage(timings.artifacts.keys() - {only} if only else _artifacts_to_skip()),
+        root,
     )
     with display:
         yield watch
@@ -219,7 +221,7 @@ def shown(only: str | None = None) -> Generator[Progress]:
         display.say(f"built in {minutes(display.outlook.elapsed)}; details: {details}")
 
 
-def emptied(name: str) -> Path:
+def create_empty_log(name: str) -> Path:
     """Create or truncate a detailed progress log in the cache's log folder, and return its path."""
     file = cache.default_root() / "logs" / name
     with contextlib.suppress(OSError):

@@ -18,8 +18,8 @@ from graphlib import CycleError, TopologicalSorter
 from pathlib import Path, PurePosixPath
 from typing import Any
 
-from clusterspec.inventory.problem import Problem
-from clusterspec.provisioning.lab.variants import find_subset, having, standalone, taken
+from clusterspec.inventory.problem import UserError
+from clusterspec.provisioning.lab.variants import find_paths, find_subset, list_borrowed, standalone
 
 _HERE = Path(__file__).parent
 REGISTRY = "clusterspec.lab"
@@ -78,14 +78,14 @@ class Image:
 
 def load(folder: Path = _HERE, variants: Sequence[str] = ()) -> tuple[Image, ...]:
     """Load all images, ordered by name with base images first. Raises Problem for an invalid definition."""
-    folders = (folder, *having(variants, _HERE.name))
+    folders = (folder, *find_paths(variants, _HERE.name))
     images = {
         path.stem: _read_image(path)
         for image_folder in folders
         for path in sorted(image_folder.glob("*.toml"))
     }
-    for variant, name in taken(variants):
-        files = (image_folder / f"{name}.toml" for image_folder in having([variant], _HERE.name))
+    for variant, name in list_borrowed(variants):
+        files = (image_folder / f"{name}.toml" for image_folder in find_paths([variant], _HERE.name))
         images |= {file.stem: _read_image(file) for file in files if file.exists()}
     if selection := standalone(variants) or find_subset(variants):
         wanted = {
@@ -95,14 +95,14 @@ def load(folder: Path = _HERE, variants: Sequence[str] = ()) -> tuple[Image, ...
         images = {name: image for name, image in images.items() if name in wanted}
     bases = {name: image.base for name, image in images.items() if image.base}
     if missing_bases := [f"{name}.toml: {base}" for name, base in bases.items() if base not in images]:
-        raise Problem(
+        raise UserError(
             f"an image's base is missing: {', '.join(missing_bases)}", f"use one of: {', '.join(images)}"
         )
     needs: dict[str, set[str]] = {name: {bases[name]} if name in bases else set() for name in images}
     try:
         return tuple(images[name] for name in TopologicalSorter(needs).static_order())
     except CycleError as error:
-        raise Problem(f"the bases of images form a cycle: {error.args[1]}", "correct `base`") from error
+        raise UserError(f"the bases of images form a cycle: {error.args[1]}", "correct `base`") from error
 
 
 def _read_image(path: Path) -> Image:
@@ -124,7 +124,7 @@ def _read_image(path: Path) -> Image:
             user=data.get("user", ""),
         )
     except (ValueError, KeyError, TypeError, AttributeError) as error:
-        raise Problem(f"{path}: {type(error).__name__}: {error}", "correct that file") from error
+        raise UserError(f"{path}: {type(error).__name__}: {error}", "correct that file") from error
 
 
 def _reject_unknown_keys(table: Mapping[str, Any], allowed: Collection[str]) -> None:

@@ -19,7 +19,7 @@ from clusterspec.provisioning.lab.artifacts import system as systems
 from clusterspec.provisioning.lab.artifacts.progress import State, Task
 from clusterspec.provisioning.lab.images import staging
 from clusterspec.provisioning.lab.images.definitions import Image
-from clusterspec.provisioning.lab.images.staging import Made
+from clusterspec.provisioning.lab.images.staging import ImageSources
 
 _RECIPE = b"2"  # increase it when the output of this module or of `staging` changes for the same inputs
 EPOCH = "1970-01-01T00:00:00Z"
@@ -33,7 +33,7 @@ def tar(folder: Path) -> Path:
     return folder / "images.tar"
 
 
-def key(images: Sequence[Image], sources: Made, versions: Mapping[str, str]) -> str:
+def key(images: Sequence[Image], sources: ImageSources, versions: Mapping[str, str]) -> str:
     """Return the cache key, which covers the image definitions, references, file sources and recipe version.
 
     Only the Debian system has to exist yet. The other sources are identified by their folder names, which contain the
@@ -48,7 +48,7 @@ def key(images: Sequence[Image], sources: Made, versions: Mapping[str, str]) -> 
     return cache.key(inputs)
 
 
-def _source_folder_names(image: Image, sources: Made) -> Iterator[str]:
+def _source_folder_names(image: Image, sources: ImageSources) -> Iterator[str]:
     programs = (sources.binaries / file.source for file in image.files if file.kind == "program")
     yield from (program.resolve().parent.name for program in programs)
     yield from (
@@ -56,7 +56,7 @@ def _source_folder_names(image: Image, sources: Made) -> Iterator[str]:
     )
 
 
-def _system_fingerprint(images: Sequence[Image], sources: Made) -> bytes:
+def _system_fingerprint(images: Sequence[Image], sources: ImageSources) -> bytes:
     """Identify the Debian system by its cache manifest or, if it has none, by the files that images copy from it."""
     manifest = sources.system.parent / cache.MANIFEST
     if sources.system != systems.HOST and manifest.exists():
@@ -72,7 +72,7 @@ def _system_fingerprint(images: Sequence[Image], sources: Made) -> bytes:
 
 def build(
     images: Sequence[Image],
-    sources: Made,
+    sources: ImageSources,
     versions: Mapping[str, str],
     *,
     folder: Path,

@@ -7,7 +7,7 @@ import re
 import subprocess
 from pathlib import Path
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab.artifacts import system as systems
 from clusterspec.provisioning.lab.artifacts.system_path import SystemPath
 
@@ -18,7 +18,7 @@ _STATIC = ("statically linked", "not a dynamic executable")
 
 
 @functools.cache
-def needed(program: Path, system: Path) -> tuple[SystemPath, ...]:
+def list_shared_libraries(program: Path, system: Path) -> tuple[SystemPath, ...]:
     """Return the shared libraries and loader that a program needs; empty for static programs and other files.
 
     Plugins that the program loads at run time are not included. Raises Problem if a library is missing.
@@ -27,14 +27,14 @@ def needed(program: Path, system: Path) -> tuple[SystemPath, ...]:
         head = file.read(_HEAD)
     if not head.startswith(_ELF):
         return ()
-    ldd = systems.command(system, ["ldd", str(systems.inner(system, program))])
+    ldd = systems.command(system, ["ldd", str(systems.path_in_system(system, program))])
     process = subprocess.run(ldd, capture_output=True, text=True, timeout=30, check=False)
     if any(word in process.stdout + process.stderr for word in _STATIC):
         # ldd also reports this for a position-independent program that needs the loader but no libraries.
         loader = _LOADER.search(head)
         return (SystemPath(loader[0].decode()),) if loader else ()
     if process.returncode or "not found" in process.stdout:
-        raise Problem(
+        raise UserError(
             f"the libraries of {program} cannot be determined:\n{process.stdout}{process.stderr}".rstrip(),
             "add their packages to debian-packages.txt",
         )

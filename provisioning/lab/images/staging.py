@@ -10,7 +10,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path, PurePosixPath
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab.artifacts import cache, processes
 from clusterspec.provisioning.lab.artifacts import system as systems
 from clusterspec.provisioning.lab.artifacts.system_path import SystemPath
@@ -32,7 +32,7 @@ Copies = Mapping[str, tuple[Copy, ...]]
 
 
 @dataclass(frozen=True, slots=True)
-class Made:
+class ImageSources:
     """The sources of image files: the built programs, the built trees by name, and the Debian system."""
 
     binaries: Path
@@ -40,7 +40,7 @@ class Made:
     system: Path = systems.HOST
 
 
-def plan(images: Sequence[Image], sources: Made) -> Copies:
+def plan(images: Sequence[Image], sources: ImageSources) -> Copies:
     """Return the files to copy, by image name. ``images`` must list each base before the images built on it."""
     copies_by_image: dict[str, tuple[Copy, ...]] = {}
     paths_by_image: dict[str, frozenset[PurePosixPath]] = {}
@@ -51,7 +51,9 @@ def plan(images: Sequence[Image], sources: Made) -> Copies:
     return copies_by_image
 
 
-def copies(image: Image, sources: Made, inherited: Collection[PurePosixPath] = ()) -> tuple[Copy, ...]:
+def copies(
+    image: Image, sources: ImageSources, inherited: Collection[PurePosixPath] = ()
+) -> tuple[Copy, ...]:
     """Every file to copy for ``image``, in a fixed order; ``inherited`` are its base's files.
 
     The system's libraries that a program or plug-in needs are included, unless the base has them.
@@ -60,7 +62,7 @@ def copies(image: Image, sources: Made, inherited: Collection[PurePosixPath] = (
     library_files = {
         PurePosixPath(str(library)): Copy(systems.file(sources.system, library), PurePosixPath(str(library)))
         for copy in listed_files.values()
-        for library in libraries.needed(copy.source, sources.system)
+        for library in libraries.list_shared_libraries(copy.source, sources.system)
     }
     tree_files = {
         copy.to: copy for tree in image.trees for copy in _tree_copies(tree, sources.trees, sources.system)
@@ -73,7 +75,7 @@ def copies(image: Image, sources: Made, inherited: Collection[PurePosixPath] = (
     return tuple(sorted(wanted.values(), key=lambda copy: copy.to))
 
 
-def _file_copies(image: Image, sources: Made) -> Iterator[Copy]:
+def _file_copies(image: Image, sources: ImageSources) -> Iterator[Copy]:
     for file in image.files:
         if file.kind == "program":
             source = (sources.binaries / file.source).resolve()
@@ -90,19 +92,19 @@ def _tree_copies(tree: Tree, trees: Mapping[str, Path], system: Path) -> Iterato
     """
     is_artifact = tree.kind == "artifact"
     if is_artifact and tree.source not in trees:
-        raise Problem(f"no artifact creates the folder {tree.source!r}", f"use one of: {', '.join(trees)}")
+        raise UserError(f"no artifact creates the folder {tree.source!r}", f"use one of: {', '.join(trees)}")
     root = trees[tree.source] if is_artifact else systems.file(system, SystemPath(tree.source))
     for path in cache.walk(root):
         if _is_excluded(path, tree.without):
             continue
         source = target = root / path
         if source.is_symlink():
-            target = source.resolve() if is_artifact else systems.followed(system, source)
+            target = source.resolve() if is_artifact else systems.resolve_in_system(system, source)
         if target.is_file():
             content_id = f"{root.name}/{path}" if is_artifact else None
             yield Copy(target, tree.to / path, known=content_id)
         elif source.is_symlink():
-            raise Problem(f"{source} does not lead to a file", "add it to `without`")
+            raise UserError(f"{source} does not lead to a file", "add it to `without`")
 
 
 def _is_excluded(path: str, patterns: Collection[str]) -> bool:

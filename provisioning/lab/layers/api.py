@@ -14,10 +14,16 @@ from http.server import BaseHTTPRequestHandler
 from typing import TYPE_CHECKING, Any
 from urllib.parse import unquote
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import eventually
-from clusterspec.provisioning.converge import STARTS, Lacking, ProvisioningFailed, all_there, converge
+from clusterspec.provisioning.converge import (
+    START_TIMEOUTS,
+    Lacking,
+    ProvisioningFailed,
+    converge,
+    no_missing_artifacts,
+)
 from clusterspec.provisioning.graph import Layer, Unit
 from clusterspec.provisioning.lab.layers.resources import KINDS
 from clusterspec.provisioning.lab.units.layer_02_services import repository
@@ -52,7 +58,7 @@ class Operations:
     failure: Exception | None = None
     hurried: bool = False
     owed: bool = False
-    lacking: Lacking = all_there
+    lacking: Lacking = no_missing_artifacts
 
     def hurry(self) -> None:
         """Let the script exit while Flux is still reconciling, by deferring the last layer's convergence."""
@@ -96,7 +102,9 @@ class Operations:
                 raise CannotObserve(description, "this machine", str(error)) from error
 
         try:
-            return eventually(observe, lambda _: True, expected=f"{description} can be read", timeouts=STARTS)
+            return eventually(
+                observe, lambda _: True, expected=f"{description} can be read", timeouts=START_TIMEOUTS
+            )
         except (CannotObserve, OSError) as error:
             raise ProvisioningFailed(self.units[KINDS[kind].unit], str(error)) from error
 
@@ -105,14 +113,14 @@ class Operations:
         if not (actual_id := self.read(kind, name)):
             return
         if actual_id != planned:
-            raise Problem(
+            raise UserError(
                 f"the {kind} {name} has id {actual_id}, but the plan expects {planned}", "make a new plan"
             )
         self.ready.clear()
         (self.lab.state / "generation").unlink(missing_ok=True)
         KINDS[kind].delete(self.lab, name)
         if self.read(kind, name):
-            raise Problem(f"the {kind} {name} still exists after its deletion", "delete it again")
+            raise UserError(f"the {kind} {name} still exists after its deletion", "delete it again")
 
     def converge(self, layer: str) -> None:
         """Run the units of a layer that its apply has not run, and wait for their gates."""
@@ -200,7 +208,7 @@ def server(socket: Path, operations: Operations) -> socketserver.UnixStreamServe
             except Exception as error:  # noqa: BLE001 - raised again when the command has ended
                 operations.failure = operations.failure or error
                 # Without the cause: it may quote a secret, and nothing redacts what OpenTofu prints.
-                message = error.says if isinstance(error, Problem) else type(error).__name__
+                message = error.says if isinstance(error, UserError) else type(error).__name__
                 status, text = HTTPStatus.INTERNAL_SERVER_ERROR, f"{message}\n"
             with contextlib.suppress(ConnectionError):  # the client was interrupted
                 self.send_response(status)

@@ -31,7 +31,7 @@ Say = Callable[[str], None]
 """A callback that tells the user which step the rehearsal takes on the cluster owner's behalf."""
 
 
-def unsaid(_text: str) -> None:
+def discard_message(_text: str) -> None:
     """Discard a progress message."""
 
 
@@ -57,7 +57,7 @@ class Rehearsal:
         """The newest journal, as it is now."""
         return Journal.below(self._lab.workspace / "state")[-1]
 
-    def plan(self, say: Say = unsaid) -> str:
+    def plan(self, say: Say = discard_message) -> str:
         """Run the dry run that plans the destroy, and return the option that approves that plan."""
         describe(self._lab)
         outcome = self.command()
@@ -66,7 +66,7 @@ class Rehearsal:
         say(f"The dry run of `clusterspec rebuild` says:\n{textwrap.indent(outcome[1].rstrip(), '  | ')}")
         return match[0] if match else ""
 
-    def destroy(self, say: Say = unsaid) -> None:
+    def destroy(self, say: Say = discard_message) -> None:
         """Destroy the ephemeral layers."""
         approval_option = self.plan(say)
         say("The rehearsal approves this plan. It will kill the command once, in the middle of layer 01.")

@@ -76,13 +76,13 @@ def _disk_path(lab: Lab, name: str) -> Path:
 
 
 def _read_machine(lab: Lab, name: str) -> str:
-    is_running = any(running_machine.host == name for running_machine in machine.running(lab.name))
+    is_running = any(running_machine.host == name for running_machine in machine.list_running(lab.name))
     return network.namespace(lab.name, name) if is_running else ""
 
 
 def _delete_machine(lab: Lab, name: str) -> None:
     machine.power_off(lab.name, lab.topology.host(name))
-    if not machine.running(lab.name):
+    if not machine.list_running(lab.name):
         machine.remove_cgroups(lab.name)
 
 

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
 
 @contextlib.contextmanager
-def rotating(source: Path) -> Generator[None]:
+def serve_rotating_token(source: Path) -> Generator[None]:
     """Serve tokens on the pipe during this block. The file `SOURCE.valid` holds the only valid token."""
     stopped = threading.Event()
     _replace_pipe(source)

@@ -10,10 +10,10 @@ import subprocess
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.identity.administration import realm_of
 from clusterspec.provisioning.lab import machine
-from clusterspec.provisioning.lab.lab import needed
+from clusterspec.provisioning.lab.lab import require_section
 from clusterspec.provisioning.lab.layers import api, token
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import git_server
 from clusterspec.provisioning.lab.units.layer_02_services import repository
@@ -85,7 +85,7 @@ class Shell:
         if ended[0] != status:
             output_tail = "\n".join(ended[1].splitlines()[-_TAIL_LINES:])
             log = self.operations.lab.workspace / f"{name}.log"
-            raise Problem(f"the {name} exited with status {ended[0]}:\n{output_tail}", f"see {log}")
+            raise UserError(f"the {name} exited with status {ended[0]}:\n{output_tail}", f"see {log}")
 
     def serve(self, busy: Callable[[], object]) -> None:
         """Serve lab API requests while ``busy()`` is true."""
@@ -103,7 +103,7 @@ def shell(operations: api.Operations) -> Generator[Shell]:
     socket = lab.workspace / f"api-{os.getpid()}.sock"
     socket.unlink(missing_ok=True)
     try:
-        with api.server(socket, operations) as server, token.rotating(lab.workspace / "token"):
+        with api.server(socket, operations) as server, token.serve_rotating_token(lab.workspace / "token"):
             yield Shell(operations, server, folder, _environment(lab, socket, _install_provider(lab, folder)))
     finally:
         socket.unlink(missing_ok=True)
@@ -188,6 +188,6 @@ def _environment(lab: Lab, socket: Path, configuration: Path) -> dict[str, str]:
         "TF_VAR_disks": str(lab.state / "hosts"),
         "TF_VAR_machines": json.dumps([host.name for host in lab.machines]),
         "TF_VAR_persistent_state": str(lab.persistent / "terraform.tfstate"),
-        "TF_VAR_realm": realm_of(needed(inventory.identity, "identity")),
+        "TF_VAR_realm": realm_of(require_section(inventory.identity, "identity")),
         "TF_VAR_token": str(lab.workspace / "token"),
     }

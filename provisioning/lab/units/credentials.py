@@ -34,7 +34,7 @@ def symmetric_key() -> str:
     return base64.b64encode(secrets.token_bytes(32)).decode()
 
 
-def keep(
+def ensure_secret(
     lab: Lab, name: str, key: str, namespace: str, *copies: str, make: Callable[[], str] = password
 ) -> Secret:
     """Return the value of a Secret with one key, created if missing, and copied to the given namespaces.
@@ -89,7 +89,7 @@ def add(lab: Lab, name: str, namespace: str, values: Mapping[str, Secret]) -> No
         raise OSError(msg)
 
 
-def given(lab: Lab, name: str, key: str, namespace: str) -> Secret:
+def require_secret(lab: Lab, name: str, key: str, namespace: str) -> Secret:
     """Return the value of a Secret's key that another component creates.
 
     Raises:

@@ -21,7 +21,10 @@ if TYPE_CHECKING:
 
 def discover(variant_names: Sequence[str] = ()) -> tuple[Unit[Lab], ...]:
     """Return all units of a lab with these variants."""
-    default_units = (*declared("UNIT"), *(unit for units in declared("UNITS") for unit in units))
+    default_units = (
+        *collect_from_layers("UNIT"),
+        *(unit for units in collect_from_layers("UNITS") for unit in units),
+    )
     if variants.standalone(variant_names):
         default_units = ()
     if not variant_names:
@@ -65,14 +68,14 @@ def _backlog_unit_names(variant_names: Sequence[str]) -> set[str]:
     }
 
 
-def declared(name: str) -> Iterator[Any]:
+def collect_from_layers(name: str) -> Iterator[Any]:
     """Yield the named constant from every layer module that defines it, sorted by layer and module."""
     for layer in sorted(pkgutil.iter_modules(units.__path__), key=lambda module_info: module_info.name):
         if layer.ispkg and layer.name.startswith("layer_"):
             yield from _collect_from_package(f"{units.__name__}.{layer.name}", name)
 
 
-def of_variants(name: str, variant_names: Sequence[str]) -> Iterator[Any]:
+def collect_from_variants(name: str, variant_names: Sequence[str]) -> Iterator[Any]:
     """Yield the named attribute from every module of these variants that defines it."""
     for variant in variants.load(variant_names):
         yield from _collect_from_variant(variant, name)
@@ -85,7 +88,7 @@ def _collect_from_variant(variant: variants.Variant, name: str) -> Iterator[Any]
 def _merge_tables(name: str, variant_names: Sequence[str]) -> dict[str, Any]:
     tables = (
         *_collect_from_package(f"{units.__name__}.layer_02_services", name),
-        *of_variants(name, variant_names),
+        *collect_from_variants(name, variant_names),
     )
     return {key: value for table in tables for key, value in table.items()}
 

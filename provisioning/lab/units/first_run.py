@@ -12,16 +12,16 @@ if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
 
 
-def succeeded(namespace: str, name: str) -> Gate[Lab]:
+def success_gate(namespace: str, name: str) -> Gate[Lab]:
     """Return a gate that passes when a CronJob has succeeded once; it starts a run if there was none."""
     return Gate(
-        observe=lambda lab: lacking(lab, namespace, name),
+        observe=lambda lab: poll_first_job(lab, namespace, name),
         expected=f"a run of {namespace}/{name} has succeeded",
         timeouts="workload",
     )
 
 
-def lacking(lab: Lab, namespace: str, name: str) -> tuple[str, ...]:
+def poll_first_job(lab: Lab, namespace: str, name: str) -> tuple[str, ...]:
     """Return why no Job has succeeded yet, starting one if needed. Raises OSError or CannotObserve on API errors."""
     base = f"/apis/batch/v1/namespaces/{namespace}"
     cronjob = lab.api().get(f"CronJob {namespace}/{name}", f"{base}/cronjobs/{name}") or {}

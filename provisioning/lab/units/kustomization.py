@@ -47,14 +47,16 @@ def units(
     timeouts: the name of the timeout for slow Kustomizations.
     after: additional unit dependencies that Flux does not know about.
     """
-    by_name = {kustomization["metadata"]["name"]: kustomization for kustomization in written(repository)}
+    by_name = {
+        kustomization["metadata"]["name"]: kustomization for kustomization in read_kustomizations(repository)
+    }
     return tuple(
         _make_unit(kustomization, more.get(name), timeouts.get(name), (after or {}).get(name, ()))
         for name, kustomization in by_name.items()
     )
 
 
-def written(repository: Path = REPOSITORY) -> Iterator[JsonObject]:
+def read_kustomizations(repository: Path = REPOSITORY) -> Iterator[JsonObject]:
     """Yield the Kustomizations as they are in the repository, without the root."""
     for pattern in ("*/flux-kustomization.yaml", "applications.yaml", "applications/*.yaml"):
         for file in sorted((repository / "k8s").glob(pattern)):
@@ -83,13 +85,13 @@ def _make_unit(
         ),
     )
     if "relying_parties" in needs:
-        extra_check = partial(login_start.astray, party=name)
+        extra_check = partial(login_start.redirect_problems, party=name)
     return Unit(
         name=_unit_name(name),
         layer=layer,
         needs=("flux", *needs, *after),
         gate=Gate(
-            observe=lambda lab: lacking(lab, name) or (extra_check(lab) if extra_check else ()),
+            observe=lambda lab: readiness_problems(lab, name) or (extra_check(lab) if extra_check else ()),
             expected=f"the Kustomization {name} is applied, and works",
             # Layer 03 waits for public certificates.
             timeouts=timeouts or ("workload" if layer is Layer.SERVICES else "test_site"),
@@ -102,11 +104,11 @@ def _unit_name(name: str) -> str:
     return name.replace("-", "_")
 
 
-def lacking(lab: Lab, name: str) -> tuple[str, ...]:
+def readiness_problems(lab: Lab, name: str) -> tuple[str, ...]:
     """Return why a Kustomization is not applied, or which of its workloads are not complete."""
     path = f"/apis/kustomize.toolkit.fluxcd.io/v1/namespaces/{NAMESPACE}/kustomizations/{name}"
     kustomization = lab.api().get(f"Kustomization {name}", path, optional=True)
-    if reason := readiness.why_not(kustomization):
+    if reason := readiness.unready_reason(kustomization):
         # While Flux waits for the health of what it has applied, its condition names no object.
         return (
             f"{name}: {reason}",
@@ -139,11 +141,11 @@ def _workload_problems(lab: Lab, owner: JsonObject) -> Iterator[str]:
             release = lab.api().get(
                 object_name, f"{group}/namespaces/{namespace}/helmreleases/{name}", optional=True
             )
-            if reason := readiness.why_not(release):
+            if reason := readiness.unready_reason(release):
                 yield f"{object_name}: {reason}"
             yield from _workload_problems(lab, release or {})
     for namespace, names in workloads.items():
-        yield from rollout.lacking(lab, namespace, *names)
+        yield from rollout.readiness_problems(lab, namespace, *names)
 
 
 def abort_if(lacks: tuple[str, ...]) -> str | None:

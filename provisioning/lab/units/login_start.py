@@ -8,7 +8,7 @@ from urllib.parse import urlsplit
 from clusterspec.applications.catalogue import APPLICATIONS
 from clusterspec.probes.oidc.relying_party import Start
 from clusterspec.probes.oidc.walk import Walker
-from clusterspec.provisioning.lab.lab import needed
+from clusterspec.provisioning.lab.lab import require_section
 from clusterspec.provisioning.lab.units import publishing
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import acme
 
@@ -18,13 +18,15 @@ if TYPE_CHECKING:
 _TIMEOUT_SECONDS = 5.0
 
 
-def astray(lab: Lab, party: str) -> tuple[str, ...]:
+def redirect_problems(lab: Lab, party: str) -> tuple[str, ...]:
     """Return why the application's login does not redirect to the provider's public hostname; empty if it does."""
-    if problems := publishing.uncertified(lab, party):
+    if problems := publishing.certificate_problems(lab, party):
         return problems
     relying_party = lab.inventory.relying_parties[party]
-    provider = urlsplit(needed(lab.inventory.identity, "identity").issuer).hostname
-    walker = Walker(publishing.visitor(lab), acme.roots(lab, lab.acme.environment), timeout=_TIMEOUT_SECONDS)
+    provider = urlsplit(require_section(lab.inventory.identity, "identity").issuer).hostname
+    walker = Walker(
+        publishing.internet_vantage(lab), acme.roots(lab, lab.acme.environment), timeout=_TIMEOUT_SECONDS
+    )
     start = APPLICATIONS[party].api.begin(walker, relying_party)
     if not isinstance(start, Start):
         return (f"{relying_party.login_start} from the internet: {start}",)

@@ -17,23 +17,23 @@ if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
 
 
-def visitor(lab: Lab) -> NamespaceVantage:
+def internet_vantage(lab: Lab) -> NamespaceVantage:
     """Return a vantage point on the internet, with the public DNS resolver."""
     resolvers = tuple(map(str, lab.inventory.node.resolvers))
     return replace(lab.vantage("internet"), nameservers=resolvers)
 
 
-def inside(lab: Lab) -> NamespaceVantage:
+def cluster_vantage(lab: Lab) -> NamespaceVantage:
     """Return a node as vantage point, with the cluster DNS."""
     return replace(lab.vantage(lab.nodes[-1].name), nameservers=(lab.cluster_dns,))
 
 
-def answer(lab: Lab, vantage: NamespaceVantage, url: str) -> Response | NetworkFailure:
+def fetch_public_url(lab: Lab, vantage: NamespaceVantage, url: str) -> Response | NetworkFailure:
     """Return the response of a public URL, with the ACME environment's root as the only trusted one."""
     return http.get(vantage, url, verify=acme.roots(lab, lab.acme.environment), timeout=5.0)
 
 
-def unserved(
+def http_problems(
     lab: Lab,
     service: str,
     path: str,
@@ -42,15 +42,15 @@ def unserved(
     text: str = "",
 ) -> tuple[str, ...]:
     """Return why a service's path does not respond with 200 and this text, by default to an internet client."""
-    if problems := uncertified(lab, service):
+    if problems := certificate_problems(lab, service):
         return problems
-    vantage, url = vantage or visitor(lab), f"https://{lab.inventory.services[service].host}{path}"
-    response = answer(lab, vantage, url)
+    vantage, url = vantage or internet_vantage(lab), f"https://{lab.inventory.services[service].host}{path}"
+    response = fetch_public_url(lab, vantage, url)
     served = isinstance(response, Response) and response.status == HTTPStatus.OK and text in response.text
     return () if served else (f"{url} from {vantage.name}: {response}",)
 
 
-def uncertified(lab: Lab, service: str) -> tuple[str, ...]:
+def certificate_problems(lab: Lab, service: str) -> tuple[str, ...]:
     """Return why the Certificates in a service's namespace are not ready."""
     if lab.is_subset:
         return ()
@@ -59,6 +59,6 @@ def uncertified(lab: Lab, service: str) -> tuple[str, ...]:
     problems = tuple(
         f"{certificate['metadata']['name']}: {reason}"
         for certificate in certificates
-        if (reason := readiness.why_not(certificate))
+        if (reason := readiness.unready_reason(certificate))
     )
     return problems if certificates else (f"{service} has no Certificate yet",)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from clusterspec.jsonobjects import JsonObject, part, parts
 
 
-def why_not(item: JsonObject | None) -> str:
+def unready_reason(item: JsonObject | None) -> str:
     """Return why an object is not ready; empty if it is."""
     if item is None:
         return "does not exist"

@@ -25,14 +25,14 @@ _CRASHING = "crash-looping: "
 def complete(namespace: str, *names: str, timeouts: str = "workload") -> Gate[Lab]:
     """Return a gate that passes when each workload ("deployment/name") has rolled out its newest template."""
     return Gate(
-        observe=lambda lab: lacking(lab, namespace, *names),
+        observe=lambda lab: readiness_problems(lab, namespace, *names),
         expected=f"{', '.join(names)} in {namespace} rolled out",
         timeouts=timeouts,
         abort_if=abort_if,
     )
 
 
-def lacking(lab: Lab, namespace: str, *names: str) -> tuple[str, ...]:
+def readiness_problems(lab: Lab, namespace: str, *names: str) -> tuple[str, ...]:
     """Return why each named workload is not complete, and which pods are crash-looping."""
     api = lab.api()
     workloads_by_name = {

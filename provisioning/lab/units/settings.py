@@ -19,7 +19,7 @@ from clusterspec.provisioning.lab.units.layer_01_infrastructure import (
     upstream_registry,
 )
 from clusterspec.provisioning.lab.units.layer_02_services import identity_provider
-from clusterspec.provisioning.lab.units.layer_02_services.platform_secrets import encoded
+from clusterspec.provisioning.lab.units.layer_02_services.platform_secrets import read_base64
 from clusterspec.provisioning.lab.units.layer_02_services.powerdns_api import EXPIRE, MINIMUM
 from clusterspec.provisioning.lab.units.layer_03_configuration import relying_parties
 
@@ -37,7 +37,7 @@ def values(lab: Lab) -> dict[str, str]:
     variables = _cluster_values(lab) | _service_values(lab)
     if not lab.is_subset:
         variables |= _full_lab_values(lab) | _backup_values(lab)
-    for variant_variables in discovery.of_variants("variables", lab.variants):
+    for variant_variables in discovery.collect_from_variants("variables", lab.variants):
         variables |= variant_variables(lab)
     return variables | _checksums(lab, variables)
 
@@ -45,7 +45,7 @@ def values(lab: Lab) -> dict[str, str]:
 def _cluster_values(lab: Lab) -> dict[str, str]:
     cluster, dns = lab.inventory.cluster, lab.dns
     return {
-        "cluster_authority": encoded(lab.pki / "shared/ca.crt"),
+        "cluster_authority": read_base64(lab.pki / "shared/ca.crt"),
         "dns_expire": str(EXPIRE),
         "dns_minimum": str(MINIMUM),
         "dns_refresh": str(int(dns.refresh)),
@@ -72,7 +72,7 @@ def _service_values(lab: Lab) -> dict[str, str]:
         for party in inventory.relying_parties
     ]
     return {
-        "acme_authority": encoded(acme.https_authority(lab)),
+        "acme_authority": read_base64(acme.https_authority(lab)),
         "acme_directory": lab.acme.chosen.directory,
         "clients": json.dumps(clients),
         "identity_administrator": identity.administrator,
@@ -93,9 +93,9 @@ def _service_values(lab: Lab) -> dict[str, str]:
 def _full_lab_values(lab: Lab) -> dict[str, str]:
     return {
         "alert_receiver": alert_receiver.URL,
-        "attic_sealed": sealed_files.encrypted(lab)[sealed_files.KEY],
+        "attic_sealed": sealed_files.read_encrypted_data(lab)[sealed_files.KEY],
         "registry_prefix": registry_mirrors.PREFIX,
-        "upstream_authority": json.dumps(upstream_registry.authority(lab).read_text()),
+        "upstream_authority": json.dumps(upstream_registry.ca_file(lab).read_text()),
         "upstream_registry": upstream_registry.name(lab),
         **{f"version_{_variable_name(name)}": lab.artifacts.versions[name] for name in _CHARTS},
     }
@@ -108,7 +108,7 @@ def _backup_values(lab: Lab) -> dict[str, str]:
         **{
             f"{_variable_name(name)}_{key}": sealed
             for name in sealed_files.BACKUPS
-            for key, sealed in sealed_files.encrypted(lab, name).items()
+            for key, sealed in sealed_files.read_encrypted_data(lab, name).items()
         },
     }
 

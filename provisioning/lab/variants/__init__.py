@@ -31,7 +31,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 
 HERE = Path(__file__).parent
 FILE = "variant.toml"
@@ -126,7 +126,7 @@ def load(chosen: Iterable[str]) -> tuple[Variant, ...]:
     for variant in loaded:
         if (variant.standalone or variant.subset) and len(loaded) > 1:
             kind = "another platform" if variant.standalone else "a smaller lab"
-            raise Problem(
+            raise UserError(
                 f"the variant {variant.name} is {kind}, and cannot be combined with a variant",
                 f"choose only --variant={variant.name}",
             )
@@ -143,7 +143,7 @@ def find_subset(chosen: Iterable[str]) -> Subset | None:
     return next((variant.subset for variant in load(chosen) if variant.subset), None)
 
 
-def having(chosen: Iterable[str], name: str) -> list[Path]:
+def find_paths(chosen: Iterable[str], name: str) -> list[Path]:
     """Return the file or folder of this name of each variant that has it."""
     folders = (
         folder
@@ -153,7 +153,7 @@ def having(chosen: Iterable[str], name: str) -> list[Path]:
     return [folder / name for folder in folders if (folder / name).exists()]
 
 
-def taken(chosen: Iterable[str]) -> list[tuple[str, str]]:
+def list_borrowed(chosen: Iterable[str]) -> list[tuple[str, str]]:
     """Return the pins and images that these variants borrow, as (source variant, name) pairs."""
     references = (reference.partition("/") for borrower in load(chosen) for reference in borrower.takes)
     return list(dict.fromkeys((variant, name) for variant, _, name in references))
@@ -161,7 +161,7 @@ def taken(chosen: Iterable[str]) -> list[tuple[str, str]]:
 
 def _folders(name: str) -> list[Path]:
     if name not in names():
-        raise Problem(f"the lab has no variant {name!r}", f"use one of: {', '.join(names())}")
+        raise UserError(f"the lab has no variant {name!r}", f"use one of: {', '.join(names())}")
     return [HERE / name, *sorted(file.parent for file in (HERE / name).glob(f"*/{FILE}"))]
 
 
@@ -176,4 +176,4 @@ def _read_variant(folder: Path) -> Variant:
         data["subset"] = Subset(**data["subset"]) if "subset" in data else None
         return Variant(file.parent, **data)
     except (ValueError, TypeError) as error:
-        raise Problem(f"{file} cannot be read: {error}", "correct that file") from error
+        raise UserError(f"{file} cannot be read: {error}", "correct that file") from error

@@ -11,7 +11,7 @@ import tomli_w
 
 from clusterspec import paths, userfiles
 from clusterspec.inventory import load
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab import variants
 from clusterspec.provisioning.lab.artifacts import cache
 from clusterspec.provisioning.lab.variants import Edit, Variant
@@ -124,8 +124,8 @@ def _apply_edit(text: str, edit: Edit, variant: Variant) -> str:
     return before + edit.by + after
 
 
-def _outdated_variant_error(variant: Variant, reason: str) -> Problem:
-    return Problem(
+def _outdated_variant_error(variant: Variant, reason: str) -> UserError:
+    return UserError(
         f"the variant {variant.name} does not fit: {reason}", f"correct {variant.folder / variants.FILE}"
     )
 

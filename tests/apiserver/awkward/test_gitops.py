@@ -15,7 +15,7 @@ from clusterspec.resources import volumes
 from clusterspec.resources.namespaces import Scratch
 from clusterspec.resources.objects import labels
 from clusterspec.resources.run import Run
-from clusterspec.steps.vocabulary.flux import UNKNOWN_LOGIN, Flux, OwnFlux, called
+from clusterspec.steps.vocabulary.flux import UNKNOWN_LOGIN, Flux, OwnFlux, filter_by_name
 from tests.apiserver.objects import Namespace, condition
 
 URL = "ssh://git@git.example.org/cluster"
@@ -45,7 +45,7 @@ def test_a_scenario_s_sources_copy_no_login(api, server, space, tmp_path):
         ("Namespace", name)
     ]
     assert "secretRef" not in server.request("GET", f"{listed(name)}/lost")["spec"]
-    (first,) = called(flux.kustomizations(api, ""), name, "first")
+    (first,) = filter_by_name(flux.kustomizations(api, ""), name, "first")
     assert first.source == f"GitRepository {space.name}/{name}-known"
     (secret,) = server.request("GET", f"/api/v1/namespaces/{name}/secrets")["items"]
     assert base64.b64decode(secret["data"]["identity"]).startswith(b"-----BEGIN")
@@ -114,7 +114,7 @@ def test_only_an_upgrade_without_a_reason_is_restless(api, server, space, histor
         path = f"/apis/helm.toolkit.fluxcd.io/v2/namespaces/{space.name}/helmreleases/app"
         change = {"spec": {"postRenderers": [{"kustomize": {}}]}}
         server.request("PATCH", path, change, content_type="application/merge-patch+json")
-    (release,) = called(flux.helm_releases(api), space.name, "app")
+    (release,) = filter_by_name(flux.helm_releases(api), space.name, "app")
     assert release.has_upgrade_loop(NOW - timedelta(hours=3), NOW - timedelta(days=2)) is restless
 
 
@@ -175,7 +175,7 @@ def test_only_tools_of_persons_leave_objects_beside_git(api, space):
     }
     for name, manager in managers.items():
         space.create(f"configmaps?fieldManager={manager}", {"metadata": {"name": name}, "data": {"a": "b"}})
-    found = [one.key for one in ownership.beside_git(api, ()).unowned if space.name in one.key]
+    found = [one.key for one in ownership.find_drift(api, ()).unowned if space.name in one.key]
     assert found == [f"ConfigMap {space.name}/installed", f"ConfigMap {space.name}/typed"]
 
 
@@ -183,7 +183,7 @@ def test_the_release_of_the_cni_is_not_beside_git(api, space):
     for release, manager in (("cilium", "helm"), ("wiki", "helm"), ("calico", "kubectl-edit")):
         metadata = {"name": release, "annotations": {"meta.helm.sh/release-name": release}}
         space.create(f"configmaps?fieldManager={manager}", {"metadata": metadata})
-    found = [one.key for one in ownership.beside_git(api, ()).unowned if space.name in one.key]
+    found = [one.key for one in ownership.find_drift(api, ()).unowned if space.name in one.key]
     assert found == [f"ConfigMap {space.name}/calico", f"ConfigMap {space.name}/wiki"]
 
 

@@ -52,7 +52,7 @@ def test_values_are_compared_through_templates(api, space, monkeypatch):
         space, "generated", texts, {"key": "a"}, dataFrom=[{"sourceRef": {"generatorRef": {"name": "g"}}}]
     )
 
-    found = sentences._compare(api, None)
+    found = sentences._compare_with_vault(api, None)
     assert found.compared == {f"{space.name}/{name}" for name in ("fresh", "stale", "typed")}
     assert found.differing == (f"{space.name}/stale: password differs from kv/data/sso/app",)
     every = external_secrets.external_secrets(api, space.name)
@@ -107,7 +107,7 @@ def test_the_token_of_talos_is_permanent_and_its_group_is_no_secret(api, server,
         data = {"token-id": name, "token-secret": f"{name}0123456789", **more}
         body = {"metadata": {"name": f"bootstrap-token-{name}"}, "type": "bootstrap.kubernetes.io/token"}
         server.request("POST", "/api/v1/namespaces/kube-system/secrets", {**body, "stringData": data})
-        return [one.secret[-6:] for one in access.needlessly_permanent(access.bootstrap_tokens(api))]
+        return [one.secret[-6:] for one in access.find_permanent_tokens(access.bootstrap_tokens(api))]
 
     assert token("talos1", **{"auth-extra-groups": GROUP}) == []
     assert token("byhand") == ["byhand"]
@@ -127,7 +127,10 @@ def test_cilium_has_the_ranges_that_pods_get(api, server):
     node = {"apiVersion": "cilium.io/v2", "kind": "CiliumNode", "metadata": {"name": "one"}}
     ranges = {"ipam": {"podCIDRs": ["10.0.0.0/24", "fd00::/120"]}}
     server.request("POST", "/apis/cilium.io/v2/ciliumnodes", {**node, "spec": ranges})
-    rights.taken()
+    rights.take_recorded_permissions()
     assert pod_ranges(api) == {"one": ("10.0.0.0/24",), "two": ("10.244.2.0/24",)}
-    needed = {each.without_names({}) for each in rights.taken()}
-    assert needed == {"get /apis/cilium.io", *rbac.committed()["conformance"]["nodes-have-pod-network"]}
+    needed = {each.without_names({}) for each in rights.take_recorded_permissions()}
+    assert needed == {
+        "get /apis/cilium.io",
+        *rbac.load_recorded_permissions()["conformance"]["nodes-have-pod-network"],
+    }

@@ -6,7 +6,7 @@ import threading
 
 import pytest
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab.artifacts import (
     places,
     processes,
@@ -30,10 +30,10 @@ def test_a_failure_ends_the_other_lanes_and_is_the_only_one_told(place):
 
     def broken(_):
         begun.wait(60)
-        raise Problem("no such package", "")
+        raise UserError("no such package", "")
 
     slow, other = Task(lanes.progress, "etcd", 1, 2), Task(lanes.progress, "gitea", 2, 2)
-    with pytest.raises(Problem, match="no such package"):
+    with pytest.raises(UserError, match="no such package"):
         lanes.run(
             [lambda: places.obtain("etcd", KEY, endless, place, slow), lambda: never.append(1)],
             [lambda: places.obtain("gitea", KEY, broken, place, other)],

@@ -10,10 +10,10 @@ from dataclasses import replace
 
 import pytest
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab.artifacts import conda
 from clusterspec.provisioning.lab.artifacts.pins import Check, CondaPrograms
-from clusterspec.provisioning.lab.artifacts.places import Place
+from clusterspec.provisioning.lab.artifacts.places import CacheLayout
 from clusterspec.provisioning.lab.artifacts.progress import Task, silent
 
 
@@ -39,7 +39,7 @@ def pin(tmp_path, monkeypatch):
 
 
 def obtain(pin, tmp_path):
-    return conda.obtain(pin, Place(tmp_path / "cache"), Task(silent, pin.name, 1, 1))
+    return conda.obtain(pin, CacheLayout(tmp_path / "cache"), Task(silent, pin.name, 1, 1))
 
 
 def test_only_the_pinned_programs_are_kept_and_downloaded_once(pin, tmp_path):
@@ -58,6 +58,6 @@ def test_only_the_pinned_programs_are_kept_and_downloaded_once(pin, tmp_path):
     ],
 )
 def test_what_is_not_as_pinned_is_refused(pin, tmp_path, change, complaint):
-    with pytest.raises(Problem, match=complaint):
+    with pytest.raises(UserError, match=complaint):
         obtain(replace(pin, **change), tmp_path)
     assert not list((tmp_path / "cache/artifacts").glob("greeter-*"))

@@ -9,10 +9,10 @@ from pathlib import Path, PurePosixPath
 import pytest
 
 from clusterspec.compat import libraries as compat_libraries
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab.artifacts import conda, tools
 from clusterspec.provisioning.lab.images import definitions, plant, staging
-from clusterspec.provisioning.lab.images.staging import Made
+from clusterspec.provisioning.lab.images.staging import ImageSources
 from tests.unit.artifacts.test_images import binaries, define, seed
 
 __all__ = ["binaries", "seed"]
@@ -34,7 +34,7 @@ def test_a_layer_holds_what_is_defined_and_nothing_of_this_moment(tmp_path: Path
     layer = tmp_path / "layer"
     layer.mkdir()
     images = definitions.load(tmp_path / "images")
-    staging.stage(images[0], staging.plan(images, Made(binaries, {}, tools.system()))["a"], layer)
+    staging.stage(images[0], staging.plan(images, ImageSources(binaries, {}, tools.system()))["a"], layer)
     assert (layer / "etcd").read_bytes() == b"program"
     assert (layer / "etcd").stat().st_mode & 0o7777 == 0o755
     assert (layer / "etc" / "group").stat().st_mode & 0o7777 == 0o600
@@ -50,7 +50,7 @@ def test_a_linked_program_brings_its_libraries_unless_the_base_has_them(
     (tmp_path / "images").mkdir()
     define(tmp_path / "images", "a", 'files = [{ host = "/bin/ls", to = "/bin/ls" }]')
     define(tmp_path / "images", "b", 'base = "a"\nfiles = [{ host = "/bin/ls", to = "/ls" }]')
-    plan = staging.plan(definitions.load(tmp_path / "images"), Made(binaries, {}))
+    plan = staging.plan(definitions.load(tmp_path / "images"), ImageSources(binaries, {}))
     assert {"/bin/ls", *map(str, compat_libraries.of(Path("/bin/ls")))} == {
         str(copy.to) for copy in plan["a"]
     }
@@ -76,7 +76,7 @@ def test_a_program_without_libraries_can_need_the_loader():
 def test_a_library_that_is_missing_is_told(tmp_path: Path) -> None:
     program = tmp_path / "program"
     program.write_bytes(Path("/bin/ls").read_bytes().replace(b"libselinux.so.1", b"libselinux.so.9"))
-    with pytest.raises(Problem, match=r"libselinux\.so\.9 => not found"):
+    with pytest.raises(UserError, match=r"libselinux\.so\.9 => not found"):
         compat_libraries.of(program)
 
 

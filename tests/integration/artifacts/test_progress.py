@@ -8,12 +8,12 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab.artifacts import processes
 
 
 def test_a_failing_command_shows_the_end_of_its_log(tmp_path: Path) -> None:
-    with pytest.raises(Problem) as raised:
+    with pytest.raises(UserError) as raised:
         processes.run(["sh", "-c", "seq 100; exit 3"], log=tmp_path / "log")
     assert "exited with status 3" in raised.value.says
     assert raised.value.says.splitlines()[1:] == [f"    {line}" for line in range(86, 101)]

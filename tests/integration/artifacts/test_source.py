@@ -14,7 +14,7 @@ __all__ = ["go", "module", "product"]
 
 
 def test_source_is_the_one_of_go_sum(module: GoModule, go: Go, product: Path, tmp_path: Path) -> None:
-    assert source.original(module, go, tmp_path / "cache") == product
+    assert source.download_source(module, go, tmp_path / "cache") == product
     called = (tmp_path / "called").read_text()
     assert called.endswith(" mod download -json example.org/product@v1.2.3\n")
     assert (tmp_path / "sums").read_text() == (module.folder / "go.sum").read_text()
@@ -23,7 +23,7 @@ def test_source_is_the_one_of_go_sum(module: GoModule, go: Go, product: Path, tm
 def test_a_changed_product_is_built_beside_the_pinned_files(
     module: GoModule, go: Go, product: Path, tmp_path: Path
 ) -> None:
-    with gobuild.prepared(module, go, tmp_path / "cache") as folder:
+    with gobuild.prepare_build_folder(module, go, tmp_path / "cache") as folder:
         assert (folder / "product/all/providers.go").read_text() == "package all // one"
         assert (folder / "product/templates/home").read_text() == "hello"
         assert not (folder / "go.sum").is_symlink(), "another checkout with the same pins uses it too"
@@ -35,7 +35,7 @@ def test_a_changed_product_is_built_beside_the_pinned_files(
 def test_a_module_is_built_with_every_changed_module_of_its_go_mod(module, go, tmp_path):
     library = replace(module, name="library", copy="changed/library", instead={}, without=("templates/*",))
     program = replace(module, instead={}, beside=(library,))
-    with gobuild.prepared(program, go, tmp_path / "cache") as folder:
+    with gobuild.prepare_build_folder(program, go, tmp_path / "cache") as folder:
         assert not (folder / "product").exists()
         assert (folder / "changed/library/all/providers.go").exists()
         assert not (folder / "changed/library/templates/home").exists()

@@ -5,7 +5,7 @@ import threading
 
 import pytest
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.converge import converge
 from clusterspec.provisioning.events import Outcome
 from clusterspec.provisioning.lab.artifacts import processes
@@ -22,14 +22,14 @@ def test_a_failed_build_is_the_only_error_and_ends_the_others(tmp_path):
 
     def broken(_):
         waiting.wait()
-        raise Problem("gitea cannot be downloaded", "")
+        raise UserError("gitea cannot be downloaded", "")
 
     def endless(task):
         processes.run(["sleep", "600"], log=tmp_path / "log", tick=lambda: task.says(State.BUILDING))
 
     units = [unit("store", artifacts=("etcd",)), unit("zone", start=lambda _: str(waiting.wait()))]
     with (
-        pytest.raises(Problem, match=r"^gitea cannot be downloaded") as raised,
+        pytest.raises(UserError, match=r"^gitea cannot be downloaded") as raised,
         made.run_in_background([made.job("etcd", endless)], [made.job("gitea", broken)]),
     ):
         converge(units, World(), listener=heard, lacking=made.poll_pending)

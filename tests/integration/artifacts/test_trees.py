@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab.artifacts import maven
 from clusterspec.provisioning.lab.artifacts.pins import MavenTree
 from tests.unit.artifacts.test_trees import TASK, archive
@@ -26,5 +26,5 @@ def test_an_archive_is_unpacked_prepared_and_trimmed(archive: MavenTree, tmp_pat
 
 
 def test_an_archive_that_is_another_one_is_refused(archive: MavenTree, tmp_path: Path) -> None:
-    with pytest.raises(Problem, match=rf"1\.2 has sha256 {archive.sha256}, but 0000 is pinned"):
+    with pytest.raises(UserError, match=rf"1\.2 has sha256 {archive.sha256}, but 0000 is pinned"):
         maven.build(replace(archive, sha256="0000"), tmp_path, tmp_path / "log", TASK)

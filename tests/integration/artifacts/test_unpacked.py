@@ -4,7 +4,7 @@ import subprocess
 
 import pytest
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab.artifacts import unpacked
 from clusterspec.provisioning.lab.artifacts.pins import DebianTree
 
@@ -38,7 +38,7 @@ def test_only_links_to_its_own_files_stay_and_nothing_outside_is_removed(package
 
 
 def test_another_series_is_refused(package, tmp_path):
-    with pytest.raises(Problem, match=r"server is 15\.2, but 1 is pinned"):
+    with pytest.raises(UserError, match=r"server is 15\.2, but 1 is pinned"):
         unpacked.unpack(
             DebianTree("server", "1", ("server",), ()), [package], tmp_path / "root", tmp_path / "log"
         )

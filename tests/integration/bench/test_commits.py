@@ -16,7 +16,7 @@ from bench.commits import cases, repositories, results, trials, workstation
 from bench.commits.cases import DEPOT, HARMFUL, HARMLESS, NOT_APPLIED, PLATFORM, SHOP, Case, Edit
 from bench.commits.results import INVENTORY, NETWORK, Result, Verdict
 from clusterspec import inventory, paths
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.provisioning.lab.artifacts import conda
 from clusterspec.provisioning.lab.lab import REPOSITORY
@@ -137,7 +137,7 @@ def test_the_inventory_with_the_shop_is_valid(tmp_path):
 
 def test_an_edit_whose_text_is_gone_is_an_error(tmp_path):
     (tmp_path / "a.yaml").write_text("port: 80")
-    with pytest.raises(Problem, match="0 times"):
+    with pytest.raises(UserError, match="0 times"):
         Edit("a.yaml", "port: 81", "port: 82").apply(tmp_path)
 
 
@@ -235,11 +235,11 @@ def test_what_is_still_at_work():
         item("Deployment", "rolling", {"replicas": 2}, replicas=3, updatedReplicas=2, readyReplicas=2),
         item("Deployment", workstation.BROKEN, {"replicas": 1}),
     ]
-    assert list(workstation.unsettled(items, "new", "shop", pods=True)) == [
+    assert list(workstation.find_unsettled(items, "new", "shop", pods=True)) == [
         "Kustomization shop/behind",
         "Deployment shop/rolling",
     ]
-    assert list(workstation.unsettled(items, "new", "", pods=False)) == [
+    assert list(workstation.find_unsettled(items, "new", "", pods=False)) == [
         "Kustomization shop/behind",
         "Kustomization shop/elsewhere",
     ]
@@ -281,10 +281,10 @@ def server(tmp_path):
 
 @pytest.fixture
 def playing(server, tmp_path, monkeypatch):
-    monkeypatch.setattr(trials, "_FLIPS", Timeouts(0))
+    monkeypatch.setattr(trials, "_BREAKAGE_TIMEOUT", Timeouts(0))
     monkeypatch.setattr(trials.Trials, "_clusterspec", lambda *_: verdict("green"))
     monkeypatch.setattr(trials, "run", lambda *_, **__: "")
-    platform = repositories.named(PLATFORM, Desk(tmp_path / "desk", server), server)
+    platform = repositories.create_repository(PLATFORM, Desk(tmp_path / "desk", server), server)
     platform.open()
     played = trials.Trials(platform, trials.Options(tmp_path / "runs"))
     list(played.begin())
@@ -315,5 +315,5 @@ def test_the_next_run_puts_the_platform_back_after_a_kill(playing, server, tmp_p
     original = git(f"--git-dir={server}", "rev-parse", "main")
     next(playing.play(harmful("Talos", "broken")))
     assert git(f"--git-dir={server}", "rev-parse", "main") != original
-    repositories.named(PLATFORM, Desk(tmp_path / "next", server), server).close()
+    repositories.create_repository(PLATFORM, Desk(tmp_path / "next", server), server).close()
     assert git(f"--git-dir={server}", "for-each-ref", "--format=%(objectname)") == original

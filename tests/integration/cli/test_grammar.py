@@ -10,16 +10,16 @@ import pytest
 
 from clusterspec import suites
 from clusterspec.cli import main, parser
-from clusterspec.cli.output import Answer, Status, answered
+from clusterspec.cli.output import CommandResult, Status, run_handler
 
 
 def test_with_json_nothing_else_reaches_standard_output(capfd):
     def talks(_given):
         sys.stdout.write("progress\n")
         subprocess.run(["echo", "of a child"], check=True)
-        return Answer("text", {"file": Path("x")}, Status.RED)
+        return CommandResult("text", {"file": Path("x")}, Status.RED)
 
-    assert answered(talks, parser().read(["faults", "list", "--output=json"])) == 1
+    assert run_handler(talks, parser().read(["faults", "list", "--output=json"])) == 1
     out, err = capfd.readouterr()
     assert json.loads(out) == {"file": "x", "exit_status": 1}
     assert err.split() == ["progress", "of", "a", "child"]

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from clusterspec.discovery import networks
-from clusterspec.discovery.draft import Draft, draft, written
+from clusterspec.discovery.draft import Draft, draft, render_draft
 from clusterspec.discovery.fact import Fact
 from clusterspec.inventory import load
 from tests.unit.discovery import paper
@@ -86,7 +86,7 @@ def test_what_is_wrong_or_incomplete_becomes_a_comment(tmp_path: Path) -> None:
         Fact("acme.issuer", "public", "the cluster"),
         Fact("node.interface", "eth0"),
     ]
-    made = written(facts, tmp_path / "mine.toml")
+    made = render_draft(facts, tmp_path / "mine.toml")
     assert '# domain = …  # not found; found "example,org"; allowed: a DNS name' in made.text
     assert 'class_name = "fast"  # the cluster' in made.text.splitlines()
     assert "# Not complete: add acme.environment." in made.text
@@ -119,7 +119,7 @@ def test_what_is_wrong_or_incomplete_becomes_a_comment(tmp_path: Path) -> None:
 )
 def test_a_draft_loads_whatever_was_found(facts, comment, tmp_path: Path) -> None:
     way = {"cluster.name": "home", "cluster.kubeconfig": "k", "credentials.k.environment": "KUBECONFIG"}
-    made = written([Fact(*each) for each in (way | facts).items()], tmp_path / "mine.toml")
+    made = render_draft([Fact(*each) for each in (way | facts).items()], tmp_path / "mine.toml")
     assert made.missing == ()
     assert comment in made.text
     (tmp_path / "mine.toml").write_text(made.text)

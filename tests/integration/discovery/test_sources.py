@@ -22,7 +22,7 @@ def test_a_repository_has_the_mirrors_and_the_advertised_route(
         "env": {"TS_ROUTES": "10.0.3.0/27"},
     }
     (tmp_path / "talos.yaml").write_text(json.dumps({"machine": machine}))
-    found = values(list(checkout.of_repository(tmp_path, IPv4Network(within))))
+    found = values(list(checkout.discover_repository(tmp_path, IPv4Network(within))))
     wanted = {
         "repository.path": str(tmp_path),
         "registry.mirrored": ["ghcr.io"],

@@ -200,8 +200,8 @@ def test_files(made, name):
 def test_rows_of_sqlite(made, name):
     folder, case = made[2][name], OF_SQLITE[name]
     original, before = sides.original(folder / "original", made[0]), state(folder / "original")
-    both = trees.of(original, sides.restored(folder / "copy"), original.shell, case.scope)
-    require(case, rows.of_sqlite(original, both))
+    both = trees.list_trees(original, sides.restored(folder / "copy"), original.shell, case.scope)
+    require(case, rows.compare_sqlite_rows(original, both))
     assert state(folder / "original") == before
 
 
@@ -227,7 +227,7 @@ def test_a_log_is_read_as_sqlite_reads_it(tmp_path):
     for name in ("db", "db-wal"):
         shutil.copy(tmp_path / name, copy)
     ours, theirs = sqlite3.connect(":memory:"), sqlite3.connect(copy / "db")
-    ours.deserialize(sqlite.with_log((copy / "db").read_bytes(), (copy / "db-wal").read_bytes()))
+    ours.deserialize(sqlite.apply_wal((copy / "db").read_bytes(), (copy / "db-wal").read_bytes()))
     assert ours.execute("select count(*) from t").fetchone() == (50,)
     assert [*ours.iterdump()] == [*theirs.iterdump()]
     for each in (database, ours, theirs):

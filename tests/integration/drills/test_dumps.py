@@ -21,7 +21,7 @@ ALL = b"--\n-- PostgreSQL database cluster dump\n--\n" + ONE
 
 def whole(folder, content):
     (folder / "dump").write_bytes(content)
-    return dumps.whole(SHELL, PLAN, str(folder), "dump")
+    return dumps.verify_dump(SHELL, PLAN, str(folder), "dump")
 
 
 @pytest.mark.parametrize(
@@ -62,5 +62,5 @@ def test_the_newest_dump_of_a_folder(tmp_path):
     for seconds, name in enumerate(("wiki 1.sql.gz", "wiki 2.sql.gz", "shop.sql", "log.txt"), 1):
         (tmp_path / name).write_text("x")
         os.utime(tmp_path / name, (seconds, seconds))
-    assert dumps.newest(SHELL, PLAN, str(tmp_path)) == ("shop.sql", 3, 1)
-    assert dumps.newest(SHELL, PLAN, str(tmp_path), "wiki*")[0] == "wiki 2.sql.gz"
+    assert dumps.find_newest_dump(SHELL, PLAN, str(tmp_path)) == ("shop.sql", 3, 1)
+    assert dumps.find_newest_dump(SHELL, PLAN, str(tmp_path), "wiki*")[0] == "wiki 2.sql.gz"

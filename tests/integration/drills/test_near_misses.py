@@ -108,7 +108,9 @@ def restored(shop, tmp_path, monkeypatch):
     monkeypatch.setattr(type(drill.site), "shell", lambda *_place: shell)
     monkeypatch.setattr(questions.watch, "stopped", lambda _site: None)
     monkeypatch.setattr(questions.watch, "is_calm", lambda _site: True)
-    monkeypatch.setattr(originals, "_find", lambda *_where: sides.original(original, time.time() + 60, shell))
+    monkeypatch.setattr(
+        originals, "_find_original", lambda *_where: sides.original(original, time.time() + 60, shell)
+    )
     original_server, copy_server = (ThreadingHTTPServer(("127.0.0.1", 0), Handler) for _ in range(2))
     original_server.pages, copy_server.pages = dict(PAGES), dict(PAGES)
     with serving(original_server) as original_port, serving(copy_server) as copy_port:
@@ -188,4 +190,4 @@ def test_check_step(restored, text, damage, error):
 
 def test_text_in_a_binary_file_may_touch_other_letters(restored):
     (restored.copy / "status").write_bytes(b"\0Khealthy7")
-    assert questions.file(restored.drill, "status", "healthy") == []
+    assert questions.check_file(restored.drill, "status", "healthy") == []

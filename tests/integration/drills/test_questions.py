@@ -26,4 +26,4 @@ def test_busybox_finds_a_text_behind_a_nul(tmp_path, text, is_found):
         copy=SimpleNamespace(origin=origin, files=restored(tmp_path), dump=None, name=""),
         site=SimpleNamespace(shell=lambda _place: shell, watches=(), without_secrets=str),
     )
-    assert (questions.file(drill, "database", text) == []) == is_found
+    assert (questions.check_file(drill, "database", text) == []) == is_found

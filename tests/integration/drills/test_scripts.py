@@ -26,26 +26,26 @@ def shell(script):
     ],
 )
 def test_host_tags_and_paths(command, expected):
-    assert [(call.host, call.tags, call.paths) for call in scripts.calls(command)] == [expected]
+    assert [(call.host, call.tags, call.paths) for call in scripts.find_restic_calls(command)] == [expected]
 
 
 @pytest.mark.parametrize(
     "script", ["restic forget --tag backup", "# restic backup /data", "borg create backup"]
 )
 def test_other_commands_are_no_backup(script):
-    assert scripts.calls(shell(script)) == []
+    assert scripts.find_restic_calls(shell(script)) == []
 
 
 def test_the_arguments_of_an_image_whose_entry_point_is_restic():
-    (call,) = scripts.calls(["-r", "/repo", "backup", "/data"], is_restic=True)
+    (call,) = scripts.find_restic_calls(["-r", "/repo", "backup", "/data"], is_restic=True)
     assert (call.connection, call.paths) == (("-r", "/repo"), ("/data",))
 
 
 def test_a_word_reads_its_variables_and_files_and_runs_nothing(tmp_path):
     (tmp_path / "password").write_text("it's secret\n")
     script = 'export P="$(cat /proc/self/cwd/password)" Q=$(touch x); restic -r "s3:${B:-b}/$A; \'x\'" backup /data'
-    (call,) = scripts.calls(shell(script))
-    words = " ".join(map(scripts.for_shell, (call.variables["P"], call.connection[1])))
+    (call,) = scripts.find_restic_calls(shell(script))
+    words = " ".join(map(scripts.quote_for_shell, (call.variables["P"], call.connection[1])))
     assert (
         subprocess.check_output(["sh", "-c", f"A=a; printf '%s|' {words}"], cwd=tmp_path, text=True)
         == "it's secret|s3:b/a; 'x'|"

@@ -14,11 +14,11 @@ from pathlib import Path
 import pytest
 
 from clusterspec import extras
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.image import build, layers
-from clusterspec.provisioning.image.build import Built
+from clusterspec.provisioning.image.build import BuiltImage
 from clusterspec.provisioning.image.layers import Layer
-from clusterspec.provisioning.lab.artifacts.places import Place
+from clusterspec.provisioning.lab.artifacts.places import CacheLayout
 from clusterspec.provisioning.lab.artifacts.progress import Task, silent
 from clusterspec.provisioning.lab.images import definitions
 from tests.architecture.code import PACKAGES, ROOT, modules
@@ -47,15 +47,15 @@ def names(lock: str) -> list[str]:
 
 
 def test_what_only_an_omitted_package_needs_is_omitted() -> None:
-    assert names(layers.without(LOCK, {"linter"})) == ["parser", "template"]
-    assert layers.without(LOCK, {"linter"}) in LOCK
-    assert layers.without(LOCK, {"linter", "template"}) == ""
-    assert layers.without(LOCK, set()) == LOCK
+    assert names(layers.remove_from_lock(LOCK, {"linter"})) == ["parser", "template"]
+    assert layers.remove_from_lock(LOCK, {"linter"}) in LOCK
+    assert layers.remove_from_lock(LOCK, {"linter", "template"}) == ""
+    assert layers.remove_from_lock(LOCK, set()) == LOCK
 
 
 def test_a_package_that_is_not_locked_cannot_be_omitted() -> None:
-    with pytest.raises(Problem, match=r"requirements\.lock has no lynter"):
-        layers.without(LOCK, {"lynter"})
+    with pytest.raises(UserError, match=r"requirements\.lock has no lynter"):
+        layers.remove_from_lock(LOCK, {"lynter"})
 
 
 def test_every_package_that_a_run_imports_is_in_the_image() -> None:
@@ -133,12 +133,14 @@ def layer(name: str, text: str) -> Layer:
     return Layer(name, {"text": text.encode()}, fill)
 
 
-def stacked(cache: Path, **texts: str) -> Built:
+def stacked(cache: Path, **texts: str) -> BuiltImage:
     configuration = ("--config.user=10001", "--config.entrypoint=python")
-    return build.stacked([layer(*each) for each in texts.items()], configuration, Place(cache), silent)
+    return build.stack_layers(
+        [layer(*each) for each in texts.items()], configuration, CacheLayout(cache), silent
+    )
 
 
-def inodes(built: Built) -> Mapping[str, int]:
+def inodes(built: BuiltImage) -> Mapping[str, int]:
     """The file of each layer."""
     folder = built.layout / "blobs/sha256"
     manifest = json.loads((folder / built.digest.removeprefix("sha256:")).read_text())
@@ -162,9 +164,9 @@ def test_a_change_leaves_the_layers_below_as_they_are(tmp_path: Path) -> None:
 def test_key_changes_with_each_input(tmp_path: Path) -> None:
     made = layer("only", "text")
     changed = replace(made, inputs={"text": b"text", "more": b""})
-    place = Place(tmp_path)
+    place = CacheLayout(tmp_path)
     folders = {
-        build.stacked([each], settings, place, silent).layout
+        build.stack_layers([each], settings, place, silent).layout
         for each in (made, changed)
         for settings in ((), ("--config.user=1",))
     }

@@ -63,7 +63,7 @@ def test_an_expired_token_is_renewed(home, staging):
 
 
 def test_a_refused_token_is_renewed(home, staging, monkeypatch):
-    monkeypatch.setattr(kubeauth, "_PAUSE", 0)
+    monkeypatch.setattr(kubeauth, "_MIN_CACHE_SECONDS", 0)
     api = Api(write(home / "config", staging, user=plugin(home, token_for(300))), HERE)
     staging.first.append((401, {}, {}))
     with pytest.raises(CannotObserve, match="not authenticated"):
@@ -140,7 +140,7 @@ def test_a_client_certificate_is_presented(home, staging, source):
         assert set(pool.map(identity, [api] * 4)) == {"staging"}
     identity(api)  # connects again with what one of the threads has left in the pool
     assert [each and each["subject"] for each in staging.certificates] == [((("commonName", "carol"),),)] * 5
-    assert len(expiry.of_the_operator(api)) == 1
+    assert len(expiry.read_kubeconfig_validity(api)) == 1
 
 
 def test_a_token_file_is_trimmed_and_read_again(home, staging):

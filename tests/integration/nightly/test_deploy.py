@@ -86,7 +86,7 @@ def test_the_service_starts_a_command_that_exists(units: Path, tmp_path: Path) -
     assert program == str(tmp_path / PLACE / ".venv/bin/python")
     assert f"\nWorkingDirectory={tmp_path / PLACE}\n" in text.replace("%%", "%")
     assert module == "nightly"
-    given = __main__._parser(ROOT).parse_args([*arguments, "--tier=all", "--confirm-target=core"])
+    given = __main__._build_parser(ROOT).parse_args([*arguments, "--tier=all", "--confirm-target=core"])
     assert given.tier in PROFILES
 
 
@@ -119,7 +119,7 @@ def test_the_service_of_a_lab_can_read_a_home(tmp_path: Path) -> None:
 
 
 def test_the_rules_read_figures_that_are_written(tmp_path: Path) -> None:
-    known = memory.Memory().after(RED).with_delivery("issues", 1.0)
+    known = memory.NightlyState().after(RED).with_delivery("issues", 1.0)
     metrics.write(tmp_path, "core", "smoke", known, Budgets(run=1.0), replace(RED, phases={"run": 2.0}))
     (file,) = tmp_path.glob("*.prom")
     read = set(re.findall(r"clusterspec_night_\w+", RULES.read_text()))
@@ -136,7 +136,7 @@ def test_each_pod_runs_its_shard_and_only_an_eviction_repeats_it(tmp_path: Path)
     numbers = range(job["completions"])
     given = [" ".join(arguments).replace("$(JOB_COMPLETION_INDEX)", str(each)) for each in numbers]
     shards = [
-        __main__._parser(ROOT).parse_args(each.replace("$(NIGHT)", "a").split()).shard for each in given
+        __main__._build_parser(ROOT).parse_args(each.replace("$(NIGHT)", "a").split()).shard for each in given
     ]
     assert [each.number for each in shards] == [0, *(each.number for each in shards[0].others)]
     assert job["parallelism"] == job["completions"], "pod 0 waits for the others"
@@ -151,7 +151,7 @@ def test_each_pod_runs_its_shard_and_only_an_eviction_repeats_it(tmp_path: Path)
 
 def test_the_index_of_a_pod_chooses_inventory_and_shard() -> None:
     words = "--inventory=a.toml --inventory=b.toml --run-dir=out --shard={}/2@n"
-    given = [__main__._arguments(ROOT, words.format(index).split()) for index in range(6)]
+    given = [__main__._parse_arguments(ROOT, words.format(index).split()) for index in range(6)]
     assert [(str(each.inventory), str(each.run_dir), each.shard.number) for each in given] == [
         (f"{name}.toml", f"out/{name}", number) for name in "ab" for number in range(3)
     ]
@@ -169,7 +169,7 @@ def test_an_index_without_one_inventory_is_refused(
     words: str, error: str, capsys: pytest.CaptureFixture[str]
 ) -> None:
     with pytest.raises(SystemExit, match="2"):
-        __main__._arguments(ROOT, ["--inventory=a.toml", *words.split()])
+        __main__._parse_arguments(ROOT, ["--inventory=a.toml", *words.split()])
     assert error in capsys.readouterr().err
 
 
@@ -180,7 +180,7 @@ def test_a_secret_as_a_volume_gives_the_variables(tmp_path: Path, monkeypatch: p
         (data / name).write_text(text)
         (tmp_path / name).symlink_to(data / name)
     monkeypatch.setattr(os, "environ", {"CREDENTIALS_DIRECTORY": str(tmp_path)})
-    command.take_credentials()
+    command.export_credentials()
     config = str(tmp_path / "MADE_UP_CONFIG")
     assert os.environ == {
         "CREDENTIALS_DIRECTORY": str(tmp_path),
@@ -193,4 +193,4 @@ def test_the_recipe_of_the_lab_starts_a_command_that_exists() -> None:
     steps = yaml.safe_load((CI / "lab.yaml").read_text())["jobs"]["lab"]["steps"]
     (line,) = (step["run"] for step in steps if step.get("name") == "Run the specification")
     assert line.startswith(".venv/bin/python -m nightly ")
-    assert __main__._parser(ROOT).parse_args(shlex.split(line)[3:]).tier == "all"
+    assert __main__._build_parser(ROOT).parse_args(shlex.split(line)[3:]).tier == "all"

@@ -12,7 +12,7 @@ import tomli_w
 
 from clusterspec.inventory import load
 from clusterspec.nightly import order as orders
-from clusterspec.nightly.order import Order, Refused
+from clusterspec.nightly.order import NightlyConfig, Refused
 from clusterspec.preflight.specification import Specification
 from clusterspec.provisioning.existing import ExistingProvider
 from tests.integration.preflight.test_preflight import SCENARIOS
@@ -36,11 +36,11 @@ def cluster(tmp_path_factory: pytest.TempPathFactory) -> Iterator[dict[str, Any]
         yield document
 
 
-def order(folder: Path, document: dict[str, Any], tier: str = "conformance", **more: Any) -> Order:
+def order(folder: Path, document: dict[str, Any], tier: str = "conformance", **more: Any) -> NightlyConfig:
     file = folder / "mine.toml"
     file.write_text(tomli_w.dumps(document))
     inventory = load(file)
-    return Order(inventory, file, tier, folder, folder, ExistingProvider(inventory), **more)
+    return NightlyConfig(inventory, file, tier, folder, folder, ExistingProvider(inventory), **more)
 
 
 def test_another_cluster_is_refused(cluster: dict[str, Any], tmp_path: Path) -> None:
@@ -67,7 +67,7 @@ def test_what_is_missing_is_named(
         def result(self) -> Specification:
             return Specification(self.inventory, SCENARIOS)
 
-    monkeypatch.setattr(orders, "Collecting", Collected)
+    monkeypatch.setattr(orders, "ScenarioCollector", Collected)
     monkeypatch.setenv("EMPTY", "")
     credentials = cluster["credentials"] | {"vault-root": {"environment": "EMPTY"}}
     made = order(

@@ -17,7 +17,7 @@ from clusterspec.inventory import load
 from clusterspec.inventory.__main__ import main
 from clusterspec.inventory.services import Acme
 from clusterspec.preflight import checks, table
-from clusterspec.preflight.specification import Collecting, Needs, Specification
+from clusterspec.preflight.specification import Needs, ScenarioCollector, Specification
 from clusterspec.preflight.wanted import PROGRAMS
 from clusterspec.reports.console import Style
 from clusterspec.reports.requested import EVERY_KIND
@@ -59,7 +59,7 @@ def recorded(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
         "node-off": ("list nodes", "delete pods in *"),
         "vps-answers": (),
     }
-    (tmp_path / rights.RECORDED).write_text(rights.shown({"conformance": needed}))
+    (tmp_path / rights.RECORDED).write_text(rights.format_permissions({"conformance": needed}))
 
 
 @pytest.fixture
@@ -87,7 +87,7 @@ def test_unsupported_scenarios_are_those_of_a_run(cluster: tuple[Path, paper.Obj
 
 def test_everything_works_on_a_cluster_that_has_it(cluster: tuple[Path, paper.Objects]) -> None:
     inventory = load(cluster[0])
-    results = table.needed(checks.run(inventory), Specification(inventory, SCENARIOS))
+    results = table.filter_relevant(checks.run(inventory), Specification(inventory, SCENARIOS))
     assert [f"{one.check.name}: {one.wrong}" for one in results if one.wrong] == []
     assert {
         "the Kubernetes API",
@@ -106,7 +106,7 @@ def test_what_is_missing_is_named_with_what_it_costs(cluster: tuple[Path, paper.
     file = cluster[0].with_name("broken.toml")
     file.write_text(tomli_w.dumps(document))
     specification = Specification(load(file), SCENARIOS)
-    results = table.needed(checks.run(specification.inventory), specification)
+    results = table.filter_relevant(checks.run(specification.inventory), specification)
     rows = {
         what.partition(":")[0]: (state, cost, change)
         for state, what, cost, change in table.rows(results, specification)
@@ -119,7 +119,7 @@ def test_what_is_missing_is_named_with_what_it_costs(cluster: tuple[Path, paper.
         "bind this role to the kubeconfig's user: `clusterspec report rights --profile=readonly` prints it",
     )
     assert rows["the inventory has no [vantages.internet]"][0] == "left out"
-    shown = table.lines(table.rows(results, specification), ["kubectl"], Style(width=80))
+    shown = table.format_table(table.rows(results, specification), ["kubectl"], Style(width=80))
     assert shown[0] == "works: kubectl"
     assert max(map(len, shown)) <= 80
 
@@ -143,12 +143,12 @@ def test_the_command_knows_all_scenarios_and_what_they_use(
 ) -> None:
     found: list[Specification] = []
 
-    class Kept(Collecting):
+    class Kept(ScenarioCollector):
         def result(self) -> Specification:
             found.append(super().result())
             return found[0]
 
-    monkeypatch.setattr("clusterspec.cli.preflight.Collecting", Kept)
+    monkeypatch.setattr("clusterspec.cli.preflight.ScenarioCollector", Kept)
     assert main(["check", str(cluster[0])]) == 0
     said = capsys.readouterr().out
     first, *_, last = said.splitlines()
@@ -163,7 +163,9 @@ def test_the_least_roles_are_printed_with_the_secrets_of_the_inventory(
     cluster: tuple[Path, paper.Objects], capsys: pytest.CaptureFixture[str]
 ) -> None:
     needed = ("get secrets in credentials.vault-root", "list nodes")
-    (rights.FOLDER / rights.RECORDED).write_text(rights.shown({"conformance": {"vault-has-peers": needed}}))
+    (rights.FOLDER / rights.RECORDED).write_text(
+        rights.format_permissions({"conformance": {"vault-has-peers": needed}})
+    )
     assert main(["rights", str(cluster[0])]) == 0
     said = capsys.readouterr().out
     assert "resourceNames: [instance-unseal-keys]" in said
@@ -184,7 +186,7 @@ def test_staging_needs_its_roots(cluster: tuple[Path, paper.Objects], roots: Pat
     acme = replace(acme, staging=replace(acme.staging, roots=roots))
     inventory = replace(load(cluster[0]), acme=acme)
     specification = Specification(inventory, {"verified": Needs("certificates", ("acme",), (), frozenset())})
-    rows = table.rows(table.needed(checks.run(inventory), specification), specification)
+    rows = table.rows(table.filter_relevant(checks.run(inventory), specification), specification)
     assert [(cost, "acme.staging.roots" in change) for _, _, cost, change in rows] == (
         [] if roots else [("certificates (all 1)", True)]
     )
@@ -192,7 +194,7 @@ def test_staging_needs_its_roots(cluster: tuple[Path, paper.Objects], roots: Pat
 
 def test_a_scenario_that_judges_only_what_it_may_list_does_not_need_every_kind(tmp_path: Path) -> None:
     needed = {"objects-ready": (EVERY_KIND, "get nodes"), "no-object-holds-secret": (EVERY_KIND,)}
-    (tmp_path / rights.RECORDED).write_text(rights.shown({"conformance": needed}))
-    specification = Collecting(load(LAB), LAB, *(f"--scenario={name}" for name in needed)).result()
+    (tmp_path / rights.RECORDED).write_text(rights.format_permissions({"conformance": needed}))
+    specification = ScenarioCollector(load(LAB), LAB, *(f"--scenario={name}" for name in needed)).result()
     assert specification.find_by_permissions({EVERY_KIND}) == {"no-object-holds-secret"}
     assert specification.find_by_permissions({"get nodes"}) == {"objects-ready"}

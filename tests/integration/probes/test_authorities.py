@@ -77,7 +77,7 @@ def accepting(port: int, roots: Path | None = None) -> set[bool]:
 
 def test_an_unknown_authority_is_refused_by_all(port):
     assert accepting(port) == {False}
-    assert authorities.added() == b""
+    assert authorities.read_extra_cas() == b""
 
 
 @pytest.mark.parametrize("place", ["option", "file of the machine", "folder of the machine"])
@@ -85,7 +85,7 @@ def test_a_private_authority_is_trusted_by_all(place, port, own, monkeypatch, tm
     with contextlib.ExitStack() as stack:
         if place == "option":
             stack.enter_context(
-                authorities.trusting(stack.enter_context(bundles.beside_the_system(own.file)))
+                authorities.trusting(stack.enter_context(bundles.merge_with_system_cas(own.file)))
             )
         elif place == "file of the machine":
             monkeypatch.setenv("SSL_CERT_FILE", str(own.file))
@@ -93,16 +93,16 @@ def test_a_private_authority_is_trusted_by_all(place, port, own, monkeypatch, tm
             (tmp_path / "certs/0a1b2c3d.0").symlink_to(own.file)
             (tmp_path / "certs/ffffffff.0").symlink_to(tmp_path / "removed.pem")
         assert accepting(port) == {True}
-        assert authorities.added() == own.file.read_bytes()
+        assert authorities.read_extra_cas() == own.file.read_bytes()
 
 
 def test_the_option_keeps_the_authorities_of_the_machine_and_ends(port, own, monkeypatch, tmp_path):
     other, before = Authority.made(tmp_path, "other"), dict(os.environ)
-    with bundles.beside_the_system(own.file) as both, authorities.trusting(both):
+    with bundles.merge_with_system_cas(own.file) as both, authorities.trusting(both):
         assert os.environ["SSL_CERT_FILE"] == certifi.where()
     assert (dict(os.environ), accepting(port)) == (before, {False})
     monkeypatch.setenv("SSL_CERT_FILE", str(own.file))
-    with bundles.beside_the_system(other.file) as both, authorities.trusting(both):
+    with bundles.merge_with_system_cas(other.file) as both, authorities.trusting(both):
         assert accepting(port) == {True}
 
 
@@ -127,7 +127,7 @@ def test_git_keeps_its_own_setting_unless_an_authority_is_named(port, own, monke
 
 def test_a_browser_that_cannot_be_given_the_authorities_observes_nothing(own, monkeypatch, tmp_path):
     monkeypatch.setenv("PATH", str(tmp_path))
-    monkeypatch.setattr(trust, "_program", trust._program.__wrapped__)
-    trust.require_all_given()
+    monkeypatch.setattr(trust, "_find_certutil", trust._find_certutil.__wrapped__)
+    trust.require_private_cas()
     with authorities.trusting(own.file), pytest.raises(CannotObserve, match="certutil is not installed"):
-        trust.require_all_given()
+        trust.require_private_cas()

@@ -11,10 +11,10 @@ def test_a_responder_that_refuses_is_silent(here, web):
     web.replies["/hello"] = (200, b"")
     listening, closed = Responder("a", "127.0.0.1", of_pods=False), Responder("b", "127.0.0.2", of_pods=False)
     busybox = SimpleNamespace(name="here", run=lambda argv, **more: here.run(["busybox", *argv], **more))
-    found = cilium_mesh.silent(busybox, [listening, closed], web.port)
+    found = cilium_mesh.find_unreachable_responders(busybox, [listening, closed], web.port)
     assert list(found) == [closed]
     assert "refused" in found[closed]
 
 
 def test_a_node_without_a_responder_among_its_pods_is_named(here):
-    assert named(cilium_mesh.unreached([], ["a"], lambda _: here)) == ["Node a: NoHealthEndpoint"]
+    assert named(cilium_mesh.check_node_mesh([], ["a"], lambda _: here)) == ["Node a: NoHealthEndpoint"]

@@ -41,7 +41,7 @@ def test_a_tunnel_that_is_up_again_proves_nothing(programs):
 
 
 def test_the_next_run_ends_the_program_of_a_killed_one(tmp_path, monkeypatch):
-    monkeypatch.setattr("clusterspec.resources.guests._FOLDERS", str(tmp_path))
+    monkeypatch.setattr("clusterspec.resources.guests._PARENT_DIRECTORY", str(tmp_path))
     guest = Guests(HERE, Run("a-0000aa")).make("sleep")
     guest.start("600")
     assert guest.shell("ls -l log").startswith("-rw-------")
@@ -54,6 +54,6 @@ def test_the_next_run_ends_the_program_of_a_killed_one(tmp_path, monkeypatch):
 
 
 def test_a_program_that_the_machine_lacks_is_named(tmp_path, monkeypatch):
-    monkeypatch.setattr("clusterspec.resources.guests._FOLDERS", str(tmp_path))
+    monkeypatch.setattr("clusterspec.resources.guests._PARENT_DIRECTORY", str(tmp_path))
     with pytest.raises(CannotObserve, match=r"no-such-program.*not installed"):
         Guests(HERE, Run("a-0000aa")).make("no-such-program")

@@ -7,17 +7,17 @@ from types import SimpleNamespace
 import pytest
 
 from clusterspec.inventory import InventoryErrors, load
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.probes.secret_stores import printed
 from clusterspec.provisioning import credential_files, credentials
-from clusterspec.provisioning.secret import heard_by
+from clusterspec.provisioning.secret import notify_of_secrets
 from tests.unit.provisioning.test_credentials import MINIMAL, VALUE, resolve, with_credential
 from tests.unit.provisioning.test_existing import kubeconfig
 
 
 def test_it_is_read_anew_without_its_line_end_and_the_redactor_learns_it(tmp_path):
     inventory, heard = with_credential(command=("cat", str(tmp_path / "it"))), []
-    with heard_by(lambda _, value: heard.append(value)):
+    with notify_of_secrets(lambda _, value: heard.append(value)):
         for value in (VALUE, "rotated"):
             (tmp_path / "it").write_text(f"{value}\n")
             assert resolve(inventory).reveal() == value
@@ -37,7 +37,7 @@ def test_it_is_read_anew_without_its_line_end_and_the_redactor_learns_it(tmp_pat
 def test_a_command_that_fails_is_named_without_its_output(command, said, monkeypatch):
     if "within" in said:
         monkeypatch.setattr(printed, "SECONDS", 0.1)
-    with pytest.raises(Problem, match=said) as failed:
+    with pytest.raises(UserError, match=said) as failed:
         resolve(with_credential(command=command))
     assert VALUE not in str(failed.value)
 

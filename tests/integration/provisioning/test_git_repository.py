@@ -82,7 +82,7 @@ def test_a_branch_is_pushed_replaced_and_removed(remote: Remote, monkeypatch: py
     assert git.branches(HERE, remote, "tes*") == {"test": first}
     second = git_repository.push(HERE, remote, "test", {})
     assert git.branches(HERE, remote) == {"test": second}
-    applied = flux_history.on_server(HERE, remote, [f"test@sha1:{first}", f"test@sha1:{second}"])
+    applied = flux_history.look_up_commits(HERE, remote, [f"test@sha1:{first}", f"test@sha1:{second}"])
     assert {one.commit: one.kept for one in applied} == {first: False, second: True}
     for _ in range(2):
         git_repository.remove(HERE, remote, "test")
@@ -123,7 +123,7 @@ def test_a_token_is_read_by_git_and_is_not_an_argument(tmp_path: Path) -> None:
 def test_a_public_repository_needs_no_credential() -> None:
     url = "https://git.example.org/cluster.git"
     inventory = replace(load(GOOD), gitops=Gitops("main", url=url), credentials={})
-    assert needs.lacking(inventory, ["git-login"]) == ""
+    assert needs.explain_first_unmet(inventory, ["git-login"]) == ""
     with ExitStack() as stack:
         assert git_repository.remote(inventory, None, stack) == Remote(url)
 

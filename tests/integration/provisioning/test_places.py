@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from clusterspec.inventory import PowerCommands
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.power import CommandPower
 from tests.unit.provisioning.test_places import switch
 
@@ -25,11 +25,11 @@ def test_nodes_are_switched_one_by_one(tmp_path: Path) -> None:
 )
 def test_a_command_that_fails_leaves_nothing_known(verb: str, command: tuple[str, ...]) -> None:
     power = CommandPower(PowerCommands(command, command, command), ("worker0",))
-    with pytest.raises(Problem, match="No such"):
+    with pytest.raises(UserError, match="No such"):
         getattr(power, verb)("worker0")
 
 
 def test_a_status_that_says_neither_is_no_state() -> None:
     echo = ("echo", "{node} is fine")
-    with pytest.raises(Problem, match="worker0 is fine, and printed neither on nor off"):
+    with pytest.raises(UserError, match="worker0 is fine, and printed neither on nor off"):
         CommandPower(PowerCommands(echo, echo, echo), ("worker0",)).is_on("worker0")

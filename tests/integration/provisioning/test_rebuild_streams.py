@@ -25,4 +25,4 @@ def test_an_apply_that_truncates_the_file_does_not_remove_the_stream_before(tmp_
     )
     assert done.code == 0
     assert [file.read_text() for file in found.taken] == ["\n".join(ONE), "\n".join(TWO)]
-    assert [len(list(streams.applies(file))) for file in found.taken] == [1, 1]
+    assert [len(list(streams.split_applies(file))) for file in found.taken] == [1, 1]

@@ -24,7 +24,7 @@ def await_trap(log: Path) -> None:
     )
 
 
-def run(script: str, log: Path, limits: Limits) -> watch.Ended:
+def run(script: str, log: Path, limits: Limits) -> watch.CommandExit:
     return watch.run(
         ["sh", "-c", script], log.parent, os.environ, log, limits, started=lambda _: await_trap(log)
     )
@@ -82,10 +82,10 @@ def test_a_command_that_ignores_the_interrupt_is_left_alone(tmp_path: Path) -> N
             Limits(0.2, 60, grace=0.3),
             started=started,
         )
-    assert watch.alive(groups[0])
+    assert watch.is_group_running(groups[0])
     (tmp_path / "end").touch()
     left.value.command.wait()
-    assert not watch.alive(groups[0])
+    assert not watch.is_group_running(groups[0])
 
 
 def test_output_and_streams_are_signs_of_life(tmp_path: Path) -> None:

@@ -32,7 +32,7 @@ def test_a_new_folder_ignores_itself_and_not_its_neighbours():
     Path("reports").mkdir()
     Path("reports/mine.md").touch()
     assert notes_of_a_run("reports/out") == ()
-    archive.take_in(Path("imported"), [Path("reports/out")])
+    archive.import_runs(Path("imported"), [Path("reports/out")])
     assert untracked() == ["reports/mine.md"]
 
 

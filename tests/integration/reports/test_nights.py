@@ -6,14 +6,14 @@ from dataclasses import replace
 from pathlib import Path
 
 from clusterspec.reports.__main__ import with_causes
-from clusterspec.reports.past import Past
+from clusterspec.reports.past import PastRun
 from tests.unit.reports import pictures, seven_faults
 from tests.unit.reports.test_nights import history, rendered, runs
 
 __all__ = ["history", "runs"]
 
 
-def test_seven_causes_are_on_the_first_screen(history: list[Past], tmp_path: Path) -> None:
+def test_seven_causes_are_on_the_first_screen(history: list[PastRun], tmp_path: Path) -> None:
     red = replace(seven_faults.made(tmp_path), id="20251210T210411Z-0001")
     file = tmp_path / "index.html"
     file.write_text(rendered(with_causes(red, tmp_path), history, tmp_path))

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.reports.judge import judge
+from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.model import Verdict
 from tests.unit.reports.test_recorder import ROOT, saved
 
@@ -47,6 +47,6 @@ def test_a_run_killed_at_any_moment_is_readable_and_red(tmp_path: Path, after: i
     assert len(left.scenarios) == 400
     passed = [each for each in left.scenarios if each.verdict is Verdict.PASS]
     assert done <= len(passed) <= done + 1
-    judged = judge(left)
+    judged = evaluate_run(left)
     assert judged.red
     assert "The run did not finish" in judged.why_red[0]

@@ -2,7 +2,7 @@
 
 import pytest
 
-from clusterspec.repository.reading.argo_templates import PARTIAL, filled
+from clusterspec.repository.reading.argo_templates import PARTIAL, fill_template
 from tests.unit.repository.made import (
     application,
     checked,
@@ -93,11 +93,14 @@ def test_a_generator_that_asks_a_server_leaves_the_versions_unknown(tmp_path):
     ],
 )
 def test_templates(template, expected):
-    assert filled(template, {"path": {"path": "apps/My_shop", "segments": ["apps", "My_shop"]}}) == expected
+    assert (
+        fill_template(template, {"path": {"path": "apps/My_shop", "segments": ["apps", "My_shop"]}})
+        == expected
+    )
 
 
 def test_a_default_is_not_taken_while_a_cluster_may_give_the_value():
-    assert filled('{{ .version | default "*" }}', {PARTIAL: True}) == '{{ .version | default "*" }}'
+    assert fill_template('{{ .version | default "*" }}', {PARTIAL: True}) == '{{ .version | default "*" }}'
 
 
 def test_a_folder_gives_only_what_it_includes(tmp_path):

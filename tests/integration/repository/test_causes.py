@@ -37,7 +37,7 @@ def with_variable(name, variable, value):
 @pytest.mark.parametrize(("count", "lines"), [(4, 4), (5, 1)])
 def test_many_floating_images_are_a_habit(tmp_path, count, lines):
     audit = checked(tmp_path, floating(count))
-    assert (len(listed(audit)), len(listing.everything(audit, together=False))) == (lines, count)
+    assert (len(listed(audit)), len(listing.list_findings(audit, together=False))) == (lines, count)
 
 
 def test_a_habit_does_not_hide_a_slip_of_another_sort(tmp_path, capsys):

@@ -125,7 +125,9 @@ def test_a_chart_that_the_baseline_has_as_unread_stays_accepted(tmp_path):
     files = {"a/Chart.yaml": "apiVersion: v2\nname: a\nversion: 1.0.0\n", "a/templates/a.yaml": "{{ if }}"}
     audit = checked(tmp_path, files)
     assert listed(audit) == ["a/Chart.yaml:1 charts-render"]
-    baseline.write(tmp_path / baseline.NAME, [baseline.entry("unread", unread) for unread in audit.unread])
+    baseline.write(
+        tmp_path / baseline.NAME, [baseline.build_entry("unread", unread) for unread in audit.unread]
+    )
     assert listed(checked(tmp_path, files)) == []
 
 
@@ -156,7 +158,9 @@ def test_a_class_that_many_files_ask_for_may_come_with_the_cluster(tmp_path, cou
 
 def test_an_entry_of_the_baseline_has_no_address_in_memory():
     def entry(said):
-        return baseline.entry("unread", Unsure(Place("a.yaml"), "a.yaml", f"merging from generator {said}"))
+        return baseline.build_entry(
+            "unread", Unsure(Place("a.yaml"), "a.yaml", f"merging from generator {said}")
+        )
 
     assert entry("&{0xc00022a820}") == entry("&{0xc000312d00}") != entry("b")
 

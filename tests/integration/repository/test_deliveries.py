@@ -204,7 +204,7 @@ def test_what_the_checkout_cannot_tell_is_unread(tmp_path, files):
     ],
 )
 def test_copies_are_those_of_the_generator(pattern, to, excluded, paths):
-    found = copying.copied({"a/b/c.md", "a/b/d.yaml", "a/e.yaml"}, pattern, to, excluded, ())
+    found = copying.plan_copy({"a/b/c.md", "a/b/d.yaml", "a/e.yaml"}, pattern, to, excluded, ())
     assert sorted(found) == paths.split()
 
 

@@ -63,9 +63,9 @@ def test_what_lies_behind_a_failed_render_is_neither_missing_nor_unreachable(tmp
 
 def test_one_cause_is_one_finding_with_a_count(tmp_path):
     audit = checked(tmp_path, {f"{name}.yaml": EXTERNAL.replace("NAME", name) for name in "abcde"})
-    (found,) = listing.everything(audit)
+    (found,) = listing.list_findings(audit)
     assert found.found.endswith("(and 4 more: b.yaml:5, c.yaml:5, d.yaml:5, …)")
-    assert len(listing.everything(audit, together=False)) == 5
+    assert len(listing.list_findings(audit, together=False)) == 5
 
 
 @pytest.mark.parametrize(
@@ -88,7 +88,7 @@ def test_these_are_no_violations(tmp_path, name, text):
 def test_a_finding_does_not_repeat_a_password(tmp_path):
     enabled = {SETTINGS: 'enable = ["tls-is-verified"]\n'}
     audit = checked(tmp_path, ONE | enabled | {"up.sh": "curl -u admin:hunter2-4711 -k https://vault\n"})
-    assert [each.found for each in listing.everything(audit)] == ["curl -k"]
+    assert [each.found for each in listing.list_findings(audit)] == ["curl -k"]
 
 
 WAIVER = '[[waiver]]\nrule = "no-rejected-storage"\nobject = "StorageClass a"\nreason = "a"\nexpires = 2999-01-01\n'

@@ -16,7 +16,7 @@ def drawn(tmp_path: Path, wants: Mapping[str, tuple[str, ...]]) -> Graph:
         depends = "".join(f"    - name: {each}\n" for each in before)
         files[f"cluster/{name}.yaml"] = flux(name, f"./{name}", f"  timeout: 2m\n  dependsOn:\n{depends}")
     (found,) = repository(tmp_path, files).clusters
-    return graph.of(found)
+    return graph.build_graph(found)
 
 
 def test_layers_and_the_longest_chain(tmp_path: Path) -> None:

@@ -86,7 +86,7 @@ def test_a_rule_without_an_end_is_unknown_at_its_file(tmp_path, monkeypatch):
 
     monkeypatch.setattr(limits, "RULE_SECONDS", 0.05)
     read = repository(tmp_path, {"a.yaml": config_map("a")})
-    (found,) = listing.everything(auditing.audit(read, [Decision("made", check)], Waivers(), None))
+    (found,) = listing.list_findings(auditing.audit(read, [Decision("made", check)], Waivers(), None))
     assert (found.file, found.level, "TimeoutError" in found.found) == ("a.yaml", "unknown", True)
 
 
@@ -109,7 +109,7 @@ PIECES = st.sampled_from(
 def assert_judged(root, files):
     audit = checked(root, ALL | files)
     assert [each.why for each in audit.judgements.values() if "broke" in each.why] == []
-    assert {each.file for each in listing.everything(audit)} <= {*files, ".", "k8s"}
+    assert {each.file for each in listing.list_findings(audit)} <= {*files, ".", "k8s"}
 
 
 @pytest.fixture

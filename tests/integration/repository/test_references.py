@@ -171,7 +171,7 @@ def test_one_absent_object_is_one_line_at_its_name(tmp_path):
     )
     (found,) = (
         finding
-        for finding in listing.everything(checked(tmp_path, with_flux({"apps/all.yaml": text})))
+        for finding in listing.list_findings(checked(tmp_path, with_flux({"apps/all.yaml": text})))
         if finding.rule == RULE
     )
     assert "intrenal" in text.splitlines()[found.line - 1]
@@ -297,7 +297,7 @@ LIBRARY = "dependencies: [{name: common, version: 1.0.0, repository: 'https://ch
     ],
 )
 def test_a_chart_that_helm_refuses_is_one_line(tmp_path, files, levels):
-    assert [finding.level for finding in listing.everything(checked(tmp_path, files))] == levels
+    assert [finding.level for finding in listing.list_findings(checked(tmp_path, files))] == levels
 
 
 def test_what_lies_beside_the_applications_of_argo_cd_needs_nothing(tmp_path):

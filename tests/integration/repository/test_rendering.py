@@ -4,7 +4,7 @@ import socket
 
 import pytest
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab.artifacts import conda
 from clusterspec.repository.reading import programs, sourceignore
 from clusterspec.repository.reading.files import discover
@@ -111,7 +111,7 @@ def test_the_changes_of_flux_go_into_the_folders_own_kustomization(tmp_path):
     ],
 )
 def test_sourceignore(tmp_path, files, kept):
-    ignored = sourceignore.ignored(discover(write(tmp_path, files)))
+    ignored = sourceignore.build_ignore_filter(discover(write(tmp_path, files)))
     assert [
         each for each in (".sops.yaml", "a/b/c.yaml", "a/d.yaml", "e.yaml") if not ignored(each)
     ] == kept.split()
@@ -183,7 +183,7 @@ def test_nothing_is_fetched_opened_elsewhere_or_run(tmp_path):
 
 def test_a_missing_program_is_named_with_the_cure(tmp_path, monkeypatch):
     def offline(_):
-        raise Problem("no connection", "try again")
+        raise UserError("no connection", "try again")
 
     monkeypatch.setattr(programs.shutil, "which", lambda *_, **__: None)
     monkeypatch.setattr(conda, "programs", offline)

@@ -34,9 +34,9 @@ def test_what_a_killed_process_left_is_found_and_removed_with_what_still_runs_th
     with owner:
         assert owner.stdout is not None
         folder, child = owner.stdout.readline().rsplit(maxsplit=1)
-        assert process_locks.dead("trial") == ()
+        assert process_locks.find_orphaned_folders("trial") == ()
         owner.send_signal(signal.SIGKILL)
-    (left,) = process_locks.dead("trial")
+    (left,) = process_locks.find_orphaned_folders("trial")
     assert left == Path(folder)
     assert Path(f"/proc/{child}/cmdline").read_bytes()
     process_locks.remove(left)

@@ -4,7 +4,7 @@ import pytest
 
 from clusterspec.reports import brief
 from clusterspec.reports.digest import digest
-from clusterspec.reports.judge import judge
+from clusterspec.reports.judge import evaluate_run
 from tests.controllers import argocd_stories
 from tests.controllers.recording import Recording
 from tests.unit.verify import story
@@ -27,7 +27,7 @@ class Recorded:
     def check(self, name):
         self._seen.append(self._recording[name])
         run = story.recorded(self._seen[-1].snapshot())
-        return brief.document(digest(run, judge(run)))
+        return brief.document(digest(run, evaluate_run(run)))
 
     def verify(self, name, *, waits=False):
         now = self._recording[name]

@@ -7,14 +7,14 @@ import pytest
 import yaml
 
 from clusterspec.reports.digest import Entry, digest
-from clusterspec.reports.judge import judge
+from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.model import Cause
 from clusterspec.verify import verdict
 from clusterspec.verify.attribution import Attribution
 from clusterspec.verify.comparison import Comparison
-from clusterspec.verify.earlier import Earlier
+from clusterspec.verify.earlier import BaselineRun
 from clusterspec.verify.revision import History
-from clusterspec.verify.watch import Look
+from clusterspec.verify.watch import ClusterObservation
 from tests.unit.verify.story import APPLIED_BY, Repository, recorded, shop, taken
 
 CRASH = Cause("Deployment shop/web", "CrashLoopBackOff")
@@ -46,7 +46,7 @@ def pushed(edits, folder):
     for edit in edits:
         EDITS[edit](objects)
         now = commit(edit)[1]
-    return Comparison(Earlier(recorded(snapshot), before), now, is_of_a_commit=True), snapshot
+    return Comparison(BaselineRun(recorded(snapshot), before), now, is_of_a_commit=True), snapshot
 
 
 @pytest.mark.parametrize(
@@ -75,8 +75,8 @@ def test_websites_that_fail_alike_by_one_change_are_one_problem(tmp_path):
         )
         for host, reason in failures.items()
     )
-    seen = replace(digest(run, judge(run)), problems=problems)
-    look = Look(snapshot, comparison, run.scenarios, is_final=True)
+    seen = replace(digest(run, evaluate_run(run)), problems=problems)
+    look = ClusterObservation(snapshot, comparison, run.scenarios, is_final=True)
     found = verdict.decide(verdict.Evidence(look, [seen], run.scenarios, History(tmp_path)))
     assert [entry.cause.affects for entry in found.problems] == [
         ("a.example.org", "b.example.org"),

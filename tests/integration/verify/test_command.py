@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning import kubeconfig
 from clusterspec.provisioning.guard.contexts import Identities
 from clusterspec.verify import command
@@ -89,7 +89,7 @@ def test_a_kubeconfig_from_a_pipe_reaches_the_command():
     ],
 )
 def test_a_command_that_names_another_cluster_is_refused(words, environment, file):
-    with pytest.raises(Problem, match=r"to the context b \(https://b.invalid\), but the context a "):
+    with pytest.raises(UserError, match=r"to the context b \(https://b.invalid\), but the context a "):
         command.require_same_cluster(words, kubeconfig.find(file, "a"), environment)
 
 

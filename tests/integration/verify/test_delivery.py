@@ -3,7 +3,7 @@
 import pytest
 
 from clusterspec.changes.artifacts import Copy
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.kube.gitops import repository as identity
 from clusterspec.verify import delivery
 from clusterspec.verify.change import Change
@@ -23,7 +23,7 @@ def test_a_later_commit_has_the_wanted_one_only_if_a_checkout_shows_it(tmp_path)
 
 @pytest.mark.parametrize("name", ["", "abc", "HEAD", "--all", "main; true"])
 def test_a_name_that_nothing_resolves_is_refused(name, tmp_path):
-    with pytest.raises(Problem, match="is neither a commit SHA nor a Git ref"):
+    with pytest.raises(UserError, match="is neither a commit SHA nor a Git ref"):
         Target.from_revision(name, History(tmp_path))
 
 

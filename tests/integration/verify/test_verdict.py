@@ -10,7 +10,7 @@ from clusterspec.reports.model import Cause, Scenario, Verdict
 from clusterspec.reports.recorder import Recorder
 from clusterspec.verify.baseline import Baseline
 from clusterspec.verify.comparison import Comparison
-from clusterspec.verify.earlier import Earlier
+from clusterspec.verify.earlier import BaselineRun
 from tests.apiserver.objects import READY, container, waiting
 from tests.apiserver.site import Site, ago, ended, running
 from tests.unit.verify.story import NEW, OLD, Repository, flux, named, recorded, shop, taken, verified
@@ -126,7 +126,7 @@ def test_an_old_failure_with_another_reason_is_not_new(tmp_path):
 )
 def test_without_a_changed_object_only_what_began_before_the_commit_is_not_laid_on_it(committed, age):
     before, now = taken(shop(legacy=READY)), taken(shop(revision=NEW, legacy=running(3600)))
-    earlier = Earlier(recorded(before[0]), before[1])
+    earlier = BaselineRun(recorded(before[0]), before[1])
     comparison = Comparison(earlier, now[1], is_of_a_commit=True, committed=committed)
     ages = {
         comparison.age(result.id, cause)

@@ -67,7 +67,7 @@ def _root(root: Path, extensions: Sequence[str]) -> None:
     for program in map(SystemPath, ("/usr/sbin/runc", "/usr/bin/env", "/usr/bin/setpriv", "/usr/bin/umount")):
         source = system.file(tools.system(), program)
         shutil.copy(source, root / "usr/bin")
-        for library in libraries.needed(source, tools.system()):
+        for library in libraries.list_shared_libraries(source, tools.system()):
             library.copy_in(root).parent.mkdir(parents=True, exist_ok=True)
             shutil.copy(system.file(tools.system(), library), library.copy_in(root))
 
@@ -113,9 +113,9 @@ def booted(folder: Path, extensions: Sequence[str] = (), **cluster: object) -> I
     console, talosconfig = folder / "console.log", folder / "talosconfig"
     _remove()  # what a killed run has left
     try:
-        network.lay(LAB, LAN)
+        network.create_segment(LAB, LAN)
         for host in (NODE, DESK):
-            network.plug(LAB, Topology((LAN,), (NODE, DESK)), host)
+            network.connect_host(LAB, Topology((LAN,), (NODE, DESK)), host)
         for group in groups:
             machine._make_cgroup(group)
         start = [

@@ -26,11 +26,11 @@ KEY = cache.key({"input": b"1"})
 
 
 @pytest.fixture
-def place(tmp_path: Path) -> places.Place:
-    return places.Place(tmp_path)
+def place(tmp_path: Path) -> places.CacheLayout:
+    return places.CacheLayout(tmp_path)
 
 
-def obtain(place: places.Place, make: cache.Make) -> list[tuple[State, str]]:
+def obtain(place: places.CacheLayout, make: cache.Make) -> list[tuple[State, str]]:
     ticks: list[Tick] = []
     task = Task(ticks.append, "etcd", 1, 1)
     with contextlib.suppress(RuntimeError):
@@ -46,7 +46,7 @@ def fail(_: Path) -> None:
     raise RuntimeError
 
 
-def test_what_is_told_about_an_artifact(place: places.Place) -> None:
+def test_what_is_told_about_an_artifact(place: places.CacheLayout) -> None:
     entry = str(place.store.entry("etcd", KEY))
     assert obtain(place, fail) == [(State.BUILDING, ""), (State.FAILED, "RuntimeError")]
     assert obtain(place, fill) == [(State.BUILDING, ""), (State.BUILT, entry)]
@@ -56,8 +56,8 @@ def test_what_is_told_about_an_artifact(place: places.Place) -> None:
     assert obtain(place, fill) == [(State.BUILDING, detail), (State.BUILT, entry)]
 
 
-def test_gos_cache_stays_while_anybody_builds(place: places.Place) -> None:
-    with gobuild.using(place.build_cache):
+def test_gos_cache_stays_while_anybody_builds(place: places.CacheLayout) -> None:
+    with gobuild.lock_build_cache(place.build_cache):
         assert not gobuild.discard(place.build_cache)
         assert place.build_cache.exists()
     assert gobuild.discard(place.build_cache)
@@ -68,7 +68,7 @@ def test_programs_get_the_labs_names(tmp_path: Path) -> None:
     binaries = {"etcd": "go.etcd.io/etcd/server/v3", "kubelet": "k8s.io/kubernetes/cmd/kubelet"}
     for built in ("server", "kubelet"):
         (tmp_path / built).touch()
-    gobuild._rename(binaries, tmp_path)
+    gobuild._rename_binaries(binaries, tmp_path)
     assert {path.name for path in tmp_path.iterdir()} == {"etcd", "kubelet"}
 
 
@@ -78,7 +78,7 @@ def test_an_unknown_artifact_is_one_clear_error(capsys: pytest.CaptureFixture[st
 
 
 def test_an_unchanged_product_is_laid_out_already(tmp_path: Path) -> None:
-    assert build.laid_out("victoria-logs", tmp_path) == pins.MODULES / "victoria-logs"
+    assert build.prepare_source_folder("victoria-logs", tmp_path) == pins.MODULES / "victoria-logs"
     assert not list(tmp_path.iterdir())
 
 
@@ -91,9 +91,9 @@ def test_a_changed_product_is_laid_out_anew(tmp_path, monkeypatch):
     )
     monkeypatch.setattr(pins.Pins, "module", lambda *_: module)
     monkeypatch.setattr(toolchain, "find", lambda _: None)
-    monkeypatch.setattr(source, "original", lambda *_: product)
+    monkeypatch.setattr(source, "download_source", lambda *_: product)
     for _ in range(2):
-        folder = build.laid_out("cert-manager", tmp_path)
+        folder = build.prepare_source_folder("cert-manager", tmp_path)
         assert (folder / "go.mod").resolve() == (module.folder / "go.mod").resolve()
         assert (folder / "changed/cert-manager/dns.go").read_text() == "ttl := 5"
         assert not (folder / "go.work").exists()

@@ -63,7 +63,7 @@ def test_a_verified_entry_is_read_again_only_after_a_change(
     os.utime(file, (0, 0))  # so that the change has another time on any file system
     store.obtain("etcd", KEY, never)
     with monkeypatch.context() as patch:
-        patch.setattr(cache, "_facts", never)
+        patch.setattr(cache, "_describe_path", never)
         spoil_content(store.obtain("etcd", KEY, never))
     store.obtain("etcd", KEY, fill)
     assert file.read_bytes() == b"program"
@@ -72,9 +72,9 @@ def test_a_verified_entry_is_read_again_only_after_a_change(
 def test_an_entry_that_took_long_to_describe_is_not_read_a_second_time(
     store: cache.Store, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(cache, "_TICK", -1.0)
+    monkeypatch.setattr(cache, "_TIMESTAMP_RESOLUTION", -1.0)
     entry = store.obtain("etcd", KEY, fill)
-    monkeypatch.setattr(cache, "_facts", never)
+    monkeypatch.setattr(cache, "_describe_path", never)
     assert store.obtain("etcd", KEY, never) == entry
 
 

@@ -6,9 +6,9 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab.images import definitions, layout, plant, staging
-from clusterspec.provisioning.lab.images.staging import Made
+from clusterspec.provisioning.lab.images.staging import ImageSources
 
 VERSIONS = {"busybox-static": "1.35.0", "etcd": "v3.7.3"}
 
@@ -68,7 +68,7 @@ def test_a_base_comes_before_what_is_built_on_it(tmp_path: Path) -> None:
 )
 def test_a_wrong_definition_is_told(tmp_path: Path, text: str, complaint: str) -> None:
     define(tmp_path, "a", text)
-    with pytest.raises(Problem, match=complaint):
+    with pytest.raises(UserError, match=complaint):
         definitions.load(tmp_path)
 
 
@@ -100,7 +100,7 @@ def test_a_tree_is_all_files_of_a_folder_but_what_is_left_out(
     for source in ('artifact = "product"', f'host = "{tree}"'):
         define(tmp_path / "images", "a", f'[[trees]]\nto = "/opt"\nwithout = ["legal"]\n{source}')
         images = definitions.load(tmp_path / "images")
-        plan = staging.plan(images, Made(binaries, {"product": tree}))["a"]
+        plan = staging.plan(images, ImageSources(binaries, {"product": tree}))["a"]
         layer = tmp_path / f"layer{len(layers)}"
         layer.mkdir()
         staging.stage(images[0], plan, layer)
@@ -118,11 +118,11 @@ def test_a_tree_that_nobody_makes_or_that_leads_nowhere_is_told(
     (tmp_path / "images").mkdir()
     define(tmp_path / "images", "a", '[[trees]]\nto = "/opt"\nartifact = "product"')
     images = definitions.load(tmp_path / "images")
-    with pytest.raises(Problem, match="no artifact creates the folder 'product'"):
-        staging.plan(images, Made(binaries, {}))
+    with pytest.raises(UserError, match="no artifact creates the folder 'product'"):
+        staging.plan(images, ImageSources(binaries, {}))
     (tree / "lost").symlink_to("nowhere")
-    with pytest.raises(Problem, match="lost does not lead to a file"):
-        staging.plan(images, Made(binaries, {"product": tree}))
+    with pytest.raises(UserError, match="lost does not lead to a file"):
+        staging.plan(images, ImageSources(binaries, {"product": tree}))
 
 
 def test_key_of_the_images_changes_with_definition_content_and_version(
@@ -136,7 +136,9 @@ def test_key_of_the_images_changes_with_definition_content_and_version(
     define(tmp_path / "images", "a", files)
 
     def key(**versions: str) -> str:
-        return layout.key(definitions.load(tmp_path / "images"), Made(binaries, trees), VERSIONS | versions)
+        return layout.key(
+            definitions.load(tmp_path / "images"), ImageSources(binaries, trees), VERSIONS | versions
+        )
 
     keys = [key(), key(etcd="v3.7.4"), key(etcd="v3.7.5")]
     host.write_bytes(b"2")
@@ -180,7 +182,7 @@ def test_the_key_of_the_images_is_known_before_their_programs_are_built(tmp_path
     (tmp_path / "bin").mkdir()
     (tmp_path / "bin/etcd").symlink_to("../etcd-0123456789ab/etcd")
     define(tmp_path, "a", 'files = [{ program = "etcd", to = "/etcd" }]')
-    made, manifest = Made(tmp_path / "bin", {}, tmp_path / "root"), tmp_path / "manifest.json"
+    made, manifest = ImageSources(tmp_path / "bin", {}, tmp_path / "root"), tmp_path / "manifest.json"
     keys = set()
     for system in ("as installed", "with an update"):
         manifest.write_text(system)

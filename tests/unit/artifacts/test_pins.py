@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from clusterspec.inventory import load as load_inventory
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.paths import LAB_INVENTORY
 from clusterspec.provisioning.lab import fixed, variants
 from clusterspec.provisioning.lab.artifacts import gobuild, pins
@@ -63,7 +63,7 @@ def test_the_inventory_chooses_among_the_versions_of_kubernetes():
 def test_a_lab_of_another_version_is_refused_with_those_that_exist():
     lab = load_inventory(LAB_INVENTORY)
     with pytest.raises(
-        Problem, match=r"no Kubernetes v1\.36\.3\n.*cluster\.kubernetes_version.*v1\.34\.3.*v1\.30\.3"
+        UserError, match=r"no Kubernetes v1\.36\.3\n.*cluster\.kubernetes_version.*v1\.34\.3.*v1\.30\.3"
     ):
         fixed.check(replace(lab, cluster=replace(lab.cluster, kubernetes_version="v1.36.3")))
 
@@ -165,21 +165,21 @@ def test_no_module_switches_off_checksums() -> None:
 def test_disagreement_is_told(scratch: Path, file: str, old: str, new: str, complaint: str) -> None:
     load(scratch)
     rewrite(scratch / file, old, new)
-    with pytest.raises(Problem, match=re.escape(complaint)):
+    with pytest.raises(UserError, match=re.escape(complaint)):
         load(scratch)
 
 
 def test_all_mistakes_are_told_at_once(scratch: Path) -> None:
     rewrite(scratch / "modules/controllers/go.sum", "h1:", "h2:")
     rewrite(scratch / "modules/controllers/go.mod", "coredns v1.14.7", "coredns v1.14.6")
-    with pytest.raises(Problem) as raised:
+    with pytest.raises(UserError) as raised:
         load(scratch)
     assert "go 'etcd'" in raised.value.says
     assert "go 'coredns'" in raised.value.says
 
 
 def test_unknown_artifact_names_those_that_exist() -> None:
-    with pytest.raises(Problem, match=r"no artifact is called 'nothing'.*\n.*kubernetes, .*etcd"):
+    with pytest.raises(UserError, match=r"no artifact is called 'nothing'.*\n.*kubernetes, .*etcd"):
         pins.load().module("nothing")
 
 

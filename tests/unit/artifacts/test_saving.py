@@ -6,7 +6,7 @@ import tarfile
 
 import pytest
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab.artifacts import cache, saving
 
 KEYS = {"etcd": cache.key({"a": b"1"}), "gitea": cache.key({"a": b"2"})}
@@ -43,7 +43,7 @@ def test_a_restored_cache_is_whole_also_the_second_time(saved, there):
 
 
 def test_a_file_with_another_hash_changes_nothing(saved, there):
-    with pytest.raises(Problem, match=f"has sha256 {saved[1]}, not 00"):
+    with pytest.raises(UserError, match=f"has sha256 {saved[1]}, not 00"):
         saving.restore(saved[0], there, "00")
     assert not there.root.exists()
 
@@ -53,7 +53,7 @@ def test_a_changed_program_is_not_restored(saved, there):
     file.write_bytes(
         gzip.compress(gzip.decompress(file.read_bytes()).replace(b"compiled gitea", b"tampered gitea"))
     )
-    with pytest.raises(Problem, match=r"in gitea, .* has changed"):
+    with pytest.raises(UserError, match=r"in gitea, .* has changed"):
         saving.restore(file, there)
     assert held(there) == ["etcd"]
 
@@ -62,7 +62,7 @@ def test_a_changed_program_is_not_restored(saved, there):
 def test_a_damaged_file_is_one_clear_error(saved, there, share, added):
     file, _ = saved
     file.write_bytes(file.read_bytes()[: int(file.stat().st_size * share)] + added)
-    with pytest.raises(Problem, match="is damaged, or is not a saved cache"):
+    with pytest.raises(UserError, match="is damaged, or is not a saved cache"):
         saving.restore(file, there)
     assert "gitea" not in held(there)
 
@@ -78,13 +78,13 @@ def test_nothing_is_written_outside_the_artifact(saved, there, tmp_path, name):
         link.type, link.linkname = tarfile.SYMTYPE, str(tmp_path)
         forged.addfile(link)
         forged.addfile(tarfile.TarInfo(f"{entry}/{name}"), io.BytesIO())
-    with pytest.raises(Problem, match="is outside its artifact"):
+    with pytest.raises(UserError, match="is outside its artifact"):
         saving.restore(file, there)
     assert not (tmp_path / "escaped").exists()
 
 
 def test_files_that_cannot_be_used_are_named(there, tmp_path):
-    with pytest.raises(Problem, match=r"none\.tar\.gz cannot be restored: .*No such file"):
+    with pytest.raises(UserError, match=r"none\.tar\.gz cannot be restored: .*No such file"):
         saving.restore(tmp_path / "none.tar.gz", there)
-    with pytest.raises(Problem, match="cannot be written: No such file"):
+    with pytest.raises(UserError, match="cannot be written: No such file"):
         saving.save([], tmp_path / "no/folder.tar.gz")

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab.artifacts import gobuild, pins, source
 from clusterspec.provisioning.lab.artifacts.pins import Edit, GoModule
 from clusterspec.provisioning.lab.artifacts.toolchain import Go
@@ -65,8 +65,8 @@ def go(tmp_path: Path, product: Path) -> Go:
 )
 def test_source_without_a_pinned_hash_is_refused(module: GoModule, go: Go, tmp_path: Path, line: str) -> None:
     (module.folder / "go.sum").write_text(line)
-    with pytest.raises(Problem, match=r"has no hash of example\.org/product v1\.2\.3"):
-        source.original(module, go, tmp_path / "cache")
+    with pytest.raises(UserError, match=r"has no hash of example\.org/product v1\.2\.3"):
+        source.download_source(module, go, tmp_path / "cache")
     assert not (tmp_path / "called").exists()
 
 
@@ -92,14 +92,14 @@ def test_imports_and_ranges_are_cut_or_the_mistake_is_told(module, tmp_path, cha
     (tmp_path / "original/main.go").write_text(GO_FILE)
     arguments = (replace(module, instead={}, **change), tmp_path / "original", tmp_path / "changed")
     if expected.startswith("import"):
-        assert (source.changed(*arguments) / "product/main.go").read_text() == expected
+        assert (source.create_patched_copy(*arguments) / "product/main.go").read_text() == expected
     else:
-        with pytest.raises(Problem, match=re.escape(expected)):
-            source.changed(*arguments)
+        with pytest.raises(UserError, match=re.escape(expected)):
+            source.create_patched_copy(*arguments)
 
 
 def test_what_is_not_changed_is_built_where_it_is_pinned(module: GoModule, go: Go, tmp_path: Path) -> None:
-    with gobuild.prepared(replace(module, instead={}), go, tmp_path / "cache") as folder:
+    with gobuild.prepare_build_folder(replace(module, instead={}), go, tmp_path / "cache") as folder:
         assert folder == module.folder
     assert not (tmp_path / "called").exists()
 
@@ -108,15 +108,15 @@ def test_a_file_that_the_product_no_longer_has_is_told(
     module: GoModule, product: Path, tmp_path: Path
 ) -> None:
     gone = replace(module, instead={"all/clouds.go": "ours.go"})
-    with pytest.raises(Problem, match=r"example\.org/product v1\.2\.3 has no all/clouds\.go"):
-        source.changed(gone, product, tmp_path / "changed")
+    with pytest.raises(UserError, match=r"example\.org/product v1\.2\.3 has no all/clouds\.go"):
+        source.create_patched_copy(gone, product, tmp_path / "changed")
 
 
 def test_an_edited_product_differs_in_the_edited_text(
     module: GoModule, product: Path, tmp_path: Path
 ) -> None:
     edited = replace(module, instead={}, edits=(Edit("templates/home", "hello", "good night"),))
-    folder = source.changed(edited, product, tmp_path / "changed")
+    folder = source.create_patched_copy(edited, product, tmp_path / "changed")
     assert (folder / "product/templates/home").read_text() == "good night"
     assert (folder / "product/all/providers.go").read_text() == "package all // every cloud"
 
@@ -129,8 +129,8 @@ def test_an_edit_of_a_text_that_does_not_stand_there_once_is_refused(
     module: GoModule, product: Path, tmp_path: Path, file: str, text: str, times: int
 ) -> None:
     edited = replace(module, edits=(Edit(file, text, "x"),))
-    with pytest.raises(Problem, match=f"{file} of .* has '{text}' {times} times"):
-        source.changed(edited, product, tmp_path / "changed")
+    with pytest.raises(UserError, match=f"{file} of .* has '{text}' {times} times"):
+        source.create_patched_copy(edited, product, tmp_path / "changed")
 
 
 def test_folders_are_copied_without_the_modes_of_gos_cache(

@@ -18,7 +18,7 @@ from tests.unit.provisioning.test_converge import Clock, Heard, World, unit
 
 @pytest.fixture(autouse=True)
 def _brisk(monkeypatch):
-    monkeypatch.setattr(supply, "_LOOK", 0.01)
+    monkeypatch.setattr(supply, "_POLL_SECONDS", 0.01)
     monkeypatch.setattr(processes, "_TICK", 0.01)
 
 

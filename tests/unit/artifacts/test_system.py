@@ -9,7 +9,7 @@ from xml.etree import ElementTree as ET
 
 import pytest
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab.artifacts import java, mirrors, pins, system, tools
 
 MIRROR, SECURITY = "http://mirror.example/debian/", "http://mirror.example/security/"
@@ -31,7 +31,7 @@ def test_no_link_leads_out_of_a_system(tmp_path: Path) -> None:
         (tmp_path / name).symlink_to(target)
     assert system.file(tmp_path, "/bin/a") == tmp_path / "etc/passwd"
     assert system.file(system.HOST, "/bin/sh") == Path("/bin/sh").resolve()
-    with pytest.raises(Problem, match="is a symlink loop"):
+    with pytest.raises(UserError, match="is a symlink loop"):
         system.file(tmp_path, "/loop")
 
 

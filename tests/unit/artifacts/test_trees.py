@@ -67,7 +67,7 @@ def test_key_of_an_application_changes_with_lock_and_interpreter(application: Py
 
 def test_every_pin_that_makes_a_folder_is_found() -> None:
     go = Go(Path("/go/bin/go"), "go1.27.3", "amd64")
-    made = trees.of(pins.load(), go, {pythons.INTERPRETER: "3.11.2"})
+    made = trees.list_trees(pins.load(), go, {pythons.INTERPRETER: "3.11.2"})
     assert [(tree.name, tree.version) for tree in made] == [
         ("synapse", "1.163.2"),
         ("keycloak", "26.4.7"),

@@ -14,11 +14,16 @@ def phase(unit: str, started: float, seconds: float, build: str = "b") -> PhaseE
 def test_the_critical_path_follows_the_dependency_that_was_ready_last() -> None:
     found = [phase("vault", 0, 5), phase("provider", 0, 9), phase("secrets", 5, 1), phase("gitea", 9, 4)]
     needs = {"gitea": ("provider", "secrets", "of another layer"), "secrets": ("vault",)}
-    assert list(logins.critical({each.unit: each for each in found}, needs, "gitea")) == ["provider", "gitea"]
+    assert list(logins.find_critical_path({each.unit: each for each in found}, needs, "gitea")) == [
+        "provider",
+        "gitea",
+    ]
 
 
 def test_the_build_from_nothing_is_the_one_with_the_most_units() -> None:
-    found = logins.of_one_build([phase("a", 0, 1, "one"), phase("b", 1, 1, "one"), phase("a", 9, 1, "two")])
+    found = logins.select_full_build(
+        [phase("a", 0, 1, "one"), phase("b", 1, 1, "one"), phase("a", 9, 1, "two")]
+    )
     assert {name: each.started for name, each in found.items()} == {"a": 0, "b": 1}
 
 

@@ -7,7 +7,7 @@ import re
 import pytest
 
 from bench.blind import incidents, scoring
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 
 
 def planted(name, app):
@@ -80,7 +80,7 @@ def test_a_shared_component_is_known_without_the_name_of_an_application():
 def test_a_cause_that_concerns_nothing_planted_is_listed_apart():
     blamed = cause("Host vps", "no answer", blamed=True)
     results = [run(RIGHT, CRASH, cause("Service gitea/gitea", "no endpoint")), run(blamed)]
-    assert scoring.strays(PLANTED, results) == ["Service gitea/gitea: Broken: no endpoint"]
+    assert scoring.find_unrelated_causes(PLANTED, results) == ["Service gitea/gitea: Broken: no endpoint"]
 
 
 def test_the_halves_share_no_source():
@@ -98,7 +98,7 @@ def test_a_half_is_whole(name):
 
 
 def test_an_unknown_incident_is_refused():
-    with pytest.raises(Problem, match="no incident is named other"):
+    with pytest.raises(UserError, match="no incident is named other"):
         incidents.load(incidents.DEVELOPMENT, ["other"])
 
 

@@ -13,7 +13,7 @@ def record(pid, user, system, name):
 
 def test_times_have_an_exponent_of_eight():
     accounting = record(41, 150, 50, b"curl") + record(42, (2 << 13) | 1000, 0, b"kube-apiserver")
-    assert list(consumers.ended(accounting)) == [(41, "curl", 2.0), (42, "kube-apiserver", 640.0)]
+    assert list(consumers.parse_accounting(accounting)) == [(41, "curl", 2.0), (42, "kube-apiserver", 640.0)]
 
 
 def test_a_process_has_the_larger_of_its_two_times_since_the_start():

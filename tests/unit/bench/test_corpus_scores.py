@@ -38,7 +38,7 @@ SYMPTOM = Statement(Finding("Service rosa/rosa", "NoReadyEndpoints"), "NoReadyEn
 
 
 def result_of(*statements, recorded=RECORDED):
-    (result,) = scores.of_incidents(recorded, lambda _: statements)
+    (result,) = scores.score_incidents(recorded, lambda _: statements)
     return result
 
 

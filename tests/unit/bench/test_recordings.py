@@ -12,7 +12,7 @@ from bench.corpus import disguise, recorder, recording
 from bench.corpus.recording import CORPUS, Recording
 from bench.corpus.replay import NotRecorded, RecordedApi
 from clusterspec import health
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 
 PASSWORD = "Xk3fQ9vT2mLp7wZ4"
 KEY_BODY = "MIGHAgEAMBMGByqGSM49AgEGCCqGSM49AwEHBG0wawIBAQQg7Zp1"
@@ -91,7 +91,7 @@ def test_the_collector_reads_a_recording_at_its_time():
 
 
 def test_a_recording_of_a_recording_is_the_same():
-    assert recorder.undisguised(RecordedApi(cluster())) == cluster()
+    assert recorder.record_unredacted(RecordedApi(cluster())) == cluster()
 
 
 def test_what_was_not_recorded_is_not_made_up():
@@ -109,7 +109,7 @@ def test_a_file_is_read_as_it_was_written(tmp_path):
     recording.save(cluster(), tmp_path / "one.json.xz")
     assert recording.load(tmp_path / "one.json.xz") == cluster()
     (tmp_path / "one.json.xz").write_text("{}")
-    with pytest.raises(Problem, match="is not a recording"):
+    with pytest.raises(UserError, match="is not a recording"):
         recording.load(tmp_path / "one.json.xz")
 
 
@@ -128,7 +128,7 @@ def test_a_file_is_read_as_it_was_written(tmp_path):
     ],
 )
 def test_a_credential_or_a_name_of_this_machine_is_found_and_replaced(leaky, value):
-    clean = disguise.disguised(leaky, ["kavu"])
+    clean = disguise.redact_recording(leaky, ["kavu"])
     assert disguise.leaks(leaky)
     assert disguise.leaks(clean) == []
     assert value not in recording.to_json(clean) + "".join(values(clean))
@@ -149,4 +149,4 @@ def test_what_rules_read_stays():
         secret("kavu", "login", password=f"{PASSWORD}\n"),
         secret("vault", "tls", certificate=certificate, username="administrator"),
     )
-    assert values(disguise.disguised(original, ["kavu"])) == values(original)
+    assert values(disguise.redact_recording(original, ["kavu"])) == values(original)

@@ -171,7 +171,7 @@ def _kind(parameter: inspect.Parameter) -> str:
     return str(parameter.annotation).partition(" | ")[0]
 
 
-ONLY_LISTEN = (talos_api.stranger,)
+ONLY_LISTEN = (talos_api.connect_anonymously,)
 """They wait for the server's first bytes, and no server here speaks first."""
 
 

@@ -12,7 +12,7 @@ import pytest
 from clusterspec.cli import saved_runs
 from clusterspec.compat.gate import compared
 from clusterspec.nightly import command
-from clusterspec.nightly.judged_run import concluded
+from clusterspec.nightly.judged_run import evaluate_saved_run
 from clusterspec.nightly.outcome import Outcome
 from clusterspec.reports import history, terminal
 from clusterspec.reports.model import Cause, Verdict
@@ -69,7 +69,7 @@ def crashing(*causes, verdict=Verdict.FAIL, day=1):
     ],
 )
 def test_the_gate_is_red_for_a_new_finding_and_only_for_that(before, after, outcome, words):
-    found, said = gate.advice(before, after)
+    found, said = gate.evaluate_upgrade(before, after)
     assert (found, words in said) == (outcome, True), said
     assert compared(earlier(before), earlier(after))[0] is outcome
 
@@ -77,19 +77,22 @@ def test_the_gate_is_red_for_a_new_finding_and_only_for_that(before, after, outc
 def test_the_gate_is_red_if_a_scenario_that_passed_fails_by_an_old_finding():
     old = scenario("workloads", Verdict.FAIL, diagnosis=(WIKI,))
     then, now = run(old, scenario("login")), run(old, scenario("login", Verdict.FAIL, diagnosis=(WIKI,)))
-    assert gate.advice(then, now) == (Outcome.RED, "undo the upgrade: it broke “login” (CrashLoopBackOff)")
+    assert gate.evaluate_upgrade(then, now) == (
+        Outcome.RED,
+        "undo the upgrade: it broke “login” (CrashLoopBackOff)",
+    )
 
 
 def test_what_a_step_only_blames_is_no_cause_that_could_be_compared():
     blamed = replace(WIKI, blamed=True)
-    assert gate.advice(crashing(), crashing(blamed))[0] is Outcome.GREEN
-    assert gate.advice(crashing(blamed), crashing(SHOP))[0] is Outcome.UNKNOWN
+    assert gate.evaluate_upgrade(crashing(), crashing(blamed))[0] is Outcome.GREEN
+    assert gate.evaluate_upgrade(crashing(blamed), crashing(SHOP))[0] is Outcome.UNKNOWN
 
 
 def test_pins_that_were_outdated_before_do_not_hold_an_upgrade():
     pinned = pins(scenario("nodes"), scenario("removed"))
     assert (
-        gate.advice(run(scenario("nodes"), pins=pinned), run(scenario("nodes"), pins=pinned))[0]
+        gate.evaluate_upgrade(run(scenario("nodes"), pins=pinned), run(scenario("nodes"), pins=pinned))[0]
         is Outcome.GREEN
     )
 
@@ -99,9 +102,9 @@ def test_the_two_commands_of_the_gate_share_a_saved_run(tmp_path, monkeypatch, c
 
     def specification(*_):
         Recorder(tmp_path).whole_run(record := next(runs))
-        return concluded(record, [], "")
+        return evaluate_saved_run(record, [], "")
 
-    monkeypatch.setattr(gate, "specification", specification)
+    monkeypatch.setattr(gate, "run_specification", specification)
     inventory = SimpleNamespace(cluster=SimpleNamespace(name="home"), nightly=SimpleNamespace(deadline=60))
     order = SimpleNamespace(
         inventory=inventory,
@@ -124,16 +127,16 @@ def test_runs_of_a_cluster_that_was_never_green_are_compared_by_their_findings(t
     blog = replace(WIKI, object="Deployment blog/web")
     for record in (crashing(WIKI, blog), crashing(WIKI, SHOP, day=2)):
         Recorder(tmp_path).whole_run(record)
-    then, now = saved_runs.two_runs(tmp_path, None, None, None)
-    assert terminal.compared(then, now, {}).split("\n\n")[1:] == [
+    then, now = saved_runs.select_runs(tmp_path, None, None, None)
+    assert terminal.format_comparison(then, now, {}).split("\n\n")[1:] == [
         "New findings\n  Deployment shop/web: CrashLoopBackOff",
         "Fixed findings\n  Deployment blog/web: CrashLoopBackOff",
         "Still there\n  Deployment wiki/web: CrashLoopBackOff",
     ]
     new = history.document(tmp_path / "runs" / now.id)["changes"]["findings"]["new"]
-    assert new == saved_runs.differences(then, now)["findings"]["new"]
+    assert new == saved_runs.diff_runs(then, now)["findings"]["new"]
     assert [finding["object"] for finding in new] == [SHOP.object]
-    story = terminal.explained(*saved_runs.story(tmp_path, None, "workloads"), {})
+    story = terminal.explain_scenario(*saved_runs.load_scenario_history(tmp_path, None, "workloads"), {})
     assert "wiki/web: CrashLoopBackOff: 2 runs" in story
     assert "shop/web: CrashLoopBackOff: 1 run," in story
 
@@ -143,5 +146,5 @@ def test_an_index_of_version_2_is_made_anew_with_the_findings(tmp_path):
     index = sqlite3.connect(tmp_path / history.FILE)
     index.executescript("alter table runs drop column findings; pragma user_version = 2")
     index.close()
-    (past,) = history.consult(tmp_path, history.History.latest)
+    (past,) = history.query_index(tmp_path, history.History.latest)
     assert [str(finding) for finding in past.findings] == ["Deployment wiki/web: CrashLoopBackOff"]

@@ -6,7 +6,7 @@ import pytest
 
 from clusterspec.health import Ref
 from clusterspec.reports.model import Verdict
-from clusterspec.runner.promises import Promises
+from clusterspec.runner.promises import ScenarioDependencies
 from tests.unit.changes.objects import by_name, fingerprint, made, service, shop, workload
 from tests.unit.reports.made import scenario, step
 
@@ -70,13 +70,13 @@ SCENARIOS = [
     ],
 )
 def test_a_change_touches_the_scenarios_that_it_serves_and_no_others(changed, touched):
-    found = Promises(fingerprint(CLUSTER), SETTINGS).touched(SCENARIOS, [Ref.parse(changed)])
+    found = ScenarioDependencies(fingerprint(CLUSTER), SETTINGS).touched(SCENARIOS, [Ref.parse(changed)])
     assert [record.id for record in found] == touched
 
 
 def test_a_removed_route_touches_the_scenarios_of_its_host():
     after = {name: item for name, item in CLUSTER.items() if name != "Ingress shop/web"}
-    found = Promises(fingerprint(after), SETTINGS, fingerprint(CLUSTER)).touched(
+    found = ScenarioDependencies(fingerprint(after), SETTINGS, fingerprint(CLUSTER)).touched(
         SCENARIOS, [Ref.parse("Ingress shop/web")]
     )
     assert [record.id for record in found] == ["cart", "everything"]
@@ -84,5 +84,5 @@ def test_a_removed_route_touches_the_scenarios_of_its_host():
 
 def test_what_stands_behind_a_name_is_not_on_the_path_of_its_resolution():
     failed = step("Then every name resolves", Verdict.FAIL, error="shop.example.org: NXDOMAIN")
-    (start,) = Promises(fingerprint(CLUSTER), SETTINGS).starts(written("names", steps=(failed,)))
+    (start,) = ScenarioDependencies(fingerprint(CLUSTER), SETTINGS).starts(written("names", steps=(failed,)))
     assert (str(start.ref), start.alone) == ("Host shop.example.org", True)

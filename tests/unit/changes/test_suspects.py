@@ -71,7 +71,7 @@ def test_scenarios_without_a_cause_share_the_change_as_their_suspect(night):
     found = night(after, FAILS, scenario("sells", Verdict.FAIL))
     (problem,) = found.problems
     assert len(problem.scenarios) == 2
-    assert [line for line in console.of_problem(problem) if "since" not in line] == [
+    assert [line for line in console.format_problem(problem) if "since" not in line] == [
         "Failed: steps/made.py::answers and steps/made.py::sells: it did not.",
         (
             "  containers[main].args[--policy]=sync removed; at 2030-01-02 12:00:00 UTC by kustomize-controller. "
@@ -182,8 +182,11 @@ def test_a_generated_configmap_is_the_suspect_with_its_key_and_not_its_new_name(
 def test_a_fingerprint_outlives_the_evidence_of_its_run(night):
     for _ in range(3):
         night(shop(), PASSES)
-    archive.thin_out(night.out, evidence=1)
-    assert {file.name for file in store.saved(night.out)[-1].iterdir()} == {store.RESULTS_FILE, changes.FILE}
+    archive.prune_runs(night.out, evidence=1)
+    assert {file.name for file in store.list_saved_runs(night.out)[-1].iterdir()} == {
+        store.RESULTS_FILE,
+        changes.FILE,
+    }
 
 
 def test_a_cause_gets_only_the_changes_that_can_bring_it_about(night):

@@ -294,7 +294,7 @@ def test_every_rule_is_listed_explained_and_in_the_manual(capsys):
     for reason in ("KeyNotFound", "ImagePullBackoff", "ErrorAnswer"):
         assert main(["explain", reason]) == 0
         assert "Not reported:" in capsys.readouterr().out
-    assert reference.PAGE.read_text() == reference.page(), "run `make reference`"
+    assert reference.PAGE.read_text() == reference.render_page(), "run `make reference`"
 
 
 @pytest.mark.parametrize(("slug", "status"), [("out-of-memory", 0), ("workload-image-missing", 1)])

@@ -106,7 +106,7 @@ def test_init_keeps_an_inventory_and_the_conftest_of_another_project(capsys):
     ],
 )
 def test_a_selection_becomes_options_of_pytest(line, options):
-    assert " ".join(run.selection(parser().read(["run", *shlex.split(line)]))) == options
+    assert " ".join(run.build_selection_options(parser().read(["run", *shlex.split(line)]))) == options
 
 
 @pytest.mark.parametrize(
@@ -119,7 +119,7 @@ def test_a_selection_becomes_options_of_pytest(line, options):
     ],
 )
 def test_the_lab_is_built_once_unless_more_is_asked_for(line, options):
-    assert lab_run.selection(parser().read(["lab", "run", *shlex.split(line)])) == options
+    assert lab_run.build_selection_options(parser().read(["lab", "run", *shlex.split(line)])) == options
 
 
 def test_the_questions_about_runs_are_answered_in_json(ask):

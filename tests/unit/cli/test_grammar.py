@@ -7,9 +7,9 @@ import pytest
 
 from clusterspec import paths
 from clusterspec.cli import COMMANDS, main, parser, parsing
-from clusterspec.cli.output import Failure, Status, answered
+from clusterspec.cli.output import Failure, Status, run_handler
 from clusterspec.compat.entries import formerly
-from clusterspec.inventory.problem import Problem, Refusal
+from clusterspec.inventory.problem import Refusal, UserError
 from clusterspec.probes.outcomes import CannotObserve
 
 
@@ -92,7 +92,7 @@ def test_a_mistake_is_named_with_what_was_meant(words, said, capsys, tmp_path, m
 
 
 def unreachable():
-    problem = Problem("it does not answer", "")
+    problem = UserError("it does not answer", "")
     problem.__cause__ = CannotObserve("the API", "here", "refused")
     return problem
 
@@ -104,7 +104,7 @@ def unreachable():
         (CannotObserve("the API", "here", "refused"), 2, 1),
         (unreachable(), 2, 1),
         (Refusal("no consent", "give it"), 3, 1),
-        (Problem("a wrong file", "correct it"), 4, 1),
+        (UserError("a wrong file", "correct it"), 4, 1),
         (PermissionError(13, "Permission denied", "/x"), 4, 1),
         (ImportError(name="apprise"), 4, 1),
         (Failure("red", Status.RED), 1, 1),
@@ -116,12 +116,12 @@ def test_each_kind_of_error_has_one_status(error, status, former):
         raise error
 
     given = parser().read(["faults", "list"])
-    assert (answered(fails, given), formerly(fails, given)) == (status, former)
+    assert (run_handler(fails, given), formerly(fails, given)) == (status, former)
 
 
 def test_a_defect_keeps_its_traceback():
     with pytest.raises(ZeroDivisionError):
-        answered(lambda _: 1 // 0, parser().read(["faults", "list"]))
+        run_handler(lambda _: 1 // 0, parser().read(["faults", "list"]))
 
 
 def test_the_version(capsys):
@@ -130,4 +130,4 @@ def test_the_version(capsys):
 
 
 def test_nothing_is_suggested_for_what_is_like_nothing():
-    assert parsing.meant("zzz", ["run", "report"]) == ""
+    assert parsing.suggest_similar("zzz", ["run", "report"]) == ""

@@ -5,7 +5,7 @@ import json
 import pytest
 
 from clusterspec.cli import parser
-from clusterspec.cli.mcp_tools import TOOLS, Setting
+from clusterspec.cli.mcp_tools import TOOLS, ServerConfig
 from clusterspec.provisioning import kubeconfig
 
 ARGUMENTS = {
@@ -27,7 +27,7 @@ def read(tmp_path):
     (tmp_path / "config").write_text(json.dumps(config))
     (tmp_path / ".git").mkdir()
     access = kubeconfig.find(tmp_path / "config", "home")
-    setting = Setting(
+    setting = ServerConfig(
         access, tmp_path, tmp_path / "out", tmp_path / "a.toml", network=True, authorities=tmp_path / "ca.pem"
     )
     return lambda name: parser().read(TOOLS[name].model_validate(ARGUMENTS[name]).command(setting).words)

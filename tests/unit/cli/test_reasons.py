@@ -10,7 +10,7 @@ import pytest
 from clusterspec import paths
 from clusterspec.cli import main
 from clusterspec.cli.output import Failure
-from clusterspec.cli.owner import known_reasons
+from clusterspec.cli.owner import parse_disabled_rules
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.order import distinct, in_order
 from clusterspec.findings.ref import Ref
@@ -48,12 +48,12 @@ def test_a_word_leads_to_each_rule_whose_findings_have_or_had_it(capsys, word, r
     assert main(["explain", word, "-o", "json"]) == 0
     first = json.loads(capsys.readouterr().out)
     assert [rule["reason"] for rule in (first, *first["other_rules"])] == rules
-    assert known_reasons([word]) == {word}
+    assert parse_disabled_rules([word]) == {word}
 
 
 def test_a_slip_is_not_taken_for_a_products_word():
     with pytest.raises(Failure, match="did you mean JobFailed"):
-        known_reasons(["JobsFailed"])
+        parse_disabled_rules(["JobsFailed"])
 
 
 def test_an_unknown_word_leads_to_the_rules_that_quote(capsys):
@@ -76,7 +76,7 @@ def test_the_failed_states_of_backup_tools_are_known():
 )
 def test_a_former_reason_accepts_and_disables(name, matches):
     assert bool(acceptance.accept([UNROUTED], [entry(name)], TODAY).accepted) is matches
-    assert bool(acceptance.matching("Receiver null", "AlertNotRouted", [entry(name)])) is matches
+    assert bool(acceptance.find_matching_entries("Receiver null", "AlertNotRouted", [entry(name)])) is matches
     judged = results.sort([UNROUTED], Expectations(disabled=frozenset({name})), (), TODAY)
     assert (not judged.open) is matches
 

@@ -12,7 +12,7 @@ import tomli_w
 from clusterspec.cli import main
 from clusterspec.diagnosis import website_rules
 from clusterspec.findings.catalogue import all_rules
-from clusterspec.health.settings.acceptance import matching
+from clusterspec.health.settings.acceptance import find_matching_entries
 from clusterspec.inventory.cluster import Accepted
 
 MADE = "2020-01-01T10:00:00Z"
@@ -189,7 +189,7 @@ def test_a_disabled_rule_about_websites_is_no_slip(run):
 
 
 def is_accepted(pattern, name):
-    return bool(matching(name, "Down", [Accepted(pattern, "*", "why", date.max)]))
+    return bool(find_matching_entries(name, "Down", [Accepted(pattern, "*", "why", date.max)]))
 
 
 def test_many_stars_take_no_time():

@@ -53,9 +53,9 @@ def test_a_served_certificate_expires_by_the_time_of_the_snapshot():
 def test_a_credential_ends_soon_and_then_has_ended(made):
     expected = {-30 * DAY: [], 1 - 30 * DAY: ["ExpiresSoon"], -1: ["ExpiresSoon"], 0: ["Expired"]}
     for ends in moments(52):
-        ((what, _, read),) = credentials._lifetimes(made(ends))
+        ((what, _, read),) = credentials._parse_lifetimes(made(ends))
         for later, wanted in expected.items():
-            found = levels.ending([levels.Expiry("Secret shop/key", what, read)], at(ends + later), 30)
+            found = levels.find_expiring([levels.Expiry("Secret shop/key", what, read)], at(ends + later), 30)
             assert [finding.reason for finding in found] == wanted, (ends, later)
         assert written(ends, "%Y-%m-%d at %H:%M UTC") in found[0].message
 

@@ -4,7 +4,7 @@ import random
 
 import pytest
 
-from clusterspec.health.logs.timestamps import own_time
+from clusterspec.health.logs.timestamps import parse_timestamp
 from tests.unit.dates.year import DAY, HOUR, at, moments, written
 
 WITHOUT_YEAR = ("E%m%d %H:%M:%S.000000 1 x", "%b %e %H:%M:%S web x", "%b %d %H:%M:%S x")
@@ -17,7 +17,7 @@ def test_a_line_of_the_last_months_or_the_next_weeks_has_its_year(form):
     chance = random.Random(form)
     for moment in moments():
         for age in (0, HOUR, DAY, 330 * DAY, -14 * HOUR, -30 * DAY, chance.randrange(330 * DAY)):
-            assert own_time(written(moment, form), at(moment + age)) == (at(moment), False), age
+            assert parse_timestamp(written(moment, form), at(moment + age)) == (at(moment), False), age
 
 
 @pytest.mark.parametrize("form", WITH_OFFSET)
@@ -27,9 +27,9 @@ def test_a_line_of_the_last_months_or_the_next_weeks_has_its_year(form):
 def test_an_offset_is_taken_off(form, offset, hours):
     for moment in moments():
         line = written(moment + hours * HOUR, form.format(offset))
-        assert own_time(line, at(0)) == (at(moment), True)
+        assert parse_timestamp(line, at(0)) == (at(moment), True)
 
 
 @pytest.mark.parametrize("line", ["E0230 10:00:00.0 1 x", "E1301 10:00:00.0 1 x", "2029/02/29 10:00:00 x"])
 def test_a_day_that_does_not_exist_is_no_time(line):
-    assert {own_time(line, at(moment)) for moment in moments(12)} == {None}
+    assert {parse_timestamp(line, at(moment)) for moment in moments(12)} == {None}

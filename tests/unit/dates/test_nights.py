@@ -33,7 +33,7 @@ def test_drills_take_turns_through_a_year():
     names, chance = ["a", "b", "c", "d", "e"], random.Random(1)
     known, order = {}, []
     for day in range(367):
-        (name,) = turns.taken(names, known.values(), 1)
+        (name,) = turns.select_tests(names, known.values(), 1)
         known[name] = Drilled(name, tried=written(FIRST + day * DAY + chance.randrange(DAY)), verdict="pass")
         order.append(name)
     assert order == (names * 74)[:367]

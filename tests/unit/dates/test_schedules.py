@@ -10,7 +10,7 @@ from zoneinfo import ZoneInfo
 import pytest
 
 from clusterspec.health import Snapshot
-from clusterspec.health.workloads.schedules import missed
+from clusterspec.health.workloads.schedules import find_missed_start
 from tests.unit.dates.year import CHANGES, HOUR, MINUTE, around, at, moments, unix, written
 
 STEP = 15 * MINUTE
@@ -33,7 +33,7 @@ def starts(schedule, zone, moment, step=STEP):
 
 
 def first_missed(schedule, zone, last, now, **options):
-    found = missed(Snapshot([], at(now), {}), schedule, written(last), zone, **options)
+    found = find_missed_start(Snapshot([], at(now), {}), schedule, written(last), zone, **options)
     return found and found.timestamp()
 
 

@@ -8,20 +8,20 @@ from types import SimpleNamespace
 import pytest
 
 from clusterspec.diagnosis import facts
-from clusterspec.diagnosis.causes import FACTS, Naming, discover, known
+from clusterspec.diagnosis.causes import FACTS, RootCauseMatcher, discover, link_issues_to_scenarios
 from clusterspec.diagnosis.chapters import control_plane, nodes, public_path
-from clusterspec.diagnosis.known_issue import CHAPTER, _breadth, always, never
+from clusterspec.diagnosis.known_issue import CHAPTER, _rank_pattern, always, never
 from clusterspec.diagnosis.snapshot import Unavailable
-from clusterspec.faults.catalogue import relation
+from clusterspec.faults.catalogue import map_causes_to_scenarios
 from clusterspec.probes.cluster.apiserver import ApiHealth, HttpStatus
 from clusterspec.probes.network.tcp import Connected
 from clusterspec.probes.outcomes import CannotObserve, Refused, TimedOut
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import html, junit, past, results, summary, terminal
-from clusterspec.reports.judge import judge
+from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.model import Attachment, Cause, Run, Scenario, Step, Verdict
 from clusterspec.reports.roots import roots
-from clusterspec.runner.causes import known_causes, named, with_causes
+from clusterspec.runner.causes import assign_causes, known_causes, with_causes
 from tests.unit.diagnosis.test_recordings import RECORDINGS, cause_of, evidence, made
 
 UNSEEN = Unavailable("not in the inventory")
@@ -58,7 +58,7 @@ def red(snapshot, verdict=Verdict.UNKNOWN, scenario="storage-class-default"):
 
 
 def diagnosis(*given):
-    return named(red(*given), Naming(relation())).diagnosis
+    return assign_causes(red(*given), RootCauseMatcher(map_causes_to_scenarios())).diagnosis
 
 
 @pytest.mark.parametrize("verdict", [Verdict.FAIL, Verdict.UNKNOWN])
@@ -88,9 +88,9 @@ def test_an_outage_is_not_attached_to_an_assertion_that_saw_its_objects():
 
 
 def test_a_suspect_is_printed_as_one_everywhere_with_a_step_that_only_looks(tmp_path):
-    scenario = named(red(plane(NO_ETCD, Refused())), Naming(relation()))
+    scenario = assign_causes(red(plane(NO_ETCD, Refused())), RootCauseMatcher(map_causes_to_scenarios()))
     run = Run("1", "c", "t", "2026-01-01T10:00:00Z", scenarios=(scenario,), incidents=known_causes())
-    judged = judge(run)
+    judged = evaluate_run(run)
     found, document = roots(run, judged), results.results(run, judged)
     observed, *lines = summary.lines(found)
     assert observed == "Failed: storage-class-default: no."
@@ -99,8 +99,8 @@ def test_a_suspect_is_printed_as_one_everywhere_with_a_step_that_only_looks(tmp_
         == "suspect: EtcdMember node0: EtcdQuorumLost: The only member of etcd is not reachable from the workstation."
     )
     assert lines[1].startswith("  to check: On node0, check that etcd is running")
-    why = terminal.explained(
-        scenario.id, [past.past(document)], document, {one.slug: one for one in run.incidents}
+    why = terminal.explain_scenario(
+        scenario.id, [past.parse_summary(document)], document, {one.slug: one for one in run.incidents}
     )
     assert "etcd-quorum-lost (suspect): 1 run" in why
     page = html.render(run, judged, tmp_path, Redactor())
@@ -121,11 +121,15 @@ def test_a_suspect_in_a_saved_run_loses_the_advice_to_restore(tmp_path):
 
 
 def test_every_issue_that_can_be_a_suspect_has_a_step_that_only_looks():
-    issues = [issue for issue in known(relation()).values() if issue.matches is not never and issue.object]
+    issues = [
+        issue
+        for issue in link_issues_to_scenarios(map_causes_to_scenarios()).values()
+        if issue.matches is not never and issue.object
+    ]
     doubtful = [
         issue
         for issue in issues
-        if issue.confirms is not always or any(_breadth(pattern) >= CHAPTER for pattern in issue.about)
+        if issue.confirms is not always or any(_rank_pattern(pattern) >= CHAPTER for pattern in issue.about)
     ]
     assert len(doubtful) > 40
     assert [issue.slug for issue in doubtful if not issue.inspection] == []

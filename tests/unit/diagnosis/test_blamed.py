@@ -4,18 +4,18 @@ from dataclasses import replace
 
 import pytest
 
-from clusterspec.diagnosis.causes import Naming
+from clusterspec.diagnosis.causes import RootCauseMatcher
 from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.reports import codec
 from clusterspec.reports.digest import digest
-from clusterspec.reports.judge import judge
+from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.model import Cause, Run, Scenario, Step, Verdict
 from clusterspec.runner.log import Log
 from clusterspec.runner.verdicts import Outcome
-from clusterspec.tracing.arbitration import named
+from clusterspec.tracing.arbitration import assign_causes
 
 STALE = Rule("IndexStale", "An index is old.", "Build it again.")
 CONFIRMED = Cause("Secret wiki/db", "Absent")
@@ -37,12 +37,12 @@ def failed(*traced, name="wiki", step=asserts):
         step()
     log.step_ends(error.value, ("3 days", "less than 1 day"))
     sent = codec.to_json(log.finished(Outcome(Verdict.FAIL), worker=""))
-    return named(codec.from_json(Scenario, sent), Naming({}))
+    return assign_causes(codec.from_json(Scenario, sent), RootCauseMatcher({}))
 
 
 def problems(*scenarios):
     run = Run("1", "c", "t", "", scenarios=scenarios)
-    return [entry.cause.object for entry in digest(run, judge(run)).problems]
+    return [entry.cause.object for entry in digest(run, evaluate_run(run)).problems]
 
 
 @pytest.mark.parametrize(
@@ -64,7 +64,7 @@ def test_it_does_not_join_a_confirmed_cause():
 
 
 def test_a_consequence_stays_one(monkeypatch):
-    monkeypatch.setattr(Naming, "root", lambda *_: "provider-closed")
+    monkeypatch.setattr(RootCauseMatcher, "root", lambda *_: "provider-closed")
     scenario = failed()
     assert (scenario.root, scenario.diagnosis) == ("provider-closed", ())
 
@@ -81,4 +81,4 @@ def test_scenarios_that_share_a_suspect_are_one_problem():
 
 def test_it_is_named_once_however_often_a_run_is_judged():
     scenario = failed(SUSPECT)
-    assert named(replace(scenario, causes=()), Naming({})) == scenario
+    assert assign_causes(replace(scenario, causes=()), RootCauseMatcher({})) == scenario

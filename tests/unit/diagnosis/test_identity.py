@@ -72,7 +72,7 @@ REALM: dict[str, Any] = {
 
 def _subject(answers: Any = REALM) -> Context:
     once: Any = lambda key, ask: CLUSTER if key is Context.api else ask()  # noqa: E731 - instead of `Once`
-    made = replace(context.of(target()), administration=answers.__getitem__, once=once)
+    made = replace(context.build_context(target()), administration=answers.__getitem__, once=once)
     return replace(made, vantages={"internet": SimpleNamespace(name="the internet")})
 
 
@@ -168,7 +168,7 @@ def test_a_discovery_document_is_told_by_its_issuer_and_hosts(
     monkeypatch: pytest.MonkeyPatch, answer: Any, expected: object
 ) -> None:
     monkeypatch.setattr(identity.http, "get", lambda *_asked, **_how: answer)
-    assert identity.described(_subject()) == {ISSUER: expected}
+    assert identity.fetch_discovery_documents(_subject()) == {ISSUER: expected}
 
 
 def _observed(scenario: str, cause: str) -> Evidence:

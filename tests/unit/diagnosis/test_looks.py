@@ -13,17 +13,17 @@ from typing import Any
 import pytest
 
 from clusterspec.diagnosis import causes, facts, snapshot
-from clusterspec.diagnosis.causes import FACTS, Naming
+from clusterspec.diagnosis.causes import FACTS, RootCauseMatcher
 from clusterspec.diagnosis.chapters import storage
 from clusterspec.diagnosis.known_issue import KnownIssue
 from clusterspec.diagnosis.snapshot import Collector, Context, Unavailable, value_or
 from clusterspec.faults import context
-from clusterspec.faults.catalogue import discover, relation
+from clusterspec.faults.catalogue import discover, map_causes_to_scenarios
 from clusterspec.fixtures import evidence
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.cluster.storage import StorageClass
 from clusterspec.reports.model import Attachment, Cause, Observation, Scenario, Step, Verdict
-from clusterspec.runner.collectors import telling_lines
+from clusterspec.runner.collectors import excerpt_log
 from tests.proof.record import recording
 from tests.unit.faults.made import target
 from tests.unit.reports.made import run
@@ -49,12 +49,14 @@ def test_a_look_has_what_was_seen_and_why_the_rest_was_not() -> None:
         "two": _broken,
         "three": lambda _: never.wait(),
     }
-    found = snapshot._snapshots(context.of(target()), {"a": (Snapshot, collectors)}, within=0.2)
+    found = snapshot._collect_snapshots(
+        context.build_context(target()), {"a": (Snapshot, collectors)}, within=0.2
+    )
     never.set()
     assert found["a"] == Snapshot(
         1, Unavailable("LookupError: it is not there"), Unavailable("it took more than 0.2 s")
     )
-    assert snapshot.described(found["a"]).splitlines()[:2] == ["== one", "1"]
+    assert snapshot.format_snapshot(found["a"]).splitlines()[:2] == ["== one", "1"]
     assert snapshot.ran_out_of_time(found["a"])
     assert not snapshot.ran_out_of_time(dataclasses.replace(found["a"], three=3))
 
@@ -69,9 +71,9 @@ def test_a_look_sends_each_get_once(monkeypatch: pytest.MonkeyPatch) -> None:
     assert sent == ["GET /a", "GET /b", "POST /a", "POST /a"]
 
 
-@pytest.mark.parametrize("chapter", snapshot.places())
+@pytest.mark.parametrize("chapter", snapshot.load_category_modules())
 def test_every_field_of_a_look_has_its_sight(chapter: str) -> None:
-    module: Any = snapshot.places()[chapter]
+    module: Any = snapshot.load_category_modules()[chapter]
     assert {each.name for each in dataclasses.fields(module.Observations)} == set(module.COLLECTORS)
     unseen = module.Observations(**dict.fromkeys(module.COLLECTORS, Unavailable("no API")))
     assert facts.decode(json.loads(json.dumps(facts.encode(unseen)))) == unseen
@@ -103,30 +105,44 @@ def _attached(classes: tuple[StorageClass, ...] | Unavailable) -> Attachment:
 
 
 def test_a_cause_is_named_by_a_look_or_by_an_observation() -> None:
-    assert Naming(relation()).causes(_red(_attached(SECOND))) == ("second-default-class",)
-    assert Naming(relation()).causes(_red(fact=facts.encode(SECOND))) == ("second-default-class",)
-    assert Naming(relation()).causes(_red(_attached(SECOND[:1]), fact=facts.encode(SECOND[:1]))) == ()
-    assert Naming(relation()).causes(_red(Attachment(f"storage{FACTS}", text="could not be collected"))) == ()
+    assert RootCauseMatcher(map_causes_to_scenarios()).causes(_red(_attached(SECOND))) == (
+        "second-default-class",
+    )
+    assert RootCauseMatcher(map_causes_to_scenarios()).causes(_red(fact=facts.encode(SECOND))) == (
+        "second-default-class",
+    )
+    assert (
+        RootCauseMatcher(map_causes_to_scenarios()).causes(
+            _red(_attached(SECOND[:1]), fact=facts.encode(SECOND[:1]))
+        )
+        == ()
+    )
+    assert (
+        RootCauseMatcher(map_causes_to_scenarios()).causes(
+            _red(Attachment(f"storage{FACTS}", text="could not be collected"))
+        )
+        == ()
+    )
 
 
 def test_what_is_green_has_no_cause() -> None:
     green = dataclasses.replace(_red(_attached(SECOND)), verdict=Verdict.PASS)
-    assert Naming(relation()).causes(green) == ()
+    assert RootCauseMatcher(map_causes_to_scenarios()).causes(green) == ()
 
 
 def test_a_cause_explains_only_the_scenarios_that_it_is_about() -> None:
     another = dataclasses.replace(_red(_attached(SECOND)), id="x", feature_file="features/nodes/x.feature")
-    assert Naming(relation()).causes(another) == ()
+    assert RootCauseMatcher(map_causes_to_scenarios()).causes(another) == ()
 
 
 def test_without_a_look_of_its_own_the_last_one_counts() -> None:
-    naming = Naming(relation())
+    naming = RootCauseMatcher(map_causes_to_scenarios())
     naming.causes(dataclasses.replace(_red(_attached(SECOND)), verdict=Verdict.UNKNOWN))
     assert naming.causes(_red()) == ("second-default-class",)
 
 
 def test_what_a_look_could_not_observe_counts_as_the_last_one_observed_it() -> None:
-    naming = Naming(relation())
+    naming = RootCauseMatcher(map_causes_to_scenarios())
     naming.causes(_red(_attached(SECOND)))
     assert naming.causes(_red(_attached(Unavailable("no answer")))) == ("second-default-class",)
     assert naming.causes(_red(_attached(SECOND[:1]))) == ()
@@ -140,7 +156,7 @@ def test_a_cause_of_the_very_scenario_stands_before_one_of_its_chapter_unless_th
     monkeypatch.setattr(
         causes, "discover", lambda: {"a": dataclasses.replace(wide, underlies=underlies), "b": close}
     )
-    naming = Naming({"a": ("storage/*",), "b": ("storage/*", "storage-class-default")})
+    naming = RootCauseMatcher({"a": ("storage/*",), "b": ("storage/*", "storage-class-default")})
     assert naming.causes(_red()) == order
 
 
@@ -156,9 +172,9 @@ def test_a_saved_run_is_made_a_recording(tmp_path: Path) -> None:
 
 def test_the_evidence_of_a_restarted_program_has_its_panic():
     texts = ["started", "fatal error: concurrent map writes", *["a frame"] * 500, *["runs again"] * 40]
-    lines = telling_lines("\n".join(f"2030-01-01 00:00:00.0  {one}" for one in texts))
+    lines = excerpt_log("\n".join(f"2030-01-01 00:00:00.0  {one}" for one in texts))
     assert (lines[0].partition("  ")[2], len(lines)) == (texts[1], 81)
-    assert telling_lines("one\npanic: two") == ["one", "panic: two"]
+    assert excerpt_log("one\npanic: two") == ["one", "panic: two"]
 
 
 @pytest.mark.parametrize(
@@ -175,4 +191,4 @@ def test_after_a_fault_another_look_is_taken_if_the_first_may_have_missed_the_ca
     cause = Cause("Pod a/b", "OOMKilled", "it ran out of memory", "")
     scenario = dataclasses.replace(_red(), diagnosis=(cause,) * traced)
     seen = storage.Observations(**{**dict.fromkeys(storage.COLLECTORS, ()), "classes": classes})
-    assert evidence._needs_another_look(scenario, [seen]) == again
+    assert evidence._needs_new_snapshot(scenario, [seen]) == again

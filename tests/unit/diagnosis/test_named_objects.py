@@ -34,7 +34,7 @@ def test_a_secret_that_a_certificate_is_still_to_write_is_not_called_unknown(rea
 
 
 def test_a_permanent_token_is_named_by_its_secret():
-    token = access._token({"metadata": {"name": "bootstrap-token-abcdef"}})
+    token = access._parse_token({"metadata": {"name": "bootstrap-token-abcdef"}})
     (issue,) = (
         each for each in control_plane_issues.KNOWN_ISSUES if each.slug == "bootstrap-token-permanent"
     )

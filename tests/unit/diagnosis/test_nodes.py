@@ -37,7 +37,7 @@ def _subject(programs: Mapping[str, tuple[NodeService, ...]] | None = None) -> C
         return LocalVantage(name)
 
     given = None if programs is None else lambda: programs
-    made = context.of(target())
+    made = context.build_context(target())
     return replace(made, on_node=place, programs=given, vantages={"workstation": LocalVantage("here")})
 
 

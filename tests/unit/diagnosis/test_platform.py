@@ -86,7 +86,7 @@ class Answers:
 
 
 def _subject(known: Mapping[str, Any], **changes: Any) -> Context:
-    made = replace(context.of(target()), **changes)
+    made = replace(context.build_context(target()), **changes)
     made.once(Context.api, lambda: cast("Any", Answers(known)))
     return made
 

@@ -13,13 +13,13 @@ from typing import Any
 import pytest
 
 from clusterspec.diagnosis import facts
-from clusterspec.diagnosis.causes import discover, known, tables
+from clusterspec.diagnosis.causes import discover, link_issues_to_scenarios, load_issue_tables
 from clusterspec.diagnosis.chapters import certificates
-from clusterspec.diagnosis.known_issue import Evidence, KnownIssue, contradicted, never
+from clusterspec.diagnosis.known_issue import Evidence, KnownIssue, has_violation, never
 from clusterspec.diagnosis.scenario import Name
 from clusterspec.faults import catalogue
-from clusterspec.faults.words import filled
-from clusterspec.inventory.write import flattened
+from clusterspec.faults.words import expand_text
+from clusterspec.inventory.write import flatten_inventory
 from clusterspec.reports.model import Violation
 from tests.unit.diagnosis import (
     by_hand_gitops,
@@ -34,9 +34,9 @@ PLACE = Path(__file__).parent / "recordings"
 HAND = (by_hand_gitops, by_hand_identity, by_hand_names, by_hand_nodes, by_hand_platform)
 HEALTHY = "healthy"
 FAULTS = catalogue.discover()
-KNOWN_ISSUES = [each for name, table in tables().items() if name != "named" for each in table]
+KNOWN_ISSUES = [each for name, table in load_issue_tables().items() if name != "named" for each in table]
 WRITTEN = {each.slug for each in KNOWN_ISSUES}
-SETTINGS = flattened(LAB)
+SETTINGS = flatten_inventory(LAB)
 ALIKE: set[tuple[str, str]] = {
     ("pod-route-missing", "pods_closed_to_the_api"),
 }
@@ -125,7 +125,7 @@ def test_a_recording_is_matched_by_its_cause() -> None:
 
 def test_the_cause_of_a_recording_has_the_object_of_its_fault() -> None:
     for recording in (each for each in RECORDINGS if each.endswith(RUN)):
-        one, wanted = discover()[cause_of(recording)], filled(TARGET, FAULTS[fault_of(recording)].object)
+        one, wanted = discover()[cause_of(recording)], expand_text(TARGET, FAULTS[fault_of(recording)].object)
         for each in filter(one.matches, evidence(recording)):
             assert fnmatch.filter([cause.object for cause in one.findings(each, SETTINGS)], wanted), recording
 
@@ -133,7 +133,11 @@ def test_the_cause_of_a_recording_has_the_object_of_its_fault() -> None:
 @pytest.mark.parametrize("recording", [each for each in EVERY if each not in RECORDINGS])
 def test_what_an_object_shows_is_taken_for_no_known_issue(recording: str) -> None:
     beside = {FAULTS[slug].cause for slug in RECORDED.get(recording, {}).get("beside", ())}
-    issues = [each for each in known(catalogue.relation()).values() if each.slug in WRITTEN - beside]
+    issues = [
+        each
+        for each in link_issues_to_scenarios(catalogue.map_causes_to_scenarios()).values()
+        if each.slug in WRITTEN - beside
+    ]
     for each in evidence(recording):
         assert [one.slug for one in issues if one.explains(each.scenario) and one.matches(each)] == []
 
@@ -153,7 +157,9 @@ def test_a_certificate_that_was_just_renewed_does_not_blame_the_vps() -> None:
 def test_a_recording_is_matched_by_no_other_cause_of_its_chapter() -> None:
     for recording in RECORDINGS:
         cause = cause_of(recording)
-        table = next(table for table in tables().values() if any(one.slug == cause for one in table))
+        table = next(
+            table for table in load_issue_tables().values() if any(one.slug == cause for one in table)
+        )
         others = {one.slug for one in table if one.slug != cause and _matched(one, recording)}
         beside = {FAULTS[slug].cause for slug in RECORDED.get(recording, {}).get("beside", ())}
         alike = {general for general, case in ALIKE if case == fault_of(recording)}
@@ -194,7 +200,7 @@ def test_every_fault_of_a_converted_cause_has_a_recording() -> None:
     alone = {
         one.slug
         for one in KNOWN_ISSUES
-        if one.unproven and one.matches is not never and one.matches is not contradicted
+        if one.unproven and one.matches is not never and one.matches is not has_violation
     }
     assert set(map(fault_of, RECORDINGS)) == shown | (alone - ASPECTS.keys())
 
@@ -225,7 +231,7 @@ def test_what_no_fault_shows_is_recorded_by_hand() -> None:
 def test_a_repository_contradicts_a_decision_by_a_violation_without_a_waiver(
     finding: Violation, *, expected: bool
 ) -> None:
-    assert contradicted(Evidence(Name("decisions/repository/x", "y"), findings=(finding,))) is expected
+    assert has_violation(Evidence(Name("decisions/repository/x", "y"), findings=(finding,))) is expected
 
 
 @pytest.mark.parametrize("cause", ["kubelet-hangs", "node-powered-off"])

@@ -8,8 +8,8 @@ from types import SimpleNamespace
 import pytest
 
 from clusterspec.diagnosis import snapshot
-from clusterspec.diagnosis.causes import Naming, discover
-from clusterspec.faults.catalogue import relation
+from clusterspec.diagnosis.causes import RootCauseMatcher, discover
+from clusterspec.faults.catalogue import map_causes_to_scenarios
 from clusterspec.findings import catalogue, slugs
 from clusterspec.health.settings.expectations import Expectations
 from clusterspec.health.settings.reasons import is_known
@@ -20,9 +20,9 @@ from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import brief, console, html, summary
 from clusterspec.reports.causes import cause_of
 from clusterspec.reports.digest import digest
-from clusterspec.reports.judge import judge
+from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.model import Cause, Run, Scenario, Step, Verdict, Violation
-from clusterspec.runner.causes import named, with_causes
+from clusterspec.runner.causes import assign_causes, with_causes
 from tests.unit.diagnosis import test_recordings as recordings
 from tests.unit.diagnosis.test_advice import NO_ETCD, plane, red
 
@@ -49,7 +49,7 @@ def make_run(*failures, disable=(), accept=(), expires=TODAY):
 
 
 def get_status(failure, **options):
-    return judge(make_run(failure, **options)).exit_code
+    return evaluate_run(make_run(failure, **options)).exit_code
 
 
 def find_causes(recording):
@@ -73,7 +73,7 @@ def test_a_known_issue_keeps_its_stored_reason_and_is_filtered_by_either_name(re
     causes = find_causes(recording)
     failure, slug = make_failure(*causes), recordings.cause_of(recording)
     run = make_run(failure)
-    printed = digest(run, judge(run)).problems[0].reason
+    printed = digest(run, evaluate_run(run)).problems[0].reason
     assert (causes[0].reason, causes[0].slug, causes[0].rule) == (slug, slug, printed)
     assert get_status(failure, disable=["StepFailed"]) == 1
     for name in (printed, slug):
@@ -105,7 +105,7 @@ def test_only_an_alias_matches_the_whole_rule():
 
 def test_every_violation_of_a_repository_check_must_be_accepted():
     violations = tuple(Violation("one-owner", name, level="violation") for name in ("a.yaml", "b.yaml"))
-    failure = named(make_failure(findings=violations), Naming({}))
+    failure = assign_causes(make_failure(findings=violations), RootCauseMatcher({}))
     assert get_status(failure, accept=[("File a.yaml", "one-owner")]) == 1
     assert get_status(failure, accept=[("File *", "one-owner")]) == 0
     assert get_status(failure, disable=["one-owner"]) == 0
@@ -118,20 +118,20 @@ def test_a_suspect_decides_no_exit_status():
 
 def test_a_disabled_cause_is_no_problem_beside_another_one():
     run = make_run(make_failure(TRACED, Cause("Secret a/b", "NotFound")), disable=["BuildFailed"])
-    assert [entry.reason for entry in digest(run, judge(run)).problems] == ["NotFound"]
+    assert [entry.reason for entry in digest(run, evaluate_run(run)).problems] == ["NotFound"]
 
 
 @pytest.mark.parametrize("causes", [(), (BLAMED,)])
 def test_a_saved_run_keeps_its_exit_status(causes, tmp_path):
     run = make_run(make_failure(*causes), disable=["UnexpectedAnswer", "StepFailed"])
-    assert judge(with_causes(run, tmp_path)).exit_code == 0
+    assert evaluate_run(with_causes(run, tmp_path)).exit_code == 0
 
 
 def test_every_observation_precedes_a_suspect_in_every_output(tmp_path):
     errors = [f"HTTP 40{number}" for number in range(5)]
     failures = (make_failure(SUSPECT, name=f"s{number}", error=error) for number, error in enumerate(errors))
     run = with_causes(make_run(*failures), tmp_path)
-    judged = judge(run)
+    judged = evaluate_run(run)
     result = digest(run, judged)
     for output in (
         "\n".join(console.lines(result, console.Style())),
@@ -144,19 +144,21 @@ def test_every_observation_precedes_a_suspect_in_every_output(tmp_path):
 
 def test_an_exception_in_a_step_gets_no_suspect():
     scenario = red(plane(NO_ETCD, Refused()))
-    assert named(scenario, Naming(relation())).diagnosis
-    assert not named(replace(scenario, broken=True), Naming(relation())).diagnosis
+    assert assign_causes(scenario, RootCauseMatcher(map_causes_to_scenarios())).diagnosis
+    assert not assign_causes(
+        replace(scenario, broken=True), RootCauseMatcher(map_causes_to_scenarios())
+    ).diagnosis
 
 
 @pytest.mark.parametrize(("key", "place"), snapshot._PLACE_BY_FIELD.items())
 def test_a_place_that_is_out_of_reach_gives_no_evidence(key, place):
     chapter, field = key
-    module = snapshot.places()[chapter]
+    module = snapshot.load_category_modules()[chapter]
     collectors = {chapter: (module.Observations, dict.fromkeys(module.COLLECTORS, lambda _: Refused()))}
 
     def collect_field(*places):
         context = SimpleNamespace(inventory=SimpleNamespace(out_of_reach=SimpleNamespace(places=places)))
-        return getattr(snapshot._snapshots(context, collectors)[chapter], field)
+        return getattr(snapshot._collect_snapshots(context, collectors)[chapter], field)
 
     assert collect_field("git-server") == Refused()
     assert collect_field(place) == snapshot.Unavailable(f"out_of_reach.places lists {place}")

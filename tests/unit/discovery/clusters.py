@@ -3,7 +3,7 @@
 from datetime import UTC, datetime
 
 from clusterspec.discovery.cluster import KINDS, Cluster
-from clusterspec.discovery.known import Known
+from clusterspec.discovery.known import DiscoveredCluster
 from clusterspec.kube.objects import Objects
 
 _VERSIONS = {kind: f"{group}/v1".lstrip("/") for group, kinds in KINDS.items() for kind in kinds}
@@ -16,4 +16,4 @@ def known_of(objects, server="https://127.0.0.1"):
         for kind, found in objects.items()
         for item in found
     )
-    return Known.of(Cluster(Objects(items, datetime.now(UTC), {}), server, "v1.34.3"))
+    return DiscoveredCluster.of(Cluster(Objects(items, datetime.now(UTC), {}), server, "v1.34.3"))

@@ -14,11 +14,20 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any, get_args
 
-from clusterspec.discovery.cluster import Cluster, with_keys_of_secrets
-from clusterspec.discovery.draft import Sources, facts_of, written
+from clusterspec.discovery.cluster import Cluster, add_secret_keys
+from clusterspec.discovery.draft import Sources, facts_of, render_draft
 from clusterspec.inventory import Inventory, load
-from clusterspec.inventory.grammar import REQUIRED, Key, adapter, bare, is_list, is_named, is_table, keys
-from clusterspec.inventory.load import checked
+from clusterspec.inventory.grammar import (
+    REQUIRED,
+    Key,
+    adapter,
+    is_list,
+    is_named,
+    is_table,
+    keys,
+    unwrap_type,
+)
+from clusterspec.inventory.load import validate_document
 from clusterspec.probes.cluster.kubeapi import Api
 from tests.architecture.code import ROOT
 
@@ -58,9 +67,9 @@ class Measure:
 def confirmed(sources: Sources) -> Inventory:
     """Return the draft as it is once its owner has confirmed every guess."""
     api = Api(sources.kubeconfig, sources.workstation)
-    facts = facts_of(sources, with_keys_of_secrets(Cluster.of(api), api), [])
+    facts = facts_of(sources, add_secret_keys(Cluster.of(api), api), [])
     sure = [replace(fact, guess=False) for fact in sorted(facts, key=lambda fact: fact.guess)]
-    return checked(tomllib.loads(written(sure, sources.path).text), sources.path)
+    return validate_document(tomllib.loads(render_draft(sure, sources.path).text), sources.path)
 
 
 def measure(draft: Inventory, truth: Inventory) -> Measure:
@@ -81,15 +90,15 @@ def differing(inventory: Inventory) -> dict[str, Any]:
 
 def _flat(hint: Any, value: Any, place: str = "") -> Iterator[tuple[str, Any]]:
     if is_table(hint):
-        for name, key in keys(bare(hint)).items():
+        for name, key in keys(unwrap_type(hint)).items():
             if value.get(name) not in (None, _default(key)):
                 yield from _flat(key.hint, value[name], f"{place}.{name}")
     elif is_named(hint):
         for name, each in value.items():
-            yield from _flat(get_args(bare(hint))[1], each, f"{place}.{name}")
+            yield from _flat(get_args(unwrap_type(hint))[1], each, f"{place}.{name}")
     elif is_list(hint) and value and isinstance(value[0], dict):
         for each in value:
-            yield from _flat(get_args(bare(hint))[0], each, f"{place}.{each['name']}")
+            yield from _flat(get_args(unwrap_type(hint))[0], each, f"{place}.{each['name']}")
     else:
         yield place.removeprefix("."), value
 
@@ -138,7 +147,7 @@ def main(file: str) -> None:
     for key in ("host", "user"):
         if "vps" in draft.vantages:
             whole["vantages"]["vps"][key] = str(getattr(draft.vantages["vps"], key))
-    sys.stdout.write(f"{measure(draft, checked(whole, Path(file)))}\n")
+    sys.stdout.write(f"{measure(draft, validate_document(whole, Path(file)))}\n")
 
 
 if __name__ == "__main__":

@@ -167,7 +167,7 @@ def variables(lab: PaperLab) -> dict[str, dict[str, str]]:
 def _by_flux(lab: PaperLab) -> None:
     """Apply the platform's repository as Flux does; a variable without a value remains."""
     known = variables(lab)
-    for found in kustomization.written():
+    for found in kustomization.read_kustomizations():
         values = ChainMap(*(known[one["name"]] for one in found["spec"]["postBuild"]["substituteFrom"]))
         lab.apply(Variables(values, complete=False).substitute(_rendered(REPOSITORY / found["spec"]["path"])))
     for item in [*lab.objects.values()]:
@@ -204,8 +204,8 @@ def _install(lab: PaperLab, release: dict[str, Any]) -> None:
 def _files(lab: PaperLab) -> None:
     """The root certificates that other units have made."""
     (lab.pki / "shared").mkdir(parents=True)
-    certificates.authority(lab.pki / "shared/ca", "the cluster's authority")
-    needed = (acme.https_authority(lab), upstream_registry.authority(lab), lab.persistent / "sealing.crt")
+    certificates.create_ca(lab.pki / "shared/ca", "the cluster's authority")
+    needed = (acme.https_authority(lab), upstream_registry.ca_file(lab), lab.persistent / "sealing.crt")
     for file in (*needed, *(acme.roots(lab, name) for name in ("production", "staging"))):
         file.parent.mkdir(parents=True, exist_ok=True)
         file.write_text(lab.objects.root)

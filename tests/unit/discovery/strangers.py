@@ -15,7 +15,7 @@ import tomli_w
 
 from clusterspec.discovery.draft import Sources
 from clusterspec.inventory import Inventory, load
-from clusterspec.inventory.load import checked
+from clusterspec.inventory.load import validate_document
 from tests.unit.discovery import paper, town
 from tests.unit.discovery.measure import LAB, truth
 from tests.unit.probes.sites import sites
@@ -119,7 +119,7 @@ def stranger(folder: Path, *, other: bool) -> Iterator[Stranger]:
         whole = truth(change(document), identity=paper.IDENTITY, kubeconfig=folder / "kubeconfig")
         whole["probe"]["image"] = "clusterspec.lab/busybox:1"
         whole["backups"] = {"vault": f"{lab.services['vault'].namespace}/vault-snapshot"}
-        yield Stranger(sources, checked(whole, sources.path), objects, asked)
+        yield Stranger(sources, validate_document(whole, sources.path), objects, asked)
 
 
 def moved(kubeconfig: Path, server: str) -> int:

@@ -4,8 +4,8 @@ import tomllib
 
 import pytest
 
-from clusterspec.discovery.cni import of_cni
-from clusterspec.discovery.draft import written
+from clusterspec.discovery.cni import discover_cni
+from clusterspec.discovery.draft import render_draft
 from clusterspec.discovery.fact import Fact
 from tests.unit.discovery.clusters import known_of
 from tests.unit.probes.listings import item
@@ -38,7 +38,7 @@ def test_the_plugin_is_drafted(container, namespace, settings, drafted, tmp_path
         "DaemonSet": (item("DaemonSet", "cilium", namespace, spec={"template": pod}),),
         "ConfigMap": (item("ConfigMap", "cilium-config", namespace, data=settings),),
     }
-    found = of_cni(known_of(objects))
-    made = written([*(Fact(*each) for each in WAY.items()), *found], tmp_path / "mine.toml")
+    found = discover_cni(known_of(objects))
+    made = render_draft([*(Fact(*each) for each in WAY.items()), *found], tmp_path / "mine.toml")
     assert made.missing == ()
     assert tomllib.loads(made.text).get("cni") == drafted

@@ -7,7 +7,7 @@ import pytest
 
 from clusterspec import userfiles
 from clusterspec.discovery.completion import complete_inventory, is_incomplete, rewrite_file
-from clusterspec.discovery.draft import written
+from clusterspec.discovery.draft import render_draft
 from clusterspec.discovery.fact import Fact
 from clusterspec.inventory import load
 
@@ -30,7 +30,7 @@ def file(tmp_path):
 
 
 def complete(file):
-    draft = written([Fact(key, value, "a test") for key, value in FACTS.items()], file)
+    draft = render_draft([Fact(key, value, "a test") for key, value in FACTS.items()], file)
     text, conflicts = complete_inventory(userfiles.text(file), draft.text, file)
     rewrite_file(file, text)
     return conflicts

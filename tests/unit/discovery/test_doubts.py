@@ -6,8 +6,8 @@ import pytest
 
 from clusterspec.discovery import draft, networks, observability, platform, unsupported
 from clusterspec.discovery.fact import Fact
-from clusterspec.discovery.logins import of_logins
-from clusterspec.inventory.load import checked
+from clusterspec.discovery.logins import discover_logins
+from clusterspec.inventory.load import validate_document
 from clusterspec.preflight import additions
 from tests.unit.discovery.clusters import known_of
 from tests.unit.probes import logins
@@ -59,7 +59,7 @@ def provider(tmp_path, monkeypatch):
         def facts(answers, *parts):
             served.answer = Web({f"https://{PROVIDER}/": page("<script src=a></script>"), **answers})
             known = cluster(*parts)
-            found = [*of_logins(known, served), *platform.of_services(known)]
+            found = [*discover_logins(known, served), *platform.discover_services(known)]
             return {fact.key: fact for fact in reversed(found)}
 
         yield facts
@@ -80,7 +80,7 @@ def test_or_the_one_that_a_setting_names(provider):
 def test_without_evidence_it_is_a_guess_with_all_candidates(provider, tmp_path):
     found = provider({}, *BOTH)
     assert {found[HOST].value, *found[HOST].others} == {APP, PROVIDER}
-    made = draft.written([*WAY, *found.values()], tmp_path / "a.toml")
+    made = draft.render_draft([*WAY, *found.values()], tmp_path / "a.toml")
     assert APP not in str(tomllib.loads(made.text))
     assert made.incomplete == ("identity",)
 
@@ -100,7 +100,7 @@ def test_a_proxied_application_is_not_the_provider_even_as_its_only_host(provide
 def test_a_tie_counts_and_is_marked(tmp_path):
     known = cluster(*(program(name, "prom/prometheus", 9090) for name in ("new", "old")))
     rivals = [Fact("dns.owner_id", "a"), Fact("vault.engine", "kv", "one"), Fact("vault.engine", "team")]
-    made = draft.written([*WAY, *observability.of_metrics(known), *rivals], tmp_path / "a.toml")
+    made = draft.render_draft([*WAY, *observability.discover_metrics(known), *rivals], tmp_path / "a.toml")
     assert 'service = "apps/new"  # check this: Deployment apps/new; it could also be apps/old' in made.text
     assert "check this: one; it could also be team" in made.text
     assert (tomllib.loads(made.text)["metrics"], made.guessed) == ({"service": "apps/new"}, 2)
@@ -108,7 +108,7 @@ def test_a_tie_counts_and_is_marked(tmp_path):
 
 def test_sources_that_agree_and_a_guess_beside_a_fact_are_no_tie(tmp_path):
     facts = [Fact("vault.engine", "a"), Fact("vault.engine", "a"), Fact("vault.engine", "b", guess=True)]
-    assert draft.written([*WAY, *facts], tmp_path / "a.toml").guessed == 0
+    assert draft.render_draft([*WAY, *facts], tmp_path / "a.toml").guessed == 0
 
 
 def test_alertmanager_is_drafted_beside_a_store_that_is_not_supported(tmp_path):
@@ -119,9 +119,9 @@ def test_alertmanager_is_drafted_beside_a_store_that_is_not_supported(tmp_path):
         *(program("photos", "immich"), route(APP, "photos")),
         *(node("one", "Talos (v1.11.5)"), node("laptop")),
     )
-    made = draft.written([*WAY, *observability.of_alerts(known)], tmp_path / "a.toml")
+    made = draft.render_draft([*WAY, *observability.discover_alerts(known)], tmp_path / "a.toml")
     assert tomllib.loads(made.text)["alerts"] == {"service": "apps/alertmanager"}
-    assert [line.partition(":")[0] for line in unsupported.seen(known)] == [
+    assert [line.partition(":")[0] for line in unsupported.describe_unsupported(known)] == [
         "mimir (Deployment apps/mimir)",
         "forgejo (Deployment apps/git)",
         "Talos on 1 of 2 nodes",
@@ -134,7 +134,7 @@ def test_an_object_that_one_finder_cannot_read_costs_only_its_part(monkeypatch):
     odd["Service"][0]["spec"]["ports"] = [{"name": "without a number"}]
     known, notes = cluster(odd, program("grafana", "grafana/grafana", 3000)), []
     monkeypatch.setattr(draft, "given", lambda *_: WAY)
-    monkeypatch.setattr(draft, "_looks", lambda *_: ())
+    monkeypatch.setattr(draft, "_list_slow_tasks", lambda *_: ())
     assert "dashboards.service" in {fact.key for fact in draft.facts_of(None, known.cluster, notes)}
     assert "discover_metrics could not parse an object (KeyError)" in notes
 
@@ -149,7 +149,7 @@ def test_the_best_addition_is_one_that_is_enough(tmp_path):
     document = {"cluster": {"name": "home", "context": "home"}, "nodes": nodes}
 
     def best(**more):
-        return additions.best(checked(document | more, tmp_path / "a.toml"))[0]
+        return additions.find_best_addition(validate_document(document | more, tmp_path / "a.toml"))[0]
 
     assert best() == "the inventory has no [gitops]"
     assert best(gitops={}) == "the inventory has no [metrics]"

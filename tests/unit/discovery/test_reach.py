@@ -6,10 +6,10 @@ from dataclasses import dataclass, field
 import pytest
 
 from clusterspec.discovery import networks, platform, reach
-from clusterspec.discovery.draft import written
+from clusterspec.discovery.draft import render_draft
 from clusterspec.discovery.fact import Fact
-from clusterspec.inventory.load import checked
-from clusterspec.inventory.needs import declared, lacking
+from clusterspec.inventory.load import validate_document
+from clusterspec.inventory.needs import explain_first_unmet, parse_needs
 from clusterspec.probes.nodes import skew
 from tests.unit.discovery.clusters import known_of
 
@@ -49,8 +49,8 @@ def cluster(**objects):
 
 def inventory(tmp_path, *facts, **values):
     given = [Fact(key.replace("__", "."), value) for key, value in (WAY | values).items()]
-    return checked(
-        tomllib.loads(written([*given, *facts], tmp_path / "mine.toml").text), tmp_path / "mine.toml"
+    return validate_document(
+        tomllib.loads(render_draft([*given, *facts], tmp_path / "mine.toml").text), tmp_path / "mine.toml"
     )
 
 
@@ -73,7 +73,9 @@ def test_a_closed_port_is_left_out_and_a_failure_of_the_cluster_is_not(network, 
     rules = [{"host": "wiki.example", "http": {"paths": paths}}]
     ingress = {"metadata": {"namespace": "wiki", "name": "wiki"}, "spec": {"rules": rules}}
     known = cluster(Node=(node(1), node(2), node(3, ready="Unknown")), Ingress=(ingress,))
-    assert [name for fact in reach.of_places(known, network) for name in fact.value] == places
+    assert [
+        name for fact in reach.discover_unreachable_endpoints(known, network) for name in fact.value
+    ] == places
 
 
 @pytest.mark.parametrize(
@@ -102,9 +104,9 @@ def test_the_git_server_is_read_from_every_form_of_address(url, server):
 )
 def test_a_scenario_is_unsupported_only_while_the_inventory_lists_what_it_needs(tags, key, entry, tmp_path):
     has = {"node__services": "talos", "probe__namespace": "a", "probe__daemonset": "b", "probe__image": "c"}
-    assert lacking(inventory(tmp_path, **has), declared(tags)) == ""
+    assert explain_first_unmet(inventory(tmp_path, **has), parse_needs(tags)) == ""
     without = inventory(tmp_path, Fact(f"out_of_reach.{key}", [entry]), **has)
-    assert lacking(without, declared(tags)).endswith(f"(out_of_reach.{key})")
+    assert explain_first_unmet(without, parse_needs(tags)).endswith(f"(out_of_reach.{key})")
 
 
 @pytest.mark.parametrize(
@@ -118,7 +120,7 @@ def test_a_scenario_is_unsupported_only_while_the_inventory_lists_what_it_needs(
 )
 def test_talos_and_the_platform_are_two_keys(values, talos, conventions, tmp_path):
     found = inventory(tmp_path, **values)
-    met = [not lacking(found, [need]) for need in ("talos-nodes", "conventions", "product=vault")]
+    met = [not explain_first_unmet(found, [need]) for need in ("talos-nodes", "conventions", "product=vault")]
     assert met == [talos, conventions, conventions]
 
 
@@ -130,7 +132,8 @@ def test_a_guess_is_a_comment_and_takes_the_table_that_requires_it_along(tmp_pat
     found = inventory(tmp_path, *guesses)
     assert (found.routes.advertised, found.storage) == (None, None)
     assert (
-        '# advertised = "192.0.2.0/28"  # check this: near the pools' in written(guesses, tmp_path / "a").text
+        '# advertised = "192.0.2.0/28"  # check this: near the pools'
+        in render_draft(guesses, tmp_path / "a").text
     )
 
 
@@ -155,7 +158,7 @@ def test_only_daily_snapshots_are_promised_as_that(schedule, drafted):
     pod = {"containers": [{"command": ["sh", "-c", "etcdctl snapshot save /backup"]}]}
     spec = {"schedule": schedule, "jobTemplate": {"spec": {"template": {"spec": pod}}}}
     job = {"metadata": {"namespace": "kube-system", "name": "backup"}, "spec": spec}
-    assert len(list(platform.of_backups(cluster(CronJob=(job,))))) == drafted
+    assert len(list(platform.discover_backups(cluster(CronJob=(job,))))) == drafted
 
 
 @pytest.mark.parametrize(

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.discovery.signin import of_sign_in
+from clusterspec.discovery.signin import discover_sign_in
 from tests.unit.discovery.clusters import known_of
 from tests.unit.probes import logins
 from tests.unit.probes.logins import (
@@ -50,7 +50,7 @@ def draft(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Draft]:
             served.answer = Web({**logins.healthy(), f"https://{PROVIDER}/": SHELL, **answers})
             routes = (ingress(APP), ingress(PROVIDER), ingress(PORTAL))
             known = known_of({"Ingress": routes, "Deployment": (deployment(variables),)})
-            found = {fact.key: fact.value for fact in of_sign_in(known, served)}
+            found = {fact.key: fact.value for fact in discover_sign_in(known, served)}
             assert OTHER not in {asked.headers["Host"] for asked in served.asked}
             return found
 

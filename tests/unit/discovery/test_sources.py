@@ -11,7 +11,7 @@ from typing import Any
 from clusterspec.discovery import front, machines
 from clusterspec.discovery.draft import Sources, draft
 from clusterspec.discovery.fact import Fact
-from clusterspec.inventory.load import checked
+from clusterspec.inventory.load import validate_document
 from clusterspec.probes.vantage import Completed
 from tests.architecture.code import ROOT
 from tests.unit.discovery import owners, paper
@@ -30,7 +30,9 @@ def values(facts: Sequence[Fact]) -> Mapping[str, object]:
 
 def test_the_products_are_recognised_as_their_charts_install_them(tmp_path: Path) -> None:
     example = ROOT / "inventories/example-live.toml"
-    owner = checked(tomllib.loads(example.read_text().replace("# firecrawl =", "firecrawl =")), example)
+    owner = validate_document(
+        tomllib.loads(example.read_text().replace("# firecrawl =", "firecrawl =")), example
+    )
     with paper.served(owners.built(owner), tmp_path):
         vip = str(owner.vips.api)
         place = Town(printed="[]", ports={vip: moved(tmp_path / "kubeconfig", vip)})
@@ -76,7 +78,7 @@ class Talos:
 
 
 def test_a_talos_node_knows_its_network_resolvers_and_mirrors() -> None:
-    found = values(list(machines.of_machines(Talos(), Path("/talosconfig"), "10.0.1.1")))
+    found = values(list(machines.discover_talos_settings(Talos(), Path("/talosconfig"), "10.0.1.1")))
     assert found == {
         "credentials.talosconfig.file": "/talosconfig",
         "node.resolvers": ["1.1.1.1", "8.8.8.8"],

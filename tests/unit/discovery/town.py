@@ -18,7 +18,7 @@ import dns.rrset
 from clusterspec.inventory import Inventory
 from clusterspec.probes.vantage import Completed, LocalVantage
 from clusterspec.provisioning.lab.lab import MANIFESTS
-from clusterspec.provisioning.lab.units.layer_02_services.zone import wanted
+from clusterspec.provisioning.lab.units.layer_02_services.zone import desired_records
 from tests.unit.probes.servers import Threaded, serving
 from tests.unit.probes.sites import Answer, Asked, Said
 
@@ -69,7 +69,7 @@ def name_server(records: Records) -> Iterator[int]:
 
 def zones(lab: Inventory) -> tuple[Records, Records]:
     """The records of the cluster's zone, and those that a public resolver knows besides."""
-    own, dns_ = wanted(lab), cast("Any", lab.dns)
+    own, dns_ = desired_records(lab), cast("Any", lab.dns)
     above = {
         (f"{dns_.parent}.", "NS"): (f"ns.{dns_.parent}.",),
         (f"ns.{dns_.parent}.", "A"): (str(dns_.parent_server),),

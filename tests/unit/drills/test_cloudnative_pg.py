@@ -271,7 +271,7 @@ def test_a_recovery_reaches_dns_and_the_store_wherever_that_is(shop, url, proxy,
     ports = [{"port": 443, "targetPort": "websecure"}]
     shop.add("Service", "proxy", spec={"type": "LoadBalancer", "selector": {"app": "proxy"}, "ports": ports})
     env = [{"name": "HTTP_PROXY", "value": proxy}]
-    policy = recovery_network.to_the_store(Paper(shop).site, "copy", {"endpointURL": url}, env)
+    policy = recovery_network.build_storage_policy(Paper(shop).site, "copy", {"endpointURL": url}, env)
     dns, *others = policy["spec"]["egress"]
     assert ({port["port"] for port in dns["ports"]}, others) == ({53}, rules)
 

@@ -45,7 +45,7 @@ def test_a_backup_begins_with_its_run(shop, runs, began):
     )
     assert (
         0
-        <= datetime.fromisoformat(f"{began}Z").timestamp() - starts.of(copy).seconds
+        <= datetime.fromisoformat(f"{began}Z").timestamp() - starts.find_backup_start(copy).seconds
         <= starts.MARGIN_SECONDS
     )
 
@@ -71,9 +71,9 @@ def test_what_a_backup_is_told_to_exclude(shop, options, excluded):
         {"name": "settings", "mountPath": "/etc/backup"},
     )
     paper = restored(shop, options, settings)
-    patterns = selection.of(paper.site, paper.drill.copy).files
+    patterns = selection.read_exclusions(paper.site, paper.drill.copy).files
     assert [
-        path for path in ("/logs/today", "/notes/A.bak", "/notes/logs") if trees.fits(path, patterns)
+        path for path in ("/logs/today", "/notes/A.bak", "/notes/logs") if trees.matches_path(path, patterns)
     ] == excluded
 
 
@@ -81,7 +81,7 @@ def test_other_ways_to_exclude(shop):
     paper = restored(
         shop, "--exclude-larger-than 2M --exclude-if-present .skip; mysqldump --ignore-table=shop.log"
     )
-    assert selection.of(paper.site, paper.drill.copy) == selection.Selection(
+    assert selection.read_exclusions(paper.site, paper.drill.copy) == selection.Selection(
         (), (".skip",), 2**21, ("shop.log",), dumps=True
     )
 
@@ -102,4 +102,4 @@ def test_a_loss_is_the_backup_s_and_a_doubt_is_a_warning(shop):
 
 def test_an_original_without_a_shell_is_never_green(shop):
     with pytest.raises(CannotDrill, match="cannot be compared with its copy: no container"):
-        questions.files(restored(shop).drill, Scope())
+        questions.compare_files(restored(shop).drill, Scope())

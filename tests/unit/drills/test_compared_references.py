@@ -30,10 +30,10 @@ insert into user values (1, 1600000000);
 def test_only_a_new_parent_explains_a_missing_row(user_id: int, created: int, *, is_doubted: bool) -> None:
     with contextlib.closing(sqlite3.connect(":memory:", isolation_level=None)) as database:
         database.executescript(SCHEMA)
-        backup = sqlite._tables(database.serialize())
+        backup = sqlite._read_tables(database.serialize())
         database.execute("insert into user values (2, ?)", (created,))
         database.execute("insert into external_login_user values ('subject', ?, 2)", (user_id,))
-        original = sqlite._tables(database.serialize())
+        original = sqlite._read_tables(database.serialize())
     assert original
     assert backup
     result = Comparison("rows", "")

@@ -175,10 +175,10 @@ def test_a_file_is_named_as_the_application_sees_it(shop):
     scripts = []
     paper = Paper(with_restic(shop), lambda script: scripts.append(script) or restic()(script))
     paper.drill.restore("shop/data")
-    assert questions.file(paper.drill, "/var/lib/app/a.txt", "hello") == []
+    assert questions.check_file(paper.drill, "/var/lib/app/a.txt", "hello") == []
     assert scripts[-1].endswith("/clusterspec/restored/data/a.txt hello")
     with pytest.raises(ValueError, match="is not where an application mounts"):
-        questions.file(paper.drill, "/etc/passwd")
+        questions.check_file(paper.drill, "/etc/passwd")
 
 
 def test_room_is_checked_before_the_restore(shop):

@@ -256,7 +256,7 @@ def test_a_pod_config_gives_its_user_variables_and_exclusions(repositories):
     ] = json.dumps(words)
     paper, container = reader(repositories)
     assert (variables(paper, container)["AWS_DEFAULT_REGION"], paper.drill.copy.files.owner) == ("eu", 1000)
-    assert {"/albums", "*.tmp", "[aA]"} <= {*selection.of(paper.site, paper.drill.copy).files}
+    assert {"/albums", "*.tmp", "[aA]"} <= {*selection.read_exclusions(paper.site, paper.drill.copy).files}
 
 
 def test_a_claim_that_k8up_skips_is_restored_from_the_dump_of_its_pod(repositories):

@@ -3,7 +3,7 @@
 import json
 from dataclasses import replace
 
-from clusterspec.cli.backups_table import lines
+from clusterspec.cli.backups_table import format_table
 from clusterspec.drills import turns
 from clusterspec.health.backups import memory, restores, table
 from clusterspec.health.backups.restores import Drilled
@@ -17,14 +17,14 @@ DATA = ("PersistentVolumeClaim shop/data",)
 
 
 def night(out, number, verdicts):
-    resting = turns.decide(out, "home", f"night {number}", DRILLS, 1)
+    resting = turns.choose_skipped_tests(out, "home", f"night {number}", DRILLS, 1)
     taken = [name for name in DRILLS if name not in resting]
     for name in taken:
-        restores.note(
+        restores.save_result(
             out, "home", Drilled(name, tried=f"2030-01-{number:02}", verdict=verdicts.get(name, "pass"))
         )
     # A shard that starts after others have ended.
-    assert turns.decide(out, "home", f"night {number}", DRILLS, 1) == resting
+    assert turns.choose_skipped_tests(out, "home", f"night {number}", DRILLS, 1) == resting
     return "".join(taken)
 
 
@@ -43,10 +43,10 @@ def row_after(out, *runs):
     objects.stored(site)
     objects.volsync(site)
     for drilled in runs:
-        restores.note(out, "home", drilled)
+        restores.save_result(out, "home", drilled)
     snapshot = memory.recall(objects.taken(site), out)
     (row,) = table.rows(snapshot)
-    return row, " ".join(" ".join(lines([row], snapshot.taken, Style())).split())
+    return row, " ".join(" ".join(format_table([row], snapshot.taken, Style())).split())
 
 
 def passed(age):

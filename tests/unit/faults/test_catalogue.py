@@ -17,12 +17,12 @@ from clusterspec.diagnosis import causes
 from clusterspec.diagnosis.known_issue import never
 from clusterspec.diagnosis.scenario import Name
 from clusterspec.faults import reach, symptoms
-from clusterspec.faults.catalogue import discover, relation
+from clusterspec.faults.catalogue import discover, map_causes_to_scenarios
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import kubernetes
 from clusterspec.faults.kinds.kubernetes import ObjectChanged
 from clusterspec.faults.kinds.together import Together
-from clusterspec.faults.words import filled
+from clusterspec.faults.words import expand_text
 from clusterspec.inventory import load
 from clusterspec.probes.kubernetes import Workload
 from clusterspec.probes.outcomes import Refused
@@ -151,7 +151,7 @@ def test_every_scenario_that_a_fault_names_exists() -> None:
 def test_the_cause_of_a_fault_is_a_known_issue_or_the_reason_of_an_object() -> None:
     for slug, fault in FAULTS.items():
         assert fault.cause in INCIDENTS or re.fullmatch(r"[A-Z]\w+", fault.cause), slug
-        assert filled(TARGET, fault.object), slug
+        assert expand_text(TARGET, fault.object), slug
 
 
 def test_a_constant_is_called_as_its_fault() -> None:
@@ -236,7 +236,7 @@ def test_what_a_fault_turns_red_is_not_written_again_as_what_its_cause_explains(
 
 
 def test_an_incident_explains_some_scenario() -> None:
-    known = causes.known(relation())
+    known = causes.link_issues_to_scenarios(map_causes_to_scenarios())
     assert [
         slug for slug, each in INCIDENTS.items() if each.matches is not never and not known[slug].about
     ] == []
@@ -278,7 +278,7 @@ def test_what_only_a_cluster_knows_stands_in_braces() -> None:
 def test_the_lab_has_what_stands_in_braces() -> None:
     names = {name for fault in FAULTS.values() for name in NAMES.findall(repr(fault.kind))}
     known = {name for name in names if name not in ASKED_FOR and not name.startswith("pods of ")}
-    assert [name for name in known if not filled(TARGET, f"{{{name}}}")] == []
+    assert [name for name in known if not expand_text(TARGET, f"{{{name}}}")] == []
 
 
 @pytest.mark.parametrize(
@@ -295,17 +295,17 @@ def test_the_lab_has_what_stands_in_braces() -> None:
     ],
 )
 def test_names_in_braces_are_those_of_the_inventory(words: str, are: str) -> None:
-    assert filled(TARGET, words) == are
+    assert expand_text(TARGET, words) == are
 
 
 @pytest.mark.parametrize("name", ["services.none.namespace", "repository.path", "dns.nothing", "unheard"])
 def test_what_the_inventory_does_not_have_is_said(name: str) -> None:
     with pytest.raises(LookupError, match=f"the inventory has no {name}"):
-        filled(TARGET, f"{{{name}}}")
+        expand_text(TARGET, f"{{{name}}}")
 
 
 def test_what_replaces_a_name_in_a_pattern_is_matched_as_it_stands() -> None:
-    assert filled(TARGET, r"\.{vips.dns}$", escaped=True) == r"\.10\.0\.3\.3$"
+    assert expand_text(TARGET, r"\.{vips.dns}$", escaped=True) == r"\.10\.0\.3\.3$"
 
 
 def test_a_symptom_is_asked_with_the_names_of_the_inventory(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -334,10 +334,10 @@ def test_a_symptom_is_asked_with_the_names_of_the_inventory(monkeypatch: pytest.
     monkeypatch.setattr(symptoms.tls, "handshake", handshake)
     monkeypatch.setattr(symptoms, "get", get)
     gates = (
-        symptoms.gone("sealed-secrets"),
-        symptoms.gone("metallb", "DaemonSet"),
-        symptoms.chain("test-app", by="staging"),
-        symptoms.runs(kubernetes.workload("identity"), "FAKETIME"),
+        symptoms.detect_no_pods("sealed-secrets"),
+        symptoms.detect_no_pods("metallb", "DaemonSet"),
+        symptoms.detect_certificate_chain("test-app", by="staging"),
+        symptoms.detect_rollout(kubernetes.workload_path("identity"), "FAKETIME"),
     )
     assert asked == []
     assert [gate.holds(seen_from_here) for gate in gates] == [True, True, False, False]

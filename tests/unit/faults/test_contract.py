@@ -31,7 +31,7 @@ from clusterspec.faults.kinds import (
     zones,
 )
 from clusterspec.faults.kinds.base import Change, FaultKind
-from clusterspec.faults.kinds.patches import EACH, TextReplaced, merged
+from clusterspec.faults.kinds.patches import EACH, TextReplaced, apply_patch
 from clusterspec.faults.kinds.together import Together
 from clusterspec.inventory import Planned
 from clusterspec.provisioning.secret import Secret
@@ -66,7 +66,7 @@ def listed(name: str, **more: Any) -> dict[str, Any]:
 
 @cache
 def issued() -> dict[str, str]:
-    shown, key = certificates.made([HOST], by="the authority", days=90)
+    shown, key = certificates.generate_certificate([HOST], by="the authority", days=90)
     return {"tls.crt": b64encode(shown).decode(), "tls.key": b64encode(key).decode()}
 
 
@@ -85,7 +85,7 @@ class World:
         self.objects: dict[str, Any] = {
             f"{APPS}/app": deployment("app"),
             f"{CORE}/configmaps/config": {"metadata": {"name": "config"}, "data": {"text": "to=10.0.3.3"}},
-            f"{APPS}/reloads": merged(
+            f"{APPS}/reloads": apply_patch(
                 deployment("reloads"),
                 {
                     "metadata": {"namespace": "space"},
@@ -194,7 +194,7 @@ class World:
         collection = path.partition("?")[0].rstrip("/")
         if method == "PATCH":
             path = path.removesuffix("/status")
-            self.objects[path] = merged(self.objects[path], body)
+            self.objects[path] = apply_patch(self.objects[path], body)
             if path in {STORE, f"{ASKED}/read"}:  # External Secrets tries again
                 self.objects[path]["status"] = synced(ready=self.has_vault())
         elif method == "DELETE" and path == CLAIM and USER in self.objects:  # it stays until its user ends
@@ -407,14 +407,16 @@ def world(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> World:
         "is_on": False,
     }.items():
         monkeypatch.setattr(reach, name, lambda *_asked, value=value: value)
-    monkeypatch.setattr(reach, "within", made.within)
-    monkeypatch.setattr(reach, "runs", lambda _target, host, program: f"{host} {program}" not in made.down)
+    monkeypatch.setattr(reach, "run_in_netns", made.within)
+    monkeypatch.setattr(
+        reach, "is_service_running", lambda _target, host, program: f"{host} {program}" not in made.down
+    )
     monkeypatch.setattr(zones, "run", made.run)
-    monkeypatch.setattr(zones, "place", lambda *_asked: None)
-    monkeypatch.setattr(zones, "serial", lambda *_asked: 7)
+    monkeypatch.setattr(zones, "get_server_vantage", lambda *_asked: None)
+    monkeypatch.setattr(zones, "query_serial", lambda *_asked: 7)
     monkeypatch.setattr(process.supervisor, "order", lambda *_asked: None)
     monkeypatch.setattr(process.subprocess, "run", lambda *_asked, **_words: None)
-    monkeypatch.setattr(interception, "proxies", lambda _lab: list(made.proxies))
+    monkeypatch.setattr(interception, "list_proxy_pids", lambda _lab: list(made.proxies))
     monkeypatch.setattr(interception, "subprocess", SimpleNamespace(run=made.start_proxy, DEVNULL=None))
     monkeypatch.setattr(interception.os, "kill", made.kill)
     monkeypatch.setattr(secrets, "_SYNCS", replace(secrets._SYNCS, every=0.01))
@@ -422,12 +424,14 @@ def world(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> World:
     monkeypatch.setattr(secrets.vault_api, "connect", made.vault)
     other = Planned.of(target().inventory).acme.other.directory
     monkeypatch.setattr(
-        certificates, "_shows_other", lambda *_asked: made.objects[ISSUER]["spec"]["acme"]["server"] == other
+        certificates,
+        "_is_serving_other_ca",
+        lambda *_asked: made.objects[ISSUER]["spec"]["acme"]["server"] == other,
     )
     monkeypatch.setattr(zones.powerdns, "zone_kind", lambda *_asked: made.zone_kind)
-    monkeypatch.setattr(monitoring, "call", made.alertmanager)
-    monkeypatch.setattr(identity, "keycloak", lambda _target: made)
-    monkeypatch.setattr(identity, "steps", lambda known: [dict(known.provider["step"])])
+    monkeypatch.setattr(monitoring, "call_alertmanager", made.alertmanager)
+    monkeypatch.setattr(identity, "connect_keycloak", lambda _target: made)
+    monkeypatch.setattr(identity, "list_login_steps", lambda known: [dict(known.provider["step"])])
     return made
 
 
@@ -448,7 +452,7 @@ KINDS: Mapping[str, Kind] = {
     "object of a host": kubernetes.ObjectChanged("/api/v1/nodes/{node}", {"a": "b"}, on="first worker"),
     "text of an object": kubernetes.ObjectChanged(f"{CORE}/configmaps/config", EDIT, rolls=f"{APPS}/app"),
     "texts in a list": kubernetes.ObjectChanged(f"{APPS}/app", ARGUMENTS),
-    "variables": kubernetes.environment(f"{APPS}/app", {"A": "2", "B": "{vips.dns}"}),
+    "variables": kubernetes.set_environment(f"{APPS}/app", {"A": "2", "B": "{vips.dns}"}),
     "lists in lists": kubernetes.ObjectChanged(f"{CORE}/ingresses/site", PATHS),
     "object added": kubernetes.ObjectAdded(APPS, deployment("more"), {"metadata": {"labels": {"a": "b"}}}),
     "object removed": kubernetes.ObjectRemoved(f"{ASKED}/given", f"{CORE}/secrets/given", f"{APPS}/app"),
@@ -462,7 +466,7 @@ KINDS: Mapping[str, Kind] = {
     "untrusted certificate": certificates.UntrustedCertificate("test-app"),
     "certificate over": certificates.UntrustedCertificate("test-app", expired=True),
     "file": files.FileChanged("every worker", ("/etc/conf",), (("1", "2"),)),
-    "command line": files.command_line("first worker", "prog", ("--name=a.b", "--name={spare}")),
+    "command line": files.change_command_line("first worker", "prog", ("--name=a.b", "--name={spare}")),
     "file made anew": files.FileMade(files.LAYER_00, "conf", _again),
     "file made": files.FileMade("first worker", "etc/more", _again),
     "file of the operator": files.FileMade(files.OPERATOR, "etc/conf", _again),
@@ -582,7 +586,7 @@ def test_the_memo_holds_no_secret(world: World, kind: Kind) -> None:
     [
         (kubernetes.ObjectChanged(f"{APPS}/none", {"a": 1}), "does not exist"),
         (kubernetes.ObjectChanged(f"{CORE}/nothing/*", {"a": 1}), "would not change"),
-        (kubernetes.scaled_down("unheard-of"), "the inventory has no services.unheard-of"),
+        (kubernetes.scale_to_zero("unheard-of"), "the inventory has no services.unheard-of"),
         (kubernetes.ObjectAdded(APPS, deployment("app")), "exists already"),
         (secrets.SecretOverwritten(f"{CORE}/secrets/none", "key"), "does not exist"),
         (certificates.UntrustedCertificate("gitea"), "no Certificate in namespace gitea"),
@@ -604,7 +608,7 @@ def test_what_cannot_be_broken_says_why(world: World, kind: Kind, why: str) -> N
             f"{CORE}/configmaps/config", {"data": {"text": TextReplaced((("to=10.0.3.4", "4"),))}}
         ),
         files.FileChanged("every worker", ("/etc/conf",), (("3", "4"),)),
-        files.command_line("first worker", "prog", ("--name={vips.dns}", "--name=c")),
+        files.change_command_line("first worker", "prog", ("--name={vips.dns}", "--name=c")),
         network.NetworkChanged("vps", "mtu tailnet0", value=1280),
         network.NetworkChanged("vps", "route {cluster.node_network}", value=None),
         zones.ZoneChanged("none A"),

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from clusterspec.faults import injection, journal
-from clusterspec.faults.injection import CannotInject, injected, revert_leftovers
+from clusterspec.faults.injection import CannotInject, inject_fault, revert_leftovers
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.target import Target
@@ -29,7 +29,7 @@ def _impatient(monkeypatch: pytest.MonkeyPatch) -> None:
 
 def test_the_journal_has_the_fault_for_as_long_as_it_is_there(tmp_path: Path) -> None:
     kind = Recording()
-    with injected(fault(kind), target(), tmp_path / "faults"):
+    with inject_fault(fault(kind), target(), tmp_path / "faults"):
         (file,) = (tmp_path / "faults").glob("*.json")
         assert json.loads(file.read_text())["memo"] == {"was": 7}
         assert kind.broken
@@ -39,14 +39,14 @@ def test_the_journal_has_the_fault_for_as_long_as_it_is_there(tmp_path: Path) ->
 
 def test_an_error_in_between_is_mended_and_passed_on(tmp_path: Path) -> None:
     kind = Recording()
-    with pytest.raises(ZeroDivisionError), injected(fault(kind), target(), tmp_path):
+    with pytest.raises(ZeroDivisionError), inject_fault(fault(kind), target(), tmp_path):
         raise ZeroDivisionError
     assert not kind.broken
 
 
 def test_half_a_fault_is_mended(tmp_path: Path) -> None:
     kind = Recording(break_fails=True)
-    with pytest.raises(CannotInject, match="half way"), injected(fault(kind), target(), tmp_path):
+    with pytest.raises(CannotInject, match="half way"), inject_fault(fault(kind), target(), tmp_path):
         pytest.fail("it was not broken as said")
     assert kind.done[-1] == "mend 7"
 
@@ -55,7 +55,7 @@ def test_what_is_not_available_is_not_touched(tmp_path: Path) -> None:
     kind = Recording(why_not="there is nothing to break")
     with (
         pytest.raises(CannotInject, match="there is nothing to break"),
-        injected(fault(kind), target(), tmp_path),
+        inject_fault(fault(kind), target(), tmp_path),
     ):
         pytest.fail("it cannot be there")
     assert kind.done == []
@@ -71,7 +71,7 @@ def test_what_would_change_nothing_cannot_be_injected(
     kind = Recording()
     with (
         pytest.raises(CannotInject, match="nothing that would change"),
-        injected(fault(kind), target(), tmp_path),
+        inject_fault(fault(kind), target(), tmp_path),
     ):
         pytest.fail("it cannot be there")
     assert kind.done == []
@@ -79,7 +79,7 @@ def test_what_would_change_nothing_cannot_be_injected(
 
 def test_mending_is_tried_again(tmp_path: Path) -> None:
     kind = Recording(mend_fails=2)
-    with injected(fault(kind), target(), tmp_path):
+    with inject_fault(fault(kind), target(), tmp_path):
         pass
     assert kind.done.count("mend 7") == 3
     assert not kind.broken
@@ -87,7 +87,7 @@ def test_mending_is_tried_again(tmp_path: Path) -> None:
 
 def test_what_cannot_be_mended_stays_in_the_journal(tmp_path: Path) -> None:
     kind = Recording(mend_fails=1000)
-    with pytest.raises(CannotObserve, match="not now"), injected(fault(kind), target(), tmp_path):
+    with pytest.raises(CannotObserve, match="not now"), inject_fault(fault(kind), target(), tmp_path):
         pass
     assert [file.name for file in tmp_path.glob("*.json")] == ["something_broken.json"]
 
@@ -96,7 +96,7 @@ def test_a_fault_that_is_not_felt_is_none(tmp_path: Path) -> None:
     kind = Recording()
     with (
         pytest.raises(CannotInject, match="had no effect"),
-        injected(fault(kind, shows([False])), target(), tmp_path),
+        inject_fault(fault(kind, shows([False])), target(), tmp_path),
     ):
         pytest.fail("nothing hurts")
     assert not kind.broken
@@ -106,28 +106,28 @@ def test_a_symptom_that_is_there_before_proves_nothing(tmp_path: Path) -> None:
     kind = Recording()
     with (
         pytest.raises(CannotInject, match="exists already: it hurts"),
-        injected(fault(kind, shows([True])), target(), tmp_path),
+        inject_fault(fault(kind, shows([True])), target(), tmp_path),
     ):
         pytest.fail("it hurt before")
     assert kind.done == []
 
 
 def test_the_symptom_must_be_gone_in_the_end(tmp_path: Path) -> None:
-    with injected(fault(Recording(), shows([False, False, True, True, True, False])), target(), tmp_path):
+    with inject_fault(fault(Recording(), shows([False, False, True, True, True, False])), target(), tmp_path):
         pass
     with (
         pytest.raises(AssertionError, match="the symptom has gone: it hurts"),
-        injected(fault(Recording(), shows([False, True])), target(), tmp_path),
+        inject_fault(fault(Recording(), shows([False, True])), target(), tmp_path),
     ):
         pass
 
 
 def test_the_same_fault_twice_is_refused(tmp_path: Path) -> None:
     outer, inner = Recording(), Recording()
-    with injected(fault(outer), target(), tmp_path):
+    with inject_fault(fault(outer), target(), tmp_path):
         with (
             pytest.raises(CannotInject, match="is already injected"),
-            injected(fault(inner), target(), tmp_path),
+            inject_fault(fault(inner), target(), tmp_path),
         ):
             pytest.fail("it is there twice")
         assert outer.broken
@@ -137,27 +137,27 @@ def test_the_same_fault_twice_is_refused(tmp_path: Path) -> None:
 def test_what_somebody_looks_after_is_left_alone(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     kind = Recording()
     monkeypatch.setattr(injection, "discover", lambda: {"something_broken": fault(kind)})
-    with injected(fault(kind), target(), tmp_path):
+    with inject_fault(fault(kind), target(), tmp_path):
         assert revert_leftovers(target(), tmp_path) == ()
         assert kind.broken
 
 
 def test_a_slug_cannot_lead_out_of_the_folder(tmp_path: Path) -> None:
-    with pytest.raises(ValueError, match="not a valid fault name"), journal.entry(tmp_path, "../x", {}):
+    with pytest.raises(ValueError, match="not a valid fault name"), journal.write_entry(tmp_path, "../x", {}):
         pass
     assert list(tmp_path.iterdir()) == []
 
 
 def test_nobody_sees_half_an_entry(tmp_path: Path) -> None:
     (tmp_path / f".something_broken.{os.getpid() + 1}").write_text('{"fault": ')
-    with journal.abandoned(tmp_path) as entries:
+    with journal.lock_abandoned_entries(tmp_path) as entries:
         assert entries == ()
 
 
 def test_the_next_run_reverts_an_adverse_condition(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     slug, reverted = "icmp_dropped_at_gateway", []
     monkeypatch.setattr(injection, "revert", lambda condition, *_, **__: reverted.append(condition.slug))
-    with journal.entry(tmp_path, slug, {"parts": [{"was": {}, "held": []}] * 2}):
+    with journal.write_entry(tmp_path, slug, {"parts": [{"was": {}, "held": []}] * 2}):
         pass
     assert revert_leftovers(target(), tmp_path) == (slug,)
     assert reverted == [slug]

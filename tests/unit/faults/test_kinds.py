@@ -35,11 +35,11 @@ FEW = settings(max_examples=60)
 @FEW
 @given(OBJECTS, PATCHES)
 def test_the_inverse_of_a_patch_takes_it_back(found: dict[str, object], patch: dict[str, object]) -> None:
-    broken = patches.merged(found, patch)
-    restore = patches.inverse(found, patch)
-    assert patches.holds(patches.merged(broken, restore), restore)
+    broken = patches.apply_patch(found, patch)
+    restore = patches.invert_patch(found, patch)
+    assert patches.is_patch_applied(patches.apply_patch(broken, restore), restore)
     if _has_no_empty(patch):
-        assert _without_empty(patches.merged(broken, restore)) == _without_empty(found)
+        assert _without_empty(patches.apply_patch(broken, restore)) == _without_empty(found)
 
 
 def _has_no_empty(value: object) -> bool:
@@ -57,13 +57,13 @@ def _without_empty(value: object) -> object:
 @FEW
 @given(OBJECTS, PATCHES)
 def test_a_patch_holds_once_it_is_applied(found: dict[str, object], patch: dict[str, object]) -> None:
-    assert patches.holds(patches.merged(found, patch), patch)
+    assert patches.is_patch_applied(patches.apply_patch(found, patch), patch)
 
 
 def test_a_label_that_was_empty_comes_back_empty() -> None:
     node = {"metadata": {"labels": {"role": "", "zone": "lab"}}}
     patch = {"metadata": {"labels": {"role": None}}}
-    assert patches.inverse(node, patch) == {"metadata": {"labels": {"role": ""}}}
+    assert patches.invert_patch(node, patch) == {"metadata": {"labels": {"role": ""}}}
 
 
 @pytest.mark.parametrize(
@@ -79,11 +79,11 @@ def test_a_label_that_was_empty_comes_back_empty() -> None:
 )
 def test_a_workload_is_settled_when_every_pod_is_there(status: dict[str, int], *, settled: bool) -> None:
     deployment = {"metadata": {"generation": 3}, "spec": {"replicas": 2, "template": {}}, "status": status}
-    assert kubernetes.settled(deployment) is settled
+    assert kubernetes.has_rolled_out(deployment) is settled
 
 
 def test_an_object_without_pods_is_settled() -> None:
-    assert kubernetes.settled({"metadata": {"generation": 3}, "spec": {"addresses": []}})
+    assert kubernetes.has_rolled_out({"metadata": {"generation": 3}, "spec": {"addresses": []}})
 
 
 def test_the_original_comes_back_with_its_rights(tmp_path: Path) -> None:
@@ -92,15 +92,15 @@ def test_the_original_comes_back_with_its_rights(tmp_path: Path) -> None:
     file.chmod(0o600)
     files.change(file, lambda text: text.replace("false", "true"))
     files.change(file, lambda text: text.replace("false", "true"))
-    assert (file.read_text(), file.stat().st_mode & 0o777, files.is_kept(file)) == (
+    assert (file.read_text(), file.stat().st_mode & 0o777, files.has_backup(file)) == (
         "anonymous: true",
         0o600,
         True,
     )
     files.restore(file)
-    assert files.is_kept(file), "it is not forgotten before the program that reads it was started again"
+    assert files.has_backup(file), "it is not forgotten before the program that reads it was started again"
     files.restore(file)
-    files.forget(file)
+    files.delete_backup(file)
     assert (file.read_text(), file.stat().st_mode & 0o777) == ("anonymous: false", 0o600)
     assert [each.name for each in tmp_path.iterdir()] == ["kubelet.yaml"]
 
@@ -156,4 +156,4 @@ def test_words_that_mean_no_host_are_refused(words: str) -> None:
 
 def test_one_host_is_not_several() -> None:
     with pytest.raises(LookupError, match="means 2 hosts"):
-        hosts.one(target(), "every worker")
+        hosts.select_one(target(), "every worker")

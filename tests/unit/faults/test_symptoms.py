@@ -8,7 +8,7 @@ import pytest
 
 from clusterspec.diagnosis.chapters.identity import Described
 from clusterspec.faults import reach, symptoms
-from clusterspec.faults.symptoms import pods
+from clusterspec.faults.symptoms import detect_ready_pods
 from clusterspec.probes.kubernetes import Pod, Workload
 from clusterspec.probes.outcomes import Refused
 from clusterspec.probes.web.http import Response
@@ -25,7 +25,7 @@ def shown(monkeypatch: pytest.MonkeyPatch, *names: str, wanted: int) -> bool:
     monkeypatch.setattr(reach, "api", lambda _target: None)  # pyright: ignore[reportUnknownLambdaType]
     monkeypatch.setattr(symptoms.kubernetes, "deployment", lambda *_asked: workload)
     monkeypatch.setattr(symptoms.kubernetes, "pods", lambda *_asked: found)
-    return pods("Deployment", "space", "operator", 0).holds(TARGET)
+    return detect_ready_pods("Deployment", "space", "operator", 0).holds(TARGET)
 
 
 def test_pods_of_another_workload_whose_name_begins_alike_are_not_counted(
@@ -42,7 +42,7 @@ def test_a_pod_that_is_still_there_is_counted(monkeypatch: pytest.MonkeyPatch) -
 def test_what_the_provider_says_of_itself_is_told_by_status_and_by_name(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    fails, renamed = symptoms.provider_fails(503), symptoms.provider_calls_itself("it.svc")
+    fails, renamed = symptoms.detect_provider_status(503), symptoms.detect_provider_issuer("it.svc")
     described = Described("https://it.example.org", "http://it.svc/x", frozenset({"it.svc"}))
     for answer, expected in (
         (Response(503), (True, False)),
@@ -62,4 +62,8 @@ def test_what_waits_is_told_by_its_namespace_and_reason(monkeypatch: pytest.Monk
         ("gitea", "CrashLoopBackOff"),
         ("git", "CreateContainerConfigError"),
     )
-    assert [symptoms.waits(*each).holds(made.target()) for each in asked] == [True, False, False]
+    assert [symptoms.detect_waiting_container(*each).holds(made.target()) for each in asked] == [
+        True,
+        False,
+        False,
+    ]

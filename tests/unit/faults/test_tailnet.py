@@ -111,8 +111,8 @@ def test_what_only_a_lab_can_restore_is_refused_elsewhere(live, slug):
 def test_the_route_can_be_taken_away_in_a_lab_or_with_a_tailnet(live):
     inventory = owners(live).inventory
     assert (
-        needs.lacking(inventory, ["route-switch"])
-        == needs.lacking(target().inventory, ["route-switch"])
+        needs.explain_first_unmet(inventory, ["route-switch"])
+        == needs.explain_first_unmet(target().inventory, ["route-switch"])
         == ""
     )
-    assert "[tailnet]" in needs.lacking(replace(inventory, tailnet=None), ["route-switch"])
+    assert "[tailnet]" in needs.explain_first_unmet(replace(inventory, tailnet=None), ["route-switch"])

@@ -14,13 +14,13 @@ from clusterspec.cli import parsing
     ("written", "seconds"), [("7d", 604800), ("1w1d", 691200), ("1h0m0.5s", 3600.5), ("5ms", 0.005)]
 )
 def test_a_file_an_option_and_an_object_agree(written, seconds):
-    assert durations.parse(written) == parsing.seconds(written) == durations.seconds(written) == seconds
+    assert durations.parse(written) == parsing.parse_seconds(written) == durations.seconds(written) == seconds
 
 
 @pytest.mark.parametrize("written", ["", "90", "1M", "1y", "1h30", "-1s", "1 day", "9" * 30 + "h"])
 def test_an_option_refuses_what_is_no_time(written):
     with pytest.raises(argparse.ArgumentTypeError):
-        parsing.seconds(written)
+        parsing.parse_seconds(written)
 
 
 def test_go_has_no_days():

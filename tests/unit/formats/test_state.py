@@ -7,7 +7,7 @@ import json
 import pytest
 
 from clusterspec.faults import journal
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.state import locks
 from clusterspec.state.formats import Format, Newer, Unreadable
 
@@ -55,8 +55,12 @@ def test_a_private_file_replaces_a_public_one_and_leaves_nothing_beside_it(tmp_p
 
 
 def test_a_lock_has_one_holder_at_a_time(tmp_path):
-    lock, busy = tmp_path / "new" / "lock", Problem("it is held", "")
-    with locks.exclusive(lock), pytest.raises(Problem, match="it is held"), locks.exclusive(lock, busy=busy):
+    lock, busy = tmp_path / "new" / "lock", UserError("it is held", "")
+    with (
+        locks.exclusive(lock),
+        pytest.raises(UserError, match="it is held"),
+        locks.exclusive(lock, busy=busy),
+    ):
         pass
     with locks.exclusive(lock, busy=busy):
         assert lock.exists()
@@ -64,5 +68,8 @@ def test_a_lock_has_one_holder_at_a_time(tmp_path):
 
 def test_a_damaged_entry_of_a_fault_is_named(tmp_path):
     (tmp_path / "cut.json").write_text('{"fault": "cut"}')
-    with pytest.raises(Problem, match=r"cut\.json cannot be read"), journal.abandoned(tmp_path):
+    with (
+        pytest.raises(UserError, match=r"cut\.json cannot be read"),
+        journal.lock_abandoned_entries(tmp_path),
+    ):
         pass

@@ -22,12 +22,12 @@ from clusterspec.faults import journal as fault_journal
 from clusterspec.faults import old_journals as former_faults
 from clusterspec.fixtures import faults, pins
 from clusterspec.inventory import InventoryErrors, load
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning import events
 from clusterspec.provisioning.rebuild.journal import Journal
 from clusterspec.reports import attachments, codec, history, node_ids, results, store
 from clusterspec.reports.__main__ import main
-from clusterspec.reports.judge import judge
+from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.model import Verdict
 
 OLDER, OLD = "5e76fb8", "06524b8e"
@@ -68,18 +68,20 @@ def test_pins_are_read_and_written_again(tmp_path):
     text = (unpacked(OLD, tmp_path) / "inventories/home.pins").read_text()
     found = pins.parse(text)
     assert len(found) == 408
-    assert pins.shown(found).splitlines()[1:] == ["schema = 1", *text.splitlines()[1:]]
+    assert pins.format_pins(found).splitlines()[1:] == ["schema = 1", *text.splitlines()[1:]]
 
 
 def test_a_run_loses_no_value_and_has_its_evidence(stored):
     red, green = store.folders(stored / "out")
     for folder in (red, green):
-        recorded = node_ids.results(json.loads((folder / "run.json").read_text()))
+        recorded = node_ids.upgrade_results(json.loads((folder / "run.json").read_text()))
         read = codec.to_json(store.load(folder))
         for each in (*recorded["scenarios"], *read["scenarios"]):
             each.pop("node", None)
         assert within(recorded, read)
-    kept = [each for one in store.load(red).scenarios for each in attachments.of_scenario(one) if each.path]
+    kept = [
+        each for one in store.load(red).scenarios for each in attachments.list_attachments(one) if each.path
+    ]
     assert kept != []
     assert all(attachments.content(red, each) for each in kept)
 
@@ -115,7 +117,7 @@ def test_judged_again_a_run_keeps_its_verdicts_and_its_cause(stored):
 def test_runs_of_both_have_one_history(tmp_path):
     out = unpacked(OLD, tmp_path) / "out"
     assert main(["import", str(unpacked(OLDER, tmp_path) / "out"), f"--out={out}"]) == 0
-    runs = history.consult(out, lambda index: index.runs("home", "home"))
+    runs = history.query_index(out, lambda index: index.runs("home", "home"))
     assert [each.verdicts[RED] for each in runs] == [Verdict.FAIL, Verdict.PASS] * 2
     assert [each.causes for each in runs] == [{RED: "etcd-quorum-lost"}, {}, {RED: "static-ip-lost"}, {}]
 
@@ -133,9 +135,9 @@ def test_every_former_id_is_that_of_a_scenario():
 def test_the_expected_numbers_of_a_run_still_count(tmp_path):
     run = store.load(store.folders(unpacked(OLDER, tmp_path) / "out")[1])
     run = codec.from_json(type(run), codec.to_json(run) | {"expected": {"conformance": 3}, "selection": ""})
-    assert judge(run).why_red == ("Only 2 of the 3 pinned conformance scenarios were recorded.",)
-    assert results.results(run, judge(run))["expected"] == {"conformance": 3}
-    assert not judge(replace(run, expected={"conformance": 2})).red
+    assert evaluate_run(run).why_red == ("Only 2 of the 3 pinned conformance scenarios were recorded.",)
+    assert results.results(run, evaluate_run(run))["expected"] == {"conformance": 3}
+    assert not evaluate_run(replace(run, expected={"conformance": 2})).red
 
 
 def test_events_are_read_also_with_new_ones_behind_them(stored):
@@ -157,18 +159,18 @@ def test_a_rebuild_that_was_cut_goes_on(tmp_path):
 
 
 def test_faults_that_were_left_are_known(stored):
-    with fault_journal.abandoned(stored / "faults") as entries:
+    with fault_journal.lock_abandoned_entries(stored / "faults") as entries:
         assert "second_default_class" in {each.fault for each in entries}
         assert {former_faults.is_former(each.memo) for each in entries} == {stored.name == OLDER}
-    assert faults.named("soa_of_nobody").slug == "soa_mname_unknown"
+    assert faults.get_fault("soa_of_nobody").slug == "soa_mname_unknown"
 
 
 def test_an_overwritten_secret_is_not_taken_for_an_added_one():
-    assert former_faults.translated({"parts": [{"path": "/api/v1/namespaces/a/secrets/b"}]}) is None
+    assert former_faults.migrate_saved_state({"parts": [{"path": "/api/v1/namespaces/a/secrets/b"}]}) is None
 
 
 def _abandoned(folder):
-    with fault_journal.abandoned(folder / "faults"):
+    with fault_journal.lock_abandoned_entries(folder / "faults"):
         pass
 
 
@@ -188,7 +190,7 @@ def test_a_newer_file_is_refused_whatever_its_shape(tmp_path, name, read):
     for file in folder.glob(name):
         file.write_text('{"schema": 2, "all": "different"}\n')
     with pytest.raises(
-        (Problem, store.UnreadableRun), match="has schema 2; this version reads up to 1: upgrade"
+        (UserError, store.UnreadableRun), match="has schema 2; this version reads up to 1: upgrade"
     ):
         read(folder)
 
@@ -206,5 +208,5 @@ def test_a_newer_history_is_left_alone(tmp_path):
     with closing(sqlite3.connect(out / history.FILE)) as index:
         index.execute("pragma user_version = 99")
     before = (out / history.FILE).read_bytes()
-    assert len(history.consult(out, lambda index: index.runs("home", "home"))) == 2
+    assert len(history.query_index(out, lambda index: index.runs("home", "home"))) == 2
     assert (out / history.FILE).read_bytes() == before

@@ -135,7 +135,7 @@ def test_each_user_has_folders_of_their_own(tmp_path, monkeypatch):
         assert first.parent.stat().st_mode & 0o777 == 0o700
         # For this other user, the folder of their name belongs to somebody else.
         monkeypatch.setattr(os, "getuid", lambda: 54321)
-        (process_locks.place("trial") / "planted-1").mkdir(parents=True)
+        (process_locks.get_parent_directory("trial") / "planted-1").mkdir(parents=True)
         with process_locks.folder("trial", "abc123") as second:
             assert second.parent == tmp_path
-        assert process_locks.dead("trial") == ()
+        assert process_locks.find_orphaned_folders("trial") == ()

@@ -7,7 +7,7 @@ import pytest
 from clusterspec import health
 from clusterspec.findings import catalogue
 from clusterspec.health import analysis
-from clusterspec.health.analysis import by_object
+from clusterspec.health.analysis import collect_findings
 from clusterspec.health.scenarios.selection import on_request
 from tests.apiserver.site import Site
 from tests.unit.health import examples
@@ -32,13 +32,13 @@ def findings_of(snapshot, rule):
     """Those of the analyzers, those that only its scenario asks for, and the suspects of a walk from a host."""
     traced = health.trace(snapshot, Site("shop").host, "http").finding
     return [
-        *(finding for findings in snapshot.derived(by_object).values() for finding in findings),
+        *(finding for findings in snapshot.derived(collect_findings).values() for finding in findings),
         *on_request(snapshot, rule.check),
         *filter(None, [traced]),
     ]
 
 
-@pytest.mark.parametrize("rule", catalogue.about_objects().values(), ids=lambda rule: rule.reason)
+@pytest.mark.parametrize("rule", catalogue.load_snapshot_rules().values(), ids=lambda rule: rule.reason)
 def test_a_rule_has_both_examples(rule):
     assert rule in examples.FAILING
     assert rule in examples.HARMLESS
@@ -63,10 +63,10 @@ def test_a_harmless_example_is_not(rule, build):
 
 def test_the_order_of_the_analyzers_decides_no_finding(monkeypatch):
     def stated(snapshot):
-        return {ref: list(map(str, found)) for ref, found in by_object(snapshot).items()}
+        return {ref: list(map(str, found)) for ref, found in collect_findings(snapshot).items()}
 
     builds = dict.fromkeys(build for builds in examples.FAILING.values() for build in builds)
     snapshots = list(map(snapshot_of, builds))
-    forwards, analyzers = list(map(stated, snapshots)), analysis.analyzers
-    monkeypatch.setattr(analysis, "analyzers", lambda name: analyzers(name)[::-1])
+    forwards, analyzers = list(map(stated, snapshots)), analysis.discover_analyzers
+    monkeypatch.setattr(analysis, "discover_analyzers", lambda name: analyzers(name)[::-1])
     assert list(map(stated, snapshots)) == forwards

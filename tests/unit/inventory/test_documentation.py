@@ -17,7 +17,7 @@ def patience_used_in(*packages: str) -> set[str]:
 
 
 def test_an_inventory_needs_exactly_the_patience_that_steps_use() -> None:
-    assert patience_used_in("steps", "fixtures", "resources", "faults") == {*checks_access.PATIENCE}
+    assert patience_used_in("steps", "fixtures", "resources", "faults") == {*checks_access.TIMEOUT_NAMES}
 
 
 def test_every_patience_of_the_bootstrap_is_in_the_lab_s_inventory() -> None:

@@ -5,7 +5,7 @@ import tomllib
 
 from clusterspec import paths, suites
 from clusterspec.inventory import InventoryErrors, load
-from clusterspec.inventory.load import checked
+from clusterspec.inventory.load import validate_document
 from clusterspec.runner import scenarios
 
 FILE = paths.INVENTORIES / "example-live.toml"
@@ -24,7 +24,7 @@ def test_no_key_can_be_left_out():
     for table, key in places(document):
         value = table.pop(key)
         try:
-            if checked(document, FILE) == EXAMPLE:
+            if validate_document(document, FILE) == EXAMPLE:
                 needless.append(key)
         except InventoryErrors:
             pass
@@ -45,7 +45,7 @@ def test_it_loads_with_all_that_is_commented_out(tmp_path, monkeypatch):
 
 
 def test_what_is_planned_exists_and_is_no_login_of_the_next_steps():
-    named = scenarios.named(paths.FEATURES, lambda: EXAMPLE)
+    named = scenarios.load_tags_by_name(paths.FEATURES, lambda: EXAMPLE)
     found = {
         word: [str(one) for one in named if suites.selects(word, one)] for word in EXAMPLE.cluster.planned
     }
@@ -56,7 +56,7 @@ def test_what_is_planned_exists_and_is_no_login_of_the_next_steps():
 
 
 def test_it_names_the_scenarios_that_are_red_at_first_and_no_website_that_was_never_deployed():
-    ids = {name.id for name in scenarios.named(paths.FEATURES, lambda: EXAMPLE)}
+    ids = {name.id for name in scenarios.load_tags_by_name(paths.FEATURES, lambda: EXAMPLE)}
     warnings = " ".join(re.findall(r"(?m)^# Expect .*", FILE.read_text()))
     named = set(re.findall(r"`([a-z-]+)`", warnings))
     assert named == ids & {"targets-up", "monitors-select", "no-critical-alert", "alerts-routed"} != set()

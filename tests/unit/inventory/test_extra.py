@@ -6,14 +6,14 @@ from pathlib import Path
 import pytest
 
 from clusterspec.inventory import InventoryErrors, LeftOut, needs
-from clusterspec.inventory.load import checked
-from clusterspec.inventory.write import flattened
+from clusterspec.inventory.load import validate_document
+from clusterspec.inventory.write import flatten_inventory
 
 MINIMAL = Path(__file__).parent / "good/minimal.toml"
 
 
 def with_extra(text):
-    return checked(tomllib.loads(f"{MINIMAL.read_text()}\n{text}"), MINIMAL)
+    return validate_document(tomllib.loads(f"{MINIMAL.read_text()}\n{text}"), MINIMAL)
 
 
 def test_it_takes_any_table_and_a_run_records_it():
@@ -21,12 +21,12 @@ def test_it_takes_any_table_and_a_run_records_it():
         '[extra]\nsince = 2026-01-02\n[extra.wiki]\nsecret_name = "tls"\nusers = [{ name = "a" }, { age = 3 }]'
     )
     assert inventory.extra["wiki"]["users"] == [{"name": "a"}, {"age": 3}]
-    assert flattened(inventory)["extra.since"] == "2026-01-02"
-    assert flattened(inventory)["extra.wiki.secret_name"] == "tls"
+    assert flatten_inventory(inventory)["extra.since"] == "2026-01-02"
+    assert flatten_inventory(inventory)["extra.wiki.secret_name"] == "tls"
     with pytest.raises(LeftOut, match=r"\[extra.shop\]"):
         inventory.extra["shop"]
-    assert not needs.lacking(inventory, ["extra.wiki.users"])
-    assert "extra.shop" in needs.lacking(inventory, ["extra.shop"])
+    assert not needs.explain_first_unmet(inventory, ["extra.wiki.users"])
+    assert "extra.shop" in needs.explain_first_unmet(inventory, ["extra.shop"])
 
 
 @pytest.mark.parametrize(

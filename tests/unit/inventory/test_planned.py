@@ -20,8 +20,8 @@ def test_a_section_that_is_left_out_makes_a_scenario_unsupported() -> None:
     planned = Planned.of(load(GOOD / "minimal.toml"))
     with pytest.raises(LeftOut, match=r"^the inventory has no \[dns\]$") as left_out:
         _ = planned.dns
-    assert verdicts.of(left_out.value) is Verdict.UNSUPPORTED
-    assert verdicts.described(left_out.value) == "the inventory has no [dns]"
+    assert verdicts.classify_error(left_out.value) is Verdict.UNSUPPORTED
+    assert verdicts.describe_error(left_out.value) == "the inventory has no [dns]"
 
 
 def test_a_section_that_is_there_is_the_file_s() -> None:

@@ -10,10 +10,10 @@ import pytest
 
 from clusterspec.inventory import Inventory, InventoryErrors, load
 from clusterspec.inventory.expectations import KEYS
-from clusterspec.inventory.grammar import Place, bare, is_list, is_named, is_table, keys, names_at
+from clusterspec.inventory.grammar import Place, is_list, is_named, is_table, keys, names_at, unwrap_type
 from clusterspec.inventory.kinds import Origin
-from clusterspec.inventory.load import for_check
-from clusterspec.inventory.read import read, slips
+from clusterspec.inventory.load import load_for_check
+from clusterspec.inventory.read import find_key_errors, read
 from tests.architecture.code import ROOT
 
 PROMISE = 'data = "media/*"\nmax_age = "26h"\n'
@@ -30,7 +30,7 @@ OF_A_CHECK = {
 
 def tables(hint: Any = Inventory, place: Place = ()) -> Iterator[Place]:
     """The place of each table with fixed keys."""
-    kind = bare(hint)
+    kind = unwrap_type(hint)
     if is_table(kind):
         yield place
         for name, key in keys(kind).items():
@@ -63,7 +63,7 @@ TABLES = [*tables()]
 
 
 def found(table: Place, key: str) -> str:
-    (finding,) = slips(document((*table, key), 1), Origin(Path()))
+    (finding,) = find_key_errors(document((*table, key), 1), Origin(Path()))
     assert finding.key.endswith(key)
     return finding.found
 
@@ -98,7 +98,7 @@ def said_by_a_check(folder: Path, text: str) -> tuple[bool, str]:
     (file := folder / "inventory.toml").write_text(text)
     notes: list[str] = []
     try:
-        for_check(file, note=notes.append)
+        load_for_check(file, note=notes.append)
     except InventoryErrors as errors:
         return True, str(errors)
     return False, "\n".join(notes)
@@ -148,4 +148,4 @@ def test_a_check_needs_no_file_or_value_that_only_a_run_reads(tmp_path: Path) ->
 
 @pytest.mark.parametrize("file", sorted((ROOT / "inventories").glob("*.toml")), ids=lambda file: file.name)
 def test_a_check_opens_the_shipped_inventories(file: Path) -> None:
-    assert for_check(file, note=pytest.fail).accepted == load(file, destroyed=True).accepted
+    assert load_for_check(file, note=pytest.fail).accepted == load(file, destroyed=True).accepted

@@ -44,8 +44,8 @@ from clusterspec.inventory import (
     load,
     write,
 )
-from clusterspec.inventory.checks_access import PATIENCE
-from clusterspec.inventory.write import flattened
+from clusterspec.inventory.checks_access import TIMEOUT_NAMES
+from clusterspec.inventory.write import flatten_inventory
 
 HERE = Path(__file__).parent
 INVENTORIES = HERE.parents[2] / "inventories"
@@ -209,7 +209,7 @@ def inventories(draw: st.DrawFn) -> Inventory:
         services={**known, "identity": Service("identity", "auth.example.org")},
         credentials={**draw(named(credentials)), "kubeconfig": Credential(file=draw(files))},
         probe=draw(st.none() | st.builds(Probe, namespace=labels, image=words, daemonset=labels)),
-        patience=dict.fromkeys(PATIENCE, draw(timeouts())),
+        patience=dict.fromkeys(TIMEOUT_NAMES, draw(timeouts())),
         capabilities=Capabilities(power=commands is not None),
         power=commands,
     )
@@ -265,7 +265,7 @@ def test_an_attached_lab_can_be_switched_off_by_command(tmp_path: Path) -> None:
 
 
 def test_two_inventories_are_compared_key_by_key(tmp_path: Path) -> None:
-    lab, existing = flattened(load(INVENTORIES / "lab.toml")), flattened(attached(tmp_path))
+    lab, existing = flatten_inventory(load(INVENTORIES / "lab.toml")), flatten_inventory(attached(tmp_path))
     assert lab["nodes.worker0.address"] == "10.0.2.1"
     assert lab["dns.transfer_clients"] == '["10.0.0.0/8", "100.64.0.3/32"]'
     assert {key: existing[key] for key in existing if existing[key] != lab.get(key)} == {

@@ -97,7 +97,7 @@ def test_a_change_beside_its_template_outdates_no_pod_of_a_daemon_set(template, 
     crash = Finding(
         Ref("DaemonSet", "shop", "agent"), "CrashLoopBackOff", related=(Ref("Pod", "shop", "agent-x"),)
     )
-    assert rollouts.is_of_former_pods(objects, crash) is is_former
+    assert rollouts.is_about_outdated_pods(objects, crash) is is_former
 
 
 @pytest.mark.parametrize(

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from clusterspec.inventory import Credential, load
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.probes.kubernetes import Api, identity
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import LocalVantage
@@ -50,7 +50,7 @@ def test_a_worker_that_has_lost_the_copy_refuses_another_cluster(home, staging, 
 
 
 def test_the_default_is_in_the_home_folder(home, staging, production, monkeypatch):
-    with pytest.raises(Problem, match=f"is not set, and {home}/.kube/config does not exist"):
+    with pytest.raises(UserError, match=f"is not set, and {home}/.kube/config does not exist"):
         kubeconfig.find()
     write(home / ".kube/config", staging)
     assert kubeconfig.find().server == kubeconfig.find("~/.kube/config").server == staging.url
@@ -70,9 +70,11 @@ def test_the_inventory_names_the_context_and_the_command_line_overrules_it(home,
         file,
     )
     other = write(home / "other", staging)
-    assert credentials.access(credentials.directed(named, "~/other", "staging")).files == (other,)
-    with pytest.raises(Problem, match=r'has no context "prod"(?s:.*)staging, production'):
-        credentials.access(credentials.directed(named, None, "prod"))
+    assert credentials.access(credentials.apply_kubeconfig_overrides(named, "~/other", "staging")).files == (
+        other,
+    )
+    with pytest.raises(UserError, match=r'has no context "prod"(?s:.*)staging, production'):
+        credentials.access(credentials.apply_kubeconfig_overrides(named, None, "prod"))
 
 
 BOMB = "a0: &a0 [x, x]\n" + "".join(f"a{n + 1}: &a{n + 1} [*a{n}, *a{n}]\n" for n in range(40))
@@ -94,7 +96,7 @@ BOMB = "a0: &a0 [x, x]\n" + "".join(f"a{n + 1}: &a{n + 1} [*a{n}, *a{n}]\n" for 
 )
 def test_a_broken_file_is_refused_with_the_cause(home, text, said):
     (home / "config").write_text(text)
-    with pytest.raises(Problem, match=said) as raised:
+    with pytest.raises(UserError, match=said) as raised:
         kubeconfig.find(home / "config")
     assert "hush" not in str(raised.value)
 
@@ -124,9 +126,9 @@ def test_a_rebuild_takes_its_new_kubeconfig_and_no_other_cluster(home, staging, 
     with_nodes(production, inventory, "11.")
     Journal.new(inventory.cluster.name).write("consent", plan="", server=staging.url)
     write(home / "config", production, replace(staging, name="staging-1"))
-    assert live.converged(inventory) == "staging"
+    assert live.wait_for_nodes(inventory) == "staging"
     write(home / "config", production)
     with pytest.raises(WrongCluster, match="other addresses"):
-        live.converged(inventory)
+        live.wait_for_nodes(inventory)
     with_nodes(production, inventory, "10.")
-    assert live.converged(inventory) == "production", "the same machines at a new address"
+    assert live.wait_for_nodes(inventory) == "production", "the same machines at a new address"

@@ -26,8 +26,8 @@ def encoded(*files: Path) -> str:
 
 
 def authority_of(lab: str, folder: Path) -> Path:
-    certificates.authority(folder / "ca", "kubernetes")
-    certificates.name_the_lab(folder / "ca", lab)
+    certificates.create_ca(folder / "ca", "kubernetes")
+    certificates.add_lab_to_subject(folder / "ca", lab)
     return folder / "ca.crt"
 
 
@@ -90,7 +90,7 @@ def test_it_is_known_whatever_was_changed(file, tmp_path):
         dataclasses.replace(access, user={"token": "of a service account"}),
         unverified,
         dataclasses.replace(unverified, user={"client-certificate": str(tmp_path / "admin.crt")}),
-        kubeconfig.adopted(access.path),
+        kubeconfig.load_from_process(access.path),
     ):
         assert LAB in refusal(each)
 
@@ -98,7 +98,7 @@ def test_it_is_known_whatever_was_changed(file, tmp_path):
 def test_the_lab_of_an_earlier_release_is_known_while_it_exists(production, tmp_path):
     access = kubeconfig.read([write(tmp_path / "config", production)])
     known = labs._HOME / "former/pki/shared/ca"
-    certificates.authority(known, "kubernetes")
+    certificates.create_ca(known, "kubernetes")
     assert refusal(access) == ""
     known.with_suffix(".crt").write_bytes(production.authority.file.read_bytes())
     assert "leads to the lab former" in refusal(access)

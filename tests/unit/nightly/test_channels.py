@@ -10,11 +10,11 @@ import pytest
 from clusterspec.inventory import Heartbeat
 from clusterspec.nightly import heartbeat, notifications
 from clusterspec.nightly.delivery import NotDelivered
-from clusterspec.nightly.outcome import Night, Outcome
+from clusterspec.nightly.outcome import NightlyRun, Outcome
 from clusterspec.provisioning.secret import Secret
 from tests.unit.nightly.services import CHECK, TOKEN, Reply, Services
 
-GREEN = Night(
+GREEN = NightlyRun(
     "core", "conformance", Outcome.GREEN, 100.0, 400.0, run_id="20261222T023000Z-aaaaaa", counts={"pass": 7}
 )
 RED = replace(
@@ -28,9 +28,9 @@ def healthchecks(watchers: Services) -> Heartbeat:
 
 def test_healthchecks_hears_of_the_beginning_and_the_end_of_the_same_run(watchers: Services) -> None:
     beat, key = healthchecks(watchers), Secret("heartbeat", CHECK)
-    heartbeat.begin(beat, key, GREEN.started)
-    heartbeat.end(beat, key, GREEN)
-    heartbeat.end(beat, key, RED)
+    heartbeat.report_start(beat, key, GREEN.started)
+    heartbeat.report_outcome(beat, key, GREEN)
+    heartbeat.report_outcome(beat, key, RED)
     assert [event for event, _ in watchers.pings] == ["start", "success", "fail"]
     assert len(set(watchers.runs)) == 1
     assert watchers.pings[-1][1].splitlines() == [
@@ -42,7 +42,9 @@ def test_healthchecks_hears_of_the_beginning_and_the_end_of_the_same_run(watcher
 
 
 def test_a_green_night_with_a_broken_channel_is_no_success(watchers: Services) -> None:
-    heartbeat.end(healthchecks(watchers), Secret("heartbeat", "key/nights"), GREEN, ("The issues failed.",))
+    heartbeat.report_outcome(
+        healthchecks(watchers), Secret("heartbeat", "key/nights"), GREEN, ("The issues failed.",)
+    )
     assert watchers.pings == [("fail", f"{GREEN.text}\n- The issues failed.")]
 
 
@@ -58,19 +60,19 @@ def test_a_heartbeat_that_nothing_waits_for_is_an_error_without_its_address(
     watchers: Services, key: str, why: str
 ) -> None:
     with pytest.raises(NotDelivered, match=why) as refused:
-        heartbeat.end(healthchecks(watchers), Secret("heartbeat", key), GREEN)
+        heartbeat.report_outcome(healthchecks(watchers), Secret("heartbeat", key), GREEN)
     assert key not in str(refused.value)
 
 
 def test_gatus_hears_of_success_and_of_the_first_reason(watchers: Services) -> None:
     beat = Heartbeat("gatus", f"{watchers.url}/api/v1/endpoints/core_nights/external", "heartbeat")
     key = Secret("heartbeat", TOKEN)
-    heartbeat.begin(beat, key, GREEN.started)
-    heartbeat.end(beat, key, GREEN)
-    heartbeat.end(beat, key, RED)
+    heartbeat.report_start(beat, key, GREEN.started)
+    heartbeat.report_outcome(beat, key, GREEN)
+    heartbeat.report_outcome(beat, key, RED)
     assert watchers.results == [(True, ""), (False, RED.text)]
     with pytest.raises(NotDelivered, match="401"):
-        heartbeat.end(beat, Secret("heartbeat", "expired"), GREEN)
+        heartbeat.report_outcome(beat, Secret("heartbeat", "expired"), GREEN)
 
 
 def test_notifications_go_to_every_address(watchers: Services) -> None:
@@ -90,7 +92,7 @@ def test_an_address_that_does_not_accept_it_is_named_by_its_number(
 
 def test_a_service_that_is_down_is_an_error_without_its_address() -> None:
     with pytest.raises(NotDelivered, match=r"no response \(ConnectionError\)"):
-        heartbeat.end(
+        heartbeat.report_outcome(
             Heartbeat("healthchecks", "http://127.0.0.1:1", "heartbeat"), Secret("heartbeat", CHECK), GREEN
         )
 
@@ -107,10 +109,10 @@ def test_the_fallback_gets_what_the_first_address_refuses(watchers: Services) ->
     [("healthchecks", 6 * 3600, "grace time to 7 hours"), ("gatus", 20.5 * 3600, "interval to 46h")],
 )
 def test_the_endpoint_is_to_wait_for_the_longest_night(kind: Any, deadline: float, said: str) -> None:
-    assert said in heartbeat.advice(Heartbeat(kind, "https://beats.example", "a"), deadline)
+    assert said in heartbeat.recommend_settings(Heartbeat(kind, "https://beats.example", "a"), deadline)
 
 
 def test_a_wrong_address_is_not_taken_for_an_unknown_check(watchers: Services) -> None:
     watchers.proxy = [Reply(404, "<!doctype html><title>Not Found</title>")]
     with pytest.raises(NotDelivered, match=r"check nightly\.heartbeat\.url"):
-        heartbeat.end(healthchecks(watchers), Secret("heartbeat", CHECK), GREEN)
+        heartbeat.report_outcome(healthchecks(watchers), Secret("heartbeat", CHECK), GREEN)

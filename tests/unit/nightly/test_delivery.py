@@ -13,7 +13,7 @@ from clusterspec import paths
 from clusterspec.inventory import Bucket, Credential, Heartbeat, Issues, Nightly, load
 from clusterspec.nightly import bucket, delivery, heartbeat, issues, notifications
 from clusterspec.nightly.delivery import NotDelivered
-from clusterspec.nightly.order import Order
+from clusterspec.nightly.order import NightlyConfig
 from clusterspec.provisioning.secret import Secret
 from tests.unit.nightly.services import CHECK, GATUS, LOST, TOKEN, TRICKLE, Reply, Services, services
 from tests.unit.nightly.test_channels import GREEN, RED
@@ -26,12 +26,16 @@ def to_bucket(url: str, name: str = "reports") -> None:
     place = Bucket(url, name, "key", "key")
     named = {"key": Credential(environment="MADE_UP_KEY")}
     inventory = dataclasses.replace(LAB, nightly=Nightly(bucket=place), credentials=named)
-    bucket.test(Order(inventory, Path(), "smoke", Path(), Path(), cast("Any", None)), place)
+    bucket.test(NightlyConfig(inventory, Path(), "smoke", Path(), Path(), cast("Any", None)), place)
 
 
 SENDERS: dict[str, Callable[[str], None]] = {
-    "healthchecks": lambda url: heartbeat.end(Heartbeat("healthchecks", url, "a"), Secret("a", CHECK), RED),
-    "gatus": lambda url: heartbeat.end(Heartbeat("gatus", url + GATUS, "a"), Secret("a", TOKEN), RED),
+    "healthchecks": lambda url: heartbeat.report_outcome(
+        Heartbeat("healthchecks", url, "a"), Secret("a", CHECK), RED
+    ),
+    "gatus": lambda url: heartbeat.report_outcome(
+        Heartbeat("gatus", url + GATUS, "a"), Secret("a", TOKEN), RED
+    ),
     "issues": lambda url: issues.update(Issues(url, "ops/cluster", "a"), Secret("a", TOKEN), RED),
     "bucket": to_bucket,
     "notifications": lambda url: notifications.notify(
@@ -143,7 +147,7 @@ def test_the_hosted_healthchecks_says_in_the_body_what_it_has_not_recorded(watch
     with pytest.raises(NotDelivered, match="does not know the check in mistyped"):
         heartbeat.test(beat, Secret("mistyped", CHECK.replace("5", "6")))
     watchers.proxy.append(Reply(200, "OK (rate limited)"))
-    heartbeat.end(beat, Secret("saved on Windows", f"{CHECK}\r"), GREEN)
+    heartbeat.report_outcome(beat, Secret("saved on Windows", f"{CHECK}\r"), GREEN)
     assert watchers.pings == [("success", GREEN.text)]
 
 

@@ -10,7 +10,7 @@ import yaml
 
 from clusterspec import cli, paths
 from clusterspec.inventory import load
-from clusterspec.nightly.order import Order, with_fixed_context
+from clusterspec.nightly.order import NightlyConfig, with_fixed_context
 from clusterspec.provisioning.existing import ExistingProvider
 
 UNIT = "clusterspec-nightly@core"
@@ -180,5 +180,5 @@ def test_nights_stay_with_the_context_of_their_installation(write, tmp_path):
     assert write(file)[0] == 0
     assert " --context=staging " in (tmp_path / f"out/{UNIT}.service").read_text()
     inventory = with_fixed_context(load(file))
-    order = Order(inventory, file, "smoke", tmp_path, tmp_path, ExistingProvider(inventory))
+    order = NightlyConfig(inventory, file, "smoke", tmp_path, tmp_path, ExistingProvider(inventory))
     assert "--context=staging" in order.arguments(tmp_path)

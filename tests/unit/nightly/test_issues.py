@@ -11,7 +11,7 @@ import requests
 from clusterspec.inventory import Issues
 from clusterspec.nightly import issues
 from clusterspec.nightly.delivery import NotDelivered
-from clusterspec.nightly.outcome import Night, Outcome
+from clusterspec.nightly.outcome import NightlyRun, Outcome
 from clusterspec.provisioning.secret import Secret
 from tests.unit.nightly.services import READER, TOKEN, Services
 from tests.unit.nightly.test_channels import GREEN, RED
@@ -25,7 +25,7 @@ class Forge:
     writer: Secret
     reader: Secret
 
-    def hears(self, *nights: Night) -> None:
+    def hears(self, *nights: NightlyRun) -> None:
         for night in nights:
             issues.update(self.tracker, self.writer, night)
 
@@ -65,7 +65,9 @@ def test_the_issue_is_found_behind_a_page_of_others(forge: Forge) -> None:
     for number in range(50):
         forge.ask("POST", title=f"The nights of core are red (conformance), and {number}")
     forge.hears(RED)
-    assert issues.opened(forge.tracker, forge.writer, "The nights of core are red (conformance)") == [1]
+    assert issues.find_open_issues(
+        forge.tracker, forge.writer, "The nights of core are red (conformance)"
+    ) == [1]
 
 
 def test_a_token_that_only_reads_fails_the_test_and_none_leaves_an_issue(forge: Forge) -> None:

@@ -12,14 +12,14 @@ import pytest
 from clusterspec.faults.catalogue import discover
 from clusterspec.faults.fault import Fault
 from clusterspec.nightly import planted_fault
-from clusterspec.nightly.judged_run import Shelf, concluded, judged
+from clusterspec.nightly.judged_run import NewRunTracker, evaluate_saved_run, evaluate_session
 from clusterspec.nightly.outcome import Outcome
-from clusterspec.nightly.publication import publication
-from clusterspec.nightly.session import Ended
+from clusterspec.nightly.publication import publish_reports
+from clusterspec.nightly.session import ProcessResult
 from clusterspec.provisioning.target import Target
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import publish
-from clusterspec.reports.judge import judge
+from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.model import Cause, Run, Verdict
 from clusterspec.verify import gate
 from tests.unit.faults.made import Recording
@@ -28,17 +28,17 @@ from tests.unit.reports.made import pins, run, save, scenario
 GREEN = [scenario("a"), scenario("b")]
 PINS = pins(*GREEN)
 BEFORE, NOW = "20251209T210411Z-0001", "20251210T210411Z-0001"
-WELL = Ended(0)
+WELL = ProcessResult(0)
 
 
 @pytest.mark.parametrize(
     ("ended", "made", "outcome", "reason"),
     [
         (WELL, run(*GREEN, pins=PINS), Outcome.GREEN, ""),
-        (Ended(1), run(scenario("a", Verdict.FAIL), GREEN[1], pins=PINS), Outcome.RED, "it did not"),
-        (Ended(1), run(GREEN[0], pins=PINS), Outcome.RED, "1 pinned scenario was not recorded"),
+        (ProcessResult(1), run(scenario("a", Verdict.FAIL), GREEN[1], pins=PINS), Outcome.RED, "it did not"),
+        (ProcessResult(1), run(GREEN[0], pins=PINS), Outcome.RED, "1 pinned scenario was not recorded"),
         (
-            Ended(1),
+            ProcessResult(1),
             run(scenario("a", Verdict.UNKNOWN), GREEN[1], pins=PINS),
             Outcome.UNKNOWN,
             "the API is down",
@@ -52,17 +52,29 @@ WELL = Ended(0)
         ),
         (WELL, run(*GREEN), Outcome.UNKNOWN, "No scenario is pinned"),
         (WELL, run(*GREEN, pins=PINS, finished=""), Outcome.UNKNOWN, "The run did not finish"),
-        (Ended(1), run(*GREEN, pins=PINS), Outcome.UNKNOWN, "pytest failed, although no verdict is red"),
-        (Ended(2), run(*GREEN, pins=PINS), Outcome.UNKNOWN, "it was interrupted"),
-        (Ended(3), run(*GREEN, pins=PINS), Outcome.UNKNOWN, "pytest itself failed"),
-        (Ended(-signal.SIGKILL), run(*GREEN, pins=PINS), Outcome.UNKNOWN, "SIGKILL"),
-        (Ended(0, late=True, within=3600.0), run(*GREEN, pins=PINS), Outcome.UNKNOWN, "after 1 h 00 min"),
+        (
+            ProcessResult(1),
+            run(*GREEN, pins=PINS),
+            Outcome.UNKNOWN,
+            "pytest failed, although no verdict is red",
+        ),
+        (ProcessResult(2), run(*GREEN, pins=PINS), Outcome.UNKNOWN, "it was interrupted"),
+        (ProcessResult(3), run(*GREEN, pins=PINS), Outcome.UNKNOWN, "pytest itself failed"),
+        (ProcessResult(-signal.SIGKILL), run(*GREEN, pins=PINS), Outcome.UNKNOWN, "SIGKILL"),
+        (
+            ProcessResult(0, late=True, within=3600.0),
+            run(*GREEN, pins=PINS),
+            Outcome.UNKNOWN,
+            "after 1 h 00 min",
+        ),
     ],
 )
-def test_the_outcome_of_a_run(tmp_path: Path, ended: Ended, made: Run, outcome: Outcome, reason: str) -> None:
-    shelf = Shelf.now(tmp_path)
+def test_the_outcome_of_a_run(
+    tmp_path: Path, ended: ProcessResult, made: Run, outcome: Outcome, reason: str
+) -> None:
+    shelf = NewRunTracker.now(tmp_path)
     save(tmp_path, made)
-    found = judged(ended, shelf, "-m smoke")
+    found = evaluate_session(ended, shelf, "-m smoke")
     assert found.outcome is outcome
     assert reason in (found.reasons or ("",))[0]
 
@@ -70,7 +82,7 @@ def test_the_outcome_of_a_run(tmp_path: Path, ended: Ended, made: Run, outcome: 
 @pytest.mark.parametrize(("code", "reason"), [(4, "refused to start"), (5, "no scenario was collected")])
 def test_without_a_record_the_night_is_unknown(tmp_path: Path, code: int, reason: str) -> None:
     save(tmp_path, run(*GREEN, pins=PINS))
-    found = judged(Ended(code), Shelf.now(tmp_path), "")
+    found = evaluate_session(ProcessResult(code), NewRunTracker.now(tmp_path), "")
     assert found.outcome is Outcome.UNKNOWN
     assert reason in found.reasons[0]
     assert found.reasons[1] == "The run left no record."
@@ -86,7 +98,7 @@ def test_complete_documents_are_copied(tmp_path: Path) -> None:
     pages = tmp_path / "pages"
     pages.mkdir()
     name = published(tmp_path / "out")
-    assert [*publication(tmp_path / "out", name, pages)] == []
+    assert [*publish_reports(tmp_path / "out", name, pages)] == []
     assert {file.name for file in pages.iterdir()} == set(publish.DOCUMENTS)
 
 
@@ -96,7 +108,7 @@ def test_what_is_missing_truncated_or_not_copied_is_named(tmp_path: Path) -> Non
     (folder / "index.html").write_bytes((folder / "index.html").read_bytes()[:999])
     (folder / "junit.xml").unlink()
     (tmp_path / "file").touch()
-    found = [*publication(tmp_path, name, tmp_path / "file")]
+    found = [*publish_reports(tmp_path, name, tmp_path / "file")]
     assert found[:1] == ["The report index.html is truncated: it has 999 bytes."]
     assert "The report junit.xml was not written: No such file or directory." in found
     assert sum("could not be written to" in each for each in found) == len(publish.DOCUMENTS) - 2
@@ -109,23 +121,25 @@ def fault(slug: str, turns: str, kind: Recording | None = None) -> Fault:
 def test_each_day_has_the_next_fault_that_can_be_planted() -> None:
     target = cast("Target", None)
     named = [scenario(name, id=name, node=f"steps/{name}.py") for name in ("a", "b", "c")]
-    green = judge(run(*named, scenario("d", id="d", tags=("disruptive",))))
+    green = evaluate_run(run(*named, scenario("d", id="d", tags=("disruptive",))))
     faults = [fault(f"breaks_{name}", name) for name in ("a", "b", "d")]
     faults += [fault("breaks_c", "c", Recording(why_not="not here"))]
-    days = [planted_fault.planned(faults, date.fromordinal(4000 + day), green, target) for day in range(4)]
+    days = [
+        planted_fault.plan_injection(faults, date.fromordinal(4000 + day), green, target) for day in range(4)
+    ]
     assert [day and day.fault.slug for day in days] == ["breaks_a", "breaks_b", "breaks_a", "breaks_a"]
     (first, *_) = days
     assert first is not None
     assert first.tests == ("steps/a.py", "steps/b.py", "steps/c.py")
-    assert planted_fault.planned(faults[2:], date.fromordinal(4000), green, target) is None
+    assert planted_fault.plan_injection(faults[2:], date.fromordinal(4000), green, target) is None
 
     noticed = run(scenario("a", Verdict.FAIL, id="a"), *named[1:])
-    assert planted_fault.unseen(first, noticed) == []
-    assert planted_fault.unseen(first, run(*named)) == [
+    assert planted_fault.check_detection(first, noticed) == []
+    assert planted_fault.check_detection(first, run(*named)) == [
         "The fault breaks_a was injected, but not detected by a."
     ]
     everything = run(*(scenario(name, Verdict.FAIL, id=name) for name in ("a", "b", "c")))
-    assert planted_fault.unseen(first, everything) == [
+    assert planted_fault.check_detection(first, everything) == [
         "The fault breaks_a should not affect b and c, which did not pass."
     ]
 
@@ -152,7 +166,7 @@ def test_a_harmless_fault_only_adds_an_object() -> None:
 def test_the_difference_decides_about_an_upgrade(after: list[Any], outcome: Outcome, reason: str) -> None:
     then = run(*GREEN, scenario("broken before", Verdict.FAIL), id=BEFORE)
     now = run(*after, scenario("broken before", Verdict.FAIL), id=NOW)
-    found, said = gate.advice(then, now)
+    found, said = gate.evaluate_upgrade(then, now)
     assert found is outcome
     assert said.startswith(reason)
 
@@ -162,7 +176,7 @@ def test_a_failure_is_red_without_pins_and_leads_with_its_observation() -> None:
         "Secret wiki/db", "KeyMissing", "it has no key url", "Add it", affects=("wiki.example.org",)
     )
     red = scenario("a", Verdict.FAIL, causes=("KeyMissing",), diagnosis=(cause,))
-    found = concluded(run(*GREEN[1:], red), [], "")
+    found = evaluate_saved_run(run(*GREEN[1:], red), [], "")
     assert found.outcome is Outcome.RED
     assert found.reasons[0] == (
         "Failed: steps/made.py::a: it did not. "

@@ -53,8 +53,12 @@ def test_a_chat_accepts_the_worst_night(chats: Services, chat: str) -> None:
 
 def test_both_heartbeats_get_the_first_reasons_and_the_problems(watchers: Services) -> None:
     problems = ("The issues failed.",)
-    heartbeat.end(Heartbeat("healthchecks", watchers.url, "a"), Secret("a", CHECK), WORST, problems)
-    heartbeat.end(Heartbeat("gatus", watchers.url + GATUS, "a"), Secret("a", TOKEN), WORST, problems)
+    heartbeat.report_outcome(
+        Heartbeat("healthchecks", watchers.url, "a"), Secret("a", CHECK), WORST, problems
+    )
+    heartbeat.report_outcome(
+        Heartbeat("gatus", watchers.url + GATUS, "a"), Secret("a", TOKEN), WORST, problems
+    )
     for _, said in (watchers.pings[0], watchers.results[0]):
         assert said.startswith("core is red: got <nil>")
         assert said.endswith("more lines in the report\n- The issues failed.")
@@ -64,8 +68,8 @@ def test_both_heartbeats_get_the_first_reasons_and_the_problems(watchers: Servic
 @settings(derandomize=True, deadline=None, max_examples=60)
 @given(st.text("a é✗\n`@<#1>", max_size=400), st.integers(10, 300))
 def test_any_text_is_fitted_and_stays_one_block_of_code(said: str, limit: int) -> None:
-    fitted = messages.fitted(said, limit)
+    fitted = messages.truncate_message(said, limit)
     assert len(fitted.encode()) <= limit
     assert fitted == said or len(said.encode()) > limit
-    (block,) = MarkdownIt().parse(messages.fenced(said))
+    (block,) = MarkdownIt().parse(messages.wrap_in_code_fence(said))
     assert (block.type, block.content) == ("fence", f"{said}\n")

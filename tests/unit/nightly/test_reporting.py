@@ -15,10 +15,10 @@ from prometheus_client.parser import text_string_to_metric_families
 from clusterspec.inventory import Credential, Heartbeat, Issues, Nightly, load
 from clusterspec.inventory.nightly import Budgets
 from clusterspec.nightly import channels, command, memory, notifications
-from clusterspec.nightly.judged_run import Judgement
-from clusterspec.nightly.order import Order
-from clusterspec.nightly.outcome import Night, Outcome
-from clusterspec.reports.findings import Seen
+from clusterspec.nightly.judged_run import RunEvaluation
+from clusterspec.nightly.order import NightlyConfig
+from clusterspec.nightly.outcome import NightlyRun, Outcome
+from clusterspec.reports.findings import RunFinding
 from clusterspec.reports.model import Verdict
 from tests.unit.nightly.services import CHECK, READER, TOKEN, Reply, Services, services
 from tests.unit.nightly.test_channels import GREEN, RED
@@ -28,7 +28,7 @@ PLACE = {"cluster": "clusterspec-lab", "tier": "conformance"}
 
 
 @pytest.fixture
-def order(tmp_path: Path, watchers: Services, monkeypatch: pytest.MonkeyPatch) -> Order:
+def order(tmp_path: Path, watchers: Services, monkeypatch: pytest.MonkeyPatch) -> NightlyConfig:
     """An order of which every channel works."""
     monkeypatch.setenv("BEAT", CHECK)
     monkeypatch.setenv("ISSUES", TOKEN)
@@ -42,10 +42,10 @@ def order(tmp_path: Path, watchers: Services, monkeypatch: pytest.MonkeyPatch) -
     )
     named = {name: Credential(environment=name.upper()) for name in ("beat", "issues", "notify")}
     inventory = dataclasses.replace(load(LAB), nightly=settings, credentials=named)
-    return Order(inventory, LAB, "conformance", tmp_path / "out", tmp_path, cast("Any", None))
+    return NightlyConfig(inventory, LAB, "conformance", tmp_path / "out", tmp_path, cast("Any", None))
 
 
-def figures(order: Order) -> dict[str, float]:
+def figures(order: NightlyConfig) -> dict[str, float]:
     """The values in the file for node_exporter, by name and last label."""
     (file,) = cast("Path", order.inventory.nightly.metrics).glob("*.prom")
     return {
@@ -58,27 +58,27 @@ def figures(order: Order) -> dict[str, float]:
 
 
 def test_a_green_night_ends_the_run_that_it_has_started(
-    order: Order, watchers: Services, monkeypatch: pytest.MonkeyPatch
+    order: NightlyConfig, watchers: Services, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(Order, "preflight", lambda _order: ())
-    monkeypatch.setattr(Order, "plants", False)
-    monkeypatch.setattr(command.night, "specification", lambda *_, **__: Judgement(Outcome.GREEN, ()))
+    monkeypatch.setattr(NightlyConfig, "preflight", lambda _order: ())
+    monkeypatch.setattr(NightlyConfig, "plants", False)
+    monkeypatch.setattr(command.night, "specification", lambda *_, **__: RunEvaluation(Outcome.GREEN, ()))
     order.out.mkdir()
     assert command.run(order).status == Outcome.GREEN
     assert [event for event, _ in watchers.pings] == ["start", "success"]
     assert (len(set(watchers.runs)), watchers.running) == (1, None)
 
 
-def test_only_a_change_is_notified_of(order: Order, watchers: Services) -> None:
+def test_only_a_change_is_notified_of(order: NightlyConfig, watchers: Services) -> None:
     for night in (GREEN, GREEN, RED, RED, GREEN):
-        assert [*channels.begin(order, night.started), *channels.end(order, night)] == []
+        assert [*channels.report_start(order, night.started), *channels.report_outcome(order, night)] == []
     assert [each["title"] for each in watchers.hooks] == [GREEN.title, RED.title, GREEN.title]
     assert [event for event, _ in watchers.pings[1::2]] == ["success", "success", "fail", "fail", "success"]
 
 
-def test_the_figures_are_times(order: Order) -> None:
+def test_the_figures_are_times(order: NightlyConfig) -> None:
     later = dataclasses.replace(RED, finished=900.0, phases={"run": 75.0})
-    assert [*channels.end(order, GREEN), *channels.end(order, later)] == []
+    assert [*channels.report_outcome(order, GREEN), *channels.report_outcome(order, later)] == []
     found = figures(order)
     assert found["clusterspec_night_finished_timestamp_seconds"] == 900.0
     assert found["clusterspec_night_ended_timestamp_seconds/green"] == 400.0
@@ -88,8 +88,8 @@ def test_the_figures_are_times(order: Order) -> None:
     assert found["clusterspec_night_phase_seconds/run"] > found["clusterspec_night_phase_budget_seconds/run"]
 
 
-def test_the_first_night_is_not_late_while_it_runs(order: Order) -> None:
-    assert [*channels.begin(order)] == []
+def test_the_first_night_is_not_late_while_it_runs(order: NightlyConfig) -> None:
+    assert [*channels.report_start(order)] == []
     found = figures(order)
     started = found["clusterspec_night_started_timestamp_seconds"]
     assert found["clusterspec_night_finished_timestamp_seconds"] == started
@@ -97,87 +97,87 @@ def test_the_first_night_is_not_late_while_it_runs(order: Order) -> None:
 
 
 def test_a_channel_that_fails_is_reported_by_the_others_and_tried_again(
-    order: Order, watchers: Services, monkeypatch: pytest.MonkeyPatch
+    order: NightlyConfig, watchers: Services, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    assert [*channels.end(order, GREEN)] == []
+    assert [*channels.report_outcome(order, GREEN)] == []
     monkeypatch.setenv("NOTIFY", "json://127.0.0.1:1/")
     later = dataclasses.replace(RED, finished=900.0)
-    (problem,) = channels.end(order, later)
+    (problem,) = channels.report_outcome(order, later)
     assert problem == "The notifications failed: address 1 in notify did not accept the message."
     assert watchers.pings[-1] == ("fail", f"{RED.text.replace('5 min 00 s', '13 min 20 s')}\n- {problem}")
     assert figures(order)["clusterspec_night_delivered_timestamp_seconds/notifications"] == 400.0
     monkeypatch.setenv("NOTIFY", f"json://127.0.0.1:{watchers.port}/hook")
-    assert [*channels.end(order, dataclasses.replace(RED, finished=1000.0))] == []
+    assert [*channels.report_outcome(order, dataclasses.replace(RED, finished=1000.0))] == []
     assert watchers.hooks[-1]["title"] == RED.title
     assert figures(order)["clusterspec_night_delivered_timestamp_seconds/notifications"] == 1000.0
 
 
 def test_a_missing_credential_stops_no_other_channel(
-    order: Order, watchers: Services, monkeypatch: pytest.MonkeyPatch
+    order: NightlyConfig, watchers: Services, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.delenv("ISSUES")
-    (problem,) = channels.end(order, RED)
+    (problem,) = channels.report_outcome(order, RED)
     assert "$ISSUES, which is not set" in problem
     assert watchers.hooks
     assert watchers.pings[-1][0] == "fail"
 
 
-def test_a_broken_memory_is_an_empty_one(order: Order) -> None:
-    assert [*channels.end(order, GREEN)] == []
+def test_a_broken_memory_is_an_empty_one(order: NightlyConfig) -> None:
+    assert [*channels.report_outcome(order, GREEN)] == []
     assert memory.read(order.memory).ended[Outcome.GREEN.word] == GREEN.finished
     order.memory.write_text('{"finished": 7')
-    assert memory.read(order.memory) == memory.Memory()
+    assert memory.read(order.memory) == memory.NightlyState()
 
 
-def test_a_test_message_changes_nothing(order: Order, watchers: Services) -> None:
+def test_a_test_message_changes_nothing(order: NightlyConfig, watchers: Services) -> None:
     assert channels.test(order) == dict.fromkeys(("notifications", "issues", "heartbeat"), "works")
     assert [event for event, _ in watchers.pings] == ["log"]
     assert watchers.issues == []
 
 
-def changed(order: Order, **settings: Any) -> Order:
+def changed(order: NightlyConfig, **settings: Any) -> NightlyConfig:
     nightly = dataclasses.replace(order.inventory.nightly, **settings)
     return dataclasses.replace(order, inventory=dataclasses.replace(order.inventory, nightly=nightly))
 
 
 def test_a_channel_that_never_worked_has_a_figure_and_one_that_was_removed_has_none(
-    order: Order, monkeypatch: pytest.MonkeyPatch
+    order: NightlyConfig, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("ISSUES", "wrong")
-    assert [*channels.begin(order, GREEN.started), *channels.end(order, GREEN)] == [
+    assert [*channels.report_start(order, GREEN.started), *channels.report_outcome(order, GREEN)] == [
         "The issues failed: the response is 401 Unauthorized."
     ]
     assert figures(order)["clusterspec_night_delivered_timestamp_seconds/issues"] == 0.0
-    assert [*channels.end(changed(order, issues=None), GREEN)] == []
+    assert [*channels.report_outcome(changed(order, issues=None), GREEN)] == []
     assert "clusterspec_night_delivered_timestamp_seconds/issues" not in figures(order)
 
 
 def test_each_address_hears_each_change_once_whatever_the_others_do(
-    order: Order, watchers: Services, monkeypatch: pytest.MonkeyPatch
+    order: NightlyConfig, watchers: Services, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     with services() as pager:
         monkeypatch.setenv(
             "NOTIFY", "\n".join(f"json://127.0.0.1:{each.port}/hook" for each in (pager, watchers))
         )
-        assert [*channels.end(order, GREEN)] == []
+        assert [*channels.report_outcome(order, GREEN)] == []
         pager.proxy += [Reply(503)] * 8
-        assert [len([*channels.end(order, night)]) for night in (RED, RED, GREEN)] == [1, 1, 0]
+        assert [len([*channels.report_outcome(order, night)]) for night in (RED, RED, GREEN)] == [1, 1, 0]
     assert [each["type"] for each in watchers.hooks] == ["success", "failure", "success"]
     assert [each["type"] for each in pager.hooks] == ["success"]
     assert "127.0.0.1" not in order.memory.read_text()
 
 
 def test_a_defect_in_one_channel_stops_no_other(
-    order: Order, watchers: Services, monkeypatch: pytest.MonkeyPatch
+    order: NightlyConfig, watchers: Services, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(notifications, "announce", lambda *_: {}[TOKEN])
-    assert [*channels.end(order, RED)] == ["The notifications failed: KeyError."]
+    assert [*channels.report_outcome(order, RED)] == ["The notifications failed: KeyError."]
     assert (len(watchers.issues), watchers.pings[-1][0]) == (1, "fail")
 
 
-def test_the_figures_of_a_former_profile_are_removed(order: Order, tmp_path: Path) -> None:
+def test_the_figures_of_a_former_profile_are_removed(order: NightlyConfig, tmp_path: Path) -> None:
     def after(profile: str) -> set[str]:
-        assert [*channels.end(dataclasses.replace(order, tier=profile), GREEN)] == []
+        assert [*channels.report_outcome(dataclasses.replace(order, tier=profile), GREEN)] == []
         for file in tmp_path.glob("*.prom"):
             os.utime(file, (time.time(), time.time()))  # the file system has a clock of its own
         return {file.stem.rpartition("-")[2] for file in tmp_path.glob("*.prom")}
@@ -189,29 +189,29 @@ def test_the_figures_of_a_former_profile_are_removed(order: Order, tmp_path: Pat
     assert after("conformance") == {"conformance"}
 
 
-def test_a_night_that_runs_says_when_it_is_due(order: Order) -> None:
-    assert [*channels.begin(order, GREEN.started)] == []
+def test_a_night_that_runs_says_when_it_is_due(order: NightlyConfig) -> None:
+    assert [*channels.report_start(order, GREEN.started)] == []
     found = figures(order)
     waited = (
         found["clusterspec_night_due_timestamp_seconds"]
         - found["clusterspec_night_started_timestamp_seconds"]
     )
     assert waited == pytest.approx(6.25 * 3600)
-    assert [*channels.end(order, GREEN)] == []
+    assert [*channels.report_outcome(order, GREEN)] == []
     assert figures(order)["clusterspec_night_due_timestamp_seconds"] == 0
 
 
 @pytest.mark.parametrize(("before", "during", "beat"), [(GREEN, RED, "success"), (RED, GREEN, "fail")])
 def test_a_night_in_a_window_is_recorded_and_only_the_one_after_it_announced(
-    order: Order, watchers: Services, before: Night, during: Night, beat: str
+    order: NightlyConfig, watchers: Services, before: NightlyRun, during: NightlyRun, beat: str
 ) -> None:
     def heard() -> tuple[list[str], list[str]]:
         return [each["title"] for each in watchers.hooks], [each["state"] for each in watchers.issues]
 
-    assert [*channels.end(order, before)] == []
+    assert [*channels.report_outcome(order, before)] == []
     so_far = heard()
     quiet = dataclasses.replace(during, finished=900.0, maintenance="maintenance until Monday (disks)")
-    assert [*channels.end(order, quiet)] == []
+    assert [*channels.report_outcome(order, quiet)] == []
     assert heard() == so_far
     assert watchers.pings[-1] == (beat, quiet.text)
     found = figures(order)
@@ -219,11 +219,11 @@ def test_a_night_in_a_window_is_recorded_and_only_the_one_after_it_announced(
     assert found[f"clusterspec_night_ended_timestamp_seconds/{during.outcome.word}"] == 0.0
     assert found["clusterspec_night_delivered_timestamp_seconds/issues"] == 900.0
     assert found["clusterspec_night_scenarios/pass"] == during.counts["pass"]
-    assert [*channels.end(order, during)] == []
+    assert [*channels.report_outcome(order, during)] == []
     assert heard() == ([before.title, during.title], ["open" if during is RED else "closed"])
 
 
-def test_the_memory_without_a_version_opens_whole(order: Order, watchers: Services) -> None:
+def test_the_memory_without_a_version_opens_whole(order: NightlyConfig, watchers: Services) -> None:
     stored = (Path(__file__).with_name("memory-1.json")).read_text()
     order.memory.parent.mkdir(parents=True)
     order.memory.write_text(stored)
@@ -234,55 +234,55 @@ def test_the_memory_without_a_version_opens_whole(order: Order, watchers: Servic
         "told": {},
         "alarmed": True,
     }
-    assert [*channels.end(order, RED)] == []
+    assert [*channels.report_outcome(order, RED)] == []
     assert watchers.hooks == [], "the owner knows that it is red"
     written = json.loads(order.memory.read_text())
     assert (written["schema"], written["gate"]) == (2, json.loads(stored)["gate"])
 
 
-def test_a_newer_memory_is_reported_and_left_as_it_is(order: Order, watchers: Services) -> None:
+def test_a_newer_memory_is_reported_and_left_as_it_is(order: NightlyConfig, watchers: Services) -> None:
     order.memory.parent.mkdir(parents=True)
     order.memory.write_text('{"schema": 3}')
-    (problem,) = channels.end(order, GREEN)
+    (problem,) = channels.report_outcome(order, GREEN)
     assert "has schema 3; this version reads up to 2" in problem
     assert (order.memory.read_text(), watchers.pings[-1][0]) == ('{"schema": 3}', "fail")
 
 
 def test_the_first_heartbeat_starts_the_clocks_only_if_every_channel_works(
-    order: Order, watchers: Services, monkeypatch: pytest.MonkeyPatch
+    order: NightlyConfig, watchers: Services, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     order.out.mkdir()
     monkeypatch.setenv("ISSUES", READER)
-    assert channels.first_heartbeat(order)["heartbeat"] == "not sent"
+    assert channels.send_first_heartbeat(order)["heartbeat"] == "not sent"
     assert (watchers.pings, order.memory.exists()) == ([], False)
     monkeypatch.setenv("ISSUES", TOKEN)
-    assert set(channels.first_heartbeat(order).values()) == {"works"}
+    assert set(channels.send_first_heartbeat(order).values()) == {"works"}
     assert [event for event, _ in watchers.pings] == ["success"]
     assert figures(order)["clusterspec_night_finished_timestamp_seconds"] > 0
 
 
-def test_without_a_heartbeat_the_other_channels_decide(order: Order, watchers: Services) -> None:
+def test_without_a_heartbeat_the_other_channels_decide(order: NightlyConfig, watchers: Services) -> None:
     order.out.mkdir()
     settings = dataclasses.replace(order.inventory.nightly, heartbeat=None)
     order = dataclasses.replace(order, inventory=dataclasses.replace(order.inventory, nightly=settings))
-    found = channels.first_heartbeat(order)
+    found = channels.send_first_heartbeat(order)
     assert (found["notifications"], set(found.values()), len(watchers.hooks)) == ("works", {"works"}, 1)
 
 
-def test_to_install_again_ends_no_alarm(order: Order, watchers: Services) -> None:
-    assert [*channels.end(order, RED)] == []
+def test_to_install_again_ends_no_alarm(order: NightlyConfig, watchers: Services) -> None:
+    assert [*channels.report_outcome(order, RED)] == []
     before = figures(order)
-    assert channels.first_heartbeat(order)["heartbeat"] == "works"
+    assert channels.send_first_heartbeat(order)["heartbeat"] == "works"
     assert (watchers.pings[-1][0], figures(order)) == ("fail", before)
 
 
-def red_by(*names: str, verdict: Verdict = Verdict.FAIL) -> Night:
-    found = tuple(Seen(f"Deployment {name}/web", "CrashLoopBackOff", ("workloads",)) for name in names)
+def red_by(*names: str, verdict: Verdict = Verdict.FAIL) -> NightlyRun:
+    found = tuple(RunFinding(f"Deployment {name}/web", "CrashLoopBackOff", ("workloads",)) for name in names)
     return dataclasses.replace(RED, findings=found, verdicts={"workloads": verdict})
 
 
 def test_a_new_or_mended_finding_is_notified_of_while_the_nights_stay_red(
-    order: Order, watchers: Services
+    order: NightlyConfig, watchers: Services
 ) -> None:
     unseen = red_by(verdict=Verdict.UNKNOWN)
     for night in (
@@ -293,7 +293,7 @@ def test_a_new_or_mended_finding_is_notified_of_while_the_nights_stay_red(
         red_by("wiki", "shop"),
         red_by("shop"),
     ):
-        assert [*channels.end(order, night)] == []
+        assert [*channels.report_outcome(order, night)] == []
     assert [hook["title"] for hook in watchers.hooks] == [
         RED.title,
         "core is red: New: Deployment shop/web: CrashLoopBackOff.",
@@ -307,13 +307,13 @@ def test_a_new_or_mended_finding_is_notified_of_while_the_nights_stay_red(
 
 
 def test_the_call_to_pin_is_sent_once_although_the_nights_stay_green(
-    order: Order, watchers: Services
+    order: NightlyConfig, watchers: Services
 ) -> None:
     outdated = dataclasses.replace(GREEN, run_id="a", to_pin="2 new scenarios to pin")
-    assert not [*channels.end(order, GREEN)]
+    assert not [*channels.report_outcome(order, GREEN)]
     before = len(watchers.hooks)
     for _ in range(2):
-        assert not [*channels.end(order, outdated)]
+        assert not [*channels.report_outcome(order, outdated)]
     assert [hook["title"] for hook in watchers.hooks[before:]] == [
         f"{GREEN.cluster} is green: 2 new scenarios to pin"
     ]

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.probes.cluster.access import may
+from clusterspec.probes.cluster.access import can_perform
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import LocalVantage
@@ -20,11 +20,11 @@ REVIEWS = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews"
 def test_a_review_names_the_resource_and_its_part(web: WebServer, tmp_path: Path) -> None:
     api = Api(written(tmp_path, {}, web.url), LocalVantage("here"))
     web.replies[REVIEWS] = (201, {"kind": "SelfSubjectAccessReview", "status": {"allowed": True}})
-    assert may(api, "create", "pods/exec", namespace="vault")
+    assert can_perform(api, "create", "pods/exec", namespace="vault")
     asked = json.loads(web.asked[0][3])["spec"]["resourceAttributes"]
     assert asked == {"verb": "create", "resource": "pods", "subresource": "exec", "namespace": "vault"}
     web.replies[REVIEWS] = (201, {"kind": "SelfSubjectAccessReview", "status": {"allowed": False}})
-    assert not may(api, "list", "jobs", "batch")
+    assert not can_perform(api, "list", "jobs", "batch")
     web.replies[REVIEWS] = (403, {"kind": "Status", "message": "no reviews"})
     with pytest.raises(CannotObserve, match="no reviews"):
-        may(api, "list", "nodes")
+        can_perform(api, "list", "nodes")

@@ -292,7 +292,7 @@ DESCRIBED: Mapping[str, tuple[Answers, list[str]]] = {
 
 @pytest.mark.parametrize(("answers", "reasons"), DESCRIBED.values(), ids=DESCRIBED)
 def test_the_document_and_the_keys_are_judged(visit: Visit, answers: Answers, reasons: list[str]) -> None:
-    found = issuers.named(visit(answers), ISSUER)
+    found = issuers.fetch_configured_provider(visit(answers), ISSUER)
     findings = [*issuers.document_findings(found), *issuers.key_findings(found)]
     assert [finding.reason for finding in findings] == reasons
     assert KEY.as_dict(private=True)["d"] not in f"{found} {found!r} {findings}"
@@ -343,7 +343,8 @@ def test_which_forgeries_open_a_website(
     stranger = visit(answers)
     entrance = stranger.entrance(FRONT)
     tried = [
-        forgeries.present(stranger, FRONT, *forgery) for forgery in forgeries.forged(entrance, "anna").items()
+        forgeries.try_identity(stranger, FRONT, *forgery)
+        for forgery in forgeries.build_forged_headers(entrance, "anna").items()
     ]
     assert forgeries.is_closed(entrance)
     assert [answer.identity for answer in tried if answer.opens] == opening
@@ -359,13 +360,13 @@ def test_a_website_that_asks_for_no_login_is_no_witness(visit: Visit, front: Sai
 def test_a_forgery_without_an_answer_is_not_refused(visit: Visit, status: int) -> None:
     stranger = visit(believing("Remote-User", "anna", page("", status)))
     with pytest.raises(CannotObserve):
-        forgeries.present(stranger, FRONT, HEADER, {"Remote-User": "anna"})
+        forgeries.try_identity(stranger, FRONT, HEADER, {"Remote-User": "anna"})
 
 
 def test_a_real_session_opens_and_an_altered_one_does_not(visit: Visit) -> None:
     stranger, cookies = visit({}), [tuple(logins.SESSION.split("="))]
     opens = [
-        forgeries.present(stranger, FRONT, COOKIE, forgeries.cookie_header(sent)).opens
-        for sent in (cookies, forgeries.altered(cookies))
+        forgeries.try_identity(stranger, FRONT, COOKIE, forgeries.cookie_header(sent)).opens
+        for sent in (cookies, forgeries.corrupt_cookies(cookies))
     ]
     assert opens == [True, False]

@@ -111,7 +111,7 @@ def test_no_connection_changes_the_protocols_of_a_context_that_threads_share(tal
         with offering.wrap_socket(sock, server_side=True) as secure:
             secure.sendall(secure.selected_alpn_protocol().encode())
 
-    shared = pools._trusting(None, None, None, verify=False)
+    shared = pools._load_tls_context(None, None, None, verify=False)
     shared.set_alpn_protocols(["h2"])
     with socket.create_connection(("127.0.0.1", talking(talk))) as plain, shared.wrap_socket(plain) as secure:
         assert secure.recv(100) == b"http/1.1"

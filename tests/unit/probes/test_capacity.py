@@ -7,7 +7,7 @@ from ipaddress import ip_network
 
 import pytest
 
-from clusterspec.faults.kinds.certificates import made
+from clusterspec.faults.kinds.certificates import generate_certificate
 from clusterspec.probes.capacity import counts, credentials, levels, space
 from clusterspec.probes.capacity.levels import DAY, Level
 from clusterspec.probes.cluster.etcd import Status
@@ -20,12 +20,12 @@ def nights(*uses, apart=DAY):
     history = {}
     for number, used in enumerate(uses):
         level, now = Level("Disk d", "space", used, 100, "Full", "Enlarge it."), START + number * apart
-        history = levels.extended(history, [level], now)
-    return levels.running_out([level], history, now, 21), history[level.name]
+        history = levels.extend_history(history, [level], now)
+    return levels.forecast_exhaustion([level], history, now, 21), history[level.name]
 
 
 def today(found):
-    return named(levels.running_out(found, {}, START, 21))
+    return named(levels.forecast_exhaustion(found, {}, START, 21))
 
 
 @pytest.mark.parametrize(
@@ -55,9 +55,9 @@ def test_the_ranges_that_count_are_those_of_the_cni():
         objects_of(node("a", podCIDR="10.1.0.0/24"), *workload(on="aaaaa")),
         {"a": ["10.2.0.0/29"]},
     )
-    assert today(counts.of_nodes(cluster)) == []
-    assert today(counts.of_nodes(cluster, ranges)) == ["Node a: PodRangeNearlyFull"]
-    assert today(counts.of_networks(cluster, ip_network("10.2.0.0/29"), None, ranges)) == [
+    assert today(counts.measure_nodes(cluster)) == []
+    assert today(counts.measure_nodes(cluster, ranges)) == ["Node a: PodRangeNearlyFull"]
+    assert today(counts.measure_networks(cluster, ip_network("10.2.0.0/29"), None, ranges)) == [
         "Network 10.2.0.0/29: PodRangeNearlyFull"
     ]
 
@@ -85,9 +85,9 @@ def test_quotas_pods_ranges_and_pools():
     ]
     cluster = objects_of(quota, *taken, *pools, node("a", podCIDR="10.1.0.0/29"), *workload(on="aaaaa"))
     assert today(counts.quotas(cluster)) == ["ResourceQuota shop/q: QuotaNearlyFull"]
-    assert today(counts.of_pools(cluster)) == ["IPAddressPool shop/small: PoolNearlyFull"]
-    assert today(counts.of_nodes(cluster)) == ["Node a: PodRangeNearlyFull"]
-    assert today(counts.of_networks(cluster, ip_network("10.1.0.0/29"), None)) == [
+    assert today(counts.measure_pools(cluster)) == ["IPAddressPool shop/small: PoolNearlyFull"]
+    assert today(counts.measure_nodes(cluster)) == ["Node a: PodRangeNearlyFull"]
+    assert today(counts.measure_networks(cluster, ip_network("10.1.0.0/29"), None)) == [
         "Network 10.1.0.0/29: PodRangeNearlyFull"
     ]
 
@@ -97,7 +97,7 @@ def test_etcd_has_its_default_quota_unless_it_reports_one():
         "a": Status("1", "1", "3.5", database_bytes=1900 * 2**20),
         "b": Status("2", "1", "3.6", database_bytes=1900 * 2**20, quota_bytes=8 * 2**30),
     }
-    assert today(counts.of_etcd(states, "here")) == ["etcd member a: EtcdNearlyFull"]
+    assert today(counts.measure_etcd(states, "here")) == ["etcd member a: EtcdNearlyFull"]
 
 
 @pytest.mark.parametrize(
@@ -133,7 +133,7 @@ def test_the_summary_of_a_kubelet(used, expected):
     cluster = objects_of(*workload(container={"resources": {"limits": {"memory": "100"}}}), kinds=space.KINDS)
     api = api_of()
     api.get = lambda _what, path: {"node": {"fs": disk}, "pods": [pod]} if "summary" in path else {}
-    assert today(space.of_summary(api, cluster, "a")) == expected
+    assert today(space.read_kubelet_levels(api, cluster, "a")) == expected
 
 
 def jwt(**claims):
@@ -142,7 +142,7 @@ def jwt(**claims):
 
 def test_ends_are_recognised_by_the_form_of_a_value():
     now = datetime.now(UTC)
-    soon, late = (made(["a.example"], by="an authority", days=days)[0] for days in (3, 300))
+    soon, late = (generate_certificate(["a.example"], by="an authority", days=days)[0] for days in (3, 300))
     hour = {"iat": int(now.timestamp()), "exp": int(now.timestamp()) + 3600}
     cluster = objects_of(
         secret("chain", crt=late + soon),
@@ -158,7 +158,7 @@ def test_ends_are_recognised_by_the_form_of_a_value():
         secret("renewed", crt=soon),
         item("Certificate", "c", spec={"secretName": "renewed"}),
     )
-    found = levels.ending(credentials.in_objects(cluster, timedelta(days=21)), now, 21)
+    found = levels.find_expiring(credentials.list_object_expiries(cluster, timedelta(days=21)), now, 21)
     assert named(found) == [
         "Secret shop/chain: ExpiresSoon",
         "Secret shop/kubeconfig: ExpiresSoon",

@@ -87,23 +87,27 @@ def failing(times):
     ],
 )
 def test_an_agent_is_named_with_what_it_reports(change, reason, says):
-    (found,) = cilium.unhealthy(agents(b=HEALTHY | change))
+    (found,) = cilium.find_unhealthy_agents(agents(b=HEALTHY | change))
     assert (found.object, found.reason) == ("Pod kube-system/cilium-b", reason)
     assert says in found.message
 
 
 @pytest.mark.parametrize("change", [{}, {"controllers": failing(2)}, {"hubble": {"state": "Warning"}}])
 def test_what_does_not_harm_the_network_is_healthy(change):
-    assert named(cilium.unhealthy(agents(b=HEALTHY | change))) == []
+    assert named(cilium.find_unhealthy_agents(agents(b=HEALTHY | change))) == []
 
 
 def test_an_empty_status_is_not_healthy():
-    assert named(cilium.unhealthy(agents(b={}))) == ["Pod kube-system/cilium-b: ComponentFailing"]
+    assert named(cilium.find_unhealthy_agents(agents(b={}))) == ["Pod kube-system/cilium-b: ComponentFailing"]
 
 
 def test_an_agent_without_an_answer_is_unknown():
     with pytest.raises(CannotObserve, match="cilium-dbg: not found"):
-        list(cilium.unhealthy(agents(b=Completed(("cilium-dbg",), 127, "", "cilium-dbg: not found"))))
+        list(
+            cilium.find_unhealthy_agents(
+                agents(b=Completed(("cilium-dbg",), 127, "", "cilium-dbg: not found"))
+            )
+        )
 
 
 @pytest.mark.parametrize(
@@ -115,7 +119,7 @@ def test_an_agent_without_an_answer_is_unknown():
     ],
 )
 def test_a_node_without_a_ready_agent_is_named(objects, found):
-    assert named(cilium.unhealthy(agents(*objects))) == [found]
+    assert named(cilium.find_unhealthy_agents(agents(*objects))) == [found]
 
 
 @pytest.mark.parametrize(("ready", "found"), [(0, ["Deployment kube-system/operator: NoOperator"]), (1, [])])
@@ -123,7 +127,7 @@ def test_one_of_two_operators_is_enough(ready, found):
     operator = item(
         "Deployment", "operator", "kube-system", spec={"replicas": 2}, status={"readyReplicas": ready}
     )
-    assert named(cilium.without_operator(cluster(operator), "kube-system", "operator")) == found
+    assert named(cilium.check_operator(cluster(operator), "kube-system", "operator")) == found
 
 
 def endpoint(name, address="192.0.2.9", state="ready"):
@@ -142,7 +146,7 @@ def test_a_pod_without_its_endpoint_is_named():
             endpoint("waiting", state="waiting-for-identity"),
         ),
     )
-    assert named(cilium.unmanaged(found)) == [
+    assert named(cilium.find_unmanaged_pods(found)) == [
         "Pod kube-system/unmanaged: NoEndpoint",
         "Pod kube-system/moved: StaleEndpoint",
         "Pod kube-system/waiting: EndpointNotReady",
@@ -150,14 +154,14 @@ def test_a_pod_without_its_endpoint_is_named():
 
 
 def test_kube_proxy_and_an_agent_that_relies_on_it_are_named():
-    assert named(cilium.unreplaced(agents())) == []
+    assert named(cilium.check_kube_proxy_replacement(agents())) == []
     mixed = agents(*BOTH, pod("kube-proxy-x"), b=HEALTHY | {"kube-proxy-replacement": {"mode": "False"}})
-    assert named(cilium.unreplaced(mixed)) == [
+    assert named(cilium.check_kube_proxy_replacement(mixed)) == [
         "Pod kube-system/kube-proxy-x: KubeProxyRuns",
         "Node b: KubeProxyNotReplaced",
     ]
-    assert next(cilium.unreplaced(mixed)).remediation.startswith("Keep kube-proxy until")
-    (needless,) = cilium.unreplaced(agents(*BOTH, pod("kube-proxy-x")))
+    assert next(cilium.check_kube_proxy_replacement(mixed)).remediation.startswith("Keep kube-proxy until")
+    (needless,) = cilium.check_kube_proxy_replacement(agents(*BOTH, pod("kube-proxy-x")))
     assert needless.remediation.startswith("Remove kube-proxy")
 
 
@@ -165,7 +169,7 @@ def test_kube_proxy_and_an_agent_that_relies_on_it_are_named():
     ("owners", "advice"), [([{"kind": "ReplicaSet"}], "Delete the pod"), ([], "Save the")]
 )
 def test_only_a_pod_that_comes_back_is_to_be_deleted(owners, advice):
-    (found,) = cilium.unmanaged(cluster(pod("unmanaged", metadata={"ownerReferences": owners})))
+    (found,) = cilium.find_unmanaged_pods(cluster(pod("unmanaged", metadata={"ownerReferences": owners})))
     assert found.remediation.startswith(advice)
 
 
@@ -194,7 +198,7 @@ def test_an_address_that_an_agent_lacks_is_named():
     )
     assert wanted == {("10.96.0.5", 80): "shop/web", ("192.0.2.1", 80): "shop/web"}
     every = [{"status": {"realized": {"frontend-address": {"ip": ip, "port": port}}}} for ip, port in wanted]
-    (found,) = cilium.untranslated(agents(a=every, b=every[:1]), wanted)
+    (found,) = cilium.find_untranslated_services(agents(a=every, b=every[:1]), wanted)
     assert str(found) == "Node b: ServiceNotTranslated: its agent does not translate shop/web at 192.0.2.1:80"
 
 
@@ -208,11 +212,11 @@ def test_the_responders_are_those_of_the_cilium_nodes():
 def test_a_place_that_says_nothing_is_unknown():
     place = SimpleNamespace(name="a", run=lambda *_, **__: Completed(("sh",), 137, "", ""))
     with pytest.raises(CannotObserve):
-        cilium_mesh.silent(place, [Responder("b", "127.0.0.1", of_pods=True)])
+        cilium_mesh.find_unreachable_responders(place, [Responder("b", "127.0.0.1", of_pods=True)])
 
 
 def test_the_node_that_nobody_reaches_is_blamed_and_else_the_caller():
     lost = {Responder("c", "10.0.2.7", of_pods=True): "no answer"}
-    assert named(cilium_mesh.blamed({"a": lost, "b": lost, "c": {}})) == ["Node c: Unreachable"]
-    assert named(cilium_mesh.blamed({"a": lost, "b": {}, "c": {}})) == ["Node a: PeerUnreachable"]
-    assert named(cilium_mesh.blamed({"a": lost, "c": {}})) == ["Node a: PeerUnreachable"]
+    assert named(cilium_mesh.attribute_failures({"a": lost, "b": lost, "c": {}})) == ["Node c: Unreachable"]
+    assert named(cilium_mesh.attribute_failures({"a": lost, "b": {}, "c": {}})) == ["Node a: PeerUnreachable"]
+    assert named(cilium_mesh.attribute_failures({"a": lost, "c": {}})) == ["Node a: PeerUnreachable"]

@@ -39,15 +39,15 @@ def test_reads_what_the_cluster_dns_runs_and_where_it_forwards_a_zone() -> None:
     found = corefile.cluster_dns(api(PODS), "kube-system")
     assert (found.image, found.node) == ("dns:1", "b")
     assert found.measured.startswith(COREFILE)
-    assert corefile.forwarded(api(PODS), "example.org") == "10.0.3.3"
-    assert corefile.forwarded(api(PODS), "example.com") == ""
+    assert corefile.get_forward_address(api(PODS), "example.org") == "10.0.3.3"
+    assert corefile.get_forward_address(api(PODS), "example.com") == ""
     with pytest.raises(CannotObserve, match="no CoreDNS pod is running"):
         corefile.cluster_dns(api(PODS[:1]), "kube-system")
 
 
 def test_only_name_servers_that_answered_are_counted(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(http, "get", lambda *_asked: Response(200, body=METRICS.encode()))
-    assert corefile.answered_by(HERE, "10.244.0.9") == {"10.0.3.3"}
+    assert corefile.list_responding_upstreams(HERE, "10.244.0.9") == {"10.0.3.3"}
     monkeypatch.setattr(http, "get", lambda *_asked: Refused())
     with pytest.raises(CannotObserve, match="connection refused"):
-        corefile.answered_by(HERE, "10.244.0.9")
+        corefile.list_responding_upstreams(HERE, "10.244.0.9")

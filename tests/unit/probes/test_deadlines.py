@@ -20,7 +20,7 @@ from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
 from clusterspec.reports.model import Verdict
 from clusterspec.runner import overload, verdicts
-from clusterspec.runner.places import Places
+from clusterspec.runner.places import ConcurrencyLimiter
 from tests.unit.probes.busy_host import BusyHost, host
 
 __all__ = ["host"]
@@ -34,7 +34,7 @@ def exhaust_wait(host: BusyHost, within: float) -> NeverHappened:
 
 def decide_verdict(error: BaseException) -> Verdict:
     overload.mark_failure(error)
-    return verdicts.of(error)
+    return verdicts.classify_error(error)
 
 
 @pytest.mark.parametrize(("text", "load"), [("9.1 5.0 2.0 25/900 77\n", 12), ("0 0 0 0/0 0", 0), ("", 0)])
@@ -137,7 +137,7 @@ def test_gate_names_the_host_at_the_cap(host: BusyHost, slowdown: float, headlin
 
 
 def test_concurrency_falls_with_the_load_and_recovers(host: BusyHost) -> None:
-    adaptive, fixed = Places(6, 2, is_adaptive=True), Places(6, 2)
+    adaptive, fixed = ConcurrencyLimiter(6, 2, is_adaptive=True), ConcurrencyLimiter(6, 2)
     for slowdown, limit in ((1, 6), (2, 3), (30, 2), (1, 6)):
         host.set_slowdown(slowdown, 10)
         assert sum(map(adaptive.can_start, range(6))) == limit

@@ -51,7 +51,9 @@ def test_reports_name_the_product_as_never_met_in_the_version_of_its_description
     known = facts.document(product)
     recorded = tomllib.loads((ROOT / f"tests/recorded/{product}.toml").read_text(encoding="utf-8"))
     (said,) = (
-        each for each in limits.of_a_cluster("existing") if "tested only with sample responses" in each
+        each
+        for each in limits.describe_provider_limits("existing")
+        if "tested only with sample responses" in each
     )
     assert f"{recorded['product']} {known['version']}," in said
     assert "package" not in known or metadata.version(known["package"]) == known["version"]

@@ -52,7 +52,7 @@ def test_thresholds_become_comparisons_that_keep_every_series():
     ],
 )
 def test_a_step_of_relabelling(step, result):
-    found = relabelling.relabelled({"ab": "Up", "c": "d"}, [step])
+    found = relabelling.relabel({"ab": "Up", "c": "d"}, [step])
     assert (None if isinstance(found, relabelling.Dropped) else found) == result
 
 
@@ -126,7 +126,7 @@ def test_runs_build_the_week_by_which_a_silent_namespace_is_known():
 
     store, running = SimpleNamespace(counts=counts), [{"metadata": {"namespace": "worker"}}]
     nights = [
-        list(flows.of_lines(store, "namespace", Past(remember), running, NOW - ago * DAY))
+        list(flows.check_log_lines(store, "namespace", Past(remember), running, NOW - ago * DAY))
         for ago in range(12, -1, -1)
     ]
     assert not any(nights[:-1])
@@ -166,7 +166,7 @@ def test_a_pod_is_missing_only_if_its_kubelet_has_lines_that_the_store_lacks():
         pod("far", node="two"),
         pod("opted-out", labels={"vector.dev/exclude": "true"}),
     ]
-    found = collection.uncollected(
+    found = collection.find_uncollected(
         Pipeline(SimpleNamespace(request=request), store, Labels("namespace", "pod", "node")), pods, NOW
     )
     assert [(finding.object, finding.message.split()[-1]) for finding in found] == [

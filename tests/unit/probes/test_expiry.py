@@ -41,7 +41,7 @@ def test_reads_the_authorities_for_clients(api: Api, web: WebServer, pem: str) -
         200,
         {"data": data},
     )
-    found = expiry.of_authorities(api)
+    found = expiry.read_ca_validity(api)
     assert [each.owner for each in found] == ["client-ca-file", *["requestheader-client-ca-file"] * 2]
     assert {each.days for each in found} <= {9, 10}
 
@@ -66,15 +66,19 @@ def test_reads_the_authorities_of_webhooks(api: Api, web: WebServer, pem: str) -
         "/apis/apiregistration.k8s.io/v1/apiservices",
         {"metadata": {"name": "v1.example"}, "spec": {"caBundle": bundle}},
     )
-    assert [each.owner for each in expiry.of_webhooks(api)] == ["a.example", "things.example", "v1.example"]
+    assert [each.owner for each in expiry.read_webhook_validity(api)] == [
+        "a.example",
+        "things.example",
+        "v1.example",
+    ]
 
 
 def test_a_server_that_refuses_has_no_certificate(here: LocalVantage) -> None:
-    assert expiry.of_servers(here, {"worker0": "127.0.0.1"}, 1) == (Refused(),)
+    assert expiry.read_server_validity(here, {"worker0": "127.0.0.1"}, 1) == (Refused(),)
 
 
 def test_a_kubeconfig_with_a_token_has_no_certificate(api: Api) -> None:
-    assert expiry.of_the_operator(api) == ()
+    assert expiry.read_kubeconfig_validity(api) == ()
 
 
 def test_says_for_how_long_a_certificate_is_valid() -> None:

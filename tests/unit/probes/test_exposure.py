@@ -10,7 +10,7 @@ import pytest
 from clusterspec.inventory.parts import Paths
 from clusterspec.probes.outcomes import CannotObserve, Malformed, Refused
 from clusterspec.probes.web.exposure import Visit, visit
-from clusterspec.steps.vocabulary.logins import unprotected
+from clusterspec.steps.vocabulary.logins import find_unprotected
 from tests.ports import free_port
 from tests.unit.probes.sites import Answer, Said, Sites, openings
 
@@ -78,9 +78,9 @@ def test_an_unclear_login_is_unknown_unless_another_path_is_open() -> None:
     unclear, served = Visit(APP, "/", 200, doubt="a password form"), Visit(APP, "/admin", 200)
     planned = {APP: Paths({"/": True, "/admin": True})}
     with pytest.raises(CannotObserve, match="a password form"):
-        unprotected(planned, {APP: {"/": unclear}})
-    assert unprotected(planned, {APP: {"/": unclear, "/admin": served}}) == [served]
-    assert unprotected({APP: Paths({"/": False})}, {APP: {"/": unclear}}) == []
+        find_unprotected(planned, {APP: {"/": unclear}})
+    assert find_unprotected(planned, {APP: {"/": unclear, "/admin": served}}) == [served]
+    assert find_unprotected({APP: Paths({"/": False})}, {APP: {"/": unclear}}) == []
 
 
 def test_no_cookie_is_sent_after_a_redirect(serve: Serve) -> None:

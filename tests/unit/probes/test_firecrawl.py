@@ -14,7 +14,7 @@ SITE, HEADING = "https://test.example/", "Talos Cluster - Test"
 def scrape(here, web, answer, heading=HEADING):
     found = answers("firecrawl")[answer]
     web.replies["/v2/scrape"] = found.status, found.json
-    return firecrawl.unscraped(here, web.url, SITE, heading, None)
+    return firecrawl.check_scrape(here, web.url, SITE, heading, None)
 
 
 def test_a_page_is_scraped_anew(here, web):

@@ -181,8 +181,10 @@ def _kustomization(name: str, *objects: str) -> Kustomization:
 
 def test_finds_objects_with_two_owners() -> None:
     one, two = _kustomization("one", "ConfigMap a/b", "ConfigMap a/c"), _kustomization("two", "ConfigMap a/b")
-    assert ownership.twice([one, two]) == (Shared("ConfigMap a/b", ("flux-system/one", "flux-system/two")),)
-    assert ownership.twice([one]) == ()
+    assert ownership.find_shared_objects([one, two]) == (
+        Shared("ConfigMap a/b", ("flux-system/one", "flux-system/two")),
+    )
+    assert ownership.find_shared_objects([one]) == ()
 
 
 def _object(name: str, manager: str, **metadata: Any) -> dict[str, Any]:
@@ -206,7 +208,7 @@ def test_finds_what_differs_from_git(api: Api, web: WebServer) -> None:
         _object("pruned-in-vain", "kustomize-controller", labels=labels),
     ]
     has(web, "/api/v1/configmaps", items)
-    found = ownership.beside_git(api, [_kustomization("core", "ConfigMap a/edited", "ConfigMap a/from-git")])
+    found = ownership.find_drift(api, [_kustomization("core", "ConfigMap a/edited", "ConfigMap a/from-git")])
     assert found.objects == len(items)
     assert found.unowned == (
         Held("ConfigMap a/by-hand", tools=("kubectl-create",)),
@@ -228,7 +230,7 @@ def test_an_edited_secret_of_a_certificate_is_not_one_that_was_made_by_hand(api:
     )
     edited["metadata"]["managedFields"].append({"manager": "kubectl-patch"})
     has(web, "/api/v1/secrets", [edited, untouched, _object("copy", "kubectl-create", annotations=issued)])
-    found = ownership.beside_git(api, [])
+    found = ownership.find_drift(api, [])
     assert [(held.key, held.hosts) for held in found.edited] == [
         ("Secret a/edited", ("a.example", "b.example"))
     ]

@@ -119,7 +119,7 @@ def test_finds_literal_values_of_secret_variables() -> None:
             )
         ]
     )
-    search = literals.of_environments(cluster)
+    search = literals.find_env_literals(cluster)
     assert [str(one) for one in search.found] == ["pods app/p: c holds DB_PASSWORD as a literal"]
     assert (search.values, search.objects) == (4, 1)
 
@@ -142,7 +142,7 @@ def test_a_url_without_a_password_is_public() -> None:
 
 def literal_in(name: str, value: str) -> bool:
     cluster: Any = Cluster(pods=[pod({"name": name, "value": value})])
-    return bool(literals.of_environments(cluster).found)
+    return bool(literals.find_env_literals(cluster).found)
 
 
 @pytest.mark.parametrize(

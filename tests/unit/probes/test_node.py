@@ -82,7 +82,7 @@ def test_measures_the_clock(ahead: float) -> None:
 
 @pytest.mark.parametrize("ahead", [0.0, -1.3, 100.25])
 def test_measures_the_clock_roughly(ahead: float) -> None:
-    offset = node.rough_clock(cast("Any", Kubelet(ahead)), "worker0")
+    offset = node.estimate_clock_offset(cast("Any", Kubelet(ahead)), "worker0")
     assert abs(offset.seconds - ahead) <= offset.uncertainty + 0.001
     assert 0.5 <= offset.uncertainty < 1.0
 

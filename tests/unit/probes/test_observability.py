@@ -165,7 +165,7 @@ def test_long_lines(listening, api, texts, found):
 )
 def test_room_for_a_week_at_a_gibibyte_a_day(more, found):
     usage = Usage("it", held=2 * GIB, growth=GIB / DAY, working=GIB, **more)
-    assert [one.reason for one in retention.cramped(usage, WEEK)] == found
+    assert [one.reason for one in retention.check_space(usage, WEEK)] == found
 
 
 @pytest.mark.parametrize(
@@ -182,15 +182,15 @@ def test_a_loki_that_deletes_nothing_is_projected_from_what_it_holds(
 ):
     server = replace(listening(lambda *_: recorded.Answer(config)), created=NOW - 57 * DAY)
     monkeypatch.setattr(retention, "_volumes", lambda *_: held * GIB)
-    usage = replace(retention.of_logs(logs.store("loki", server), server, NOW), volume=20 * GIB)
-    messages = [finding.message for finding in retention.cramped(usage, WEEK)]
+    usage = replace(retention.measure_log_store(logs.store("loki", server), server, NOW), volume=20 * GIB)
+    messages = [finding.message for finding in retention.check_space(usage, WEEK)]
     assert len(messages) == len(found)
     assert all(map(str.startswith, messages, found))
 
 
 def test_a_data_source_that_answers_is_healthy_without_a_health_check(listening):
-    assert said(grafana.unhealthy(listening(a_grafana()))) == []
-    assert said(grafana.unhealthy(listening(a_grafana(loki_answers=False)))) == [
+    assert said(grafana.check_data_sources(listening(a_grafana()))) == []
+    assert said(grafana.check_data_sources(listening(a_grafana(loki_answers=False)))) == [
         "DataSource Loki: DataSourceUnhealthy"
     ]
 
@@ -211,13 +211,13 @@ def test_a_data_source_that_answers_is_healthy_without_a_health_check(listening)
 )
 def test_node_dashboards(listening, title, how, found):
     assert [
-        one.message for one in grafana.without_data(listening(a_grafana(**how)), [title], NODES, NOW)
+        one.message for one in grafana.check_dashboards(listening(a_grafana(**how)), [title], NODES, NOW)
     ] == found
 
 
 def test_a_wrong_password_of_grafana_is_said(listening):
     server = listening(lambda *_: GRAFANA["any, wrong password"])
-    (found,) = findings(lambda: grafana.unhealthy(server))
+    (found,) = findings(lambda: grafana.check_data_sources(server))
     assert (found.reason, "Invalid username or password" in found.message) == ("Refused", True)
 
 
@@ -237,13 +237,13 @@ def test_a_trace_is_found_in_tempo(listening):
         return found if stored and path == f"/api/traces/{trace.id}" else TEMPO["/api/traces/ID, unknown"]
 
     server = listening(answer)
-    assert said(traces.incomplete("tempo", server, trace)) == ["Service it/it: TraceNotFound"]
-    assert said(traces.refused(HERE, "Service it/otlp", server.url, trace)) == []
-    assert said(traces.incomplete("tempo", server, trace)) == []
+    assert said(traces.check_stored_trace("tempo", server, trace)) == ["Service it/it: TraceNotFound"]
+    assert said(traces.send_trace(HERE, "Service it/otlp", server.url, trace)) == []
+    assert said(traces.check_stored_trace("tempo", server, trace)) == []
     stored[1]["attributes"] = []
-    assert said(traces.incomplete("tempo", server, trace)) == ["Service it/it: TraceIncomplete"]
+    assert said(traces.check_stored_trace("tempo", server, trace)) == ["Service it/it: TraceIncomplete"]
     listening(lambda *_: {"partialSuccess": {"rejectedSpans": "1"}})
-    assert said(traces.refused(HERE, "Service it/otlp", server.url, trace)) == [
+    assert said(traces.send_trace(HERE, "Service it/otlp", server.url, trace)) == [
         "Service it/otlp: SpansRejected"
     ]
 
@@ -261,11 +261,15 @@ def test_only_an_entrance_that_gives_data_is_open(listening):
     among = [
         strangers.Entrance(name, f"{server.url}/{name}", public=True) for name in ("closed", "login", "open")
     ]
-    assert said(strangers.open_to_all("loki", server, among, internet=HERE, lan=HERE)) == [
+    assert said(strangers.find_anonymous_access("loki", server, among, internet=HERE, lan=HERE)) == [
         "open: OpenToStrangers"
     ]
     with pytest.raises(Failed):
-        [*strangers.open_to_all("loki", replace(server, headers={}), among, internet=HERE, lan=HERE)]
+        [
+            *strangers.find_anonymous_access(
+                "loki", replace(server, headers={}), among, internet=HERE, lan=HERE
+            )
+        ]
 
 
 def test_every_published_address_of_a_namespace_is_an_entrance(web, api):

@@ -15,7 +15,7 @@ from joserfc.jwk import OctKey, RSAKey
 from clusterspec.probes.oidc import codes, discovery, keys, tokens
 from clusterspec.probes.oidc.discovery import Discovery
 from clusterspec.probes.oidc.keys import Keys
-from clusterspec.probes.oidc.pages import elements, form, written
+from clusterspec.probes.oidc.pages import elements, extract_text, form
 from clusterspec.probes.oidc.signin import (
     CREDENTIALS,
     DISABLED,
@@ -60,8 +60,8 @@ def provider(tmp_path: Path) -> Iterator[Callable[[Answer], Sites]]:
 
 def test_a_page_is_read_as_it_is_shown() -> None:
     page = '<title>Sign &amp; in</title><p class="a b">one <b>two</b><script>no</script></p><br>three'
-    assert written(page, "title") == "Sign & in"
-    assert written(page, "missing", "b") == "one two"
+    assert extract_text(page, "title") == "Sign & in"
+    assert extract_text(page, "missing", "b") == "one two"
     assert [each.tag for each in elements("<p>never closed<i>either")] == ["p", "i"]
 
 
@@ -128,18 +128,18 @@ def test_keycloak_says_why_it_refuses(
 ) -> None:
     came = sign_in(provider(keycloak(Said(body, status))), "keycloak")
     assert isinstance(came, Denied)
-    assert (came.why, came.status, came.message) == (why, status, written(body, "span", "p", "h1"))
+    assert (came.why, came.status, came.message) == (why, status, extract_text(body, "span", "p", "h1"))
 
 
 def test_an_error_before_the_sign_in_is_no_sign_in_page(provider: Callable[[Answer], Sites]) -> None:
     body = '<div id="kc-error-message"><p>Invalid parameter: redirect_uri</p></div>'
     at = provider(lambda _asked: Said(body, 400))
-    assert codes.arrive(Walker(at, at.roots), "keycloak", WANTED) == Denied(REDIRECT_URI, 400, "")
+    assert codes.open_authorization(Walker(at, at.roots), "keycloak", WANTED) == Denied(REDIRECT_URI, 400, "")
 
 
 def test_who_is_signed_in_already_is_sent_back_at_once(provider: Callable[[Answer], Sites]) -> None:
     at = provider(lambda _asked: Said("", 302, BACK))
-    assert codes.arrive(Walker(at, at.roots), "keycloak", WANTED) == Callback(BACK)
+    assert codes.open_authorization(Walker(at, at.roots), "keycloak", WANTED) == Callback(BACK)
 
 
 # authentik
@@ -211,7 +211,7 @@ def test_authentik_says_why_it_refuses(
 
 def test_authentik_asks_where_the_executor_does(provider: Callable[[Answer], Sites]) -> None:
     asks = provider(authentik(IDENTIFICATION))
-    assert isinstance(codes.arrive(Walker(asks, asks.roots), "authentik", WANTED), LoginPage)
+    assert isinstance(codes.open_authorization(Walker(asks, asks.roots), "authentik", WANTED), LoginPage)
 
 
 # discovery, keys, tokens
@@ -283,7 +283,7 @@ def test_a_request_has_all_that_is_asked_for() -> None:
     query = parse_qs(urlsplit(made.url).query)
     assert (query["scope"], query["state"], query["nonce"]) == (["openid email"], [made.state], [made.nonce])
     assert made.state not in repr(made)
-    altered = codes.altered(made.url, redirect_uri="https://evil/")
+    altered = codes.replace_query_params(made.url, redirect_uri="https://evil/")
     assert parse_qs(urlsplit(altered).query) == {**query, "redirect_uri": ["https://evil/"]}
 
 

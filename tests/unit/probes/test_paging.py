@@ -50,7 +50,7 @@ def test_a_route_on_a_label_of_unknown_value_may_be_taken(monkeypatch, routes, l
     monkeypatch.setattr(rules, "alerting", lambda _prometheus: (rule,))
     original = yaml.safe_dump({"route": {"receiver": "pager", "routes": routes}, "receivers": RECEIVERS})
     server = SimpleNamespace(json=lambda _path: {"config": {"original": original}})
-    found = [finding.message for finding in alertmanager.misrouted(None, server, "Crashing", POD, "test")]
+    found = [finding.message for finding in alertmanager.check_route(None, server, "Crashing", POD, "test")]
     assert len(found) == bool(said)
     assert said in "".join(found)
 

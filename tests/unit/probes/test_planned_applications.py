@@ -18,7 +18,7 @@ def test_each_stand_in_has_the_path_the_port_and_the_answer_of_its_product():
         (file,) = images[stem].files
         assert str(file.to).removesuffix("index.html") == f"/var/www{planned.MARKS[name][0]}"
         assert images[stem].entrypoint[-1] == str(planned.PORTS[name])
-        assert planned.answered(200, file.source.encode(), name).itself
+        assert planned.identify_response(200, file.source.encode(), name).itself
 
 
 @pytest.mark.parametrize(
@@ -31,14 +31,14 @@ def test_each_stand_in_has_the_path_the_port_and_the_answer_of_its_product():
     ],
 )
 def test_radarr_is_healthy_only_by_its_ping(status, body, itself):
-    assert planned.answered(status, body, "Radarr").itself is itself
+    assert planned.identify_response(status, body, "Radarr").itself is itself
 
 
 @pytest.mark.parametrize(("named", "port"), [(None, 7878), (80, 80)])
 def test_a_product_is_asked_at_the_port_of_its_own_container(named, port):
     containers = (Container("proxy", "oauth2-proxy:7", 4180), Container("app", "linuxserver/radarr:5", named))
     pod = Running("media", "radarr-0", (), graphics=False, volumes=frozenset(), containers=containers)
-    loopback, found = planned.inside(None, pod, "Radarr")
+    loopback, found = planned.forward_to_product(None, pod, "Radarr")
     assert (loopback.pod, found) == ("radarr-0", port)
 
 

@@ -150,7 +150,7 @@ def test_a_missing_key_names_the_workload_and_no_value():
     ],
 )
 def test_pods_must_find_a_node_again(objects, expected, words):
-    found = in_order(rescheduling.unschedulable(snapshot_of(*objects)))
+    found = in_order(rescheduling.check_rescheduling(snapshot_of(*objects)))
     assert named(found) == expected
     assert all(words in each.message for each in found)
 
@@ -168,8 +168,7 @@ def test_pods_must_find_a_node_again(objects, expected, words):
 )
 def test_the_loss_of_a_node(objects, expected):
     assert (
-        named(in_order(rescheduling.lost_with_one_node(snapshot_of(node("a"), node("b"), *objects))))
-        == expected
+        named(in_order(rescheduling.check_node_loss(snapshot_of(node("a"), node("b"), *objects)))) == expected
     )
 
 
@@ -236,13 +235,17 @@ def values(content, written, container=FROM_KEY, **pod):
 )
 def test_a_variable_that_was_written_later_is_compared_with_the_process(environment, expected):
     later = values("new", "2026-01-03T00:00:00Z")
-    found = changes.untried(later, changes.at_start(later, {}), place(b64encode(environment).decode()))
+    found = changes.find_untested_changes(
+        later, changes.get_startup_fingerprints(later, {}), place(b64encode(environment).decode())
+    )
     assert named(found) == ["Secret shop/login: ChangedSinceStart"] * expected
     assert "new" not in repr([later, found]).replace("renew", "")
 
 
 def test_a_value_that_was_emptied_is_called_empty():
-    (found,) = changes.untried(values("", "2026-01-03T00:00:00Z"), {}, place(b64encode(b"URL=old").decode()))
+    (found,) = changes.find_untested_changes(
+        values("", "2026-01-03T00:00:00Z"), {}, place(b64encode(b"URL=old").decode())
+    )
     assert found.message.endswith("the current value, which is empty")
 
 
@@ -251,13 +254,18 @@ def test_an_earlier_run_tells_a_restored_file_from_a_changed_one():
         "container": {"volumeMounts": [{"name": "s", "mountPath": "/s"}]},
         "volumes": [{"name": "s", "secret": {"secretName": "login"}}],
     }
-    known = changes.at_start(values("old", "2026-01-01T00:00:00Z", **mounted), {})
+    known = changes.get_startup_fingerprints(values("old", "2026-01-01T00:00:00Z", **mounted), {})
     restored, changed = (values(each, "2026-01-03T00:00:00Z", **mounted) for each in ("old", "new"))
-    assert changes.untried(restored, changes.at_start(restored, known), None) == []
-    assert len(changes.untried(changed, changes.at_start(changed, known), None)) == 1
+    assert (
+        changes.find_untested_changes(restored, changes.get_startup_fingerprints(restored, known), None) == []
+    )
+    assert (
+        len(changes.find_untested_changes(changed, changes.get_startup_fingerprints(changed, known), None))
+        == 1
+    )
     for day, expected in (("01", 0), ("03", 1)):
         said = f"..2026_01_{day}_00_00_00.1\n{sha256(b'new').hexdigest()}  -\n"
-        assert len(changes.untried(changed, {}, place(said))) == expected
+        assert len(changes.find_untested_changes(changed, {}, place(said))) == expected
 
 
 def test_the_password_of_a_database_is_on_no_command_line():
@@ -265,13 +273,15 @@ def test_the_password_of_a_database_is_on_no_command_line():
     server = {"image": "docker.io/bitnami/postgresql:16", "env": [variable]}
     logins, ran = databases.logins(api_of(secret("login", p="canary"), *workload(container=server))), []
     refusal = place('FATAL:  password authentication failed for user "wiki"', 2, ran)
-    assert named(databases.refused(logins, refusal)) == ["Secret shop/login: PasswordRejected"]
+    assert named(databases.find_rejected_passwords(logins, refusal)) == [
+        "Secret shop/login: PasswordRejected"
+    ]
     assert [("canary" in str(argv), stdin) for argv, stdin in ran] == [(False, b"canary")]
-    assert databases.refused(logins, place("1")) == []
+    assert databases.find_rejected_passwords(logins, place("1")) == []
     assert databases.accepts(logins[0], b"another", place("1")(logins[0]))
     assert not databases.accepts(logins[0], b"another", refusal(logins[0]))
     with pytest.raises(CannotObserve):
-        databases.refused(logins, place("", 127))
+        databases.find_rejected_passwords(logins, place("", 127))
     assert databases.logins(api_of(secret("login", p="x"), *workload(container={"env": [variable]}))) == []
 
 
@@ -356,7 +366,7 @@ def test_only_a_node_may_get_what_is_denied_to_anybody_or_out_of_reach(registry,
     answers = {pull: images.Registries([here], lambda _: roots).answer(pull) for pull in pulls}
     silent = images.Pull(images.Image.of("silent.example/app:1"))
     answers[silent] = TimedOut(5.0)
-    assert images.served(answers) == {f"{host}/public"}
+    assert images.list_served_repositories(answers) == {f"{host}/public"}
     assert images.for_nodes_only(answers) == {images.Pull(private), silent}
 
 

@@ -21,7 +21,7 @@ from clusterspec.probes.recovery import databases
 from clusterspec.probes.secret_stores import vault
 from clusterspec.probes.strangers import visitor
 from clusterspec.probes.tailnet.headscale import Headscale
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Completed
 from clusterspec.probes.waiting import NeverHappened, NeverObserved, Timeouts, eventually
 from clusterspec.probes.web import http
@@ -47,7 +47,7 @@ class Runs:
 
     def __call__(self, **how):
         run = self.folder / f"run-{next(self.numbers)}"
-        return refusals.recorded_in(
+        return refusals.use_ledger(
             refusals.Ledger(run, self.folder / "lasting", b"key", now=lambda: self.now, **how)
         )
 
@@ -112,7 +112,7 @@ def test_a_wait_ends_at_the_first_refusal_and_the_next_one_sends_nothing(runs, d
         for _ in range(3):
             with pytest.raises(NeverHappened, match="refuses the password of admin") as ended:
                 eventually(
-                    lambda: servers.findings(lambda: grafana.unhealthy(server)),
+                    lambda: servers.findings(lambda: grafana.check_data_sources(server)),
                     not_,
                     expected="",
                     timeouts=LONG,
@@ -123,7 +123,9 @@ def test_a_wait_ends_at_the_first_refusal_and_the_next_one_sends_nothing(runs, d
 
 def test_threads_that_begin_together_send_it_once(runs, dashboards, here):
     with runs():
-        answers = at_once(lambda _: http.get(here, dashboards.url, headers=basic(OUTDATED)), range(8))
+        answers = map_concurrently(
+            lambda _: http.get(here, dashboards.url, headers=basic(OUTDATED)), range(8)
+        )
     assert ({answer.status for answer in answers.values()}, dashboards.wrong) == ({401}, [OUTDATED])
 
 
@@ -274,7 +276,7 @@ def test_a_database(runs):
     place = Refusing("ERROR 1045 (28000): Access denied for user 'pdns'")
     login = databases.Login("dns", "mariadb-0", "db", "10.0.0.1", "Secret dns/mariadb", "key", "", b"old")
     with runs():
-        found = databases.refused([login, replace(login, key="copy")], lambda _: place)
+        found = databases.find_rejected_passwords([login, replace(login, key="copy")], lambda _: place)
     assert ([finding.reason for finding in found], place.started) == (["PasswordRejected"] * 2, 1)
 
 
@@ -308,6 +310,6 @@ def test_a_right_credential_outlives_a_restart_that_the_scenario_causes(runs, we
 def test_a_credential_may_become_valid_while_the_platform_is_built_or_mended(runs, web, here):
     with runs():
         assert statuses(web, here, 401, 200) == [401, 401]
-        with refusals.changing():
+        with refusals.suspend_and_reset():
             assert statuses(web, here, 401, 200) == [401, 200]
         assert statuses(web, here, 200) == [200]

@@ -29,7 +29,7 @@ from clusterspec.probes.oidc.relying_party import (
     Refusal,
     SignedIn,
     Start,
-    start_of,
+    parse_authorization_request,
 )
 from clusterspec.probes.oidc.walk import Walker
 from clusterspec.probes.outcomes import CannotObserve
@@ -65,7 +65,7 @@ def paths(**said: Said) -> Answer:
 
 
 def test_an_authorization_request_is_taken_apart_and_shows_no_secret() -> None:
-    start = start_of(AUTHORIZE)
+    start = parse_authorization_request(AUTHORIZE)
     assert (start.host, start.client_id, start.scopes, start.response_type, start.challenge_method) == (
         "auth.example.org",
         "app",
@@ -82,7 +82,9 @@ def test_an_authorization_request_is_taken_apart_and_shows_no_secret() -> None:
 def test_every_login_start_leads_to_a_request(app: Callable[[Answer], Sites], name: str) -> None:
     data = json.dumps({"data": {"auth_url": AUTHORIZE}})
     at = app(lambda asked: Said(data) if asked.method == "POST" else Said("", 302, AUTHORIZE))
-    assert APPLICATIONS[name].api.begin(Walker(at, at.roots), Planned()) == start_of(AUTHORIZE)
+    assert APPLICATIONS[name].api.begin(Walker(at, at.roots), Planned()) == parse_authorization_request(
+        AUTHORIZE
+    )
 
 
 @pytest.mark.parametrize("name", APPLICATIONS)

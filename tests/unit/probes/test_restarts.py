@@ -68,7 +68,7 @@ def test_a_secret_that_was_missing_is_told_and_nothing_else() -> None:
             event("Failed", "Failed to pull image"),
         ]
     )
-    assert [(one.pod, str(one.missing)) for one in restarts.waited_for(api)] == [
+    assert [(one.pod, str(one.missing)) for one in restarts.list_startup_waits(api)] == [
         ("gitea-0", "Secret gitea-oauth-client-secret"),
         ("gitea-0", "Secret gitea-oauth-client-secret"),
         ("instance-0", "Secret vault-tls"),
@@ -108,10 +108,10 @@ def test_who_was_let_wait_is_told_also_when_it_is_gone() -> None:
             event("Unhealthy", "Readiness probe failed", when=now.isoformat()),
         ]
     )
-    assert restarts.backed_off(api, begun) == (f"gitea-0: {said}",)
+    assert restarts.list_backoff_events(api, begun) == (f"gitea-0: {said}",)
 
 
 def test_what_the_api_has_forgotten_is_unknown() -> None:
     api: Any = Cluster(events=[])
     with pytest.raises(CannotObserve, match="the API server deletes Events after"):
-        restarts.backed_off(api, datetime.now(UTC) - timedelta(hours=2))
+        restarts.list_backoff_events(api, datetime.now(UTC) - timedelta(hours=2))

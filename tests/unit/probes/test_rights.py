@@ -58,7 +58,7 @@ ACCOUNT = {"Impersonate-User": "system:serviceaccount:default:default"}
 def test_a_request_needs_a_right(
     method: str, path: str, headers: Mapping[str, str], needed: list[str]
 ) -> None:
-    found = rights.of_request(method, path, headers)
+    found = rights.list_request_permissions(method, path, headers)
     assert sorted(each.without_names({}) for each in found) == needed
 
 
@@ -74,13 +74,13 @@ def test_a_secret_in_the_inventory_has_the_name_of_its_credential() -> None:
 
 def test_requests_and_kubectl_add_what_they_need_until_it_is_taken(web: WebServer, tmp_path: Path) -> None:
     kubeconfig, here = written(tmp_path, {}, web.url), LocalVantage("here")
-    rights.taken()
+    rights.take_recorded_permissions()
     Api(kubeconfig, here).request("GET", "/readyz", what="it")
     Api(kubeconfig, here, recorded=False).request("GET", "/livez", what="it")
-    assert rights.taken() == {Right("get", "/readyz")}
-    assert rights.taken() == frozenset()
+    assert rights.take_recorded_permissions() == {Right("get", "/readyz")}
+    assert rights.take_recorded_permissions() == frozenset()
     pod_host(here, kubeconfig, "probe", "node-probe-1")
-    assert {each.without_names({}) for each in rights.taken()} == {
+    assert {each.without_names({}) for each in rights.take_recorded_permissions()} == {
         "get pods in *",
         "create pods/exec in *",
         "get pods/exec in *",

@@ -155,7 +155,7 @@ def test_the_same_failure_on_all_nodes_is_one(clients):
     some = clients(PUBLIC, shut=NODES[:2]).connecting(HOST, 443)
     assert [found.object for found in some] == ["Node one", "Node two"]
     pods = {node: Place(0, "", sizes="5 0") for node in NODES}
-    (found,) = traffic.stalled(pods, dict.fromkeys(NODES, "192.0.2.1"), 100)
+    (found,) = traffic.find_stalled_downloads(pods, dict.fromkeys(NODES, "192.0.2.1"), 100)
     assert (found.object, found.reason) == ("PodNetwork of all nodes", "LargePacketsLost")
 
 
@@ -188,10 +188,10 @@ def test_resolv_conf_is_read_as_the_c_library_does():
 
 
 def test_a_zone_names_its_wildcard():
-    name = search_list.made_up("home.example")
-    (found,) = search_list.wildcard_of(
+    name = search_list.generate_unknown_hostname("home.example")
+    (found,) = search_list.find_zone_wildcard(
         "home.example", [Answer("NOERROR", (f"{name}. A {WRONG}",)), Refused()]
     )
     assert (found.object, found.reason) == ("Name *.home.example", "WildcardAnswers")
     assert WRONG in found.message
-    assert not list(search_list.wildcard_of("home.example", [Answer("NXDOMAIN"), Answer("NOERROR")]))
+    assert not list(search_list.find_zone_wildcard("home.example", [Answer("NXDOMAIN"), Answer("NOERROR")]))

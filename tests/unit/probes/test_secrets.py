@@ -315,7 +315,7 @@ def test_a_sealed_value_is_decrypted_in_its_scope(
         "spec": {"encryptedData": values},
     }
     web.replies["/apis/bitnami.com/v1alpha1/sealedsecrets?limit=500"] = 200, {"metadata": {}, "items": [item]}
-    found = sealed_secrets.unsealed(api, private(key))
+    found = sealed_secrets.decrypt_to_digests(api, private(key))
     assert found == {"n/s": {"right": digest(b"s3cr3t"), "of another name": "", "no base64": ""}}
 
 
@@ -330,7 +330,7 @@ def sealed(key: rsa.RSAPrivateKey, label: str) -> str:
 @pytest.mark.parametrize("pem", [b"nothing", private(ec.generate_private_key(ec.SECP256R1()))])
 def test_only_an_rsa_key_decrypts(api: Api, pem: bytes) -> None:
     with pytest.raises(CannotObserve, match="the sealing key"):
-        sealed_secrets.unsealed(api, pem)
+        sealed_secrets.decrypt_to_digests(api, pem)
 
 
 def test_reads_whether_a_private_key_matches_a_certificate(key: rsa.RSAPrivateKey, tmp_path: Path) -> None:
@@ -418,10 +418,10 @@ def test_lists_the_keys_and_the_served_certificate(api: Api, web: WebServer, key
     (found,) = sealed_secrets.keys(api, "kube-system")
     assert found.certificate.serial == f"{4711:x}"
     assert found.private == found.certificate.public_key
-    assert sealed_secrets.served(api, "kube-system").serial == found.certificate.serial
+    assert sealed_secrets.fetch_certificate(api, "kube-system").serial == found.certificate.serial
     web.replies[offer] = (503, {"message": "no endpoints available"})
     with pytest.raises(CannotObserve, match="no endpoints available"):
-        sealed_secrets.served(api, "kube-system")
+        sealed_secrets.fetch_certificate(api, "kube-system")
 
 
 def test_the_clusters_own_authority_is_read_from_its_issuer(api: Api, web: WebServer) -> None:

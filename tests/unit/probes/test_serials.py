@@ -15,7 +15,7 @@ TOP = 2**32 - 1
     [(2, 1, True), (1, 2, False), (1, 1, False), (0, TOP, True), (TOP, 0, False), (2**31 - 1, 0, True)],
 )
 def test_serials_wrap_around(one: int, other: int, newer: bool) -> None:  # noqa: FBT001
-    assert serials.newer(one, other) is newer
+    assert serials.is_newer(one, other) is newer
 
 
 def standing(primary: int, secondary: int, age: float, latest: int | None = None) -> Standing:

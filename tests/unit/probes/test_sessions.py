@@ -59,7 +59,7 @@ def test_a_size_is_announced_without_a_body(
 def test_a_silent_server_has_not_accepted_the_size(
     answering: Callable[..., Sites], authority: Authority, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(sessions, "_AWAITED", 0.1)
+    monkeypatch.setattr(sessions, "_RESPONSE_SECONDS", 0.1)
     assert isinstance(sessions.announce(answering(b"", closes=False), HOST, 1, authority.file), TimedOut)
 
 

@@ -9,11 +9,11 @@ from urllib.parse import unquote
 import pytest
 
 from clusterspec.applications.catalogue import APPLICATIONS
-from clusterspec.inventory.problem import Problem
-from clusterspec.jsonobjects import shaped
+from clusterspec.inventory.problem import UserError
+from clusterspec.jsonobjects import require_shape
 from clusterspec.probes.oidc.relying_party import Access
 from clusterspec.probes.settings import holdings, platform, providers
-from clusterspec.probes.settings.recorded import differences, flat, of_the_platform
+from clusterspec.probes.settings.recorded import differences, exclude_scenario_objects, flat
 from clusterspec.probes.vantage import Completed
 from clusterspec.provisioning.secret import Secret
 from clusterspec.reports import store
@@ -68,7 +68,7 @@ def test_the_signature_of_an_uploaded_icon_is_neither_kept_nor_a_difference(url)
 
 def test_what_scenarios_create_is_left_out():
     name = Run(store.new_run_id(), "gw1").new_name()
-    found = of_the_platform(
+    found = exclude_scenario_objects(
         {f"User {name}": {}, f"DNS record a-{host_label(name)}.example A": {}, "Role clusterspec-read": {}}
     )
     assert list(found) == ["Role clusterspec-read"]
@@ -113,7 +113,7 @@ def test_the_zone_is_kept_without_what_changes_by_itself():
         inside = SimpleNamespace(
             name="pod", run=lambda argv, timeout: Completed(argv, 0, printed[argv[1]], "", timeout)
         )
-        return platform.of_zone(inside, "z.example")
+        return platform.read_zone_settings(inside, "z.example")
 
     address, owner = (
         "w.z.example\t60\tIN\tA\t192.0.2.1",
@@ -172,7 +172,7 @@ def test_authentik_is_kept_by_names_so_that_a_rebuild_changes_nothing():
             assert list(authentik.of_answer("GET", url, 200, json.dumps(whole))) == []
             return whole["results"]
 
-        return providers.of_authentik(listed)
+        return providers.read_authentik_settings(listed)
 
     assert built() == built()
     assert "canary" not in str(built())
@@ -206,7 +206,7 @@ def test_settings_and_ends_of_applications_that_the_lab_lacks(name, kept, ends):
 
     def call(_method, path, shape, **_):
         asked = re.split("[?&](?:per)?page=", unquote(path))[0]
-        return 200, shaped(known[f"administrator: {asked}"].json, shape)
+        return 200, require_shape(known[f"administrator: {asked}"].json, shape)
 
     administration = SimpleNamespace(access=Access("admin", Secret("a", "made-up")), call=call)
     found = APPLICATIONS[name].settings(administration)
@@ -231,7 +231,7 @@ def test_settings_and_ends_of_applications_that_the_lab_lacks(name, kept, ends):
 )
 def test_an_answer_of_another_shape_is_named_by_its_place_and_not_quoted(answer, shape, said):
     with pytest.raises(ValueError, match=f"^{re.escape(said)}$"):
-        shaped(answer, shape)
+        require_shape(answer, shape)
 
 
 @pytest.mark.parametrize("answer", [None, [], [None], {}], ids=json.dumps)
@@ -256,7 +256,7 @@ def test_the_file_of_accepted_settings(tmp_path):
         ('{"settings": {"Vault": {"Vault role ci": {"ttl": 60}}}}', "Vault / Vault role ci / ttl: .* string"),
     ):
         file.write_text(text)
-        with pytest.raises(Problem, match=why):
+        with pytest.raises(UserError, match=why):
             baseline.read(file)
 
 
@@ -282,7 +282,7 @@ def holding(*objects, volume="one", cluster="first"):
     ],
 )
 def test_what_is_gone_or_has_another_volume_is_lost(accepted, present, lost):
-    assert [f"{one.object}: {one.reason}" for one in holdings.losses(accepted, present)] == lost
+    assert [f"{one.object}: {one.reason}" for one in holdings.find_losses(accepted, present)] == lost
 
 
 def routing(*paths, name="web", notes=()):
@@ -324,10 +324,10 @@ def mounting(**volume):
     ],
 )
 def test_an_object_that_stays_may_lose_a_part(accepted, present, lost):
-    assert [one.reason for one in holdings.losses(holding(accepted), present)] == lost
+    assert [one.reason for one in holdings.find_losses(holding(accepted), present)] == lost
 
 
 def test_an_ingress_that_was_accepted_by_its_hosts_alone_is_still_watched():
     accepted = {"Ingress shop/web": {"hosts": "shop.example.org"}}
-    assert holdings.losses(accepted, holding(routing("/"))) == []
-    assert [one.reason for one in holdings.losses(accepted, holding())] == ["Deleted"]
+    assert holdings.find_losses(accepted, holding(routing("/"))) == []
+    assert [one.reason for one in holdings.find_losses(accepted, holding())] == ["Deleted"]

@@ -106,7 +106,7 @@ def test_finds_services_in_terminating_namespaces(api: Api, web: WebServer) -> N
         {"metadata": {"name": "shop"}},
         {"metadata": {"name": "scratch", "deletionTimestamp": "2026-01-01T00:00:00Z"}},
     )
-    assert [one.name for one in address_requests.terminating(api)] == ["goes"]
+    assert [one.name for one in address_requests.list_terminating_holders(api)] == ["goes"]
 
 
 # --- certificates
@@ -150,12 +150,12 @@ def test_the_words_about_a_bad_key_do_not_quote_it() -> None:
 
 def test_only_a_greeting_is_taken_for_one(web: WebServer, here: LocalVantage) -> None:
     web.replies["/"] = 200, {"namespace": "n", "pod": "p", "node": "worker0"}
-    assert greeting.ask(here, "127.0.0.1", web.port) == Greeting("n", "p", "worker0")
+    assert greeting.fetch_greeting(here, "127.0.0.1", web.port) == Greeting("n", "p", "worker0")
     web.replies["/"] = 503, {"namespace": "n", "pod": "p", "node": "worker0"}
-    assert isinstance(greeting.ask(here, "127.0.0.1", web.port), Malformed)
+    assert isinstance(greeting.fetch_greeting(here, "127.0.0.1", web.port), Malformed)
     web.replies["/"] = 200, b"<html>it works</html>"
-    assert isinstance(greeting.ask(here, "127.0.0.1", web.port), Malformed)
-    assert greeting.ask(here, "127.0.0.1", 1) == Refused()
+    assert isinstance(greeting.fetch_greeting(here, "127.0.0.1", web.port), Malformed)
+    assert greeting.fetch_greeting(here, "127.0.0.1", 1) == Refused()
 
 
 # --- leadership
@@ -163,10 +163,10 @@ def test_only_a_greeting_is_taken_for_one(web: WebServer, here: LocalVantage) ->
 
 def test_reads_who_leads(api: Api, web: WebServer) -> None:
     path = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-scheduler"
-    assert leadership.of(api, "kube-scheduler") is None
+    assert leadership.get_leadership(api, "kube-scheduler") is None
     spec = {"holderIdentity": "controlplane1_2f", "renewTime": "2025-12-10T08:00:00.000000Z"}
     web.replies[path] = 200, {"spec": spec}
-    found = leadership.of(api, "kube-scheduler")
+    found = leadership.get_leadership(api, "kube-scheduler")
     assert found is not None
     assert (found.host, found.renewed) == ("controlplane1", datetime(2025, 12, 10, 8, tzinfo=UTC))
 
@@ -220,13 +220,13 @@ def test_a_kind_that_the_preferred_version_lacks_is_found(api: Api, web: WebServ
 
 def test_tells_what_became_of_the_objects(api: Api, web: WebServer) -> None:
     serve(web, thing("same"), thing("changed"), thing("replaced"), thing("gone"))
-    before = objects.everything(api)
+    before = objects.snapshot_objects(api)
     replaced = thing("replaced")
     replaced["metadata"]["uid"] = "another"
     same = thing("same", status={"seen": "now"})
     same["metadata"] |= {"resourceVersion": "9", "managedFields": [{"time": "now"}]}
     serve(web, same, thing("changed", data={"key": "other"}), replaced, thing("new"))
-    assert objects.changes(before, objects.everything(api)) == Changes(
+    assert objects.changes(before, objects.snapshot_objects(api)) == Changes(
         created=("configmaps ns/new",),
         deleted=("configmaps ns/gone",),
         replaced=("configmaps ns/replaced",),
@@ -242,13 +242,13 @@ def test_what_runs_by_the_clock_is_left_out(api: Api, web: WebServer) -> None:
 
     pod, job = owned("pod", "Job", "job"), owned("job", "CronJob", "nightly")
     serve(web, pod, job, thing("nightly"), owned("another", "Job", "by hand"), thing("by hand"))
-    assert {one.name for one in objects.everything(api).values()} == {"nightly", "another", "by hand"}
+    assert {one.name for one in objects.snapshot_objects(api).values()} == {"nightly", "another", "by hand"}
 
 
 def test_an_api_without_any_object_was_not_observed(api: Api, web: WebServer) -> None:
     serve(web)
     with pytest.raises(CannotObserve, match="no object of any kind"):
-        objects.everything(api)
+        objects.snapshot_objects(api)
 
 
 # --- planned
@@ -330,7 +330,7 @@ def test_adds_up_what_a_pods_containers_use(api: Api, web: WebServer) -> None:
     containers = [{"usage": {"cpu": "1500u", "memory": "1Mi"}}, {"usage": {"cpu": "1m", "memory": "24Ki"}}]
     item = {"metadata": {"name": "greeter", "namespace": "ns"}, "containers": containers}
     web.replies["/apis/metrics.k8s.io/v1beta1/namespaces/ns/pods?limit=500"] = listed(item)
-    (found,) = usage.of_pods(api, "ns")
+    (found,) = usage.list_pod_usage(api, "ns")
     assert (found.cpu_cores, found.memory_bytes) == (0.0025, 2**20 + 24 * 2**10)
 
 
@@ -361,15 +361,15 @@ def test_a_status_from_before_a_power_cut_is_stale(api: Api, web: WebServer) -> 
     web.replies[lease] = (200, {"spec": {"holderIdentity": "w", "renewTime": "2026-01-01T11:59:59.900000Z"}})
     unready = a_pod("seen-to-be-dead", "2026-01-01T11:00:00Z", ready=False)
     web.replies[pods] = listed(a_pod("old", "2026-01-01T11:00:00Z"), unready)
-    assert stale_status.of(api, "w", cut) == (
+    assert stale_status.find_stale_status(api, "w", cut) == (
         "w has not renewed its lease since 12:00:00",
         "n/old has a status from before 12:00:00",
     )
     web.replies[lease] = (200, {"spec": {"holderIdentity": "w", "renewTime": "2026-01-01T12:00:09.100000Z"}})
     web.replies[pods] = listed(a_pod("old", "2026-01-01T12:00:11Z"), unready)
-    assert stale_status.of(api, "w", cut) == ()
+    assert stale_status.find_stale_status(api, "w", cut) == ()
     web.replies[lease] = (404, {"kind": "Status", "reason": "NotFound"})
-    assert stale_status.of(api, "w", cut) == ("w has not renewed its lease since 12:00:00",)
+    assert stale_status.find_stale_status(api, "w", cut) == ("w has not renewed its lease since 12:00:00",)
 
 
 def _written(manager: str, time: str, *fields: str, **more: str) -> dict[str, Any]:
@@ -439,7 +439,7 @@ def test_images_are_known_by_tag_and_digest(api: Api, web: WebServer) -> None:
         )
     ]
     web.replies["/api/v1/pods?limit=500"] = listed(*pods, {"metadata": {"name": "pending"}, "spec": {}})
-    assert workload_images.running(api) == {
+    assert workload_images.list_running_images(api) == {
         "busybox": "cccccccccccc",
         "hub:5000/git": "1.24 aaaaaaaaaaaa, 1.24 bbbbbbbbbbbb",
         "vault": "dddddddddddd",

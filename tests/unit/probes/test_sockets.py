@@ -30,10 +30,10 @@ def reasons(*tables, ready=600, **more):
         for number in range(len(tables))
     ]
     done = SimpleNamespace(returncode=0, stdout="".join(f"{at} {one}\n" for at, one in enumerate(tables)))
-    found = sockets.listening(
+    found = sockets.read_listening_sockets(
         sockets.backends(api_of(service, *pods)), lambda _: SimpleNamespace(run=lambda _: done)
     )
-    return [one.reason for one in sockets.unreachable(found)]
+    return [one.reason for one in sockets.find_unreachable_services(found)]
 
 
 @pytest.mark.parametrize(

@@ -57,18 +57,18 @@ def bound(subject, *rules):
     ],
 )
 def test_rights_of_anybody(subject, granted, reason):
-    assert [each.reason for each in grants.granted_to_anybody(bound(subject, granted))] == [reason] * bool(
+    assert [each.reason for each in grants.find_broad_grants(bound(subject, granted))] == [reason] * bool(
         reason
     )
 
 
 def test_a_pod_that_may_do_everything():
     account = {"kind": "ServiceAccount", "name": "wiki", "namespace": "shop"}
-    assert named(grants.administering_pods(bound(account, rule("*", "*")), ())) == [
+    assert named(grants.find_cluster_admin_pods(bound(account, rule("*", "*")), ())) == [
         "ClusterRoleBinding b: PodAdministersCluster"
     ]
-    assert not named(grants.administering_pods(bound(account, rule("*", "*")), {"shop"}))
-    assert not named(grants.administering_pods(bound(account, rule("list", "*")), ()))
+    assert not named(grants.find_cluster_admin_pods(bound(account, rule("*", "*")), {"shop"}))
+    assert not named(grants.find_cluster_admin_pods(bound(account, rule("list", "*")), ()))
 
 
 @pytest.fixture
@@ -170,6 +170,6 @@ def test_an_access_token_of_gitea_says_nothing_about_its_password(site):
 
 def test_a_website_that_answers_every_path_with_its_first_page_shows_no_internals(site):
     pages = {"/.env": (200, "<html>"), "/.git/HEAD": (200, "<html>"), "/metrics": (200, "# HELP up\n")}
-    assert [each.message for each in visitor.internals(site(pages))] == [
+    assert [each.message for each in visitor.find_exposed_internals(site(pages))] == [
         "a visitor without an account may read /metrics"
     ]

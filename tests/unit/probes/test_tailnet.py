@@ -10,7 +10,7 @@ from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.tailnet.client import Client, Pong
 from clusterspec.probes.tailnet.headscale import Headscale
 from clusterspec.probes.tailnet.rules import Plan
-from clusterspec.probes.tailnet.survey import Survey, answering
+from clusterspec.probes.tailnet.survey import Survey, filter_reachable
 from clusterspec.probes.vantage import Completed, LocalVantage
 from tests.ports import free_port
 
@@ -172,9 +172,9 @@ def test_a_failover_needs_another_router_and_one_connection(survey, web):
 
 def test_a_vip_that_is_down_at_home_is_not_the_fault_of_the_tailnet(here, web):
     places = (("127.0.0.1", web.port), ("127.0.0.1", free_port()))
-    assert answering(here, places) == places[:1]
+    assert filter_reachable(here, places) == places[:1]
     with pytest.raises(CannotObserve, match="no VIP answers"):
-        answering(here, places[1:])
+        filter_reachable(here, places[1:])
 
 
 def test_a_path_that_becomes_direct_late_is_no_finding(survey, machine, monkeypatch):

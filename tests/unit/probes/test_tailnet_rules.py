@@ -45,54 +45,54 @@ def without(member):
 
 def test_the_other_devices_of_the_owner_do_not_count():
     found = (
-        *rules.of_membership(PLAN, ALL),
-        *rules.of_connections(PLAN, ALL, STATUS),
-        *rules.of_routers(PLAN, ALL),
-        *rules.of_holder(PLAN, ALL, NOW),
-        *rules.of_keys(PLAN, ALL, KEY, NOW),
-        *rules.of_vps(PLAN, STATUS),
+        *rules.check_membership(PLAN, ALL),
+        *rules.check_connections(PLAN, ALL, STATUS),
+        *rules.check_routers(PLAN, ALL),
+        *rules.check_primary_router(PLAN, ALL, NOW),
+        *rules.check_key_expiry(PLAN, ALL, KEY, NOW),
+        *rules.check_vps(PLAN, STATUS),
     )
     assert found == ()
 
 
 @pytest.mark.parametrize(("member", "machine"), [(B, "b"), (W, "w"), (VPS, "vps")])
 def test_a_machine_without_a_node_is_named(member, machine):
-    assert named(rules.of_membership(PLAN, without(member))) == [f"{machine}: NotJoined"]
-    assert named(rules.of_connections(PLAN, without(member), STATUS)) == [f"{machine}: NotJoined"]
+    assert named(rules.check_membership(PLAN, without(member))) == [f"{machine}: NotJoined"]
+    assert named(rules.check_connections(PLAN, without(member), STATUS)) == [f"{machine}: NotJoined"]
 
 
 @pytest.mark.parametrize(("online", "stale"), [("2", "9"), ("9", "2")])
 def test_of_two_nodes_the_offline_one_is_to_be_removed_and_nothing_else_is_red(online, stale):
     twins = (replace(B, id=name, online=name == online) for name in ("2", "9"))
     members = (*without(B), *twins)
-    (found,) = rules.of_membership(PLAN, members)
+    (found,) = rules.check_membership(PLAN, members)
     assert named([found]) == ["b: DuplicateNode"]
     assert f"--identifier {stale}" in found.remediation
-    assert (*rules.of_connections(PLAN, members, STATUS), *rules.of_routers(PLAN, members)) == ()
+    assert (*rules.check_connections(PLAN, members, STATUS), *rules.check_routers(PLAN, members)) == ()
 
 
 @pytest.mark.parametrize("online", [True, False])
 def test_of_two_nodes_in_the_same_state_none_is_to_be_removed(online):
     members = (*without(B), *(replace(B, id=name, online=online) for name in ("2", "9")))
-    (found,) = rules.of_membership(PLAN, members)
+    (found,) = rules.check_membership(PLAN, members)
     assert (found.reason, "delete" in found.remediation) == ("DuplicateNode", False)
 
 
 def test_the_approval_of_the_route_withdraws_no_other():
-    (found,) = rules.of_routers(PLAN, but(B, approved=("192.0.2.0/24",)))
+    (found,) = rules.check_routers(PLAN, but(B, approved=("192.0.2.0/24",)))
     assert f"--routes 192.0.2.0/24,{ROUTE}`" in found.remediation
 
 
 def test_an_offline_router_is_not_to_be_removed():
-    (found,) = rules.of_holder(PLAN, but(A, online=False), NOW)
+    (found,) = rules.check_primary_router(PLAN, but(A, online=False), NOW)
     assert found.remediation.startswith("Start its tailscaled")
 
 
 def test_the_control_server_is_blamed_only_if_no_node_is_connected():
     nobody = [replace(one, online=False) for one in ALL]
-    assert named(rules.of_connections(PLAN, but(W, online=False), STATUS)) == ["w: Offline"]
-    assert named(rules.of_connections(PLAN, nobody, STATUS)) == [f"{CONTROL}: NoNodeConnected"]
-    assert len(list(rules.of_connections(PLAN, nobody, Status("NoDaemon")))) == 4
+    assert named(rules.check_connections(PLAN, but(W, online=False), STATUS)) == ["w: Offline"]
+    assert named(rules.check_connections(PLAN, nobody, STATUS)) == [f"{CONTROL}: NoNodeConnected"]
+    assert len(list(rules.check_connections(PLAN, nobody, Status("NoDaemon")))) == 4
 
 
 @pytest.mark.parametrize(
@@ -115,7 +115,7 @@ def test_the_control_server_is_blamed_only_if_no_node_is_connected():
     ],
 )
 def test_routers(members, expected):
-    assert named(rules.of_routers(PLAN, members)) == expected
+    assert named(rules.check_routers(PLAN, members)) == expected
 
 
 @pytest.mark.parametrize(
@@ -128,12 +128,12 @@ def test_routers(members, expected):
     ],
 )
 def test_the_serving_router(members, expected):
-    assert named(rules.of_holder(PLAN, members, NOW)) == expected
+    assert named(rules.check_primary_router(PLAN, members, NOW)) == expected
 
 
 def test_a_restart_of_headscale_is_advised_only_if_a_router_is_able():
-    (able,) = rules.of_holder(PLAN, but(A, served=()), NOW)
-    (unable,) = rules.of_holder(PLAN, [replace(one, served=(), online=False) for one in ALL], NOW)
+    (able,) = rules.check_primary_router(PLAN, but(A, served=()), NOW)
+    (unable,) = rules.check_primary_router(PLAN, [replace(one, served=(), online=False) for one in ALL], NOW)
     assert (able.remediation, "Restart" in unable.remediation) == ("Restart Headscale.", False)
 
 
@@ -147,7 +147,7 @@ def test_a_restart_of_headscale_is_advised_only_if_a_router_is_able():
     ],
 )
 def test_the_successor_of_a_lost_router(members, expected):
-    assert named(rules.of_successor(PLAN, members, "a", NOW)) == expected
+    assert named(rules.check_failover(PLAN, members, "a", NOW)) == expected
 
 
 @pytest.mark.parametrize(
@@ -160,36 +160,41 @@ def test_the_successor_of_a_lost_router(members, expected):
     ],
 )
 def test_the_client_of_the_vps(status, lost, reason):
-    assert named(rules.of_vps(PLAN, status, lost)) == [f"vps: {reason}"]
+    assert named(rules.check_vps(PLAN, status, lost)) == [f"vps: {reason}"]
 
 
 def test_a_router_that_answers_pings_is_told_from_a_silent_one():
     failed = {"10.0.3.2:443": TimedOut(2.0)}
-    (filtering,), (silent,) = (rules.of_forwarding("a", pong, failed) for pong in (Pong("DERP(lab)"), None))
+    (filtering,), (silent,) = (
+        rules.check_forwarding("a", pong, failed) for pong in (Pong("DERP(lab)"), None)
+    )
     assert named([filtering, silent]) == ["a: RouterNotForwarding", "a: RouterSilent"]
     assert named(map(rules.needs_control, (filtering, silent))) == ["a: RouterNotForwarding", "vps: Relayed"]
-    assert list(rules.of_forwarding("a", None, {})) == []
+    assert list(rules.check_forwarding("a", None, {})) == []
 
 
 def test_the_vps_is_blamed_only_if_every_path_is_relayed():
     direct, relayed = Pong("203.0.113.1:41641"), Pong("DERP(lab)")
-    assert named(rules.of_paths({"a": direct, "b": direct})) == []
-    assert named(rules.of_paths({"a": relayed, "b": relayed})) == ["vps: Relayed"]
-    assert named(rules.of_paths({"a": relayed, "b": None, "c": direct})) == ["a: Relayed", "b: RouterSilent"]
+    assert named(rules.check_direct_paths({"a": direct, "b": direct})) == []
+    assert named(rules.check_direct_paths({"a": relayed, "b": relayed})) == ["vps: Relayed"]
+    assert named(rules.check_direct_paths({"a": relayed, "b": None, "c": direct})) == [
+        "a: Relayed",
+        "b: RouterSilent",
+    ]
 
 
 def test_only_the_tunnel_is_a_wrong_way_to_a_vip():
     near = {"10.0.3.1": Hop("lo", None), "10.0.3.2": Hop("eth0", None), "10.0.3.3": NoRoute("unreachable")}
-    assert named(rules.of_own_routes("a", near)) == []
+    assert named(rules.check_local_routes("a", near)) == []
     far = {**near, "10.0.3.2": Hop("tailscale0", None)}
-    assert named(rules.of_own_routes("a", far)) == ["a: OwnNetworkThroughTunnel"]
+    assert named(rules.check_local_routes("a", far)) == ["a: OwnNetworkThroughTunnel"]
 
 
 @pytest.mark.parametrize(("days", "reason"), [(0, "KeyExpired"), (29, "KeyExpiresSoon"), (30, "")])
 def test_keys(days, reason):
     end = NOW + timedelta(days=days)
     expected = [f"vps: {reason}", f"Tailnet API key 7: {reason}"] if reason else []
-    assert named(rules.of_keys(PLAN, but(VPS, expires=end), ApiKey("7", end), NOW)) == expected
+    assert named(rules.check_key_expiry(PLAN, but(VPS, expires=end), ApiKey("7", end), NOW)) == expected
 
 
 def shown(days, *, verified=True):
@@ -206,5 +211,5 @@ def shown(days, *, verified=True):
     ],
 )
 def test_the_certificate(seen, reasons):
-    found: list[Finding] = list(rules.of_certificate(PLAN, seen, NOW))
+    found: list[Finding] = list(rules.check_certificate(PLAN, seen, NOW))
     assert named(found) == [f"{CONTROL}: {reason}" for reason in reasons]

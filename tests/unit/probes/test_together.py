@@ -7,7 +7,7 @@ from threading import Barrier
 import pytest
 
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.together import at_once
+from clusterspec.probes.together import map_concurrently
 
 
 def test_all_are_looked_at_at_the_same_time() -> None:
@@ -17,11 +17,11 @@ def test_all_are_looked_at_at_the_same_time() -> None:
         meeting.wait()
         return place.upper()
 
-    assert list(at_once(look, ("c", "a", "b")).items()) == [("c", "C"), ("a", "A"), ("b", "B")]
+    assert list(map_concurrently(look, ("c", "a", "b")).items()) == [("c", "C"), ("a", "A"), ("b", "B")]
 
 
 def test_nowhere_is_nothing() -> None:
-    assert at_once(str, ()) == {}
+    assert map_concurrently(str, ()) == {}
 
 
 def test_what_cannot_be_observed_is_told() -> None:
@@ -29,4 +29,4 @@ def test_what_cannot_be_observed_is_told() -> None:
         raise CannotObserve(place, "here", "it is dark")
 
     with pytest.raises(CannotObserve, match="first"):
-        at_once(look, ("first", "second"))
+        map_concurrently(look, ("first", "second"))

@@ -11,7 +11,7 @@ BARE = "/lib/kubelet/pods/1a2b/volumes/kubernetes.io~csi/pvc-1/mount"
 
 def reasons(line, statfs="ok", *, path="/data", writable=True):
     mount = mounts.Mount("PersistentVolumeClaim shop/data", "Pod shop/web", "app", "abc", path, writable)
-    found = mounts.parsed(mount, f"{ROOT}\n{line}\nstatfs {statfs}\n")
+    found = mounts.parse_mountinfo(mount, f"{ROOT}\n{line}\nstatfs {statfs}\n")
     return found and [finding.reason for finding in mounts.findings([found])]
 
 
@@ -52,17 +52,17 @@ def test_a_file_system_that_does_not_answer(statfs, expected):
 
 def test_the_data_and_the_metadata_of_a_thin_pool():
     status = "vg-pool-tpool: 0 209715200 thin-pool 5 1200/24000 1556480/1638400 - rw discard_passdown"
-    data, metadata = pools.of_status("a", status)
+    data, metadata = pools.parse_dmsetup_status("a", status)
     assert (data.state, data.is_nearly_full) == ("thin pool vg-pool-tpool: 95.0 GiB of 100.0 GiB (95%)", True)
     assert not metadata.is_nearly_full
 
 
 def test_a_pool_that_has_failed_is_not_taken_for_none():
     with pytest.raises(CannotObserve):
-        list(pools.of_status("a", "vg-pool-tpool: 0 209715200 thin-pool Fail"))
+        list(pools.parse_dmsetup_status("a", "vg-pool-tpool: 0 209715200 thin-pool Fail"))
 
 
 def test_the_disks_of_longhorn():
     disks = {"ssd": {"storageMaximum": 1000, "storageAvailable": 50}, "absent": {"storageMaximum": 0}}
-    (level,) = pools.of_longhorn({"metadata": {"name": "a"}, "status": {"diskStatus": disks}})
+    (level,) = pools.measure_longhorn_disks({"metadata": {"name": "a"}, "status": {"diskStatus": disks}})
     assert (level.object, level.used, level.is_nearly_full) == ("Node a", 950, True)

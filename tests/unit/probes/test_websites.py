@@ -332,7 +332,7 @@ def test_reads_the_types_of_recent_challenges_from_events(api: Api, web: WebServ
         {"message": f"Presented challenge using {kind} challenge mechanism"} for kind in ("DNS-01", "HTTP-01")
     ]
     web.replies["/api/v1/events?limit=500"] = listed(*said, {"message": "Started container"})
-    assert cert_manager.presented(api) == {"DNS-01", "HTTP-01"}
+    assert cert_manager.list_presented_challenges(api) == {"DNS-01", "HTTP-01"}
 
 
 def test_reads_stored_certificates_and_the_trust_bundle(api: Api, web: WebServer, tmp_path: Path) -> None:
@@ -340,13 +340,13 @@ def test_reads_stored_certificates_and_the_trust_bundle(api: Api, web: WebServer
     pem = authority.file.read_text()
     secret = "/api/v1/namespaces/shop/secrets/a-tls"
     trust = "/api/v1/configmaps?limit=500&fieldSelector=metadata.name%3Dtrust"
-    assert cert_manager.stored(api, "shop", "a-tls") is None
+    assert cert_manager.read_stored_certificate(api, "shop", "a-tls") is None
     web.replies[secret] = (200, {"data": {"tls.crt": b64encode(pem.encode()).decode()}})
     web.replies[trust] = listed(
         named("trust") | {"data": {"ca.crt": pem + pem}},
         {"metadata": {"name": "trust", "namespace": "other"}},
     )
-    stored = cert_manager.stored(api, "shop", "a-tls")
+    stored = cert_manager.read_stored_certificate(api, "shop", "a-tls")
     assert stored is not None
     assert stored.serial == f"{authority.certificate.serial_number:x}"
     assert cert_manager.bundles(api, "trust", "ca.crt") == {"shop": (stored, stored), "other": ()}
@@ -399,7 +399,7 @@ def test_a_claim_may_wait_for_its_first_pod(api: Api, web: WebServer) -> None:
     )
     mounted = [{"name": "d", "persistentVolumeClaim": {"claimName": "wanted"}}]
     web.replies["/api/v1/pods?limit=500"] = listed(named("app-0") | {"spec": {"volumes": mounted}})
-    assert [one.name for one in storage.unbound(api)] == ["lost", "stuck", "wanted"]
+    assert [one.name for one in storage.find_unbound_pvcs(api)] == ["lost", "stuck", "wanted"]
 
 
 def test_reads_deployments_with_their_claims(api: Api, web: WebServer) -> None:
@@ -410,4 +410,4 @@ def test_reads_deployments_with_their_claims(api: Api, web: WebServer) -> None:
     web.replies["/api/v1/namespaces/shop/pods?limit=500"] = listed(
         named("app-0") | {"spec": {"volumes": mounted}}, named("other") | {"spec": {}}
     )
-    assert storage.mounted(api, "shop") == {"app-0": ("data",), "other": ()}
+    assert storage.list_mounted_pvcs(api, "shop") == {"app-0": ("data",), "other": ()}

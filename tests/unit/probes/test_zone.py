@@ -94,4 +94,6 @@ def test_recognises_private_addresses(address: str, private: bool) -> None:  # n
     assert zone.is_private(address) is private
     rdtype = "AAAA" if ":" in address else "A"
     record = Record("x.", rdtype, 60, address)
-    assert zone.private([record, Record("x.", "TXT", 60, "10.0.3.2")]) == ((record,) if private else ())
+    assert zone.find_private_records([record, Record("x.", "TXT", 60, "10.0.3.2")]) == (
+        (record,) if private else ()
+    )

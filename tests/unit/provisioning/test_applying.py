@@ -20,7 +20,7 @@ SECRET = "{apiVersion: v1, kind: Secret, metadata: {name: key, namespace: dns}, 
     ids=["both kinds", "another kind", "no namespace", "no YAML"],
 )
 def test_all_else_is_left_to_kubectl(manifest, number):
-    assert len(applying.plain(manifest)) == number
+    assert len(applying.parse_config_objects(manifest)) == number
 
 
 @pytest.mark.parametrize(
@@ -31,5 +31,5 @@ def test_only_an_api_that_did_not_answer_is_asked_again(status, said, error):
     reply = SimpleNamespace(status=status, data=said.encode())
     api = SimpleNamespace(unrecorded=lambda: api, request=lambda *_, **__: reply)
     with pytest.raises(OSError, match=f"secret/key could not be applied: .*{said}") as raised:
-        applying.apply(api, *applying.plain(SECRET))
+        applying.apply(api, *applying.parse_config_objects(SECRET))
     assert raised.type is error

@@ -19,7 +19,15 @@ from clusterspec.probes.waiting import NeverHappened, NeverObserved, Timeouts
 from clusterspec.provisioning import converge as module
 from clusterspec.provisioning import events
 from clusterspec.provisioning.converge import ProvisioningFailed, converge
-from clusterspec.provisioning.events import Console, Everyone, Outcome, PhaseEvent, PhaseLog, Silence, Wait
+from clusterspec.provisioning.events import (
+    Console,
+    ListenerGroup,
+    NullListener,
+    Outcome,
+    PhaseEvent,
+    PhaseLog,
+    Wait,
+)
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, PlanError, Unit
 
@@ -52,7 +60,7 @@ class World:
         return Path(f"/logs/{unit}")
 
 
-class Heard(Silence):
+class Heard(NullListener):
     def __init__(self) -> None:
         self.events: dict[str, PhaseEvent] = {}
         self.waits: list[Wait] = []
@@ -240,7 +248,7 @@ def test_a_start_that_never_gets_an_answer_says_whose() -> None:
 
 
 def test_what_an_interrupt_left_at_work_can_be_waited_for(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(module, "POLITE", 0.1)
+    monkeypatch.setattr(module, "INTERRUPT_GRACE_SECONDS", 0.1)
     world, left = World(), threading.Event()
 
     def slow(context: World) -> None:
@@ -253,7 +261,7 @@ def test_what_an_interrupt_left_at_work_can_be_waited_for(monkeypatch: pytest.Mo
         converge([unit("a", start=slow)], world)
     assert world.happened == []
     left.set()
-    module.at_rest()
+    module.wait_for_unit_threads()
     assert world.happened == ["written"]
 
 
@@ -356,7 +364,7 @@ def test_an_interrupt_that_takes_a_report_along_still_ends_the_build(monkeypatch
 
 
 def test_an_interrupt_does_not_wait_for_ever_for_a_start_that_hangs(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(module, "POLITE", 0.2)
+    monkeypatch.setattr(module, "INTERRUPT_GRACE_SECONDS", 0.2)
     released = threading.Event()
 
     def hang(_world: World) -> None:
@@ -379,7 +387,7 @@ def test_a_patience_that_the_inventory_does_not_name_is_refused_before_anything_
 
 
 def test_a_listener_that_breaks_is_not_taken_for_success() -> None:
-    class Broken(Silence):
+    class Broken(NullListener):
         def finished(self, event: PhaseEvent) -> None:
             raise ValueError(f"cannot write {event.unit}")
 
@@ -407,7 +415,7 @@ def test_a_long_wait_is_told() -> None:
 
 
 def test_signs_of_life_are_asked_for_once_for_all_gates(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(module, "LOOK_EVERY", 3600.0)
+    monkeypatch.setattr(module, "PROCESS_CHECK_SECONDS", 3600.0)
     asked: list[int] = []
 
     class Counting(World):
@@ -445,7 +453,7 @@ def test_without_a_log_there_are_no_events(tmp_path: Path) -> None:
 
 def test_the_console_tells_waits_and_ends_on_one_line_each() -> None:
     stream = io.StringIO()
-    console = Everyone((Silence(), Console(stream)))
+    console = ListenerGroup((NullListener(), Console(stream)))
     console.waiting(Wait("01-infrastructure", "etcd", "3 members", ["a", "b\n"], 7.0, 60.0))
     console.finished(dataclasses.replace(EVENT, detail="first\nsecond"))
     assert stream.getvalue().splitlines() == [

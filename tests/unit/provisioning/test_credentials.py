@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from clusterspec.inventory import Credential, Inventory, SecretRef, load
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning import credentials
 from clusterspec.provisioning.secret import Secret, redacted
 
@@ -86,28 +86,28 @@ def test_a_secret_in_the_cluster_is_asked_for() -> None:
 
 def test_a_key_that_the_cluster_s_secret_has_not() -> None:
     inventory = with_credential(kubernetes_secret=SecretRef("harbor", "admin", "password"))
-    with pytest.raises(Problem, match="Secret harbor/admin has no key 'password'") as raised:
+    with pytest.raises(UserError, match="Secret harbor/admin has no key 'password'") as raised:
         credentials.secret(inventory, "kubeconfig", lambda *_: {"other": VALUE})
     assert VALUE not in str(raised.value)
 
 
 def test_an_unknown_name_says_which_there_are() -> None:
-    with pytest.raises(Problem, match=r"has no credential 'vault'\n.*present: kubeconfig"):
+    with pytest.raises(UserError, match=r"has no credential 'vault'\n.*present: kubeconfig"):
         resolve(load(MINIMAL), "vault")
 
 
 def test_a_variable_that_is_not_set(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.delenv("SOME_TOKEN", raising=False)
-    with pytest.raises(Problem, match=r"'kubeconfig' is in \$SOME_TOKEN, which is not set"):
+    with pytest.raises(UserError, match=r"'kubeconfig' is in \$SOME_TOKEN, which is not set"):
         resolve(with_credential(environment="SOME_TOKEN"))
 
 
 def test_a_file_that_went_away_or_is_empty(tmp_path: Path) -> None:
     inventory = with_credential(file=tmp_path / "token")
-    with pytest.raises(Problem, match="'kubeconfig' cannot be read"):
+    with pytest.raises(UserError, match="'kubeconfig' cannot be read"):
         resolve(inventory)
     (tmp_path / "token").write_text("\n")
-    with pytest.raises(Problem, match="'kubeconfig' is empty"):
+    with pytest.raises(UserError, match="'kubeconfig' is empty"):
         resolve(inventory)
 
 

@@ -14,7 +14,7 @@ import pytest
 
 from clusterspec import rbac as rights
 from clusterspec.inventory import Capabilities, Inventory, PowerCommands, load
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.probes.cluster import rights as needed
 from clusterspec.provisioning import consent
 from clusterspec.provisioning import kubeconfig as kubeconfigs
@@ -92,8 +92,8 @@ def inventory(identity: str | None = None, **more: Any) -> Inventory:
     return replace(read, cluster=replace(read.cluster, identity=identity), **more)
 
 
-def problem(cluster_inventory: Inventory) -> Problem:
-    with pytest.raises(Problem) as raised:
+def problem(cluster_inventory: Inventory) -> UserError:
+    with pytest.raises(UserError) as raised:
         ExistingProvider(cluster_inventory).check()
     return raised.value
 
@@ -108,7 +108,7 @@ def test_the_inventory_chooses_the_provider() -> None:
 def test_attaching_gives_the_handle(cluster: Cluster) -> None:
     target = ExistingProvider(inventory(IDENTITY)).attach()
     assert (target.name, target.provider, target.identity) == ("small", "existing", IDENTITY)
-    assert kubeconfigs.of(target.kubeconfig).files == (cluster.kubeconfig,)
+    assert kubeconfigs.load_context(target.kubeconfig).files == (cluster.kubeconfig,)
     assert {name: vantage.name for name, vantage in target.vantages.items()} == {
         "workstation": "the operator's workstation"
     }
@@ -117,10 +117,15 @@ def test_attaching_gives_the_handle(cluster: Cluster) -> None:
 
 @pytest.mark.usefixtures("cluster")
 def test_attaching_needs_the_rights_that_every_profile_has() -> None:
-    needed.taken()
+    needed.take_recorded_permissions()
     ExistingProvider(inventory(IDENTITY)).attach()
-    run = Run("", "", "", "", rights=tuple(each.without_names({}) for each in needed.taken()))
-    assert rights.of_run(run)[rights.ATTACHING] == rights.committed()[rights.ATTACHING]
+    run = Run(
+        "", "", "", "", rights=tuple(each.without_names({}) for each in needed.take_recorded_permissions())
+    )
+    assert (
+        rights.collect_run_permissions(run)[rights.ATTACHING]
+        == rights.load_recorded_permissions()[rights.ATTACHING]
+    )
 
 
 @pytest.mark.usefixtures("cluster")
@@ -187,7 +192,7 @@ def test_a_missing_kubeconfig_is_told(cluster: Cluster) -> None:
 
 @pytest.mark.parametrize("verb", ["build", "destroy"])
 def test_it_never_builds_and_never_destroys(verb: str) -> None:
-    with pytest.raises(Problem, match=f"small is an existing cluster, which the suite does not {verb}"):
+    with pytest.raises(UserError, match=f"small is an existing cluster, which the suite does not {verb}"):
         getattr(ExistingProvider(inventory(IDENTITY)), verb)()
 
 
@@ -199,8 +204,8 @@ def never(_target: Target) -> str:
     raise AssertionError("asked although there is no consent")
 
 
-def refusal(target: Target, name: str | None, identify: Any = never) -> Problem:
-    with pytest.raises(Problem) as raised:
+def refusal(target: Target, name: str | None, identify: Any = never) -> UserError:
+    with pytest.raises(UserError) as raised:
         consent.require_consent(target, name, identify=identify)
     return raised.value
 
@@ -236,7 +241,7 @@ def test_consent_counts_while_the_cluster_is_the_same(cluster: Cluster) -> None:
     target = ExistingProvider(inventory(IDENTITY)).attach()
     consent.require_consent(target, "small")
     cluster.says(identity=OTHER)
-    error = refusal(target, "small", consent.identity_now)
+    error = refusal(target, "small", consent.read_current_identity)
     assert (
         error.says
         == f"{cluster.kubeconfig} now leads to the cluster {OTHER}, but consent was given for {IDENTITY}"
@@ -246,7 +251,9 @@ def test_consent_counts_while_the_cluster_is_the_same(cluster: Cluster) -> None:
 def test_a_cluster_that_cannot_be_asked_is_not_disrupted(cluster: Cluster) -> None:
     target = ExistingProvider(inventory(IDENTITY)).attach()
     cluster.forbids()
-    assert "the identity of small cannot be read" in refusal(target, "small", consent.identity_now).says
+    assert (
+        "the identity of small cannot be read" in refusal(target, "small", consent.read_current_identity).says
+    )
 
 
 def test_a_lab_is_chosen_by_the_same_key(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -11,7 +11,7 @@ from typing import Any, cast
 import pytest
 
 from clusterspec.inventory import load
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab import certificates, fixed, topology
 from clusterspec.provisioning.lab.artifacts.build import Artifacts
 from clusterspec.provisioning.lab.images import definitions
@@ -41,7 +41,7 @@ def lab(tmp_path: Any, monkeypatch: pytest.MonkeyPatch) -> Lab:
     artifacts = Artifacts(tmp_path, tmp_path, images, versions, tmp_path)
     made = Lab("paper", inventory, topology.from_inventory(inventory), artifacts)
     (made.pki / "shared").mkdir(parents=True)
-    certificates.authority(made.pki / "shared/ca", "the cluster's authority")
+    certificates.create_ca(made.pki / "shared/ca", "the cluster's authority")
     made.persistent.mkdir(parents=True)
     (made.persistent / "sealing.crt").touch()
     return made
@@ -58,7 +58,7 @@ def test_every_setting_is_used(lab: Lab, tmp_path: Path) -> None:
 def test_an_inventory_that_contradicts_the_repository_is_refused(lab: Lab) -> None:
     fixed.check(lab.inventory)
     services = {**lab.inventory.services, "vault": replace(lab.inventory.services["vault"], namespace="safe")}
-    with pytest.raises(Problem, match=r"services\.vault\.namespace must be vault"):
+    with pytest.raises(UserError, match=r"services\.vault\.namespace must be vault"):
         fixed.check(replace(lab.inventory, services=services))
 
 
@@ -70,7 +70,9 @@ def test_a_unit_needs_what_its_kustomization_depends_on() -> None:
 
 
 def test_the_conditions_beyond_workloads_belong_to_kustomizations_that_exist() -> None:
-    assert kustomizations.MORE.keys() <= {found["metadata"]["name"] for found in kustomization.written()}
+    assert kustomizations.MORE.keys() <= {
+        found["metadata"]["name"] for found in kustomization.read_kustomizations()
+    }
 
 
 def answering(lab: Lab, monkeypatch: pytest.MonkeyPatch, **status: Any) -> None:
@@ -86,14 +88,14 @@ def answering(lab: Lab, monkeypatch: pytest.MonkeyPatch, **status: Any) -> None:
 def test_the_reason_of_a_failed_kustomization_is_named(lab: Lab, monkeypatch: pytest.MonkeyPatch) -> None:
     failed = {**READY, "status": "False", "reason": "BuildFailed", "message": "variable not set: domain"}
     answering(lab, monkeypatch, conditions=[failed])
-    lacks = kustomization.lacking(lab, "storage")
+    lacks = kustomization.readiness_problems(lab, "storage")
     assert lacks == ("storage: BuildFailed: variable not set: domain",)
     assert kustomization.abort_if(lacks) == lacks[0]
 
 
 def test_an_older_commit_does_not_count(lab: Lab, monkeypatch: pytest.MonkeyPatch) -> None:
     answering(lab, monkeypatch, conditions=[READY], lastAppliedRevision="main@sha1:ffff")
-    (lack,) = kustomization.lacking(lab, "storage")
+    (lack,) = kustomization.readiness_problems(lab, "storage")
     assert re.fullmatch(f"storage: main@sha1:ffff is applied, but .* has {HEAD}", lack)
     assert kustomization.abort_if((lack,)) is None
 
@@ -112,10 +114,10 @@ def test_the_workloads_that_it_applied_must_be_complete_too(
     )
     asked: list[tuple[str, ...]] = []
     monkeypatch.setattr(
-        "clusterspec.provisioning.lab.units.rollout.lacking",
+        "clusterspec.provisioning.lab.units.rollout.readiness_problems",
         lambda _lab, *names: asked.append(names) or ("one pod of two",),
     )
-    assert kustomization.lacking(lab, "storage") == ("one pod of two",)
+    assert kustomization.readiness_problems(lab, "storage") == ("one pod of two",)
     assert asked == [("storage", "deployment/provisioner")]
 
 

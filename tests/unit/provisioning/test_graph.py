@@ -3,7 +3,7 @@
 import pytest
 
 from clusterspec.provisioning.gates import Gate
-from clusterspec.provisioning.graph import Layer, PlanError, Unit, picture, plan
+from clusterspec.provisioning.graph import Layer, PlanError, Unit, format_plan, plan
 
 INFRA, SERVICES = Layer.INFRASTRUCTURE, Layer.SERVICES
 
@@ -32,7 +32,7 @@ def test_the_same_units_give_the_same_batches_in_any_order() -> None:
 
 def test_nothing_is_a_plan() -> None:
     assert plan([]) == ()
-    assert picture([]) == "no units"
+    assert format_plan([]) == "no units"
 
 
 @pytest.mark.parametrize(
@@ -96,7 +96,7 @@ def test_the_picture() -> None:
         Unit(name="etcd", layer=INFRA, needs=("pki",), on="controlplanes", gate=gate),
         unit("metallb", "etcd", "pki", layer=SERVICES),
     ]
-    assert picture(units).splitlines() == [
+    assert format_plan(units).splitlines() == [
         "01-infrastructure",
         "   1  pki",
         "   2  etcd     on controlplanes  <- pki",

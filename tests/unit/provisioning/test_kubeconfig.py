@@ -10,11 +10,11 @@ from typing import Any
 
 import pytest
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.provisioning import kubeconfig
-from clusterspec.provisioning.secret import heard_by
+from clusterspec.provisioning.secret import notify_of_secrets
 from clusterspec.redaction.redactor import Redactor
 from tests.unit.provisioning.kubeconfigs import TOKEN, written
 
@@ -24,7 +24,7 @@ KEY = "-----BEGIN PRIVATE KEY-----\nMIIEvQIBADANBgkqhkiG9w0BAQEFAASC\n-----END P
 @pytest.fixture
 def known() -> Iterator[Redactor]:
     redactor = Redactor()
-    with heard_by(redactor.know):
+    with notify_of_secrets(redactor.know):
         yield redactor
 
 
@@ -43,7 +43,7 @@ SECRETS = {
 @pytest.mark.parametrize("user", SECRETS.values(), ids=SECRETS)
 def test_every_secret_of_a_kubeconfig_is_known(user: dict[str, Any], tmp_path: Path, known: Redactor) -> None:
     (tmp_path / "token").write_text(TOKEN)
-    kubeconfig.learn(written(tmp_path, user))
+    kubeconfig.register_secrets(written(tmp_path, user))
     canary = KEY.splitlines()[1] if "client-key-data" in user else TOKEN
     assert known.leaks(canary.encode())
     assert known.text("get-token public-id") == "get-token public-id"
@@ -51,8 +51,8 @@ def test_every_secret_of_a_kubeconfig_is_known(user: dict[str, Any], tmp_path: P
 
 def test_a_file_that_is_no_kubeconfig_is_refused(tmp_path: Path) -> None:
     (tmp_path / "kubeconfig").write_text("- a list")
-    with pytest.raises(Problem, match="is not a kubeconfig"):
-        kubeconfig.learn(tmp_path / "kubeconfig")
+    with pytest.raises(UserError, match="is not a kubeconfig"):
+        kubeconfig.register_secrets(tmp_path / "kubeconfig")
 
 
 def test_the_client_key_is_never_on_disk(

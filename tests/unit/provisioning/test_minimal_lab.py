@@ -3,7 +3,7 @@
 import pytest
 
 from clusterspec.inventory import load
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab import variants
 from clusterspec.provisioning.lab.artifacts import build, cache, pins, system, toolchain, tools
 from clusterspec.provisioning.lab.variants import composition
@@ -35,7 +35,7 @@ def test_it_has_one_node_and_no_flux():
 
 
 def test_it_cannot_be_combined_with_another_variant():
-    with pytest.raises(Problem, match="minimal is a smaller lab"):
+    with pytest.raises(UserError, match="minimal is a smaller lab"):
         variants.load(["owner", "minimal"])
 
 

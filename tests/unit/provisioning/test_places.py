@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from clusterspec.inventory import Inventory, PowerCommands, Service, VantageSpec, load
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.probes.vantage import ExecVantage, LocalVantage, NamespaceVantage, Vantage
 from clusterspec.provisioning import vantages
 from clusterspec.provisioning.power import CommandPower
@@ -45,7 +45,7 @@ def clients(address: str, workstation: VantageSpec = HERE) -> Mapping[str, Vanta
     """The vantage points of an inventory whose websites are on loopback, with a VPS at this address."""
     vps = replace(EVERYTHING.vantages["vps"], address=IPv4Address(address))
     places, websites = {"workstation": workstation, "vps": vps}, {"site": Service("site", host="localhost")}
-    return vantages.with_a_client(replace(EVERYTHING, vantages=places, services=websites))
+    return vantages.open_with_internet_fallback(replace(EVERYTHING, vantages=places, services=websites))
 
 
 def test_without_the_internet_the_workstation_is_the_client() -> None:
@@ -63,8 +63,8 @@ def test_where_names_bypass_the_vps_the_vps_is_the_client() -> None:
 
 
 def test_the_internet_of_the_inventory_is_used_and_none_is_invented() -> None:
-    assert vantages.with_a_client(EVERYTHING) == vantages.open_all(EVERYTHING)
-    assert set(vantages.with_a_client(MINIMAL)) == {"workstation"}
+    assert vantages.open_with_internet_fallback(EVERYTHING) == vantages.open_all(EVERYTHING)
+    assert set(vantages.open_with_internet_fallback(MINIMAL)) == {"workstation"}
 
 
 def test_ssh_without_a_user_or_a_key_leaves_both_to_its_configuration() -> None:
@@ -113,7 +113,7 @@ def test_a_node_is_reached_through_the_probe() -> None:
 
 
 def test_without_a_probe_there_is_no_way_onto_a_node() -> None:
-    with pytest.raises(Problem, match=r"has no \[probe\]"):
+    with pytest.raises(UserError, match=r"has no \[probe\]"):
         vantages.on_node(target(MINIMAL), "worker0", "pod")
 
 
@@ -134,7 +134,7 @@ def switch(tmp_path: Path) -> CommandPower:
 
 
 def test_only_nodes_of_the_inventory_are_switched(tmp_path: Path) -> None:
-    with pytest.raises(Problem, match="the inventory has no node 'atlas'"):
+    with pytest.raises(UserError, match="the inventory has no node 'atlas'"):
         switch(tmp_path).off("atlas")
 
 

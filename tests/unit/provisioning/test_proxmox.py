@@ -15,7 +15,7 @@ import pytest
 
 from clusterspec import cli, paths
 from clusterspec.inventory import load
-from clusterspec.inventory.needs import forbidden
+from clusterspec.inventory.needs import explain_missing_capability
 from clusterspec.probes.waiting import NeverHappened, Timeouts, eventually
 from clusterspec.provisioning.existing import ExistingProvider
 from clusterspec.provisioning.proxmox import Proxmox
@@ -117,8 +117,8 @@ def test_the_example_allows_outages_once_its_owner_consents(tmp_path: Path) -> N
     text = re.sub(r"(?m)^# (identity = .*|\[capabilities\]|\w+ = true)$", r"\1", EXAMPLE.read_text())
     (tmp_path / "inventory.toml").write_text(text)
     shipped, completed = (ExistingProvider(load(one)) for one in (EXAMPLE, tmp_path / "inventory.toml"))
-    assert forbidden(shipped.capabilities, ["power"]) == "this target does not allow: power"
-    assert forbidden(completed.capabilities, ["power", "reboot"]) == ""
+    assert explain_missing_capability(shipped.capabilities, ["power"]) == "this target does not allow: power"
+    assert explain_missing_capability(completed.capabilities, ["power", "reboot"]) == ""
 
 
 def test_a_machine_that_is_already_so_is_left_alone(host: Host, ask) -> None:

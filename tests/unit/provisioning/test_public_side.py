@@ -49,8 +49,8 @@ def test_with_cilium_the_vps_announces_segments_that_fit() -> None:
 
 
 def test_a_route_is_written_as_ip_reads_it() -> None:
-    assert network._route(Route("default", "10.0.0.1")) == "route add default via 10.0.0.1"
-    assert network._route(Route("10.0.3.0/27", "100.64.0.1", 1460)) == (
+    assert network._route_command(Route("default", "10.0.0.1")) == "route add default via 10.0.0.1"
+    assert network._route_command(Route("10.0.3.0/27", "100.64.0.1", 1460)) == (
         "route add 10.0.3.0/27 via 100.64.0.1 advmss 1460"
     )
 
@@ -88,9 +88,9 @@ def test_the_roots_are_where_the_provider_says_that_they_are(lab: Lab) -> None:
 
 
 def test_an_authority_is_made_once_and_signs_what_serves(tmp_path: Path) -> None:
-    certificates.authority(tmp_path / "ca", "an authority")
+    certificates.create_ca(tmp_path / "ca", "an authority")
     made = (tmp_path / "ca.crt").read_bytes()
-    certificates.authority(tmp_path / "ca", "an authority")
+    certificates.create_ca(tmp_path / "ca", "an authority")
     assert (tmp_path / "ca.crt").read_bytes() == made
     certificates.sign(tmp_path / "ca", tmp_path / "web", "www", serves=("www.example.org", "192.0.2.1"))
     signed = x509.load_pem_x509_certificate((tmp_path / "web.crt").read_bytes())

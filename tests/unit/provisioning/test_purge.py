@@ -44,7 +44,7 @@ def test_a_cache_is_removed_whole(root: Path) -> None:
     write(
         root, "go/pkg/mod/a", "go-build/00/a", "go-build.lock", "logs/a.log", "java/a/b", "durations/a.json"
     )
-    assert (purge.doomed(), purge.kept()) == ([root], [])
+    assert (purge.paths_to_remove(), purge.paths_to_keep()) == ([root], [])
     purge.purge()
     assert not root.exists()
 
@@ -84,7 +84,7 @@ def test_a_folder_of_a_person_loses_only_the_artifacts(
 )
 def test_the_names_alone_are_no_evidence(root: Path, theirs: tuple[str, ...]) -> None:
     write(root, *theirs)
-    assert purge.doomed() == []
+    assert purge.paths_to_remove() == []
     purge.purge()
     assert files(root) == set(theirs)
 

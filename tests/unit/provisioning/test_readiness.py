@@ -26,8 +26,8 @@ def _condition(status: str, generation: int) -> dict[str, Any]:
 )
 def test_a_certificate(conditions: tuple[dict[str, Any], ...], lacking: str) -> None:
     found = {"metadata": {"generation": 2}, "status": {"conditions": list(conditions)}}
-    assert readiness.why_not(found) == lacking
+    assert readiness.unready_reason(found) == lacking
 
 
 def test_a_missing_object() -> None:
-    assert readiness.why_not(None) == "does not exist"
+    assert readiness.unready_reason(None) == "does not exist"

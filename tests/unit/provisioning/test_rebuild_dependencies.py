@@ -8,11 +8,11 @@ import pytest
 
 from clusterspec.health.backups import plans, stores
 from clusterspec.health.snapshots.files import of_objects
-from clusterspec.inventory.commands import shown
+from clusterspec.inventory.commands import redact_command
 from clusterspec.inventory.errors import InventoryErrors
-from clusterspec.inventory.load import checked
-from clusterspec.inventory.problem import Problem
-from clusterspec.inventory.write import flattened
+from clusterspec.inventory.load import validate_document
+from clusterspec.inventory.problem import UserError
+from clusterspec.inventory.write import flatten_inventory
 from clusterspec.provisioning.rebuild import (
     arrival,
     backends,
@@ -57,13 +57,13 @@ def inventory(root, **rebuild):
     cluster = {"name": "home", "context": "home", "identity": "00000000-0000-4000-8000-000000000000"}
     table = {"root": str(root), "destroy": ["task", "reset"], "procedure": ["task", "bootstrap"], **rebuild}
     table = {key: value for key, value in table.items() if value is not None}
-    return checked({"schema": 1, "cluster": cluster, "rebuild": table}, root / "inventory.toml")
+    return validate_document({"schema": 1, "cluster": cluster, "rebuild": table}, root / "inventory.toml")
 
 
 @pytest.fixture
 def refusals(tmp_path, monkeypatch):
     """Return why a cluster with these further objects is not destroyed. No name is really resolved."""
-    monkeypatch.setattr(whereabouts, "_resolved", lambda host: NAMES.get(host, []))
+    monkeypatch.setattr(whereabouts, "_resolve_host", lambda host: NAMES.get(host, []))
     monkeypatch.setattr(whereabouts, "_is_local", lambda _: False)
     monkeypatch.setattr(live, "api", lambda _: SimpleNamespace(server="https://api.example.org:6443"))
 
@@ -73,8 +73,10 @@ def refusals(tmp_path, monkeypatch):
         site = SimpleNamespace(inventory=described, rebuild=described.rebuild, checkout=checkout)
         snapshot = of_objects(json.loads(json.dumps([*CLUSTER, *items])))
         snapshot.unread = unread or {}
-        found = dependencies.of(site, snapshot, backends.every(described.rebuild, variables or {}))
-        return "\n".join(map(str, dependencies.problems(site, found)))
+        found = dependencies.find_dependencies(
+            site, snapshot, backends.find_backends(described.rebuild, variables or {})
+        )
+        return "\n".join(map(str, dependencies.find_problems(site, found)))
 
     return ask
 
@@ -130,10 +132,10 @@ def test_the_owners_word_settles_only_a_doubt(refusals, tmp_path):
 @pytest.mark.parametrize("text", ['terraform { backend "pg" {} }', "terraform {\n  cloud {\n  }\n}"])
 def test_a_root_that_is_not_initialised_is_refused_unless_it_is_not_used(refusals, tmp_path, text):
     root(tmp_path, "", text)
-    with pytest.raises(Problem, match="tf is not initialised"):
+    with pytest.raises(UserError, match="tf is not initialised"):
         refusals()
     assert refusals(states=[]) == ""
-    with pytest.raises(Problem, match="the backend of typo cannot be read"):
+    with pytest.raises(UserError, match="the backend of typo cannot be read"):
         refusals(states=["typo"])
 
 
@@ -223,7 +225,7 @@ ENTRANCES = (
 def test_the_table_of_backups_and_a_rebuild_know_the_same_addresses(refusals, host, owner):
     items = (*ENTRANCES, *store(f"https://{host}:9000"))
     snapshot = of_objects(json.loads(json.dumps([*CLUSTER, *items])))
-    (found,) = {stores.of(snapshot, backup) for backup in plans.backups(snapshot)}
+    (found,) = {stores.locate_store(snapshot, backup) for backup in plans.backups(snapshot)}
     assert (", ".join(map(str, (*found.nodes, *found.services))), found.is_elsewhere) == (owner, not owner)
     said = refusals(*items)
     assert f"is the {owner}: {INSIDE}" in said if owner else not said
@@ -337,7 +339,7 @@ def test_a_machine_of_the_cluster_is_in_doubt(refusals, monkeypatch):
 
 
 def test_what_was_not_listed_is_a_refusal(refusals):
-    with pytest.raises(Problem, match="does not list Service"):
+    with pytest.raises(UserError, match="does not list Service"):
         refusals(unread={"Service": "forbidden"})
 
 
@@ -349,7 +351,9 @@ def test_only_what_has_applied_its_part_of_git_is_waited_for():
         )
 
     items = [kustomization("ready", "True"), kustomization("not", "False"), application("")]
-    assert arrival.ready([*items, kustomization("off", "True", suspend=True)]) == ["Kustomization a/ready"]
+    assert arrival.list_ready_resources([*items, kustomization("off", "True", suspend=True)]) == [
+        "Kustomization a/ready"
+    ]
 
 
 @pytest.mark.parametrize(
@@ -366,7 +370,7 @@ def test_only_what_has_applied_its_part_of_git_is_waited_for():
 )
 def test_a_command_is_shown_without_what_may_be_a_secret(tmp_path, command, said):
     (tmp_path / "tf").mkdir()
-    assert shown(command.split(), tmp_path) == said
+    assert redact_command(command.split(), tmp_path) == said
 
 
 def test_no_argument_reaches_the_settings_of_a_report(tmp_path):
@@ -375,9 +379,9 @@ def test_no_argument_reaches_the_settings_of_a_report(tmp_path):
         tmp_path, destroy=words, procedure=[*words, "up"], check=words, environment=words,
         residue={"machines": words}, sentinels={"git": sentinel},
     )  # fmt: skip
-    assert "hunter" not in str(flattened(described))
+    assert "hunter" not in str(flatten_inventory(described))
     by_layers = replace(described, rebuild=replace(described.rebuild, destroy=None))
-    assert flattened(by_layers)["rebuild.check"] == json.dumps(words)
+    assert flatten_inventory(by_layers)["rebuild.check"] == json.dumps(words)
 
 
 @pytest.mark.parametrize(

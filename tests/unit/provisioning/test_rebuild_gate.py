@@ -13,10 +13,17 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.inventory.rebuild import Machines, RebuildLayer
-from clusterspec.provisioning.rebuild.gate import Refused, Rules, judge, matches, missing_machines, uncovered
-from clusterspec.provisioning.rebuild.states import Layer, Thing
+from clusterspec.provisioning.rebuild.gate import (
+    Refused,
+    Rules,
+    list_unchecked_commands,
+    matches,
+    missing_machines,
+    validate_destroy_plan,
+)
+from clusterspec.provisioning.rebuild.states import Layer, ManagedObject
 from clusterspec.provisioning.rebuild.tool import Tool
 
 RECORDED = json.loads((Path(__file__).parent / "destroy_plan.json").read_text())
@@ -28,7 +35,7 @@ RULES = Rules(
         "01", "01", "ephemeral", ("terraform_data.machine[*]", "terraform_data.cluster", "*.volumes"), MOST
     ),
     protected=("module.data.*",),
-    kept=frozenset({Thing("terraform_data", KEPT)}),
+    kept=frozenset({ManagedObject("terraform_data", KEPT)}),
     machines=Machines("terraform_data.machine[*]", "input", ("1500", "2000")),
 )
 Change = dict[str, Any]
@@ -109,7 +116,7 @@ def test_exactly_the_allowed_plans_are_accepted(seed: int) -> None:
         deletes = sum(name in HARMLESS for name in names)
         allowed = not whole and deletes <= MOST and HARMFUL.keys().isdisjoint(names)
         try:
-            accepted = len(judge({**RECORDED, **whole, "resource_changes": changes}, RULES))
+            accepted = len(validate_destroy_plan({**RECORDED, **whole, "resource_changes": changes}, RULES))
         except Refused:
             accepted = None
         assert accepted == (deletes if allowed else None), (names, whole)
@@ -117,8 +124,10 @@ def test_exactly_the_allowed_plans_are_accepted(seed: int) -> None:
 
 def test_the_recorded_plan_is_accepted_with_and_without_the_key_that_only_terraform_has() -> None:
     plain = {key: value for key, value in RECORDED.items() if key != "complete"}
-    assert judge(RECORDED, RULES) == judge(plain, RULES)
-    assert [each.address for each in judge(plain, RULES)] == [each["address"] for each in CHANGES]
+    assert validate_destroy_plan(RECORDED, RULES) == validate_destroy_plan(plain, RULES)
+    assert [each.address for each in validate_destroy_plan(plain, RULES)] == [
+        each["address"] for each in CHANGES
+    ]
 
 
 @pytest.mark.parametrize(
@@ -126,7 +135,7 @@ def test_the_recorded_plan_is_accepted_with_and_without_the_key_that_only_terraf
 )
 def test_what_is_no_plan_is_refused(plan: object) -> None:
     with pytest.raises(Refused):
-        judge(plan, RULES)
+        validate_destroy_plan(plan, RULES)
 
 
 def test_only_the_star_of_a_glob_is_special() -> None:
@@ -143,17 +152,17 @@ def test_a_machine_that_no_plan_deletes_is_named() -> None:
 def test_what_the_gate_cannot_see_is_listed() -> None:
     program = {"address": "data.external.key", "mode": "data", "type": "external"}
     inside = {"module_calls": {"nodes": {"module": {"resources": [program]}}}}
-    assert list(uncovered({"configuration": {"root_module": inside}})) == [
+    assert list(list_unchecked_commands({"configuration": {"root_module": inside}})) == [
         "module.nodes.data.external.key runs a program whenever the layer is planned"
     ]
-    assert "terraform_data.volumes runs commands (local-exec)" in set(uncovered(RECORDED))
+    assert "terraform_data.volumes runs commands (local-exec)" in set(list_unchecked_commands(RECORDED))
 
 
 def test_no_command_ever_runs_in_a_persistent_layer(tmp_path: Path) -> None:
     tool = Tool(Path("/bin/false"), {}, streams=False)
     layer = Layer(RebuildLayer("00", "00", "persistent"), tmp_path, tmp_path / "terraform.tfstate")
     for command in (tool.plan_destroy, tool.changes, tool.forget):
-        with pytest.raises(Problem, match="00 is persistent"):
+        with pytest.raises(UserError, match="00 is persistent"):
             command(layer, tmp_path / "plan")  # type: ignore[arg-type]
-    with pytest.raises(Problem, match="00 is persistent"):
+    with pytest.raises(UserError, match="00 is persistent"):
         tool.apply(layer, None, tmp_path / "log", None, print)  # type: ignore[arg-type]

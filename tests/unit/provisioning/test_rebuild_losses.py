@@ -21,7 +21,7 @@ def test_a_copy_is_listed_with_its_place(places, state, last):
         for where in places
     )
     row = table.Row("PersistentVolumeClaim", "shop", "data", (), "1Gi", 1, "backed up", copies, (), ())
-    lines = list(live._of_row(row))
+    lines = list(live._describe_row(row))
     assert lines[0] == f"PersistentVolumeClaim shop/data: {state}"
     assert lines[-1] == f"the last copy by K8up: {made}, {last}"
 
@@ -41,4 +41,4 @@ def test_a_folder_elsewhere_does_not_make_up_for_the_whole_copy():
         for where, part in (("this cluster", ""), ("elsewhere", "the folder settings"))
     )
     row = table.Row("PersistentVolumeClaim", "shop", "data", (), "1Gi", 1, "backed up", copies, (), ())
-    assert next(live._of_row(row)).endswith("no backup outside this cluster")
+    assert next(live._describe_row(row)).endswith("no backup outside this cluster")

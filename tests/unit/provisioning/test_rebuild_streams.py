@@ -32,7 +32,7 @@ TWO = [message("version"), ended("apply_errored", "c.d", "delete"), '{"type": "c
 
 def test_only_addresses_times_and_summaries_leave_a_stream(tmp_path: Path) -> None:
     (tmp_path / "log").write_text("\n".join(["a script's own line", *ONE, *TWO]))
-    first, second = streams.applies(tmp_path / "log")
+    first, second = streams.split_applies(tmp_path / "log")
     (phase,) = streams.phases(first, "build", "01")
     assert (phase.unit, phase.seconds, phase.outcome, phase.detail) == ("a.b", 2, "ready", "create")
     assert [phase.outcome for phase in streams.phases(second, "build", "02")] == ["failed"]

@@ -10,7 +10,7 @@ from unittest.mock import Mock
 import pytest
 
 from clusterspec.cli import lab
-from clusterspec.provisioning.events import Silence
+from clusterspec.provisioning.events import NullListener
 from clusterspec.provisioning.lab.layers import rehearsal
 from clusterspec.provisioning.lab.layers.rehearsal import Rehearsal
 from clusterspec.provisioning.rebuild.agreement import Agreement
@@ -33,7 +33,7 @@ def test_the_dry_run_is_shown_before_the_consent_and_the_kill_is_announced(
     monkeypatch.setattr(rehearsal, "describe", Mock())
     monkeypatch.setattr(Rehearsal, "command", command)
     monkeypatch.setattr(Rehearsal, "journal", Mock(phases=tmp_path / "phases.jsonl"))
-    Rehearsal(Mock(), Silence()).destroy(seen.append)
+    Rehearsal(Mock(), NullListener()).destroy(seen.append)
     planned, shown, announced, first, killed, second = seen
     assert (planned, first, second) == ("$", f"$ {AGREE} --destroy-only", f"{first} --resume")
     assert "  | these have NO BACKUP\n" in shown
@@ -49,8 +49,8 @@ def test_the_dry_run_counts_the_resources(count: int, said: str) -> None:
 
 def test_the_rebuilt_lab_has_accepted_settings_as_a_built_one(monkeypatch: pytest.MonkeyPatch) -> None:
     provider, accept = Mock(), Mock()
-    monkeypatch.setattr(lab, "_provider", lambda _: provider)
-    monkeypatch.setattr(options, "find_own_tools", Mock())
+    monkeypatch.setattr(lab, "_create_provider", lambda _: provider)
+    monkeypatch.setattr(options, "add_tools_to_path", Mock())
     monkeypatch.setattr(baseline, "accept_first", accept)
     lab.rehearse(argparse.Namespace())
     accept.assert_called_once_with(provider.end_rebuild.return_value, provider.attached_inventory)

@@ -3,7 +3,7 @@
 import pytest
 import yaml
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab import machine
 from clusterspec.provisioning.lab.artifacts import charts
 from clusterspec.provisioning.lab.units import discovery
@@ -28,7 +28,7 @@ def test_a_machine_with_a_group_of_its_own_gets_cilium(group):
     "line", ["", "0::/", "0::/user.slice", "0::/clusterspec/made", "0::/clusterspec/made/worker01"]
 )
 def test_a_machine_that_shares_its_group_is_refused(line):
-    with pytest.raises(Problem, match="worker0 has no v2 cgroup of its own"):
+    with pytest.raises(UserError, match="worker0 has no v2 cgroup of its own"):
         release.require_own_cgroup("made", "worker0", f"1:cpu:/clusterspec/made/worker0\n{line}\n")
 
 
@@ -54,13 +54,13 @@ def test_a_machine_has_a_group_in_the_second_hierarchy_wherever_that_is(tmp_path
 
 
 def test_the_agent_gets_neither_the_kernel_s_settings_nor_its_modules():
-    paths = [line.split()[1] for line in release.confined(VOLUMES).splitlines() if "path:" in line]
+    paths = [line.split()[1] for line in release.isolate_host_mounts(VOLUMES).splitlines() if "path:" in line]
     assert paths == [f"{release.OWN}/modules", f"{release.OWN}/kernel"]
 
 
 def test_a_chart_that_mounts_them_otherwise_is_refused():
-    with pytest.raises(Problem, match="mounts /proc/sys/kernel 0 times"):
-        release.confined(VOLUMES.replace("/proc/sys/kernel", "/proc/sys"))
+    with pytest.raises(UserError, match="mounts /proc/sys/kernel 0 times"):
+        release.isolate_host_mounts(VOLUMES.replace("/proc/sys/kernel", "/proc/sys"))
 
 
 def test_cilium_takes_the_place_of_flannel_and_kube_proxy():

@@ -5,7 +5,7 @@ import yaml
 
 from clusterspec import paths
 from clusterspec.inventory import InventoryErrors, as_existing, load, write
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.graph import plan
 from clusterspec.provisioning.lab import fixed, provider, variants
 from clusterspec.provisioning.lab.artifacts import pins
@@ -98,12 +98,12 @@ def test_reports_name_the_stand_ins_of_a_variant():
 )
 def test_a_variant_that_does_not_fit_is_refused(made, old, new, says):
     (made / "variant.toml").write_text(MADE.replace(old, new))
-    with pytest.raises(Problem, match=says):
+    with pytest.raises(UserError, match=says):
         composition.repository(["made"])
 
 
 def test_an_unknown_variant_is_refused():
-    with pytest.raises(Problem, match="no variant 'onwer'"):  # codespell:ignore onwer
+    with pytest.raises(UserError, match="no variant 'onwer'"):  # codespell:ignore onwer
         composition.inventory(["onwer"])  # codespell:ignore onwer
 
 
@@ -113,7 +113,7 @@ def test_a_running_lab_keeps_its_variants(tmp_path, monkeypatch):
     lab.state.mkdir()
     (lab.state / "generation").write_text("1")
     (lab.state / "variants").write_text("owner")
-    with pytest.raises(Problem, match="runs with --variant=owner"):
+    with pytest.raises(UserError, match="runs with --variant=owner"):
         lab.attach()
 
 
@@ -143,9 +143,9 @@ def test_another_platform_takes_only_what_it_names():
 def test_another_platform_refuses_variants_a_run_and_the_layers():
     file = composition.inventory(["gateway"])
     for chosen, base in ((["owner", "gateway"], paths.LAB_INVENTORY), (["owner"], file)):
-        with pytest.raises(Problem, match="cannot be combined"):
+        with pytest.raises(UserError, match="cannot be combined"):
             composition.inventory(chosen, base)
-    with pytest.raises(Problem, match="`clusterspec init` drafts one"):
+    with pytest.raises(UserError, match="`clusterspec init` drafts one"):
         provider_for(load(file), Options())
-    with pytest.raises(Problem, match="not built by OpenTofu"), provider_of("gateway").rehearsed():
+    with pytest.raises(UserError, match="not built by OpenTofu"), provider_of("gateway").rehearsed():
         pass

@@ -7,11 +7,11 @@ from typing import Any
 import pytest
 
 from clusterspec.inventory import load
-from clusterspec.provisioning.lab.units.layer_02_services.zone import differing, wanted
+from clusterspec.provisioning.lab.units.layer_02_services.zone import desired_records, record_changes
 
 LAB = load(Path(__file__).parents[3] / "inventories" / "lab.toml")
 ZONE = f"{LAB.cluster.domain}."
-RECORDS = wanted(LAB)
+RECORDS = desired_records(LAB)
 
 
 def as_told(records: dict[tuple[str, str], tuple[str, ...]], serial: int) -> dict[str, Any]:
@@ -40,7 +40,7 @@ def test_each_name_server_in_the_zone_has_an_address_there() -> None:
 
 def test_a_name_server_outside_has_its_address_elsewhere() -> None:
     assert LAB.dns is not None
-    outside = wanted(replace(LAB, dns=replace(LAB.dns, nameservers=("ns1.example.org",))))
+    outside = desired_records(replace(LAB, dns=replace(LAB.dns, nameservers=("ns1.example.org",))))
     assert set(outside) == {(ZONE, "SOA"), (ZONE, "NS")}
 
 
@@ -49,22 +49,22 @@ def test_refresh_and_retry_are_the_inventorys_in_seconds() -> None:
 
 
 def test_a_new_zone_gets_all_of_it() -> None:
-    assert [(one["name"], one["type"]) for one in differing(None, RECORDS)] == list(RECORDS)
+    assert [(one["name"], one["type"]) for one in record_changes(None, RECORDS)] == list(RECORDS)
 
 
 @pytest.mark.parametrize("serial", [1, 4294967295])
 def test_a_zone_that_is_right_stays_as_it_is(serial: int) -> None:
-    assert list(differing(as_told(with_serial(serial), serial), RECORDS)) == []
+    assert list(record_changes(as_told(with_serial(serial), serial), RECORDS)) == []
 
 
 def test_records_of_others_stay_as_they_are() -> None:
     more = {**with_serial(7), (f"www.{ZONE}", "A"): ("192.0.2.1",)}
-    assert list(differing(as_told(more, 7), RECORDS)) == []
+    assert list(record_changes(as_told(more, 7), RECORDS)) == []
 
 
 def test_only_what_is_wrong_is_written() -> None:
     wrong = {**with_serial(7), (f"ns2.{ZONE}", "A"): ("192.0.2.1",)}
-    (written,) = differing(as_told(wrong, 7), RECORDS)
+    (written,) = record_changes(as_told(wrong, 7), RECORDS)
     assert (written["name"], written["records"][0]["content"]) == (
         f"ns2.{ZONE}",
         RECORDS[f"ns2.{ZONE}", "A"][0],
@@ -73,5 +73,5 @@ def test_only_what_is_wrong_is_written() -> None:
 
 def test_a_corrected_soa_keeps_the_serial() -> None:
     zone = as_told({**with_serial(7), (ZONE, "SOA"): (f"ns1.{ZONE} hostmaster.{ZONE} 7 1 1 1 1",)}, 7)
-    (written,) = differing(zone, RECORDS)
+    (written,) = record_changes(zone, RECORDS)
     assert written["records"][0]["content"] == with_serial(7)[ZONE, "SOA"][0]

@@ -10,7 +10,7 @@ from pathlib import Path
 
 from clusterspec import text
 from clusterspec.reports import codec, past, results, store
-from clusterspec.reports.judge import judge, profiles
+from clusterspec.reports.judge import evaluate_run, profiles
 from clusterspec.reports.model import (
     Phase,
     Pin,
@@ -77,9 +77,9 @@ def run(*scenarios: Scenario, **more: object) -> Run:
     return Run(scenarios=scenarios, **whole)  # type: ignore[arg-type]
 
 
-def earlier(made: Run) -> past.Past:
+def earlier(made: Run) -> past.PastRun:
     """The run as history for a later one."""
-    return past.past(results.results(made, judge(made)))
+    return past.parse_summary(results.results(made, evaluate_run(made)))
 
 
 def every_verdict() -> tuple[Scenario, ...]:

@@ -26,7 +26,7 @@ from clusterspec.probes.outcomes import CannotObserve, TimedOut
 from clusterspec.probes.pki.tls import Handshake
 from clusterspec.reports.model import Attachment, Observation, Run, Scenario, Step, Verdict
 from clusterspec.reports.store import RUN_FILE, load
-from clusterspec.runner.asserted import compared
+from clusterspec.runner.asserted import format_comparison
 from tests.unit.diagnosis import by_hand_identity as identity
 from tests.unit.diagnosis import by_hand_names as names
 from tests.unit.diagnosis import by_hand_nodes as nodes
@@ -136,7 +136,7 @@ def _evidence(folder: Path) -> Iterator[Attachment]:
     )
     found = {"events": log}
     for name, each in _looks().items():
-        found |= {name: snapshot.described(each), f"{name}{FACTS}": json.dumps(facts.encode(each))}
+        found |= {name: snapshot.format_snapshot(each), f"{name}{FACTS}": json.dumps(facts.encode(each))}
     for name, content in found.items():
         kind = "application/json" if name.endswith(FACTS) else "text/plain"
         path = Path("evidence") / f"{name.replace(': ', '-')}.{'json' if 'json' in kind else 'txt'}"
@@ -181,7 +181,7 @@ def _scenario(one: Scenario, evidence: tuple[Attachment, ...], known: str) -> Sc
     if red is None:
         verdict = Verdict.PLANNED if "planned" in one.tags else Verdict.PASS
         return replace(one, verdict=verdict, steps=(Step("Then", "it is as planned", Verdict.PASS),))
-    observed, expected = compared("==", red.observed, red.expected)
+    observed, expected = format_comparison("==", red.observed, red.expected)
     seen = Observation(red.what, str(red.observed), WORKSTATION, fact=facts.encode(red.fact))
     said = "it is as the inventory has it"
     step = Step(

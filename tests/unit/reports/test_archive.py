@@ -50,8 +50,8 @@ def test_a_run_with_a_fault_or_an_interrupted_one_is_no_turning_point() -> None:
 def test_older_runs_keep_their_verdicts_and_then_go(tmp_path: Path) -> None:
     for each in runs(*(PASS,) * 6):
         (save(tmp_path, each) / "evidence").mkdir()
-    archive.thin_out(tmp_path, verdicts=4, evidence=2)
-    assert [each.name for each in store.saved(tmp_path)] == list(map(named, (5, 4, 3, 2)))
+    archive.prune_runs(tmp_path, verdicts=4, evidence=2)
+    assert [each.name for each in store.list_saved_runs(tmp_path)] == list(map(named, (5, 4, 3, 2)))
     assert [each.name for each in store.folders(tmp_path)] == list(map(named, (5, 4)))
     assert [each.name for each in (tmp_path / "runs" / named(2)).iterdir()] == [store.RESULTS_FILE]
     assert [each.green for each in indexed(tmp_path)] == [True] * 4
@@ -62,8 +62,8 @@ def test_frequent_runs_leave_one_for_each_day_and_an_index_that_does_not_grow(tm
         for minute in (1, 2, 3):
             name = f"2025120{day}T000{minute}00Z-0000"
             save(tmp_path, run(scenario(f"of-{day}-{minute}"), id=name))
-            archive.thin_out(tmp_path, verdicts=3, evidence=1)
-    kept = [each.name[7:13] for each in store.saved(tmp_path)]
+            archive.prune_runs(tmp_path, verdicts=3, evidence=1)
+    kept = [each.name[7:13] for each in store.list_saved_runs(tmp_path)]
     assert kept == ["4T0003", "4T0002", "4T0001", "3T0003", "2T0003"]
     assert len(indexed(tmp_path)) == len(kept)
     with contextlib.closing(sqlite3.connect(tmp_path / "history.sqlite")) as index:
@@ -74,7 +74,7 @@ def test_each_target_keeps_its_own_runs(tmp_path: Path) -> None:
     save(tmp_path, run(scenario("a"), id=named(0), target="live"))
     for each in runs(PASS, PASS, PASS)[1:]:
         save(tmp_path, each)
-    archive.thin_out(tmp_path, evidence=1)
+    archive.prune_runs(tmp_path, evidence=1)
     assert [each.name for each in store.folders(tmp_path)] == [named(2), named(0)]
 
 
@@ -82,7 +82,7 @@ def test_a_run_of_which_only_the_verdicts_are_left_is_one_clear_error(
     tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     save(tmp_path, runs(PASS)[0])
-    archive.thin_out(tmp_path, evidence=0)
+    archive.prune_runs(tmp_path, evidence=0)
     assert main([str(tmp_path / "runs" / named(0))]) == 2
     assert f"run {named(0)} was pruned; only the verdicts are left, in " in capsys.readouterr().err
 

@@ -125,6 +125,6 @@ def test_a_manipulated_record_cannot_read_other_files(tmp_path: Path) -> None:
 
 
 def test_json_is_shown_indented_and_anything_else_as_it_is() -> None:
-    assert attachments.pretty("application/json", '{"a":[1]}') == '{\n  "a": [\n    1\n  ]\n}'
-    assert attachments.pretty("application/json", "{broken") == "{broken"
-    assert attachments.pretty("text/plain", '{"a":1}') == '{"a":1}'
+    assert attachments.pretty_print("application/json", '{"a":[1]}') == '{\n  "a": [\n    1\n  ]\n}'
+    assert attachments.pretty_print("application/json", "{broken") == "{broken"
+    assert attachments.pretty_print("text/plain", '{"a":1}') == '{"a":1}'

@@ -1,6 +1,6 @@
 """What a step only blames is no finding by which two runs are compared."""
 
-from clusterspec.reports.findings import compare_runs, of_document
+from clusterspec.reports.findings import compare_runs, extract_from_document
 from clusterspec.reports.model import Verdict
 
 TRACED = {"object": "Secret wiki/db", "reason": "KeyNotFound"}
@@ -11,7 +11,7 @@ RED = {"wiki-answers": Verdict.FAIL}
 
 def compared(before, after):
     seen = (
-        of_document([{"id": "wiki-answers", "verdict": "fail", "diagnosis": [cause]}])
+        extract_from_document([{"id": "wiki-answers", "verdict": "fail", "diagnosis": [cause]}])
         for cause in (before, after)
     )
     found = compare_runs(*seen, RED, RED)

@@ -24,7 +24,7 @@ def record():
     wiki.workload("parked", replicas=0)
     snapshot = health.of_objects([*photos.items, *wiki.items], photos.logs, taken=datetime.now(UTC))
     run = Run(store.new_run_id(), "home", "", text.timestamp(snapshot.taken))
-    return check_result.with_applications(check_result.record(snapshot, (), run), snapshot)
+    return check_result.with_applications(check_result.evaluate_snapshot(snapshot, (), run), snapshot)
 
 
 @pytest.fixture(scope="module")

@@ -14,7 +14,7 @@ import pytest
 
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import junit, results
-from clusterspec.reports.judge import judge
+from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.model import Phase, Run, Scenario, Step, Verdict
 from tests.unit.reports.demonstration import demonstration
 from tests.unit.reports.made import (
@@ -33,7 +33,7 @@ EVERYTHING = run(*every_verdict(), phases=(Phase("01-infrastructure", "etcd", at
 
 
 def rendered(renderer: ModuleType, made: Run, folder: Path = Path("nowhere")) -> str:
-    return renderer.render(made, judge(made), folder, Redactor())
+    return renderer.render(made, evaluate_run(made), folder, Redactor())
 
 
 def test_the_schema_is_a_schema() -> None:

@@ -47,7 +47,7 @@ def test_a_rare_reason_is_not_cut_off_by_a_frequent_one():
     unlike = [entry(n, "ImagePullBackOff", f"cannot pull app{n}") for n in range(300)]
     found = digest(*unlike, entry(0, "OOMKilled", "it needs more"))
     assert {"  it needs more", "✖ and 281 more (use -v to list them)"} <= set(printed(found))
-    assert folding.varied(found.problems, 200) == [*unlike[:199], found.problems[-1]]
+    assert folding.sample_by_reason(found.problems, 200) == [*unlike[:199], found.problems[-1]]
 
 
 def test_the_short_form_has_the_counts_and_every_problem():

@@ -12,9 +12,9 @@ import pytest
 
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import history, store
-from clusterspec.reports.history import History, consult
+from clusterspec.reports.history import History, query_index
 from clusterspec.reports.model import Observation, Phase, Run, Verdict
-from clusterspec.reports.past import Past
+from clusterspec.reports.past import PastRun
 from clusterspec.reports.publish import publish
 from tests.unit.reports.made import at, earlier, phases, run, save, scenario, step
 
@@ -29,8 +29,8 @@ def published(out: Path, made: Run) -> Path:
     return folder
 
 
-def indexed(out: Path) -> list[Past]:
-    return consult(out, lambda index: index.runs("test-cluster", "lab"))
+def indexed(out: Path) -> list[PastRun]:
+    return query_index(out, lambda index: index.runs("test-cluster", "lab"))
 
 
 def test_the_index_has_what_the_results_say(tmp_path: Path) -> None:
@@ -105,7 +105,7 @@ def test_an_index_of_another_version_is_made_anew(tmp_path: Path) -> None:
 def test_while_another_process_writes_the_index_it_is_made_in_memory(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(history, "_BUSY", 0.05)
+    monkeypatch.setattr(history, "_BUSY_TIMEOUT_SECONDS", 0.05)
     published(tmp_path, a_run(1))
     other = sqlite3.connect(tmp_path / history.FILE)
     other.execute("begin exclusive")
@@ -148,7 +148,7 @@ def test_texts_that_runs_have_in_common_are_stored_once(tmp_path: Path) -> None:
 def test_hostile_text_is_indexed(tmp_path: Path) -> None:
     text = "\udc80 \x00 \u202e'; drop table runs; --"
     published(tmp_path, run(scenario(text), cluster=text, phases=(Phase(text, text),), versions={text: text}))
-    assert len(consult(tmp_path, lambda index: index.places())) == 1
+    assert len(query_index(tmp_path, lambda index: index.places())) == 1
 
 
 def test_a_year_of_runs_is_read_in_a_moment(tmp_path: Path) -> None:

@@ -6,9 +6,9 @@ from dataclasses import replace
 
 import pytest
 
-from clusterspec.reports.judge import judge, judge_scenario, profiles
+from clusterspec.reports.judge import evaluate_run, evaluate_scenario, profiles
 from clusterspec.reports.model import Cause, Incident, Phase, Pin, Run, Scenario, Step, Verdict
-from clusterspec.reports.pins import pinned
+from clusterspec.reports.pins import count_pinned
 from tests.unit.reports.made import POD, at, earlier, every_verdict, run, scenario, step
 
 PASS, FAIL, UNKNOWN = Verdict.PASS, Verdict.FAIL, Verdict.UNKNOWN
@@ -146,7 +146,7 @@ RED_RUNS = {
 
 @pytest.mark.parametrize(("made", "verdict", "reason"), RED_RUNS.values(), ids=RED_RUNS.keys())
 def test_a_run_is_red(made: Run, verdict: Verdict, reason: str) -> None:
-    result = judge(made)
+    result = evaluate_run(made)
     assert result.red
     assert result.exit_code == 1
     assert result.verdict is verdict
@@ -187,7 +187,7 @@ GREEN_RUNS = {
 
 @pytest.mark.parametrize("made", GREEN_RUNS.values(), ids=GREEN_RUNS.keys())
 def test_a_run_is_green(made: Run) -> None:
-    result = judge(made)
+    result = evaluate_run(made)
     assert not result.red
     assert result.why_red == ()
     assert result.exit_code == 0
@@ -195,7 +195,7 @@ def test_a_run_is_green(made: Run) -> None:
 
 @pytest.mark.parametrize("made", [made for made, *_ in RED_RUNS.values()], ids=RED_RUNS.keys())
 def test_every_reason_is_a_sentence(made: Run) -> None:
-    result = judge(made)
+    result = evaluate_run(made)
     sentences = [result.sentence, *result.why_red, *result.attention]
     sentences += [each.reason for each in result.results if each.verdict is not PASS]
     assert sentences
@@ -203,26 +203,26 @@ def test_every_reason_is_a_sentence(made: Run) -> None:
 
 
 def test_the_sentence_counts_what_was_promised() -> None:
-    assert judge(run(*every_verdict())).sentence == (
+    assert evaluate_run(run(*every_verdict())).sentence == (
         "1 of 4 scenarios passes; 1 fails; 1 could not be observed; 1 was not run; 1 did not apply; 2 are planned."
     )
-    assert judge(run(HOLDS, OTHER, scenario("x", FAIL))).sentence == "2 of 3 scenarios pass; 1 fails."
-    assert judge(run(HOLDS, OTHER)).sentence == "All 2 scenarios pass."
-    assert judge(run(HOLDS)).sentence == "The only scenario passes."
+    assert evaluate_run(run(HOLDS, OTHER, scenario("x", FAIL))).sentence == "2 of 3 scenarios pass; 1 fails."
+    assert evaluate_run(run(HOLDS, OTHER)).sentence == "All 2 scenarios pass."
+    assert evaluate_run(run(HOLDS)).sentence == "The only scenario passes."
 
 
 def test_the_sentence_of_a_red_run_without_red_scenarios_says_red() -> None:
-    result = judge(run(HOLDS, OTHER, pins=pins(HOLDS)))
+    result = evaluate_run(run(HOLDS, OTHER, pins=pins(HOLDS)))
     assert result.sentence == "All 2 scenarios pass, but the run is red."
 
 
 def test_counts_have_every_verdict() -> None:
-    counts = judge(run(*every_verdict())).counts
+    counts = evaluate_run(run(*every_verdict())).counts
     assert counts == {UNKNOWN: 1, PASS: 1, FAIL: 1, NOT_RUN: 1, PLANNED: 2, UNSUPPORTED: 1}
 
 
 def test_a_planned_scenario_that_passes_is_the_first_thing_said() -> None:
-    result = judge(run(HOLDS, scenario("it is built", PASS, tags=("planned",))))
+    result = evaluate_run(run(HOLDS, scenario("it is built", PASS, tags=("planned",))))
     assert not result.red
     assert "“it is built”" in result.attention[0]
     assert "cluster.built" in result.attention[0]
@@ -231,7 +231,7 @@ def test_a_planned_scenario_that_passes_is_the_first_thing_said() -> None:
 
 
 def test_a_planned_scenario_whose_record_is_doubtful_does_not_pass() -> None:
-    assert judge(run(HOLDS, scenario("x", PASS, tags=("planned",), steps=()))).planned_passing == ()
+    assert evaluate_run(run(HOLDS, scenario("x", PASS, tags=("planned",), steps=()))).planned_passing == ()
 
 
 DOUBTS = {
@@ -254,7 +254,7 @@ DOUBTS = {
 
 @pytest.mark.parametrize(("made", "said"), DOUBTS.values(), ids=DOUBTS.keys())
 def test_a_verdict_that_the_record_does_not_support_is_unknown(made: Scenario, said: str) -> None:
-    result = judge_scenario(made)
+    result = evaluate_scenario(made)
     assert result.verdict is UNKNOWN
     assert said in result.reason
 
@@ -269,21 +269,21 @@ def test_a_red_scenario_says_expected_observed_and_from_where() -> None:
     red = step(
         "Then it answers", FAIL, expected="200", observed="503", vantage=POD, error="assert 503 == 200"
     )
-    result = judge_scenario(scenario("x", FAIL, steps=(step("Given a"), red)))
+    result = evaluate_scenario(scenario("x", FAIL, steps=(step("Given a"), red)))
     assert (result.expected, result.observed, result.vantage) == ("200", "503", POD)
     assert result.reason == "assert 503 == 200."
 
 
 def test_without_expected_and_observed_the_step_and_its_error_say_it() -> None:
     red = step("Then it answers", FAIL, error="\n  connection refused\nmore")
-    result = judge_scenario(scenario("x", FAIL, steps=(red,)))
+    result = evaluate_scenario(scenario("x", FAIL, steps=(red,)))
     assert (result.expected, result.observed) == ("it answers", "connection refused")
 
 
 def test_what_is_red_for_one_reason_is_said_once_but_failures_one_by_one() -> None:
     ground = [scenario(f"n{i}", NOT_RUN, reason="etcd is not ready") for i in range(12)]
     failures = [scenario(f"f{i}", FAIL) for i in range(2)]
-    wrong = judge(run(HOLDS, *ground, *failures)).failures
+    wrong = evaluate_run(run(HOLDS, *ground, *failures)).failures
     assert [(each.verdict, len(each.results)) for each in wrong] == [(FAIL, 1), (FAIL, 1), (NOT_RUN, 12)]
 
 
@@ -293,7 +293,7 @@ def test_causes_that_were_seen_come_before_candidates() -> None:
     also = scenario("c", FAIL, incidents=("mtu",))
     healthy = scenario("d", incidents=("quorum",))
     made = run(seen, maybe, also, healthy, incidents=(Incident("mtu", cause="ICMP is swallowed"),))
-    causes = judge(made).causes
+    causes = evaluate_run(made).causes
     assert [(each.incident.slug, each.seen, len(each.scenarios)) for each in causes] == [
         ("mtu", True, 1),
         ("acl", False, 1),
@@ -303,7 +303,7 @@ def test_causes_that_were_seen_come_before_candidates() -> None:
 
 def test_a_cause_that_is_only_ever_the_second_does_not_lead() -> None:
     made = run(scenario("a", FAIL, causes=("mtu", "wide")), scenario("b", FAIL, causes=("acl", "wide")))
-    assert [each.incident.slug for each in judge(made).causes] == ["mtu", "acl", "wide"]
+    assert [each.incident.slug for each in evaluate_run(made).causes] == ["mtu", "acl", "wide"]
 
 
 def test_unsupported_is_listed_by_capability() -> None:
@@ -313,7 +313,7 @@ def test_unsupported_is_listed_by_capability() -> None:
         scenario("y", UNSUPPORTED, tags=("disruptive", "requires:power")),
         scenario("z", UNSUPPORTED, reason="no browser here"),
     )
-    assert judge(made).unsupported == {"no browser here.": ("z",), "power": ("x", "y")}
+    assert evaluate_run(made).unsupported == {"no browser here.": ("z",), "power": ("x", "y")}
 
 
 def test_profiles() -> None:
@@ -324,7 +324,7 @@ def test_profiles() -> None:
 
 
 def test_without_pins_it_is_said_once_how_to_make_them() -> None:
-    notes = judge(run(HOLDS, OTHER)).attention
+    notes = evaluate_run(run(HOLDS, OTHER)).attention
     assert [note for note in notes if "report pin" in note] == [
         "No scenario is pinned for this target, so a missing one goes unnoticed: run `clusterspec report pin`."
     ]
@@ -352,7 +352,7 @@ NOTES = {
 
 @pytest.mark.parametrize(("made", "note"), NOTES.values(), ids=NOTES.keys())
 def test_differences_from_pins_that_are_not_red_are_notes(made: Run, note: str) -> None:
-    assert note in judge(made).attention
+    assert note in evaluate_run(made).attention
 
 
 @pytest.mark.parametrize(
@@ -361,13 +361,13 @@ def test_differences_from_pins_that_are_not_red_are_notes(made: Run, note: str) 
 )
 def test_headline_counts_the_scenarios_that_were_not_checked(problems: tuple[str, ...], start: str) -> None:
     unchecked = (scenario("x", Verdict.UNSUPPORTED), scenario("y", Verdict.PLANNED))
-    result = judge(run(HOLDS, OTHER, *unchecked, left_out=3, problems=problems))
+    result = evaluate_run(run(HOLDS, OTHER, *unchecked, left_out=3, problems=problems))
     assert result.sentence == f"{start}; 1 did not apply; 1 is planned; 3 were left out."
 
 
 def test_a_known_failure_is_counted_apart() -> None:
     made = run(HOLDS, scenario("x", FAIL, causes=("mtu",)), pins=pins(HOLDS, x=pin("known-failure", "mtu")))
-    result = judge(made)
+    result = evaluate_run(made)
     assert result.sentence == "1 scenario passes; 1 is known to fail."
     assert (result.counts[PASS], result.counts[FAIL]) == (1, 0)
     assert [each.scenario.name for each in result.known] == ["x"]
@@ -376,8 +376,8 @@ def test_a_known_failure_is_counted_apart() -> None:
 
 def test_how_many_are_pinned_is_counted_by_profile_as_far_as_the_run_owes_them() -> None:
     some = pins(HOLDS, OTHER, x=pin("run", profile="bootstrap"))
-    assert pinned(run(HOLDS, pins=some)) == {"conformance": 2, "bootstrap": 1}
-    assert pinned(run(HOLDS, pins=some, selection="-m bootstrap")) == {"bootstrap": 1}
+    assert count_pinned(run(HOLDS, pins=some)) == {"conformance": 2, "bootstrap": 1}
+    assert count_pinned(run(HOLDS, pins=some, selection="-m bootstrap")) == {"bootstrap": 1}
 
 
 GREEN_PAST = replace(
@@ -388,7 +388,7 @@ RED_PAST = replace(run(HOLDS, scenario("holds too", FAIL)), id="20251210T030000Z
 
 def test_changes_since_the_last_green_run() -> None:
     now = run(scenario("holds", FAIL), OTHER, scenario("new"), versions={"etcd": "3.5.17"})
-    result = judge(now, [earlier(RED_PAST), earlier(GREEN_PAST)])
+    result = evaluate_run(now, [earlier(RED_PAST), earlier(GREEN_PAST)])
     changes = result.changes
     assert changes.since is not None
     assert changes.since.id == GREEN_PAST.id
@@ -402,29 +402,32 @@ def test_changes_since_the_last_green_run() -> None:
 
 def test_a_scenario_that_is_gone_is_said_unless_the_run_was_narrowed() -> None:
     history = [earlier(GREEN_PAST)]
-    assert judge(run(HOLDS), history).changes.vanished == ("holds too",)
-    assert judge(run(HOLDS, selection="-k x"), history).changes.vanished == ()
+    assert evaluate_run(run(HOLDS), history).changes.vanished == ("holds too",)
+    assert evaluate_run(run(HOLDS, selection="-k x"), history).changes.vanished == ()
 
 
 def test_a_narrowed_green_run_is_nothing_to_compare_with() -> None:
-    assert judge(run(HOLDS), [earlier(replace(GREEN_PAST, selection="-k x"))]).changes.since is None
+    assert evaluate_run(run(HOLDS), [earlier(replace(GREEN_PAST, selection="-k x"))]).changes.since is None
 
 
 def test_how_long_a_scenario_has_been_red() -> None:
     now = run(HOLDS, scenario("holds too", FAIL))
-    assert judge(now, []).failures[0].since == ""
-    assert judge(now, [earlier(GREEN_PAST)]).failures[0].since == "New: it was not red in the previous run."
-    assert judge(now, [earlier(RED_PAST), earlier(GREEN_PAST)]).failures[0].since == (
+    assert evaluate_run(now, []).failures[0].since == ""
+    assert (
+        evaluate_run(now, [earlier(GREEN_PAST)]).failures[0].since
+        == "New: it was not red in the previous run."
+    )
+    assert evaluate_run(now, [earlier(RED_PAST), earlier(GREEN_PAST)]).failures[0].since == (
         "Red for 2 runs, since 2025-12-10 20:04:11 UTC."
     )
     fresh = run(HOLDS, scenario("fresh", FAIL))
-    assert judge(fresh, [earlier(GREEN_PAST)]).failures[0].since == "Not seen before."
+    assert evaluate_run(fresh, [earlier(GREEN_PAST)]).failures[0].since == "Not seen before."
 
 
 def test_injected_faults_are_named() -> None:
     assert (
         "Injected for this run: api_down. The run is excluded from the history."
-        in judge(run(HOLDS, faults=("api_down",))).attention
+        in evaluate_run(run(HOLDS, faults=("api_down",))).attention
     )
 
 
@@ -441,5 +444,5 @@ def test_a_failure_is_known_only_if_all_its_causes_are_accepted(causes, red) -> 
     diagnosis = tuple(
         Cause(f"Deployment shop/{number}", "Down", **more) for number, more in enumerate(causes)
     )
-    judged = judge(run(scenario("up"), scenario("down", Verdict.FAIL, diagnosis=diagnosis)))
+    judged = evaluate_run(run(scenario("up"), scenario("down", Verdict.FAIL, diagnosis=diagnosis)))
     assert (judged.red, len(judged.known), judged.counts[Verdict.PASS]) == (red, int(not red), 1)

@@ -96,7 +96,7 @@ def test_partial_runs_and_other_files_are_ignored(out: Path) -> None:
     (out / "runs" / "notes").mkdir()
     (out / "runs" / ".hidden").write_text("")
     assert [each.name for each in store.folders(out)] == [NEWER.id, OLDER.id]
-    archive.thin_out(out, evidence=0)
+    archive.prune_runs(out, evidence=0)
     assert (out / "runs" / "notes").exists()
 
 

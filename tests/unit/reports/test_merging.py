@@ -9,7 +9,7 @@ import pytest
 
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import attachments, history, merging, store
-from clusterspec.reports.judge import judge
+from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.model import Run, Verdict
 from tests.unit.reports.made import at, pins, run, save, scenario
 
@@ -30,8 +30,8 @@ def test_parts_are_one_run(tmp_path: Path) -> None:
     found = merging.merge(tmp_path, parts, "")
     assert (found.id, found.selection, found.left_out, found.seconds) == (FIRST, "", 0, 90.0)
     assert found.versions == {"a": "1", "b": "2"}
-    assert not judge(found).red
-    (past,) = history.consult(tmp_path, lambda index: index.runs(found.cluster, found.target))
+    assert not evaluate_run(found).red
+    (past,) = history.query_index(tmp_path, lambda index: index.runs(found.cluster, found.target))
     assert len(past.verdicts) == 2
     assert merging.merge(tmp_path, parts, "") == found, "a second merge replaces the first"
     assert [each.name for each in store.folders(tmp_path)] == [FIRST]
@@ -41,7 +41,7 @@ def test_a_scenario_that_is_in_no_part_is_missing(tmp_path: Path) -> None:
     one = run(HOLDS, id=FIRST, pins=PINS, left_out=1, selection="-m conformance --splits 2 --group 1")
     found = merging.merge(tmp_path, {part(tmp_path, "1", one): one.selection}, "-m conformance")
     assert (found.selection, found.left_out) == ("-m conformance", 1)
-    assert "1 pinned scenario was not recorded" in judge(found).run_reasons[0]
+    assert "1 pinned scenario was not recorded" in evaluate_run(found).run_reasons[0]
 
 
 def test_a_part_that_was_narrowed_by_more_is_named(tmp_path: Path) -> None:

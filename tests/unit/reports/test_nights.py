@@ -10,9 +10,9 @@ import pytest
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import html
 from clusterspec.reports.charts import chart, strip
-from clusterspec.reports.judge import judge
+from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.model import Run, Verdict
-from clusterspec.reports.past import Past
+from clusterspec.reports.past import PastRun
 from tests.unit.reports import nights
 from tests.unit.reports.made import earlier, run, scenario
 from tests.unit.reports.test_page import Page
@@ -26,22 +26,22 @@ def runs() -> list[Run]:
 
 
 @pytest.fixture(scope="module")
-def history(runs: list[Run]) -> list[Past]:
+def history(runs: list[Run]) -> list[PastRun]:
     """Newest first, without tonight."""
     return [earlier(each) for each in reversed(runs[:-1])]
 
 
-def rendered(made: Run, history: list[Past], folder: Path = Path("nowhere")) -> str:
-    return html.render(made, judge(made, history), folder, Redactor())
+def rendered(made: Run, history: list[PastRun], folder: Path = Path("nowhere")) -> str:
+    return html.render(made, evaluate_run(made, history), folder, Redactor())
 
 
 @pytest.fixture(scope="module")
-def page(runs: list[Run], history: list[Past]) -> str:
+def page(runs: list[Run], history: list[PastRun]) -> str:
     return rendered(runs[-1], history)
 
 
 def test_ninety_nights_of_three_hundred_scenarios_add_less_than_a_megabyte(
-    runs: list[Run], history: list[Past], page: str
+    runs: list[Run], history: list[PastRun], page: str
 ) -> None:
     assert len(runs[-1].scenarios) > 280
     assert len(page) - len(rendered(runs[-1], [])) < 200_000

@@ -16,7 +16,7 @@ from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import html, specification
 from clusterspec.reports.attachments import Evidence
 from clusterspec.reports.chapters import TITLES as CHAPTERS
-from clusterspec.reports.judge import judge
+from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.model import Attachment, Run, Verdict
 from tests.unit.reports.demonstration import demonstration
 from tests.unit.reports.made import at, earlier, every_verdict, phases, picture, pins, run, scenario, step
@@ -77,7 +77,7 @@ class Page(HTMLParser):
 
 
 def rendered(made: Run, folder: Path = Path("nowhere"), history: tuple[Run, ...] = ()) -> str:
-    judged = judge(made, [earlier(each) for each in history])
+    judged = evaluate_run(made, [earlier(each) for each in history])
     return html.render(made, judged, folder, Redactor())
 
 

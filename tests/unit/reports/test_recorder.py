@@ -220,7 +220,7 @@ def test_evidence_with_the_secret_of_another_process_is_redacted_and_kept(
     recorder.scenario_finished(scenario("a", attachments=(attached,)))
     assert not any("Evidence" in reason for reason in recorder.run_finished().why_red)
     kept = (recorder.folder / attached.path).read_bytes()
-    assert b"session [redacted: vault password] began" in b"".join([kept, *packed.unpacked(kept)])
+    assert b"session [redacted: vault password] began" in b"".join([kept, *packed.unpack_contents(kept)])
 
 
 def test_a_leak_in_a_document_leaves_an_explanation_in_its_place(
@@ -265,7 +265,7 @@ def test_the_last_twenty_runs_stay_and_where_it_turned_red(tmp_path: Path) -> No
     # The first one is red, the second green, the third red again.
     assert kept[20:] == [f"20251201T00000{second}Z-0000" for second in (2, 1, 0)]
     assert kept[0] == RUN.id
-    assert len(store.saved(tmp_path)) == 26
+    assert len(store.list_saved_runs(tmp_path)) == 26
 
 
 def test_an_event_costs_no_more_in_a_long_run(tmp_path: Path) -> None:

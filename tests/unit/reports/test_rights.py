@@ -11,7 +11,7 @@ import yaml
 
 from clusterspec import rbac as rights
 from clusterspec.reports.__main__ import main
-from clusterspec.reports.judge import judge
+from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.model import Run, Verdict
 from tests.unit.reports.made import run, save, scenario
 
@@ -53,7 +53,10 @@ def granted(document: dict[str, Any]) -> Iterator[str]:
 
 
 def roles(made: Run, profile: str) -> dict[str, set[str]]:
-    text = rights.manifest(rights.of_profile(rights.of_run(made), profile), rights.secrets(made.settings))
+    text = rights.manifest(
+        rights.get_profile_permissions(rights.collect_run_permissions(made), profile),
+        rights.secrets(made.settings),
+    )
     return {
         "/".join(filter(None, (each["metadata"].get("namespace"), each["metadata"]["name"]))): {
             *granted(each)
@@ -86,7 +89,10 @@ def test_the_profiles_have_the_least_roles() -> None:
 
 def test_a_secret_is_granted_by_name_and_optional_roles_are_not_bound() -> None:
     found = documents(
-        rights.manifest(rights.of_profile(rights.of_run(RUN), "conformance"), rights.secrets(SETTINGS))
+        rights.manifest(
+            rights.get_profile_permissions(rights.collect_run_permissions(RUN), "conformance"),
+            rights.secrets(SETTINGS),
+        )
     )
     (role,) = (each for each in found if each["kind"] == "Role" and each["metadata"]["namespace"] == "vault")
     assert role["rules"][0]["resourceNames"] == ["vault-root-secret"]
@@ -95,16 +101,18 @@ def test_a_secret_is_granted_by_name_and_optional_roles_are_not_bound() -> None:
 
 
 def test_the_text_of_recorded_rights_is_read_again() -> None:
-    recorded = rights.of_run(run(LOOKS, *RUNS, scenario("none", id="none"), BREAKS))
-    assert rights.parsed(rights.shown(recorded)) == recorded
-    assert "\nlooks = get /metrics, get pods in *, list nodes, list pods\n" in rights.shown(recorded)
+    recorded = rights.collect_run_permissions(run(LOOKS, *RUNS, scenario("none", id="none"), BREAKS))
+    assert rights.parse_permissions(rights.format_permissions(recorded)) == recorded
+    assert "\nlooks = get /metrics, get pods in *, list nodes, list pods\n" in rights.format_permissions(
+        recorded
+    )
 
 
 def test_a_scenario_that_looks_for_all_kinds_reads_every_object() -> None:
     needed = ("get /apis", "get /apis/apps/v1", "list deployments.apps", "list secrets")
-    recorded = rights.of_run(run(scenario("searches", id="searches", rights=needed)))
+    recorded = rights.collect_run_permissions(run(scenario("searches", id="searches", rights=needed)))
     assert recorded == {"conformance": {"searches": ("list *.*",)}}
-    assert not rights.of_profile(recorded, "readonly")
+    assert not rights.get_profile_permissions(recorded, "readonly")
 
 
 def test_the_readonly_role_gets_no_credential_of_an_administrator() -> None:
@@ -112,7 +120,7 @@ def test_the_readonly_role_gets_no_credential_of_an_administrator() -> None:
         each: (f"get secrets in credentials.{each}",)
         for each in ("identity-admin", "gitea-admin", "gitea-client")
     }
-    assert rights.of_profile({"conformance": needed}, "readonly") == {*needed["gitea-client"]}
+    assert rights.get_profile_permissions({"conformance": needed}, "readonly") == {*needed["gitea-client"]}
 
 
 def test_only_a_scenario_of_health_does_without_the_kinds_that_it_may_not_list() -> None:
@@ -124,8 +132,8 @@ def test_only_a_scenario_of_health_does_without_the_kinds_that_it_may_not_list()
 def test_a_scenario_that_is_tagged_readonly_and_is_not_makes_the_run_red() -> None:
     tags = ("conformance", "readonly")
     honest, other = (scenario(one, tags=tags, rights=(one,)) for one in ("list pods", "create pods in *"))
-    assert not judge(run(honest)).red
-    (wrong,) = judge(run(honest, other)).failures
+    assert not evaluate_run(run(honest)).red
+    (wrong,) = evaluate_run(run(honest, other)).failures
     assert wrong.reason == "It has the tag @readonly, but needed permission to create pods in *."
 
 
@@ -140,5 +148,5 @@ def test_the_command_prints_a_manifest_or_updates_the_folder(
     later = run(scenario("later", id="later", rights=("list jobs.batch",)), id="20251211T210411Z-0001")
     save(tmp_path / "out", later)
     assert main(["rights", str(tmp_path / "out"), "--save"]) == 0
-    assert {"looks", "later"} <= rights.committed()["conformance"].keys()
+    assert {"looks", "later"} <= rights.load_recorded_permissions()["conformance"].keys()
     assert "jobs" in (tmp_path / "rbac/readonly.yaml").read_text()

@@ -12,12 +12,12 @@ from clusterspec.inventory import InventoryErrors, load, needs, roadmap
 from clusterspec.provisioning.lab import stand_ins, variants
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import codec, html, results
-from clusterspec.reports.judge import is_planned, judge
+from clusterspec.reports.judge import evaluate_run, is_planned
 from clusterspec.reports.model import Observation, Pin, Roadmap, RoadmapLine, Roles, Run, Verdict
 from clusterspec.reports.roadmap import State
-from clusterspec.reports.roadmap import lines as lines_of
+from clusterspec.reports.roadmap import evaluate_lines as lines_of
 from clusterspec.runner import scenarios
-from clusterspec.runner.roadmap import resolved
+from clusterspec.runner.roadmap import resolve_selectors
 from tests.unit.reports.made import every_verdict, run, scenario, step
 from tests.unit.reports.test_page import Page
 
@@ -64,7 +64,7 @@ def with_line(*names):
 )
 def test_the_state_of_a_line(names, state):
     made = with_line(*names)
-    assert results.results(made, judge(made))["roadmap"]["lines"][0]["state"] == state
+    assert results.results(made, evaluate_run(made))["roadmap"]["lines"][0]["state"] == state
 
 
 PASSES, FAILS, UNSEEN, PLANNED = "holds", "does not hold", "cannot be seen", "is planned"
@@ -77,7 +77,7 @@ def state_of(roles, *, conventions=False, pins=()):
     pinned = {name: Pin("conformance", "run") for name in pins}
     made = run(*named, roadmap=Roadmap("Plans", (line,), conventions), pins=pinned)
     made = codec.from_json(Run, codec.to_json(made))
-    return results.results(made, judge(made))["roadmap"]["lines"][0]["state"]
+    return results.results(made, evaluate_run(made))["roadmap"]["lines"][0]["state"]
 
 
 @pytest.mark.parametrize(
@@ -144,13 +144,15 @@ def test_a_run_saved_before_there_were_roles_needs_every_scenario():
         saved["roadmap"]["lines"][0]["parts"],
     )
     made = codec.from_json(Run, saved)
-    assert results.results(made, judge(made))["roadmap"]["counts"]["not covered"] == 1
+    assert results.results(made, evaluate_run(made))["roadmap"]["counts"]["not covered"] == 1
 
 
 def test_record_results_and_page_have_it(tmp_path):
     made = codec.from_json(Run, codec.to_json(with_line("does not hold", "was left out")))
-    jsonschema.validate(results.results(made, judge(made)), json.loads(results.SCHEMA_FILE.read_text()))
-    source = html.render(made, judge(made), tmp_path, Redactor())
+    jsonschema.validate(
+        results.results(made, evaluate_run(made)), json.loads(results.SCHEMA_FILE.read_text())
+    )
+    source = html.render(made, evaluate_run(made), tmp_path, Redactor())
     assert "roadmap" in Page(source).ids
     assert "&lt;b&gt;A line" in source
     assert "1 fail, 1 not in this run" in source
@@ -164,24 +166,24 @@ def test_alternatives_that_hold_have_their_times_side_by_side(tmp_path, ways, sh
 
     line = RoadmapLine("Now", "A line", ways, roles=Roles(either=tuple((each,) for each in ways)))
     made = run(way("slow", 41.0), way("quick", 12.0), roadmap=Roadmap("Plans", (line,)))
-    source = html.render(made, judge(made), tmp_path, Redactor())
+    source = html.render(made, evaluate_run(made), tmp_path, Redactor())
     assert len(re.findall(r"<b>after (?:41|12)\D", source)) == shown
 
 
 @pytest.fixture(scope="module")
 def named():
-    return scenarios.named(paths.FEATURES, lambda: load(paths.LAB_INVENTORY))
+    return scenarios.load_tags_by_name(paths.FEATURES, lambda: load(paths.LAB_INVENTORY))
 
 
 def holding(named, verdict_of, *, conventions):
     """The shipped lines that hold in a run whose scenarios have these verdicts, by name and tags."""
-    shipped = replace(resolved(roadmap.read(roadmap.SHIPPED), named), conventions=conventions)
+    shipped = replace(resolve_selectors(roadmap.read(roadmap.SHIPPED), named), conventions=conventions)
     recorded = (
         scenario(str(name), verdict_of(name, tags), id=str(name), tags=("planned",) * is_planned(tags))
         for name, tags in named.items()
     )
     made = run(*recorded, roadmap=shipped)
-    return {each.written.text for each in lines_of(made, judge(made)) if each.state is State.HOLDS}
+    return {each.written.text for each in lines_of(made, evaluate_run(made)) if each.state is State.HOLDS}
 
 
 def test_on_another_platform_lines_hold_by_their_promises(named, tmp_path):
@@ -195,8 +197,8 @@ def test_on_another_platform_lines_hold_by_their_promises(named, tmp_path):
             return Verdict.UNSUPPORTED
         if is_planned(tags):
             return Verdict.FAIL
-        wanted = needs.declared((tag for tag in tags if "<" not in tag or "<party>" in tag), row)
-        return Verdict.UNSUPPORTED if needs.lacking(other, wanted) else Verdict.PASS
+        wanted = needs.parse_needs((tag for tag in tags if "<" not in tag or "<party>" in tag), row)
+        return Verdict.UNSUPPORTED if needs.explain_first_unmet(other, wanted) else Verdict.PASS
 
     assert holding(named, verdict_of, conventions=False) == {
         "All services are healthy",
@@ -228,7 +230,7 @@ def test_the_shipped_one_names_the_parts_that_stand_ins_replace():
     """A line that forgot one would not show its substitute."""
     # A smaller lab records no roadmap.
     labs = [[], *([name] for name in variants.names() if not variants.find_subset([name]))]
-    replaced = {part for chosen in labs for part, _ in stand_ins.of(chosen).values()}
+    replaced = {part for chosen in labs for part, _ in stand_ins.for_variants(chosen).values()}
     lines = roadmap.read(roadmap.SHIPPED).lines
     parts = {part for line in lines for part in line.parts or ()}
     products = {product.name for line in lines for product in line.products}
@@ -238,7 +240,7 @@ def test_the_shipped_one_names_the_parts_that_stand_ins_replace():
 
 
 def test_the_shipped_one_names_known_scenarios_and_every_planned_one(named):
-    lines = resolved(roadmap.read(roadmap.SHIPPED), named).lines
+    lines = resolve_selectors(roadmap.read(roadmap.SHIPPED), named).lines
     used = {each for line in lines for each in line.scenarios}
     assert [line.text for line in lines if not line.scenarios and not line.note] == []
     assert used - set(map(str, named)) == set()
@@ -246,7 +248,7 @@ def test_the_shipped_one_names_known_scenarios_and_every_planned_one(named):
 
 
 def test_every_scenario_belongs_to_a_line_or_goes_beyond_the_roadmap(named):
-    shipped = resolved(roadmap.read(roadmap.SHIPPED), named)
+    shipped = resolve_selectors(roadmap.read(roadmap.SHIPPED), named)
     assigned = {*shipped.beyond, *(name for line in shipped.lines for name in line.scenarios)}
     assert assigned == set(map(str, named)), "add it to a line or to `beyond` in features/roadmap.toml"
 
@@ -268,9 +270,12 @@ def test_every_scenario_belongs_to_a_line_or_goes_beyond_the_roadmap(named):
 )
 def test_a_line_fails_with_a_scenario_that_proves_it(named, failing, line):
     made = run(
-        scenario(failing, Verdict.FAIL, id=failing), roadmap=resolved(roadmap.read(roadmap.SHIPPED), named)
+        scenario(failing, Verdict.FAIL, id=failing),
+        roadmap=resolve_selectors(roadmap.read(roadmap.SHIPPED), named),
     )
-    assert line in {item.written.text for item in lines_of(made, judge(made)) if item.state is State.FAILS}
+    assert line in {
+        item.written.text for item in lines_of(made, evaluate_run(made)) if item.state is State.FAILS
+    }
 
 
 def test_items_that_the_lab_cannot_build_keep_their_lines():

@@ -9,20 +9,20 @@ import pytest
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import html
 from clusterspec.reports.__main__ import with_causes
-from clusterspec.reports.judge import Judged, judge
+from clusterspec.reports.judge import RunEvaluation, evaluate_run
 from clusterspec.reports.model import Incident, Observation, Run, Verdict
-from clusterspec.reports.roots import Root, own_reasons, roots
+from clusterspec.reports.roots import Root, list_run_reasons, roots
 from tests.unit.reports import seven_faults
 from tests.unit.reports.made import run, scenario, step
 
-Found = tuple[Run, Judged, tuple[Root, ...], Path]
+Found = tuple[Run, RunEvaluation, tuple[Root, ...], Path]
 
 
 @pytest.fixture(scope="module")
 def seven(tmp_path_factory: pytest.TempPathFactory) -> Found:
     folder = tmp_path_factory.mktemp("run")
     made = with_causes(seven_faults.made(folder), folder)
-    judged = judge(made)
+    judged = evaluate_run(made)
     return made, judged, roots(made, judged), folder
 
 
@@ -38,12 +38,12 @@ def test_seven_faults_are_seven_causes_and_the_widest_is_first(seven: Found) -> 
 def test_failed_clean_ups_are_counted_under_their_cause(seven: Found) -> None:
     made, judged, found, _ = seven
     assert found[0].clean_ups == len(made.problems) > 80
-    assert own_reasons(judged, found) == ()
+    assert list_run_reasons(judged, found) == ()
 
 
 def test_the_page_of_three_hundred_red_scenarios_is_small(tmp_path: Path) -> None:
     many = seven_faults.made(tmp_path, tuple(f"application {number}" for number in range(13)))
-    judged = judge(many)
+    judged = evaluate_run(many)
     assert sum(each.red for each in judged.results) > 300
     page = html.render(many, judged, tmp_path, Redactor())
     assert len(page.encode()) < 5_000_000
@@ -52,7 +52,7 @@ def test_the_page_of_three_hundred_red_scenarios_is_small(tmp_path: Path) -> Non
 def test_a_failure_without_a_known_cause_stands_alone_with_its_command() -> None:
     one, other = (scenario(name, Verdict.FAIL, node=f"steps/a.py::test_{name}") for name in "ab")
     made = run(one, other)
-    assert [(each.incident, each.command) for each in roots(made, judge(made))] == [
+    assert [(each.incident, each.command) for each in roots(made, evaluate_run(made))] == [
         (None, "clusterspec lab run steps/made.py::a"),
         (None, "clusterspec lab run steps/made.py::b"),
     ]
@@ -70,7 +70,7 @@ def test_what_one_vantage_point_could_not_observe_is_one_root() -> None:
         for name in "ab"
     ]
     made = run(*hidden)
-    (found,) = roots(made, judge(made))
+    (found,) = roots(made, evaluate_run(made))
     assert found.title == "No observation was possible from the VPS: no answer."
     assert len(found.results) == 2
 
@@ -82,7 +82,7 @@ def test_a_consequence_is_under_its_cause() -> None:
         scenario("b", Verdict.UNKNOWN, root="broken"),
     )
     made = run(shows, follows, incidents=(cause,))
-    (found,) = roots(made, judge(made))
+    (found,) = roots(made, evaluate_run(made))
     assert (found.title, found.command) == ("It is broken", "pytest --fault broken")
     assert ([len(found.shown), len(found.consequences)]) == [1, 1]
 
@@ -92,6 +92,6 @@ def test_the_page_has_the_whole_observation_and_no_source_text(tmp_path: Path) -
     seen = (Observation("the certificates", said),)
     red = step("Then each website names itself", Verdict.FAIL, error=said, observed=said, observations=seen)
     made = run(scenario("a", Verdict.FAIL, steps=(red,)))
-    page = html.render(made, judge(made), tmp_path, Redactor())
+    page = html.render(made, evaluate_run(made), tmp_path, Redactor())
     assert said.strip() in page
     assert "assert " not in page

@@ -5,14 +5,14 @@ from dataclasses import replace
 import pytest
 
 from clusterspec.diagnosis import facts
-from clusterspec.diagnosis.causes import Naming
+from clusterspec.diagnosis.causes import RootCauseMatcher
 from clusterspec.probes.gitops.ownership import Holdings
 from clusterspec.probes.outcomes import Refused, Untrusted
 from clusterspec.reports.digest import digest
 from clusterspec.reports.findings import compare_findings
-from clusterspec.reports.judge import judge
+from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.model import Cause, Observation, Run, Scenario, Step, Verdict
-from clusterspec.tracing.arbitration import named
+from clusterspec.tracing.arbitration import assign_causes
 from tests.unit.diagnosis.by_hand_gitops import ISSUED
 
 CHAT, WIKI = "chat.example.org", "wiki.example.org"
@@ -26,12 +26,14 @@ NOT_TRUSTED = Untrusted("no issuer")
 def red(name, *causes, seen=None, what=f"the login at {CHAT}", blamed=None):
     observations = (Observation(what, "", fact=facts.encode(seen)),)
     step = Step("Then", "it works", Verdict.FAIL, error="no", observations=observations, blamed=blamed)
-    return named(Scenario(name, "Mine", name, Verdict.FAIL, steps=(step,), diagnosis=causes), Naming({}))
+    return assign_causes(
+        Scenario(name, "Mine", name, Verdict.FAIL, steps=(step,), diagnosis=causes), RootCauseMatcher({})
+    )
 
 
 def problems(*scenarios, **more):
     run = Run("1", "c", "t", "", scenarios=scenarios, **more)
-    return digest(run, judge(run)).problems
+    return digest(run, evaluate_run(run)).problems
 
 
 def test_a_missing_intermediate_certificate_is_one_problem():

@@ -11,19 +11,19 @@ import pytest
 from clusterspec import paths
 from clusterspec.diagnosis import facts
 from clusterspec.inventory.load import load
-from clusterspec.inventory.write import flattened
+from clusterspec.inventory.write import flatten_inventory
 from clusterspec.probes.waiting import NeverHappened, Seen, Timeouts, WaitReport
 from clusterspec.probes.web.ingresses import Ingress
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import phrases, publish, specification
-from clusterspec.reports.judge import judge
+from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.model import NotJudged, Observation, Run, Step, Verdict
 from clusterspec.runner import verdicts
 from tests.unit.reports.made import run, scenario, step
 
 FEATURES = paths.PACKAGE / "features"
 INVENTORY = load(paths.PACKAGE / "inventories/lab.toml")
-LAB = flattened(INVENTORY)
+LAB = flatten_inventory(INVENTORY)
 EVERYTHING = {
     **LAB,
     "talos.version": "v1.11.0",
@@ -67,7 +67,7 @@ def written_in(feature: str, keywords: str = "Given|When|Then|And|But") -> list[
 
 
 def page(made: Run) -> str:
-    return specification.render(made, judge(made), Path(), Redactor())
+    return specification.render(made, evaluate_run(made), Path(), Redactor())
 
 
 def test_every_phrase_that_stands_for_a_value_is_filled() -> None:
@@ -114,7 +114,7 @@ def test_a_bound_is_that_of_the_wait_also_if_it_failed() -> None:
     )
     assert bound(observations=waited(150)) == "it goes within 150 s"
     assert bound(observations=waited(120, 0, 120)) == "it goes within 2 min each"
-    assert bound(error=verdicts.described(error)) == "it goes within 15 s"
+    assert bound(error=verdicts.describe_error(error)) == "it goes within 15 s"
     assert bound(observations=waited(30, 60)) == bound() == "it goes in time"
 
 
@@ -163,7 +163,7 @@ def test_the_websites_are_those_that_the_step_listed_and_the_planned_ones() -> N
 @pytest.mark.parametrize("stated", [None, True, False])
 def test_a_convention_is_a_sentence_only_where_it_is_checked(*, stated: bool | None) -> None:
     inventory = replace(INVENTORY, cluster=replace(INVENTORY.cluster, conventions=stated))
-    shown = said("nodes/nodes", "on the roadmap's platform, it holds", flattened(inventory))
+    shown = said("nodes/nodes", "on the roadmap's platform, it holds", flatten_inventory(inventory))
     assert shown == ("it holds" if inventory.conventions else "")
 
 

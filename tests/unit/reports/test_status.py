@@ -11,7 +11,7 @@ import pytest
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import pages, status
 from clusterspec.reports.chapters import TITLES
-from clusterspec.reports.judge import judge
+from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.model import Run, Verdict
 from tests.unit.reports.demonstration import demonstration
 from tests.unit.reports.made import earlier, run, scenario
@@ -22,14 +22,14 @@ ADDRESS = re.compile(r"\d+\.\d+\.\d+\.\d+|[0-9a-f]*::[0-9a-f]|\w\.(?:com|org|exa
 
 
 def words(made: Run, *history: Run) -> str:
-    judged = judge(made, [earlier(each) for each in history])
+    judged = evaluate_run(made, [earlier(each) for each in history])
     shown = Page(status.render(made, judged, Path("nowhere"), Redactor()))
     assert all(each.startswith("#i-") for each in shown.sources + shown.links)
     return " ".join(shown.text.split())
 
 
 def badge(made: Run, *history: Run) -> str:
-    judged = judge(made, [earlier(each) for each in history])
+    judged = evaluate_run(made, [earlier(each) for each in history])
     (title,) = ET.fromstring(status.badge(made, judged, Path("nowhere"), Redactor())).iter(
         "{http://www.w3.org/2000/svg}title"
     )
@@ -38,7 +38,7 @@ def badge(made: Run, *history: Run) -> str:
 
 def test_they_hold_no_evidence_no_scenario_and_no_address(tmp_path: Path) -> None:
     made = demonstration(tmp_path, Redactor())
-    judged = judge(made, [earlier(run(*made.scenarios, id=BEFORE))])
+    judged = evaluate_run(made, [earlier(run(*made.scenarios, id=BEFORE))])
     for document in (status.render, status.badge):
         said = document(made, judged, tmp_path, Redactor())
         assert ADDRESS.findall(said.replace("www.w3.org", "")) == []

@@ -8,7 +8,7 @@ import pytest
 from clusterspec.provisioning.lab import stand_ins, variants
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import codec, html, results
-from clusterspec.reports.judge import judge
+from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.model import Product, Roadmap, RoadmapLine, Run, StandIn, Verdict
 from clusterspec.reports.substitutes import BUILD, CANNED, IMITATION, KINDS, PRODUCT
 from tests.unit.reports.made import run, scenario
@@ -29,7 +29,7 @@ def make_run(name="responds", verdict=Verdict.PASS, images=(), substitutes=(), *
 
 
 def evaluate_line(recorded):
-    (line,) = results.results(recorded, judge(recorded))["roadmap"]["lines"]
+    (line,) = results.results(recorded, evaluate_run(recorded))["roadmap"]["lines"]
     return line["state"], line["tested_against"]
 
 
@@ -93,11 +93,11 @@ def test_a_run_saved_without_kinds_opens_and_its_canned_responses_do_not_count()
 def test_the_report_shows_the_substitute_beside_the_line(tmp_path):
     keycloak = StandIn("<i>Keycloak", "authentik", kind=PRODUCT)
     recorded = make_run(images=["vault"], substitutes=[keycloak], products=(VAULT,), parts=("authentik",))
-    page = html.render(recorded, judge(recorded), tmp_path, Redactor())
+    page = html.render(recorded, evaluate_run(recorded), tmp_path, Redactor())
     summary = page.partition(">A line<")[2].partition("</summary>")[0]
     assert "Tested against <b>the named product</b>. For authentik: &lt;i&gt;Keycloak." in summary
     jsonschema.validate(
-        results.results(recorded, judge(recorded)), json.loads(results.SCHEMA_FILE.read_text())
+        results.results(recorded, evaluate_run(recorded)), json.loads(results.SCHEMA_FILE.read_text())
     )
 
 

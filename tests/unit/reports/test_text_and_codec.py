@@ -70,14 +70,14 @@ def test_times_are_utc() -> None:
     assert text.moment("2025-12-10T10:00:00.250Z") == noon
     assert text.moment("2025-12-10T10:00:00") == datetime(2025, 12, 10, 10, tzinfo=UTC)
     assert text.moment("soon") is None
-    assert text.shown_time("soon") == "soon"
+    assert text.format_display_time("soon") == "soon"
 
 
 def test_lists_and_sentences() -> None:
-    assert text.listed([]) == "none"
-    assert text.listed(["a"]) == "a"
-    assert text.listed(["a", "b", "c"]) == "a, b and c"
-    assert text.listed(list("abcdefgh")) == "a, b, c, d, e and 3 more"
+    assert text.join_with_and([]) == "none"
+    assert text.join_with_and(["a"]) == "a"
+    assert text.join_with_and(["a", "b", "c"]) == "a, b and c"
+    assert text.join_with_and(list("abcdefgh")) == "a, b, c, d, e and 3 more"
     assert text.sentence(" it broke ") == "it broke."
     assert text.sentence("did it?") == "did it?"
     assert text.first_line("\n \n  x\ny") == "x"

@@ -81,7 +81,7 @@ def with_flux(files, spec=""):
 
 def checked(root, files):
     """The audit of a repository by its own settings."""
-    terms = checking.terms(write(root, files), root / waivers.NAME, root / baseline.NAME)
+    terms = checking.load_audit_config(write(root, files), root / waivers.NAME, root / baseline.NAME)
     return terms.run_audit(terms.read())
 
 
@@ -89,7 +89,7 @@ def listed(audit):
     """The findings as "file:line rule", with "?" after those that are not judged."""
     return [
         f"{each.file}:{each.line} {each.rule}{'?' * (each.level == 'unknown')}"
-        for each in listing.everything(audit)
+        for each in listing.list_findings(audit)
         if not each.waived
     ]
 

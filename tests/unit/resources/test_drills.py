@@ -62,7 +62,7 @@ SERVERS: dict[str, Any] = {
 
 def test_a_pod_beside_the_job_has_its_volumes_and_does_nothing() -> None:
     before = copy.deepcopy(JOB)
-    made = drills.idle(JOB)
+    made = drills.build_idle_pod_spec(JOB)
     assert before == JOB
     assert "hostNetwork" not in made
     (container,) = made["containers"]
@@ -73,7 +73,7 @@ def test_a_pod_beside_the_job_has_its_volumes_and_does_nothing() -> None:
 
 
 def test_a_server_alone_has_an_empty_disk_and_the_snapshots_to_read() -> None:
-    made = drills.alone(SERVERS, JOB, {"NODE": "drill"})
+    made = drills.build_standalone_pod_spec(SERVERS, JOB, {"NODE": "drill"})
     (container,) = made["containers"]
     assert container["command"] == ["bao", "server"]
     assert {each["name"]: each["value"] for each in container["env"]} == {"BAO_CACERT": "y", "NODE": "drill"}
@@ -87,7 +87,7 @@ def test_a_server_alone_never_joins_the_platform_s_cluster() -> None:
     servers = copy.deepcopy(SERVERS)
     recorded = json.loads(answers("vault_operator")["the containers besides vault"].text)
     servers["spec"]["template"]["spec"]["containers"] += recorded
-    _, unsealer = drills.alone(servers, JOB, {})["containers"]
+    _, unsealer = drills.build_standalone_pod_spec(servers, JOB, {})["containers"]
     assert unsealer["command"] == ["bank-vaults", "unseal"]
     assert unsealer["args"] == recorded[0]["args"]
 
@@ -96,7 +96,10 @@ def test_the_program_in_the_server_s_container_finds_the_server() -> None:
     def environment(*own: dict[str, str]) -> list[str]:
         servers = copy.deepcopy(SERVERS)
         servers["spec"]["template"]["spec"]["containers"][0]["env"] = list(own)
-        return [each["name"] for each in drills.alone(servers, JOB, {})["containers"][0]["env"]]
+        return [
+            each["name"]
+            for each in drills.build_standalone_pod_spec(servers, JOB, {})["containers"][0]["env"]
+        ]
 
     assert {"VAULT_ADDR", "VAULT_CACERT"} <= set(environment())
     assert environment({"name": "BAO_CACERT", "value": "/ca.crt"}) == ["BAO_CACERT"]

@@ -26,7 +26,7 @@ def lease(run: str, seconds: float) -> dict[str, Any]:
 def test_it_is_renewed_from_the_first_thing_on_and_removed_at_the_end(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr(leases, "EVERY", 0.01)
+    monkeypatch.setattr(leases, "RENEWAL_SECONDS", 0.01)
     api: Any = Notes(failure=Refused())
     own = RunLease(RUN, lambda: api)
     own.end()

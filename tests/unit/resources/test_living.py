@@ -19,9 +19,9 @@ def _elsewhere(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 
 def test_a_folder_is_nobody_else_s_and_goes_with_its_process() -> None:
     with process_locks.folder("trial", "abc123") as mine:
-        assert mine == process_locks.place("trial") / f"abc123-{os.getpid()}"
+        assert mine == process_locks.get_parent_directory("trial") / f"abc123-{os.getpid()}"
         assert mine.stat().st_mode & 0o777 == 0o700
-        assert process_locks.dead("trial") == ()
+        assert process_locks.find_orphaned_folders("trial") == ()
     assert not mine.exists()
 
 
@@ -31,19 +31,19 @@ def test_a_folder_is_seen_by_others_only_when_it_is_locked(monkeypatch: pytest.M
 
     def look_first(file: IO[str], how: int) -> None:
         if how == process_locks.fcntl.LOCK_EX:
-            seen.append(process_locks.dead("trial"))
+            seen.append(process_locks.find_orphaned_folders("trial"))
         lock(file, how)
 
     monkeypatch.setattr(process_locks.fcntl, "flock", look_first)
     with process_locks.folder("trial", "abc123") as mine:
         assert (mine / process_locks.ALIVE).exists()
     assert seen == [()]
-    assert list(process_locks.place("trial").iterdir()) == []
+    assert list(process_locks.get_parent_directory("trial").iterdir()) == []
 
 
 def test_a_folder_that_was_only_half_made_goes_too() -> None:
-    left = process_locks.place("trial") / "abc123-1"
+    left = process_locks.get_parent_directory("trial") / "abc123-1"
     left.mkdir(parents=True)
-    assert process_locks.dead("trial") == (left,)
+    assert process_locks.find_orphaned_folders("trial") == (left,)
     process_locks.remove(left)
-    assert process_locks.dead("trial") == ()
+    assert process_locks.find_orphaned_folders("trial") == ()

@@ -7,12 +7,12 @@ import pytest
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.resources import base
-from clusterspec.resources.base import Named
+from clusterspec.resources.base import NamedResourceFactory
 from clusterspec.resources.objects import Denied
 from tests.unit.resources.notes import DEAD, EVERYBODY_S, OLD, RUN
 
 
-class Things(Named[str]):
+class Things(NamedResourceFactory[str]):
     """Things in a set; the removal of each fails a given number of times."""
 
     gone = "our own things have gone"

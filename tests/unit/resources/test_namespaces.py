@@ -122,7 +122,7 @@ class Busy(Cluster):
 def test_what_the_api_cannot_take_now_is_asked_for_again(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
-    monkeypatch.setattr(namespaces, "TAKEN", Timeouts(within=5.0, every=0.001))
+    monkeypatch.setattr(namespaces, "APPLY_TIMEOUTS", Timeouts(within=5.0, every=0.001))
     monkeypatch.setattr(base, "REMOVED", Timeouts(within=5.0, every=0.001))
     api: Any = Busy()
     makes = Namespaces(api, RUN, tmp_path)
@@ -145,7 +145,7 @@ def test_what_is_refused_is_not_applied_again(api: Cluster, makes: Namespaces) -
 def test_what_cannot_be_applied_is_unknown_and_not_a_finding(
     monkeypatch: pytest.MonkeyPatch, api: Cluster, makes: Namespaces
 ) -> None:
-    monkeypatch.setattr(namespaces, "TAKEN", Timeouts(within=0.0))
+    monkeypatch.setattr(namespaces, "APPLY_TIMEOUTS", Timeouts(within=0.0))
     own = makes.make()
     with pytest.raises(jinja2.UndefinedError, match="'name' is undefined"):
         own.apply("pair.yaml")

@@ -7,7 +7,7 @@ import pytest
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.secret_stores import vault
 from clusterspec.redaction.redactor import Redactor
-from clusterspec.resources.passwords import PasswordChange, Stored
+from clusterspec.resources.passwords import PasswordChange, PasswordLocation
 from clusterspec.resources.run import Run
 
 BEFORE = {"password": "the old one", "user": "ledger"}
@@ -39,7 +39,9 @@ def engine(monkeypatch):
 def change(nonce, *, others_ended=True):
     servers = SimpleNamespace(client=lambda: None, place=SimpleNamespace(name="a node"))
     run = Run(f"run-{nonce}", is_over=lambda _: others_ended)
-    return PasswordChange(servers, Stored("kv", "ledger/database", "password", "ledger", "database"), run)
+    return PasswordChange(
+        servers, PasswordLocation("kv", "ledger/database", "password", "ledger", "database"), run
+    )
 
 
 def test_it_is_changed_back_once(engine):

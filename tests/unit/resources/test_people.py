@@ -14,7 +14,7 @@ from clusterspec.probes.waiting import Timeouts
 from clusterspec.probes.web import http
 from clusterspec.probes.web.http import Response
 from clusterspec.provisioning import secret
-from clusterspec.provisioning.identity.administration import Person, unanswered
+from clusterspec.provisioning.identity.administration import Person, build_connection_error
 from clusterspec.resources import accounts, people
 from clusterspec.resources.accounts import Accounts
 from clusterspec.resources.people import People
@@ -123,7 +123,7 @@ def test_without_an_allowed_group_a_person_is_in_none(provider: Any, everywhere:
 
 def test_whoever_hears_of_secrets_hears_of_every_password(own: People) -> None:
     heard: dict[str, str] = {}
-    with secret.heard_by(heard.__setitem__):
+    with secret.notify_of_secrets(heard.__setitem__):
         person = own.make()
     assert heard[f"the password of {person.username}"] == person.password.reveal()
 
@@ -156,7 +156,7 @@ def test_a_person_who_is_half_made_goes_too_and_a_provider_that_is_away_is_asked
 def test_a_closed_connection_is_reported_and_the_work_is_repeated_twice(
     own: People, provider: Provider, said: list[str], failure: NetworkFailure
 ) -> None:
-    provider.error, provider.away = unanswered("https://auth.example.org", HERE, failure), 2
+    provider.error, provider.away = build_connection_error("https://auth.example.org", HERE, failure), 2
     person = own.make()
     assert len(provider.known) == 3, "each attempt has its own name"
     assert said == [f"a new user: {provider.error}; the request is repeated"] * 2
@@ -171,7 +171,7 @@ def test_a_closed_connection_is_reported_and_the_work_is_repeated_twice(
 def test_work_is_not_repeated_if_the_provider_does_not_answer(
     own: People, provider: Provider, failure: NetworkFailure
 ) -> None:
-    provider.error, provider.away = unanswered("https://auth.example.org", HERE, failure), 1
+    provider.error, provider.away = build_connection_error("https://auth.example.org", HERE, failure), 1
     with pytest.raises(CannotObserve, match=str(failure)):
         own.make()
 
@@ -234,7 +234,7 @@ def test_what_helps_to_deactivate_an_account_at_matrix_is_heard_of_and_goes_last
     vantage: Any = SimpleNamespace(name="the public internet")
     own = Accounts(parties(matrix="preferred_username"), vantage, None, lambda _: tmp_path / "registration")
     heard: dict[str, str] = {}
-    with secret.heard_by(heard.__setitem__):
+    with secret.notify_of_secrets(heard.__setitem__):
         assert own.remove(["ada"]) == []
     assert "a-token" in heard.values()
     assert len([name for name in heard if name.startswith("the password of clusterspec-helper-")]) == 1

@@ -11,7 +11,7 @@ from typing import Any, Self
 import pytest
 from cryptography import x509
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.probes.cluster import stale_status
 from clusterspec.probes.outcomes import CannotObserve, Refused
 from clusterspec.probes.secret_stores import vault
@@ -128,7 +128,7 @@ def test_machines_are_on_again_and_heard_of(monkeypatch: pytest.MonkeyPatch) -> 
         looks.append(node)
         return (f"{node}, not heard of",) if looks.count(node) < 3 else ()
 
-    monkeypatch.setattr(stale_status, "of", stale)
+    monkeypatch.setattr(stale_status, "find_stale_status", stale)
     switch: Any = Switch()
     api: Any = Notes()
     power = RestoringPower(switch, api, Timeouts(within=5.0, every=0.001), RUN)
@@ -143,7 +143,9 @@ def test_machines_are_on_again_and_heard_of(monkeypatch: pytest.MonkeyPatch) -> 
 
 
 def test_a_machine_that_is_not_heard_of_is_unknown(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(stale_status, "of", lambda _api, node, _cut: (f"{node}, not heard of",))
+    monkeypatch.setattr(
+        stale_status, "find_stale_status", lambda _api, node, _cut: (f"{node}, not heard of",)
+    )
     switch: Any = Switch()
     api: Any = Notes()
     power = RestoringPower(switch, api, Timeouts(within=0.0), RUN)
@@ -154,7 +156,9 @@ def test_a_machine_that_is_not_heard_of_is_unknown(monkeypatch: pytest.MonkeyPat
 
 
 def test_the_key_of_a_strange_certificate_is_of_no_use_to_anybody() -> None:
-    one, other = (x509.load_pem_x509_certificate(certificates.without_key()) for _ in range(2))
+    one, other = (
+        x509.load_pem_x509_certificate(certificates.generate_keyless_certificate()) for _ in range(2)
+    )
     assert one.issuer == one.subject
     assert one.not_valid_before_utc < datetime.now(UTC) < one.not_valid_after_utc
     assert one.public_key() != other.public_key()
@@ -162,7 +166,7 @@ def test_the_key_of_a_strange_certificate_is_of_no_use_to_anybody() -> None:
 
 def test_a_credential_that_cannot_be_read_is_unknown(monkeypatch: pytest.MonkeyPatch) -> None:
     def missing(*_: Any) -> Secret:
-        raise Problem("the credential 'c' is empty", "add the value")
+        raise UserError("the credential 'c' is empty", "add the value")
 
     monkeypatch.setattr(provisioned, "secret", missing)
     inventory: Any = SimpleNamespace(credentials={"c": SimpleNamespace(file=None)})
@@ -192,7 +196,7 @@ def test_there_is_one_browser_at_a_time_and_those_of_dead_processes_are_swept(
 ) -> None:
     monkeypatch.setattr(process_locks.tempfile, "tempdir", str(tmp_path))
     monkeypatch.setattr(browsers, "Browser", Opened)
-    left = process_locks.place(browsers.KIND) / "dead01-1"
+    left = process_locks.get_parent_directory(browsers.KIND) / "dead01-1"
     left.mkdir(parents=True)
     (tmp_path / "roots.pem").write_text("authorities")
     own = Browsers(RUN)
@@ -205,4 +209,4 @@ def test_there_is_one_browser_at_a_time_and_those_of_dead_processes_are_swept(
     own.remove()
     own.remove()
     assert Opened.open_now == 0
-    assert list(process_locks.place(browsers.KIND).iterdir()) == []
+    assert list(process_locks.get_parent_directory(browsers.KIND).iterdir()) == []

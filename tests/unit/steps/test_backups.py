@@ -7,7 +7,7 @@ import pytest
 import pytest_bdd
 
 from clusterspec import paths
-from clusterspec.findings.blame import blamed
+from clusterspec.findings.blame import get_attached_finding
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.probes.cluster import backups
@@ -36,7 +36,7 @@ def cause(monkeypatch):
         try:
             steps["snapshot_is_there"](None, str, lambda _what, value: value, job, cron_job, 25)
         except AssertionError as failure:
-            found = blamed(failure)
+            found = get_attached_finding(failure)
         else:
             return None
         assert found is not None

@@ -11,12 +11,12 @@ from clusterspec.applications.matrix.api import retry_after
 from clusterspec.inventory import timeouts
 from clusterspec.probes.nameservers import dns, resolvers
 from clusterspec.probes.nodes import talos
-from clusterspec.probes.oidc.relying_party import Refusal, SignedIn, unread
+from clusterspec.probes.oidc.relying_party import Refusal, SignedIn, build_admin_error
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.pki.testssl import Report, Result
 from clusterspec.steps.certificates.tls import Scan, findings_are_known
-from clusterspec.steps.nodes.nodes import only_in
-from clusterspec.steps.vocabulary.rate_limits import admitted
+from clusterspec.steps.nodes.nodes import has_only_resolvers_in
+from clusterspec.steps.vocabulary.rate_limits import retry_rate_limited
 
 LIMITED = Refusal(429, "", retry_after=retry_after({"errcode": "M_LIMIT_EXCEEDED", "retry_after_ms": 332000}))
 
@@ -37,12 +37,12 @@ def test_a_rate_limit_is_waited_out_and_the_login_repeated():
     def eventually(*_, timeouts, **__):
         holds.append(timeouts.hold)
 
-    assert admitted(LIMITED, lambda: next(answers), eventually) == SignedIn("anna")
+    assert retry_rate_limited(LIMITED, lambda: next(answers), eventually) == SignedIn("anna")
     assert holds == [333, 333]
     refused = Refusal(403, "", retry_after=retry_after({"errcode": "M_FORBIDDEN"}))
-    assert admitted(refused, pytest.fail, pytest.fail) == refused
+    assert retry_rate_limited(refused, pytest.fail, pytest.fail) == refused
     with pytest.raises(CannotObserve, match="a rate limit refuses it"):
-        admitted(LIMITED, lambda: LIMITED, eventually)
+        retry_rate_limited(LIMITED, lambda: LIMITED, eventually)
 
 
 @pytest.mark.parametrize("left", [0.0, 0.1, 0.5, 0.9, 1.1, 1.5, 1.9])
@@ -61,14 +61,16 @@ def test_two_logins_at_once_are_admitted_whatever_is_left_of_the_limit(left):
             bucket[0] -= 1
         return SignedIn("anna")
 
-    assert admitted(twice(), twice, eventually, logins=2) == SignedIn("anna")
+    assert retry_rate_limited(twice(), twice, eventually, logins=2) == SignedIn("anna")
     assert len(holds) <= 2
 
 
 def test_a_refused_administrator_is_named_as_the_cause():
     here = SimpleNamespace(name="here")
-    assert "credential is refused" in unread("an account", here, SimpleNamespace(status=401)).because
-    assert "credential" not in unread("an account", here, SimpleNamespace(status=502)).because
+    assert (
+        "credential is refused" in build_admin_error("an account", here, SimpleNamespace(status=401)).because
+    )
+    assert "credential" not in build_admin_error("an account", here, SimpleNamespace(status=502)).because
 
 
 def test_testssl_need_not_report_the_finding_of_a_private_authority():
@@ -97,8 +99,8 @@ def test_the_resolvers_behind_a_node_s_cache_count(monkeypatch, behind, inside):
     monkeypatch.setattr(dns, "query", lambda *_, **__: None)
     own, stub = (IPv4Network("10.96.0.0/12"),), "nameserver 127.0.0.53\n"
     upstream = talos.dns_servers(machine(json=f'{{"spec": {{"dnsServers": ["{behind}"]}}}}'), "node", None)
-    assert only_in(own, "node", resolvers.resolvers(machine(etc=stub), "a", upstream)) is inside
+    assert has_only_resolvers_in(own, "node", resolvers.resolvers(machine(etc=stub), "a", upstream)) is inside
     resolved = machine(etc=stub, systemd=f"nameserver {behind}\n")
-    assert only_in(own, "node", resolvers.resolvers(resolved, "a")) is inside
+    assert has_only_resolvers_in(own, "node", resolvers.resolvers(resolved, "a")) is inside
     with pytest.raises(CannotObserve, match=r"upstream servers of 127\.0\.0\.53"):
-        only_in(own, "node", resolvers.resolvers(machine(etc=stub), "a"))
+        has_only_resolvers_in(own, "node", resolvers.resolvers(machine(etc=stub), "a"))

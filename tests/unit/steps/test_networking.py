@@ -26,10 +26,10 @@ from clusterspec.probes.web.exposure import Visit
 from clusterspec.probes.web.http import Response
 from clusterspec.probes.web.ingresses import Ingress
 from clusterspec.steps.decisions.cni_is_infrastructure import CNI
-from clusterspec.steps.nodes.kernel import _without, addresses_of, undecided
-from clusterspec.steps.vocabulary.ingress_answers import named, redirected
-from clusterspec.steps.vocabulary.load_balancers import Balanced, ServiceCalls, balanced, call_from_pod
-from clusterspec.steps.vocabulary.logins import is_answer, requested, unprotected
+from clusterspec.steps.nodes.kernel import _find_stopped_services, is_inconclusive, list_addresses
+from clusterspec.steps.vocabulary.ingress_answers import is_https_redirect, list_covered_hosts
+from clusterspec.steps.vocabulary.load_balancers import Balanced, ServiceCalls, call_from_pod, parse_responses
+from clusterspec.steps.vocabulary.logins import find_unprotected, is_answer, select_paths
 from clusterspec.steps.vocabulary.websites import OwnAnswers, Websites
 from tests.recorded import answers
 
@@ -91,8 +91,12 @@ def test_the_inventory_can_say_what_an_answer_contains() -> None:
 
 @pytest.mark.parametrize("failure", [TimedOut(), Refused(), Unreachable("no route")], ids=str)
 def test_a_dead_port_is_no_refused_host(failure: NetworkFailure) -> None:
-    assert named(failure, ("a.example",)) is None
-    assert named(TlsFailed("unrecognized name"), ("a.example",)) == named(Reset(), ("a.example",)) == ()
+    assert list_covered_hosts(failure, ("a.example",)) is None
+    assert (
+        list_covered_hosts(TlsFailed("unrecognized name"), ("a.example",))
+        == list_covered_hosts(Reset(), ("a.example",))
+        == ()
+    )
 
 
 @pytest.mark.parametrize(
@@ -106,7 +110,7 @@ def test_a_dead_port_is_no_refused_host(failure: NetworkFailure) -> None:
     ],
 )
 def test_a_redirect_leads_to_the_same_host(location: str, good: bool) -> None:  # noqa: FBT001
-    assert redirected("git.example", Response(308, {"location": location})) is good
+    assert is_https_redirect("git.example", Response(308, {"location": location})) is good
 
 
 @pytest.mark.parametrize(
@@ -115,7 +119,7 @@ def test_a_redirect_leads_to_the_same_host(location: str, good: bool) -> None:  
 def test_one_failed_call_of_many_counts(code: int, failure: NetworkFailure | None) -> None:
     said = '{"namespace":"n","pod":"p","node":"w"}\n' * 3
     done = Completed((), code, said, "wget: can't connect\n" if code == 1 else "Terminated\n")
-    assert balanced(done) == Balanced(frozenset({Greeting("n", "p", "w")}), failure)
+    assert parse_responses(done) == Balanced(frozenset({Greeting("n", "p", "w")}), failure)
 
 
 @pytest.mark.parametrize(
@@ -165,21 +169,21 @@ def test_only_the_nodes_own_interface_is_looked_at() -> None:
         Interface("eth0", ("10.0.1.1", "10.0.3.1")),
         Interface("kube-ipvs0", ("10.96.0.1", "10.96.0.10")),
     )
-    assert addresses_of(found, "eth0", but="10.0.3.1") == ("10.0.1.1",)
+    assert list_addresses(found, "eth0", but="10.0.3.1") == ("10.0.1.1",)
 
 
 def test_kubernetes_runtime_is_looked_for_and_not_that_of_talos() -> None:
     services = talos.parse(answers("talos")["services"].text, datetime.now(UTC))
     assert {one.name for one in services if one.state is ServiceState.RUNNING} >= {"containerd"}
     # There cri is unhealthy, and the kubelet has failed.
-    assert _without(services, "talos") == {"cri", "kubelet"}
+    assert _find_stopped_services(services, "talos") == {"cri", "kubelet"}
 
 
 @pytest.mark.parametrize(
     ("offset", "uncertainty", "open_"), [(0.1, 0.2, False), (0.5, 0.8, True), (1.5, 0.8, True), (5, 2, False)]
 )
 def test_an_uncertain_clock_is_asked_again(offset: float, uncertainty: float, open_: bool) -> None:  # noqa: FBT001
-    assert undecided(ClockOffset(-offset, uncertainty), 1) is open_
+    assert is_inconclusive(ClockOffset(-offset, uncertainty), 1) is open_
 
 
 def test_what_is_named_after_a_cni_is_not_its_own() -> None:
@@ -214,7 +218,7 @@ def test_the_longest_planned_path_decides(path: str, login: bool) -> None:  # no
 
 def test_paths_that_only_an_ingress_has_are_requested_too() -> None:
     found = (Ingress("n", "a", ("a.example",), paths=("a.example/members/api(/|$)(.*)", "b.example/b")),)
-    assert requested("a.example", SHOP, found) == (
+    assert select_paths("a.example", SHOP, found) == (
         "/",
         "/members",
         "/members/api",
@@ -227,14 +231,14 @@ def test_paths_that_only_an_ingress_has_are_requested_too() -> None:
 
 def _unprotected(planned: Paths, **served: int) -> list[str]:
     """Return the paths that lack a login, if these are served with a status, and the others ask for a login."""
-    statuses = dict.fromkeys(requested("a.example", planned, ()), 0) | {
+    statuses = dict.fromkeys(select_paths("a.example", planned, ()), 0) | {
         f"/{path.replace('__', '/').replace('_', '-')}": status for path, status in served.items()
     }
     visits = {
         path: Visit("a.example", path, status or 401, "" if status else "a rejection")
         for path, status in statuses.items()
     }
-    return [one.path for one in unprotected({"a.example": planned}, {"a.example": visits})]
+    return [one.path for one in find_unprotected({"a.example": planned}, {"a.example": visits})]
 
 
 def test_a_path_without_its_login_is_found() -> None:

@@ -9,7 +9,7 @@ import pytest
 
 from clusterspec.probes.outcomes import NetworkFailure, TimedOut
 from clusterspec.probes.secret_stores.vault import Member, State
-from clusterspec.steps.secrets.vault_resilience import sealed_alone
+from clusterspec.steps.secrets.vault_resilience import is_only_leader_sealed
 
 SINCE = datetime(2026, 1, 1, tzinfo=UTC)
 LEADER = Member("vault-0", State.ACTIVE, "1.17.2", SINCE)
@@ -34,4 +34,4 @@ def test_a_sealed_server_may_unseal_itself(
     other: Member | NetworkFailure,
     good: bool,  # noqa: FBT001
 ) -> None:
-    assert sealed_alone({"vault-0": now, "vault-1": other}, LEADER) is good
+    assert is_only_leader_sealed({"vault-0": now, "vault-1": other}, LEADER) is good

@@ -4,7 +4,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from clusterspec.findings.blame import blamed
+from clusterspec.findings.blame import get_attached_finding
 from clusterspec.probes import waiting
 from clusterspec.probes.cluster import storage
 from clusterspec.probes.cluster.storage import Claim, Deployment
@@ -24,7 +24,7 @@ def record(_what, value):
 def blame(step, *arguments):
     with pytest.raises(AssertionError) as failure:
         step(*arguments)
-    finding = blamed(failure.value)
+    finding = get_attached_finding(failure.value)
     assert finding.remediation
     return finding.object.kind, finding.object.namespace, finding.object.name, finding.reason
 
@@ -45,7 +45,7 @@ def test_an_assertion_blames_the_first_wrong_object():
 def test_a_wait_blames_the_object_of_its_last_observation(monkeypatch):
     claim = Claim("shop", "data", "Pending", ("ReadWriteOnce",), "local", "")
     monkeypatch.setattr(storage, "claims", lambda *_, **__: (claim,))
-    monkeypatch.setattr(storage, "unbound", lambda *_: (claim,))
+    monkeypatch.setattr(storage, "find_unbound_pvcs", lambda *_: (claim,))
 
     def eventually(observe, until, *, expected, **_):
         return waiting.eventually(observe, until, expected=expected, timeouts=waiting.Timeouts(0.01, 0.01))

@@ -169,10 +169,10 @@ def test_artifacts_of_many_threads_have_a_line_each_and_are_measured(tmp_path):
             Console()(Tick(name, 1, 9, State.BUILDING, number, f"{number} packages"))
         Console()(Tick(name, 1, 9, State.BUILT, 61))
 
-    with progress.redirected(watch), ThreadPoolExecutor(8) as threads:
+    with progress.redirect_progress(watch), ThreadPoolExecutor(8) as threads:
         Console()(Tick("old", 1, 9, State.CACHED, 0))
         assert watch.stage is None
         list(threads.map(build, "abcdefgh"))
     lines = sorted(each.split() for each in stream.getvalue().splitlines()[2:] if ":" not in each.split()[0])
     assert lines == [[name, "built", "1:01"] for name in "abcdefgh"]
-    assert sorted(json.loads(watching.measured(tmp_path).read_text())) == list("abcdefgh")
+    assert sorted(json.loads(watching.durations_file(tmp_path).read_text())) == list("abcdefgh")

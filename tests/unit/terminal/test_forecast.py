@@ -7,7 +7,7 @@ import pytest
 
 from clusterspec.provisioning.lab.artifacts.progress import State, Tick
 from clusterspec.provisioning.lab.artifacts.watching import Artifacts
-from clusterspec.provisioning.terminal.forecast import Outlook, Span, Units, in_words
+from clusterspec.provisioning.terminal.forecast import Outlook, Span, Units, format_time_left
 from clusterspec.provisioning.terminal.reference import Artifact, Machine
 from clusterspec.runner.durations import Task
 from clusterspec.runner.terminal import phases
@@ -116,4 +116,4 @@ def test_a_machine_is_slower_by_its_probe_and_by_fewer_processors():
     [(59, "less than a minute"), (70, "about 1 min"), (89, "about 1 min 30 s"), (1000, "about 17 min")],
 )
 def test_the_words_for_the_time_left(seconds, words):
-    assert in_words(seconds) == f"{words} left"
+    assert format_time_left(seconds) == f"{words} left"

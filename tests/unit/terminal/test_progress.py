@@ -14,4 +14,4 @@ from clusterspec.runner import progress
     ],
 )
 def test_an_observation_has_no_brackets_and_no_quotation_marks(observed, said):
-    assert progress.waiting("A scenario", "all is ready", observed, 7, 60).endswith(f"; now: {said}")
+    assert progress.format_wait("A scenario", "all is ready", observed, 7, 60).endswith(f"; now: {said}")

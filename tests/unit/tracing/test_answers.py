@@ -70,7 +70,7 @@ def test_the_pod_s_own_answer_tells_who_fails(monkeypatch, serve, outer, inner, 
     network = walk.Network(
         lambda _: hops.trace(f"http://{HOST}/", hops.Way(place, place)),
         lambda *_: Connected(),
-        lambda _, *asked: hops.as_proxy(place, *asked),
+        lambda _, *asked: hops.request_as_proxy(place, *asked),
     )
     snapshot = health.of_objects(application("blog"), logs=logs, taken=SNAPSHOT.taken)
     found = walk.trace(failure(f"{HOST}: HTTP {outer[-1]}"), snapshot, (), network)

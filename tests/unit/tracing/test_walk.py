@@ -9,9 +9,9 @@ import pytest
 
 from clusterspec import health
 from clusterspec.diagnosis import facts
-from clusterspec.diagnosis.causes import Naming, discover
+from clusterspec.diagnosis.causes import RootCauseMatcher, discover
 from clusterspec.diagnosis.request_rules import TUNNEL_BROKEN
-from clusterspec.faults.catalogue import relation
+from clusterspec.faults.catalogue import map_causes_to_scenarios
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.path import Link
 from clusterspec.findings.ref import Ref
@@ -23,11 +23,11 @@ from clusterspec.probes.web.ingresses import Ingress
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import html, summary
 from clusterspec.reports.causes import cause_of, finding_of
-from clusterspec.reports.judge import judge
+from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.model import Cause, Hop, Run, Scenario, Step, Verdict
-from clusterspec.reports.roots import also_broken, roots
+from clusterspec.reports.roots import find_unrelated_problems, roots
 from clusterspec.runner import asserted
-from clusterspec.runner.causes import named
+from clusterspec.runner.causes import assign_causes
 from clusterspec.tracing import walk
 from clusterspec.tracing.failed_step import Failure
 from clusterspec.tracing.hops import Trace
@@ -155,9 +155,11 @@ def test_three_outages_are_three_causes_and_the_decoy_is_apart(tmp_path):
     traced = replace(
         failed.scenario, diagnosis=stored(found), also_broken=stored(walk.other_problems(SNAPSHOT, found))
     )
-    run = Run("1", "c", "t", "", scenarios=(named(traced, Naming(relation())),))
-    judged = judge(run)
-    lines = list(summary.lines(every := roots(run, judged), also_broken(judged, every)))
+    run = Run(
+        "1", "c", "t", "", scenarios=(assign_causes(traced, RootCauseMatcher(map_causes_to_scenarios())),)
+    )
+    judged = evaluate_run(run)
+    lines = list(summary.lines(every := roots(run, judged), find_unrelated_problems(judged, every)))
     assert lines[0] == "Down for users: wiki.example.org, shop.example.org and blog.example.org."
     assert lines[1] == "Failed: mine: no."
     assert lines[2].startswith("cause: Secret wiki/wiki: KeyNotFound")
@@ -226,25 +228,25 @@ def test_the_reason_of_a_refused_login_is_not_hidden_below_the_heading_of_the_pa
 @pytest.mark.parametrize(("name", "gives_up"), [("wiki", True), ("shop", True), ("blog", False)])
 def test_a_wait_gives_up_only_for_what_has_failed_for_good(name, *, gives_up):
     failed = failure(expected=f"https://{name}.example.org/ answers")
-    assert bool(walk.for_good(failed, SNAPSHOT, (), 180.0)) is gives_up
+    assert bool(walk.find_permanent_failure(failed, SNAPSHOT, (), 180.0)) is gives_up
 
 
 def test_a_former_slug_names_what_the_walk_finds():
     down = Cause("Node one", "NotReady", path=(Hop("Deployment kube-system/coredns", "affected", "0 ready"),))
-    found = named(replace(failure().scenario, diagnosis=(down,)), Naming({}))
+    found = assign_causes(replace(failure().scenario, diagnosis=(down,)), RootCauseMatcher({}))
     assert found.causes == ("coredns-down", "NotReady")
 
 
 def test_a_saved_run_keeps_a_cause_that_is_no_longer_recognised_by_hand():
     old = replace(failure().scenario, causes=("coredns-down",))
-    assert named(old, Naming(relation())) == old
+    assert assign_causes(old, RootCauseMatcher(map_causes_to_scenarios())) == old
 
 
 def beside_an_ingress_without_tls(name, *traced):
     ingress = Ingress(name, name, (f"{name}.example.org",))
     scenario = failure(fact=[ingress]).scenario
-    naming = Naming({"ingress-without-tls": ["mine"]})
-    found = named(replace(scenario, diagnosis=traced), naming).diagnosis
+    naming = RootCauseMatcher({"ingress-without-tls": ["mine"]})
+    found = assign_causes(replace(scenario, diagnosis=traced), naming).diagnosis
     return [(each.object, each.name, each.affects) for each in found]
 
 
@@ -299,9 +301,9 @@ def test_a_broken_object_is_found_behind_many_healthy_ones():
 
 
 def test_what_only_lacks_the_witness_has_not_failed_a_wait():
-    assert asserted.failing(("good", "root", "bad"), lambda seen: "root" in seen and "bad" not in seen) == [
-        "bad"
-    ]
+    assert asserted.find_failing_elements(
+        ("good", "root", "bad"), lambda seen: "root" in seen and "bad" not in seen
+    ) == ["bad"]
 
 
 @pytest.mark.parametrize(
@@ -309,8 +311,8 @@ def test_what_only_lacks_the_witness_has_not_failed_a_wait():
 )
 def test_an_expired_certificate_explains_no_failure_of_another_host(monkeypatch, observed, count):
     issue = replace(discover()["expired-certificate"], finds=lambda _: ["blog.example.org"])
-    monkeypatch.setattr(Naming, "issues", lambda *_: issue.findings(None, {}))
-    assert len(named(failure(observed).scenario, Naming({})).diagnosis) == count
+    monkeypatch.setattr(RootCauseMatcher, "issues", lambda *_: issue.findings(None, {}))
+    assert len(assign_causes(failure(observed).scenario, RootCauseMatcher({})).diagnosis) == count
 
 
 def test_the_hosts_of_scenarios_are_not_said_to_be_down_for_users():
@@ -319,4 +321,4 @@ def test_the_hosts_of_scenarios_are_not_said_to_be_down_for_users():
     )
     scenario = replace(failure().scenario, diagnosis=(Cause("Tunnel vps", "NoRoute", affects=hosts),))
     run = Run("1", "c", "t", "", scenarios=(scenario,))
-    assert roots(run, judge(run))[0].affects == ("wiki.example.org", "new websites")
+    assert roots(run, evaluate_run(run))[0].affects == ("wiki.example.org", "new websites")

@@ -20,7 +20,7 @@ NAMES_IT = failure(fact="x", expected=f"the {WORKLOAD} has pods")
 def logging_errors(level):
     snapshot = health.of_objects(application("blog"), taken=SNAPSHOT.taken)
     finding = Finding.of(ERROR_LOGGED, WORKLOAD, "it logs an error", level=level, since=THEN)
-    snapshot.derived(analysis.by_object)[WORKLOAD] = [finding]
+    snapshot.derived(analysis.collect_findings)[WORKLOAD] = [finding]
     return snapshot
 
 
@@ -33,7 +33,7 @@ def test_a_warning_on_the_path_of_a_failure_is_its_cause():
 @pytest.mark.parametrize(("level", "counts"), [("warning", False), ("problem", True)])
 def test_a_warning_ends_no_wait_and_is_not_also_broken(level, *, counts):
     snapshot = logging_errors(level)
-    assert bool(walk.for_good(NAMES_IT, snapshot, (), 180.0)) is counts
+    assert bool(walk.find_permanent_failure(NAMES_IT, snapshot, (), 180.0)) is counts
     assert bool(walk.other_problems(snapshot, ())) is counts
 
 
@@ -42,7 +42,7 @@ def test_a_warning_that_a_step_only_recorded_is_no_cause():
         [Finding(str(WORKLOAD), "ErrorLogged", warning=True), Finding("Node a", "NotReady")]
     )
     step = replace(NAMES_IT.step, observations=(Observation("findings", "two", fact=recorded),))
-    handed = arbitration.failed_by(replace(NAMES_IT.scenario, steps=(step,)))
+    handed = arbitration.get_failing_findings(replace(NAMES_IT.scenario, steps=(step,)))
     assert [cause.object for cause in handed] == ["Node a"]
 
 

@@ -7,13 +7,13 @@ from clusterspec import changes, health
 from clusterspec.changes.key import Key
 from clusterspec.cli import check_result
 from clusterspec.reports.digest import digest
-from clusterspec.reports.judge import judge
+from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.model import Run
 from clusterspec.verify import verdict
 from clusterspec.verify.comparison import Comparison
-from clusterspec.verify.earlier import Earlier
+from clusterspec.verify.earlier import BaselineRun
 from clusterspec.verify.revision import History, Target
-from clusterspec.verify.watch import Cluster, Watch
+from clusterspec.verify.watch import ClusterReader, Watch
 from tests.apiserver.objects import READY, condition
 from tests.apiserver.site import Site, ago, ended
 from tests.unit.probes.test_waiting import FakeClock
@@ -73,26 +73,28 @@ def taken(site):
 
 
 def recorded(snapshot):
-    return check_result.record(snapshot, (), Run("20260101T000000Z-0000", "home", "", "2026-01-01T00:00:00Z"))
+    return check_result.evaluate_snapshot(
+        snapshot, (), Run("20260101T000000Z-0000", "home", "", "2026-01-01T00:00:00Z")
+    )
 
 
 def verified(before, moments, folder, *, revision=NEW, timeout=120):
     """Return the verdict, and the seconds that it has taken. moments: the site from each second on."""
     clock, history = FakeClock(0.0), History(folder)
-    earlier = before and Earlier(recorded(taken(before)[0]), taken(before)[1])
+    earlier = before and BaselineRun(recorded(taken(before)[0]), taken(before)[1])
     target = revision and Target(revision, history)
 
     def now():
         return moments[max(second for second in moments if second <= clock.time)]
 
-    cluster = Cluster(lambda: health.Snapshot(now().items, datetime.now(UTC), {}), lambda: taken(now()))
+    cluster = ClusterReader(lambda: health.Snapshot(now().items, datetime.now(UTC), {}), lambda: taken(now()))
     watch = Watch(
         cluster, target, lambda _, seen: Comparison(earlier, seen, is_of_a_commit=bool(target)), clock=clock
     )
     look = watch.settle(timeout)
     run = recorded(look.snapshot)
     return verdict.decide(
-        verdict.Evidence(look, [digest(run, judge(run))], run.scenarios, history, target)
+        verdict.Evidence(look, [digest(run, evaluate_run(run))], run.scenarios, history, target)
     ), clock.time
 
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.verify.commit_statuses import TOKEN_VARIABLE, Forge
 
 TOKEN = {TOKEN_VARIABLE: "canary\n"}
@@ -49,6 +49,6 @@ def test_the_api_of_a_repository(address, environment, api, link):
     ],
 )
 def test_a_bad_address_is_refused_without_being_quoted(address, environment, words):
-    with pytest.raises(Problem, match=words) as raised:
+    with pytest.raises(UserError, match=words) as raised:
         Forge.from_url(address, environment)
     assert "canary" not in str(raised.value)

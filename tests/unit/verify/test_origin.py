@@ -3,7 +3,7 @@
 import pytest
 
 from clusterspec.changes.model import Difference, Field
-from clusterspec.changes.suspect_fields import relevant
+from clusterspec.changes.suspect_fields import filter_relevant
 from clusterspec.findings.ref import Ref
 
 
@@ -14,7 +14,7 @@ def test_a_new_object_does_not_displace_an_edit_that_the_failure_does_not_quote(
         Difference(Ref("Deployment", "shop", "web"), "changed", (option,)),
         Difference(Ref("ConfigMap", "shop", "flags"), "added"),
     ]
-    assert relevant(both, "CrashLoopBackOff", message) == both
+    assert filter_relevant(both, "CrashLoopBackOff", message) == both
 
 
 def test_the_label_of_a_redaction_does_not_blame_its_variable():
@@ -24,6 +24,6 @@ def test_the_label_of_a_redaction_does_not_blame_its_variable():
         Field(f"{containers}.env[DB_PASSWORD].value", "added"),
     )
     changed = [Difference(Ref("Deployment", "shop", "web"), "changed", fields)]
-    assert relevant(changed, "CrashLoopBackOff", "cannot use [redacted: DB_PASSWORD]") == changed
-    (quoted,) = relevant(changed, "CrashLoopBackOff", "cannot use DB_PASSWORD")
+    assert filter_relevant(changed, "CrashLoopBackOff", "cannot use [redacted: DB_PASSWORD]") == changed
+    (quoted,) = filter_relevant(changed, "CrashLoopBackOff", "cannot use DB_PASSWORD")
     assert quoted.what == "containers[app].env[DB_PASSWORD].value added, 1 more field"

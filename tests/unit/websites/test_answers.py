@@ -250,7 +250,9 @@ def test_public_host_is_asked_from_the_internet_and_a_private_one_from_the_works
     assert said(world.outcome(ANSWER, *SITE, internet=internet)) == ["Address 192.0.2.7: NoConnection"]
     survey = checks.Survey(snapshot(*SITE), world.visitor(internet=Place("the internet")))
     assert checks.outcome(survey, ANSWER).kept
-    assert [gap.why for gap in checks.stand_in(survey)] == ["the requests were sent from the workstation"]
+    assert [gap.why for gap in checks.list_internet_gaps(survey)] == [
+        "the requests were sent from the workstation"
+    ]
 
 
 @pytest.mark.parametrize(

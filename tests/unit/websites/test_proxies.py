@@ -3,7 +3,7 @@
 import pytest
 
 from clusterspec.health.ingress.hosts import published_hosts
-from clusterspec.websites.visits import is_for_the_inside
+from clusterspec.websites.visits import is_internal_only
 from tests.unit.websites.routes import (
     gateway,
     ingress,
@@ -219,7 +219,7 @@ def test_host_with_a_private_name_on_a_public_gateway_too(world):
 def test_only_a_list_of_private_addresses_makes_a_host_internal(ranges, is_internal):
     listed = middleware("listed", ipAllowList={"sourceRange": ranges})
     objects = snapshot(gateway(), route("wiki", rule(filters=through("listed"))), listed)
-    assert is_for_the_inside(published_hosts(objects)[WIKI]) == is_internal
+    assert is_internal_only(published_hosts(objects)[WIKI]) == is_internal
 
 
 def test_ingress_route_shares_the_proxy_of_a_host_at_its_address(world):

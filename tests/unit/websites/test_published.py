@@ -4,7 +4,7 @@ import pytest
 
 from clusterspec.findings.ref import Ref
 from clusterspec.health.ingress import hosts as published
-from clusterspec.health.ingress.hosts import host_named, published_hosts
+from clusterspec.health.ingress.hosts import find_host, published_hosts
 from clusterspec.kube import traefik_rules
 from tests.unit.websites.routes import (
     gateway,
@@ -65,7 +65,9 @@ def test_each_kind_publishes_the_same_host(publisher, protocol):
 
 
 def test_listed_objects_need_no_snapshot():
-    assert published.of_objects([gateway(), route()])[WIKI].gateways == (Ref("Gateway", "network", "edge"),)
+    assert published.find_hosts_in_objects([gateway(), route()])[WIKI].gateways == (
+        Ref("Gateway", "network", "edge"),
+    )
 
 
 @pytest.mark.parametrize(
@@ -135,8 +137,8 @@ def test_sample_of_a_pattern_matches_it(pattern, sample):
 
 def test_wildcard_stands_for_other_names():
     found = hosts(ingress(), ingress("all", "*.example.org"))
-    assert [host_named(found, name).name for name in (WIKI, "x.example.org")] == [WIKI, "*.example.org"]
-    assert host_named(found, "example.org") is None
+    assert [find_host(found, name).name for name in (WIKI, "x.example.org")] == [WIKI, "*.example.org"]
+    assert find_host(found, "example.org") is None
 
 
 @pytest.mark.parametrize(

@@ -10,7 +10,7 @@ from clusterspec.probes.cluster import resources
 from clusterspec.probes.cluster.snapshots import _PATHS
 from clusterspec.probes.nameservers.published import hosts_of
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.settings.holdings import losses
+from clusterspec.probes.settings.holdings import find_losses
 from clusterspec.probes.web import routes as listing_routes
 from clusterspec.websites import baseline, routes
 from tests.unit.probes.listings import api_of
@@ -36,7 +36,9 @@ BACKUP = item("volsync.backube/v1alpha1", "ReplicationSource", "shop/wiki")
 def test_route_has_what_an_ingress_has():
     edge = gateway("edge", listener(tls={"certificateRefs": [{"name": "all"}]}), listener("http", "HTTP", 80))
     redirect = route("redirect", rule(service=""), sectionName="http")
-    (found,) = routes.of_hosts(hosts.of_objects([edge, redirect, route(sectionName="https"), OIDC]).values())
+    (found,) = routes.collect_host_routes(
+        hosts.find_hosts_in_objects([edge, redirect, route(sectionName="https"), OIDC]).values()
+    )
     assert (found.covers(WIKI), found.secrets, found.paths) == (True, {("network", "all")}, (f"{WIKI}/",))
     assert (found.authenticated, found.rootless) == (True, ())
     assert [host.resource for host in hosts_of([found], "example.org")] == ["httproute/shop/wiki"]
@@ -72,20 +74,20 @@ def held(monkeypatch):
 )
 def test_what_is_lost(held, before, after, lost):
     gateways = (gateway(), gateway("internal"))
-    found = losses(held(*gateways, *before), held(*gateways, *after))
+    found = find_losses(held(*gateways, *before), held(*gateways, *after))
     assert [f"{finding.object}: {finding.reason}" for finding in found] == lost
 
 
 def test_ingress_of_an_earlier_release_may_move_only_with_its_guard(held):
     accepted = {"Ingress shop/wiki": {"routes": f"{WIKI}/", "guards": "auth-url"}}
-    assert losses(accepted, held(gateway(), route(), OIDC)) == []
-    assert [finding.reason for finding in losses(accepted, held(gateway(), route()))] == ["Deleted"]
+    assert find_losses(accepted, held(gateway(), route(), OIDC)) == []
+    assert [finding.reason for finding in find_losses(accepted, held(gateway(), route()))] == ["Deleted"]
 
 
 def test_routes_that_may_not_be_listed_are_not_called_deleted(held):
-    assert losses(held(ingress()), held(ingress(), forbidden=("HTTPRoute",))) == []
+    assert find_losses(held(ingress()), held(ingress(), forbidden=("HTTPRoute",))) == []
     with pytest.raises(CannotObserve, match="every HTTPRoute"):
-        losses(held(gateway(), route()), held(forbidden=("HTTPRoute",)))
+        find_losses(held(gateway(), route()), held(forbidden=("HTTPRoute",)))
 
 
 def selecting(**labels):

@@ -45,7 +45,7 @@ def ask(world):
             *(backend("api") if api else ()),
         )
         before = earlier and earlier[promises.STILL_SERVED]
-        found = checking.of_visitors(Survey(objects, world.visitor()), (), starts or {}, before)
+        found = checking.check_websites_and_logins(Survey(objects, world.visitor()), (), starts or {}, before)
         return {result.id: result for result in found}
 
     return run

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
 from clusterspec.probes.browser.outcomes import Refused, SignedIn, Stuck
-from clusterspec.probes.browser.session import SECONDS, BrowserTimedOut, host_of, place
+from clusterspec.probes.browser.session import SECONDS, BrowserTimedOut, host_of, strip_query
 
 if TYPE_CHECKING:
     from playwright.sync_api import Locator, Page
@@ -55,7 +55,7 @@ def sign_in(page: Page, username: str, password: str) -> SignedIn | Refused | St
         elif stage:
             page.locator(stage).first.click()
         completed_stages.add(stage)
-    return Stuck(place(page.url), page.title(), f"authentik's flow did not end within {SECONDS:g} s")
+    return Stuck(strip_query(page.url), page.title(), f"authentik's flow did not end within {SECONDS:g} s")
 
 
 def _submit_identification(page: Page, username: str, password: str) -> bool:

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 from urllib.parse import urlencode
 
 from clusterspec.probes.browser.outcomes import Refused, SignedIn, Stuck
-from clusterspec.probes.browser.session import BrowserError, host_of, place
+from clusterspec.probes.browser.session import BrowserError, host_of, strip_query
 
 if TYPE_CHECKING:
     from playwright.sync_api import Page
@@ -64,7 +64,9 @@ def _read_failure(page: Page) -> Refused | Stuck:
     messages = [text.strip() for text in page.locator(_ERROR_MESSAGES).all_inner_texts() if text.strip()]
     if messages:
         return Refused("the identity provider", " ".join(dict.fromkeys(messages)))
-    return Stuck(place(page.url), page.title(), "Keycloak shows neither a login form nor an error message")
+    return Stuck(
+        strip_query(page.url), page.title(), "Keycloak shows neither a login form nor an error message"
+    )
 
 
 def asks(page: Page) -> bool:

@@ -32,7 +32,7 @@ def file(lab: Lab, name: str = NAME) -> Path:
     return lab.persistent / f"{name}.sealed.yaml"
 
 
-def encrypted(lab: Lab, name: str = NAME) -> dict[str, str]:
+def read_encrypted_data(lab: Lab, name: str = NAME) -> dict[str, str]:
     """Return the sealed values of a SealedSecret, by their keys."""
     return yaml.safe_load(file(lab, name).read_text())["spec"]["encryptedData"]
 

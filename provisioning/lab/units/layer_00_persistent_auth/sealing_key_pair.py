@@ -27,13 +27,13 @@ def start(lab: Lab) -> None:
         return
     lab.persistent.mkdir(parents=True, exist_ok=True, mode=0o700)
     key = rsa.generate_private_key(public_exponent=65537, key_size=_BITS)
-    name = certificates.named("sealed-secrets")
+    name = certificates.make_subject("sealed-secrets")
     constraints = x509.BasicConstraints(ca=True, path_length=0)
-    certificate = certificates.begun(name, name, key).add_extension(constraints, critical=True)
+    certificate = certificates.start_certificate(name, name, key).add_extension(constraints, critical=True)
     certificates.write(pair, certificate.sign(key, hashes.SHA256()), key)
 
 
-def expires(lab: Lab) -> dt.datetime:
+def read_expiry(lab: Lab) -> dt.datetime:
     """Return when the pair's certificate expires (UTC)."""
     return x509.load_pem_x509_certificate((lab.persistent / "sealing.crt").read_bytes()).not_valid_after_utc
 
@@ -43,7 +43,7 @@ UNIT: Unit[Lab] = Unit(
     layer=Layer.PERSISTENT_AUTH,
     start=start,
     gate=Gate(
-        observe=expires,
+        observe=read_expiry,
         until=lambda expires_at: expires_at > dt.datetime.now(dt.UTC),
         expected="the sealing certificate is valid",
         timeouts="file",

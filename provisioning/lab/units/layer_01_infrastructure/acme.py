@@ -46,7 +46,7 @@ def roots(lab: Lab, name: str) -> Path:
 def start(lab: Lab) -> None:
     """Start both ACME servers under the supervisor."""
     names = sorted({_host(environment) for environment in environments(lab).values()})
-    certificates.authority(lab.pki / "acme-https", "the lab's authority for ACME servers")
+    certificates.create_ca(lab.pki / "acme-https", "the lab's authority for ACME servers")
     if not (lab.pki / "acme-server.crt").exists():
         certificates.sign(
             lab.pki / "acme-https", lab.pki / "acme-server", names[0], serves=(*names, "127.0.0.1")
@@ -87,7 +87,7 @@ def _management_port(environment: AcmeEnvironment) -> int:
     return (urlsplit(environment.directory).port or 443) + 1
 
 
-def answering(lab: Lab) -> tuple[str, ...]:
+def ready_environments(lab: Lab) -> tuple[str, ...]:
     """Return the environments whose root is stored and whose directory a node reaches by name."""
     node = lab.vantage(lab.nodes[-1].name)
     return tuple(
@@ -118,7 +118,7 @@ UNIT: Unit[Lab] = Unit(
     needs=("pki", "public_resolver"),
     start=start,
     gate=Gate(
-        observe=answering,
+        observe=ready_environments,
         until=lambda names: names == ("production", "staging"),
         expected="both ACME directories answer a node",
         timeouts="acme",

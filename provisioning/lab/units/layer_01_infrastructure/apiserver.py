@@ -69,7 +69,7 @@ def start(lab: Lab) -> None:
         )
 
 
-def unready(lab: Lab) -> tuple[ApiHealth, ...]:
+def unready_servers(lab: Lab) -> tuple[ApiHealth, ...]:
     """Return the health check result of each API server that is not ready."""
     answers = (health(lab, host.address) for host in lab.controlplanes)
     return tuple(answer for answer in answers if not answer.answering)
@@ -88,7 +88,7 @@ UNIT: Unit[Lab] = Unit(
     artifacts=("etcd",),
     start=start,
     gate=Gate(
-        observe=unready,
+        observe=unready_servers,
         expected="every API server is ready",
         timeouts="apiserver",
     ),

@@ -62,7 +62,7 @@ def start(lab: Lab) -> None:
     )
 
 
-def listens(lab: Lab) -> bool:
+def is_reachable(lab: Lab) -> bool:
     """Return whether a node can connect to the SFTP server by hostname."""
     try:
         lab.vantage(lab.nodes[-1].name).dial(NAME, PORT, timeout=2).close()
@@ -77,5 +77,7 @@ UNIT: Unit[Lab] = Unit(
     needs=("pki", "public_resolver"),
     on=HOST,
     start=start,
-    gate=Gate(observe=listens, until=bool, expected="a node reaches the backup store", timeouts="machine"),
+    gate=Gate(
+        observe=is_reachable, until=bool, expected="a node reaches the backup store", timeouts="machine"
+    ),
 )

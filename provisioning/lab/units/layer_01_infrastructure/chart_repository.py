@@ -26,7 +26,7 @@ def start(lab: Lab) -> None:
     lab.declare(HOST, "chart-repository", "/bin/busybox", "httpd", "-f", "-h", _FOLDER)
 
 
-def offers(lab: Lab) -> bool:
+def is_reachable(lab: Lab) -> bool:
     """Return whether a node can fetch the index through the repository's hostname."""
     reply = http.get(lab.vantage(lab.nodes[-1].name), f"http://{NAME}/{charts.INDEX}", timeout=5.0)
     return isinstance(reply, http.Response) and reply.status == HTTPStatus.OK
@@ -39,5 +39,7 @@ UNIT: Unit[Lab] = Unit(
     on=HOST,
     artifacts=(MANIFESTS,),
     start=start,
-    gate=Gate(observe=offers, until=bool, expected="a node reaches the Helm repository", timeouts="machine"),
+    gate=Gate(
+        observe=is_reachable, until=bool, expected="a node reaches the Helm repository", timeouts="machine"
+    ),
 )

@@ -28,7 +28,7 @@ def start(lab: Lab) -> None:
         kubeconfig.write_text(
             lab.run(["kubeadm", "kubeconfig", "user", "--config", config, f"--client-name={IDENTITY}"])
         )
-    pods = pod_networks.of_nodes(lab)
+    pods = pod_networks.pod_cidrs_by_node(lab)
     for host in lab.nodes:
         lab.write(host.name, "/etc/kubernetes/cni.conf", kubeconfig.read_text(), mode=0o600)
         lab.write(host.name, "/etc/kube-flannel/net-conf.json", lab.render("cni_network.json"))
@@ -47,12 +47,12 @@ def start(lab: Lab) -> None:
         )
 
 
-def unrouted(lab: Lab) -> tuple[str, ...]:
+def nodes_missing_routes(lab: Lab) -> tuple[str, ...]:
     """Return "node: n of m" for each node that lacks routes to other nodes' pods."""
     expected_routes = len(lab.nodes) - 1
     problems: list[str] = []
     for host in lab.nodes:
-        table = network.within(network.namespace(lab.name, host.name), ["ip", "-4", "route"])
+        table = network.run_in_namespace(network.namespace(lab.name, host.name), ["ip", "-4", "route"])
         routes = sum(
             1 for line in table.splitlines() if line.startswith(_pod_route_prefix(lab)) and " via " in line
         )
@@ -73,7 +73,7 @@ UNIT: Unit[Lab] = Unit(
     artifacts=("flannel",),
     start=start,
     gate=Gate(
-        observe=unrouted,
+        observe=nodes_missing_routes,
         expected="every node has routes to the others' pods",
         timeouts="cni",
     ),

@@ -54,7 +54,7 @@ def start(lab: Lab, newer_flags: tuple[str, ...] = ("--snapshot-catchup-entries=
         )
 
 
-def leaderless(lab: Lab) -> tuple[str, ...]:
+def members_without_leader(lab: Lab) -> tuple[str, ...]:
     """Return "member: answer" for each member without a leader."""
     pki = lab.root(lab.controlplanes[0].name) / PKI.lstrip("/")
     client_certificates = Certificates(
@@ -77,7 +77,7 @@ UNIT: Unit[Lab] = Unit(
     artifacts=("etcd",),
     start=start,
     gate=Gate(
-        observe=leaderless,
+        observe=members_without_leader,
         expected="every etcd member has a leader",
         timeouts="etcd",
     ),

@@ -74,7 +74,7 @@ def head(lab: Lab) -> str:
         raise CannotObserve(f"the branch {BRANCH}", HOST, "nothing has been pushed") from error
 
 
-def listens(lab: Lab) -> bool:
+def is_reachable(lab: Lab) -> bool:
     """Return whether a node can connect to the Git server by hostname."""
     try:
         lab.vantage(lab.nodes[-1].name).dial(name(), 22, timeout=2).close()
@@ -89,5 +89,5 @@ UNIT: Unit[Lab] = Unit(
     needs=("public_resolver",),
     on=HOST,
     start=start,
-    gate=Gate(observe=listens, until=bool, expected="a node reaches the Git server", timeouts="machine"),
+    gate=Gate(observe=is_reachable, until=bool, expected="a node reaches the Git server", timeouts="machine"),
 )

@@ -33,7 +33,7 @@ def _generate_kubeconfig(lab: Lab, config: object) -> str:
     return lab.run(["kubeadm", "kubeconfig", "user", "--config", config, "--client-name=system:kube-proxy"])
 
 
-def without_rules(lab: Lab) -> tuple[str, ...]:
+def unready_nodes(lab: Lab) -> tuple[str, ...]:
     """Return the nodes whose kube-proxy is not ready."""
     return tuple(
         host.name
@@ -50,7 +50,7 @@ UNIT: Unit[Lab] = Unit(
     needs=("machines", "pki", "kubelet"),
     start=start,
     gate=Gate(
-        observe=without_rules,
+        observe=unready_nodes,
         expected="kube-proxy is ready on every node",
         timeouts="kube_proxy",
     ),

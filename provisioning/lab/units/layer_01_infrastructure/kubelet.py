@@ -31,7 +31,7 @@ def start(lab: Lab) -> None:
         )
 
 
-def unregistered(lab: Lab) -> tuple[str, ...]:
+def unregistered_nodes(lab: Lab) -> tuple[str, ...]:
     """Return the names of the nodes that are not registered."""
     registered = {node.name for node in nodes(lab.api())}
     return tuple(host.name for host in lab.nodes if host.name not in registered)
@@ -43,7 +43,7 @@ UNIT: Unit[Lab] = Unit(
     needs=("containerd", "pki", "api_vip"),
     start=start,
     gate=Gate(
-        observe=unregistered,
+        observe=unregistered_nodes,
         expected="every node is registered",
         timeouts="kubelet",
     ),

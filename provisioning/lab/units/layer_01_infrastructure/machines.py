@@ -20,7 +20,7 @@ _PARALLEL_BOOTS = 4
 
 def start(lab: Lab) -> None:
     """Power on the machines that are off."""
-    running_hosts = {running_machine.host for running_machine in machine.running(lab.name)}
+    running_hosts = {running_machine.host for running_machine in machine.list_running(lab.name)}
     hosts = "\n".join(f"{host.address} {host.name}" for host in lab.topology.hosts)
     for host in lab.machines:
         lab.write(host.name, "/etc/hosts", f"127.0.0.1 localhost\n{hosts}\n")
@@ -60,7 +60,7 @@ UNIT: Unit[Lab] = Unit(
     start=start,
     gate=Gate(
         observe=lambda lab: (
-            {running_machine.host for running_machine in machine.running(lab.name)}
+            {running_machine.host for running_machine in machine.list_running(lab.name)}
             ^ {host.name for host in lab.machines}
         ),
         expected="every machine of the topology is on",

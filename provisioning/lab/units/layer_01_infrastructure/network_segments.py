@@ -17,10 +17,10 @@ def start(lab: Lab) -> None:
     present = network.namespaces(lab.name)
     for segment in lab.topology.networks:
         if network.namespace(lab.name, segment.name) not in present:
-            network.lay(lab.name, segment)
+            network.create_segment(lab.name, segment)
     for host in lab.topology.hosts:
         if host not in lab.machines and network.namespace(lab.name, host.name) not in present:
-            network.plug(lab.name, lab.topology, host)
+            network.connect_host(lab.name, lab.topology, host)
 
 
 UNIT: Unit[Lab] = Unit(

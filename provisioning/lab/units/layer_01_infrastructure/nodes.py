@@ -26,7 +26,7 @@ def start(lab: Lab) -> None:
             lab.kubectl("label", "nodes", *names, *labels, "--overwrite")
 
 
-def unready(lab: Lab) -> tuple[str, ...]:
+def unready_nodes(lab: Lab) -> tuple[str, ...]:
     """Return the reason for each node whose condition Ready is not True."""
     nodes_by_name = {node.name: node for node in nodes(lab.api())}
     missing = [f"{host.name} is not registered" for host in lab.nodes if host.name not in nodes_by_name]
@@ -39,7 +39,7 @@ UNIT: Unit[Lab] = Unit(
     needs=("kubelet", "kube_proxy", "cni"),
     start=start,
     gate=Gate(
-        observe=unready,
+        observe=unready_nodes,
         expected="every node is Ready",
         timeouts="node_ready",
     ),

@@ -90,7 +90,7 @@ def _zone_file(name: str) -> str:
     return f"/etc/powerdns/{name or 'root'}.zone"
 
 
-def delegated(lab: Lab) -> tuple[str, ...]:
+def query_delegation(lab: Lab) -> tuple[str, ...]:
     """Return the name servers in the parent zone's delegation; none if it does not answer."""
     server, zone = str(lab.inventory.lab.parent), lab.inventory.cluster.domain
     answer = dns.query(lab.vantage("internet"), server, zone, "NS", recurse=False)
@@ -103,7 +103,7 @@ UNIT: Unit[Lab] = Unit(
     needs=("machines",),
     start=start,
     gate=Gate(
-        observe=delegated,
+        observe=query_delegation,
         until=bool,
         expected="the parent zone delegates to the cluster's name servers",
         timeouts="name_server",

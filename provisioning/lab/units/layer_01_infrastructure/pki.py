@@ -31,7 +31,7 @@ def start(lab: Lab) -> None:
     lab.pki.mkdir(parents=True, mode=0o700)
     first, *others = lab.controlplanes
     _run_kubeadm_phase(lab, first, lab.pki / "shared", "certs", "ca")
-    certificates.name_the_lab(lab.pki / "shared/ca", lab.name)
+    certificates.add_lab_to_subject(lab.pki / "shared/ca", lab.name)
     # Only the _SHARED files are used. In kubeadm 1.30, the `sa` phase alone ignores --config and goes online.
     _run_kubeadm_phase(lab, first, lab.pki / "shared", "certs", "all")
     for host in (first, *others):

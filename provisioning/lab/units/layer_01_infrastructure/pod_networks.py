@@ -12,7 +12,7 @@ if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
 
 
-def of_nodes(lab: Lab) -> dict[str, str]:
+def pod_cidrs_by_node(lab: Lab) -> dict[str, str]:
     """Return the pod network of each node that has one, by the node's name."""
     return {node.name: node.pod_cidr for node in nodes(lab.api()) if node.pod_cidr}
 
@@ -22,7 +22,7 @@ UNIT: Unit[Lab] = Unit(
     layer=Layer.INFRASTRUCTURE,
     needs=("kubelet", "controller_manager", "operator_access"),
     gate=Gate(
-        observe=lambda lab: sorted({host.name for host in lab.nodes} - of_nodes(lab).keys()),
+        observe=lambda lab: sorted({host.name for host in lab.nodes} - pod_cidrs_by_node(lab).keys()),
         expected="every node has a pod network",
         timeouts="kubelet",
     ),

@@ -32,7 +32,7 @@ def start(lab: Lab) -> None:
     )
 
 
-def resolved(lab: Lab) -> tuple[str, ...]:
+def resolve_acme_host(lab: Lab) -> tuple[str, ...]:
     """Resolve the ACME server's hostname through the public resolver, and return its addresses."""
     name = urlsplit(lab.acme.chosen.directory).hostname or ""
     answer = dns.query(lab.vantage("workstation"), str(lab.inventory.lab.resolver), name, "A")
@@ -45,7 +45,7 @@ UNIT: Unit[Lab] = Unit(
     needs=("parent_zone",),
     start=start,
     gate=Gate(
-        observe=resolved,
+        observe=resolve_acme_host,
         until=bool,
         expected="the workstation resolves a public name",
         timeouts="name_server",

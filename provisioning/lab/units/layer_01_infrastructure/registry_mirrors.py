@@ -34,7 +34,7 @@ def _write_mirror_config(lab: Lab, registry: str) -> None:
     """Write one mirror, with the root certificates for both registries."""
     folder = f"/etc/containerd/certs.d/{registry}"
     trusted = {
-        f"{folder}/upstream.pem": upstream_registry.authority(lab).read_text(),
+        f"{folder}/upstream.pem": upstream_registry.ca_file(lab).read_text(),
         f"{folder}/mirror.pem": acme.roots(lab, lab.acme.environment).read_text(),
     }
     hosts = lab.render(

@@ -27,7 +27,7 @@ def start(lab: Lab) -> None:
         lab.declare(host, "sshd", "/bin/sh", "-c", "mkdir -p -m 755 /run/sshd && exec /usr/sbin/sshd -D -e")
 
 
-def silent(lab: Lab) -> list[str]:
+def unreachable_hosts(lab: Lab) -> list[str]:
     """Return the hosts whose ssh server does not accept connections from the internet."""
     return [host for host in HOSTS if not _is_listening(lab, host)]
 
@@ -45,5 +45,5 @@ UNIT: Unit[Lab] = Unit(
     layer=Layer.INFRASTRUCTURE,
     needs=("machines",),
     start=start,
-    gate=Gate(observe=silent, expected="every ssh server accepts connections", timeouts="machine"),
+    gate=Gate(observe=unreachable_hosts, expected="every ssh server accepts connections", timeouts="machine"),
 )

@@ -15,7 +15,7 @@ from clusterspec.provisioning.lab import certificates
 from clusterspec.provisioning.lab.artifacts import system
 from clusterspec.provisioning.lab.artifacts.system_path import SystemPath
 from clusterspec.provisioning.lab.images import published
-from clusterspec.provisioning.lab.lab import needed
+from clusterspec.provisioning.lab.lab import require_section
 
 if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
@@ -27,7 +27,7 @@ _BUSYBOX = SystemPath("/bin/busybox")
 
 def names(lab: Lab) -> tuple[str, ...]:
     """Return the host names of the registry; the lab's nodes have a mirror for each."""
-    return needed(lab.inventory.registry, "registry").mirrored
+    return require_section(lab.inventory.registry, "registry").mirrored
 
 
 def name(lab: Lab) -> str:
@@ -35,7 +35,7 @@ def name(lab: Lab) -> str:
     return names(lab)[0]
 
 
-def authority(lab: Lab) -> Path:
+def ca_file(lab: Lab) -> Path:
     """Return the certificate (PEM) that clients of this registry must trust."""
     return lab.pki / "registry-upstream-ca.crt"
 
@@ -43,14 +43,14 @@ def authority(lab: Lab) -> Path:
 def start(lab: Lab) -> None:
     """Write the images that the inventory lists, and declare the registry."""
     busybox = system.file(lab.artifacts.system, _BUSYBOX).read_bytes()
-    for reference in needed(lab.inventory.registry, "registry").unseen:
+    for reference in require_section(lab.inventory.registry, "registry").unseen:
         path = urlsplit(f"//{reference}").path.lstrip("/")
         image, _, tag = path.rpartition(":")
         published.publish(lab.root(HOST) / FOLDER.lstrip("/"), image, tag, busybox)
-    certificates.authority(authority(lab).with_suffix(""), "the lab's authority for public registries")
+    certificates.create_ca(ca_file(lab).with_suffix(""), "the lab's authority for public registries")
     server = lab.pki / "registry-upstream"
     if not server.with_suffix(".crt").exists():
-        certificates.sign(authority(lab).with_suffix(""), server, name(lab), serves=names(lab))
+        certificates.sign(ca_file(lab).with_suffix(""), server, name(lab), serves=names(lab))
     files = {
         f"/etc/registry/https.{extension}": server.with_suffix(f".{extension}").read_text()
         for extension in ("crt", "key")
@@ -65,10 +65,10 @@ def start(lab: Lab) -> None:
     lab.serve(HOST, "registry", "docker-registry", "serve", configuration, files=files)
 
 
-def offers(lab: Lab) -> bool:
+def is_reachable(lab: Lab) -> bool:
     """Return whether the registry answers a node at its public name."""
     node = lab.vantage(lab.nodes[-1].name)
-    reply = http.get(node, f"https://{name(lab)}/v2/", verify=authority(lab), timeout=5.0)
+    reply = http.get(node, f"https://{name(lab)}/v2/", verify=ca_file(lab), timeout=5.0)
     return isinstance(reply, Response) and reply.status == HTTPStatus.OK
 
 
@@ -78,5 +78,7 @@ UNIT: Unit[Lab] = Unit(
     needs=("pki", "public_resolver"),
     on=HOST,
     start=start,
-    gate=Gate(observe=offers, until=bool, expected="the public registry answers a node", timeouts="registry"),
+    gate=Gate(
+        observe=is_reachable, until=bool, expected="the public registry answers a node", timeouts="registry"
+    ),
 )

@@ -19,7 +19,7 @@ _UNKNOWN = "unknown.invalid"
 
 def start(lab: Lab) -> None:
     """Declare the proxy, with a certificate for the VPS' own sites."""
-    certificates.authority(lab.pki / "own-sites-ca", "the lab's authority for the VPS' own sites")
+    certificates.create_ca(lab.pki / "own-sites-ca", "the lab's authority for the VPS' own sites")
     sites = lab.front.own_sites or (HOST,)
     if not (lab.pki / "own-sites.crt").exists():
         certificates.sign(lab.pki / "own-sites-ca", lab.pki / "own-sites", sites[0], serves=sites)
@@ -39,7 +39,7 @@ def start(lab: Lab) -> None:
     )
 
 
-def shown(lab: Lab) -> str:
+def default_certificate_subject(lab: Lab) -> str:
     """Return the subject of the certificate that the VPS presents for an unknown hostname, or "" on failure."""
     address = str(lab.inventory.lab.vps_public)
     handshake = tls.handshake(lab.vantage("internet"), address, 443, _UNKNOWN, timeout=2)
@@ -52,7 +52,7 @@ UNIT: Unit[Lab] = Unit(
     needs=("sshd", "pki"),
     start=start,
     gate=Gate(
-        observe=shown,
+        observe=default_certificate_subject,
         until=bool,
         expected="the VPS presents its own certificate for an unknown name",
         timeouts="proxy",

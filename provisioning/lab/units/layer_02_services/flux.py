@@ -12,7 +12,7 @@ from clusterspec.provisioning.lab.units import kustomization, rollout, settings
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import git_server
 from clusterspec.provisioning.lab.units.layer_02_services import repository
 from clusterspec.provisioning.lab.units.layer_02_services.flux_definitions import CONTROLLERS, STAND_IN
-from clusterspec.provisioning.lab.units.layer_02_services.platform_secrets import encoded
+from clusterspec.provisioning.lab.units.layer_02_services.platform_secrets import read_base64
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -33,9 +33,9 @@ def start(lab: Lab) -> None:
 def install(lab: Lab, values: Mapping[str, str]) -> None:
     """Apply the Flux controllers, the substitution variables, the GitRepository and the root Kustomization."""
     git_credentials = {
-        "identity": encoded(lab.persistent / "deploy"),
-        "identity.pub": encoded(lab.persistent / "deploy.pub"),
-        "known_hosts": encoded(repository.known_hosts(lab)),
+        "identity": read_base64(lab.persistent / "deploy"),
+        "identity.pub": read_base64(lab.persistent / "deploy.pub"),
+        "known_hosts": read_base64(repository.known_hosts(lab)),
     }
     manifests = (
         lab.kustomize("flux", *CONTROLLERS, controllers=CONTROLLERS),
@@ -60,10 +60,10 @@ def _request_reconcile(lab: Lab) -> None:
         )
 
 
-def lacking(lab: Lab) -> tuple[str, ...]:
+def readiness_problems(lab: Lab) -> tuple[str, ...]:
     """Return which controllers are not ready, or why the repository's newest commit is not applied."""
     names = (f"deployment/{controller}" for controller in (*CONTROLLERS, STAND_IN))
-    return rollout.lacking(lab, ROOT, *names) or kustomization.lacking(lab, ROOT)
+    return rollout.readiness_problems(lab, ROOT, *names) or kustomization.readiness_problems(lab, ROOT)
 
 
 UNIT: Unit[Lab] = Unit(
@@ -83,7 +83,7 @@ UNIT: Unit[Lab] = Unit(
     ),
     start=start,
     gate=Gate(
-        observe=lacking,
+        observe=readiness_problems,
         expected="Flux follows the platform's repository",
         timeouts="workload",
         abort_if=rollout.abort_if,

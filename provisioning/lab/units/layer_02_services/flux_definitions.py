@@ -29,7 +29,7 @@ def start(lab: Lab) -> None:
     lab.apply("\n---\n".join(texts))
 
 
-def served(lab: Lab) -> bool:
+def are_crds_served(lab: Lab) -> bool:
     """Return True once the API serves the Flux CRDs. Raises CannotObserve until then."""
     return all(lab.api().get(kind, f"/apis/{kind}") for kind in SERVED)
 
@@ -40,5 +40,7 @@ UNIT: Unit[Lab] = Unit(
     needs=("operator_access",),
     artifacts=(MANIFESTS,),
     start=start,
-    gate=Gate(observe=served, until=bool, expected="the API serves Flux' objects", timeouts="apiserver"),
+    gate=Gate(
+        observe=are_crds_served, until=bool, expected="the API serves Flux' objects", timeouts="apiserver"
+    ),
 )

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from clusterspec.provisioning.identity.administration import realm_of
 from clusterspec.provisioning.identity.keycloak import Keycloak
-from clusterspec.provisioning.lab.lab import needed
+from clusterspec.provisioning.lab.lab import require_section
 from clusterspec.provisioning.lab.units import credentials, publishing
 
 if TYPE_CHECKING:
@@ -24,7 +24,7 @@ def namespace(lab: Lab) -> str:
 
 def settings(lab: Lab) -> Identity:
     """Return the section `[identity]`."""
-    return needed(lab.inventory.identity, "identity")
+    return require_section(lab.inventory.identity, "identity")
 
 
 def address(lab: Lab) -> str:
@@ -45,8 +45,13 @@ def administration(lab: Lab) -> Keycloak:
         CannotObserve: as `Api.get`.
 
     """
-    secret = credentials.given(lab, ADMINISTRATOR, "password", namespace(lab))
+    secret = credentials.require_secret(lab, ADMINISTRATOR, "password", namespace(lab))
     identity = settings(lab)
     return Keycloak(
-        publishing.inside(lab), address(lab), realm_of(identity), identity.administrator, secret, None
+        publishing.cluster_vantage(lab),
+        address(lab),
+        realm_of(identity),
+        identity.administrator,
+        secret,
+        None,
     )

@@ -19,13 +19,13 @@ if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
 
 
-def unmeasured(lab: Lab) -> tuple[str, ...]:
+def nodes_without_metrics(lab: Lab) -> tuple[str, ...]:
     """Return the nodes without metrics."""
     measured = {node.name for node in node_metrics(lab.api())}
     return tuple(f"{host.name} has no metrics" for host in lab.nodes if host.name not in measured)
 
 
-def unanswered(lab: Lab) -> tuple[str, ...]:
+def ingress_vip_problems(lab: Lab) -> tuple[str, ...]:
     """Return why HTTP gets no response at the ingress VIP. Any response shows that the LAN reaches a pod."""
     url = f"http://{lab.inventory.vips.ingress}/"
     response = http.get(lab.vantage("workstation"), url, timeout=3.0)
@@ -33,20 +33,20 @@ def unanswered(lab: Lab) -> tuple[str, ...]:
 
 
 MORE: Mapping[str, Callable[[Lab], tuple[str, ...]]] = {
-    "etcd-snapshot": lambda lab: first_run.lacking(lab, "kube-system", "etcd-snapshot"),
-    "gitea-backup": lambda lab: first_run.lacking(lab, "gitea", "gitea-backup"),
-    "harbor": lambda lab: publishing.unserved(
+    "etcd-snapshot": lambda lab: first_run.poll_first_job(lab, "kube-system", "etcd-snapshot"),
+    "gitea-backup": lambda lab: first_run.poll_first_job(lab, "gitea", "gitea-backup"),
+    "harbor": lambda lab: publishing.http_problems(
         lab, "registry", f"{registry_mirrors.PREFIX}/v2/", vantage=lab.vantage(lab.nodes[-1].name)
     ),
-    "identity-backup": lambda lab: first_run.lacking(lab, "identity", "identity-backup"),
-    "ingress-nginx": unanswered,
-    "metrics-server": unmeasured,
-    "powerdns-backup": lambda lab: first_run.lacking(lab, "dns-system", "powerdns-backup"),
-    "test-app": lambda lab: publishing.unserved(
+    "identity-backup": lambda lab: first_run.poll_first_job(lab, "identity", "identity-backup"),
+    "ingress-nginx": ingress_vip_problems,
+    "metrics-server": nodes_without_metrics,
+    "powerdns-backup": lambda lab: first_run.poll_first_job(lab, "dns-system", "powerdns-backup"),
+    "test-app": lambda lab: publishing.http_problems(
         lab, "test-app", "/", text=str(lab.inventory.services["test-app"].host)
     ),
-    "vault-ingress": lambda lab: publishing.unserved(lab, "vault", "/v1/sys/health?standbyok=true"),
-    "vault-snapshot": lambda lab: first_run.lacking(lab, "vault", "vault-snapshot"),
+    "vault-ingress": lambda lab: publishing.http_problems(lab, "vault", "/v1/sys/health?standbyok=true"),
+    "vault-snapshot": lambda lab: first_run.poll_first_job(lab, "vault", "vault-snapshot"),
 }
 TIMEOUTS = {"authentik": "identity_provider"}
 AFTER = {"identity-backup": ("vault_oidc",), "powerdns-backup": ("gitea", "matrix")}

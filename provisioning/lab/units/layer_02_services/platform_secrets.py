@@ -21,26 +21,26 @@ if TYPE_CHECKING:
 
 def start(lab: Lab) -> None:
     """Create the Secrets that do not exist yet."""
-    powerdns_api.key(lab)
-    credentials.keep(
+    powerdns_api.ensure_api_key(lab)
+    credentials.ensure_secret(
         lab, vault_api.KEYS, "unseal-key", vault_api.namespace(lab), make=credentials.symmetric_key
     )
-    credentials.keep(lab, "webhook-token", "token", "flux-system")
-    credentials.keep(lab, "mariadb", "MARIADB_PASSWORD", powerdns_api.NAMESPACE)
+    credentials.ensure_secret(lab, "webhook-token", "token", "flux-system")
+    credentials.ensure_secret(lab, "mariadb", "MARIADB_PASSWORD", powerdns_api.NAMESPACE)
     # MetalLB's controller would create this Secret itself, but the speakers would have to wait for it.
-    credentials.keep(lab, "metallb-memberlist", "secretkey", "metallb-system")
-    lab.apply(lab.render("metallb_certificate.yaml", **webhook_certificate.encoded(lab)))
+    credentials.ensure_secret(lab, "metallb-memberlist", "secretkey", "metallb-system")
+    lab.apply(lab.render("metallb_certificate.yaml", **webhook_certificate.ensure_secret_data(lab)))
     certificate = lab.pki / "metrics-server"
     if not certificate.with_suffix(".crt").exists():
         pki.sign(lab, certificate, "metrics-server", serves=("metrics-server.kube-system.svc",))
     pair = {
-        name: encoded(certificate.with_suffix(f".{extension}"))
+        name: read_base64(certificate.with_suffix(f".{extension}"))
         for name, extension in (("certificate", "crt"), ("key", "key"))
     }
     lab.apply(lab.render("metrics_server_certificate.yaml", **pair))
 
 
-def encoded(file: Path) -> str:
+def read_base64(file: Path) -> str:
     """Return a file's content in base64, for the `data` of a Secret."""
     return base64.b64encode(file.read_bytes()).decode()
 

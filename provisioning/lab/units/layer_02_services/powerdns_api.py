@@ -63,10 +63,10 @@ class PowerDns:
         return reply.json() if reply.body else {}
 
 
-def key(lab: Lab) -> Secret:
+def ensure_api_key(lab: Lab) -> Secret:
     """Return the key of the API, created if missing, and copied to every namespace that needs it."""
     clients = () if lab.is_subset else ("external-dns", "cert-manager")
-    return credentials.keep(lab, "powerdns-api-key", "PDNS_API_KEY", NAMESPACE, *clients)
+    return credentials.ensure_secret(lab, "powerdns-api-key", "PDNS_API_KEY", NAMESPACE, *clients)
 
 
 def connect(lab: Lab) -> PowerDns:
@@ -74,4 +74,4 @@ def connect(lab: Lab) -> PowerDns:
     vantage, api_service = lab.vantage(lab.controlplanes[0].name), service(lab.api(), NAMESPACE, _SERVICE)
     if api_service is None:
         raise CannotObserve("PowerDNS' API", vantage.name, f"there is no Service {NAMESPACE}/{_SERVICE}")
-    return PowerDns(vantage, api_service.cluster_ip, key(lab))
+    return PowerDns(vantage, api_service.cluster_ip, ensure_api_key(lab))

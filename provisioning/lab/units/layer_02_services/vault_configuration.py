@@ -53,12 +53,12 @@ def _role(service_account: str, namespace: str, policy: str) -> dict[str, Any]:
     }
 
 
-def differing(current: Mapping[str, Any], wanted: Mapping[str, Any]) -> bool:
+def has_drifted(current: Mapping[str, Any], wanted: Mapping[str, Any]) -> bool:
     """Return whether any current setting differs from its desired value."""
     return any(current.get(key) != value for key, value in wanted.items())
 
 
-def correct(lab: Lab) -> None:
+def reconcile_settings(lab: Lab) -> None:
     """Create or update Vault's mounts, policies, roles and client secrets. Raises CannotObserve or Refused."""
     vault = vault_api.as_root(lab)
     if f"{KV}/" not in _read_data(vault, "sys/mounts"):
@@ -82,7 +82,7 @@ def _read_data(vault: Vault, path: str) -> dict[str, Any]:
 
 
 def _write_if_changed(vault: Vault, path: str, wanted: Mapping[str, Any]) -> None:
-    if differing(_read_data(vault, path), wanted):
+    if has_drifted(_read_data(vault, path), wanted):
         vault.send("POST", path, wanted)
 
 
@@ -93,10 +93,10 @@ def _ensure_client_secret(vault: Vault, path: str, client_id: str) -> None:
         vault.send("POST", f"{KV}/data/{path}", {"options": {"cas": 0}, "data": data})
 
 
-def refused(lab: Lab) -> str:
+def try_configure(lab: Lab) -> str:
     """Configure Vault and return its error message, or "" on success. A new mount rejects requests briefly."""
     try:
-        correct(lab)
+        reconcile_settings(lab)
     except Refused as refusal:
         return str(refusal)
     outputs.publish(lab, "vault_configuration", OUTPUTS)
@@ -108,7 +108,7 @@ UNIT: Unit[Lab] = Unit(
     layer=Layer.SERVICES,
     needs=("vault", "vault_initialization"),
     gate=Gate(
-        observe=refused,
+        observe=try_configure,
         expected="Vault has its mounts, its policies and the client secrets",
         timeouts="secrets",
     ),

@@ -36,13 +36,13 @@ class Replica:
     sealed: bool
 
 
-def lacking(lab: Lab) -> tuple[str, ...]:
+def advance_initialization(lab: Lab) -> tuple[str, ...]:
     """Continue the initialization as far as possible, and return what is missing."""
     # The cluster DNS would cache an NXDOMAIN for Services that Flux has not applied yet.
     if not workloads(lab.api(), vault_api.namespace(lab)):
         return ("Flux has not applied Vault yet",)
     try:
-        return together(lab, tuple(_read_replica(lab, name) for name in REPLICAS))
+        return form_raft_cluster(lab, tuple(_read_replica(lab, name) for name in REPLICAS))
     except Refused as refusal:
         return (str(refusal),)
 
@@ -54,7 +54,7 @@ def _read_replica(lab: Lab, name: str) -> Replica:
     )
 
 
-def together(lab: Lab, replicas: tuple[Replica, ...]) -> tuple[str, ...]:
+def form_raft_cluster(lab: Lab, replicas: tuple[Replica, ...]) -> tuple[str, ...]:
     """Initialize the first server if needed, join the others, and return why there are not three voters yet.
 
     Raises CannotObserve or Refused if a Vault request fails.
@@ -79,10 +79,10 @@ def together(lab: Lab, replicas: tuple[Replica, ...]) -> tuple[str, ...]:
     sealed = tuple(
         f"{replica.name} is sealed" for replica in replicas if replica.initialized and replica.sealed
     )
-    return sealed or not_voting(vault.get("sys/storage/raft/configuration") or {})
+    return sealed or describe_non_voters(vault.get("sys/storage/raft/configuration") or {})
 
 
-def not_voting(configuration: dict[str, Any]) -> tuple[str, ...]:
+def describe_non_voters(configuration: dict[str, Any]) -> tuple[str, ...]:
     """Return the reason for each server that does not vote, from the answer of sys/storage/raft/configuration."""
     servers = configuration.get("data", {}).get("config", {}).get("servers", ())
     voters = {server["node_id"] for server in servers if server.get("voter")}
@@ -114,7 +114,7 @@ UNIT: Unit[Lab] = Unit(
     layer=Layer.SERVICES,
     needs=("vault_certificate", "storage"),
     gate=Gate(
-        observe=lacking,
+        observe=advance_initialization,
         expected="three Vault servers are unsealed and vote",
         timeouts="workload",
     ),

@@ -27,7 +27,7 @@ SERVICE = "metallb-webhook-service.metallb-system.svc"
 _VALID = dt.timedelta(days=3650)
 
 
-def encoded(lab: Lab) -> dict[str, str]:
+def ensure_secret_data(lab: Lab) -> dict[str, str]:
     """Return the PEM files in base64 for a Secret, by "ca_crt", "ca_key", "tls_crt" and "tls_key"."""
     folder = lab.pki / "metallb-webhook"
     if not (folder / "complete").exists():
@@ -42,14 +42,17 @@ def _create_certificates(folder: Path) -> None:
     # MetalLB reads only RSA keys in the PKCS 1 format.
     authority_key, key = (rsa.generate_private_key(public_exponent=65537, key_size=2048) for _ in range(2))
     issuer = x509.Name(
-        [*certificates.named(AUTHORITY), x509.NameAttribute(x509.NameOID.ORGANIZATION_NAME, ORGANISATION)]
+        [
+            *certificates.make_subject(AUTHORITY),
+            x509.NameAttribute(x509.NameOID.ORGANIZATION_NAME, ORGANISATION),
+        ]
     )
     authority = _certificate_builder(issuer, issuer, authority_key, AUTHORITY).add_extension(
         x509.BasicConstraints(ca=True, path_length=None), critical=True
     )
-    certificate = _certificate_builder(certificates.named(SERVICE), issuer, key, SERVICE).add_extension(
-        x509.ExtendedKeyUsage([x509.oid.ExtendedKeyUsageOID.SERVER_AUTH]), critical=False
-    )
+    certificate = _certificate_builder(
+        certificates.make_subject(SERVICE), issuer, key, SERVICE
+    ).add_extension(x509.ExtendedKeyUsage([x509.oid.ExtendedKeyUsageOID.SERVER_AUTH]), critical=False)
     for name, builder, private in (("ca", authority, authority_key), ("tls", certificate, key)):
         signed = builder.sign(authority_key, hashes.SHA256())
         certificates.write(folder / name, signed, private, serialization.PrivateFormat.TraditionalOpenSSL)
@@ -59,4 +62,6 @@ def _certificate_builder(
     subject: x509.Name, issuer: x509.Name, key: rsa.RSAPrivateKey, name: str
 ) -> x509.CertificateBuilder:
     alternatives = x509.SubjectAlternativeName([x509.DNSName(name)])
-    return certificates.begun(subject, issuer, key, _VALID).add_extension(alternatives, critical=False)
+    return certificates.start_certificate(subject, issuer, key, _VALID).add_extension(
+        alternatives, critical=False
+    )

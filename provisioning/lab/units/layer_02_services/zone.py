@@ -35,7 +35,7 @@ _SERIAL = 2
 """The index of the serial in a SOA record."""
 
 
-def wanted(inventory: Strict) -> dict[tuple[str, str], tuple[str, ...]]:
+def desired_records(inventory: Strict) -> dict[tuple[str, str], tuple[str, ...]]:
     """Return the records that the zone must have, by name and type; all names end with a dot.
 
     The serial is that of a new zone: today's date, so that the secondary considers a rebuilt zone newer.
@@ -55,7 +55,7 @@ def wanted(inventory: Strict) -> dict[tuple[str, str], tuple[str, ...]]:
     }
 
 
-def differing(
+def record_changes(
     zone: dict[str, Any] | None, records: dict[tuple[str, str], tuple[str, ...]]
 ) -> Iterator[dict[str, Any]]:
     """Yield the PowerDNS RRset changes that add or correct `records` in `zone`, which is None for a new zone."""
@@ -93,11 +93,11 @@ def _with_serial(kind: str, contents: Iterable[str], serial: int | None) -> Iter
         yield " ".join(fields)
 
 
-def correct(lab: Lab) -> None:
+def reconcile_zone(lab: Lab) -> None:
     """Create the zone or correct its records. Raises CannotObserve or OSError if a PowerDNS request fails."""
     server, name = powerdns_api.connect(lab), f"{lab.inventory.cluster.domain}."
     zone, path = server.get(f"zones/{name}"), f"zones/{name}"
-    records = list(differing(zone, wanted(lab.inventory)))
+    records = list(record_changes(zone, desired_records(lab.inventory)))
     if zone is None:
         server.send("POST", "zones", {"name": name, "nameservers": [], "rrsets": records, **SETTINGS})
     elif records:
@@ -110,7 +110,7 @@ def correct(lab: Lab) -> None:
 def ensure_tsig_key(lab: Lab) -> Secret:
     """Return the TSIG key for dynamic updates of the zone, creating it if it is missing."""
     clients = () if lab.is_subset else ("cert-manager",)
-    return credentials.keep(
+    return credentials.ensure_secret(
         lab, "powerdns-tsig", "TSIG_KEY", NAMESPACE, *clients, make=credentials.symmetric_key
     )
 
@@ -129,14 +129,14 @@ def _allow_dynamic_updates(lab: Lab, server: PowerDns, path: str) -> None:
             server.send("PUT", f"{path}/metadata/{kind}", {"kind": kind, "metadata": [value]})
 
 
-def silent(lab: Lab) -> tuple[str, ...]:
+def reconcile_and_check(lab: Lab) -> tuple[str, ...]:
     """Correct the zone, and return the wrong answers at the DNS VIP, as the workstation sees them.
 
     The node that holds the VIP, or the one that calls the API, may not have a route to the new pod yet, so this unit
     retries until the DNS VIP answers for the zone.
     """
     try:
-        correct(lab)
+        reconcile_zone(lab)
     except OSError as error:
         return (str(error),)
     soa_checks = {"udp": _check_soa(lab, tcp=False), "tcp": _check_soa(lab, tcp=True)}
@@ -162,7 +162,7 @@ UNIT: Unit[Lab] = Unit(
     layer=Layer.SERVICES,
     needs=("powerdns",),
     gate=Gate(
-        observe=silent,
+        observe=reconcile_and_check,
         expected="the DNS VIP answers authoritatively for the zone, by UDP and by TCP",
         timeouts="name_server",
     ),

@@ -33,7 +33,7 @@ UNIT: Unit[Lab] = Unit(
     start=start,
     gate=Gate(
         # The real path would change the GitRepository in every bootstrap.
-        observe=lambda lab: publishing.unserved(lab, _SERVICE, "/", text="ok"),
+        observe=lambda lab: publishing.http_problems(lab, _SERVICE, "/", text="ok"),
         expected="the Receiver's public name answers with a trusted certificate",
         timeouts="test_site",
     ),

@@ -5,7 +5,7 @@ from __future__ import annotations
 from http import HTTPStatus
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import parsed
+from clusterspec.jsonobjects import parse_json_object
 from clusterspec.probes.web.http import Response
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
@@ -17,22 +17,22 @@ if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
 
 
-def lacking(lab: Lab) -> tuple[str, ...]:
+def readiness_problems(lab: Lab) -> tuple[str, ...]:
     """Return what prevents a pod, or a client on the internet, from reading the provider's discovery document."""
     return (
-        publishing.uncertified(lab, "identity")
-        or _check_discovery(lab, publishing.inside(lab))
-        or _check_discovery(lab, publishing.visitor(lab))
+        publishing.certificate_problems(lab, "identity")
+        or _check_discovery(lab, publishing.cluster_vantage(lab))
+        or _check_discovery(lab, publishing.internet_vantage(lab))
     )
 
 
 def _check_discovery(lab: Lab, vantage: NamespaceVantage) -> tuple[str, ...]:
     issuer = identity_provider.settings(lab).issuer
     url = f"{issuer}/.well-known/openid-configuration"
-    response = publishing.answer(lab, vantage, url)
+    response = publishing.fetch_public_url(lab, vantage, url)
     if not isinstance(response, Response) or response.status != HTTPStatus.OK:
         return (f"{url} from {vantage.name}: {response}",)
-    actual_issuer = (parsed(response.body) or {}).get("issuer")
+    actual_issuer = (parse_json_object(response.body) or {}).get("issuer")
     return (
         ()
         if actual_issuer == issuer
@@ -45,7 +45,7 @@ UNIT: Unit[Lab] = Unit(
     layer=Layer.CONFIGURATION,
     needs=("realm", "cert_manager_environment", "external_dns", "vps_name_server", "vps_proxy"),
     gate=Gate(
-        observe=lacking,
+        observe=readiness_problems,
         expected="pods and clients on the internet read the identity provider's discovery document at its public name",
         timeouts="test_site",
     ),

@@ -23,7 +23,7 @@ def start(lab: Lab) -> str:
     keycloak = identity_provider.administration(lab)
     foreign = identity_provider.settings(lab).foreign_audience
     for name, party in lab.inventory.relying_parties.items():
-        secret = credentials.given(lab, CLIENTS, name, identity_provider.namespace(lab))
+        secret = credentials.require_secret(lab, CLIENTS, name, identity_provider.namespace(lab))
         keycloak.put_client(client(party, secret, (foreign,) if foreign else ()))
     outputs.publish(lab, "relying_parties", values(lab))
     return f"clients {', '.join(lab.inventory.relying_parties)}"

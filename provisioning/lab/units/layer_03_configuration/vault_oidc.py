@@ -40,7 +40,7 @@ def configure(lab: Lab) -> str:
 
 def _provider_config(lab: Lab) -> dict[str, Any]:
     party = lab.inventory.relying_parties[PARTY]
-    secret = credentials.given(lab, SECRET, "client_secret", vault_api.namespace(lab))
+    secret = credentials.require_secret(lab, SECRET, "client_secret", vault_api.namespace(lab))
     return {
         "oidc_discovery_url": identity_provider.settings(lab).issuer_of(party.client_id),
         "oidc_discovery_ca_pem": trust.public_roots(lab),
@@ -86,10 +86,10 @@ def _map_admin_group(lab: Lab, vault: Vault) -> None:
         vault.send("POST", "identity/group-alias", body)
 
 
-def lacking(lab: Lab) -> tuple[str, ...]:
+def configure_and_check(lab: Lab) -> tuple[str, ...]:
     """Apply the auth method, and return what prevents a client on the internet from reaching the login page."""
     error = configure(lab)
-    return (error,) if error else login_start.astray(lab, PARTY)
+    return (error,) if error else login_start.redirect_problems(lab, PARTY)
 
 
 UNIT: Unit[Lab] = Unit(
@@ -97,7 +97,7 @@ UNIT: Unit[Lab] = Unit(
     layer=Layer.CONFIGURATION,
     needs=("vault_ingress", "relying_parties"),
     gate=Gate(
-        observe=lacking,
+        observe=configure_and_check,
         expected="a login at Vault leads to the identity provider's public address",
         timeouts="login_start",
     ),

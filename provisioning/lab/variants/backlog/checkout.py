@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 
 from clusterspec.inventory.services import Repository
 from clusterspec.provisioning.graph import Layer, Unit
-from clusterspec.provisioning.lab.lab import needed
+from clusterspec.provisioning.lab.lab import require_section
 
 if TYPE_CHECKING:
     from clusterspec.inventory import Strict
@@ -26,9 +26,11 @@ def completed(inventory: Strict, workspace: Path) -> Strict:
     return replace(inventory, repository=Repository(workspace / FOLDER, environment=environment))
 
 
-def having(inventory: Strict, **commands: Any) -> Strict:
+def with_repository_commands(inventory: Strict, **commands: Any) -> Strict:
     """Return the inventory with further keys of `[repository]`."""
-    return replace(inventory, repository=replace(needed(inventory.repository, "repository"), **commands))
+    return replace(
+        inventory, repository=replace(require_section(inventory.repository, "repository"), **commands)
+    )
 
 
 def start(lab: Lab) -> None:

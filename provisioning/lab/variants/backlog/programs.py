@@ -6,7 +6,7 @@ from pathlib import Path, PurePosixPath
 from typing import TYPE_CHECKING
 
 from clusterspec.provisioning.lab.artifacts import cache, pins, toolchain, trees
-from clusterspec.provisioning.lab.artifacts.places import Place
+from clusterspec.provisioning.lab.artifacts.places import CacheLayout
 
 if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
@@ -18,9 +18,9 @@ def tree(lab: Lab, name: str) -> Path:
     """Return the folder of an `[[unpacked]]` or `[[python]]` pin on this machine."""
     pinned = pins.load(variants=lab.variants)
     series = {pin.package: pin.series for pin in pinned.packages}
-    all_trees = trees.of(pinned, toolchain.find(pinned.toolchain), series, lab.artifacts.system)
+    all_trees = trees.list_trees(pinned, toolchain.find(pinned.toolchain), series, lab.artifacts.system)
     (matching_tree,) = (candidate for candidate in all_trees if candidate.name == name)
-    return Place(cache.default_root()).store.entry(name, matching_tree.key)
+    return CacheLayout(cache.default_root()).store.entry(name, matching_tree.key)
 
 
 def on_machine(lab: Lab, path: Path) -> PurePosixPath:

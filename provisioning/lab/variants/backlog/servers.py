@@ -20,7 +20,7 @@ Record = tuple[str, str, str]
 DATABASE = "/var/lib/powerdns/pdns.sqlite3"
 
 
-def zone(lab: Lab, host: str, name: str, records: Iterable[Record] = (), primary: str = "") -> None:
+def ensure_zone(lab: Lab, host: str, name: str, records: Iterable[Record] = (), primary: str = "") -> None:
     """Add a zone and its missing records to a host's PowerDNS. With ``primary``, the zone is a secondary."""
     file = lab.root(host) / DATABASE.lstrip("/")
     file.parent.mkdir(parents=True, exist_ok=True)
@@ -40,7 +40,7 @@ def zone(lab: Lab, host: str, name: str, records: Iterable[Record] = (), primary
         )
 
 
-def head(name: str, servers: Iterable[str]) -> list[Record]:
+def apex_records(name: str, servers: Iterable[str]) -> list[Record]:
     """Return the SOA and the NS records of a zone that is transferred to no other server."""
     records = [(name, "NS", server) for server in servers]
     return [(name, "SOA", f"{records[0][2]} hostmaster.{name} 1 3600 600 604800 5"), *records]
@@ -48,7 +48,7 @@ def head(name: str, servers: Iterable[str]) -> list[Record]:
 
 def open_api(lab: Lab, host: str, client: str, settings: Mapping[str, object]) -> None:
     """Enable the API of a host's PowerDNS, and store its key for external-dns in the Secret named ``client``."""
-    key = credentials.keep(lab, client, "api-key", "external-dns")
+    key = credentials.ensure_secret(lab, client, "api-key", "external-dns")
     uncached = dict.fromkeys(("cache-ttl", "query-cache-ttl", "negquery-cache-ttl"), 0)
     all_settings = {"api": "yes", "api-key": key.reveal(), "webserver": "yes", **uncached, **settings}
     text = "".join(f"{name}={value}\n" for name, value in all_settings.items())
@@ -66,4 +66,4 @@ def _configure(lab: Lab, host: str, program: str, path: str, text: str, reload_f
     file = lab.root(host) / path.lstrip("/")
     if not file.exists() or file.read_text() != text:
         lab.write(host, path, text, mode=0o600)
-        supervisor.order(lab.root(host), program, reload_flag)
+        supervisor.send_command(lab.root(host), program, reload_flag)

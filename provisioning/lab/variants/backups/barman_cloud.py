@@ -32,9 +32,9 @@ def _ensure_key_pair(lab: Lab, side: str) -> dict[str, str]:
     """Return TLS Secret data. The certificate is self-signed, because each side uses the other's as its CA."""
     target = lab.pki / SERVICE / side
     if not target.with_suffix(".crt").exists():
-        key, name = ec.generate_private_key(ec.SECP256R1()), certificates.named(f"{SERVICE}-{side}")
+        key, name = ec.generate_private_key(ec.SECP256R1()), certificates.make_subject(f"{SERVICE}-{side}")
         names = x509.SubjectAlternativeName([x509.DNSName(SERVICE)])
-        builder = certificates.begun(name, name, key).add_extension(names, critical=False)
+        builder = certificates.start_certificate(name, name, key).add_extension(names, critical=False)
         certificates.write(target, builder.sign(key, hashes.SHA256()), key)
     return {
         f"tls{extension}": _encode_base64(target.with_suffix(extension).read_bytes())

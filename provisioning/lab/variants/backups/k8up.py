@@ -22,7 +22,7 @@ SECRET = "restic"  # noqa: S105 - a name
 def install(lab: Lab) -> None:
     """Apply the operator, with the keys of the object store and of the repositories."""
     store.share_key(lab, NAMESPACE, DOCUMENTS)
-    credentials.keep(lab, SECRET, "password", NAMESPACE, DOCUMENTS)
+    credentials.ensure_secret(lab, SECRET, "password", NAMESPACE, DOCUMENTS)
     lab.apply(lab.kustomize("k8up", "k8up", namespace=NAMESPACE, secret=SECRET, store=store))
 
 

@@ -45,7 +45,8 @@ def _run_velero(lab: Lab, *arguments: str, stdin: str = "") -> None:
 def install(lab: Lab) -> None:
     """Install the server and the node agent with the key of the object store, and apply the storage location."""
     name, key = (
-        credentials.given(lab, store.SECRET, secret_key, store.NAMESPACE) for secret_key in ("id", "key")
+        credentials.require_secret(lab, store.SECRET, secret_key, store.NAMESPACE)
+        for secret_key in ("id", "key")
     )
     lab.apply(lab.render("velero_settings.yaml", namespace=NAMESPACE))
     images = lab.artifacts.images
@@ -59,9 +60,9 @@ def install(lab: Lab) -> None:
     lab.apply(lab.render("velero_location.yaml", name=LOCATION, namespace=NAMESPACE, store=store))
 
 
-def unready(lab: Lab) -> tuple[str, ...]:
+def readiness_problems(lab: Lab) -> tuple[str, ...]:
     """Return what is not rolled out, or why the storage location is not available."""
-    if problems := rollout.lacking(lab, NAMESPACE, "deployment/velero", "daemonset/node-agent"):
+    if problems := rollout.readiness_problems(lab, NAMESPACE, "deployment/velero", "daemonset/node-agent"):
         return problems
     object_name = f"BackupStorageLocation {LOCATION}"
     status = part(lab.api().get(object_name, f"{_OBJECTS}/backupstoragelocations/{LOCATION}") or {}, "status")
@@ -96,7 +97,7 @@ UNITS: tuple[Unit[Lab], ...] = (
         needs=("nodes", "coredns", "object_store"),
         start=install,
         gate=Gate(
-            observe=unready,
+            observe=readiness_problems,
             expected="Velero runs, and reaches its storage location",
             timeouts="workload",
             abort_if=rollout.abort_if,

@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING
 
 import yaml
 
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
 from clusterspec.provisioning.lab import machine
@@ -41,18 +41,18 @@ def require_own_cgroup(lab: str, host: str, membership: str) -> None:
     """Raise Problem unless the machine has its own v2 cgroup. ``membership`` is /proc/PID/cgroup of its PID 1."""
     group = next((line[3:] for line in membership.splitlines() if line.startswith("0::")), "")
     if not f"{group}/".startswith(f"/clusterspec/{lab}/{host}/"):
-        raise Problem(
+        raise UserError(
             f"{host} has no v2 cgroup of its own, so Cilium would see the host's connections",
             "mount cgroup2 at /sys/fs/cgroup/unified, and recreate the lab",
         )
 
 
-def confined(daemonset: str) -> str:
+def isolate_host_mounts(daemonset: str) -> str:
     """Rewrite the agent's DaemonSet template to mount folders of `OWN` instead of `SHARED`. Raises Problem."""
     for path in SHARED:
         volume = f" path: {path}\n"
         if daemonset.count(volume) != 1:
-            raise Problem(f"Cilium's chart mounts {path} {daemonset.count(volume)} times", "correct SHARED")
+            raise UserError(f"Cilium's chart mounts {path} {daemonset.count(volume)} times", "correct SHARED")
         daemonset = daemonset.replace(volume, f" path: {OWN}/{Path(path).name}\n")
     return daemonset
 
@@ -64,7 +64,7 @@ def _prepare_chart(lab: Lab) -> Path:
     with tarfile.open(archive) as packed:
         packed.extractall(folder)  # noqa: S202 - the lab has packed it
     template = folder / RELEASE / "templates/cilium-agent/daemonset.yaml"
-    template.write_text(confined(template.read_text()))
+    template.write_text(isolate_host_mounts(template.read_text()))
     return folder / RELEASE
 
 
@@ -91,7 +91,7 @@ def _is_installed(lab: Lab, values: str) -> bool:
 
 def install(lab: Lab) -> None:
     """Install the release unless it has these values, as Terraform's Helm provider does."""
-    for running_machine in machine.running(lab.name):
+    for running_machine in machine.list_running(lab.name):
         require_own_cgroup(
             lab.name, running_machine.host, Path(f"/proc/{running_machine.pid}/cgroup").read_text()
         )
@@ -106,10 +106,10 @@ def install(lab: Lab) -> None:
             raise OSError(str(process))
 
 
-def lacking(lab: Lab) -> tuple[str, ...]:
+def readiness_problems(lab: Lab) -> tuple[str, ...]:
     """Return the agents, operator or pod routes that are not ready yet."""
-    unready = rollout.lacking(lab, NAMESPACE, "daemonset/cilium", "deployment/cilium-operator")
-    return unready or cni.unrouted(lab)
+    unready = rollout.readiness_problems(lab, NAMESPACE, "daemonset/cilium", "deployment/cilium-operator")
+    return unready or cni.nodes_missing_routes(lab)
 
 
 UNITS: tuple[Unit[Lab], ...] = (
@@ -119,7 +119,7 @@ UNITS: tuple[Unit[Lab], ...] = (
         needs=("kubelet", "operator_access", "controller_manager", "scheduler"),
         start=install,
         gate=Gate(
-            observe=lacking,
+            observe=readiness_problems,
             expected="Cilium runs on every node, with routes to the others' pods",
             timeouts="cni",
             abort_if=rollout.abort_if,

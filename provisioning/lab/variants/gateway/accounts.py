@@ -23,25 +23,27 @@ _CLIENTS = {"doorman": "auth", "photos": "photos"}
 """The subdomain of each OIDC client's redirect URI."""
 
 
-def keep_passwords(lab: Lab) -> None:
+def ensure_passwords(lab: Lab) -> None:
     """Create the missing Secrets, before the pods that read them."""
     for name in ("keeper", TEST_ACCOUNT):
-        credentials.keep(lab, name, "password", _PROVIDER)
+        credentials.ensure_secret(lab, name, "password", _PROVIDER)
     for client in _CLIENTS:
-        credentials.keep(lab, f"{client}-client", "secret", _MEMBERS)
+        credentials.ensure_secret(lab, f"{client}-client", "secret", _MEMBERS)
         # oauth2-proxy wants exactly 32 bytes.
-        credentials.keep(lab, f"{client}-cookie", "secret", _MEMBERS, make=lambda: secrets.token_hex(16))
+        credentials.ensure_secret(
+            lab, f"{client}-cookie", "secret", _MEMBERS, make=lambda: secrets.token_hex(16)
+        )
 
 
 def configure(lab: Lab) -> None:
     """Create or correct the realm, its clients and the test account."""
     identity, domain = identity_provider.settings(lab), lab.inventory.cluster.domain
     keycloak = Keycloak(
-        publishing.inside(lab),
+        publishing.cluster_vantage(lab),
         f"http://keycloak.{_PROVIDER}.svc.cluster.local",
         realm_of(identity),
         identity.administrator,
-        credentials.given(lab, "keeper", "password", _PROVIDER),
+        credentials.require_secret(lab, "keeper", "password", _PROVIDER),
         None,
     )
     keycloak.put_realm({"enabled": True, "registrationAllowed": False})
@@ -49,22 +51,22 @@ def configure(lab: Lab) -> None:
         keycloak.put_client(
             {
                 "clientId": client,
-                "secret": credentials.given(lab, f"{client}-client", "secret", _MEMBERS),
+                "secret": credentials.require_secret(lab, f"{client}-client", "secret", _MEMBERS),
                 "publicClient": False,
                 "directAccessGrantsEnabled": False,
                 "redirectUris": [f"https://{site}.{domain}/oauth2/callback"],
             }
         )
     if TEST_ACCOUNT not in keycloak.people(TEST_ACCOUNT):
-        password = credentials.given(lab, TEST_ACCOUNT, "password", _PROVIDER)
+        password = credentials.require_secret(lab, TEST_ACCOUNT, "password", _PROVIDER)
         keycloak.create_person(
             Person(TEST_ACCOUNT, f"{TEST_ACCOUNT}@{domain}", "Test", "Account", password), ()
         )
 
 
-def unpublished(lab: Lab) -> tuple[str, ...]:
+def publish_issuer_when_ready(lab: Lab) -> tuple[str, ...]:
     """Return why the identity provider is unreachable. Once it responds, let Flux start the proxies that need it."""
-    if problems := gateways.unanswered(lab, {"id": 302}):
+    if problems := gateways.unexpected_responses(lab, {"id": 302}):
         return problems
     outputs.publish(lab, "realm", {"issuer": identity_provider.settings(lab).issuer})
     return ()
@@ -72,12 +74,16 @@ def unpublished(lab: Lab) -> tuple[str, ...]:
 
 TIMEOUTS = {"accounts": "identity_provider"}
 UNITS: tuple[Unit[Lab], ...] = (
-    Unit(name="passwords", layer=Layer.SERVICES, needs=("operator_access",), start=keep_passwords),
+    Unit(name="passwords", layer=Layer.SERVICES, needs=("operator_access",), start=ensure_passwords),
     Unit(
         name="realm",
         layer=Layer.CONFIGURATION,
         needs=("accounts", "gateways", "gateway_addresses", "forwarded_ports"),
         start=configure,
-        gate=Gate(observe=unpublished, expected="the provider answers at its name", timeouts="test_site"),
+        gate=Gate(
+            observe=publish_issuer_when_ready,
+            expected="the provider answers at its name",
+            timeouts="test_site",
+        ),
     ),
 )

@@ -33,7 +33,7 @@ def forward_ports(lab: Lab) -> None:
     lab.serve(layout.ROUTER, "nginx", "/bin/sh", "-c", command, files=files)
 
 
-def define(lab: Lab) -> None:
+def apply_crds(lab: Lab) -> None:
     """Apply the Gateway API and Traefik CRDs."""
     lab.apply(definitions((lab.artifacts.manifests / "gateway-api").glob("*.yaml")))
 
@@ -62,7 +62,7 @@ def _schemaless_crd(kind: str) -> str:
     )
 
 
-def served(lab: Lab) -> bool:
+def are_crds_served(lab: Lab) -> bool:
     """Return True once the API serves the CRDs. Raises CannotObserve until then."""
     return all(lab.api().get(kind, f"/apis/{kind}") for kind in _SERVED)
 
@@ -77,10 +77,12 @@ def assign_addresses(lab: Lab) -> None:
         )
 
 
-def unanswered(lab: Lab, statuses: Mapping[str, int]) -> tuple[str, ...]:
+def unexpected_responses(lab: Lab, statuses: Mapping[str, int]) -> tuple[str, ...]:
     """Return the websites that do not respond with their expected HTTP status. ``statuses`` is keyed by subdomain."""
     workstation, domain = lab.vantage("workstation"), lab.inventory.cluster.domain
-    responses = {site: publishing.answer(lab, workstation, f"https://{site}.{domain}/") for site in statuses}
+    responses = {
+        site: publishing.fetch_public_url(lab, workstation, f"https://{site}.{domain}/") for site in statuses
+    }
     return tuple(
         f"{site}.{domain}: {response}"
         for site, response in responses.items()
@@ -89,8 +91,8 @@ def unanswered(lab: Lab, statuses: Mapping[str, int]) -> tuple[str, ...]:
 
 
 MORE: Mapping[str, Callable[[Lab], tuple[str, ...]]] = {
-    "home": lambda lab: unanswered(lab, {"www": 200, "status": 200, "nas": 200}),
-    "members": lambda lab: unanswered(lab, {"notes": 302, "photos": 302}),
+    "home": lambda lab: unexpected_responses(lab, {"www": 200, "status": 200, "nas": 200}),
+    "members": lambda lab: unexpected_responses(lab, {"notes": 302, "photos": 302}),
 }
 UNITS: tuple[Unit[Lab], ...] = (
     Unit(
@@ -104,8 +106,10 @@ UNITS: tuple[Unit[Lab], ...] = (
         name="gateway_definitions",
         layer=Layer.SERVICES,
         needs=("operator_access",),
-        start=define,
-        gate=Gate(observe=served, until=bool, expected="the API serves routes", timeouts="apiserver"),
+        start=apply_crds,
+        gate=Gate(
+            observe=are_crds_served, until=bool, expected="the API serves routes", timeouts="apiserver"
+        ),
     ),
     Unit(name="gateway_addresses", layer=Layer.SERVICES, needs=("edge",), start=assign_addresses),
 )

@@ -54,7 +54,7 @@ def records(lab: Lab) -> Iterator[tuple[str, str, str]]:
 
 def start(lab: Lab) -> None:
     """Write the zone and the key for updates, which cert-manager gets too, and declare the server."""
-    key = credentials.keep(lab, KEY_SECRET, "key", KEY_NAMESPACE, make=credentials.symmetric_key)
+    key = credentials.ensure_secret(lab, KEY_SECRET, "key", KEY_NAMESPACE, make=credentials.symmetric_key)
     _make_database(lab, key)
     files = {"/etc/powerdns/pdns.conf": lab.render("hoster.conf", address=layout.HOSTER_ADDRESS)}
     lab.serve(layout.HOSTER, "pdns", "/bin/sh", "-c", parent_zone.COMMAND, files=files)
@@ -87,7 +87,7 @@ def _make_database(lab: Lab, key: Secret) -> None:
     unfinished.rename(file)
 
 
-def resolved(lab: Lab) -> tuple[str, ...]:
+def resolve_public_gateway(lab: Lab) -> tuple[str, ...]:
     """Query the DNS provider directly for the addresses of the public Gateway.
 
     The public resolver is not used, because it avoids a server for a minute after a refused query during startup.
@@ -106,7 +106,10 @@ UNITS: tuple[Unit[Lab], ...] = (
         on=layout.HOSTER,
         start=start,
         gate=Gate(
-            observe=resolved, until=bool, expected="the provider answers for the zone", timeouts="name_server"
+            observe=resolve_public_gateway,
+            until=bool,
+            expected="the provider answers for the zone",
+            timeouts="name_server",
         ),
     ),
 )

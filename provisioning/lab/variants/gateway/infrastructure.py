@@ -33,7 +33,7 @@ from clusterspec.provisioning.lab.units.layer_01_infrastructure import (
     scheduler,
 )
 from clusterspec.provisioning.lab.units.layer_02_services import flux, flux_definitions, repository
-from clusterspec.provisioning.lab.units.layer_02_services.platform_secrets import encoded
+from clusterspec.provisioning.lab.units.layer_02_services.platform_secrets import read_base64
 from clusterspec.provisioning.lab.variants.gateway import layout
 
 if TYPE_CHECKING:
@@ -44,7 +44,7 @@ if TYPE_CHECKING:
 def settings(lab: Lab) -> dict[str, str]:
     """Return the Flux substitution variables whose values are known only at build time."""
     return {
-        "acme_authority": encoded(acme.https_authority(lab)),
+        "acme_authority": read_base64(acme.https_authority(lab)),
         "acme_directory": lab.acme.chosen.directory,
         "alert_receiver": alert_receiver.URL,
         "images": REGISTRY,

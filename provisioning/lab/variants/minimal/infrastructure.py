@@ -19,7 +19,7 @@ _PVC_BY_NAMESPACE = {"dns-system": "data-mariadb-0", "gitea": "gitea", "identity
 
 def configure_bridge(lab: Lab) -> None:
     """Configure the bridge CNI plugin. A single node needs masquerading, but no routes to other nodes."""
-    for node, pod_cidr in pod_networks.of_nodes(lab).items():
+    for node, pod_cidr in pod_networks.pod_cidrs_by_node(lab).items():
         configuration = lab.render("cni.conflist", pods=pod_cidr, masquerade=True)
         lab.write(node, "/etc/cni/net.d/10-pods.conflist", configuration)
 
@@ -28,7 +28,7 @@ def announce_vips(lab: Lab) -> None:
     """Make the node answer ARP requests for the Services' VIPs. As with MetalLB, no interface has these addresses."""
     namespace = network.namespace(lab.name, lab.nodes[0].name)
     for vip in (lab.inventory.vips.dns, lab.inventory.vips.ingress):
-        network.within(namespace, ["ip", "route", "replace", "local", str(vip), "dev", "lo"])
+        network.run_in_namespace(namespace, ["ip", "route", "replace", "local", str(vip), "dev", "lo"])
 
 
 def create_volumes(lab: Lab) -> None:

@@ -10,7 +10,7 @@ from clusterspec.provisioning.graph import Layer, Unit
 from clusterspec.provisioning.lab import machine
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import acme
 from clusterspec.provisioning.lab.units.layer_02_services import powerdns_api, zone
-from clusterspec.provisioning.lab.units.layer_02_services.platform_secrets import encoded
+from clusterspec.provisioning.lab.units.layer_02_services.platform_secrets import read_base64
 
 if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
@@ -27,7 +27,7 @@ def create_records(lab: Lab) -> None:
     server, path = powerdns_api.connect(lab), f"zones/{lab.inventory.cluster.domain}."
     addresses: tuple[str, ...] = (str(lab.inventory.lab.vps_public),)
     if changes := list(
-        zone.differing(server.get(path), {(f"{host}.", "A"): addresses for host in _list_hosts(lab)})
+        zone.record_changes(server.get(path), {(f"{host}.", "A"): addresses for host in _list_hosts(lab)})
     ):
         server.send("PATCH", path, {"rrsets": changes})
 
@@ -51,7 +51,7 @@ def install_certificate(lab: Lab) -> None:
     certificate, key = (folder / f"_.{lab.inventory.cluster.domain}.{suffix}" for suffix in ("crt", "key"))
     if not key.exists():
         _order_certificate(lab)
-    pair = {"certificate": encoded(certificate), "key": encoded(key)}
+    pair = {"certificate": read_base64(certificate), "key": read_base64(key)}
     for name, service in lab.inventory.services.items():
         if service.host:
             lab.apply(lab.render("tls_secret.yaml", name=f"{name}-tls", namespace=service.namespace, **pair))
@@ -61,7 +61,7 @@ def _order_certificate(lab: Lab) -> None:
     """Run lego on the node. It solves a DNS-01 challenge by a dynamic update, as cert-manager does."""
     node, domain, ca_file = lab.nodes[0].name, lab.inventory.cluster.domain, f"/{_LEGO_FOLDER}/acme-ca.crt"
     lab.write(node, ca_file, acme.https_authority(lab).read_text())
-    pids = {running.host: running.pid for running in machine.running(lab.name)}
+    pids = {running.host: running.pid for running in machine.list_running(lab.name)}
     lab.run(
         [
             *("nsenter", f"--target={pids[node]}", "--all", "lego", "--accept-tos", "--dns=rfc2136"),

@@ -55,12 +55,12 @@ def _assign_vip(lab: Lab, namespace: str, service: str, vip: str) -> None:
 def create_secrets(lab: Lab) -> None:
     """Generate the passwords and the OIDC client secret that do not exist yet."""
     identity = identity_provider.namespace(lab)
-    powerdns_api.key(lab)
-    credentials.keep(lab, "mariadb", "MARIADB_PASSWORD", powerdns_api.NAMESPACE)
-    credentials.keep(lab, identity_provider.ADMINISTRATOR, "password", identity)
-    client_secret = credentials.keep(lab, relying_parties.CLIENTS, "gitea", identity)
-    credentials.keep(lab, "gitea-oauth-client-secret", "secret", "gitea", make=client_secret.reveal)
-    credentials.keep(lab, "gitea-admin-password", "password", "gitea")
+    powerdns_api.ensure_api_key(lab)
+    credentials.ensure_secret(lab, "mariadb", "MARIADB_PASSWORD", powerdns_api.NAMESPACE)
+    credentials.ensure_secret(lab, identity_provider.ADMINISTRATOR, "password", identity)
+    client_secret = credentials.ensure_secret(lab, relying_parties.CLIENTS, "gitea", identity)
+    credentials.ensure_secret(lab, "gitea-oauth-client-secret", "secret", "gitea", make=client_secret.reveal)
+    credentials.ensure_secret(lab, "gitea-admin-password", "password", "gitea")
     # Not by `credentials.add`: reports would then redact these public names.
     for secret, public_values in (
         ("gitea-oauth-client-secret", {"key": lab.inventory.relying_parties["gitea"].client_id}),
@@ -102,7 +102,8 @@ UNITS: tuple[Unit[Lab], ...] = (
         start=partial(apply_folder, folder="gitea"),
         gate=Gate(
             observe=lambda lab: (
-                rollout.lacking(lab, "gitea", "deployment/gitea") or login_start.astray(lab, "gitea")
+                rollout.readiness_problems(lab, "gitea", "deployment/gitea")
+                or login_start.redirect_problems(lab, "gitea")
             ),
             expected="Gitea is rolled out, and its login redirects to the identity provider",
             timeouts="test_site",

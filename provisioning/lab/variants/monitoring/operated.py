@@ -31,7 +31,7 @@ def start(lab: Lab) -> None:
     lab.apply("\n---\n".join((folder / name).read_text() for name in names))
 
 
-def served(lab: Lab) -> bool:
+def are_crds_served(lab: Lab) -> bool:
     """Return True once the API serves the CRDs. Raises CannotObserve until then."""
     return all(lab.api().get(kind, f"/apis/monitoring.coreos.com/v1/{kind}") for kind in _KINDS)
 
@@ -52,9 +52,14 @@ UNIT: Unit[Lab] = Unit(
     needs=("operator_access",),
     start=start,
     gate=Gate(
-        observe=served, until=bool, expected="the API serves the operator's objects", timeouts="apiserver"
+        observe=are_crds_served,
+        until=bool,
+        expected="the API serves the operator's objects",
+        timeouts="apiserver",
     ),
 )
 MORE: Mapping[str, Callable[[Lab], tuple[str, ...]]] = {
-    "monitoring-stack": lambda lab: rollout.lacking(lab, "monitoring", "statefulset/prometheus-platform")
+    "monitoring-stack": lambda lab: rollout.readiness_problems(
+        lab, "monitoring", "statefulset/prometheus-platform"
+    )
 }

@@ -50,7 +50,7 @@ def _release_secret(manifest: str) -> str:
     return json.dumps({**secret, "data": {"release": base64.b64encode(packed).decode()}})
 
 
-def unenforced(lab: Lab) -> tuple[str, ...]:
+def enforcement_problems(lab: Lab) -> tuple[str, ...]:
     """Check that source-controller is reachable from its own node and blocked from another; return any problems."""
     pods = lab.api().list("the pods of source-controller", _PODS, labelSelector="app=source-controller")
     if not (pods and (address := part(pods[0], "status").get("podIP"))):
@@ -74,6 +74,8 @@ UNITS: tuple[Unit[Lab], ...] = (
         name="network_policies",
         layer=Layer.SERVICES,
         needs=("flux", "cni_release"),
-        gate=Gate(observe=unenforced, expected="Flux' NetworkPolicies are enforced", timeouts="cni"),
+        gate=Gate(
+            observe=enforcement_problems, expected="Flux' NetworkPolicies are enforced", timeouts="cni"
+        ),
     ),
 )

@@ -22,9 +22,9 @@ def install_operator(lab: Lab) -> None:
     lab.apply(lab.kustomize("cloudnative-pg", "cloudnative-pg"))
 
 
-def admits(lab: Lab) -> tuple[str, ...]:
+def admission_problems(lab: Lab) -> tuple[str, ...]:
     """Return why the operator's webhook does not admit the Cluster yet. Its Service is ready later than its pod."""
-    if problems := rollout.lacking(lab, "cnpg-system", "deployment/cnpg-controller-manager"):
+    if problems := rollout.readiness_problems(lab, "cnpg-system", "deployment/cnpg-controller-manager"):
         return problems
     process = lab.kubectl(
         "apply",
@@ -48,7 +48,7 @@ def create(lab: Lab, instances: int = INSTANCES) -> None:
     lab.apply(_render_cluster(lab, instances))
 
 
-def unready(lab: Lab) -> tuple[str, ...]:
+def unmet_conditions(lab: Lab) -> tuple[str, ...]:
     """Return the conditions that the Cluster lacks."""
     cluster = lab.api().get(f"Cluster {NAME}", f"{_OBJECTS}/clusters/{NAME}") or {}
     conditions = {condition["type"]: condition for condition in parts(cluster, "status", "conditions")}
@@ -79,7 +79,7 @@ UNITS: tuple[Unit[Lab], ...] = (
         needs=("nodes", "coredns", "object_store"),
         start=install_operator,
         gate=Gate(
-            observe=admits,
+            observe=admission_problems,
             expected="the operator admits a database",
             timeouts="workload",
             abort_if=rollout.abort_if,
@@ -91,7 +91,9 @@ UNITS: tuple[Unit[Lab], ...] = (
         needs=("cloudnative_pg", "volumes"),
         start=create,
         gate=Gate(
-            observe=unready, expected="the database is ready, and archives its WAL", timeouts="database"
+            observe=unmet_conditions,
+            expected="the database is ready, and archives its WAL",
+            timeouts="database",
         ),
     ),
     Unit(

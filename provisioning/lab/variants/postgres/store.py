@@ -25,7 +25,7 @@ _KEY_ID, _KEY_FILE, _FOLDER = "shop", "/etc/rclone/s3.key", "/srv/s3"
 
 def share_key(lab: Lab, *namespaces: str) -> Secret:
     """Return the S3 secret key, creating it if necessary, and copy its Secret into these namespaces."""
-    key = credentials.keep(lab, SECRET, "key", NAMESPACE, *namespaces)
+    key = credentials.ensure_secret(lab, SECRET, "key", NAMESPACE, *namespaces)
     for namespace in (NAMESPACE, *namespaces):
         credentials.add(lab, SECRET, namespace, {"id": Secret(f"{SECRET}/id", _KEY_ID)})
     return key
@@ -43,7 +43,7 @@ def start(lab: Lab) -> None:
     lab.serve(layout.STORE, PROGRAM, "/bin/sh", "-c", command, files=files)
 
 
-def refuses_strangers(lab: Lab) -> bool:
+def rejects_anonymous_requests(lab: Lab) -> bool:
     """Return whether the server answers a node, and refuses its request without a signature."""
     reply = http.get(lab.vantage(lab.nodes[0].name), f"{URL}/{BUCKET}", timeout=5.0)
     return isinstance(reply, http.Response) and reply.status in {HTTPStatus.BAD_REQUEST, HTTPStatus.FORBIDDEN}
@@ -56,7 +56,7 @@ UNIT: Unit[Lab] = Unit(
     on=layout.STORE,
     start=start,
     gate=Gate(
-        observe=refuses_strangers,
+        observe=rejects_anonymous_requests,
         until=bool,
         expected="the object store asks for a signature",
         timeouts="machine",

@@ -17,7 +17,7 @@ from clusterspec.provisioning import tailnet
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
 from clusterspec.provisioning.lab import certificates, network
-from clusterspec.provisioning.lab.lab import needed
+from clusterspec.provisioning.lab.lab import require_section
 
 if TYPE_CHECKING:
     from clusterspec.probes.tailnet.survey import Survey
@@ -36,7 +36,7 @@ def files(state: Path) -> dict[str, Path]:
 
 def settings(lab: Lab) -> Tailnet:
     """Return the section `[tailnet]`."""
-    return needed(lab.inventory.tailnet, "tailnet")
+    return require_section(lab.inventory.tailnet, "tailnet")
 
 
 def machine(lab: Lab, host: str) -> NamespaceVantage:
@@ -69,7 +69,7 @@ def start(lab: Lab) -> None:
     """Declare the server; create the user and the API key unless they exist."""
     url, (key, ca) = urlsplit(settings(lab).control), files(lab.state).values()
     server_certificate, name = ca.with_name("control.crt"), url.hostname or ""
-    certificates.authority(ca, "the lab's authority for the tailnet")
+    certificates.create_ca(ca, "the lab's authority for the tailnet")
     if not server_certificate.exists():
         certificates.sign(ca, server_certificate, name, serves=(name,))
     values = {"url": url.geturl(), "port": url.port, "addresses": ADDRESSES, "user": USER, "tag": TAG}

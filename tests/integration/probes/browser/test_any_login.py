@@ -191,7 +191,7 @@ def test_a_wrong_password_is_sent_once(sign_in: SignIn, served: Sites, name: str
 def test_a_refused_password_is_not_sent_in_a_later_login(
     sign_in: SignIn, served: Sites, tmp_path: Path
 ) -> None:
-    with refusals.recorded_in(refusals.Ledger(tmp_path / "run", tmp_path / "lasting", b"key")):
+    with refusals.use_ledger(refusals.Ledger(tmp_path / "run", tmp_path / "lasting", b"key")):
         outcomes = [sign_in({}, WRONG), sign_in({}, WRONG)]
     assert outcomes == [Refused(THE_PROVIDER, "Not you"), Refused(THE_PROVIDER, refusals.NOT_SENT_AGAIN)]
     assert len(sent(served, WRONG)) == 1

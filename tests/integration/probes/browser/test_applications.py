@@ -341,7 +341,7 @@ def test_vault_s_method_is_chosen_by_its_name_of_today_or_before(window: Window,
     with app(window, {"/": page(200, choice)}) as visitor:
         visitor.open("http://app.example/")
         visitor.page.set_default_timeout(2000)
-        vault_pages._choose(visitor.page, SITE)
+        vault_pages._select_oidc_method(visitor.page, SITE)
         assert visitor.page.locator("select").input_value() == "oidc"
 
 
@@ -357,10 +357,10 @@ def test_vault_s_method_is_chosen_by_its_name_of_today_or_before(window: Window,
 def test_vault_s_window_is_found_whenever_it_opens(
     window: Window, monkeypatch: pytest.MonkeyPatch, click: str
 ) -> None:
-    monkeypatch.setattr(vault_pages, "_AGAIN", 4000.0)
+    monkeypatch.setattr(vault_pages, "_CLICK_RETRY_MS", 4000.0)
     button = f'<button onclick="{click}">Sign in with OIDC</button>'
     with app(window, {"/there": page(200, button)}) as visitor:
-        assert vault_pages._opened(visitor.page).url == "http://app.example/provider"
+        assert vault_pages._open_login_popup(visitor.page).url == "http://app.example/provider"
 
 
 def test_vault_s_refusal_of_a_code_ends_the_login_and_an_earlier_complaint_does_not(window: Window) -> None:

@@ -11,7 +11,7 @@ from clusterspec.cli import check_result
 from clusterspec.health.backups import memory
 from clusterspec.reports import backups, check_page
 from clusterspec.reports.console import Style
-from clusterspec.reports.judge import judge
+from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.model import Observation, Run, Scenario, Verdict
 from clusterspec.text import clean
 from tests.apiserver.site import Site
@@ -118,9 +118,11 @@ def test_a_damaged_memory_begins_anew_and_a_later_one_stays(shop, tmp_path, cont
 
 def test_the_page_of_a_check_has_the_table(shop):
     objects.volsync(shop, trigger={"schedule": "<b>"})
-    run = check_result.record(taken(shop), (), Run("id", "home", "", "2030-01-01T00:00:00Z"))
+    run = check_result.evaluate_snapshot(taken(shop), (), Run("id", "home", "", "2030-01-01T00:00:00Z"))
     section = (
-        check_page.render(run, judge(run)).partition('<section id="backups"')[2].partition("</section>")[0]
+        check_page.render(run, evaluate_run(run))
+        .partition('<section id="backups"')[2]
+        .partition("</section>")[0]
     )
     assert "shop/data" in section
     assert "VolSync: ReplicationSource shop/web, <code>&lt;b&gt;</code>" in section
@@ -129,12 +131,12 @@ def test_the_page_of_a_check_has_the_table(shop):
 @pytest.mark.parametrize(("verdict", "is_shown"), [(Verdict.PASS, True), (Verdict.UNKNOWN, False)])
 def test_the_report_has_the_drills_of_its_own_run(shop, verdict, is_shown):
     objects.volsync(shop)
-    run = check_result.record(taken(shop), (), Run("id", "home", "", "2030-01-01T00:00:00Z"))
+    run = check_result.evaluate_snapshot(taken(shop), (), Run("id", "home", "", "2030-01-01T00:00:00Z"))
     fact = {"data": ["PersistentVolumeClaim shop/data"], "seconds": 41.6}
     proof = Observation(backups.PROVEN, "", at="2030-01-01T00:05:00Z", fact=fact)
     drill = Scenario("web-restore", "Restores", "It is restored", verdict, observations=(proof,))
     run = replace(run, scenarios=(*run.scenarios, drill))
-    page = check_page.render(run, judge(run))
+    page = check_page.render(run, evaluate_run(run))
     assert ('</time>, in 42 s <span class="soft">web-restore</span>' in page) is is_shown
 
 

@@ -385,7 +385,9 @@ def test_a_copy_goes_with_the_place_of_its_store(site, endpoint, where, fate):
     path = {"path": "/", "backend": {"service": {"name": "gateway", "port": {"number": 80}}}}
     site.add("Ingress", "s3", spec={"rules": [{"host": "s3.shop.example", "http": {"paths": [path]}}]})
     (gone,) = (
-        each for each in failure_domains.loss(taken(site), "zone", "home").data if each.ref.name == "db"
+        each
+        for each in failure_domains.simulate_domain_loss(taken(site), "zone", "home").data
+        if each.ref.name == "db"
     )
     assert row(site, "db").backups[0].where == where
     assert ("unknown" if gone.doubt else "left" if gone.backup else "gone") == fate

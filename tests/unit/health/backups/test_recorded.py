@@ -70,7 +70,7 @@ def changed(snapshot, case, change):
 
 
 def test_both_figures_meet_their_aims(rows):
-    score = results.held_against(CASES, {(row.namespace, row.name): row.state for row in rows.values()})
+    score = results.compare_results(CASES, {(row.namespace, row.name): row.state for row in rows.values()})
     assert len(CASES) >= 60
     assert score.meets_the_aims, "\n".join(score.lines())
 

@@ -27,7 +27,7 @@ def shop(site):
 
 def problems(site, **expectations):
     snapshot = site if isinstance(site, health.Snapshot) else taken(site, **expectations)
-    found = health.judge(snapshot, "backups", (), datetime.now(UTC).date())
+    found = health.evaluate_scenario(snapshot, "backups", (), datetime.now(UTC).date())
     return [f"{finding.object}: {finding.reason}" for finding in found.open]
 
 
@@ -69,7 +69,7 @@ def test_data_without_a_backup_is_listed_and_neither_red_nor_green(shop):
         "5Gi",
     )
     assert problems(shop) == []
-    assert coverage.of(taken(shop), "backups").extent == "none"
+    assert coverage.measure_coverage(taken(shop), "backups").extent == "none"
 
 
 def velero_with_files(site, last):
@@ -98,7 +98,7 @@ def test_one_start_may_be_lost(shop, tool, hours):
     (copy,) = row(shop).backups
     assert (row(shop).state, copy.tool, copy.beside, problems(shop)) == ("backed up", tool, "", [])
     assert taken(shop).age(copy.last_success) == pytest.approx(hours * HOUR, abs=400)
-    assert coverage.of(taken(shop), "backups").judged == 1
+    assert coverage.measure_coverage(taken(shop), "backups").judged == 1
 
 
 @pytest.mark.parametrize("tool", TOOLS)

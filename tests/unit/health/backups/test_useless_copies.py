@@ -200,7 +200,9 @@ def test_the_service_behind_the_address_of_a_store(site, endpoint, where, is_lef
 
 
 def gone(site):
-    return {each.ref.name: each for each in failure_domains.loss(taken(site), "zone", "home").data}
+    return {
+        each.ref.name: each for each in failure_domains.simulate_domain_loss(taken(site), "zone", "home").data
+    }
 
 
 @pytest.mark.parametrize(("node", "doubted"), [("a", [True]), ("c", [])])

@@ -155,7 +155,7 @@ def test_the_roles_confirm_a_refusal(resources, known, answer):
     snapshot = health.of_objects(site.items, complete={kind: ["*"] for kind in kinds})
     line = 'User "system:serviceaccount:shop:web" cannot list resource "secrets" in API group ""'
     line += ' in the namespace "shop"'
-    assert rights.denial(snapshot, json.dumps(line)) == answer
+    assert rights.verify_denial(snapshot, json.dumps(line)) == answer
 
 
 def test_own_name_servers_are_a_suspect_when_a_name_fails():

@@ -21,7 +21,7 @@ def log(text, ages=GOES_ON, others=()):
 
 
 def excerpt(*given):
-    return loglines.excerpt(loglines.stamped(log(*given)), datetime.now(UTC))
+    return loglines.excerpt(loglines.parse_timestamped(log(*given)), datetime.now(UTC))
 
 
 def saved(site):
@@ -176,7 +176,7 @@ def test_a_flood_of_errors_is_read_far_enough_back(text, seconds, requests, goes
         return log(text, ages[: query["tailLines"]])
 
     now = datetime.now(UTC)
-    assert any(loglines.lasting(loglines.latest(read, now), now)) is goes_on
+    assert any(loglines.find_ongoing_errors(loglines.read_tail(read, now), now)) is goes_on
     assert len(asked) == requests
 
 
@@ -247,8 +247,8 @@ def test_two_errors_that_differ_in_a_query_are_not_one_that_goes_on():
     ("silent", "operator", "goes_on"), [(200, False, True), (300, False, False), (200, True, False)]
 )
 def test_a_client_that_backs_off_fails_until_its_next_retry(silent, operator, goes_on):
-    lines = loglines.stamped(log(REFUSED, [silent + 256 - 2**power for power in range(9)]))
-    assert any(loglines.lasting(lines, datetime.now(UTC), operator=operator)) is goes_on
+    lines = loglines.parse_timestamped(log(REFUSED, [silent + 256 - 2**power for power in range(9)]))
+    assert any(loglines.find_ongoing_errors(lines, datetime.now(UTC), operator=operator)) is goes_on
 
 
 def controller(text, ages=(50,)):

@@ -16,7 +16,10 @@ UNTRUSTED = "Get https://login.example.org: x509: certificate signed by unknown 
 
 
 def reasons(site, *lines):
-    now, log = datetime.now(UTC), loglines.stamped("\n".join(f"{ago(age)} {text}" for age, text in lines))
+    now, log = (
+        datetime.now(UTC),
+        loglines.parse_timestamped("\n".join(f"{ago(age)} {text}" for age, text in lines)),
+    )
     kept = (loglines.omissions(log), False, loglines.excerpt(log, now), loglines.ends_in_error(log))
     taken = health.of_objects(site.items, logs=[Log(Ref("Pod", "shop", "web-0"), "app", *kept)], taken=now)
     saved = json.loads(json.dumps(health.to_json(taken)))

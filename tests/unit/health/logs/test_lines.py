@@ -168,7 +168,7 @@ ADVICE = "[ERROR] Data folder '/data' doesn't exist.\n[ERROR] Create the data fo
     ids=["Java", "Python", "Go", "an earlier trace", "advice", "fatal", "only information", "empty"],
 )
 def test_the_telling_line_of_a_crash(log, beginning, rule):
-    line = crashes.telling_line(log)
+    line = crashes.find_key_line(log)
     assert (line[: len(beginning)], crashes.mechanism_of(line)) == (beginning, rule)
 
 
@@ -192,4 +192,4 @@ def test_the_telling_line_of_a_crash(log, beginning, rule):
     ],
 )
 def test_the_help_of_a_program_is_not_its_complaint(log, telling):
-    assert crashes.telling_line(log) == telling
+    assert crashes.find_key_line(log) == telling

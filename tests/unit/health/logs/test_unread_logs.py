@@ -54,7 +54,7 @@ def test_a_log_that_does_not_exist_is_not_unread(answer):
 def test_a_kubelet_that_does_not_answer_is_waited_for_once():
     api = Answering(lambda *_: TimedOut(10))
     assert len(with_answers(site_with(40), api).unread_logs) == 40
-    assert len(api.asked) <= excerpts.AT_ONCE
+    assert len(api.asked) <= excerpts.MAX_CONCURRENT_REQUESTS
 
 
 def test_a_node_that_does_not_report_is_not_asked():
@@ -91,5 +91,5 @@ def test_the_cause_of_a_crash_is_among_the_lines_that_are_kept(lines):
     site = Site("shop")
     site.workload("web", ended())
     kept = with_answers(site, Answering(kubelet)).logs[0].text
-    assert crashes.telling_line(kept).endswith("no table users")
+    assert crashes.find_key_line(kept).endswith("no table users")
     assert len(kept) < 40_000

@@ -17,7 +17,7 @@ from tests.unit.health.verdicts import taken
 def reported(site):
     """What all scenarios of a check say, by object and reason."""
     snapshot = taken(site)
-    results = [judging.judge(snapshot, check, (), date.min) for check in SCENARIOS]
+    results = [judging.evaluate_scenario(snapshot, check, (), date.min) for check in SCENARIOS]
     return {
         f"{'warning' if finding.warning else 'problem'} {finding.object}: {finding.reason}": finding
         for result in results
@@ -83,7 +83,7 @@ def test_a_quota_that_refuses_pods_is_one_problem():
     )
     site.workload("web", READY, replicas=2, status=said("ReplicaFailure", "True", "FailedCreate", refusal))
     assert [*reported(site)] == ["problem ResourceQuota shop/team: QuotaExceeded"]
-    assert judging.judge(taken(site), "quotas", (), date.min).open
+    assert judging.evaluate_scenario(taken(site), "quotas", (), date.min).open
 
 
 @pytest.mark.parametrize("crashes", [False, True])

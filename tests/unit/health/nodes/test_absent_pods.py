@@ -109,7 +109,7 @@ def test_a_blocked_rollout_is_not_accepted_with_its_node():
     accepted = SimpleNamespace(
         object="Node laptop", finding="NotReady", reason="it travels", expires=date.max
     )
-    judged = health.judge(taken(site), "workloads", [accepted], date.min)
+    judged = health.evaluate_scenario(taken(site), "workloads", [accepted], date.min)
     assert [finding.reason for finding in judged.open] == ["RolloutBlocked"]
 
 

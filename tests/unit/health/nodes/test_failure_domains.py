@@ -21,7 +21,7 @@ def site():
 
 
 def without(site, zone):
-    return failure_domains.loss(objects.taken(site), "zone", zone)
+    return failure_domains.simulate_domain_loss(objects.taken(site), "zone", zone)
 
 
 def test_pods_move_as_far_as_there_is_room(site):

@@ -6,7 +6,7 @@ import pytest
 
 from clusterspec import health
 from clusterspec.health.nodes.next_node import ANALYZERS
-from clusterspec.nightly.profiles import covered
+from clusterspec.nightly.profiles import list_covered_profiles
 from tests.apiserver.objects import READY, crashing
 from tests.apiserver.site import Site, said
 from tests.unit.health.backups import objects
@@ -26,7 +26,9 @@ def site():
 def unsafe(site, checks=ANALYZERS, **expectations):
     snapshot = expecting(site, **{"before_drain": True, **expectations})
     today = datetime.now(UTC).date()
-    found = (finding for check in checks for finding in health.judge(snapshot, check, (), today).open)
+    found = (
+        finding for check in checks for finding in health.evaluate_scenario(snapshot, check, (), today).open
+    )
     return [f"{finding.object}: {finding.reason}" for finding in found]
 
 
@@ -135,5 +137,5 @@ def test_the_pods_of_the_api_servers_go_before_the_kubelets_of_their_nodes():
 
 
 def test_a_night_of_this_profile_says_nothing_of_the_others():
-    assert covered("next-node") == ("next-node",)
-    assert covered("all") == ("smoke", "readonly", "conformance", "all")
+    assert list_covered_profiles("next-node") == ("next-node",)
+    assert list_covered_profiles("all") == ("smoke", "readonly", "conformance", "all")

@@ -5,7 +5,7 @@ from datetime import UTC, datetime
 import pytest
 
 from clusterspec.health import Ref, Snapshot
-from clusterspec.health.nodes.optional_nodes import is_away, may_be_away, validate
+from clusterspec.health.nodes.optional_nodes import is_offline_optional_node, is_optional_node, validate
 from clusterspec.health.operators import conditions
 from clusterspec.health.settings.expectations import Expectations
 
@@ -37,21 +37,21 @@ def cluster(selector, ready="Unknown", complete=("Node",)):
     ],
 )
 def test_a_node_is_optional_by_name_label_or_taint(selector, optional):
-    assert may_be_away(cluster(selector), "laptop-1") is optional
-    assert is_away(cluster(selector), Ref("Node", "", "laptop-1")) is optional
+    assert is_optional_node(cluster(selector), "laptop-1") is optional
+    assert is_offline_optional_node(cluster(selector), Ref("Node", "", "laptop-1")) is optional
 
 
 def test_an_optional_node_that_is_ready_is_not_away():
-    assert not is_away(cluster("laptop-*", "True"), "laptop-1")
+    assert not is_offline_optional_node(cluster("laptop-*", "True"), "laptop-1")
 
 
 def test_a_node_without_object_is_away_only_if_all_nodes_are_known():
-    assert is_away(cluster("laptop-*"), "laptop-2")
-    assert not is_away(cluster("laptop-*", complete=()), "laptop-2")
+    assert is_offline_optional_node(cluster("laptop-*"), "laptop-2")
+    assert not is_offline_optional_node(cluster("laptop-*", complete=()), "laptop-2")
 
 
 def test_a_pod_without_a_node_is_on_no_optional_one():
-    assert not may_be_away(cluster("*"), "")
+    assert not is_optional_node(cluster("*"), "")
 
 
 @pytest.mark.parametrize("selector", ["", "labels:a", "label:", "taint:a=b:NoSchedule", "a=b", "Laptop 1"])

@@ -450,5 +450,5 @@ def test_a_long_message_keeps_what_follows_its_last_error(options):
         f"Failed to load: `helm template{' --set a=b' * options}` failed: {reason}{' Use --debug.' * options}"
     )
     (found,) = health.findings(snapshot_of(make("a.example/Widget", f"Ready False Failed {message}")))
-    assert reason in console.shortened(found.message)
-    assert len(console.shortened(found.message)) < 290
+    assert reason in console.shorten_message(found.message)
+    assert len(console.shorten_message(found.message)) < 290

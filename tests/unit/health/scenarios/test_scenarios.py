@@ -27,7 +27,7 @@ def snapshot_of(site, **expectations):
 
 
 def judged(snapshot, check):
-    return health.judge(snapshot, check, (), datetime.now(UTC).date())
+    return health.evaluate_scenario(snapshot, check, (), datetime.now(UTC).date())
 
 
 def problems(site, check, **expectations):
@@ -191,4 +191,4 @@ def test_what_is_unavailable_is_recorded_from_the_findings(site):
 def test_a_file_without_its_kinds_neither_fails_nor_passes_a_scenario(site, check):
     snapshot = health.of_objects(site.items)
     assert judged(snapshot, check).open == ()
-    assert coverage.of(snapshot, check).extent in {"none", "refused"}
+    assert coverage.measure_coverage(snapshot, check).extent in {"none", "refused"}

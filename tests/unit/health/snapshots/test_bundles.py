@@ -9,7 +9,7 @@ import yaml
 
 from clusterspec import health
 from clusterspec.health.logs.sources import Why
-from clusterspec.health.logs.timestamps import own_time
+from clusterspec.health.logs.timestamps import parse_timestamp
 from tests.apiserver.objects import READY
 from tests.apiserver.site import Site, ago, said
 from tests.unit.health.rawlogs import GOES_ON
@@ -97,12 +97,14 @@ def test_without_times_the_last_lines_can_confirm_an_absent_service(tmp_path, la
     ],
 )
 def test_a_line_has_its_own_time(text):
-    assert own_time(text, datetime(2030, 1, 1, tzinfo=UTC))[0] == datetime(2029, 12, 31, 23, 4, 5, tzinfo=UTC)
+    assert parse_timestamp(text, datetime(2030, 1, 1, tzinfo=UTC))[0] == datetime(
+        2029, 12, 31, 23, 4, 5, tzinfo=UTC
+    )
 
 
 @pytest.mark.parametrize("text", ["23:04:05 x", "2029-13-45 23:04:05 x", '{"until":"2029-12-31T23:04:05Z"}'])
 def test_no_time_is_invented(text):
-    assert own_time(text, datetime(2030, 1, 1, tzinfo=UTC)) is None
+    assert parse_timestamp(text, datetime(2030, 1, 1, tzinfo=UTC)) is None
 
 
 def test_custom_resources_in_yaml_are_read_unless_they_have_a_twin(tmp_path):

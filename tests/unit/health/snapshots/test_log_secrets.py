@@ -84,7 +84,7 @@ def test_the_path_of_a_webhook_is_a_secret(url):
     "text", ["/etc/app/hooks/pre-receive", "https://shop/webhook/validate-v1-pod", "https://discord.com/api"]
 )
 def test_other_paths_stay(text):
-    assert shapes.redacted(text) == text
+    assert shapes.redact_patterns(text) == text
 
 
 @pytest.mark.parametrize(
@@ -196,7 +196,7 @@ def test_what_the_rules_read_stays(spec):
     ],
 )
 def test_the_subject_of_a_commit_loses_its_secret(subject):
-    assert "CANARY" not in free_text.of_git(subject)
+    assert "CANARY" not in free_text.redact_git_text(subject)
 
 
 @pytest.mark.parametrize(
@@ -210,4 +210,4 @@ def test_the_subject_of_a_commit_loses_its_secret(subject):
     ],
 )
 def test_other_subjects_stay(subject):
-    assert free_text.of_git(subject) == subject
+    assert free_text.redact_git_text(subject) == subject

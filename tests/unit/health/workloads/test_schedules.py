@@ -3,7 +3,7 @@ from datetime import datetime
 import pytest
 
 from clusterspec.health import Snapshot
-from clusterspec.health.workloads.schedules import is_overdue, missed
+from clusterspec.health.workloads.schedules import find_missed_start, is_overdue
 
 OFFICE_HOURS = "*/10 9-16 * * *"
 
@@ -33,7 +33,7 @@ def at(time):
     ],
 )
 def test_the_first_missed_start(schedule, zone, last, now, first):
-    found = missed(at(now), schedule, f"2026-01-{last}:00Z", zone, last_was_due=True)
+    found = find_missed_start(at(now), schedule, f"2026-01-{last}:00Z", zone, last_was_due=True)
     assert found == (first and at(first).taken)
 
 

@@ -17,13 +17,13 @@ _NAMESPACE = "bazel-remote"
 
 def start(lab: Lab) -> None:
     """Create the Secrets of the client and of the server, unless they exist."""
-    login = credentials.keep(
+    login = credentials.ensure_secret(
         lab, "bazel-remote-client", "login", _NAMESPACE, make=lambda: f"builder:{credentials.password()}"
     )
     user, _, password = login.reveal().partition(":")
     # A fast hash will do for a password of 256 random bits.
     digest = base64.b64encode(hashlib.sha1(password.encode(), usedforsecurity=False).digest()).decode()
-    credentials.keep(
+    credentials.ensure_secret(
         lab, "bazel-remote-users", "htpasswd", _NAMESPACE, make=lambda: f"{user}:{{SHA}}{digest}\n"
     )
     outputs.publish(lab, UNIT.name, {})

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
 from clusterspec.provisioning.lab import network
-from clusterspec.provisioning.lab.lab import needed
+from clusterspec.provisioning.lab.lab import require_section
 from clusterspec.provisioning.lab.units import outputs
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import vps_name_server
 from clusterspec.provisioning.lab.variants.backlog import servers
@@ -19,8 +19,8 @@ if TYPE_CHECKING:
 
 def start(lab: Lab) -> None:
     """Create the zone and its delegation, and open the API."""
-    name, host = needed(lab.dns.direct_zone, "dns"), vps_name_server.HOST
-    servers.zone(lab, host, name, servers.head(name, lab.dns.nameservers))
+    name, host = require_section(lab.dns.direct_zone, "dns"), vps_name_server.HOST
+    servers.ensure_zone(lab, host, name, servers.apex_records(name, lab.dns.nameservers))
     provider.add(lab, ((name, "NS", server) for server in lab.dns.nameservers))
     port = f"-p tcp --dport {lab.front.metrics_port}"
     _ensure_iptables_rule(lab, host, "filter", f"INPUT -d {lab.inventory.lab.vps_public} {port} -j REJECT")
@@ -37,9 +37,9 @@ def start(lab: Lab) -> None:
 def _ensure_iptables_rule(lab: Lab, host: str, table: str, rule: str) -> None:
     netns = network.namespace(lab.name, host)
     try:
-        network.within(netns, ["iptables", "-t", table, "-C", *rule.split()])
+        network.run_in_namespace(netns, ["iptables", "-t", table, "-C", *rule.split()])
     except OSError:
-        network.within(netns, ["iptables", "-t", table, "-A", *rule.split()])
+        network.run_in_namespace(netns, ["iptables", "-t", table, "-A", *rule.split()])
 
 
 UNIT: Unit[Lab] = Unit(

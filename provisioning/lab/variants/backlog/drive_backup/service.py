@@ -20,7 +20,7 @@ _PASSWORD = "/etc/drive/password.key"  # noqa: S105 - a file path
 
 def start(lab: Lab) -> None:
     """Declare the server, and give the backup its settings."""
-    password = credentials.keep(lab, "drive-account", "password", _NAMESPACE).reveal()
+    password = credentials.ensure_secret(lab, "drive-account", "password", _NAMESPACE).reveal()
     rclone = on_machine(lab, lab.artifacts.bin / "rclone")
     serve = f"{rclone} serve webdav {_FILES} --addr={_address(lab)} --user={_USER} --config=/dev/null"
     files = {_PASSWORD: password, f"{_FILES}/letter.txt": "A file of the owner.\n"}
@@ -30,7 +30,7 @@ def start(lab: Lab) -> None:
         obscured = lab.run(["rclone", "obscure", "-"], stdin=password).strip()
         return f"[drive]\ntype = webdav\nurl = http://{_address(lab)}\nuser = {_USER}\npass = {obscured}\n"
 
-    credentials.keep(lab, "drive", "rclone.conf", _NAMESPACE, make=settings)
+    credentials.ensure_secret(lab, "drive", "rclone.conf", _NAMESPACE, make=settings)
     outputs.publish(lab, "drive_service", {})
 
 
@@ -55,6 +55,6 @@ UNITS: tuple[Unit[Lab], ...] = (
         name="drive_first_backup",
         layer=Layer.CONFIGURATION,
         needs=("drive_backup",),
-        gate=first_run.succeeded(_NAMESPACE, "drive-backup"),
+        gate=first_run.success_gate(_NAMESPACE, "drive-backup"),
     ),
 )

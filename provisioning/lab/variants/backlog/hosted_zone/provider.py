@@ -20,7 +20,7 @@ _OTHER_ZONES = "/etc/powerdns/other_zones.conf"
 
 def add(lab: Lab, records: Iterable[servers.Record]) -> None:
     """Give the parent zone these records."""
-    servers.zone(lab, parent_zone.HOST, lab.dns.parent, records)
+    servers.ensure_zone(lab, parent_zone.HOST, lab.dns.parent, records)
 
 
 def start(lab: Lab) -> None:
@@ -28,7 +28,7 @@ def start(lab: Lab) -> None:
     name, host = lab.dns.parent, parent_zone.HOST
     record_fields = (line.split() for line in parent_zone.zone(lab, name))
     records = ((owner.rstrip("."), kind, content.rstrip(".")) for owner, _, kind, content in record_fields)
-    add(lab, (*servers.head(name, [parent_zone.SERVER.rstrip(".")]), *records))
+    add(lab, (*servers.apex_records(name, [parent_zone.SERVER.rstrip(".")]), *records))
     zones = (lab.root(host) / "etc/powerdns/named.conf").read_text().splitlines(keepends=True)
     lab.write(host, _OTHER_ZONES, "".join(line for line in zones if f'"{name}"' not in line))
     settings = {
@@ -54,7 +54,7 @@ UNIT: Unit[Lab] = Unit(
     on=parent_zone.HOST,
     start=start,
     gate=Gate(
-        observe=parent_zone.delegated,
+        observe=parent_zone.query_delegation,
         until=bool,
         expected="the parent zone still delegates to the cluster's name servers",
         timeouts="name_server",

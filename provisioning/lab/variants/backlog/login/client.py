@@ -20,8 +20,8 @@ def start(lab: Lab) -> None:
     """Create or correct the client."""
     base = f"https://{lab.inventory.host_of(_NAME)}/oauth2"
     party = RelyingParty(_NAME, f"{base}/start", f"{base}/callback", ("openid", "email", "profile"))
-    secret = credentials.keep(lab, "login-client", "secret", _NAME)
-    credentials.keep(lab, "login-cookie", "secret", _NAME)
+    secret = credentials.ensure_secret(lab, "login-client", "secret", _NAME)
+    credentials.ensure_secret(lab, "login-cookie", "secret", _NAME)
     identity_provider.administration(lab).put_client(relying_parties.client(party, secret))
     issuer = identity_provider.settings(lab).issuer_of(party.client_id)
     outputs.publish(lab, UNIT.name, {"login_client_id": party.client_id, "login_issuer": issuer})

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from clusterspec.provisioning.lab.lab import needed
+from clusterspec.provisioning.lab.lab import require_section
 from clusterspec.provisioning.lab.variants.backlog import checkout
 
 if TYPE_CHECKING:
@@ -17,4 +17,6 @@ if TYPE_CHECKING:
 def completed(inventory: Strict, workspace: Path) -> Strict:
     """Return the inventory with `storage.list_volumes` set."""
     command = (str(workspace / checkout.FOLDER / "scripts/cluster-volumes"), "list")
-    return replace(inventory, storage=replace(needed(inventory.storage, "storage"), list_volumes=command))
+    return replace(
+        inventory, storage=replace(require_section(inventory.storage, "storage"), list_volumes=command)
+    )

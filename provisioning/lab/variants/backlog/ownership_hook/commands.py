@@ -14,4 +14,6 @@ if TYPE_CHECKING:
 
 def completed(inventory: Strict, _workspace: Path) -> Strict:
     """Return the inventory with `repository.install_hooks` set."""
-    return checkout.having(inventory, install_hooks=("git", "config", "core.hooksPath", ".githooks"))
+    return checkout.with_repository_commands(
+        inventory, install_hooks=("git", "config", "core.hooksPath", ".githooks")
+    )

@@ -24,7 +24,9 @@ def start(lab: Lab) -> None:
     """Start the WireGuard server, and give the cluster its client key and connection settings."""
     key_file = lab.root(_HOST) / _KEY.lstrip("/")
     key = key_file.read_text() if key_file.exists() else credentials.symmetric_key()
-    client_key = credentials.keep(lab, "wireguard", "private-key", "media", make=credentials.symmetric_key)
+    client_key = credentials.ensure_secret(
+        lab, "wireguard", "private-key", "media", make=credentials.symmetric_key
+    )
     script = lab.render(
         "vpn_provider.sh",
         programs=on_machine(lab, tree(lab, "wireguard") / "usr/bin"),

@@ -15,9 +15,9 @@ if TYPE_CHECKING:
 NAME, PATH = "ledger_password", "ledger/database"
 
 
-def refused(lab: Lab) -> str:
+def try_store_password(lab: Lab) -> str:
     """Store a new password unless one exists. Return Vault's error message, or "" on success."""
-    if error := values.refused(lab, {PATH: {"password": values.word}}):
+    if error := values.try_store_secrets(lab, {PATH: {"password": values.generate_password}}):
         return error
     outputs.publish(lab, NAME, {"ledger_secret": PATH})
     return ""
@@ -27,5 +27,5 @@ UNIT: Unit[Lab] = Unit(
     name=NAME,
     layer=Layer.SERVICES,
     needs=("vault_configuration",),
-    gate=Gate(refused, expected="Vault has the password of the database", timeouts="secrets"),
+    gate=Gate(try_store_password, expected="Vault has the password of the database", timeouts="secrets"),
 )

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 from clusterspec.probes.nameservers import dns
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
-from clusterspec.provisioning.lab.lab import needed
+from clusterspec.provisioning.lab.lab import require_section
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import vps_name_server
 from clusterspec.provisioning.lab.units.layer_02_services import powerdns_api, zone
 from clusterspec.provisioning.lab.variants.backlog import servers
@@ -20,22 +20,22 @@ REFRESH, RETRY = 300, 60
 
 def start(lab: Lab) -> None:
     """Create the zone on both servers. They also serve the parent zone, so no delegation is needed."""
-    name, server = needed(lab.dns.short_refresh_zone, "dns"), powerdns_api.connect(lab)
+    name, server = require_section(lab.dns.short_refresh_zone, "dns"), powerdns_api.connect(lab)
     if server.get(f"zones/{name}.") is None:
         hosts = tuple(f"{nameserver}." for nameserver in lab.dns.nameservers)
         soa = (
             f"{hosts[0]} hostmaster.{name}. 1 {REFRESH} {RETRY} {powerdns_api.EXPIRE} {powerdns_api.MINIMUM}"
         )
-        records = list(zone.differing(None, {(f"{name}.", "SOA"): (soa,), (f"{name}.", "NS"): hosts}))
+        records = list(zone.record_changes(None, {(f"{name}.", "SOA"): (soa,), (f"{name}.", "NS"): hosts}))
         server.send(
             "POST", "zones", {"name": f"{name}.", "nameservers": [], "rrsets": records, **zone.SETTINGS}
         )
-    servers.zone(lab, vps_name_server.HOST, name, primary=str(lab.inventory.vips.dns))
+    servers.ensure_zone(lab, vps_name_server.HOST, name, primary=str(lab.inventory.vips.dns))
 
 
-def transferred(lab: Lab) -> tuple[str, ...]:
+def query_secondary_soa(lab: Lab) -> tuple[str, ...]:
     """Return the zone's SOA at the VPS."""
-    name, server = needed(lab.dns.short_refresh_zone, "dns"), str(lab.inventory.lab.vps_public)
+    name, server = require_section(lab.dns.short_refresh_zone, "dns"), str(lab.inventory.lab.vps_public)
     answer = dns.query(lab.vantage("internet"), server, name, "SOA", recurse=False)
     return answer.data("SOA") if isinstance(answer, dns.Answer) else ()
 
@@ -45,5 +45,5 @@ UNIT: Unit[Lab] = Unit(
     layer=Layer.CONFIGURATION,
     needs=("zone", "vps_name_server"),
     start=start,
-    gate=Gate(observe=transferred, until=bool, expected="the VPS has the zone", timeouts="workload"),
+    gate=Gate(observe=query_secondary_soa, until=bool, expected="the VPS has the zone", timeouts="workload"),
 )

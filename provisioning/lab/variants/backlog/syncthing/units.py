@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 
 def make_key(lab: Lab) -> None:
     """Create the Secret, unless it exists."""
-    credentials.keep(lab, "syncthing-api", "key", "syncthing")
+    credentials.ensure_secret(lab, "syncthing-api", "key", "syncthing")
     outputs.publish(lab, "syncthing_key", {})
 
 

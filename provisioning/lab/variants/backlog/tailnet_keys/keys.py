@@ -27,7 +27,9 @@ def completed(inventory: Strict, workspace: Path) -> Strict:
     """Return the inventory with the commands that plan, and that list the keys."""
     # Skip the table's header line.
     listing = ("sh", "-c", f'keys=$({_LIST}) && echo "$keys" | tail -n +2', str(workspace / _CLIENT))
-    return checkout.having(inventory, plan=("tofu", f"-chdir={ROOT}", "plan"), list_keys=listing)
+    return checkout.with_repository_commands(
+        inventory, plan=("tofu", f"-chdir={ROOT}", "plan"), list_keys=listing
+    )
 
 
 def start(lab: Lab) -> None:

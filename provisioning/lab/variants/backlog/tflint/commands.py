@@ -14,4 +14,4 @@ if TYPE_CHECKING:
 
 def completed(inventory: Strict, _workspace: Path) -> Strict:
     """Return the inventory with `repository.tflint` set."""
-    return checkout.having(inventory, tflint=("tflint",))
+    return checkout.with_repository_commands(inventory, tflint=("tflint",))

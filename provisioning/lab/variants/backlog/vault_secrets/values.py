@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     Makers = Mapping[str, Callable[[], str]]
 
 
-def word() -> str:
+def generate_password() -> str:
     """Return a password of letters and digits, which no command line takes for an option."""
     return secrets.token_hex(16)
 
@@ -33,16 +33,16 @@ def _signing_key() -> str:
 
 
 SECRETS: Mapping[str, Makers] = {
-    "gitea/gitea-admin-password": {"username": lambda: "gitea-admin", "password": word},
-    "identity/identity-admin": {"username": lambda: "admin", "password": word},
-    "matrix/synapse-macaroon-secret": {"secret": word},
-    "matrix/synapse-registration-secret": {"secret": word},
+    "gitea/gitea-admin-password": {"username": lambda: "gitea-admin", "password": generate_password},
+    "identity/identity-admin": {"username": lambda: "admin", "password": generate_password},
+    "matrix/synapse-macaroon-secret": {"secret": generate_password},
+    "matrix/synapse-registration-secret": {"secret": generate_password},
     "matrix/synapse-signing-key": {"signing.key": _signing_key},
 }
 """The value generators by Vault path, which is also the Secret's NAMESPACE/NAME."""
 
 
-def refused(lab: Lab, wanted: Mapping[str, Makers]) -> str:
+def try_store_secrets(lab: Lab, wanted: Mapping[str, Makers]) -> str:
     """Store the secrets that Vault does not have yet. Return Vault's error message, or "" on success."""
     vault = vault_api.as_root(lab)
     try:
@@ -64,10 +64,10 @@ def _read_existing_value(lab: Lab, path: str, key: str) -> str:
 def _try_configure(lab: Lab) -> str:
     """Configure Vault, storing the secrets before publishing the outputs that let Flux apply the secret store."""
     try:
-        vault_configuration.correct(lab)
+        vault_configuration.reconcile_settings(lab)
     except vault_api.Refused as refusal:
         return str(refusal)
-    return refused(lab, SECRETS) or vault_configuration.refused(lab)
+    return try_store_secrets(lab, SECRETS) or vault_configuration.try_configure(lab)
 
 
 UNIT = replace(

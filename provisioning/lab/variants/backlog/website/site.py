@@ -9,7 +9,7 @@ from clusterspec.probes.gitops.git import Remote
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.provisioning import git_repository
 from clusterspec.provisioning.graph import Layer, Unit
-from clusterspec.provisioning.lab.lab import needed
+from clusterspec.provisioning.lab.lab import require_section
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import git_server
 from clusterspec.provisioning.lab.variants.backlog import servers
 from clusterspec.provisioning.lab.variants.backlog.hosted_zone import provider
@@ -23,7 +23,7 @@ PAGES = Path(__file__).with_name("pages")
 def start(lab: Lab) -> None:
     """Create the website's Git branch if it is missing, the SNI route on the VPS, and the ACME challenge CNAME."""
     name, repository = lab.dns.parent, git_server.repository(lab)
-    branch = needed(needed(lab.inventory.gitops, "gitops").website_branch, "gitops")
+    branch = require_section(require_section(lab.inventory.gitops, "gitops").website_branch, "gitops")
     if not (repository / "refs/heads" / branch).exists():
         files = {file.name: file.read_text() for file in PAGES.iterdir()}
         git_repository.push(LocalVantage("this machine"), Remote(str(repository)), branch, files)
