@@ -15,7 +15,7 @@ from datetime import datetime
 from pathlib import Path
 
 from clusterspec import paths
-from clusterspec.provisioning.lab.artifacts import cache, watching
+from clusterspec.provisioning.lab.artifacts import build_display, cache
 from clusterspec.provisioning.terminal import reference
 from clusterspec.provisioning.terminal.reference import Artifact, Machine, Reference
 from clusterspec.reports import store
@@ -104,7 +104,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
             f"error: {run.id} is no complete run on a new lab: use `make run` or `make bootstrap`\n"
         )
         return 1
-    file = watching.durations_file(cache.default_root())
+    file = build_display.durations_file(cache.default_root())
     built = (
         {name: Artifact(**fields) for name, fields in json.loads(file.read_bytes()).items()}
         if file.exists()

@@ -23,9 +23,9 @@ from bench.builds import ROOT
 from clusterspec import text
 from clusterspec.probes.browser.session import FLAGS
 from clusterspec.reports import fleet, history, results, store
-from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.model import Run, Scenario, Verdict
 from clusterspec.reports.past import PastRun
+from clusterspec.reports.run_evaluation import evaluate_run
 from clusterspec.state import atomic
 
 _FAILURE_RATE = 0.0003

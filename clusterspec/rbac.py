@@ -13,8 +13,16 @@ from typing import Any
 import yaml
 
 from clusterspec import paths
+from clusterspec.reports.api_permissions import (
+    CHANGE,
+    EVERY_KIND,
+    READ,
+    ROLES,
+    SECRETS,
+    Right,
+    beyond_reading,
+)
 from clusterspec.reports.model import Run, Verdict
-from clusterspec.reports.requested import CHANGE, EVERY_KIND, READ, ROLES, SECRETS, Right, beyond_reading
 
 FOLDER = paths.DEPLOY / "rbac"
 RECORDED = "recorded.ini"

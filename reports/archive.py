@@ -14,7 +14,7 @@ import shutil
 from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 
-from clusterspec.reports import history, ignoring, store
+from clusterspec.reports import gitignore, history, store
 from clusterspec.reports.model import Verdict
 from clusterspec.reports.past import PastRun
 from clusterspec.state import atomic
@@ -104,7 +104,7 @@ def import_runs(out: Path, places: Iterable[Path]) -> tuple[list[str], list[str]
                 raise store.UnreadableRun(f"{folder} has the id of a run of another cluster, {target}.")
             known.append(name)
             continue
-        ignoring.create_ignored_folder(out)
+        gitignore.create_ignored_folder(out)
         _copy(folder, target)
         new.append(name)
     return new, known

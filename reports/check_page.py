@@ -8,8 +8,8 @@ from dataclasses import dataclass
 
 from clusterspec.reports import backups, folding, pages
 from clusterspec.reports.digest import Digest, digest
-from clusterspec.reports.judge import RunEvaluation
 from clusterspec.reports.model import Application, Run
+from clusterspec.reports.run_evaluation import RunEvaluation
 
 _VERDICT_STYLES = {
     "down": "fail",

@@ -15,9 +15,9 @@ from clusterspec import text
 from clusterspec.findings.slugs import format_reason
 from clusterspec.reports import pins
 from clusterspec.reports.findings import identity
-from clusterspec.reports.judge import NOTHING_PASSED, PROFILES, TIERS, Result, RunEvaluation
 from clusterspec.reports.model import CHECK, Cause, NotJudged, Run, Verdict
 from clusterspec.reports.roots import Root, find_unrelated_problems, list_run_reasons, roots
+from clusterspec.reports.run_evaluation import NOTHING_PASSED, PROFILES, TIERS, Result, RunEvaluation
 
 _NOUNS_SHOWN = 12
 # Find out why it is not renewed: `kubectl -n shop describe certificate/web`

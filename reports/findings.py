@@ -11,8 +11,8 @@ from dataclasses import dataclass
 from typing import Any, Generic, Protocol, TypeVar
 
 from clusterspec.findings.catalogue import former_reasons
-from clusterspec.reports.judged import Result
 from clusterspec.reports.model import Cause, Verdict
+from clusterspec.reports.scenario_result import Result
 
 CHANGED = "Changed"
 """The reason of a suspect that is only known to have changed."""

@@ -18,9 +18,9 @@ from typing import Any, TypeVar
 from clusterspec import text
 from clusterspec.reports import node_ids, results, store
 from clusterspec.reports.findings import RunFinding
-from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.model import Verdict
 from clusterspec.reports.past import PastRun, parse_summary
+from clusterspec.reports.run_evaluation import evaluate_run
 from clusterspec.state.formats import Unreadable
 
 T = TypeVar("T")

@@ -21,10 +21,10 @@ from clusterspec.reports import (
     view,
 )
 from clusterspec.reports.digest import digest
-from clusterspec.reports.judge import RunEvaluation
 from clusterspec.reports.model import CHECK, HEALTH, Run, Verdict
 from clusterspec.reports.past import parse_summary
 from clusterspec.reports.pins import count_pinned
+from clusterspec.reports.run_evaluation import RunEvaluation
 
 PYTEST_PAGE = "pytest.html"
 SHOWN_ORDER = (

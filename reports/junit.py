@@ -15,8 +15,8 @@ from pathlib import Path
 from junitparser import Error, Failure, JUnitXml, Properties, Property, Skipped, TestCase, TestSuite
 
 from clusterspec.redaction.redactor import Redactor
-from clusterspec.reports.judge import Result, RunEvaluation
 from clusterspec.reports.model import Run, Scenario, Step, Verdict
+from clusterspec.reports.run_evaluation import Result, RunEvaluation
 from clusterspec.text import clean, duration, first_line
 
 _OUTCOMES = {

@@ -6,8 +6,8 @@ from collections import Counter
 from collections.abc import Iterable, Sequence
 
 from clusterspec import text
-from clusterspec.reports.judged import Result
 from clusterspec.reports.model import Pin, Run, Verdict
+from clusterspec.reports.scenario_result import Result
 
 RUN, PLANNED, UNSUPPORTED, KNOWN_FAILURE = "run", "planned", "unsupported", "known-failure"
 """The verdicts that a pin can expect."""

@@ -21,9 +21,9 @@ from clusterspec.reports import (
     store,
 )
 from clusterspec.reports.history import History, load_with_objects, query_index
-from clusterspec.reports.judge import RunEvaluation, evaluate_run
 from clusterspec.reports.model import Run, Scenario
 from clusterspec.reports.past import PastRun
+from clusterspec.reports.run_evaluation import RunEvaluation, evaluate_run
 from clusterspec.state import atomic
 
 Renderer = Callable[[Run, RunEvaluation, Path, Redactor], str]

@@ -21,10 +21,10 @@ from typing import Any, NamedTuple
 
 from clusterspec import text
 from clusterspec.redaction.redactor import Redactor, SecretFound
-from clusterspec.reports import archive, codec, ignoring, publish, store
+from clusterspec.reports import archive, codec, gitignore, publish, store
 from clusterspec.reports.attachments import Evidence
-from clusterspec.reports.judge import RunEvaluation, evaluate_run
 from clusterspec.reports.model import Fact, Phase, Run, Scenario, Step, Verdict
+from clusterspec.reports.run_evaluation import RunEvaluation, evaluate_run
 from clusterspec.state import atomic
 
 NOT_REACHED = "The run ended before this scenario was reached."
@@ -260,8 +260,8 @@ class Recorder:
             return evaluate_run(self._snapshot()), False
 
     def _exclude_from_git(self, run: Run) -> Run:
-        ignoring.create_ignored_folder(self.out)
-        new_notes = (note for note in ignoring.warnings(self.out) if note not in run.notes)
+        gitignore.create_ignored_folder(self.out)
+        new_notes = (note for note in gitignore.warnings(self.out) if note not in run.notes)
         return replace(run, notes=(*run.notes, *new_notes))
 
     def _require_run(self) -> Run:

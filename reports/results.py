@@ -10,9 +10,9 @@ from typing import Any
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import brief, codec, findings, roadmap, roots
 from clusterspec.reports.digest import digest
-from clusterspec.reports.judge import Result, RunEvaluation, profiles
 from clusterspec.reports.model import Run, Scenario, Verdict
 from clusterspec.reports.pins import count_pinned
+from clusterspec.reports.run_evaluation import Result, RunEvaluation, profiles
 from clusterspec.state.formats import Format
 
 SCHEMA_FILE = Path(__file__).with_name("results.schema.json")

@@ -13,9 +13,9 @@ from enum import Enum
 from itertools import groupby
 from typing import Any
 
-from clusterspec.reports.judge import Result, RunEvaluation
 from clusterspec.reports.model import RoadmapLine, Roles, Run, Verdict
 from clusterspec.reports.pins import RUN
+from clusterspec.reports.run_evaluation import Result, RunEvaluation
 from clusterspec.reports.substitutes import Basis, Environment, Provenance, count_bases, trace_line
 
 

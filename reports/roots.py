@@ -11,8 +11,8 @@ from typing import Any, cast
 from clusterspec import text
 from clusterspec.findings.slugs import format_reason
 from clusterspec.reports import same_failure, step_failures
-from clusterspec.reports.judge import Result, RunEvaluation
 from clusterspec.reports.model import Cause, Incident, Run, Scenario, Verdict
+from clusterspec.reports.run_evaluation import Result, RunEvaluation
 
 CONFIRMED = "confirmed"
 SUSPECT = "suspect"

@@ -9,9 +9,9 @@ from pathlib import Path
 
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import chapters, pages, phrases
-from clusterspec.reports.judge import Result, RunEvaluation
 from clusterspec.reports.model import CHECK, Run, Scenario, Step, Verdict
 from clusterspec.reports.phrases import Sentence, Values
+from clusterspec.reports.run_evaluation import Result, RunEvaluation
 
 PAGE = "specification.html"
 _HIDDEN_VERDICTS = (Verdict.UNSUPPORTED, Verdict.PLANNED)

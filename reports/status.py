@@ -13,9 +13,9 @@ from pathlib import Path
 from clusterspec import text
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import chapters, charts, pages, results
-from clusterspec.reports.judge import RunEvaluation
 from clusterspec.reports.model import RED, Run, Verdict
 from clusterspec.reports.past import PastRun, parse_summary
+from clusterspec.reports.run_evaluation import RunEvaluation
 
 PAGE, BADGE = "status.html", "badge.svg"
 _NAME = re.compile(r"[\w -]+")

@@ -6,8 +6,8 @@ from collections.abc import Iterable
 
 from clusterspec import text
 from clusterspec.findings.rule import Rule
-from clusterspec.reports.judged import Result
 from clusterspec.reports.model import Cause
+from clusterspec.reports.scenario_result import Result
 
 STEP_FAILED = Rule(
     "StepFailed",

@@ -13,10 +13,10 @@ from datetime import datetime
 
 from clusterspec import text
 from clusterspec.reports import chapters, html, pages, roots, summary, timeline, view
-from clusterspec.reports.judge import Result, evaluate_run
 from clusterspec.reports.model import Run, Scenario, Verdict
 from clusterspec.reports.past import PastRun
 from clusterspec.reports.recorder import NOT_REACHED, UNFINISHED
+from clusterspec.reports.run_evaluation import Result, evaluate_run
 
 SMOKE = "smoke"
 RUNNING, WAITING, KNOWN = "running", "waiting", "known"

@@ -17,8 +17,8 @@ from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import attachments
 from clusterspec.reports import chapters as names
 from clusterspec.reports.charts import ScenarioHistory, Strip
-from clusterspec.reports.judge import Result, RunEvaluation
 from clusterspec.reports.model import RED, Attachment, Observation, Run, Scenario, Verdict
+from clusterspec.reports.run_evaluation import Result, RunEvaluation
 
 _NOT_COVERED = "Not covered:"
 _IMAGES = frozenset({"image/png", "image/jpeg", "image/gif", "image/webp", "image/svg+xml"})

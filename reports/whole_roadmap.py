@@ -15,9 +15,9 @@ from typing import Any
 
 from clusterspec import text
 from clusterspec.reports import pages, roadmap
-from clusterspec.reports.judge import Result, evaluate_scenario
 from clusterspec.reports.model import Roadmap, RoadmapLine, Run, StandIn, Verdict
 from clusterspec.reports.roadmap import Line, State
+from clusterspec.reports.run_evaluation import Result, evaluate_scenario
 from clusterspec.reports.substitutes import Basis, Environment, Provenance, count_bases, describe_counts
 
 PAGE = "roadmap.html"

@@ -17,9 +17,9 @@ from clusterspec.changes.paths import Start
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.reports import findings
-from clusterspec.reports.judge import is_planned
 from clusterspec.reports.model import Cause, Scenario, Verdict
 from clusterspec.reports.past import PastRun
+from clusterspec.reports.run_evaluation import is_planned
 
 CHANGED = Rule(
     "Changed",

@@ -63,7 +63,7 @@ def _run_backups(args: argparse.Namespace) -> CommandResult:
     from datetime import UTC, datetime
 
     from clusterspec import health
-    from clusterspec.cli import backups_table, check_result, owner
+    from clusterspec.cli import backups_table, check_result, user_settings
     from clusterspec.health.backups import table
     from clusterspec.health.settings import unmatched
     from clusterspec.reports import console
@@ -73,7 +73,7 @@ def _run_backups(args: argparse.Namespace) -> CommandResult:
     live_only = ("kubeconfig", "context", "run_dir", "secrets", "no_logs", "forget")
     if args.snapshot and (options := [name for name in live_only if getattr(args, name)]):
         raise Failure(f"--snapshot reads a file: leave out --{options[0].replace('_', '-')}")
-    settings = owner.load_settings(args)
+    settings = user_settings.load_settings(args)
     with check_result.without_garbage_collection():
         name, snapshot, notes = (_load_snapshot if args.snapshot else _take_snapshot)(
             args, settings.expectations

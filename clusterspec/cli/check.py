@@ -11,7 +11,7 @@ from clusterspec.cli.output import CommandResult, Failure
 from clusterspec.suites import INVENTORY
 
 if TYPE_CHECKING:
-    from clusterspec.cli.owner import UserSettings
+    from clusterspec.cli.user_settings import UserSettings
 
 _LIVE_ONLY_OPTIONS = ("kubeconfig", "context", "network", "secrets", "no_logs")
 WEBSITES, ALL = "websites", "all"
@@ -141,9 +141,9 @@ def _run_check(args: argparse.Namespace) -> CommandResult:
         raise Failure("--ca-file requires --network")
     if args.snapshot and (options := [name for name in _LIVE_ONLY_OPTIONS if getattr(args, name)]):
         raise Failure(f"--snapshot reads a file: leave out --{options[0].replace('_', '-')}")
-    from clusterspec.cli import owner
+    from clusterspec.cli import user_settings
 
-    settings = owner.load_settings(args)
+    settings = user_settings.load_settings(args)
     if args.rules:
         from clusterspec.cli import rules
 

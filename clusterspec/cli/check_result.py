@@ -20,8 +20,8 @@ from clusterspec.health.settings.suppression import suppress_causes
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.reports import brief, console, results
 from clusterspec.reports.digest import digest
-from clusterspec.reports.judge import RunEvaluation
 from clusterspec.reports.model import CHECK, HEALTH, Run, Scenario
+from clusterspec.reports.run_evaluation import RunEvaluation
 
 _STATUS = {"green": Status.OK, "red": Status.RED, "unknown": Status.UNKNOWN}
 _LIMITS = ("Only objects, Events and logs were read: no website was requested, and no node was probed.",)

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
     from clusterspec.cli.checking import Check
-    from clusterspec.cli.owner import UserSettings
+    from clusterspec.cli.user_settings import UserSettings
     from clusterspec.health import Snapshot
     from clusterspec.inventory import Inventory
 

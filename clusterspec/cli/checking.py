@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING
 from clusterspec import changes, paths, text
 from clusterspec.changes import Fingerprint, runs
 from clusterspec.cli import check_result
-from clusterspec.cli.owner import UserSettings
+from clusterspec.cli.user_settings import UserSettings
 from clusterspec.discovery.scope import find_permitted_scope, read_permitted_scope
 from clusterspec.health import Ref, Snapshot
 from clusterspec.health.backups import memory
@@ -27,10 +27,10 @@ from clusterspec.provisioning.private_ca import trust_ca
 from clusterspec.provisioning.secret import notify_of_secrets
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import store
-from clusterspec.reports.judge import RunEvaluation
 from clusterspec.reports.model import Fact, Run, Scenario
 from clusterspec.reports.publish import PAGE
 from clusterspec.reports.recorder import Recorder
+from clusterspec.reports.run_evaluation import RunEvaluation
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.list_cache import ListCache

@@ -13,8 +13,8 @@ from clusterspec.diagnosis import facts
 from clusterspec.discovery.survey import Survey
 from clusterspec.probes.workloads.availability import Unhealthy
 from clusterspec.reports import store
-from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.publish import PAGE
+from clusterspec.reports.run_evaluation import evaluate_run
 from clusterspec.text import sentence
 
 

@@ -107,12 +107,12 @@ def up(args: argparse.Namespace) -> CommandResult:
     """Build the lab, or converge the running one."""
     extras.require("lab")
     provider, started = _create_provider(args), time.monotonic()
-    from clusterspec.provisioning.lab import variants, watching
+    from clusterspec.provisioning.lab import progress_display, variants
     from clusterspec.resources import baseline
     from clusterspec.runner.options import add_tools_to_path
 
     provider.check()
-    with watching.show_lab_progress(provider) as details:
+    with progress_display.show_lab_progress(provider) as details:
         target = provider.build()
     if variants.standalone(provider.variants):
         seconds, workstation = time.monotonic() - started, provider.state / "workstation"

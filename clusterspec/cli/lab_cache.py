@@ -35,7 +35,7 @@ def _run_cache(args: argparse.Namespace) -> CommandResult:
     if args.sha256 is not None and not args.restore:
         raise Failure("--sha256 requires --restore")
     extras.require("lab")
-    from clusterspec.provisioning.lab.artifacts import build, watching
+    from clusterspec.provisioning.lab.artifacts import build, build_display
 
     if args.list:
         rows = build.status()
@@ -53,9 +53,9 @@ def _run_cache(args: argparse.Namespace) -> CommandResult:
     if args.source:
         folder = build.prepare_source_folder(args.source)
     elif args.only:
-        with watching.show_build_progress(args.only) as progress:
+        with build_display.show_build_progress(args.only) as progress:
             folder = build.build_artifact(args.only, progress)
     else:
-        with watching.show_build_progress() as progress:
+        with build_display.show_build_progress() as progress:
             folder = build.ensure(progress).bin
     return CommandResult(str(folder), {"folder": folder})

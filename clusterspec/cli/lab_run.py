@@ -61,14 +61,14 @@ def _run_lab(args: argparse.Namespace) -> CommandResult | Status:
     from clusterspec.cli import session
     from clusterspec.inventory import load
     from clusterspec.inventory.problem import UserError
-    from clusterspec.provisioning.lab import fixed, variants
+    from clusterspec.provisioning.lab import fixed_settings, variants
     from clusterspec.provisioning.lab.artifacts import build
 
     args.inventory = resolve_inventory(args)
     inventory = load(args.inventory)
     if inventory.cluster.provider != "lab":
         raise UserError(f"{args.inventory} does not describe a lab", "run it with `clusterspec run`")
-    fixed.check(inventory)
+    fixed_settings.check(inventory)
     # setup.sh checks this machine before installing anything, and prints its own errors.
     level = "minimal" if variants.find_subset(inventory.cluster.variants) else "lab"
     setup = ["bash", str(paths.ROOT / "setup.sh"), sys.executable, "-", level]

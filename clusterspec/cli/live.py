@@ -14,7 +14,7 @@ from pathlib import Path
 from clusterspec import health
 from clusterspec.cli import check_result, check_settings, checking
 from clusterspec.cli.output import CommandResult
-from clusterspec.cli.owner import UserSettings
+from clusterspec.cli.user_settings import UserSettings
 from clusterspec.probes.cluster.list_cache import ListCache
 from clusterspec.provisioning import kubeconfig
 
@@ -75,7 +75,7 @@ def check_with_network(args: argparse.Namespace, owner: UserSettings) -> Command
 
     These steps share a cache, so each resource kind is listed only once.
     """
-    from clusterspec.cli import drafted, findings
+    from clusterspec.cli import findings, temporary_inventory
 
     access = kubeconfig.find(args.kubeconfig, args.context)
     with (
@@ -86,8 +86,8 @@ def check_with_network(args: argparse.Namespace, owner: UserSettings) -> Command
         check = checking.Check(args, owner, access, redactor, ca_bundle)
         snapshot, fingerprint = check.take_snapshot(ListCache)
         network_scenarios = (*check.check_websites(snapshot), check.check_alerts(snapshot))
-        handover = drafted.build_handover(check, snapshot, fingerprint, network_scenarios)
-        draft = drafted.TemporaryInventory.discover(check, Path(folder))
+        handover = temporary_inventory.build_handover(check, snapshot, fingerprint, network_scenarios)
+        draft = temporary_inventory.TemporaryInventory.discover(check, Path(folder))
         selection = ("-m", "health") if draft.found.namespace else ("-m", "readonly", "--without-refresh")
-        session_result = drafted.run_quietly([*selection, *draft.options(args)], [handover])
+        session_result = temporary_inventory.run_quietly([*selection, *draft.options(args)], [handover])
     return findings.build_result(session_result, session_result.folder or check.out, draft.found, args)

@@ -54,10 +54,10 @@ def _run_mcp(args: argparse.Namespace) -> CommandResult:
     folder = (args.repository or Path.cwd()).absolute()
     if not folder.is_dir():
         raise Failure(f"--repository {args.repository} is not a folder")
-    from clusterspec.cli import mcp_server, mcp_tools, owner
+    from clusterspec.cli import mcp_server, mcp_tools, user_settings
     from clusterspec.provisioning import kubeconfig
 
-    has_settings = owner.load_settings(args, folder / INVENTORY) != owner.UserSettings()
+    has_settings = user_settings.load_settings(args, folder / INVENTORY) != user_settings.UserSettings()
     mcp_server.serve(
         mcp_tools.ServerConfig(
             kubeconfig.find(args.kubeconfig, args.context),

@@ -16,7 +16,7 @@ from pydantic import BaseModel, ConfigDict, Field
 
 from clusterspec import paths
 from clusterspec.provisioning import kubeconfig
-from clusterspec.reports import ignoring
+from clusterspec.reports import gitignore
 
 Schema = dict[str, Any]
 _Namespace = Annotated[
@@ -53,7 +53,7 @@ class ServerConfig:
 
     def empty_folder(self) -> Path:
         """Return an empty working directory, because an inventory or suite in it could run programs."""
-        ignoring.create_ignored_folder(self.out)
+        gitignore.create_ignored_folder(self.out)
         (self.out / "empty").mkdir(parents=True, exist_ok=True)
         return self.out / "empty"
 

@@ -13,7 +13,7 @@ from clusterspec.cli import parsing
 from clusterspec.cli.output import CommandResult, Status
 
 if TYPE_CHECKING:
-    from clusterspec.cli.owner import UserSettings
+    from clusterspec.cli.user_settings import UserSettings
     from clusterspec.findings.finding import Finding
     from clusterspec.findings.rule import Check
     from clusterspec.health.snapshot import Snapshot
@@ -82,12 +82,12 @@ def add(commands: parsing.Commands) -> None:
 
 
 def _run_next_node(args: argparse.Namespace) -> CommandResult:
-    from clusterspec.cli import owner
+    from clusterspec.cli import user_settings
     from clusterspec.probes.cluster.kubeapi import Api
     from clusterspec.probes.vantage import LocalVantage
     from clusterspec.provisioning import kubeconfig, vantages
 
-    settings = owner.load_settings(args)
+    settings = user_settings.load_settings(args)
     access = kubeconfig.find(args.kubeconfig, args.context)
     results, notes = _wait_until_safe(
         Api(access.path, LocalVantage(vantages.DISPLAY_NAMES["workstation"])), settings, args.wait

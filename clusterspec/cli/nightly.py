@@ -173,11 +173,11 @@ def _run_nightly(args: argparse.Namespace) -> CommandResult:
     extras.require("nightly")
     from clusterspec.inventory import load
     from clusterspec.nightly import command, own_pins
-    from clusterspec.nightly.order import NightlyConfig, with_fixed_context
+    from clusterspec.nightly.configuration import NightlyConfig, with_fixed_context
     from clusterspec.provisioning.credentials import refuse_outside_its_lab
     from clusterspec.provisioning.private_ca import trust_ca
     from clusterspec.provisioning.provider import Options, provider_for
-    from clusterspec.reports import ignoring
+    from clusterspec.reports import gitignore
 
     try:
         index = command.parse_shard(args.shard) if args.shard else None
@@ -205,7 +205,7 @@ def _run_nightly(args: argparse.Namespace) -> CommandResult:
     )
     with trust_ca(inventory.cluster.ca_file):
         if not args.test_channels:
-            ignoring.create_ignored_folder(config.out)
+            gitignore.create_ignored_folder(config.out)
         if args.gate:
             from clusterspec.verify import gate
 
@@ -252,9 +252,9 @@ def _install_schedule(args: argparse.Namespace) -> CommandResult:
 
 def _build_plan(args: argparse.Namespace) -> Plan:
     from clusterspec.inventory import load
+    from clusterspec.nightly.configuration import with_fixed_context
     from clusterspec.nightly.install import systemd
     from clusterspec.nightly.install.plan import Plan
-    from clusterspec.nightly.order import with_fixed_context
 
     file = Path(os.path.normpath((args.inventory or _default_inventory()).absolute()))
     if args.scheduler == "systemd":

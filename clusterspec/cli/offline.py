@@ -15,9 +15,9 @@ from clusterspec.cli.output import CommandResult, Failure
 from clusterspec.health.scenarios import coverage
 from clusterspec.health.settings.acceptance import Acceptance
 from clusterspec.health.settings.expectations import Expectations
-from clusterspec.reports import ignoring, store
-from clusterspec.reports.judge import RunEvaluation, evaluate_run
+from clusterspec.reports import gitignore, store
 from clusterspec.reports.model import Run
+from clusterspec.reports.run_evaluation import RunEvaluation, evaluate_run
 
 
 def check_snapshot(
@@ -74,7 +74,7 @@ def check_snapshot(
 def _prepare_example_folder() -> Path:
     """Return a separate folder for the example, so that it never becomes the user's newest run."""
     runs = paths.runs(Path.cwd())
-    ignoring.create_ignored_folder(runs)
+    gitignore.create_ignored_folder(runs)
     return runs / parsing.EXAMPLE
 
 

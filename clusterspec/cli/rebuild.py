@@ -140,9 +140,12 @@ def _draft_config(root: Path, ephemeral: Sequence[str], inventory: Inventory) ->
 
 
 def _report_destroyed(run: Run) -> CommandResult:
-    from clusterspec.provisioning.rebuild import onward
+    from clusterspec.provisioning.rebuild import recovery_advice
 
-    name, resume_command = run.site.name, onward.command(run.site, run.file, run.agreement.digest, "--resume")
+    name, resume_command = (
+        run.site.name,
+        recovery_advice.command(run.site, run.file, run.agreement.digest, "--resume"),
+    )
     data = {"cluster": name, "destroyed": True, "rebuilt": False}
     return CommandResult(f"{name} was destroyed. To build it:\n    {resume_command}", data)
 

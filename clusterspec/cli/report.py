@@ -219,11 +219,11 @@ def reevaluate_run(args: argparse.Namespace) -> CommandResult:
 
 def _require_finished(runs_dir: Path, saved_run: Run) -> CommandResult:
     from clusterspec.cli.verdict import status_of
-    from clusterspec.reports import judge, results, store
+    from clusterspec.reports import results, run_evaluation, store
 
     if killed := store.find_unrecorded_run(runs_dir):
         raise Failure(f"The run {killed} was killed before it recorded anything.", Status.UNKNOWN)
-    judged = judge.evaluate_run(saved_run)
+    judged = run_evaluation.evaluate_run(saved_run)
     for reason in judged.why_red:
         print(f"{saved_run.cluster}, {saved_run.id}: {reason}", file=sys.stderr)
     data = results.results(saved_run, judged)

@@ -109,7 +109,7 @@ def build_level_options(args: argparse.Namespace) -> list[str]:
     """Translate ``--strict``, ``--disable`` and ``--verbose`` into pytest options."""
     disabled = frozenset[str]()
     if getattr(args, "disable", None):
-        from clusterspec.cli.owner import parse_disabled_rules
+        from clusterspec.cli.user_settings import parse_disabled_rules
 
         disabled = parse_disabled_rules(args.disable)
     return [

@@ -13,7 +13,7 @@ from clusterspec import changes as fingerprints
 from clusterspec import rbac as rights
 from clusterspec import text
 from clusterspec.redaction.redactor import Redactor
-from clusterspec.reports import archive, changes, findings, fleet, history, ignoring, store, terminal
+from clusterspec.reports import archive, changes, findings, fleet, gitignore, history, store, terminal
 from clusterspec.reports.model import RED, Incident
 from clusterspec.reports.past import PastRun
 
@@ -139,7 +139,7 @@ def _run_fleet(args: argparse.Namespace) -> str:
 def write_fleet(out: Path, incidents: Mapping[str, Incident]) -> Path:
     """Write the page of all clusters; return its path."""
     page = history.query_index(out, lambda index: fleet.render(out, index, incidents))
-    ignoring.create_ignored_folder(out)
+    gitignore.create_ignored_folder(out)
     store.write(out / fleet.PAGE, page, Redactor(), list)
     return out / fleet.PAGE
 

@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from clusterspec import extras, text
-from clusterspec.cli import check_result, checking, cluster, garbage, owner
+from clusterspec.cli import check_result, checking, cluster, garbage, user_settings
 from clusterspec.cli.check import ALL
 from clusterspec.cli.checking import Check
 from clusterspec.cli.output import CommandResult, Failure, Status
@@ -27,9 +27,9 @@ from clusterspec.probes.waiting import Progress
 from clusterspec.provisioning import credentials, kubeconfig
 from clusterspec.reports import console, store
 from clusterspec.reports.digest import digest
-from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.model import Scenario
 from clusterspec.reports.publish import PAGE
+from clusterspec.reports.run_evaluation import evaluate_run
 from clusterspec.suites import INVENTORY
 from clusterspec.verify import command, delivery, verdict
 from clusterspec.verify.baseline import Baseline
@@ -43,7 +43,7 @@ from clusterspec.verify.watch import ClusterObservation, ClusterReader, Watch
 from clusterspec.websites import promises
 
 if TYPE_CHECKING:
-    from clusterspec.cli.drafted import TemporaryInventory
+    from clusterspec.cli.temporary_inventory import TemporaryInventory
 
 _STATUS = {"green": Status.OK, "red": Status.RED, "unknown": Status.UNKNOWN}
 _STATES: dict[str, State] = {"green": "success", "red": "failure", "unknown": "error"}
@@ -94,7 +94,10 @@ class _VerifyRequest:
 def run_verification(args: argparse.Namespace) -> CommandResult:
     """Verify the change, set the commit status, send notifications and return the result."""
     request = _VerifyRequest.from_args(args)
-    settings, inventory = owner.load_settings(args, args.inventory or Path(INVENTORY)), request.inventory
+    settings, inventory = (
+        user_settings.load_settings(args, args.inventory or Path(INVENTORY)),
+        request.inventory,
+    )
     ca_file = (inventory and inventory.cluster.ca_file) or settings.ca_file
     with checking.prepare_check(args, ca_file) as (redactor, ca_bundle), garbage.reduce_collection():
         access = (
@@ -220,14 +223,16 @@ def _evaluate_change(
     inventory = request.inventory if may_differ and args.profile != "none" else None
     if not (should_continue and (inventory or draft)):
         return verification, recorded.page
-    from clusterspec.cli import drafted, verifying_scenarios
-    from clusterspec.runner.promises import ScenarioDependencies
+    from clusterspec.cli import temporary_inventory, verifying_scenarios
+    from clusterspec.runner.scenario_dependencies import ScenarioDependencies
 
     scenario_run = verifying_scenarios.ScenarioRun()
     if inventory:
         scenario_run = verifying_scenarios.run_with_inventory(args, inventory, comparison, folder)
     elif draft:
-        handover = drafted.build_handover(check, observation.snapshot, comparison.now, network_scenarios)
+        handover = temporary_inventory.build_handover(
+            check, observation.snapshot, comparison.now, network_scenarios
+        )
         scenario_run = verifying_scenarios.run_with_draft(args, draft, handover, comparison, folder)
     evidence = replace(evidence, left_out=scenario_run.left_out)
     if scenario_run.run is None:
@@ -256,7 +261,7 @@ def _check_network(
     check.keep_lists()
 
     def draft() -> TemporaryInventory:
-        from clusterspec.cli.drafted import TemporaryInventory
+        from clusterspec.cli.temporary_inventory import TemporaryInventory
 
         return TemporaryInventory.discover(check, folder)
 

@@ -13,16 +13,16 @@ from typing import Any
 import pytest
 
 from clusterspec import changes, text
-from clusterspec.cli import drafted, run, session
+from clusterspec.cli import run, session, temporary_inventory
 from clusterspec.cli.output import Status
 from clusterspec.fixtures import events
 from clusterspec.fixtures.controller import RunController
 from clusterspec.inventory import Inventory
 from clusterspec.reports import store
 from clusterspec.reports.digest import digest
-from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.model import NotJudged, Run, Verdict
-from clusterspec.runner import places
+from clusterspec.reports.run_evaluation import evaluate_run
+from clusterspec.runner import concurrency
 from clusterspec.verify import verdict
 from clusterspec.verify.comparison import Comparison
 
@@ -47,7 +47,7 @@ def run_with_inventory(
     """Run an inventory's affected scenarios in parallel. ``folder`` is for temporary files."""
     run.locate_inventory(args)
     # Most scenarios only wait, so the CPU count does not matter.
-    workers = "auto" if inventory.cluster.provider == "lab" else places.MAX_REMOTE_CONCURRENCY
+    workers = "auto" if inventory.cluster.provider == "lab" else concurrency.MAX_REMOTE_CONCURRENCY
     options = [
         *("-m", f"{args.profile or 'conformance'} and not health"),
         *(f"--numprocesses={workers}", "--with-websites"),
@@ -59,7 +59,7 @@ def run_with_inventory(
 
 def run_with_draft(
     args: argparse.Namespace,
-    draft: drafted.TemporaryInventory,
+    draft: temporary_inventory.TemporaryInventory,
     handover: object,
     comparison: Comparison,
     folder: Path,
@@ -87,7 +87,7 @@ def _run_scenarios(
         options += [f"--slow-from={slow_seconds}", f"--slow-ones={slow_list}"]
     print("running the scenarios that the change touches", file=sys.stderr)
     progress_plugin = _ProgressPlugin(comparison, stops=not args.all_scenarios)
-    session_result = drafted.run_quietly(options, [*plugins, progress_plugin], may_be_empty=True)
+    session_result = temporary_inventory.run_quietly(options, [*plugins, progress_plugin], may_be_empty=True)
     if session_result.status is Status.INTERRUPTED:
         raise KeyboardInterrupt
     names = slow_list.read_text(encoding="utf-8").splitlines() if slow_list.is_file() else []

@@ -10,7 +10,7 @@ from clusterspec import text
 from clusterspec.cli.output import CommandResult, Failure
 from clusterspec.provisioning.lab import stand_ins, variants
 from clusterspec.redaction.redactor import Redactor
-from clusterspec.reports import ignoring, store, whole_roadmap
+from clusterspec.reports import gitignore, store, whole_roadmap
 from clusterspec.reports.model import CHECK, Run
 from clusterspec.reports.whole_roadmap import Source
 
@@ -27,7 +27,7 @@ def write_roadmap(out: Path, more: Sequence[Path]) -> CommandResult:
             "  to do: set cluster.roadmap in the inventory and start a run, or pass the folder of runs with --run-dir"
         )
     page = out / whole_roadmap.PAGE
-    ignoring.create_ignored_folder(out)
+    gitignore.create_ignored_folder(out)
     store.write(page, whole_roadmap.render(roadmap), Redactor(), list)
     lines = [
         roadmap.sentence,

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any
 from clusterspec.reports.model import Cause, Run, Scenario, Step
 
 if TYPE_CHECKING:
-    from clusterspec.nightly.order import NightlyConfig
+    from clusterspec.nightly.configuration import NightlyConfig
     from clusterspec.nightly.outcome import Outcome
     from clusterspec.reports.past import PastRun
 

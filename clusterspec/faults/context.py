@@ -7,7 +7,7 @@ from functools import cache, partial
 from typing import Any
 
 from clusterspec.diagnosis.snapshot import API_SECONDS, Context, Once
-from clusterspec.faults import reach
+from clusterspec.faults import target_access
 from clusterspec.faults.kinds.identity import connect_keycloak
 from clusterspec.probes.nodes.supervised import NodeService, ServiceState
 from clusterspec.probes.vantage import Vantage
@@ -19,7 +19,7 @@ from clusterspec.provisioning.target import Target
 
 def build_context(target: Target) -> Context:
     """Return a diagnosis context with all of the target's vantage points."""
-    lab = reach.find_lab(target)
+    lab = target_access.find_lab(target)
     return Context(
         inventory=target.inventory,
         kubeconfig=target.kubeconfig,
@@ -38,7 +38,7 @@ def _make_node_vantage_lookup(target: Target) -> Callable[[str], Vantage]:
         probe = target.inventory.probe
         if probe is None:
             raise LookupError("the inventory has no [probe]")
-        api = reach.api(target, timeout=API_SECONDS)
+        api = target_access.api(target, timeout=API_SECONDS)
         pods = once("the probe's pods", lambda: vantages.probe_pods(api, probe))
         if node not in pods:
             raise LookupError(f"no probe pod is ready on {node}")

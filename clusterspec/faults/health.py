@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from clusterspec.faults import hosts, reach
+from clusterspec.faults import hosts, target_access
 from clusterspec.probes import kubernetes
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.provisioning.gates import Gate
@@ -35,7 +35,7 @@ def _check_api_servers(target: Target) -> list[str]:
 
 
 def _check_nodes(target: Target) -> list[str]:
-    nodes = {node.name: node for node in kubernetes.nodes(reach.api(target))}
+    nodes = {node.name: node for node in kubernetes.nodes(target_access.api(target))}
     expected_names = {node.name for node in target.inventory.nodes}
     missing = [f"the cluster has no node {name}" for name in sorted(expected_names - nodes.keys())]
     unexpected = [f"the inventory has no node {name}" for name in sorted(nodes.keys() - expected_names)]
@@ -43,11 +43,13 @@ def _check_nodes(target: Target) -> list[str]:
 
 
 def _check_workloads(target: Target) -> list[str]:
-    return [str(workload) for workload in kubernetes.workloads(reach.api(target)) if not workload.complete]
+    return [
+        str(workload) for workload in kubernetes.workloads(target_access.api(target)) if not workload.complete
+    ]
 
 
 def _check_node_services(target: Target) -> list[str]:
-    lab = reach.find_lab(target)
+    lab = target_access.find_lab(target)
     if lab is None:
         return []
     running_hosts = {running_machine.host for running_machine in machine.list_running(lab.name)}

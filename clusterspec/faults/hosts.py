@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from clusterspec.faults import reach
+from clusterspec.faults import target_access
 from clusterspec.provisioning.target import Target
 
 _ORDINALS = ("first", "second", "third")
@@ -55,7 +55,7 @@ def find_vip_holder(target: Target) -> str:
     holders = [
         node.name
         for node in target.inventory.controlplanes
-        if vip in reach.run_in_netns(target, node.name, "ip", "-4", "-oneline", "address")
+        if vip in target_access.run_in_netns(target, node.name, "ip", "-4", "-oneline", "address")
     ]
     if len(holders) != 1:
         raise LookupError(f"the API VIP is held by {', '.join(holders) or 'no node'}")

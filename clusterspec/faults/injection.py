@@ -12,7 +12,7 @@ from typing import TypeVar
 
 from clusterspec.compat.keywords import method
 from clusterspec.faults import journal as journals
-from clusterspec.faults import old_journals, reach
+from clusterspec.faults import old_journals, target_access
 from clusterspec.faults.catalogue import discover
 from clusterspec.faults.conditions import CONDITIONS
 from clusterspec.faults.fault import Fault, SavedState
@@ -50,7 +50,7 @@ def get_journal_dir(target: Target) -> Path:
     A lab's journal is stored in layer 00, because faults in that layer survive a rebuild. All other faults disappear
     with the cluster.
     """
-    lab = reach.find_lab(target)
+    lab = target_access.find_lab(target)
     if lab is not None:
         return lab.persistent / "faults"
     state = os.environ.get("XDG_STATE_HOME") or str(Path.home() / ".local/state")
@@ -158,7 +158,7 @@ def revert(fault: Fault, target: Target, memo: SavedState, *, progress: Progress
             timeouts=REVERTS,
             progress=progress,
         )
-    reach.clear_crash_records(target)
+    target_access.clear_crash_records(target)
 
 
 def revert_leftovers(target: Target, journal: Path, *, progress: Progress = SILENT) -> tuple[str, ...]:

@@ -13,10 +13,10 @@ from dataclasses import replace
 from datetime import datetime
 
 from clusterspec.diagnosis.chapters import dns, identity, public_path
-from clusterspec.faults import context, hosts, reach
+from clusterspec.faults import context, hosts, target_access
 from clusterspec.faults.kinds import etcd
 from clusterspec.faults.kinds.kubernetes import get, has_rolled_out
-from clusterspec.faults.words import expand_text
+from clusterspec.faults.placeholders import expand_text
 from clusterspec.jsonobjects import part
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster.etcd import ETCD_PORT
@@ -57,7 +57,7 @@ def not_ready(on: str) -> Gate[Target]:
     """Detect that none of the selected nodes is Ready."""
 
     def observe(target: Target) -> bool:
-        ready = {node.name for node in kubernetes.nodes(reach.api(target)) if node.ready}
+        ready = {node.name for node in kubernetes.nodes(target_access.api(target)) if node.ready}
         return ready.isdisjoint(hosts.select(target, on))
 
     return _make_gate(f"the {on} is not Ready", observe)
@@ -67,7 +67,7 @@ def detect_missing_node_metrics(on: str) -> Gate[Target]:
     """Detect that the Metrics API omits a node. The API serves stale values until its next scrape."""
 
     def observe(target: Target) -> bool:
-        measured = {metrics.name for metrics in kubernetes.node_metrics(reach.api(target))}
+        measured = {metrics.name for metrics in kubernetes.node_metrics(target_access.api(target))}
         return measured.isdisjoint(hosts.select(target, on))
 
     return _make_gate(f"the Metrics API does not list the {on}", observe)
@@ -101,7 +101,9 @@ def detect_node_condition(on: str, condition: str) -> Gate[Target]:
     """Detect that a node condition is True."""
 
     def observe(target: Target) -> bool:
-        conditions_by_node = {node.name: node.conditions for node in kubernetes.nodes(reach.api(target))}
+        conditions_by_node = {
+            node.name: node.conditions for node in kubernetes.nodes(target_access.api(target))
+        }
         return any(
             (node_condition.type, node_condition.status) == (condition, "True")
             for node_condition in conditions_by_node[hosts.select_one(target, on)]
@@ -161,7 +163,7 @@ def detect_api_server_down(on: str) -> Gate[Target]:
 
 def _list_active_pods(target: Target, namespace: str) -> list[kubernetes.Pod]:
     """Return the pods that have not terminated. Evicted pods remain listed next to their replacements."""
-    all_pods = kubernetes.pods(reach.api(target), expand_text(target, namespace))
+    all_pods = kubernetes.pods(target_access.api(target), expand_text(target, namespace))
     return [pod for pod in all_pods if pod.phase not in {"Succeeded", "Failed"}]
 
 
@@ -169,7 +171,7 @@ def detect_ready_pods(kind: str, namespace: str, name: str, number: int) -> Gate
     """Detect that a Deployment or DaemonSet has exactly ``number`` pods, all of them ready."""
 
     def observe(target: Target) -> bool:
-        api = reach.api(target)
+        api = target_access.api(target)
         get_workload = kubernetes.deployment if kind == "Deployment" else kubernetes.daemonset
         workload_namespace, workload_name = expand_text(target, namespace), expand_text(target, name)
         workload = get_workload(api, workload_namespace, workload_name)
@@ -259,8 +261,8 @@ def dns_vip_unreachable() -> Gate[Target]:
         vantages = (target.vantages["workstation"], target.vantages["vps"])
         vip = str(target.inventory.vips.dns)
         # Each connection refreshes the ARP entry for the VIP, so without a flush the entry would never expire.
-        for host in ("workstation", "gateway") if reach.find_lab(target) else ():
-            reach.run_in_netns(target, host, "ip", "neighbour", "flush", "to", vip)
+        for host in ("workstation", "gateway") if target_access.find_lab(target) else ():
+            target_access.run_in_netns(target, host, "ip", "neighbour", "flush", "to", vip)
         return not any(isinstance(tcp.connect(vantage, vip, _DNS, 2.0), Connected) for vantage in vantages)
 
     return _make_gate("the DNS VIP is unreachable", observe)
@@ -308,7 +310,7 @@ def detect_unsynced_secrets(name: str, *, ready: bool, version: str = "v2") -> G
     """
 
     def observe(target: Target) -> bool:
-        api, expected = reach.api(target), (expand_text(target, name), ready, version)
+        api, expected = target_access.api(target), (expand_text(target, name), ready, version)
         stores = [
             store
             for store in external_secrets.stores(api)
@@ -342,7 +344,9 @@ def detect_outdated_pod(name: str) -> Gate[Target]:
     """Detect that a workload's status counts an outdated pod. A busy controller updates the status late."""
 
     def observe(target: Target) -> bool:
-        return any(rollout.name == name and rollout.old for rollout in rollouts.rollouts(reach.api(target)))
+        return any(
+            rollout.name == name and rollout.old for rollout in rollouts.rollouts(target_access.api(target))
+        )
 
     return _make_gate(f"{name} has a pod of an earlier version", observe)
 
@@ -376,7 +380,7 @@ def out_of_memory(pod: str) -> Gate[Target]:
         "a container was OOMKilled",
         lambda target: any(
             container.pod == pod and container.out_of_memory
-            for container in restarts.containers(reach.api(target))
+            for container in restarts.containers(target_access.api(target))
         ),
     )
 
@@ -399,7 +403,7 @@ def detect_flux_failure(kind: str, name: str, trouble: str) -> Gate[Target]:
         expected = (expand_text(target, "{gitops.namespace}"), expand_text(target, name), trouble)
         return any(
             (resource.namespace, resource.name, resource.trouble) == expected
-            for resource in list_resources(reach.api(target))
+            for resource in list_resources(target_access.api(target))
         )
 
     return _make_gate(f"a {kind} is not Ready, because {trouble}", observe)
@@ -410,7 +414,9 @@ def detect_helm_upgrade(name: str, status: str) -> Gate[Target]:
 
     def observe(target: Target) -> bool:
         histories = (
-            release.upgrades for release in flux.helm_releases(reach.api(target)) if release.name == name
+            release.upgrades
+            for release in flux.helm_releases(target_access.api(target))
+            if release.name == name
         )
         return any(len(upgrades) > 1 and upgrades[0].status == status for upgrades in histories)
 
@@ -421,7 +427,7 @@ def detect_ownership_conflict(key: str) -> Gate[Target]:
     """Detect that several Kustomizations have applied one object. key: in the format of `flux.object_key`."""
 
     def observe(target: Target) -> bool:
-        conflicts = ownership.find_shared_objects(flux.kustomizations(reach.api(target)))
+        conflicts = ownership.find_shared_objects(flux.kustomizations(target_access.api(target)))
         return any(conflict.key == expand_text(target, key) for conflict in conflicts)
 
     return _make_gate("two Kustomizations have applied the same object", observe)
@@ -431,6 +437,6 @@ def detect_undelivered_alert(name: str) -> Gate[Target]:
     """Detect that a Flux Alert was not delivered to its provider."""
 
     def observe(target: Target) -> bool:
-        return any(alert.failed and alert.name == name for alert in flux.alerts(reach.api(target)))
+        return any(alert.failed and alert.name == name for alert in flux.alerts(target_access.api(target)))
 
     return _make_gate("an Alert did not reach its provider", observe)

@@ -14,13 +14,13 @@ from clusterspec import paths
 from clusterspec.inventory import Inventory, load
 from clusterspec.inventory.problem import UserError
 from clusterspec.nightly import command, own_pins
-from clusterspec.nightly.order import NightlyConfig, with_fixed_context
+from clusterspec.nightly.configuration import NightlyConfig, with_fixed_context
 from clusterspec.nightly.outcome import Outcome
 from clusterspec.nightly.profiles import PROFILES
 from clusterspec.provisioning.credentials import refuse_outside_its_lab
 from clusterspec.provisioning.private_ca import trust_ca
 from clusterspec.provisioning.provider import Options, Provider, provider_for
-from clusterspec.reports import ignoring
+from clusterspec.reports import gitignore
 from clusterspec.verify import gate
 
 ROOT = paths.ROOT
@@ -55,7 +55,7 @@ def main(
         implicit_context=not original_inventory.names_cluster,
     )
     if not args.test_channels:
-        ignoring.create_ignored_folder(config.out)
+        gitignore.create_ignored_folder(config.out)
     with trust_ca(inventory.cluster.ca_file):
         if args.gate:
             return gate.run(own_pins.configure_pins(config, making=False), args.gate).status

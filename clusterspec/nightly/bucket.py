@@ -18,6 +18,7 @@ from requests.adapters import HTTPAdapter
 from requests.utils import get_environ_proxies, select_proxy
 
 from clusterspec.inventory import Bucket
+from clusterspec.nightly.configuration import NightlyConfig
 from clusterspec.nightly.delivery import (
     ATTEMPT_TIMEOUT,
     RETRY_POLICY,
@@ -27,7 +28,6 @@ from clusterspec.nightly.delivery import (
     run_with_deadline,
     try_channel,
 )
-from clusterspec.nightly.order import NightlyConfig
 from clusterspec.reports import history, publish, store
 
 _OTHER_REGION = frozenset({"AuthorizationHeaderMalformed", "PermanentRedirect"})

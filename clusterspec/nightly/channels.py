@@ -11,9 +11,9 @@ from pathlib import Path
 
 from clusterspec.inventory import Issues
 from clusterspec.nightly import bucket, heartbeat, issues, memory, metrics, news, notifications, session
+from clusterspec.nightly.configuration import NightlyConfig
 from clusterspec.nightly.delivery import try_channel
 from clusterspec.nightly.memory import NightlyState
-from clusterspec.nightly.order import NightlyConfig
 from clusterspec.nightly.outcome import NightlyRun, Outcome
 from clusterspec.provisioning.secret import Secret
 from clusterspec.reports.findings import FindingComparison, RunFinding

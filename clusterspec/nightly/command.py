@@ -18,7 +18,7 @@ from types import FrameType
 from clusterspec import text, userfiles
 from clusterspec.inventory.problem import UserError
 from clusterspec.nightly import channels, night, own_pins, shards
-from clusterspec.nightly.order import NightlyConfig, Refused, Shard
+from clusterspec.nightly.configuration import NightlyConfig, Refused, Shard
 from clusterspec.nightly.outcome import Outcome
 from clusterspec.runner.options import add_tools_to_path
 

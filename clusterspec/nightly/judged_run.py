@@ -8,16 +8,16 @@ from pathlib import Path
 
 from clusterspec import text
 from clusterspec.nightly import session
-from clusterspec.nightly.order import NightlyConfig
+from clusterspec.nightly.configuration import NightlyConfig
 from clusterspec.nightly.outcome import Outcome
 from clusterspec.nightly.profiles import PROFILES
 from clusterspec.nightly.session import ProcessResult
 from clusterspec.reports import pins, store, summary
 from clusterspec.reports.digest import Digest, digest, group_unsupported
-from clusterspec.reports.judge import RunEvaluation as Judged
-from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.model import Run, Verdict
 from clusterspec.reports.roots import list_run_reasons, roots
+from clusterspec.reports.run_evaluation import RunEvaluation as Judged
+from clusterspec.reports.run_evaluation import evaluate_run
 
 _UNPINNED = "No scenario is pinned, so that a missing one would not be noticed: run `clusterspec report pin`."
 

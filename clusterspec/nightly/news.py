@@ -9,8 +9,8 @@ from clusterspec import text
 from clusterspec.nightly.outcome import NightlyRun
 from clusterspec.reports import findings
 from clusterspec.reports.findings import FindingComparison, RunFinding
-from clusterspec.reports.judge import RunEvaluation
 from clusterspec.reports.model import Verdict
+from clusterspec.reports.run_evaluation import RunEvaluation
 
 _UNEXPLAINED = "fails without a known cause"
 

@@ -11,9 +11,9 @@ from datetime import date
 from clusterspec import text
 from clusterspec.faults.catalogue import discover
 from clusterspec.inventory.problem import UserError
-from clusterspec.nightly import bucket, news, own_pins, planted_fault, session, shards
+from clusterspec.nightly import bucket, fault_injection, news, own_pins, session, shards
+from clusterspec.nightly.configuration import NightlyConfig, Refused
 from clusterspec.nightly.judged_run import NewRunTracker, RunEvaluation, run_specification
-from clusterspec.nightly.order import NightlyConfig, Refused
 from clusterspec.nightly.outcome import NightlyRun, Outcome
 from clusterspec.nightly.publication import publish_reports
 from clusterspec.reports import archive, store
@@ -147,7 +147,7 @@ def _run_fault_injection(
     target = config.provider.attach()
     faults = [fault for fault in discover().values() if config.is_lab or fault.harmless]
     if evaluation.judged is None or not (
-        plan := planted_fault.plan_injection(faults, date.today(), evaluation.judged, target)  # noqa: DTZ011 - the local date
+        plan := fault_injection.plan_injection(faults, date.today(), evaluation.judged, target)  # noqa: DTZ011 - the local date
     ):
         return "", ("No fault could be injected that a scenario of this run would detect.",)
     tracker = NewRunTracker.now(config.out / PLANTED)
@@ -155,7 +155,7 @@ def _run_fault_injection(
     arguments = [*config.arguments(tracker.out), f"--fault={plan.fault.slug}", *plan.tests]
     process_result = session.run(arguments, config.folder, within)
     try:
-        errors = planted_fault.check_detection(plan, tracker.load_new_run())
+        errors = fault_injection.check_detection(plan, tracker.load_new_run())
     except store.UnreadableRun as problem:
         errors = (text.sentence(f"The fault {plan.fault.slug} could not be injected: {problem}"),)
     return plan.fault.slug, (*([process_result.why_unknown] if process_result.why_unknown else []), *errors)

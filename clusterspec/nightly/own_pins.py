@@ -9,8 +9,8 @@ from __future__ import annotations
 from dataclasses import replace
 
 from clusterspec.nightly import session
+from clusterspec.nightly.configuration import NightlyConfig
 from clusterspec.nightly.judged_run import RunEvaluation
-from clusterspec.nightly.order import NightlyConfig
 from clusterspec.nightly.outcome import Outcome
 from clusterspec.reports import pins
 

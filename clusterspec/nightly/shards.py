@@ -20,13 +20,13 @@ from pathlib import Path
 
 from clusterspec import text
 from clusterspec.inventory.problem import UserError
+from clusterspec.nightly.configuration import NightlyConfig, Refused, Shard
 from clusterspec.nightly.judged_run import (
     RunEvaluation,
     evaluate_saved_run,
     run_specification,
     without_record,
 )
-from clusterspec.nightly.order import NightlyConfig, Refused, Shard
 from clusterspec.nightly.profiles import PROFILES
 from clusterspec.probes.waiting import NeverHappened, Timeouts, eventually
 from clusterspec.reports import codec, merging, store

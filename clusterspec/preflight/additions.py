@@ -11,7 +11,7 @@ from pytest_bdd.parser import FeatureParser, ScenarioTemplate
 from clusterspec import paths, suites
 from clusterspec.inventory import Inventory, needs
 from clusterspec.inventory.errors import HAS_NO
-from clusterspec.reports.judge import PLANNED
+from clusterspec.reports.run_evaluation import PLANNED
 from clusterspec.runner import rows
 
 _MISSING_PROGRAM_SUFFIX = "(out_of_reach.programs)"

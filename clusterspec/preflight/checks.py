@@ -13,8 +13,8 @@ from functools import partial
 from clusterspec import rbac as rights
 from clusterspec.inventory import Inventory
 from clusterspec.inventory.problem import UserError
+from clusterspec.preflight.required_programs import PROGRAMS, Program
 from clusterspec.preflight.specification import Specification
-from clusterspec.preflight.wanted import PROGRAMS, Program
 from clusterspec.probes.cluster.access import can_perform
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve

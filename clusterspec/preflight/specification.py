@@ -18,7 +18,7 @@ from clusterspec import suites
 from clusterspec.inventory import Inventory, needs
 from clusterspec.inventory.problem import UserError
 from clusterspec.rbac import load_recorded_permissions
-from clusterspec.reports.requested import optional
+from clusterspec.reports.api_permissions import optional
 
 
 @dataclass(frozen=True, slots=True)

@@ -10,7 +10,7 @@ from collections.abc import Iterable
 import pytest
 
 from clusterspec.reports.model import Cause
-from clusterspec.runner import checking
+from clusterspec.runner import check_mode
 from clusterspec.runner.progress import print_progress
 from clusterspec.runner.shared import SharedRunState
 from clusterspec.text import clean, join_with_and
@@ -21,7 +21,7 @@ _MAX_ANNOUNCEMENTS = 10
 
 def announce(config: pytest.Config, shared_state: SharedRunState, causes: Iterable[Cause]) -> None:
     """Print newly confirmed root causes, except in `clusterspec check`, which has its own output."""
-    for cause in () if checking.is_check(config) else causes:
+    for cause in () if check_mode.is_check(config) else causes:
         # A digest, because this file is not redacted.
         key = hashlib.sha256(f"{cause.object} {cause.reason}".encode(errors="replace")).hexdigest()
         announced_keys = {record["key"] for record in shared_state.records(_TOPIC)}

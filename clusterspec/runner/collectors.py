@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterable, Mapping
 from functools import partial
 
 from clusterspec import applications
-from clusterspec.faults import reach
+from clusterspec.faults import target_access
 from clusterspec.probes import kubernetes
 from clusterspec.probes.kubernetes import Api, Pod
 from clusterspec.probes.nameservers import dns, transfer, zone
@@ -52,9 +52,9 @@ def _collect_events(target: Target) -> str:
 
 def _collect_failed_programs(target: Target) -> str:
     """List crashed or stopped programs on lab machines with their log tails. Works without the API server."""
-    lab = reach.find_lab(target)
+    lab = target_access.find_lab(target)
     if lab is None:
-        return f"not collected: {reach.NO_MACHINES}"
+        return f"not collected: {target_access.NO_MACHINES}"
     lines: list[str] = []
     for host in lab.machines:
         root = lab.root(host.name)

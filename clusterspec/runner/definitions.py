@@ -20,7 +20,7 @@ from pytest_bdd.scenario import STEP_ARGUMENT_DATATABLE, STEP_ARGUMENT_DOCSTRING
 from pytest_bdd.steps import StepFunctionContext, StepNamePrefix, step_function_context_registry
 from pytest_bdd.utils import get_required_args
 
-from clusterspec.runner.judging import can_fail
+from clusterspec.runner.step_analysis import can_fail
 
 _RESERVED = (STEP_ARGUMENT_DATATABLE, STEP_ARGUMENT_DOCSTRING)
 

@@ -24,7 +24,7 @@ from clusterspec.provisioning.lab.artifacts import cache
 from clusterspec.provisioning.terminal import reference
 from clusterspec.provisioning.terminal.forecast import compute_slowdown
 from clusterspec.reports.model import Run, Verdict
-from clusterspec.runner import lab_subset, options, places, scenarios
+from clusterspec.runner import concurrency, lab_subset, options, scenarios
 from clusterspec.runner.scenarios import PHASES
 from clusterspec.runner.shared import SelectedScenario
 from clusterspec.state import atomic
@@ -222,7 +222,7 @@ def estimate_seconds(config: pytest.Config, scenario_id: str) -> float:
 
 def workers(config: pytest.Config) -> int:
     """The usual number of scenarios at once."""
-    return places.get_base_concurrency(config)
+    return concurrency.get_base_concurrency(config)
 
 
 def save_durations(config: pytest.Config, run: Run, build: float) -> None:

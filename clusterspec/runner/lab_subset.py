@@ -8,9 +8,9 @@ import pytest
 
 from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab import variants
-from clusterspec.reports.judge import profiles
 from clusterspec.reports.model import Pin
 from clusterspec.reports.pins import RUN
+from clusterspec.reports.run_evaluation import profiles
 from clusterspec.runner import layout, options, scenarios
 
 

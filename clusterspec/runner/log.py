@@ -22,7 +22,7 @@ from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import NeverHappened, NeverObserved
 from clusterspec.reports.causes import cause_of
 from clusterspec.reports.model import Attachment, NotJudged, Observation, Scenario, Step, Verdict, Violation
-from clusterspec.runner import asserted, overload, scenarios, verdicts
+from clusterspec.runner import assertion_values, overload, scenarios, verdicts
 from clusterspec.runner.verdicts import Outcome
 from clusterspec.suites import FEATURES
 
@@ -268,7 +268,7 @@ def _summarize_step(step: Step) -> str:
 
 
 def _format_truncated(observed: object) -> str:
-    words = asserted.format_observation(observed)
+    words = assertion_values.format_observation(observed)
     return words if len(words) <= _MAX_OBSERVED_LENGTH else f"{words[: _MAX_OBSERVED_LENGTH - 4]} ..."
 
 

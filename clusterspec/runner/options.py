@@ -29,7 +29,7 @@ from clusterspec.provisioning.consent import PLAN_OPTION, Consent
 from clusterspec.provisioning.lab.artifacts import tools as lab_tools
 from clusterspec.provisioning.lab.variants import composition
 from clusterspec.provisioning.private_ca import trust_ca
-from clusterspec.reports import ignoring, store
+from clusterspec.reports import gitignore, store
 from clusterspec.runner import layout
 
 SPECIFICATION = "steps"
@@ -246,7 +246,7 @@ def pytest_sessionstart(session: pytest.Session) -> None:
     if is_specification_run(config):
         inventory(config)
         if settings(config).keeps_report and not config.option.collectonly:
-            ignoring.create_ignored_folder(settings(config).out)
+            gitignore.create_ignored_folder(settings(config).out)
         # --lf would collect only files with failures; it still deselects what passed.
         if config.pluginmanager.hasplugin(_PARTIAL_COLLECTION):
             config.pluginmanager.unregister(name=_PARTIAL_COLLECTION)

@@ -13,7 +13,7 @@ from typing import Any
 
 import pytest
 
-from clusterspec.runner.asserted import format_observation
+from clusterspec.runner.assertion_values import format_observation
 from clusterspec.runner.redactor import redactor
 from clusterspec.runner.shared import SharedRunState
 

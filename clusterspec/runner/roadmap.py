@@ -13,8 +13,8 @@ from clusterspec import suites
 from clusterspec.compat.scenarios import successors
 from clusterspec.diagnosis.scenario import Name
 from clusterspec.inventory import roadmap
-from clusterspec.reports.judge import is_planned
 from clusterspec.reports.model import Roadmap, RoadmapLine, Roles
+from clusterspec.reports.run_evaluation import is_planned
 from clusterspec.runner import layout, options, scenarios
 
 

@@ -15,7 +15,7 @@ from pytest_bdd.utils import registry_get_safe
 
 from clusterspec.diagnosis.scenario import Name
 from clusterspec.inventory import Inventory, needs
-from clusterspec.reports.judge import BUILT, PLANNED, profiles
+from clusterspec.reports.run_evaluation import BUILT, PLANNED, profiles
 from clusterspec.runner import feature_files, layout, rows
 
 PHASES = ("decision", "bootstrap", "conformance", "disruptive")

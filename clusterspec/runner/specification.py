@@ -18,8 +18,8 @@ from pytest_bdd.gherkin_parser import ExamplesTable, GherkinDocument, Scenario, 
 from pytest_bdd.parser import PARAM_RE
 
 from clusterspec.inventory import needs
-from clusterspec.reports.judge import PLANNED
 from clusterspec.reports.model import Pin
+from clusterspec.reports.run_evaluation import PLANNED
 from clusterspec.runner import descriptions, feature_files, rows, scenarios, suggestions
 from clusterspec.runner.definitions import Definitions
 from clusterspec.runner.scenarios import PHASES

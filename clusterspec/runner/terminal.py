@@ -14,7 +14,7 @@ from clusterspec.provisioning.terminal import reference, units
 from clusterspec.provisioning.terminal.display import Display
 from clusterspec.provisioning.terminal.forecast import Outlook, Span, Units
 from clusterspec.reports import store
-from clusterspec.runner import durations, listening, options, progress, scenarios, streams
+from clusterspec.runner import build_listener, durations, options, progress, scenarios, streams
 from clusterspec.runner.durations import BUILD, Forecast, Task
 from clusterspec.runner.progress import Message
 from clusterspec.runner.redactor import redactor
@@ -127,7 +127,7 @@ class Terminal:
     @contextlib.contextmanager
     def building(self, total: int, *, from_nothing: bool, removed: bool) -> Generator[None]:
         """Show the lab build, which has ``total`` units. ``removed``: whether the run removes the lab at the end."""
-        from clusterspec.provisioning.lab.artifacts import watching  # noqa: PLC0415 - only a lab has artifacts
+        from clusterspec.provisioning.lab.artifacts import build_display  # noqa: PLC0415 - only a lab has artifacts
 
         stage = Units("using the running lab", 0.0, {}, total)
         if from_nothing:
@@ -135,13 +135,15 @@ class Terminal:
         with self.display.lock:
             self.display.outlook.ahead += [self._removal] if removed else []
             self.display.stage(stage)
-        self._config.stash[listening.WATCH] = units.Watch(self.display, stage, verbose=self._verbosity > 0)
+        self._config.stash[build_listener.WATCH] = units.Watch(
+            self.display, stage, verbose=self._verbosity > 0
+        )
         try:
             variants = options.inventory(self._config).cluster.variants
-            with watching.report_to_display(self.display, reference.slowness(), variants):
+            with build_display.report_to_display(self.display, reference.slowness(), variants):
                 yield
         finally:
-            del self._config.stash[listening.WATCH]
+            del self._config.stash[build_listener.WATCH]
 
     def removing(self) -> None:
         """Show that the lab is being removed."""

@@ -13,8 +13,8 @@ from clusterspec.findings.ref import Ref
 from clusterspec.health.scenarios.definitions import SCENARIOS
 from clusterspec.reports import findings
 from clusterspec.reports.findings import identity
-from clusterspec.reports.judge import RunEvaluation, evaluate_run
 from clusterspec.reports.model import Cause, Run, Scenario, Verdict
+from clusterspec.reports.run_evaluation import RunEvaluation, evaluate_run
 from clusterspec.verify.earlier import BaselineRun
 from clusterspec.websites import promises
 

@@ -8,14 +8,14 @@ from dataclasses import replace
 from clusterspec import text
 from clusterspec.findings.slugs import format_reason
 from clusterspec.nightly import command, memory
+from clusterspec.nightly.configuration import NightlyConfig
 from clusterspec.nightly.judged_run import run_specification
-from clusterspec.nightly.order import NightlyConfig
 from clusterspec.nightly.outcome import Outcome
 from clusterspec.reports import store
 from clusterspec.reports.digest import Entry, digest
 from clusterspec.reports.findings import extract_from_results
-from clusterspec.reports.judge import RunEvaluation, evaluate_run
 from clusterspec.reports.model import Cause, Run, Verdict
+from clusterspec.reports.run_evaluation import RunEvaluation, evaluate_run
 from clusterspec.verify import verdict
 from clusterspec.verify.comparison import Comparison
 from clusterspec.verify.verdict import Verification

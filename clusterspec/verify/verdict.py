@@ -13,8 +13,8 @@ from clusterspec.findings.slugs import format_reason
 from clusterspec.reports import brief
 from clusterspec.reports.digest import Digest, Entry
 from clusterspec.reports.findings import CHANGED, identity
-from clusterspec.reports.judge import evaluate_scenario
 from clusterspec.reports.model import Cause, NotJudged, Scenario, Verdict
+from clusterspec.reports.run_evaluation import evaluate_scenario
 from clusterspec.verify import applied, observed
 from clusterspec.verify.attribution import Attribution
 from clusterspec.verify.comparison import Age, Comparison

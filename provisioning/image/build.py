@@ -14,7 +14,7 @@ from clusterspec import paths
 from clusterspec.provisioning.image import layers
 from clusterspec.provisioning.image.layers import Layer
 from clusterspec.provisioning.lab.artifacts import cache, processes, tools
-from clusterspec.provisioning.lab.artifacts.places import CacheLayout, obtain
+from clusterspec.provisioning.lab.artifacts.cache_layout import CacheLayout, obtain
 from clusterspec.provisioning.lab.artifacts.progress import Progress, State, Task, silent
 from clusterspec.provisioning.lab.images import definitions, layout
 

@@ -23,7 +23,7 @@ from clusterspec.provisioning.converge import Lacking, no_missing_artifacts, wai
 from clusterspec.provisioning.events import ListenerGroup, Pauses, PhaseLog
 from clusterspec.provisioning.graph import plan
 from clusterspec.provisioning.lab import (
-    fixed,
+    fixed_settings,
     host_settings,
     machine,
     network,
@@ -205,7 +205,7 @@ class LabProvider:
     def check(self) -> None:
         """Raise one Problem that says why the lab cannot be built here."""
         preconditions.check(self.state, minimal=bool(variants.find_subset(self.variants)))
-        fixed.check(self.inventory)
+        fixed_settings.check(self.inventory)
 
     def _check_variants(self) -> None:
         """Raise Problem if the running lab was built with different variants, and so has other machines and images."""

@@ -7,7 +7,16 @@ from typing import Literal
 
 from clusterspec.inventory.problem import Refusal, UserError
 from clusterspec.provisioning.consent import PLAN_OPTION, Consent
-from clusterspec.provisioning.rebuild import agreement, arrival, journal, live, onward, site, teardown, terms
+from clusterspec.provisioning.rebuild import (
+    agreement,
+    arrival,
+    journal,
+    live,
+    recovery_advice,
+    site,
+    teardown,
+    terms,
+)
 from clusterspec.provisioning.rebuild.agreement import Agreement, Obstacles
 from clusterspec.provisioning.rebuild.journal import UNDONE, Journal
 from clusterspec.provisioning.rebuild.run import Run
@@ -22,7 +31,9 @@ def begin(
         return _resume_rebuild(rebuild_site, consent, agrees)
     if interrupted := journal.find_unconverged(rebuild_site.name):
         began = f"the rebuild that began at {interrupted.entries[0]['at'][:16]} is not complete"
-        raise onward.add_recovery_advice(UserError(began, ""), rebuild_site, interrupted, consent.inventory)
+        raise recovery_advice.add_recovery_advice(
+            UserError(began, ""), rebuild_site, interrupted, consent.inventory
+        )
     digest = consent.plan
     if digest is None:
         current_terms = {
@@ -64,7 +75,7 @@ def _resume_rebuild(rebuild_site: Site, consent: Consent, agrees: Callable[[Agre
         raise UserError(f"no rebuild of {rebuild_site.name} was interrupted", "leave out --resume")
 
     def build_refusal(message: str, advice: str = "") -> UserError:
-        return onward.add_recovery_advice(
+        return recovery_advice.add_recovery_advice(
             UserError(message, advice), rebuild_site, interrupted, consent.inventory
         )
 
@@ -81,8 +92,8 @@ def _resume_rebuild(rebuild_site: Site, consent: Consent, agrees: Callable[[Agre
     record, agreed = agreement.find(rebuild_site, digest)
     again = teardown.may_run(record, agreed) and present != "by hand"
     if again and not present:
-        gone = onward.Outdated("the old cluster does not answer, so no command was run", "")
-        raise onward.add_recovery_advice(gone, rebuild_site, interrupted, consent.inventory)
+        gone = recovery_advice.Outdated("the old cluster does not answer, so no command was run", "")
+        raise recovery_advice.add_recovery_advice(gone, rebuild_site, interrupted, consent.inventory)
     if again:
         terms.require_unchanged(agreed, _check_preconditions(rebuild_site, agreed.content["salt"]))
     _correct_journal(record, present, again=again)
@@ -151,6 +162,6 @@ def _renew_agreement(
     if not agrees(proposed):
         raise Refusal(
             f"remaining steps in the rebuild of {rebuild_site.name}:\n{proposed}",
-            f"to agree, run:\n    {onward.command(rebuild_site, consent.inventory, proposed.digest, '--resume')}",
+            f"to agree, run:\n    {recovery_advice.command(rebuild_site, consent.inventory, proposed.digest, '--resume')}",
         )
     return proposed.digest

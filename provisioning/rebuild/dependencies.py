@@ -18,8 +18,8 @@ from clusterspec.inventory.problem import UserError
 from clusterspec.kube import argocd, flux
 from clusterspec.provisioning.rebuild import backends, live
 from clusterspec.provisioning.rebuild.backends import Backend
+from clusterspec.provisioning.rebuild.host_locations import AddressMap, Place
 from clusterspec.provisioning.rebuild.site import Site
-from clusterspec.provisioning.rebuild.whereabouts import AddressMap, Place
 from clusterspec.text import clean
 
 _REQUIRED_KINDS = (

@@ -13,7 +13,7 @@ from clusterspec.provisioning.rebuild import gate, live, streams
 from clusterspec.provisioning.rebuild.agreement import Agreement, plan_file
 from clusterspec.provisioning.rebuild.gate import Deletion, Refused
 from clusterspec.provisioning.rebuild.journal import APPLIES, Journal
-from clusterspec.provisioning.rebuild.onward import Outdated, record_command_end
+from clusterspec.provisioning.rebuild.recovery_advice import Outdated, record_command_end
 from clusterspec.provisioning.rebuild.site import Site
 from clusterspec.provisioning.rebuild.states import Layer
 from clusterspec.provisioning.rebuild.streams import Stream

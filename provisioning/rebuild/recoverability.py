@@ -12,7 +12,7 @@ from clusterspec.health.snapshot import Snapshot
 from clusterspec.inventory import Inventory
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.provisioning.rebuild import live, restore_needs
-from clusterspec.provisioning.rebuild.whereabouts import AddressMap
+from clusterspec.provisioning.rebuild.host_locations import AddressMap
 from clusterspec.text import clean
 
 _RANKS = {

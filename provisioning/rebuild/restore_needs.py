@@ -21,7 +21,7 @@ from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import table, tables
 from clusterspec.kube import argocd, flux
 from clusterspec.provisioning.rebuild import backends
-from clusterspec.provisioning.rebuild.whereabouts import AddressMap
+from clusterspec.provisioning.rebuild.host_locations import AddressMap
 from clusterspec.text import clean
 
 # With systemd-resolved, only the second file has the upstream servers.

@@ -15,8 +15,8 @@ from clusterspec.provisioning.rebuild import (
     arrival,
     gate,
     live,
-    onward,
     procedure,
+    recovery_advice,
     sentinels,
     streams,
     teardown,
@@ -24,7 +24,7 @@ from clusterspec.provisioning.rebuild import (
 from clusterspec.provisioning.rebuild.agreement import Agreement
 from clusterspec.provisioning.rebuild.destroy import Destroy
 from clusterspec.provisioning.rebuild.journal import COMPLETE, UNDONE, Journal, find_unfinished
-from clusterspec.provisioning.rebuild.onward import record_command_end
+from clusterspec.provisioning.rebuild.recovery_advice import record_command_end
 from clusterspec.provisioning.rebuild.site import Site
 from clusterspec.provisioning.rebuild.states import Layer
 from clusterspec.provisioning.rebuild.streams import Stream
@@ -107,7 +107,7 @@ class Run:
 
     def explained(self, problem: UserError | CannotObserve) -> UserError:
         """Add the cluster's state and the command to continue with to a problem."""
-        return onward.add_recovery_advice(problem, self.site, self.journal, self.file)
+        return recovery_advice.add_recovery_advice(problem, self.site, self.journal, self.file)
 
     def _run_phases(self, phases: Sequence[Phase], after: Sequence[Phase]) -> None:
         if group := self.journal.working:

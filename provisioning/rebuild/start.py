@@ -11,7 +11,15 @@ from clusterspec.provisioning.consent import OPTION, PLAN_OPTION, Consent
 from clusterspec.provisioning.credentials import refuse_outside_its_lab
 from clusterspec.provisioning.events import Listener, ListenerGroup, PhaseLog
 from clusterspec.provisioning.guard import isolation
-from clusterspec.provisioning.rebuild import agreement, by_commands, journal, live, onward, site, teardown
+from clusterspec.provisioning.rebuild import (
+    agreement,
+    by_commands,
+    journal,
+    live,
+    recovery_advice,
+    site,
+    teardown,
+)
 from clusterspec.provisioning.rebuild.agreement import Agreement, Obstacles
 from clusterspec.provisioning.rebuild.cluster_guard import REPEATS
 from clusterspec.provisioning.rebuild.journal import Journal
@@ -103,7 +111,9 @@ def _require_confirmed_name(inventory: Inventory, consent: Consent) -> Site:
 def _start_rebuild(rebuild_site: Site, consent: Consent, agrees: Agrees, obstacles: Obstacles | None) -> Run:
     if interrupted := journal.find_unconverged(rebuild_site.name):
         began = f"the rebuild that began at {interrupted.entries[0]['at'][:16]} is not complete"
-        raise onward.add_recovery_advice(UserError(began, ""), rebuild_site, interrupted, consent.inventory)
+        raise recovery_advice.add_recovery_advice(
+            UserError(began, ""), rebuild_site, interrupted, consent.inventory
+        )
     identity = site.run_preflight(rebuild_site, consent.name)
     server = live.server(rebuild_site.inventory, identity)
     digest = consent.plan
@@ -134,12 +144,12 @@ def _resume_rebuild(rebuild_site: Site, consent: Consent, agrees: Agrees) -> Run
         if not agrees(proposed):
             raise Refusal(
                 f"resources left to destroy in {rebuild_site.name}:\n{proposed}",
-                f"to agree, run:\n    {onward.command(rebuild_site, consent.inventory, proposed.digest, '--resume')}",
+                f"to agree, run:\n    {recovery_advice.command(rebuild_site, consent.inventory, proposed.digest, '--resume')}",
             )
         digest = proposed.digest
     if digest != agreement.load_agreement(interrupted).digest:
         mismatch = UserError(f"{PLAN_OPTION} does not name the plan of the interrupted rebuild", "")
-        raise onward.add_recovery_advice(mismatch, rebuild_site, interrupted, consent.inventory)
+        raise recovery_advice.add_recovery_advice(mismatch, rebuild_site, interrupted, consent.inventory)
     record, agreed = agreement.find(rebuild_site, digest or "")
     if (consented := record.last("consent") or {}).get("plan") != digest:
         record.write("consent", plan=digest, server=consented.get("server", ""))

@@ -14,7 +14,7 @@ from clusterspec.provisioning.rebuild import commands, live
 from clusterspec.provisioning.rebuild.agreement import Agreement
 from clusterspec.provisioning.rebuild.journal import APPLIES, Journal
 from clusterspec.provisioning.rebuild.journal import server as former_server
-from clusterspec.provisioning.rebuild.onward import Outdated
+from clusterspec.provisioning.rebuild.recovery_advice import Outdated
 from clusterspec.provisioning.rebuild.site import Site
 from clusterspec.provisioning.rebuild.watch import Limits
 

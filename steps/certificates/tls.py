@@ -19,7 +19,7 @@ from clusterspec.steps.certificates.rules import TESTSSL_DISAGREES, TLS_WEAKNESS
 from clusterspec.steps.vocabulary import subjects
 from clusterspec.steps.vocabulary.certificates import PORT
 from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
-from clusterspec.steps.vocabulary.places import Having
+from clusterspec.steps.vocabulary.node_addresses import Having
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.websites import Websites
 

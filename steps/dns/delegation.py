@@ -25,7 +25,7 @@ from clusterspec.steps.vocabulary import subjects
 from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.name_rules import ZONE_NOT_SERVED
 from clusterspec.steps.vocabulary.names import Names, Speaking, ZoneRecords, has_only_address
-from clusterspec.steps.vocabulary.places import Having
+from clusterspec.steps.vocabulary.node_addresses import Having
 from clusterspec.steps.vocabulary.record import Recorder, existing
 from clusterspec.steps.vocabulary.rules import UNEXPECTED_DNS_ANSWER
 from clusterspec.steps.wiring import SayUnsupported

@@ -28,7 +28,7 @@ from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.dns.rules import NAME_SERVER_ACCESS_DIFFERS, SOA_DIFFERS, TRANSFER_INCOMPLETE
 from clusterspec.steps.vocabulary import subjects
-from clusterspec.steps.vocabulary.change import Breaking
+from clusterspec.steps.vocabulary.fault_injection import Breaking
 from clusterspec.steps.vocabulary.messages import describe_mismatch
 from clusterspec.steps.vocabulary.name_rules import ZONE_NOT_SERVED
 from clusterspec.steps.vocabulary.names import (

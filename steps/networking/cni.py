@@ -19,11 +19,11 @@ from clusterspec.probes.network.greeting import Greeting
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.networking.rules import POD_NOT_REACHED, SERVICE_NOT_REACHED
-from clusterspec.steps.vocabulary import places, subjects
+from clusterspec.steps.vocabulary import node_addresses, subjects
+from clusterspec.steps.vocabulary.egress_clients import Clients
 from clusterspec.steps.vocabulary.load_balancers import CALLS, Balanced, ServiceCalls
 from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.name_rules import CLUSTER_DNS_FAILS
-from clusterspec.steps.vocabulary.outside import Clients
 from clusterspec.steps.vocabulary.pods import Greeters, StartGreeters
 from clusterspec.steps.vocabulary.record import Recorder, nothing_found
 from clusterspec.steps.vocabulary.rules import NONE_EXISTS
@@ -58,7 +58,7 @@ class Resolver:
 
 @given(parsers.re("an echo pod runs on (?P<where>the .+)"), target_fixture="greeters")
 def echo_pod_on(start_greeters: StartGreeters, inventory: Planned, where: str) -> Greeters:
-    return start_greeters([places.pod_node(inventory, where).name])
+    return start_greeters([node_addresses.pod_node(inventory, where).name])
 
 
 @when(parsers.re("a pod on (?P<where>the .+) sends a request to its IP"), target_fixture="call")
@@ -70,7 +70,7 @@ def pod_sends_request(
 
 
 def _start_client(start_greeters: StartGreeters, inventory: Planned, where: str) -> Pod:
-    node = places.pod_node(inventory, where).name
+    node = node_addresses.pod_node(inventory, where).name
     return start_greeters([node], CLIENT).pods[node]
 
 
@@ -84,7 +84,7 @@ def _prepare_request(greeters: Greeters, vantage: Vantage) -> Call:
     target_fixture="call",
 )
 def node_sends_request(greeters: Greeters, inventory: Planned, at_node: At, where: str) -> Call:
-    return _prepare_request(greeters, at_node(places.pod_node(inventory, where).name))
+    return _prepare_request(greeters, at_node(node_addresses.pod_node(inventory, where).name))
 
 
 @when("the API server sends a request to its IP", target_fixture="call")

@@ -25,7 +25,7 @@ from clusterspec.steps.networking.rules import (
 )
 from clusterspec.steps.vocabulary import subjects
 from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
-from clusterspec.steps.vocabulary.places import AddressOf
+from clusterspec.steps.vocabulary.node_addresses import AddressOf
 from clusterspec.steps.vocabulary.record import Recorder
 
 scenarios("networking/routes.feature")

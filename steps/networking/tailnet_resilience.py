@@ -14,7 +14,7 @@ from clusterspec.inventory import Node, Planned
 from clusterspec.probes.tailnet.survey import Place, Survey
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.networking.rules import VIP_NOT_REACHED
-from clusterspec.steps.vocabulary.change import Breaking
+from clusterspec.steps.vocabulary.fault_injection import Breaking
 from clusterspec.steps.vocabulary.power import switch
 from clusterspec.steps.vocabulary.record import Recorder, nothing_found
 from clusterspec.steps.wiring import Power, Wait

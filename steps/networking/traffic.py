@@ -10,7 +10,7 @@ from pytest_bdd import parsers, scenarios, then
 from clusterspec.inventory import Acme
 from clusterspec.probes.network import traffic
 from clusterspec.probes.vantage import Vantage
-from clusterspec.steps.vocabulary.outside import Clients
+from clusterspec.steps.vocabulary.egress_clients import Clients
 from clusterspec.steps.vocabulary.pods import Greeters
 from clusterspec.steps.vocabulary.record import nothing_found
 from clusterspec.steps.wiring import InPod, Wait

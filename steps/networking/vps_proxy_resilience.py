@@ -18,7 +18,7 @@ from clusterspec.steps.networking.rules import (
     WEBSITES_NOT_RECOVERED,
 )
 from clusterspec.steps.vocabulary import subjects
-from clusterspec.steps.vocabulary.change import Breaking
+from clusterspec.steps.vocabulary.fault_injection import Breaking
 from clusterspec.steps.vocabulary.ingress import controller_pods, ingress_service, is_spread_as_planned
 from clusterspec.steps.vocabulary.load_balancers import announcer
 from clusterspec.steps.vocabulary.names import Table

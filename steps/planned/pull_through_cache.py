@@ -18,9 +18,9 @@ from clusterspec.probes.web import http
 from clusterspec.probes.web.http import Response
 from clusterspec.probes.workloads import workload_images
 from clusterspec.steps.planned.rules import IMAGE_NOT_CACHED, NOT_YET_BUILT
-from clusterspec.steps.vocabulary import places
+from clusterspec.steps.vocabulary import node_addresses
 from clusterspec.steps.vocabulary.certificates import PORT
-from clusterspec.steps.vocabulary.change import Breaking
+from clusterspec.steps.vocabulary.fault_injection import Breaking
 from clusterspec.steps.vocabulary.images import Cache, Image
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.rules import IMAGE_NOT_PULLED, UNEXPECTED_ANSWER
@@ -93,7 +93,7 @@ def pods_use_images(scratch: Scratch, inventory: Planned, images: list[Image], w
     pullers = {f"{where.split()[1]}-{number}": image for number, image in enumerate(images)}
     for name, image in pullers.items():
         scratch.apply(
-            "puller.yaml", name=name, node=places.node(inventory, where).name, image=image.reference
+            "puller.yaml", name=name, node=node_addresses.node(inventory, where).name, image=image.reference
         )
     return pullers
 

@@ -7,7 +7,7 @@ from pytest_bdd import scenarios, then, when
 from clusterspec.findings.blame import blaming
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.steps.platform.rules import CACHE_STATE_DIFFERS
-from clusterspec.steps.vocabulary.change import Breaking
+from clusterspec.steps.vocabulary.fault_injection import Breaking
 from clusterspec.steps.vocabulary.images import Cache, Image
 from clusterspec.steps.wiring import Wait
 

@@ -19,7 +19,7 @@ from clusterspec.probes.oidc.walk import host_of
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.workloads import registry, workload_images
-from clusterspec.steps.vocabulary import places
+from clusterspec.steps.vocabulary import node_addresses
 from clusterspec.steps.vocabulary.rules import IMAGE_NOT_PULLED
 from clusterspec.steps.wiring import At, Scratch, Wait
 
@@ -105,7 +105,7 @@ def unseen_image(cache: Cache, inventory: Planned, api: Api, eventually: Wait) -
 
 @when(parsers.re("a pod on (?P<where>the .+) uses this image"))
 def pod_uses_image(scratch: Scratch, inventory: Planned, image: Image, where: str) -> None:
-    node = places.node(inventory, where).name
+    node = node_addresses.node(inventory, where).name
     scratch.apply("puller.yaml", name=PULLER, node=node, image=image.reference)
 
 

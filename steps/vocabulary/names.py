@@ -23,8 +23,8 @@ from clusterspec.probes.nameservers.transfer import Record, Transfer
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import SYSTEM, Timeouts
-from clusterspec.steps.vocabulary import places
-from clusterspec.steps.vocabulary.places import AddressOf
+from clusterspec.steps.vocabulary import node_addresses
+from clusterspec.steps.vocabulary.node_addresses import AddressOf
 from clusterspec.steps.vocabulary.record import no_findings
 from clusterspec.steps.vocabulary.rules import RECORD_NOT_WRITTEN, UNEXPECTED_DNS_ANSWER, ZONE_NOT_TRANSFERRED
 from clusterspec.steps.wiring import At, InPod, SayUnsupported, Scratch, Wait
@@ -102,7 +102,9 @@ def vantage_of(
     vantages = {"the operator's workstation": workstation, "the VPS": vps, "the public internet": internet}
 
     def vantage(client: str) -> Vantage:
-        return vantages.get(client) or pod_on(places.node(inventory, client.removeprefix("a pod on ")).name)
+        return vantages.get(client) or pod_on(
+            node_addresses.node(inventory, client.removeprefix("a pod on ")).name
+        )
 
     return vantage
 

@@ -8,7 +8,7 @@ from pytest_bdd import parsers, when
 
 from clusterspec.findings.blame import blaming
 from clusterspec.inventory import Node, Planned
-from clusterspec.steps.vocabulary import places
+from clusterspec.steps.vocabulary import node_addresses
 from clusterspec.steps.vocabulary.messages import describe_mismatch
 from clusterspec.steps.vocabulary.rules import POWER_NOT_SWITCHED
 from clusterspec.steps.vocabulary.subjects import first_differing
@@ -25,7 +25,7 @@ class Outages(Power, Protocol):
 
 @when(parsers.re(r"(?P<which>the \w+ (control-plane node|worker)) is powered off"), target_fixture="switched")
 def switch_off_one(power: Power, inventory: Planned, which: str) -> tuple[Node, ...]:
-    return switch(power, (places.node(inventory, which),), "off")
+    return switch(power, (node_addresses.node(inventory, which),), "off")
 
 
 @when("two control-plane nodes are powered off", target_fixture="switched")

@@ -8,7 +8,7 @@ import pytest
 from clusterspec.health.workloads.readiness import availability
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.resources.run import Run
-from clusterspec.runner.checking import NamespaceLimitedApi
+from clusterspec.runner.check_mode import NamespaceLimitedApi
 from tests.apiserver.objects import (
     READY,
     Namespace,

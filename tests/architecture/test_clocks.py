@@ -18,7 +18,7 @@ JUDGES = (
     "diagnosis/causes.py",
     "diagnosis/*_issues.py",
     "probes/*/rules.py",
-    "reports/judge.py",
+    "reports/run_evaluation.py",
     "repository/rules/*",
 )
 DATE_A_SNAPSHOT = {"health/snapshots/live.py", "health/snapshots/files.py"}

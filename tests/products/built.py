@@ -9,8 +9,8 @@ from pathlib import Path
 
 from clusterspec.provisioning.lab.artifacts import build, conda, mirrors, pins, source, toolchain
 from clusterspec.provisioning.lab.artifacts.cache import default_root
+from clusterspec.provisioning.lab.artifacts.cache_layout import CacheLayout
 from clusterspec.provisioning.lab.artifacts.pins import GoModule
-from clusterspec.provisioning.lab.artifacts.places import CacheLayout
 from clusterspec.provisioning.lab.artifacts.progress import Task, silent
 from clusterspec.provisioning.lab.artifacts.toolchain import Go
 

@@ -24,7 +24,7 @@ from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.lab.artifacts import pins, toolchain
 from clusterspec.provisioning.lab.artifacts import source as sources
 from clusterspec.provisioning.lab.artifacts.cache import default_root
-from clusterspec.provisioning.lab.artifacts.places import CacheLayout
+from clusterspec.provisioning.lab.artifacts.cache_layout import CacheLayout
 from tests.apiserver.server import direct_session, started
 from tests.controllers import flux_stories
 from tests.ports import free_port

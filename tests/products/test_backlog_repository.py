@@ -16,7 +16,7 @@ import tomli_w
 from clusterspec.faults.catalogue import backlog_operations as faults
 from clusterspec.provisioning.lab.artifacts import conda, pins
 from clusterspec.provisioning.lab.artifacts.cache import default_root
-from clusterspec.provisioning.lab.artifacts.places import CacheLayout
+from clusterspec.provisioning.lab.artifacts.cache_layout import CacheLayout
 from clusterspec.provisioning.lab.artifacts.progress import Task, silent
 from clusterspec.provisioning.lab.variants import composition
 from tests import warm

@@ -9,10 +9,10 @@ from contextlib import contextmanager
 from operator import not_
 from pathlib import Path
 
-from clusterspec.faults import reach
+from clusterspec.faults import target_access
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.lab.artifacts import cache, pins, toolchain
-from clusterspec.provisioning.lab.artifacts.places import CacheLayout
+from clusterspec.provisioning.lab.artifacts.cache_layout import CacheLayout
 from clusterspec.provisioning.lab.artifacts.source import download_source
 from clusterspec.provisioning.lab.units import kustomization, publishing
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import git_server
@@ -97,7 +97,7 @@ def moved(lab, checkout):
 
 
 def test_the_scenarios_of_a_website_stay_green_when_it_moves(kept, tmp_path):
-    lab, reports = reach.lab(kept.target()), labs.REPORTS / "httproute"
+    lab, reports = target_access.lab(kept.target()), labs.REPORTS / "httproute"
     # In one folder, so that the second run compares with the first.
     before = kept.specification("-m", "conformance", only=OF_WEBSITES, workers=2, out=reports)
     assert red(before) == {}

@@ -15,7 +15,7 @@ from typing import Any
 import pytest
 import requests
 
-from clusterspec.preflight.wanted import PROGRAMS
+from clusterspec.preflight.required_programs import PROGRAMS
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.image import build
 from clusterspec.provisioning.image.build import TAG, BuiltImage

@@ -14,7 +14,7 @@ from minio import Minio
 
 from clusterspec.inventory import Bucket, Credential, Nightly, load
 from clusterspec.nightly import bucket, channels
-from clusterspec.nightly.order import NightlyConfig
+from clusterspec.nightly.configuration import NightlyConfig
 from clusterspec.reports import publish
 from tests.ports import free_port
 from tests.products import built

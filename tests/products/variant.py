@@ -10,7 +10,7 @@ from contextlib import contextmanager
 from fnmatch import fnmatchcase
 
 from clusterspec.faults.catalogue import discover
-from clusterspec.faults.words import expand_text
+from clusterspec.faults.placeholders import expand_text
 from clusterspec.provisioning.lab import machine
 from clusterspec.provisioning.lab.lab import HOME
 from clusterspec.provisioning.lab.provider import lab_name

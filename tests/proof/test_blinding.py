@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 import yaml
 
-from clusterspec.faults import reach
+from clusterspec.faults import target_access
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.provisioning.target import Target
 from tests.shared_lab import Kept
@@ -62,7 +62,7 @@ def blind(kept: Kept) -> Iterator[Path]:
 
 
 def _send(target: Target, method: str, path: str, body: Mapping[str, Any] | None) -> dict[str, Any]:
-    reply = reach.api(target).request(
+    reply = target_access.api(target).request(
         method, path, what=path, body=body, kind="application/json" if body else ""
     )
     assert not isinstance(reply, NetworkFailure), reply

@@ -18,8 +18,8 @@ from clusterspec.diagnosis.scenario import Name
 from clusterspec.faults.catalogue import discover
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.injection import CannotInject, get_journal_dir, has_symptom, revert_leftovers
+from clusterspec.faults.placeholders import expand_text
 from clusterspec.faults.symptoms import API_SILENT
-from clusterspec.faults.words import expand_text
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import eventually
 from clusterspec.reports.pins import UNSUPPORTED

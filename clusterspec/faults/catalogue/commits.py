@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from clusterspec.faults import reach, symptoms
+from clusterspec.faults import symptoms, target_access
 from clusterspec.faults.catalogue.gitops import track_branch
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds.git import BranchPushed
@@ -52,7 +52,7 @@ def _detect_applied_objects(name: str, object_count: int) -> Gate[Target]:
     return Gate(
         lambda target: [
             len(kustomization.objects)
-            for kustomization in flux.kustomizations(reach.api(target))
+            for kustomization in flux.kustomizations(target_access.api(target))
             if kustomization.name == name and kustomization.ready
         ],
         f"the Kustomization {name} has applied {object_count} objects",

@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 from collections.abc import Iterator
 
-from clusterspec.faults import reach
+from clusterspec.faults import target_access
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import kubernetes, monitoring
 from clusterspec.faults.kinds.kubernetes import ObjectAdded
@@ -62,7 +62,7 @@ def _find_missing_node_series(target: Target) -> Iterator[Finding]:
 
 def _check_log_rates(target: Target) -> Iterator[Finding]:
     settings = Planned.of(target.inventory).logs
-    store = logs.store(settings.kind, Backend(reach.api(target), settings.service, settings.port)())
+    store = logs.store(settings.kind, Backend(target_access.api(target), settings.service, settings.port)())
     return flows.check_log_lines(store, settings.namespace_label, _make_empty_history(), (), time.time())
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from clusterspec.faults import reach, symptoms
+from clusterspec.faults import symptoms, target_access
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import certificates, files, kubernetes, network, process
 from clusterspec.faults.kinds.rejected import SysctlRefused
@@ -56,7 +56,7 @@ def _write_older_kubelet(target: Target, file: Path) -> None:
     """Write a copy of the kubelet that reports the previous patch version."""
     version = target.inventory.cluster.kubernetes_version
     older_version = f"{version[:-1]}{(int(version[-1]) - 1) % 10}"  # the length must not change in the binary
-    content = (reach.lab(target).artifacts.bin / file.name).read_bytes()
+    content = (target_access.lab(target).artifacts.bin / file.name).read_bytes()
     file.write_bytes(content.replace(version.encode(), older_version.encode()))
     file.chmod(0o755)
 

@@ -9,7 +9,7 @@ from clusterspec.faults.kinds.certificates import generate_certificate
 from clusterspec.faults.kinds.products import NAME
 from clusterspec.faults.kinds.samples import SAMPLE_NAMESPACE
 from clusterspec.faults.kinds.together import Together
-from clusterspec.faults.words import expand_text
+from clusterspec.faults.placeholders import expand_text
 from clusterspec.probes.network.pinned import Pinned
 from clusterspec.probes.web import anonymous
 from clusterspec.probes.web.http import Response

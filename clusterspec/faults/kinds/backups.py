@@ -14,11 +14,11 @@ from typing import Any
 from urllib.parse import urlsplit
 
 from clusterspec.drills.comparison.starts import MARGIN_SECONDS
-from clusterspec.faults import reach
+from clusterspec.faults import target_access
 from clusterspec.faults.kinds.base import FaultKind
 from clusterspec.faults.kinds.kubernetes import CONFLICT, NOT_FOUND, get, send
 from clusterspec.faults.kinds.patches import apply_patch, resolve_patch
-from clusterspec.faults.words import expand_text
+from clusterspec.faults.placeholders import expand_text
 from clusterspec.jsonobjects import part, parts
 from clusterspec.probes.cluster import backups
 from clusterspec.probes.waiting import Timeouts, eventually
@@ -104,7 +104,7 @@ class BackupRun(OfBackup):
         }
         send(target, "POST", jobs, job, fine=(CONFLICT,))
         finished_job = eventually(
-            lambda: backups.job(reach.api(target), metadata["namespace"], name),
+            lambda: backups.job(target_access.api(target), metadata["namespace"], name),
             lambda job_status: bool(job_status.succeeded or job_status.over),
             expected=f"the Job {name} has finished",
             timeouts=_JOB_TIMEOUTS,
@@ -150,7 +150,7 @@ class RepositoryKept(OfBackup):
         if not saved_copy.exists():
             partial = folder.with_suffix(".partial")
             shutil.rmtree(partial, ignore_errors=True)
-            reach.lab(target).run(["cp", "--archive", folder, partial])
+            target_access.lab(target).run(["cp", "--archive", folder, partial])
             partial.rename(saved_copy)
 
     def _revert(self, target: Target, _place: str, saved: str) -> None:
@@ -215,13 +215,13 @@ def _find_repository(target: Target, cron_job: str) -> str:
 
 def _get_repository_dirs(target: Target, repository: str) -> tuple[Path, Path]:
     """Return the local directories of the repository and of its saved copy."""
-    folder = reach.lab(target).backup_storage / repository
+    folder = target_access.lab(target).backup_storage / repository
     return folder, folder.with_suffix(".before-fault")
 
 
 def _run_on_store(target: Target, script: str, folder: str) -> str:
     """Run a script in the mount namespace of the backup store's machine. Raises OSError."""
-    lab = reach.lab(target)
+    lab = target_access.lab(target)
     for running in machine.list_running(lab.name):
         if running.host == backup_store.HOST:
             nsenter_command = ("nsenter", f"--target={running.pid}", "--mount", "--pid")

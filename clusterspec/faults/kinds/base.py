@@ -10,7 +10,7 @@ from abc import ABC, abstractmethod
 from collections.abc import Iterable
 from typing import Any
 
-from clusterspec.faults import reach
+from clusterspec.faults import target_access
 from clusterspec.faults.fault import SavedState
 from clusterspec.provisioning.target import Target
 
@@ -39,7 +39,7 @@ class FaultKind(ABC):
 
     def _why_not(self, target: Target, /) -> str | None:
         """Return why the fault is unavailable, or None. Raises LookupError if the affected object is missing."""
-        return None if reach.find_lab(target) else reach.NO_MACHINES
+        return None if target_access.find_lab(target) else target_access.NO_MACHINES
 
     def before(self, target: Target) -> SavedState:
         """Return the original state of each place and the reconcilers to suspend."""

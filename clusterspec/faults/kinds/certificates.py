@@ -16,10 +16,10 @@ from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.asymmetric.types import CertificateIssuerPrivateKeyTypes
 from cryptography.x509.oid import NameOID
 
-from clusterspec.faults import reach
+from clusterspec.faults import target_access
 from clusterspec.faults.kinds.base import Change, FaultKind
 from clusterspec.faults.kinds.kubernetes import NOT_FOUND, OfCluster, collection_path, get, secret_path, send
-from clusterspec.faults.words import expand_text
+from clusterspec.faults.placeholders import expand_text
 from clusterspec.inventory import Acme
 from clusterspec.probes.pki import cert_manager, tls
 from clusterspec.probes.pki.certificates import private_key
@@ -56,7 +56,7 @@ class OtherAuthority(OfCluster, Change):
 
     def _read(self, target: Target, _place: str) -> Json:
         issuer = _get_issuer_path(target)
-        cluster_issuer = reach.api(target).get(issuer, issuer) or {}
+        cluster_issuer = target_access.api(target).get(issuer, issuer) or {}
         path, key = _locate_ca_bundle(target)
         roots = (get(target, path) or {"data": {}})["data"].get(key, "")
         return {"directory": cluster_issuer["spec"]["acme"]["server"], "bundle": str(roots)}
@@ -129,7 +129,7 @@ class UntrustedCertificate(FaultKind):
     def _is_untrusted(self, target: Target) -> bool:
         resource = find_certificate(target, self.service)
         stored_certificate = cert_manager.read_stored_certificate(
-            reach.api(target), resource.namespace, resource.secret
+            target_access.api(target), resource.namespace, resource.secret
         )
         if stored_certificate is None:
             return False
@@ -144,7 +144,7 @@ def find_certificate(target: Target, service: str) -> cert_manager.CertificateRe
     """Return the Certificate for the host of an inventory service. Raises LookupError if there is none."""
     namespace = expand_text(target, f"{{services.{service}.namespace}}")
     host = expand_text(target, f"{{services.{service}.host}}")
-    for resource in cert_manager.certificate_resources(reach.api(target), namespace):
+    for resource in cert_manager.certificate_resources(target_access.api(target), namespace):
         if host in resource.names:
             return resource
     raise LookupError(f"no Certificate in namespace {namespace} covers {host}")
@@ -175,7 +175,7 @@ def shorten_kubeconfig_certificate(target: Target, file: Path) -> None:
 
 def _reissue_expiring(target: Target, authority: str, pem: bytes) -> bytes:
     """Return a certificate with the same subject, key and extensions, and three days left."""
-    base, now = reach.lab(target).pki / authority, datetime.now(tz=UTC)
+    base, now = target_access.lab(target).pki / authority, datetime.now(tz=UTC)
     old = x509.load_pem_x509_certificate(pem)
     signer = cast("CertificateIssuerPrivateKeyTypes", private_key(base.with_suffix(".key").read_bytes()))
     builder = x509.CertificateBuilder(old.issuer, old.subject, old.public_key(), old.serial_number + 1)
@@ -227,7 +227,9 @@ def _is_serving_other_ca(target: Target, host: str) -> bool:
 
 
 def _is_issued(target: Target, resource: cert_manager.CertificateResource) -> bool:
-    stored = cert_manager.read_stored_certificate(reach.api(target), resource.namespace, resource.secret)
+    stored = cert_manager.read_stored_certificate(
+        target_access.api(target), resource.namespace, resource.secret
+    )
     return resource.ready and stored is not None
 
 

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import dataclass
 
-from clusterspec.faults import hosts, reach
+from clusterspec.faults import hosts, target_access
 from clusterspec.faults.kinds.base import Change, FaultKind
 from clusterspec.faults.kinds.kubernetes import CONFLICT, NOT_FOUND, get, send
 from clusterspec.faults.kinds.monitoring import detect_finding
-from clusterspec.faults.words import expand_text
+from clusterspec.faults.placeholders import expand_text
 from clusterspec.probes import kubernetes
 from clusterspec.probes.network.cilium import API, CONTAINER, Agents
 from clusterspec.probes.waiting import Timeouts, eventually
@@ -26,7 +26,7 @@ _STARTUP_TIMEOUTS = Timeouts(within=420.0, every=2.0)
 def get_agents(target: Target) -> Agents:
     """Return the target's Cilium agents."""
     return Agents(
-        reach.api(target),
+        target_access.api(target),
         expand_text(target, NAMESPACE),
         expand_text(target, "{cilium agent}"),
         lambda namespace, pod, container: vantages.in_pod(target, namespace, pod, container=container),
@@ -126,7 +126,7 @@ class EndpointRemoved(FaultKind):
         namespace = expand_text(target, self.namespace)
         path = f"{API}/namespaces/{namespace}/ciliumendpoints/{self.pod}"
         eventually(
-            lambda: [pod.name for pod in kubernetes.pods(reach.api(target), namespace) if pod.ready],
+            lambda: [pod.name for pod in kubernetes.pods(target_access.api(target), namespace) if pod.ready],
             lambda ready: self.pod in ready,
             expected=f"the pod {self.pod} is ready",
             timeouts=_STARTUP_TIMEOUTS,

@@ -5,9 +5,9 @@ from __future__ import annotations
 import json
 from dataclasses import dataclass
 
-from clusterspec.faults import hosts, reach
+from clusterspec.faults import hosts, target_access
 from clusterspec.faults.kinds.base import FaultKind
-from clusterspec.faults.words import expand_text
+from clusterspec.faults.placeholders import expand_text
 from clusterspec.probes.cluster.etcd import Certificates, Status, endpoint, status
 from clusterspec.provisioning.target import Target
 
@@ -51,7 +51,7 @@ def list_alarms(target: Target) -> str:
 
 def has_low_quota(target: Target, node: str) -> bool:
     """Return whether the etcd member on a node responds and has a quota below 1 GiB."""
-    lab = reach.lab(target)
+    lab = target_access.lab(target)
     pki = lab.root(lab.controlplanes[0].name) / "etc/kubernetes/pki/etcd"
     files = Certificates(*(pki / name for name in _TLS_FILES.values()))
     member_status = status(
@@ -70,12 +70,12 @@ def _list_unstarted_members(target: Target) -> list[str]:
 
 def _run_etcdctl(target: Target, *argv: str) -> str:
     """Run etcdctl against the member of the first control-plane node. Raises OSError with its output."""
-    lab = reach.lab(target)
+    lab = target_access.lab(target)
     first_node = lab.controlplanes[0]
     pki = lab.root(first_node.name) / "etc/kubernetes/pki/etcd"
     files = (f"--{option}={pki / name}" for option, name in _TLS_FILES.items())
     program = str(lab.artifacts.bin / "etcdctl")
-    return reach.run_in_netns(
+    return target_access.run_in_netns(
         target, first_node.name, program, f"--endpoints={endpoint(first_node.address)}", *files, *argv
     )
 

@@ -14,9 +14,9 @@ from datetime import UTC, datetime
 from functools import partial
 from pathlib import Path
 
-from clusterspec.faults import hosts, reach
+from clusterspec.faults import hosts, target_access
 from clusterspec.faults.kinds.base import FaultKind
-from clusterspec.faults.words import expand_text
+from clusterspec.faults.placeholders import expand_text
 from clusterspec.probes.cluster import leadership
 from clusterspec.probes.kubernetes import api_health
 from clusterspec.probes.waiting import Timeouts, eventually
@@ -75,10 +75,10 @@ class FileChanged(FaultKind):
 
     def _is_reverted(self, target: Target, host: str, program: str) -> bool:
         is_restored = not any(map(has_backup, self._resolve_files(target, host)))
-        return is_restored and (not program or reach.is_service_running(target, host, program))
+        return is_restored and (not program or target_access.is_service_running(target, host, program))
 
     def _resolve_files(self, target: Target, host: str) -> list[Path]:
-        root = reach.lab(target).root(host)
+        root = target_access.lab(target).root(host)
         first, *others = (root / expand_text(target, path).lstrip("/") for path in self.paths)
         return [first, *(file for file in others if file.parent.exists())]
 
@@ -116,13 +116,13 @@ class FileMade(FaultKind):
         return self.on == LAYER_00
 
     def _why_not(self, target: Target) -> str | None:
-        if (lab := reach.find_lab(target)) is None:
-            return reach.NO_MACHINES
+        if (lab := target_access.find_lab(target)) is None:
+            return target_access.NO_MACHINES
         is_missing = self.on == LAYER_00 and not (lab.persistent / self.path).exists()
         return f"{LAYER_00} has no {self.path}" if is_missing else None
 
     def _where(self, target: Target) -> Iterable[str]:
-        lab = reach.lab(target)
+        lab = target_access.lab(target)
         roots = {LAYER_00: lab.persistent, OPERATOR: lab.state, HYPERVISOR: lab.workspace / "disks"}
         root = roots.get(self.on) or lab.root(hosts.select_one(target, self.on))
         return (str(root / self.path),)
@@ -208,11 +208,11 @@ def _get_backup_path(file: Path) -> Path:
 
 def _restart(target: Target, host: str, program: str, *, api: bool = False) -> None:
     """Restart a service and wait for it. An API server is killed, because a graceful shutdown takes a minute."""
-    root = reach.lab(target).root(host)
+    root = target_access.lab(target).root(host)
     # A machine that is off reads the files at its next boot.
-    if program and (root / "run/service" / program).exists() and reach.is_on(target, host):
+    if program and (root / "run/service" / program).exists() and target_access.is_on(target, host):
         supervisor.send_command(root, program, "-k" if api else "-r")
-        reach.await_restart(target, host, program)
+        target_access.await_restart(target, host, program)
         if (host, program) == ("parent", "pdns"):
             # For some seconds the public resolver would answer from the delegation in its cache.
             _restart(target, "internet", "pdns-recursor")
@@ -228,7 +228,7 @@ def _restart(target: Target, host: str, program: str, *, api: bool = False) -> N
 
 
 def _await_leaders(target: Target) -> None:
-    api, since = reach.api(target), datetime.now(UTC)
+    api, since = target_access.api(target), datetime.now(UTC)
     eventually(
         lambda: [leadership.get_leadership(api, component) for component in _LEADER_ELECTED_COMPONENTS],
         lambda leases: all(

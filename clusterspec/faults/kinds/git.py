@@ -6,9 +6,9 @@ from collections.abc import Generator, Iterable, Mapping
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
 
-from clusterspec.faults import reach
+from clusterspec.faults import target_access
 from clusterspec.faults.kinds.base import Change, FaultKind
-from clusterspec.faults.words import expand_text
+from clusterspec.faults.placeholders import expand_text
 from clusterspec.inventory import LeftOut
 from clusterspec.probes.gitops import git
 from clusterspec.probes.vantage import Vantage
@@ -53,12 +53,12 @@ class BranchPushed(FaultKind):
             )
         files = {path: expand_text(target, text) for path, text in self.files.items()}
         with ExitStack() as stack:
-            remote = git_repository.remote(target.inventory, reach.api(target), stack, pushes=True)
+            remote = git_repository.remote(target.inventory, target_access.api(target), stack, pushes=True)
             git_repository.push(target.vantages["workstation"], remote, self.branch, files)
 
     def _revert(self, target: Target, _place: str, _saved: None) -> None:
         with ExitStack() as stack:
-            remote = git_repository.remote(target.inventory, reach.api(target), stack, pushes=True)
+            remote = git_repository.remote(target.inventory, target_access.api(target), stack, pushes=True)
             git_repository.remove(target.vantages["workstation"], remote, self.branch)
 
     def _is_reverted(self, target: Target, _place: str, _saved: None) -> bool:
@@ -66,7 +66,7 @@ class BranchPushed(FaultKind):
 
     def _has_branch(self, target: Target) -> bool:
         with ExitStack() as stack:
-            remote = git_repository.remote(target.inventory, reach.api(target), stack, pushes=True)
+            remote = git_repository.remote(target.inventory, target_access.api(target), stack, pushes=True)
             return bool(git.branches(target.vantages["workstation"], remote, self.branch))
 
 
@@ -96,5 +96,5 @@ class TextCommitted(Change):
 @contextmanager
 def _open_branch(target: Target) -> Generator[tuple[Vantage, git.Remote, str]]:
     with ExitStack() as stack:
-        remote = git_repository.remote(target.inventory, reach.api(target), stack, pushes=True)
+        remote = git_repository.remote(target.inventory, target_access.api(target), stack, pushes=True)
         yield target.vantages["workstation"], remote, expand_text(target, "{gitops.branch}")

@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from clusterspec.faults import reach
+from clusterspec.faults import target_access
 from clusterspec.faults.kinds.base import Change
 from clusterspec.faults.kinds.kubernetes import get
 from clusterspec.faults.kinds.patches import apply_patch, invert_patch
@@ -146,7 +146,7 @@ def explain_unavailable(target: Target, party: str = "") -> str | None:
         return f"the inventory has no identity provider of the kind {KEYCLOAK}"
     if party and party not in target.inventory.relying_parties:
         return f"the inventory has no [relying_parties.{party}]"
-    return None if reach.find_lab(target) else reach.NO_MACHINES
+    return None if target_access.find_lab(target) else target_access.NO_MACHINES
 
 
 def _get_client_id(target: Target, party: str) -> str:

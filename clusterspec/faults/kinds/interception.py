@@ -10,7 +10,7 @@ import sys
 from dataclasses import dataclass
 from pathlib import Path
 
-from clusterspec.faults import reach
+from clusterspec.faults import target_access
 from clusterspec.faults.doubles import intercepting_proxy
 from clusterspec.faults.kinds.base import FaultKind
 from clusterspec.provisioning.lab import machine, network
@@ -35,7 +35,7 @@ class ProxyStarted(FaultKind):
         return str(target.inventory.vips.dns)
 
     def _inject(self, target: Target, _place: str, saved: str) -> None:
-        lab = reach.lab(target)
+        lab = target_access.lab(target)
         if list_proxy_pids(lab.name):
             return
         netns = network.NETNS / network.namespace(lab.name, _HOST)
@@ -60,12 +60,12 @@ class ProxyStarted(FaultKind):
         )
 
     def _revert(self, target: Target, _place: str, _saved: str) -> None:
-        for pid in list_proxy_pids(reach.lab(target).name):
+        for pid in list_proxy_pids(target_access.lab(target).name):
             with contextlib.suppress(ProcessLookupError):
                 os.kill(pid, signal.SIGKILL)
 
     def _is_reverted(self, target: Target, _place: str, _saved: str) -> bool:
-        return not list_proxy_pids(reach.lab(target).name)
+        return not list_proxy_pids(target_access.lab(target).name)
 
 
 def list_proxy_pids(lab: str) -> list[int]:

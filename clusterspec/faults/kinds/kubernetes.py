@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from typing import Any
 from urllib.parse import quote
 
-from clusterspec.faults import hosts, reach
+from clusterspec.faults import hosts, target_access
 from clusterspec.faults.kinds.base import FaultKind
 from clusterspec.faults.kinds.patches import (
     EACH,
@@ -22,7 +22,7 @@ from clusterspec.faults.kinds.patches import (
     is_patch_applied,
     resolve_patch,
 )
-from clusterspec.faults.words import expand_json, expand_text
+from clusterspec.faults.placeholders import expand_json, expand_text
 from clusterspec.jsonobjects import part
 from clusterspec.kube.conditions import is_observed
 from clusterspec.kube.flux import GROUP, OWNER
@@ -103,7 +103,7 @@ class ObjectChanged(OfCluster):
         if not path.endswith(_WILDCARD_SUFFIX):
             return (path,)
         collection = path.removesuffix(_WILDCARD_SUFFIX)
-        manifests = reach.api(target).list(collection, collection)
+        manifests = target_access.api(target).list(collection, collection)
         changed = [
             manifest
             for manifest in manifests
@@ -202,7 +202,9 @@ class ObjectAdded(FaultKind):
             return ()
         namespace = place.partition("/namespaces/")[2].partition("/")[0]
         selector = ",".join(f"{key}={value}" for key, value in labels.items())
-        return reach.api(target).list("pods", f"/api/v1/namespaces/{namespace}/pods", labelSelector=selector)
+        return target_access.api(target).list(
+            "pods", f"/api/v1/namespaces/{namespace}/pods", labelSelector=selector
+        )
 
 
 @dataclass(frozen=True, slots=True)
@@ -334,7 +336,7 @@ def is_settled(target: Target, path: str) -> bool:
 
 def get(target: Target, path: str) -> Json | None:
     """Return an object of the cluster by its path in the API; None if it does not exist."""
-    return reach.api(target).get(path, path, optional=True)
+    return target_access.api(target).get(path, path, optional=True)
 
 
 def send(target: Target, method: str, path: str, body: Json | None, *, fine: tuple[int, ...] = ()) -> None:
@@ -343,7 +345,7 @@ def send(target: Target, method: str, path: str, body: Json | None, *, fine: tup
     fine: HTTP error statuses to ignore.
     """
     content_type = _MERGE_PATCH_TYPE if method == "PATCH" else "application/json"
-    reply = reach.api(target).request(
+    reply = target_access.api(target).request(
         method, path, what=path, body=body, kind=content_type if body is not None else ""
     )
     if isinstance(reply, NetworkFailure):

@@ -9,10 +9,10 @@ from datetime import UTC, datetime, timedelta
 from http import HTTPStatus
 from typing import Any
 
-from clusterspec.faults import reach
+from clusterspec.faults import target_access
 from clusterspec.faults.kinds.base import FaultKind
 from clusterspec.faults.kinds.kubernetes import NOT_FOUND, ObjectChanged, get, send
-from clusterspec.faults.words import expand_text
+from clusterspec.faults.placeholders import expand_text
 from clusterspec.findings.catalogue import former_reasons
 from clusterspec.findings.finding import Finding
 from clusterspec.inventory import Planned
@@ -38,7 +38,7 @@ class Reconfigured(ObjectChanged):
         pods = f"/api/v1/namespaces/{workload['metadata']['namespace']}/pods"
         selector = ",".join(map("=".join, part(workload, "spec", "selector", "matchLabels").items()))
         patch = {"metadata": {"annotations": {"clusterspec/reloaded-for": why}}}
-        for pod in reach.api(target).list("pods", pods, labelSelector=selector):
+        for pod in target_access.api(target).list("pods", pods, labelSelector=selector):
             send(target, "PATCH", f"{pods}/{pod['metadata']['name']}", patch, fine=(NOT_FOUND,))
 
 
@@ -83,13 +83,13 @@ class Silenced(FaultKind):
 def prometheus(target: Target) -> Server:
     """Return the target's Prometheus. Raises `Failed`."""
     settings = Planned.of(target.inventory).metrics
-    return Backend(reach.api(target), settings.service, settings.port, settings.path)()
+    return Backend(target_access.api(target), settings.service, settings.port, settings.path)()
 
 
 def alertmanager(target: Target) -> Server:
     """Return the target's Alertmanager. Raises `Failed`."""
     settings = Planned.of(target.inventory).alerts
-    return Backend(reach.api(target), settings.service, settings.port, settings.path)()
+    return Backend(target_access.api(target), settings.service, settings.port, settings.path)()
 
 
 def detect_firing_alert(alert: str) -> Gate[Target]:

@@ -10,9 +10,9 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Any
 
-from clusterspec.faults import hosts, reach
+from clusterspec.faults import hosts, target_access
 from clusterspec.faults.kinds.base import Change
-from clusterspec.faults.words import expand_text
+from clusterspec.faults.placeholders import expand_text
 from clusterspec.provisioning.target import Target
 
 _RULES = {"unreachable": ("unreachable",), "direct": ("lookup", "main")}
@@ -63,24 +63,26 @@ class NetworkChanged(Change):
     def _read(self, target: Target, place: str) -> Any:
         host, setting_type, *arguments = place.split()
         if setting_type == "address":
-            return f" {arguments[0]} " in reach.run_in_netns(target, host, "ip", "-4", "-oneline", "address")
+            return f" {arguments[0]} " in target_access.run_in_netns(
+                target, host, "ip", "-4", "-oneline", "address"
+            )
         if setting_type in _RULES:
-            rules = reach.run_in_netns(target, host, "ip", "rule").splitlines()
+            rules = target_access.run_in_netns(target, host, "ip", "rule").splitlines()
             return any(line.startswith(f"{_PRIORITY}:") and arguments[0] in line for line in rules)
         if setting_type == "iptables":
             return _has_rule(target, host, arguments)
         if setting_type == "route":
-            output = reach.run_in_netns(
+            output = target_access.run_in_netns(
                 target, host, "ip", "-json", "-4", "route", "show", "exact", arguments[0]
             )
             return next(map(_format_route, json.loads(output or "[]")), None)
         if setting_type == "mtu":
             return int(
-                json.loads(reach.run_in_netns(target, host, "ip", "-json", "link", "show", *arguments))[0][
-                    "mtu"
-                ]
+                json.loads(
+                    target_access.run_in_netns(target, host, "ip", "-json", "link", "show", *arguments)
+                )[0]["mtu"]
             )
-        return reach.run_in_netns(target, host, "sysctl", "-n", *arguments).strip()
+        return target_access.run_in_netns(target, host, "sysctl", "-n", *arguments).strip()
 
     def _write(self, target: Target, place: str, value: Any) -> None:
         if self._same(self._read(target, place), value):
@@ -103,7 +105,7 @@ class NetworkChanged(Change):
             argv = ["ip", "link", "set", "dev", *arguments, "mtu", str(value)]
         else:
             argv = ["sysctl", "-q", "-w", f"{arguments[0]}={value}"]
-        reach.run_in_netns(target, host, *argv)
+        target_access.run_in_netns(target, host, *argv)
 
 
 def _format_route(route: dict[str, Any]) -> str:
@@ -117,7 +119,7 @@ def _format_route(route: dict[str, Any]) -> str:
 def _has_rule(target: Target, host: str, rule: list[str]) -> bool:
     """Return whether the rule exists. Raises OSError if iptables fails otherwise."""
     try:
-        reach.run_in_netns(target, host, *_build_iptables_command("-C", rule))
+        target_access.run_in_netns(target, host, *_build_iptables_command("-C", rule))
     except OSError as error:
         if "(1)" in str(error):  # iptables' exit status for a missing rule
             return False

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any, TypeGuard, cast
 
-from clusterspec.faults.words import expand_json, expand_text
+from clusterspec.faults.placeholders import expand_json, expand_text
 from clusterspec.provisioning.target import Target
 
 Json = dict[str, Any]

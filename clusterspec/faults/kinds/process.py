@@ -9,9 +9,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Literal
 
-from clusterspec.faults import hosts, reach
+from clusterspec.faults import hosts, target_access
 from clusterspec.faults.kinds.base import Change, FaultKind
-from clusterspec.faults.words import expand_text
+from clusterspec.faults.placeholders import expand_text
 from clusterspec.provisioning.lab import supervisor
 from clusterspec.provisioning.target import Power, Processes, Target
 
@@ -37,7 +37,11 @@ class ProgramInterrupted(FaultKind):
     def _why_not(self, target: Target) -> str | None:
         if self.by == "crash":
             return super(ProgramInterrupted, self)._why_not(target)
-        return None if reach.processes(target) else "the programs of this target cannot be stopped or paused"
+        return (
+            None
+            if target_access.processes(target)
+            else "the programs of this target cannot be stopped or paused"
+        )
 
     def _where(self, target: Target) -> Iterable[str]:
         return hosts.select(target, self.on)
@@ -50,14 +54,14 @@ class ProgramInterrupted(FaultKind):
             _require_process_control(target).stop(place, saved)
         if self.by == "pause":
             _require_process_control(target).pause(place, saved)
-        if self.by in {"kill", "crash"} and (lab := reach.find_lab(target)):
+        if self.by in {"kill", "crash"} and (lab := target_access.find_lab(target)):
             supervisor.send_command(lab.root(place), saved, "-k")
         if self.by == "crash":
-            reach.await_restart(target, place, saved)
+            target_access.await_restart(target, place, saved)
 
     def _revert(self, target: Target, place: str, saved: str) -> None:
         if self.by == "crash":
-            reach.clear_crash_records(target, place)
+            target_access.clear_crash_records(target, place)
         elif self.by == "pause":
             _require_process_control(target).resume(place, saved)
         else:
@@ -65,7 +69,9 @@ class ProgramInterrupted(FaultKind):
 
     def _is_reverted(self, target: Target, place: str, saved: str) -> bool:
         # Outside a lab the service state cannot be read, so a successful start command is enough.
-        return reach.find_lab(target) is None or reach.is_service_running(target, place, saved)
+        return target_access.find_lab(target) is None or target_access.is_service_running(
+            target, place, saved
+        )
 
 
 @dataclass(frozen=True, slots=True)
@@ -80,7 +86,7 @@ class ProgramAdded(FaultKind):
         return hosts.select(target, self.on)
 
     def _inject(self, target: Target, place: str, _saved: None) -> None:
-        reach.lab(target).declare(place, self.program, "/bin/sh", "-c", self.script)
+        target_access.lab(target).declare(place, self.program, "/bin/sh", "-c", self.script)
 
     def _revert(self, target: Target, place: str, _saved: None) -> None:
         definition, live, hidden = self._get_service_dirs(target, place)
@@ -98,7 +104,7 @@ class ProgramAdded(FaultKind):
         return not any(folder.exists() for folder in self._get_service_dirs(target, place))
 
     def _get_service_dirs(self, target: Target, place: str) -> tuple[Path, Path, Path]:
-        root = reach.lab(target).root(place)
+        root = target_access.lab(target).root(place)
         services = root / "run/service"
         return root / "etc/s6" / self.program, services / self.program, services / f".{self.program}"
 
@@ -113,7 +119,11 @@ class PoweredOff(Change):
     on: str
 
     def _why_not(self, target: Target) -> str | None:
-        return None if reach.power(target) else "the machines of this target cannot be switched on or off"
+        return (
+            None
+            if target_access.power(target)
+            else "the machines of this target cannot be switched on or off"
+        )
 
     def _where(self, target: Target) -> Iterable[str]:
         return [name for name in hosts.select(target, self.on) if self._read(target, name)]
@@ -129,14 +139,14 @@ class PoweredOff(Change):
 
 
 def _require_process_control(target: Target) -> Processes:
-    controller = reach.processes(target)
+    controller = target_access.processes(target)
     if controller is None:
-        raise OSError(f"{target.name}: {reach.NO_MACHINES}")
+        raise OSError(f"{target.name}: {target_access.NO_MACHINES}")
     return controller
 
 
 def _require_power_control(target: Target) -> Power:
-    controller = reach.power(target)
+    controller = target_access.power(target)
     if controller is None:
-        raise OSError(f"{target.name}: {reach.NO_MACHINES}")
+        raise OSError(f"{target.name}: {target_access.NO_MACHINES}")
     return controller

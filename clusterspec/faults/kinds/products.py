@@ -11,12 +11,12 @@ from typing import Any
 
 from cryptography.hazmat.primitives.asymmetric.rsa import generate_private_key
 
-from clusterspec.faults import reach
+from clusterspec.faults import target_access
 from clusterspec.faults.kinds import identity
 from clusterspec.faults.kinds.base import Change, FaultKind
 from clusterspec.faults.kinds.certificates import sign_certificate
 from clusterspec.faults.kinds.kubernetes import NOT_FOUND, get, send
-from clusterspec.faults.words import expand_json, expand_text
+from clusterspec.faults.placeholders import expand_json, expand_text
 from clusterspec.jsonobjects import parse_json_object
 from clusterspec.probes.oidc.relying_party import Access, basic
 from clusterspec.probes.outcomes import NetworkFailure
@@ -38,13 +38,13 @@ class AddedToVault(FaultKind):
     body: Mapping[str, Any]
 
     def _inject(self, target: Target, _place: str, _saved: None) -> None:
-        vault_api.as_root(reach.lab(target)).send("POST", self.path, self.body)
+        vault_api.as_root(target_access.lab(target)).send("POST", self.path, self.body)
 
     def _revert(self, target: Target, _place: str, _saved: None) -> None:
-        vault_api.as_root(reach.lab(target)).send("DELETE", self.path)
+        vault_api.as_root(target_access.lab(target)).send("DELETE", self.path)
 
     def _is_reverted(self, target: Target, _place: str, _saved: None) -> bool:
-        return vault_api.as_root(reach.lab(target)).get(self.path) is None
+        return vault_api.as_root(target_access.lab(target)).get(self.path) is None
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,7 +55,7 @@ class VaultPolicyExtended(Change):
     rule: str
 
     def _read(self, target: Target, _place: str) -> str:
-        response = vault_api.as_root(reach.lab(target)).get(f"sys/policies/acl/{self.name}")
+        response = vault_api.as_root(target_access.lab(target)).get(f"sys/policies/acl/{self.name}")
         if response is None:
             raise LookupError(f"Vault has no policy {self.name}")
         return response["data"]["policy"]
@@ -64,7 +64,9 @@ class VaultPolicyExtended(Change):
         return f"{saved}\n{self.rule}\n"
 
     def _write(self, target: Target, _place: str, value: str) -> None:
-        vault_api.as_root(reach.lab(target)).send("POST", f"sys/policies/acl/{self.name}", {"policy": value})
+        vault_api.as_root(target_access.lab(target)).send(
+            "POST", f"sys/policies/acl/{self.name}", {"policy": value}
+        )
 
 
 @dataclass(frozen=True, slots=True)
@@ -80,9 +82,9 @@ class TokenStored(FaultKind):
     def _inject(self, target: Target, place: str, _saved: None) -> None:
         if get(target, place) is None:
             token_request = {"ttl": self.ttl, "policies": ["none"], "no_default_policy": True}
-            auth = vault_api.as_root(reach.lab(target)).send("POST", "auth/token/create", token_request)[
-                "auth"
-            ]
+            auth = vault_api.as_root(target_access.lab(target)).send(
+                "POST", "auth/token/create", token_request
+            )["auth"]
             token = Secret(NAME, auth["client_token"])
             metadata = {"name": NAME, "annotations": {"accessor": auth["accessor"]}}
             send(
@@ -94,7 +96,7 @@ class TokenStored(FaultKind):
 
     def _revert(self, target: Target, place: str, _saved: None) -> None:
         if secret := get(target, place):
-            vault_api.as_root(reach.lab(target)).send(
+            vault_api.as_root(target_access.lab(target)).send(
                 "POST", "auth/token/revoke-accessor", secret["metadata"]["annotations"]
             )
             send(target, "DELETE", place, None, fine=(NOT_FOUND,))

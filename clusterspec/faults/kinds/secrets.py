@@ -14,7 +14,7 @@ from typing import Any
 
 from cryptography.hazmat.primitives.asymmetric.rsa import generate_private_key
 
-from clusterspec.faults import reach
+from clusterspec.faults import target_access
 from clusterspec.faults.kinds.base import FaultKind
 from clusterspec.faults.kinds.certificates import sign_certificate
 from clusterspec.faults.kinds.kubernetes import (
@@ -27,7 +27,7 @@ from clusterspec.faults.kinds.kubernetes import (
     send,
     workload_path,
 )
-from clusterspec.faults.words import expand_text
+from clusterspec.faults.placeholders import expand_text
 from clusterspec.probes.secret_stores import external_secrets
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.lab.units.layer_02_services import vault_api
@@ -60,7 +60,7 @@ class VaultSealed(FaultKind):
         return _get_vault_pod_paths(target)
 
     def _inject(self, target: Target, _place: str, saved: Json) -> None:
-        lab = reach.lab(target)
+        lab = target_access.lab(target)
         token = vault_api.root_token(lab)
         servers = [vault_api.connect(lab, name, token=token) for name in saved]
         while sum(map(_is_sealed, servers)) < self.number:
@@ -141,7 +141,7 @@ class SealingKeyAdded(FaultKind):
     def _save(self, target: Target, place: str) -> list[str]:
         """Return the paths of the Secrets with the sealing key pairs."""
         collection = _get_secrets_path(place)
-        key_secrets = reach.api(target).list(
+        key_secrets = target_access.api(target).list(
             collection, collection, labelSelector=f"{_SEALING_KEY_LABEL}=active"
         )
         if not key_secrets:
@@ -241,7 +241,7 @@ def _list_unsynced_paths(target: Target) -> list[str]:
 
     Generator-only ExternalSecrets are excluded, because each refresh would generate another value.
     """
-    api = reach.api(target)
+    api = target_access.api(target)
     base = f"/apis/{external_secrets.version(api)}"
     stores = [
         f"{base}/clustersecretstores/{store.name}"

@@ -18,7 +18,7 @@ from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec, x25519
 
-from clusterspec.faults import hosts, reach
+from clusterspec.faults import hosts, target_access
 from clusterspec.faults.kinds import files
 from clusterspec.faults.kinds.base import Change, FaultKind
 from clusterspec.inventory import Planned
@@ -49,7 +49,7 @@ def open_survey(target: Target) -> Generator[Survey]:
         yield tailnet.survey(
             target.inventory,
             target.vantages["vps"],
-            lambda name: credential_files.file(target.inventory, reach.api(target), name, stack),
+            lambda name: credential_files.file(target.inventory, target_access.api(target), name, stack),
         )
 
 
@@ -89,7 +89,7 @@ class _InTailnet(FaultKind):
 
     def _why_not(self, target: Target, /) -> str | None:
         return explain_first_unmet(target.inventory, _REQUIRED_INVENTORY_KEYS) or (
-            None if reach.find_lab(target) else reach.NO_MACHINES
+            None if target_access.find_lab(target) else target_access.NO_MACHINES
         )
 
     def _where(self, target: Target, /) -> Iterable[str]:
@@ -136,7 +136,7 @@ class PreferenceSet(_InTailnet, Change):
     def _get_client(self, target: Target, place: str) -> Client:
         if place == "vps":
             return Client(target.vantages["vps"], Planned.of(target.inventory).tailnet.client)
-        return clients.client(reach.lab(target), place)
+        return clients.client(target_access.lab(target), place)
 
 
 @dataclass(frozen=True, slots=True)
@@ -224,7 +224,7 @@ class KeyEnds(_InTailnet):
     def _revert(self, target: Target, place: str, saved: str) -> None:
         _set_expiry(target, saved, None)
         if not self.days:
-            clients.join(reach.lab(target), place)
+            clients.join(target_access.lab(target), place)
 
     def _is_reverted(self, target: Target, place: str, _saved: str) -> bool:
         member = _find_member(target, place)
@@ -233,7 +233,7 @@ class KeyEnds(_InTailnet):
 
 def _set_expiry(target: Target, node: str, expiry: str | None) -> None:
     """Write a key expiry to the Headscale database, because the 0.26 API can only expire keys immediately."""
-    file = reach.lab(target).root(control.HOST) / "var/lib/headscale/db.sqlite"
+    file = target_access.lab(target).root(control.HOST) / "var/lib/headscale/db.sqlite"
     with contextlib.closing(sqlite3.connect(file)) as database, database:
         database.execute("UPDATE nodes SET expiry = ? WHERE id = ?", (expiry, node))
 
@@ -249,7 +249,7 @@ class JoinedAgain(_InTailnet):
         if not self._list_duplicates(target, place, saved):
             files.back_up_file(self._get_state_file(target, place))
             self._edit_state_while_stopped(target, place, lambda file: file.write_text("{}"))
-            clients.join(reach.lab(target), place)
+            clients.join(target_access.lab(target), place)
 
     def _revert(self, target: Target, place: str, saved: str) -> None:
         self._edit_state_while_stopped(target, place, files.restore)
@@ -267,10 +267,13 @@ class JoinedAgain(_InTailnet):
         return [member for member in _list_members(target) if member.name == place and member.id != saved]
 
     def _get_state_file(self, target: Target, place: str) -> Path:
-        return reach.lab(target).root(place) / clients.STATE.lstrip("/")
+        return target_access.lab(target).root(place) / clients.STATE.lstrip("/")
 
     def _edit_state_while_stopped(self, target: Target, place: str, change: Callable[[Path], object]) -> None:
-        machine, service = control.machine(reach.lab(target), place), f"/run/service/{clients.PROGRAM}"
+        machine, service = (
+            control.machine(target_access.lab(target), place),
+            f"/run/service/{clients.PROGRAM}",
+        )
         machine.run(["s6-svc", "-wd", "-d", service])
         try:
             change(self._get_state_file(target, place))
@@ -286,7 +289,7 @@ class FullSegmentsInvited(_InTailnet, Change):
     """
 
     def _read(self, target: Target, place: str) -> bool:
-        return "advmss" in reach.run_in_netns(
+        return "advmss" in target_access.run_in_netns(
             target, place, "ip", "route", "show", *self._build_route_arguments(target)
         )
 
@@ -296,7 +299,7 @@ class FullSegmentsInvited(_InTailnet, Change):
     def _write(self, target: Target, place: str, value: Any) -> None:
         if value != self._read(target, place):
             arguments = ("add" if value else "del", *self._build_route_arguments(target), "advmss", "1460")
-            reach.run_in_netns(target, place, "ip", "route", *arguments)
+            target_access.run_in_netns(target, place, "ip", "route", *arguments)
 
     def _build_route_arguments(self, target: Target) -> tuple[str, ...]:
         return (f"{target.inventory.vips.dns}/32", "dev", clients.INTERFACE, "table", "52")
@@ -310,7 +313,7 @@ class Certificate:
 
     def __call__(self, target: Target, file: Path) -> None:
         """Replace the certificate in this file."""
-        authority = control.files(reach.lab(target).state)[AUTHORITY]
+        authority = control.files(target_access.lab(target).state)[AUTHORITY]
         old = x509.load_pem_x509_certificate(file.read_bytes())
         key, signer = (private_key(path.with_suffix(".key").read_bytes()) for path in (file, authority))
         if not (

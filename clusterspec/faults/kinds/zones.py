@@ -9,9 +9,9 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Any
 
-from clusterspec.faults import reach
+from clusterspec.faults import target_access
 from clusterspec.faults.kinds.base import Change
-from clusterspec.faults.words import expand_text
+from clusterspec.faults.placeholders import expand_text
 from clusterspec.probes.nameservers import powerdns, serials
 from clusterspec.probes.nameservers.dns import Answer, query
 from clusterspec.probes.outcomes import CannotObserve
@@ -104,7 +104,7 @@ class ZoneChanged(Change):
         if self.server == VPS or (_is_soa(place) and target.inventory.vps is not None):
             # After a fault in the SOA refresh, the secondary would otherwise wait for hours.
             run(target, VPS, "pdns_control", "retrieve", target.inventory.cluster.domain)
-        processes = reach.processes(target)
+        processes = target_access.processes(target)
         if self.restarts and processes is not None:
             program = expand_text(target, self.restarts)
             processes.stop("vps", program)
@@ -200,7 +200,7 @@ def get_server_vantage(target: Target, at: str) -> Vantage:
     """Return where to run PowerDNS commands: the primary's pod or the VPS. Raises CannotObserve."""
     if at == VPS:
         return target.vantages["vps"]
-    inventory, api = target.inventory, reach.api(target)
+    inventory, api = target.inventory, target_access.api(target)
     pod = powerdns.pod(api, inventory.services["powerdns"].namespace, str(inventory.vips.dns))
     return vantages.in_pod(target, pod.namespace, pod.name)
 

@@ -13,7 +13,7 @@ from clusterspec.findings.ref import Ref
 from clusterspec.health.backups import data, inline_volumes, restores
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import table
-from clusterspec.reports import ignoring
+from clusterspec.reports import gitignore
 from clusterspec.state.formats import Document, Format, Newer
 
 FOLDER = "backups"
@@ -49,7 +49,7 @@ def recall(snapshot: Snapshot, out: Path, forget: Collection[str] = ()) -> Snaps
         if data.last_copy(recalled, stored, backup)
     }
     if before is not None and current != before:
-        ignoring.create_ignored_folder(out)
+        gitignore.create_ignored_folder(out)
         # The run itself reports a folder that cannot be written.
         with suppress(OSError):
             FORMAT.write(file, {"backups": current})

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from clusterspec.inventory.problem import UserError
-from clusterspec.provisioning.lab.artifacts import build, conda, system, watching
+from clusterspec.provisioning.lab.artifacts import build, build_display, conda, system
 
 _TOOLS = ("kubectl", "kustomize", "helm")
 
@@ -34,18 +34,18 @@ def main(arguments: Sequence[str] | None = None) -> int:
         if args.list:
             _print_line("\n".join(map(str, build.status())))
         elif args.only:
-            with watching.show_build_progress(args.only) as progress:
+            with build_display.show_build_progress(args.only) as progress:
                 folder = build.build_artifact(args.only, progress)
             _print_line(str(folder))
         elif args.source:
             _print_line(str(build.prepare_source_folder(args.source)))
         elif args.system:
-            with watching.show_build_progress(system.NAME) as progress:
+            with build_display.show_build_progress(system.NAME) as progress:
                 build.debian_system(progress)
         elif args.tools:
             _install_tools(args.tools)
         else:
-            with watching.show_build_progress() as progress:
+            with build_display.show_build_progress() as progress:
                 artifacts = build.ensure(progress)
             _print_line(f"programs in {artifacts.bin}")
     except UserError as problem:

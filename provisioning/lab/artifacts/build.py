@@ -26,9 +26,9 @@ from clusterspec.provisioning.lab.artifacts import (
 )
 from clusterspec.provisioning.lab.artifacts import pins as pinned
 from clusterspec.provisioning.lab.artifacts import system as systems
+from clusterspec.provisioning.lab.artifacts.cache_layout import CacheLayout, obtain
 from clusterspec.provisioning.lab.artifacts.lanes import Lanes
 from clusterspec.provisioning.lab.artifacts.pins import CondaPrograms, GoModule, Pins, Wheel
-from clusterspec.provisioning.lab.artifacts.places import CacheLayout, obtain
 from clusterspec.provisioning.lab.artifacts.progress import Progress, Task, silent
 from clusterspec.provisioning.lab.artifacts.supply import Supply
 from clusterspec.provisioning.lab.images import definitions, layout, seed

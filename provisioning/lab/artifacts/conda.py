@@ -11,9 +11,9 @@ from collections.abc import Iterable
 from pathlib import Path
 
 from clusterspec.inventory.problem import UserError
-from clusterspec.provisioning.lab.artifacts import cache, gobuild, pins, places, processes
+from clusterspec.provisioning.lab.artifacts import cache, cache_layout, gobuild, pins, processes
+from clusterspec.provisioning.lab.artifacts.cache_layout import CacheLayout
 from clusterspec.provisioning.lab.artifacts.pins import CondaPrograms
-from clusterspec.provisioning.lab.artifacts.places import CacheLayout
 from clusterspec.provisioning.lab.artifacts.progress import Progress, State, Task, silent
 
 _DOWNLOAD = Path(__file__).with_name("download.py")
@@ -50,7 +50,7 @@ def key(pin: CondaPrograms) -> str:
 
 def obtain(pin: CondaPrograms, place: CacheLayout, task: Task) -> Path:
     """Return the folder with the programs of ``pin``, from the cache or downloaded now."""
-    return places.obtain(
+    return cache_layout.obtain(
         pin.name, key(pin), lambda into: _download_programs(pin, into, place.log(pin.name), task), place, task
     )
 

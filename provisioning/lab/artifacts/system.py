@@ -19,9 +19,9 @@ from pathlib import Path, PurePath
 
 from clusterspec import paths
 from clusterspec.inventory.problem import UserError
-from clusterspec.provisioning.lab.artifacts import cache, mirrors, places, processes
+from clusterspec.provisioning.lab.artifacts import cache, cache_layout, mirrors, processes
+from clusterspec.provisioning.lab.artifacts.cache_layout import CacheLayout
 from clusterspec.provisioning.lab.artifacts.pins import Pins
-from clusterspec.provisioning.lab.artifacts.places import CacheLayout
 from clusterspec.provisioning.lab.artifacts.progress import State, Task
 from clusterspec.provisioning.lab.artifacts.system_path import SystemPath
 
@@ -75,7 +75,7 @@ def obtain(pins: Pins, place: CacheLayout, task: Task) -> Path:
         _install(packages(pins), folder, place.log(NAME), task, _download_options(pins, place, folder))
         _finalize_root(folder / "root")
 
-    places.obtain(NAME, key(pins), make, place, task)
+    cache_layout.obtain(NAME, key(pins), make, place, task)
     return folder_of(pins, place)
 
 

@@ -6,10 +6,10 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
-from clusterspec.provisioning.lab.artifacts import maven, places, pythons, source, unpacked
+from clusterspec.provisioning.lab.artifacts import cache_layout, maven, pythons, source, unpacked
 from clusterspec.provisioning.lab.artifacts import system as systems
+from clusterspec.provisioning.lab.artifacts.cache_layout import CacheLayout
 from clusterspec.provisioning.lab.artifacts.pins import DebianTree, GoModule, MavenTree, Pins, PythonTree
-from clusterspec.provisioning.lab.artifacts.places import CacheLayout
 from clusterspec.provisioning.lab.artifacts.progress import Task
 from clusterspec.provisioning.lab.artifacts.toolchain import Go
 
@@ -27,7 +27,9 @@ class Tree:
 
     def obtain(self, place: CacheLayout, task: Task) -> Path:
         """The folder, from the cache or built now."""
-        return places.obtain(self.name, self.key, lambda folder: self.make(place, folder, task), place, task)
+        return cache_layout.obtain(
+            self.name, self.key, lambda folder: self.make(place, folder, task), place, task
+        )
 
 
 def list_trees(

@@ -8,7 +8,7 @@ import pytest
 
 from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab.artifacts import (
-    places,
+    cache_layout,
     processes,
 )
 from clusterspec.provisioning.lab.artifacts.lanes import Lanes
@@ -35,8 +35,8 @@ def test_a_failure_ends_the_other_lanes_and_is_the_only_one_told(place):
     slow, other = Task(lanes.progress, "etcd", 1, 2), Task(lanes.progress, "gitea", 2, 2)
     with pytest.raises(UserError, match="no such package"):
         lanes.run(
-            [lambda: places.obtain("etcd", KEY, endless, place, slow), lambda: never.append(1)],
-            [lambda: places.obtain("gitea", KEY, broken, place, other)],
+            [lambda: cache_layout.obtain("etcd", KEY, endless, place, slow), lambda: never.append(1)],
+            [lambda: cache_layout.obtain("gitea", KEY, broken, place, other)],
         )
     assert [tick.name for tick in ticks if tick.state.final] == ["gitea"]
     assert not never

@@ -12,8 +12,8 @@ import pytest
 
 from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab.artifacts import conda
+from clusterspec.provisioning.lab.artifacts.cache_layout import CacheLayout
 from clusterspec.provisioning.lab.artifacts.pins import Check, CondaPrograms
-from clusterspec.provisioning.lab.artifacts.places import CacheLayout
 from clusterspec.provisioning.lab.artifacts.progress import Task, silent
 
 

@@ -7,7 +7,7 @@ import sys
 def test_the_options_of_a_check_load_no_step_and_no_probe_of_a_product():
     program = """
 import sys
-from clusterspec.cli.owner import known_reasons
+from clusterspec.cli.user_settings import known_reasons
 from clusterspec.findings import catalogue
 known_reasons(["TargetDown", "LoginMissing", "PartiallyFailed"])
 catalogue.rule_of("BuildFailed"), catalogue.rule_of("HealthCheckFailed"), catalogue.rule_of("NotFound")

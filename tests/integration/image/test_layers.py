@@ -18,7 +18,7 @@ from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.image import build, layers
 from clusterspec.provisioning.image.build import BuiltImage
 from clusterspec.provisioning.image.layers import Layer
-from clusterspec.provisioning.lab.artifacts.places import CacheLayout
+from clusterspec.provisioning.lab.artifacts.cache_layout import CacheLayout
 from clusterspec.provisioning.lab.artifacts.progress import Task, silent
 from clusterspec.provisioning.lab.images import definitions
 from tests.architecture.code import PACKAGES, ROOT, modules

@@ -11,8 +11,8 @@ import pytest
 import tomli_w
 
 from clusterspec.inventory import load
-from clusterspec.nightly import order as orders
-from clusterspec.nightly.order import NightlyConfig, Refused
+from clusterspec.nightly import configuration as orders
+from clusterspec.nightly.configuration import NightlyConfig, Refused
 from clusterspec.preflight.specification import Specification
 from clusterspec.provisioning.existing import ExistingProvider
 from tests.integration.preflight.test_preflight import SCENARIOS

@@ -17,10 +17,10 @@ from clusterspec.inventory import load
 from clusterspec.inventory.__main__ import main
 from clusterspec.inventory.services import Acme
 from clusterspec.preflight import checks, table
+from clusterspec.preflight.required_programs import PROGRAMS
 from clusterspec.preflight.specification import Needs, ScenarioCollector, Specification
-from clusterspec.preflight.wanted import PROGRAMS
+from clusterspec.reports.api_permissions import EVERY_KIND
 from clusterspec.reports.console import Style
-from clusterspec.reports.requested import EVERY_KIND
 from tests.unit.discovery import paper
 from tests.unit.discovery.measure import LAB
 

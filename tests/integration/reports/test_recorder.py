@@ -11,8 +11,8 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.model import Verdict
+from clusterspec.reports.run_evaluation import evaluate_run
 from tests.unit.reports.test_recorder import ROOT, saved
 
 KILLED = """

@@ -4,7 +4,7 @@ import pytest
 
 from clusterspec.reports import brief
 from clusterspec.reports.digest import digest
-from clusterspec.reports.judge import evaluate_run
+from clusterspec.reports.run_evaluation import evaluate_run
 from tests.controllers import argocd_stories
 from tests.controllers.recording import Recording
 from tests.unit.verify import story

@@ -7,8 +7,8 @@ import pytest
 import yaml
 
 from clusterspec.reports.digest import Entry, digest
-from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.model import Cause
+from clusterspec.reports.run_evaluation import evaluate_run
 from clusterspec.verify import verdict
 from clusterspec.verify.attribution import Attribution
 from clusterspec.verify.comparison import Comparison

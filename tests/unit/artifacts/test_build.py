@@ -12,9 +12,9 @@ import pytest
 from clusterspec.provisioning.lab.artifacts import (
     build,
     cache,
+    cache_layout,
     gobuild,
     pins,
-    places,
     source,
     toolchain,
 )
@@ -26,15 +26,15 @@ KEY = cache.key({"input": b"1"})
 
 
 @pytest.fixture
-def place(tmp_path: Path) -> places.CacheLayout:
-    return places.CacheLayout(tmp_path)
+def place(tmp_path: Path) -> cache_layout.CacheLayout:
+    return cache_layout.CacheLayout(tmp_path)
 
 
-def obtain(place: places.CacheLayout, make: cache.Make) -> list[tuple[State, str]]:
+def obtain(place: cache_layout.CacheLayout, make: cache.Make) -> list[tuple[State, str]]:
     ticks: list[Tick] = []
     task = Task(ticks.append, "etcd", 1, 1)
     with contextlib.suppress(RuntimeError):
-        places.obtain("etcd", KEY, make, place, task)
+        cache_layout.obtain("etcd", KEY, make, place, task)
     return [(tick.state, tick.detail) for tick in ticks]
 
 
@@ -46,7 +46,7 @@ def fail(_: Path) -> None:
     raise RuntimeError
 
 
-def test_what_is_told_about_an_artifact(place: places.CacheLayout) -> None:
+def test_what_is_told_about_an_artifact(place: cache_layout.CacheLayout) -> None:
     entry = str(place.store.entry("etcd", KEY))
     assert obtain(place, fail) == [(State.BUILDING, ""), (State.FAILED, "RuntimeError")]
     assert obtain(place, fill) == [(State.BUILDING, ""), (State.BUILT, entry)]
@@ -56,7 +56,7 @@ def test_what_is_told_about_an_artifact(place: places.CacheLayout) -> None:
     assert obtain(place, fill) == [(State.BUILDING, detail), (State.BUILT, entry)]
 
 
-def test_gos_cache_stays_while_anybody_builds(place: places.CacheLayout) -> None:
+def test_gos_cache_stays_while_anybody_builds(place: cache_layout.CacheLayout) -> None:
     with gobuild.lock_build_cache(place.build_cache):
         assert not gobuild.discard(place.build_cache)
         assert place.build_cache.exists()

@@ -14,7 +14,7 @@ import pytest
 from clusterspec.inventory import load as load_inventory
 from clusterspec.inventory.problem import UserError
 from clusterspec.paths import LAB_INVENTORY
-from clusterspec.provisioning.lab import fixed, variants
+from clusterspec.provisioning.lab import fixed_settings, variants
 from clusterspec.provisioning.lab.artifacts import gobuild, pins
 from clusterspec.provisioning.lab.artifacts.toolchain import Go
 
@@ -65,7 +65,7 @@ def test_a_lab_of_another_version_is_refused_with_those_that_exist():
     with pytest.raises(
         UserError, match=r"no Kubernetes v1\.36\.3\n.*cluster\.kubernetes_version.*v1\.34\.3.*v1\.30\.3"
     ):
-        fixed.check(replace(lab, cluster=replace(lab.cluster, kubernetes_version="v1.36.3")))
+        fixed_settings.check(replace(lab, cluster=replace(lab.cluster, kubernetes_version="v1.36.3")))
 
 
 def test_the_common_flags_reach_the_packages_that_are_not_inlined() -> None:

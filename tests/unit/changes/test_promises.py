@@ -6,7 +6,7 @@ import pytest
 
 from clusterspec.health import Ref
 from clusterspec.reports.model import Verdict
-from clusterspec.runner.promises import ScenarioDependencies
+from clusterspec.runner.scenario_dependencies import ScenarioDependencies
 from tests.unit.changes.objects import by_name, fingerprint, made, service, shop, workload
 from tests.unit.reports.made import scenario, step
 

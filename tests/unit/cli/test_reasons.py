@@ -10,7 +10,7 @@ import pytest
 from clusterspec import paths
 from clusterspec.cli import main
 from clusterspec.cli.output import Failure
-from clusterspec.cli.owner import parse_disabled_rules
+from clusterspec.cli.user_settings import parse_disabled_rules
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.order import distinct, in_order
 from clusterspec.findings.ref import Ref

@@ -18,9 +18,9 @@ from clusterspec.probes.network.tcp import Connected
 from clusterspec.probes.outcomes import CannotObserve, Refused, TimedOut
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import html, junit, past, results, summary, terminal
-from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.model import Attachment, Cause, Run, Scenario, Step, Verdict
 from clusterspec.reports.roots import roots
+from clusterspec.reports.run_evaluation import evaluate_run
 from clusterspec.runner.causes import assign_causes, known_causes, with_causes
 from tests.unit.diagnosis.test_recordings import RECORDINGS, cause_of, evidence, made
 

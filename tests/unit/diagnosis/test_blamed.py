@@ -11,8 +11,8 @@ from clusterspec.findings.rule import Rule
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.reports import codec
 from clusterspec.reports.digest import digest
-from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.model import Cause, Run, Scenario, Step, Verdict
+from clusterspec.reports.run_evaluation import evaluate_run
 from clusterspec.runner.log import Log
 from clusterspec.runner.verdicts import Outcome
 from clusterspec.tracing.arbitration import assign_causes

@@ -11,10 +11,10 @@ from clusterspec.diagnosis.causes import RootCauseMatcher, discover
 from clusterspec.findings.finding import Finding
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.reports.causes import cause_of, finding_of
-from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.model import Cause, Run, Scenario, Step, Verdict
 from clusterspec.reports.roots import roots
-from clusterspec.runner.asserted import find_failing_elements
+from clusterspec.reports.run_evaluation import evaluate_run
+from clusterspec.runner.assertion_values import find_failing_elements
 from clusterspec.runner.causes import assign_causes
 from clusterspec.runner.log import Log
 from clusterspec.runner.verdicts import Outcome

@@ -18,7 +18,7 @@ from clusterspec.diagnosis.chapters import certificates
 from clusterspec.diagnosis.known_issue import Evidence, KnownIssue, has_violation, never
 from clusterspec.diagnosis.scenario import Name
 from clusterspec.faults import catalogue
-from clusterspec.faults.words import expand_text
+from clusterspec.faults.placeholders import expand_text
 from clusterspec.inventory.write import flatten_inventory
 from clusterspec.reports.model import Violation
 from tests.unit.diagnosis import (

@@ -20,8 +20,8 @@ from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import brief, console, html, summary
 from clusterspec.reports.causes import cause_of
 from clusterspec.reports.digest import digest
-from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.model import Cause, Run, Scenario, Step, Verdict, Violation
+from clusterspec.reports.run_evaluation import evaluate_run
 from clusterspec.runner.causes import assign_causes, with_causes
 from tests.unit.diagnosis import test_recordings as recordings
 from tests.unit.diagnosis.test_advice import NO_ETCD, plane, red

@@ -16,13 +16,13 @@ from clusterspec.applications.catalogue import APPLICATIONS
 from clusterspec.diagnosis import causes
 from clusterspec.diagnosis.known_issue import never
 from clusterspec.diagnosis.scenario import Name
-from clusterspec.faults import reach, symptoms
+from clusterspec.faults import symptoms, target_access
 from clusterspec.faults.catalogue import discover, map_causes_to_scenarios
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import kubernetes
 from clusterspec.faults.kinds.kubernetes import ObjectChanged
 from clusterspec.faults.kinds.together import Together
-from clusterspec.faults.words import expand_text
+from clusterspec.faults.placeholders import expand_text
 from clusterspec.inventory import load
 from clusterspec.probes.kubernetes import Workload
 from clusterspec.probes.outcomes import Refused
@@ -327,7 +327,7 @@ def test_a_symptom_is_asked_with_the_names_of_the_inventory(monkeypatch: pytest.
 
     here: Any = object()
     seen_from_here = dataclasses.replace(TARGET, vantages={"workstation": here})
-    monkeypatch.setattr(reach, "api", lambda _target: None)  # pyright: ignore[reportUnknownLambdaType]
+    monkeypatch.setattr(target_access, "api", lambda _target: None)  # pyright: ignore[reportUnknownLambdaType]
     monkeypatch.setattr(symptoms.kubernetes, "deployment", workload("Deployment"))
     monkeypatch.setattr(symptoms.kubernetes, "daemonset", workload("DaemonSet"))
     monkeypatch.setattr(symptoms.kubernetes, "pods", lambda _api, _namespace: ())

@@ -16,7 +16,7 @@ from typing import Any
 
 import pytest
 
-from clusterspec.faults import reach
+from clusterspec.faults import target_access
 from clusterspec.faults.fault import Kind
 from clusterspec.faults.kinds import (
     certificates,
@@ -406,10 +406,12 @@ def world(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> World:
         "power": made,
         "is_on": False,
     }.items():
-        monkeypatch.setattr(reach, name, lambda *_asked, value=value: value)
-    monkeypatch.setattr(reach, "run_in_netns", made.within)
+        monkeypatch.setattr(target_access, name, lambda *_asked, value=value: value)
+    monkeypatch.setattr(target_access, "run_in_netns", made.within)
     monkeypatch.setattr(
-        reach, "is_service_running", lambda _target, host, program: f"{host} {program}" not in made.down
+        target_access,
+        "is_service_running",
+        lambda _target, host, program: f"{host} {program}" not in made.down,
     )
     monkeypatch.setattr(zones, "run", made.run)
     monkeypatch.setattr(zones, "get_server_vantage", lambda *_asked: None)

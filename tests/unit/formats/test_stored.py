@@ -27,8 +27,8 @@ from clusterspec.provisioning import events
 from clusterspec.provisioning.rebuild.journal import Journal
 from clusterspec.reports import attachments, codec, history, node_ids, results, store
 from clusterspec.reports.__main__ import main
-from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.model import Verdict
+from clusterspec.reports.run_evaluation import evaluate_run
 
 OLDER, OLD = "5e76fb8", "06524b8e"
 RED, GREEN = "nodes-have-addresses", "nodes-have-version"

@@ -12,8 +12,8 @@ import pytest
 from clusterspec import paths
 from clusterspec.inventory import Bucket, Credential, Heartbeat, Issues, Nightly, load
 from clusterspec.nightly import bucket, delivery, heartbeat, issues, notifications
+from clusterspec.nightly.configuration import NightlyConfig
 from clusterspec.nightly.delivery import NotDelivered
-from clusterspec.nightly.order import NightlyConfig
 from clusterspec.provisioning.secret import Secret
 from tests.unit.nightly.services import CHECK, GATUS, LOST, TOKEN, TRICKLE, Reply, Services, services
 from tests.unit.nightly.test_channels import GREEN, RED

@@ -10,7 +10,7 @@ import yaml
 
 from clusterspec import cli, paths
 from clusterspec.inventory import load
-from clusterspec.nightly.order import NightlyConfig, with_fixed_context
+from clusterspec.nightly.configuration import NightlyConfig, with_fixed_context
 from clusterspec.provisioning.existing import ExistingProvider
 
 UNIT = "clusterspec-nightly@core"

@@ -11,7 +11,7 @@ import pytest
 
 from clusterspec.faults.catalogue import discover
 from clusterspec.faults.fault import Fault
-from clusterspec.nightly import planted_fault
+from clusterspec.nightly import fault_injection
 from clusterspec.nightly.judged_run import NewRunTracker, evaluate_saved_run, evaluate_session
 from clusterspec.nightly.outcome import Outcome
 from clusterspec.nightly.publication import publish_reports
@@ -19,8 +19,8 @@ from clusterspec.nightly.session import ProcessResult
 from clusterspec.provisioning.target import Target
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import publish
-from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.model import Cause, Run, Verdict
+from clusterspec.reports.run_evaluation import evaluate_run
 from clusterspec.verify import gate
 from tests.unit.faults.made import Recording
 from tests.unit.reports.made import pins, run, save, scenario
@@ -125,21 +125,22 @@ def test_each_day_has_the_next_fault_that_can_be_planted() -> None:
     faults = [fault(f"breaks_{name}", name) for name in ("a", "b", "d")]
     faults += [fault("breaks_c", "c", Recording(why_not="not here"))]
     days = [
-        planted_fault.plan_injection(faults, date.fromordinal(4000 + day), green, target) for day in range(4)
+        fault_injection.plan_injection(faults, date.fromordinal(4000 + day), green, target)
+        for day in range(4)
     ]
     assert [day and day.fault.slug for day in days] == ["breaks_a", "breaks_b", "breaks_a", "breaks_a"]
     (first, *_) = days
     assert first is not None
     assert first.tests == ("steps/a.py", "steps/b.py", "steps/c.py")
-    assert planted_fault.plan_injection(faults[2:], date.fromordinal(4000), green, target) is None
+    assert fault_injection.plan_injection(faults[2:], date.fromordinal(4000), green, target) is None
 
     noticed = run(scenario("a", Verdict.FAIL, id="a"), *named[1:])
-    assert planted_fault.check_detection(first, noticed) == []
-    assert planted_fault.check_detection(first, run(*named)) == [
+    assert fault_injection.check_detection(first, noticed) == []
+    assert fault_injection.check_detection(first, run(*named)) == [
         "The fault breaks_a was injected, but not detected by a."
     ]
     everything = run(*(scenario(name, Verdict.FAIL, id=name) for name in ("a", "b", "c")))
-    assert planted_fault.check_detection(first, everything) == [
+    assert fault_injection.check_detection(first, everything) == [
         "The fault breaks_a should not affect b and c, which did not pass."
     ]
 

@@ -15,8 +15,8 @@ from prometheus_client.parser import text_string_to_metric_families
 from clusterspec.inventory import Credential, Heartbeat, Issues, Nightly, load
 from clusterspec.inventory.nightly import Budgets
 from clusterspec.nightly import channels, command, memory, notifications
+from clusterspec.nightly.configuration import NightlyConfig
 from clusterspec.nightly.judged_run import RunEvaluation
-from clusterspec.nightly.order import NightlyConfig
 from clusterspec.nightly.outcome import NightlyRun, Outcome
 from clusterspec.reports.findings import RunFinding
 from clusterspec.reports.model import Verdict

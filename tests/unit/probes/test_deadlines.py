@@ -20,7 +20,7 @@ from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
 from clusterspec.reports.model import Verdict
 from clusterspec.runner import overload, verdicts
-from clusterspec.runner.places import ConcurrencyLimiter
+from clusterspec.runner.concurrency import ConcurrencyLimiter
 from tests.unit.probes.busy_host import BusyHost, host
 
 __all__ = ["host"]

@@ -19,7 +19,7 @@ from clusterspec.probes.nameservers.search_list import Lookup, ResolvConf
 from clusterspec.probes.network import traffic
 from clusterspec.probes.outcomes import Refused
 from clusterspec.probes.vantage import Completed, LocalVantage
-from clusterspec.steps.vocabulary.outside import Clients
+from clusterspec.steps.vocabulary.egress_clients import Clients
 
 HOST, RIGHT, WRONG = "acme.example.net", "198.51.100.7", "203.0.113.10"
 CLUSTER = "ns.svc.cluster.local svc.cluster.local cluster.local"

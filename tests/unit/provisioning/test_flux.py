@@ -12,7 +12,7 @@ import pytest
 
 from clusterspec.inventory import load
 from clusterspec.inventory.problem import UserError
-from clusterspec.provisioning.lab import certificates, fixed, topology
+from clusterspec.provisioning.lab import certificates, fixed_settings, topology
 from clusterspec.provisioning.lab.artifacts.build import Artifacts
 from clusterspec.provisioning.lab.images import definitions
 from clusterspec.provisioning.lab.lab import REPOSITORY, Lab
@@ -56,10 +56,10 @@ def test_every_setting_is_used(lab: Lab, tmp_path: Path) -> None:
 
 
 def test_an_inventory_that_contradicts_the_repository_is_refused(lab: Lab) -> None:
-    fixed.check(lab.inventory)
+    fixed_settings.check(lab.inventory)
     services = {**lab.inventory.services, "vault": replace(lab.inventory.services["vault"], namespace="safe")}
     with pytest.raises(UserError, match=r"services\.vault\.namespace must be vault"):
-        fixed.check(replace(lab.inventory, services=services))
+        fixed_settings.check(replace(lab.inventory, services=services))
 
 
 def test_a_unit_needs_what_its_kustomization_depends_on() -> None:

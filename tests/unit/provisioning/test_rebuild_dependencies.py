@@ -17,10 +17,10 @@ from clusterspec.provisioning.rebuild import (
     arrival,
     backends,
     dependencies,
+    host_locations,
     live,
     recoverability,
     restore_needs,
-    whereabouts,
 )
 
 NAMES = {
@@ -63,8 +63,8 @@ def inventory(root, **rebuild):
 @pytest.fixture
 def refusals(tmp_path, monkeypatch):
     """Return why a cluster with these further objects is not destroyed. No name is really resolved."""
-    monkeypatch.setattr(whereabouts, "_resolve_host", lambda host: NAMES.get(host, []))
-    monkeypatch.setattr(whereabouts, "_is_local", lambda _: False)
+    monkeypatch.setattr(host_locations, "_resolve_host", lambda host: NAMES.get(host, []))
+    monkeypatch.setattr(host_locations, "_is_local", lambda _: False)
     monkeypatch.setattr(live, "api", lambda _: SimpleNamespace(server="https://api.example.org:6443"))
 
     def ask(*items, remote="../origin.git", variables=None, unread=None, **rebuild):
@@ -334,7 +334,7 @@ def test_the_checkouts_own_server_counts(refusals):
 
 
 def test_a_machine_of_the_cluster_is_in_doubt(refusals, monkeypatch):
-    monkeypatch.setattr(whereabouts, "_is_local", lambda address: str(address) == "192.0.2.1")
+    monkeypatch.setattr(host_locations, "_is_local", lambda address: str(address) == "192.0.2.1")
     assert "this machine has the address of the Node one" in refusals()
 
 

@@ -7,7 +7,7 @@ from clusterspec import paths
 from clusterspec.inventory import InventoryErrors, as_existing, load, write
 from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.graph import plan
-from clusterspec.provisioning.lab import fixed, provider, variants
+from clusterspec.provisioning.lab import fixed_settings, provider, variants
 from clusterspec.provisioning.lab.artifacts import pins
 from clusterspec.provisioning.lab.images import definitions
 from clusterspec.provisioning.lab.units import discovery
@@ -51,7 +51,7 @@ def provider_of(*chosen):
 
 @pytest.mark.parametrize("name", variants.names())
 def test_a_variant_fits_the_lab(name):
-    fixed.check(load(composition.inventory([name])))
+    fixed_settings.check(load(composition.inventory([name])))
     assert plan(discovery.discover([name]))
     pinned = pins.load(variants=[name])
     versions = {one.name for one in (*pinned.condas, *pinned.modules, *pinned.wheels, *pinned.pythons)}

@@ -10,7 +10,6 @@ from pathlib import Path
 
 from clusterspec import text
 from clusterspec.reports import codec, past, results, store
-from clusterspec.reports.judge import evaluate_run, profiles
 from clusterspec.reports.model import (
     Phase,
     Pin,
@@ -19,6 +18,7 @@ from clusterspec.reports.model import (
     Step,
     Verdict,
 )
+from clusterspec.reports.run_evaluation import evaluate_run, profiles
 
 BEGAN = datetime(2025, 12, 10, 21, 4, 11, tzinfo=UTC)
 WORKSTATION, VPS, INTERNET, POD = "the operator's workstation", "the VPS", "the public internet", "a pod"

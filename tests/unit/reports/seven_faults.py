@@ -26,7 +26,7 @@ from clusterspec.probes.outcomes import CannotObserve, TimedOut
 from clusterspec.probes.pki.tls import Handshake
 from clusterspec.reports.model import Attachment, Observation, Run, Scenario, Step, Verdict
 from clusterspec.reports.store import RUN_FILE, load
-from clusterspec.runner.asserted import format_comparison
+from clusterspec.runner.assertion_values import format_comparison
 from tests.unit.diagnosis import by_hand_identity as identity
 from tests.unit.diagnosis import by_hand_names as names
 from tests.unit.diagnosis import by_hand_nodes as nodes

@@ -14,8 +14,8 @@ import pytest
 
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import junit, results
-from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.model import Phase, Run, Scenario, Step, Verdict
+from clusterspec.reports.run_evaluation import evaluate_run
 from tests.unit.reports.demonstration import demonstration
 from tests.unit.reports.made import (
     POD,

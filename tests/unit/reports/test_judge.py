@@ -6,9 +6,9 @@ from dataclasses import replace
 
 import pytest
 
-from clusterspec.reports.judge import evaluate_run, evaluate_scenario, profiles
 from clusterspec.reports.model import Cause, Incident, Phase, Pin, Run, Scenario, Step, Verdict
 from clusterspec.reports.pins import count_pinned
+from clusterspec.reports.run_evaluation import evaluate_run, evaluate_scenario, profiles
 from tests.unit.reports.made import POD, at, earlier, every_verdict, run, scenario, step
 
 PASS, FAIL, UNKNOWN = Verdict.PASS, Verdict.FAIL, Verdict.UNKNOWN

@@ -9,8 +9,8 @@ import pytest
 
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import attachments, history, merging, store
-from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.model import Run, Verdict
+from clusterspec.reports.run_evaluation import evaluate_run
 from tests.unit.reports.made import at, pins, run, save, scenario
 
 HOLDS, OTHER = scenario("a"), scenario("b")

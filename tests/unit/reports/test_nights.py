@@ -10,9 +10,9 @@ import pytest
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import html
 from clusterspec.reports.charts import chart, strip
-from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.model import Run, Verdict
 from clusterspec.reports.past import PastRun
+from clusterspec.reports.run_evaluation import evaluate_run
 from tests.unit.reports import nights
 from tests.unit.reports.made import earlier, run, scenario
 from tests.unit.reports.test_page import Page

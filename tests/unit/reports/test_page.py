@@ -16,8 +16,8 @@ from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import html, specification
 from clusterspec.reports.attachments import Evidence
 from clusterspec.reports.chapters import TITLES as CHAPTERS
-from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.model import Attachment, Run, Verdict
+from clusterspec.reports.run_evaluation import evaluate_run
 from tests.unit.reports.demonstration import demonstration
 from tests.unit.reports.made import at, earlier, every_verdict, phases, picture, pins, run, scenario, step
 from tests.unit.reports.test_documents import HOSTILE, hostile

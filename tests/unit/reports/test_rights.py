@@ -11,8 +11,8 @@ import yaml
 
 from clusterspec import rbac as rights
 from clusterspec.reports.__main__ import main
-from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.model import Run, Verdict
+from clusterspec.reports.run_evaluation import evaluate_run
 from tests.unit.reports.made import run, save, scenario
 
 LOOKS = scenario(

@@ -12,10 +12,10 @@ from clusterspec.inventory import InventoryErrors, load, needs, roadmap
 from clusterspec.provisioning.lab import stand_ins, variants
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import codec, html, results
-from clusterspec.reports.judge import evaluate_run, is_planned
 from clusterspec.reports.model import Observation, Pin, Roadmap, RoadmapLine, Roles, Run, Verdict
 from clusterspec.reports.roadmap import State
 from clusterspec.reports.roadmap import evaluate_lines as lines_of
+from clusterspec.reports.run_evaluation import evaluate_run, is_planned
 from clusterspec.runner import scenarios
 from clusterspec.runner.roadmap import resolve_selectors
 from tests.unit.reports.made import every_verdict, run, scenario, step

@@ -9,9 +9,9 @@ import pytest
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import html
 from clusterspec.reports.__main__ import with_causes
-from clusterspec.reports.judge import RunEvaluation, evaluate_run
 from clusterspec.reports.model import Incident, Observation, Run, Verdict
 from clusterspec.reports.roots import Root, list_run_reasons, roots
+from clusterspec.reports.run_evaluation import RunEvaluation, evaluate_run
 from tests.unit.reports import seven_faults
 from tests.unit.reports.made import run, scenario, step
 

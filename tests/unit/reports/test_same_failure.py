@@ -10,8 +10,8 @@ from clusterspec.probes.gitops.ownership import Holdings
 from clusterspec.probes.outcomes import Refused, Untrusted
 from clusterspec.reports.digest import digest
 from clusterspec.reports.findings import compare_findings
-from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.model import Cause, Observation, Run, Scenario, Step, Verdict
+from clusterspec.reports.run_evaluation import evaluate_run
 from clusterspec.tracing.arbitration import assign_causes
 from tests.unit.diagnosis.by_hand_gitops import ISSUED
 

@@ -16,8 +16,8 @@ from clusterspec.probes.waiting import NeverHappened, Seen, Timeouts, WaitReport
 from clusterspec.probes.web.ingresses import Ingress
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import phrases, publish, specification
-from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.model import NotJudged, Observation, Run, Step, Verdict
+from clusterspec.reports.run_evaluation import evaluate_run
 from clusterspec.runner import verdicts
 from tests.unit.reports.made import run, scenario, step
 

@@ -11,8 +11,8 @@ import pytest
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import pages, status
 from clusterspec.reports.chapters import TITLES
-from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.model import Run, Verdict
+from clusterspec.reports.run_evaluation import evaluate_run
 from tests.unit.reports.demonstration import demonstration
 from tests.unit.reports.made import earlier, run, scenario
 from tests.unit.reports.test_page import Page

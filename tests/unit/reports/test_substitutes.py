@@ -8,8 +8,8 @@ import pytest
 from clusterspec.provisioning.lab import stand_ins, variants
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import codec, html, results
-from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.model import Product, Roadmap, RoadmapLine, Run, StandIn, Verdict
+from clusterspec.reports.run_evaluation import evaluate_run
 from clusterspec.reports.substitutes import BUILD, CANNED, IMITATION, KINDS, PRODUCT
 from tests.unit.reports.made import run, scenario
 

@@ -8,7 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 from clusterspec.provisioning.events import Outcome, PhaseEvent, Wait
-from clusterspec.provisioning.lab.artifacts import progress, watching
+from clusterspec.provisioning.lab.artifacts import build_display, progress
 from clusterspec.provisioning.lab.artifacts.progress import Console, State, Tick
 from clusterspec.provisioning.terminal import units
 from clusterspec.provisioning.terminal.display import Display
@@ -150,7 +150,7 @@ def test_a_unit_has_one_line_however_often_it_runs_and_waits():
 def test_the_forecast_stays_with_the_artifacts_while_the_first_units_run(tmp_path):
     display, building = started(io.StringIO())[0], Units("building", 100.0, {}, 2)
     display.stage(building)
-    artifacts = watching.Watch(display, lambda: watching.Artifacts({}), tmp_path)
+    artifacts = build_display.Watch(display, lambda: build_display.Artifacts({}), tmp_path)
     artifacts(Tick("gitea", 1, 2, State.CACHED, 0))
     artifacts(Tick("etcd", 2, 2, State.BUILDING, 1))
     units.Watch(display, building).finished(PhaseEvent("b", "01", "pki", 0.0, 1.5, Outcome.READY))
@@ -162,7 +162,7 @@ def test_the_forecast_stays_with_the_artifacts_while_the_first_units_run(tmp_pat
 
 def test_artifacts_of_many_threads_have_a_line_each_and_are_measured(tmp_path):
     stream = io.StringIO()
-    watch = watching.Watch(started(stream)[0], lambda: watching.Artifacts({}), tmp_path)
+    watch = build_display.Watch(started(stream)[0], lambda: build_display.Artifacts({}), tmp_path)
 
     def build(name):
         for number in range(50):
@@ -175,4 +175,4 @@ def test_artifacts_of_many_threads_have_a_line_each_and_are_measured(tmp_path):
         list(threads.map(build, "abcdefgh"))
     lines = sorted(each.split() for each in stream.getvalue().splitlines()[2:] if ":" not in each.split()[0])
     assert lines == [[name, "built", "1:01"] for name in "abcdefgh"]
-    assert sorted(json.loads(watching.durations_file(tmp_path).read_text())) == list("abcdefgh")
+    assert sorted(json.loads(build_display.durations_file(tmp_path).read_text())) == list("abcdefgh")

@@ -5,8 +5,8 @@ from dataclasses import dataclass
 
 import pytest
 
+from clusterspec.provisioning.lab.artifacts.build_display import Artifacts
 from clusterspec.provisioning.lab.artifacts.progress import State, Tick
-from clusterspec.provisioning.lab.artifacts.watching import Artifacts
 from clusterspec.provisioning.terminal.forecast import Outlook, Span, Units, format_time_left
 from clusterspec.provisioning.terminal.reference import Artifact, Machine
 from clusterspec.runner.durations import Task

@@ -23,10 +23,10 @@ from clusterspec.probes.web.ingresses import Ingress
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import html, summary
 from clusterspec.reports.causes import cause_of, finding_of
-from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.model import Cause, Hop, Run, Scenario, Step, Verdict
 from clusterspec.reports.roots import find_unrelated_problems, roots
-from clusterspec.runner import asserted
+from clusterspec.reports.run_evaluation import evaluate_run
+from clusterspec.runner import assertion_values
 from clusterspec.runner.causes import assign_causes
 from clusterspec.tracing import walk
 from clusterspec.tracing.failed_step import Failure
@@ -301,7 +301,7 @@ def test_a_broken_object_is_found_behind_many_healthy_ones():
 
 
 def test_what_only_lacks_the_witness_has_not_failed_a_wait():
-    assert asserted.find_failing_elements(
+    assert assertion_values.find_failing_elements(
         ("good", "root", "bad"), lambda seen: "root" in seen and "bad" not in seen
     ) == ["bad"]
 

@@ -7,8 +7,8 @@ from clusterspec import changes, health
 from clusterspec.changes.key import Key
 from clusterspec.cli import check_result
 from clusterspec.reports.digest import digest
-from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.model import Run
+from clusterspec.reports.run_evaluation import evaluate_run
 from clusterspec.verify import verdict
 from clusterspec.verify.comparison import Comparison
 from clusterspec.verify.earlier import BaselineRun

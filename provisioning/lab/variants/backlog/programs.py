@@ -6,7 +6,7 @@ from pathlib import Path, PurePosixPath
 from typing import TYPE_CHECKING
 
 from clusterspec.provisioning.lab.artifacts import cache, pins, toolchain, trees
-from clusterspec.provisioning.lab.artifacts.places import CacheLayout
+from clusterspec.provisioning.lab.artifacts.cache_layout import CacheLayout
 
 if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab

@@ -11,8 +11,8 @@ from clusterspec.cli import check_result
 from clusterspec.health.backups import memory
 from clusterspec.reports import backups, check_page
 from clusterspec.reports.console import Style
-from clusterspec.reports.judge import evaluate_run
 from clusterspec.reports.model import Observation, Run, Scenario, Verdict
+from clusterspec.reports.run_evaluation import evaluate_run
 from clusterspec.text import clean
 from tests.apiserver.site import Site
 from tests.unit.health.backups import objects

@@ -14,8 +14,8 @@ from clusterspec.diagnosis.causes import name_of
 from clusterspec.faults.fault import Fault
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.provisioning.target import Target
-from clusterspec.reports.judge import Result, RunEvaluation
 from clusterspec.reports.model import Run, Scenario, Verdict
+from clusterspec.reports.run_evaluation import Result, RunEvaluation
 
 MAX_DETECTORS = 8
 """The maximum number of scenarios that must detect the fault. Each one waits for its full timeout."""

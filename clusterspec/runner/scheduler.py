@@ -16,7 +16,7 @@ from typing import Any
 import pytest
 from xdist.scheduler import LoadScheduling
 
-from clusterspec.runner import durations, forks, options, places
+from clusterspec.runner import concurrency, durations, forks, options
 from clusterspec.runner.durations import Task
 from clusterspec.runner.redactor import redactor
 from clusterspec.runner.shared import SharedRunState
@@ -33,8 +33,10 @@ class ScenarioScheduler(LoadScheduling):
 
     def __init__(self, config: pytest.Config, log: Any = None) -> None:
         super().__init__(config, log)
-        self._limiter = places.ConcurrencyLimiter(
-            places.get_base_concurrency(config), places.count_cpus(), is_adaptive=places.is_automatic(config)
+        self._limiter = concurrency.ConcurrencyLimiter(
+            concurrency.get_base_concurrency(config),
+            concurrency.count_cpus(),
+            is_adaptive=concurrency.is_automatic(config),
         )
         self._group_workers: dict[str, Any] = {}
         self._lock = threading.RLock()
@@ -83,7 +85,7 @@ class ScenarioScheduler(LoadScheduling):
         self._dispatch()
 
     def _poll_for_capacity(self) -> None:
-        while self.pending and not self._ended.wait(places.SAMPLE_SECONDS):
+        while self.pending and not self._ended.wait(concurrency.SAMPLE_SECONDS):
             with contextlib.suppress(OSError):  # a worker has died, which xdist is about to learn
                 self._dispatch()
 

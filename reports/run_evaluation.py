@@ -25,12 +25,12 @@ from dataclasses import dataclass, replace
 from clusterspec import text
 from clusterspec.findings.catalogue import list_names
 from clusterspec.findings.slugs import format_reason
-from clusterspec.reports import changes, findings, pins, requested, trends
+from clusterspec.reports import api_permissions, changes, findings, pins, trends
 from clusterspec.reports.changes import Changes
-from clusterspec.reports.judged import Result
 from clusterspec.reports.model import CHECK, RED, Incident, Pin, Run, Scenario, Step, Verdict
 from clusterspec.reports.past import PastRun
 from clusterspec.reports.pins import PLANNED
+from clusterspec.reports.scenario_result import Result
 
 NOTHING_PASSED = "No scenario passed."
 REQUIRES = "requires:"
@@ -210,7 +210,9 @@ def _find_contradiction(scenario: Scenario) -> str:
             if step.verdict is not Verdict.PASS:
                 return f"It was recorded as passed, but the step “{step.text}” is {step.verdict.value}."
         tags = {_strip_at_sign(tag) for tag in scenario.tags}
-        if "readonly" in tags and (write_permissions := requested.beyond_reading(scenario.rights, tags)):
+        if "readonly" in tags and (
+            write_permissions := api_permissions.beyond_reading(scenario.rights, tags)
+        ):
             return (
                 f"It has the tag @readonly, but needed permission to {text.join_with_and(write_permissions)}."
             )

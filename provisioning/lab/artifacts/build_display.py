@@ -13,7 +13,7 @@ from dataclasses import asdict, dataclass, field
 from pathlib import Path
 
 from clusterspec.provisioning.lab.artifacts import build, cache, pins, progress, system
-from clusterspec.provisioning.lab.artifacts.places import CacheLayout
+from clusterspec.provisioning.lab.artifacts.cache_layout import CacheLayout
 from clusterspec.provisioning.lab.artifacts.progress import Progress, State, Tick
 from clusterspec.provisioning.terminal import reference
 from clusterspec.provisioning.terminal.display import Display

@@ -8,7 +8,7 @@ from collections.abc import Callable, Mapping, Sequence
 from ipaddress import IPv4Address
 from typing import Any, cast
 
-from clusterspec.faults import hosts, reach
+from clusterspec.faults import hosts, target_access
 from clusterspec.inventory import Pool, Strict
 from clusterspec.inventory.cni import Cilium
 from clusterspec.probes.cluster import etcd
@@ -87,11 +87,11 @@ def _resolve_placeholder(target: Target, name: str, on: str) -> str:
 
 def _get_probe_image(target: Target) -> str:
     probe = _get_inventory_value(target.inventory, "probe")
-    return image_of(reach.api(target), probe.namespace, probe.daemonset)
+    return image_of(target_access.api(target), probe.namespace, probe.daemonset)
 
 
 def _find_secret_store(target: Target) -> str:
-    for store in external_secrets.stores(reach.api(target)):
+    for store in external_secrets.stores(target_access.api(target)):
         if store.kind == "ClusterSecretStore":
             return store.name
     raise LookupError("the cluster has no ClusterSecretStore")
@@ -102,7 +102,7 @@ def _find_dns_service(target: Target) -> str:
         _get_inventory_value(target.inventory, "services.powerdns").namespace,
         str(target.inventory.vips.dns),
     )
-    for service in powerdns.services(reach.api(target), namespace):
+    for service in powerdns.services(target_access.api(target), namespace):
         if vip in service.external_addresses:
             return service.name
     raise LookupError(f"no Service in namespace {namespace} has the address {vip}")
@@ -110,14 +110,14 @@ def _find_dns_service(target: Target) -> str:
 
 def _find_sealed_secret_path(target: Target) -> str:
     # Use the last SealedSecret: the first ones in the lab belong to backups, whose restore tests would fail too.
-    for secret in reversed(sealed_secrets.sealed_secrets(reach.api(target))):
+    for secret in reversed(sealed_secrets.sealed_secrets(target_access.api(target))):
         return f"/api/v1/namespaces/{secret.namespace}/secrets/{secret.name}"
     raise LookupError("the cluster has no SealedSecret")
 
 
 def _get_git_url(target: Target) -> str:
     gitops = _get_inventory_value(target.inventory, "gitops")
-    if repository := flux.repository(reach.api(target), gitops.namespace, gitops.source):
+    if repository := flux.repository(target_access.api(target), gitops.namespace, gitops.source):
         return repository.url
     raise LookupError(f"the cluster has no GitRepository {gitops.namespace}/{gitops.source}")
 
@@ -138,7 +138,7 @@ def _compute_etcd_quota(target: Target) -> str:
 def _find_website_service(target: Target) -> str:
     """Return the Service behind the test website."""
     namespace = _get_inventory_value(target.inventory, "services.test-app").namespace
-    ingresses = reach.api(target).list(
+    ingresses = target_access.api(target).list(
         "the Ingresses", f"/apis/networking.k8s.io/v1/namespaces/{namespace}/ingresses"
     )
     for ingress in ingresses:
@@ -151,7 +151,7 @@ def _strip_zone(inventory: Strict, host: str) -> str:
 
 
 def _get_pod_cidr(target: Target, node: str) -> str:
-    for cidr in pod_ranges(reach.api(target)).get(node, ()):
+    for cidr in pod_ranges(target_access.api(target)).get(node, ()):
         return str(ipaddress.ip_network(cidr))
     raise LookupError(f"node {node} has no pod CIDR")
 

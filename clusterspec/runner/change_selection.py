@@ -11,7 +11,7 @@ import pytest
 from clusterspec import changes, paths
 from clusterspec.inventory.write import flatten_inventory
 from clusterspec.runner import durations, log, options, scenarios
-from clusterspec.runner.promises import ScenarioDependencies
+from clusterspec.runner.scenario_dependencies import ScenarioDependencies
 from clusterspec.state import atomic
 from clusterspec.websites.promises import ANSWER, CERTIFICATES, LOGINS, RESOLVE
 

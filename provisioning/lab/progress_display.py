@@ -9,7 +9,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from clusterspec.provisioning import secret
-from clusterspec.provisioning.lab.artifacts import watching as artifacts
+from clusterspec.provisioning.lab.artifacts import build_display as artifacts
 from clusterspec.provisioning.lab.provider import LabProvider
 from clusterspec.provisioning.terminal import reference, units
 from clusterspec.provisioning.terminal.display import Display
