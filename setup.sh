@@ -93,11 +93,11 @@ install_packages() (
 install_kubectl() {
     PYTHONPATH=$here "$venv/bin/python" -P -c '
 import pathlib, sys
-from clusterspec.inventory.problem import Problem
+from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab.artifacts import conda
 try:
     conda.install(["kubectl"], pathlib.Path(sys.argv[1]))
-except Problem as problem:
+except UserError as problem:
     sys.exit(f"error: {problem}")' "$venv/bin"
 }
 

@@ -94,7 +94,7 @@ def _measure_check(server: ApiServer, what: str, *, status: int) -> dict[str, fl
 
 
 def measure_command(command: Sequence[str], folder: Path, what: str, *, status: int) -> dict[str, float]:
-    """Run a command, and return its time and its memory. Raises Problem if it ends with another status."""
+    """Run a command, and return its time and its memory. Raises UserError if it ends with another status."""
     environment = {**os.environ, "PYTHONPATH": str(paths.ROOT), "PYTHONDONTWRITEBYTECODE": ""}
     log, start_time = folder / "check.log", time.monotonic()
     with (

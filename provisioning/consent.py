@@ -52,7 +52,7 @@ def require_consent(
     (``confirmed_name``), an identity pinned in the inventory, and a cluster that still has this identity.
 
     Raises:
-        Problem: consent is missing, or names another cluster.
+        UserError: consent is missing, or names another cluster.
 
     """
     if target.provider == "lab":

@@ -155,7 +155,7 @@ def converge(
     Raises:
         PlanError: the graph is invalid, or the inventory lacks a gate's timeouts; nothing was started.
         ProvisioningFailed: the first unit that failed.
-        Problem: raised by ``lacking`` and passed on unchanged.
+        UserError: raised by ``lacking`` and passed on unchanged.
 
     """
     units = tuple(units)

@@ -31,7 +31,7 @@ def secret(inventory: Inventory, name: str, read_secret: ReadSecret) -> Secret:
     """Return the secret of one name in ``[credentials]``; ``read_secret`` is called only if it is needed.
 
     Raises:
-        Problem: the name, the file, the variable or the Secret's key does not exist, the command fails, or it is
+        UserError: the name, the file, the variable or the Secret's key does not exist, the command fails, or it is
             empty.
 
     """
@@ -90,7 +90,7 @@ def kubeconfig(inventory: Inventory) -> Path:
     This is the inventory's own file if that suffices. Its current context can change, so runs use ``access(…).path``.
 
     Raises:
-        Problem: the file does not exist, or is not a kubeconfig.
+        UserError: the file does not exist, or is not a kubeconfig.
 
     """
     paths = _find_kubeconfig_files(inventory)

@@ -172,7 +172,7 @@ class Console(NullListener):
 def read(path: Path) -> tuple[PhaseEvent, ...]:
     """The events of a file that ``PhaseLog`` wrote; none if the file does not exist.
 
-    An incomplete last line, which a kill during a write leaves, is ignored. Raises Problem for a newer format.
+    An incomplete last line, which a kill during a write leaves, is ignored. Raises UserError for a newer format.
     """
     if not path.exists():
         return ()

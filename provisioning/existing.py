@@ -46,7 +46,7 @@ class ExistingProvider:
         """Check that the API answers from the workstation, and that the cluster has the pinned identity and version.
 
         Raises:
-            Problem: the first check that failed.
+            UserError: the first check that failed.
 
         """
         workstation = vantages.open_all(self.inventory)["workstation"]
@@ -70,11 +70,11 @@ class ExistingProvider:
         )
 
     def build(self) -> Target:
-        """Raise Problem: an existing cluster is never built."""
+        """Raise UserError: an existing cluster is never built."""
         self._refuse("build")
 
     def destroy(self) -> None:
-        """Raise Problem: an existing cluster is never destroyed."""
+        """Raise UserError: an existing cluster is never destroyed."""
         self._refuse("destroy")
 
     def _find_context(self) -> Kubeconfig:

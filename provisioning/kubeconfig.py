@@ -46,7 +46,7 @@ def find(
         server: without `context`, prefer the last context with this API server to a current one with another.
 
     Raises:
-        Problem: there is no such file or context, or the file is not a kubeconfig.
+        UserError: there is no such file or context, or the file is not a kubeconfig.
 
     """
     with _as_problem():
@@ -64,7 +64,7 @@ def files(given: Path | str | None = None, source: str = "--kubeconfig") -> tupl
     As for kubectl, a list may name files that do not exist. source: the setting that names them, for the message.
 
     Raises:
-        Problem: none of them exists.
+        UserError: none of them exists.
 
     """
     if not given and os.environ.get(VARIABLE):
@@ -95,13 +95,13 @@ def _expand_path(path: str) -> Path:
 
 
 def load_context(path: Path) -> Kubeconfig:
-    """Return the context behind a `Kubeconfig.path`, or the current one of another file. Raises Problem."""
+    """Return the context behind a `Kubeconfig.path`, or the current one of another file. Raises UserError."""
     with _as_problem():
         return kubeconfig.load_context(path)
 
 
 def adopt_context(path: Path) -> Kubeconfig:
-    """Return the context behind the `Kubeconfig.path` of another process. Raises Problem if that has ended."""
+    """Return the context behind the `Kubeconfig.path` of another process. Raises UserError if that has ended."""
     with _as_problem():
         context = kubeconfig.load_from_process(path)
     _register_secrets([context.user], [context.cluster])
@@ -112,7 +112,7 @@ def register_secrets(path: Path) -> None:
     """Register a kubeconfig's secrets for redaction.
 
     Raises:
-        Problem: it is not a kubeconfig.
+        UserError: it is not a kubeconfig.
 
     """
     with _as_problem():

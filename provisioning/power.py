@@ -17,7 +17,7 @@ _HERE = LocalVantage("the machine that runs the suite")
 class CommandPower:
     """Runs the commands of the inventory's ``[power]`` on this machine.
 
-    A command that fails, or takes more than a minute, raises ``Problem``: the node's state is then unknown.
+    A command that fails, or takes more than a minute, raises ``UserError``: the node's state is then unknown.
     """
 
     commands: PowerCommands

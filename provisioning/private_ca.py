@@ -11,7 +11,7 @@ from clusterspec.inventory.problem import UserError
 
 @contextlib.contextmanager
 def trust_ca(ca_file: Path | None, setting: str = "cluster.ca_file") -> Generator[Path | None]:
-    """Yield the combined CA bundle, or None without a file. setting: where the user set it. Raises Problem."""
+    """Yield the combined CA bundle, or None without a file. setting: where the user set it. Raises UserError."""
     if ca_file is None:
         yield None
         return

@@ -56,7 +56,7 @@ class Residue:
 
 
 class Provider(Protocol):
-    """Builds a target or attaches to it. Every method raises ``Problem`` for an error that the user can correct."""
+    """Builds a target or attaches to it. Every method raises ``UserError`` for an error that the user can correct."""
 
     @property
     def capabilities(self) -> frozenset[str]:
@@ -92,7 +92,7 @@ def provider_for(inventory: Inventory, options: Options) -> Provider:
     """Return the provider that the inventory names; nothing is checked yet.
 
     Raises:
-        Problem: the inventory only says how another platform of the lab is built.
+        UserError: the inventory only says how another platform of the lab is built.
 
     """
     if variant := variants.standalone(inventory.cluster.variants):

@@ -31,7 +31,7 @@ _SWITCHED = Timeouts(within=40.0)
 
 @dataclass(frozen=True, slots=True)
 class Proxmox:
-    """A Proxmox VE host. Every method raises Problem if an API request fails.
+    """A Proxmox VE host. Every method raises UserError if an API request fails.
 
     url: "https://HOST:PORT". host: its name in Proxmox. ids: the only machines that may be switched.
     token: "USER@REALM!NAME=SECRET". roots: a PEM file; None for those of the system.

@@ -122,7 +122,7 @@ def on_node(target: Target, node: str, pod: str) -> ExecVantage:
     """Return the vantage point on a node: ``pod`` is the probe DaemonSet's pod there.
 
     Raises:
-        Problem: the inventory has no probe DaemonSet.
+        UserError: the inventory has no probe DaemonSet.
 
     """
     probe = target.inventory.probe

@@ -139,7 +139,10 @@ def _format_history(scenario: str, runs: Sequence[PastRun]) -> Iterator[str]:
     recent_runs = [run for run in runs if scenario in run.verdicts][: _RUNS_PER_LINE * _LINES][::-1]
     for start in range(0, len(recent_runs), _RUNS_PER_LINE):
         line = recent_runs[start : start + _RUNS_PER_LINE]
-        yield f"  {text.format_display_time(line[0].started)[:10]}  {''.join(_MARKS[run.verdicts[scenario]] for run in line)}"
+        yield (
+            f"  {text.format_display_time(line[0].started)[:10]}  "
+            f"{''.join(_MARKS[run.verdicts[scenario]] for run in line)}"
+        )
     used = dict.fromkeys(run.verdicts[scenario] for run in recent_runs)
     yield f"  {', '.join(f'{_MARKS[verdict]} {verdict.value}' for verdict in used)}"
 

@@ -30,7 +30,7 @@ class Edit:
     by: str | None = None
 
     def apply(self, folder: Path) -> None:
-        """Change the checkout. Raises Problem if it is not as the edit expects."""
+        """Change the checkout. Raises UserError if it is not as the edit expects."""
         path = folder / self.file
         if self.replace is not None:
             text = path.read_text(encoding="utf-8") if path.is_file() else ""
@@ -83,7 +83,7 @@ def load() -> list[Case]:
 
 
 def select(cases: Sequence[Case], words: Iterable[str], harmless: int | None, seed: int) -> list[Case]:
-    """Return the cases of a run in its order. Raises Problem for a word that selects none.
+    """Return the cases of a run in its order. Raises UserError for a word that selects none.
 
     words: a part of a name, or a whole kind or repository; none for all.
     harmless: instead of the selected harmless cases, this many for each harmful one, as far as there are any.

@@ -67,7 +67,7 @@ class Figures:
 
 
 def measure(incidents: Iterable[Path], healthy: Iterable[Path]) -> Figures:
-    """Replay recordings. Raises Problem."""
+    """Replay recordings. Raises UserError."""
     figures = Figures()
     for file in incidents:
         figures.add_incidents(file)

@@ -101,7 +101,7 @@ def save(recording: Recording, file: Path) -> None:
 
 
 def load(file: Path) -> Recording:
-    """Read a file of `save`. Raises Problem."""
+    """Read a file of `save`. Raises UserError."""
     try:
         content = json.loads(lzma.decompress(file.read_bytes()))
         if content.pop("format") != _FORMAT:

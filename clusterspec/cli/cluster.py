@@ -10,7 +10,7 @@ from clusterspec.provisioning.credentials import apply_kubeconfig_overrides
 
 
 def load_inventory(args: argparse.Namespace, file: Path) -> Inventory:
-    """Load the inventory and apply ``--kubeconfig`` and ``--context`` to it. Raises ``Problem``."""
+    """Load the inventory and apply ``--kubeconfig`` and ``--context`` to it. Raises ``UserError``."""
     return apply_kubeconfig_overrides(
         load(file), getattr(args, "kubeconfig", None), getattr(args, "context", None)
     )

@@ -71,7 +71,7 @@ def add_sources(parser: argparse.ArgumentParser) -> None:
 
 
 def draft_inventory(args: argparse.Namespace, file: Path, kubeconfig_path: Path | None = None) -> Draft:
-    """Draft the inventory that will be written to ``file``. Raises ``Problem`` and ``CannotObserve``."""
+    """Draft the inventory that will be written to ``file``. Raises ``UserError`` and ``CannotObserve``."""
     from clusterspec.discovery.draft import Sources, draft
     from clusterspec.inventory import VantageSpec
     from clusterspec.inventory.problem import UserError

@@ -59,7 +59,7 @@ class Failure(Exception):
         self.status = status
 
 
-Handler = Callable[[argparse.Namespace], "Answer | int"]
+Handler = Callable[[argparse.Namespace], "CommandResult | int"]
 
 
 def format_exit_statuses() -> str:

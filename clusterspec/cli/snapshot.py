@@ -60,7 +60,10 @@ def _run_snapshot(args: argparse.Namespace) -> CommandResult:
     lines = [
         *(f"note: {note}" for note in notes),
         *([f"not read: {join_with_and(sorted(snapshot.unread))}"] if snapshot.unread else ()),
-        f"saved {join_with_and([pluralize(number, noun) for noun, number in counts.items()])} of {access.cluster_name}: {file}",
+        (
+            f"saved {join_with_and([pluralize(number, noun) for noun, number in counts.items()])} of "
+            f"{access.cluster_name}: {file}"
+        ),
     ]
     data = {"file": str(file), "namespace": snapshot.namespace or None, "unread": snapshot.unread}
     return CommandResult(

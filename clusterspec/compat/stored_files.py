@@ -20,7 +20,7 @@ def require(document: Mapping[str, Any], newest: int) -> None:
 
 
 def readable(file: Path, document: Mapping[str, Any], newest: int) -> None:
-    """Raise Problem if what a file contains has a newer version than this release knows."""
+    """Raise UserError if what a file contains has a newer version than this release knows."""
     from clusterspec.inventory.problem import refusing_unreadable  # noqa: PLC0415 - `repository` needs no inventory
 
     with refusing_unreadable():

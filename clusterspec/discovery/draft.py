@@ -110,7 +110,7 @@ def draft(sources: Sources) -> Draft:
     """Draft an inventory, in about ten seconds; with a repository, a minute.
 
     Raises:
-        Problem: the kubeconfig is invalid.
+        UserError: the kubeconfig is invalid.
         CannotObserve: the API does not answer.
 
     """

@@ -23,7 +23,7 @@ def read_permitted_scope(
     falls back to the namespace `otherwise`, or else to the namespace of the kubeconfig context.
 
     Raises:
-        Problem: there is no such namespace, or the user may not see its pods.
+        UserError: there is no such namespace, or the user may not see its pods.
         CannotObserve: the API does not answer.
 
     """

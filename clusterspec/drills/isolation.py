@@ -95,7 +95,10 @@ def isolate(site: Site, gate: Place, workload: Ref) -> bool:
         elif reached:
             reason = f"despite its NetworkPolicy, a pod reaches {join_with_and(reached)}"
         elif foreign := _foreign_policies(site, pod):
-            reason = f"network policies are additive, and the restore test's namespace also has {join_with_and(foreign)}"
+            reason = (
+                "network policies are additive, and the restore test's namespace also has "
+                f"{join_with_and(foreign)}"
+            )
         else:
             return True
     require_consent(site, workload, reason)

@@ -40,7 +40,8 @@ def _restore_with_access(site: Site, origin: Origin) -> Copy:
     if access.stores and not access.folder:
         return _restore_dump_file(site, origin, access)
     raise CannotDrill(
-        f"{origin.backup.plan} has no recognizable `restic backup` command and no dump on a volume: {RESTORE_COMMAND_ADVICE}"
+        f"{origin.backup.plan} has no recognizable `restic backup` command and no dump on a volume: "
+        f"{RESTORE_COMMAND_ADVICE}"
     )
 
 

@@ -35,7 +35,7 @@ def _get_state_path(out: Path, inventory: str) -> Path:
 
 
 def read_skipped_tests(out: Path, inventory: str, night: str) -> list[str] | None:
-    """Return the restore tests that a nightly run skips; None until `choose_skipped_tests` has been called for the run."""
+    """Return the restore tests that a nightly run skips; None until `choose_skipped_tests` has been called."""
     try:
         document = FORMAT.read(_get_state_path(out, inventory), dict)
     except Unreadable:  # the file only matters for one nightly run

@@ -68,5 +68,5 @@ def _make_keycloak_reader(target: Target) -> Callable[[str], Any]:
     # Reuse one Keycloak client, because the client caches its access token.
     get_client = cache(partial(connect_keycloak, target))
     return lambda path: (
-        get_client().ask("GET", path) if path.startswith("/admin/") else get_client().call("GET", path)
+        get_client().call_path("GET", path) if path.startswith("/admin/") else get_client().call("GET", path)
     )

@@ -77,7 +77,7 @@ def write_entry(folder: Path, fault: str, memo: SavedState, identity: str = "") 
 
 @contextlib.contextmanager
 def lock_abandoned_entries(folder: Path) -> Generator[tuple[Entry, ...]]:
-    """Lock and yield the entries of exited processes, newest first. Raises Problem if one is unreadable."""
+    """Lock and yield the entries of exited processes, newest first. Raises UserError if one is unreadable."""
     with contextlib.ExitStack() as locks:
         entries = [
             locked_entry

@@ -1,6 +1,7 @@
 """Symptoms to wait for after injecting a fault. Each function returns a gate that detects one symptom.
 
-Namespaces, names, hosts and paths may contain placeholders (`faults.words`). The ``on`` arguments are host selectors
+Namespaces, names, hosts and paths may contain placeholders (`faults.placeholders`). The ``on`` arguments are host
+selectors
 (`faults.hosts`).
 """
 

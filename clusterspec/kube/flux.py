@@ -228,7 +228,7 @@ class Kustomization(Resource):
     @property
     def source(self) -> Ref:
         """The repository or artifact that it applies."""
-        return self.neighbour(table(self.item, "spec", "sourceRef"))
+        return self.resolve_reference(table(self.item, "spec", "sourceRef"))
 
     @property
     def path(self) -> str:
@@ -239,7 +239,7 @@ class Kustomization(Resource):
     def dependencies(self) -> list[Ref]:
         """The Kustomizations that must be Ready before it."""
         entries = tables(table(self.item, "spec").get("dependsOn"))
-        return [self.neighbour(entry, "Kustomization") for entry in entries]
+        return [self.resolve_reference(entry, "Kustomization") for entry in entries]
 
     @property
     def components(self) -> list[str]:
@@ -250,7 +250,9 @@ class Kustomization(Resource):
     @property
     def substitutes_from(self) -> list[Ref]:
         """The ConfigMaps and Secrets with its variables."""
-        return [*map(self.neighbour, tables(table(self.item, "spec", "postBuild").get("substituteFrom")))]
+        return [
+            *map(self.resolve_reference, tables(table(self.item, "spec", "postBuild").get("substituteFrom")))
+        ]
 
     @property
     def duration(self) -> timedelta:
@@ -359,14 +361,14 @@ class HelmRelease(Resource):
     def chart(self) -> Ref:
         """The source in `chartRef`, or the HelmChart generated from the chart template."""
         if reference := table(self.item, "spec", "chartRef"):
-            return self.neighbour(reference)
+            return self.resolve_reference(reference)
         source, metadata = (
             table(self.item, "spec", "chart", "spec", "sourceRef"),
             table(self.item, "metadata"),
         )
         return Ref(
             "HelmChart",
-            self.neighbour(source).namespace,
+            self.resolve_reference(source).namespace,
             f"{metadata.get('namespace')}-{metadata.get('name')}",
         )
 
@@ -374,13 +376,15 @@ class HelmRelease(Resource):
     def values_from(self) -> list[tuple[Ref, str]]:
         """The ConfigMaps and Secrets with its values, each with the key."""
         entries = tables(table(self.item, "spec").get("valuesFrom"))
-        return [(self.neighbour(entry), field(entry, "valuesKey") or "values.yaml") for entry in entries]
+        return [
+            (self.resolve_reference(entry), field(entry, "valuesKey") or "values.yaml") for entry in entries
+        ]
 
     @property
     def dependencies(self) -> list[Ref]:
         """The HelmReleases that must be Ready before it."""
         return [
-            self.neighbour(entry, "HelmRelease")
+            self.resolve_reference(entry, "HelmRelease")
             for entry in tables(table(self.item, "spec").get("dependsOn"))
         ]
 

@@ -34,7 +34,7 @@ class Derived(flux.Source):
     @property
     def maker(self) -> Ref:
         """The source of a HelmChart, or the generator of an ExternalArtifact."""
-        return self.neighbour(table(self.item, "spec", "sourceRef"))
+        return self.resolve_reference(table(self.item, "spec", "sourceRef"))
 
     @property
     def includes(self) -> list[Include]:
@@ -44,7 +44,7 @@ class Derived(flux.Source):
         ]
         return [
             Include(
-                self.neighbour(repository, "GitRepository"),
+                self.resolve_reference(repository, "GitRepository"),
                 flux.field(entry, "fromPath"),
                 flux.field(entry, "toPath") or flux.field(repository, "name"),
             )
@@ -102,7 +102,7 @@ class Generator(flux.Resource):
     def sources(self) -> dict[str, Ref]:
         """The input sources, by alias."""
         entries = tables(table(self.item, "spec").get("sources"))
-        return {str(entry.get("alias")): self.neighbour(entry) for entry in entries}
+        return {str(entry.get("alias")): self.resolve_reference(entry) for entry in entries}
 
     def operations(self, artifact: flux.Source) -> Iterator[Operation]:
         """Yield an artifact's copy operations, substituting `pathPattern` captures from its labels."""

@@ -61,7 +61,7 @@ def _is_repeat(config: NightlyConfig, run_id: str) -> bool:
 
 
 def test(config: NightlyConfig, bucket: Bucket) -> None:
-    """Upload a test object. Raises ``NotDelivered`` or ``Problem``."""
+    """Upload a test object. Raises ``NotDelivered`` or ``UserError``."""
     _upload_objects(
         config, bucket, {f"{config.inventory.cluster.name}/test.txt": b"A test of clusterspec.\n"}
     )

@@ -64,7 +64,7 @@ class _Reporter:
     def notify(self, name: str, nightly_run: NightlyRun) -> None:
         """Notify each address that has not yet received this outcome, these findings or the pins reminder.
 
-        Raises ``NotDelivered`` or ``Problem``.
+        Raises ``NotDelivered`` or ``UserError``.
         """
         addresses, outcome = (
             notifications.parse_addresses(self.order.read_credential(name)),
@@ -110,7 +110,7 @@ class _Reporter:
         notifications.raise_for_failures(failed)
 
     def update_issue(self, tracker: Issues, nightly_run: NightlyRun) -> None:
-        """Open, comment on or close the issue. Raises ``NotDelivered`` or ``Problem``."""
+        """Open, comment on or close the issue. Raises ``NotDelivered`` or ``UserError``."""
         changes = self._compare_findings(_ISSUE, nightly_run)
         comment = news.prepend_changes(nightly_run, changes) if changes.new or changes.mended else None
         issues.update(tracker, self.order.read_credential(tracker.credential), nightly_run, comment)

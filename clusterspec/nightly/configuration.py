@@ -96,7 +96,7 @@ class NightlyConfig:
         return self.out / "nights" / f"{self.file.stem}-{self.tier}.json"
 
     def read_credential(self, name: str) -> Secret:
-        """Read the named secret from ``[credentials]``. Raises ``Problem``."""
+        """Read the named secret from ``[credentials]``. Raises ``UserError``."""
         return secret(self.inventory, name, _reject_cluster_secret)
 
     def arguments(self, out: Path) -> list[str]:
@@ -133,7 +133,7 @@ class NightlyConfig:
 
         Raises:
             Refused: the cluster is the wrong one, or confirmation is missing.
-            Problem: the lab cannot be built here.
+            UserError: the lab cannot be built here.
 
         """
         if self.is_lab:
@@ -165,7 +165,7 @@ class NightlyConfig:
 def with_fixed_context(inventory: Inventory, context: str | None = None) -> Inventory:
     """Fix the inventory's context to the given or current one, so that switching it cannot affect a run.
 
-    Raises ``Problem`` if neither the inventory nor the user has a kubeconfig.
+    Raises ``UserError`` if neither the inventory nor the user has a kubeconfig.
     """
     cluster = inventory.cluster
     if context or cluster.context or cluster.provider == "lab":

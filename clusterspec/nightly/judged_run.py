@@ -16,7 +16,7 @@ from clusterspec.reports import pins, store, summary
 from clusterspec.reports.digest import Digest, digest, group_unsupported
 from clusterspec.reports.model import Run, Verdict
 from clusterspec.reports.roots import list_run_reasons, roots
-from clusterspec.reports.run_evaluation import RunEvaluation as Judged
+from clusterspec.reports.run_evaluation import RunEvaluation as RunVerdicts
 from clusterspec.reports.run_evaluation import evaluate_run
 
 _UNPINNED = "No scenario is pinned, so that a missing one would not be noticed: run `clusterspec report pin`."
@@ -33,7 +33,7 @@ class RunEvaluation:
     outcome: Outcome
     reasons: tuple[str, ...]
     run: Run | None = None
-    judged: Judged | None = None
+    judged: RunVerdicts | None = None
     blind: tuple[str, ...] = ()
 
     @property
@@ -157,7 +157,7 @@ def evaluate_saved_run(
     )
 
 
-def _decide_outcome(verdicts: Judged, unknown: list[str], coverage_errors: list[str]) -> Outcome:
+def _decide_outcome(verdicts: RunVerdicts, unknown: list[str], coverage_errors: list[str]) -> Outcome:
     if unknown:
         return Outcome.UNKNOWN
     if verdicts.counts[Verdict.FAIL] or coverage_errors:

@@ -81,7 +81,7 @@ FORMAT = Format("memory of nights", 2, migrations={1: _migrate_v1})
 
 
 def read(file: Path) -> NightlyState:
-    """Load the state, or an empty one if the file is missing or corrupt. Raises ``Problem`` if too new."""
+    """Load the state, or an empty one if the file is missing or corrupt. Raises ``UserError`` if too new."""
     try:
         return FORMAT.recall(file, lambda document: codec.from_json(NightlyState, document)) or NightlyState()
     except Newer as error:

@@ -37,7 +37,7 @@ class Check:
     """One prerequisite of a run.
 
     Attributes:
-        attempt: tests the prerequisite, and raises Problem, CannotObserve or OSError on failure.
+        attempt: tests the prerequisite, and raises UserError, CannotObserve or OSError on failure.
         change: what to do if the check fails.
         uses: the fixtures and ``@needs`` tags through which scenarios depend on the prerequisite.
         rights: the API permissions that the check covers, in their recorded form.

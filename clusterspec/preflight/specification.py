@@ -108,7 +108,7 @@ class ScenarioCollector:
         )
 
     def result(self) -> Specification:
-        """Wait for the subprocess and return the specification. Raises Problem if collection failed."""
+        """Wait for the subprocess and return the specification. Raises UserError if collection failed."""
         with self._folder:
             output, _ = self._process.communicate()
             if self._process.returncode or not self._file.exists():

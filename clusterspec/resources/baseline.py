@@ -45,7 +45,7 @@ def file_of(inventory: Path) -> Path:
 
 
 def read(file: Path) -> dict[str, Settings]:
-    """Return the accepted settings by source, or an empty mapping if the file is missing. Raises ``Problem``."""
+    """Return the accepted settings by source, or an empty mapping if the file is missing. Raises ``UserError``."""
     if not file.exists():
         return {}
     try:

@@ -18,12 +18,12 @@ _WORKSTATION = LocalVantage("workstation")
 
 
 def require_same_cluster(words: Sequence[str], access: Kubeconfig, environment: Mapping[str, str]) -> None:
-    """Raise ``Problem`` unless a command's own options and variables provably lead to the verified cluster."""
+    """Raise ``UserError`` unless a command's own options and variables provably lead to the verified cluster."""
     _check_overrides(Command(words, environment, Path.cwd()), access, Identities(_WORKSTATION))
 
 
 def require_current_cluster(access: Kubeconfig, inventory: Path) -> None:
-    """Raise ``Problem`` if kubectl's current cluster differs from an implicitly loaded inventory's."""
+    """Raise ``UserError`` if kubectl's current cluster differs from an implicitly loaded inventory's."""
     current = contexts.read_context(Command((), os.environ, Path.cwd()).resolve_paths())
     if current and not Identities(_WORKSTATION).is_same_cluster(current, access):
         raise UserError(
@@ -43,7 +43,7 @@ def run(words: Sequence[str], access: Kubeconfig, identity: str | None = None) -
     """Run a command with a kubeconfig that holds only this cluster. Return its error, or "" on success.
 
     Raises:
-        Problem: the cluster does not have this identity, or the command selects another cluster.
+        UserError: the cluster does not have this identity, or the command selects another cluster.
 
     """
     command, identities = Command(words, os.environ, Path.cwd()), Identities(_WORKSTATION)

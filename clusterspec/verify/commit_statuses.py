@@ -47,7 +47,7 @@ class Forge:
         The repository's API URL is also accepted, and is required for GitHub Enterprise Server.
 
         Raises:
-            Problem: the address or the token is missing or malformed.
+            UserError: the address or the token is missing or malformed.
 
         """
         workflow_url = "/".join(

@@ -60,7 +60,7 @@ class Target:
 
     @classmethod
     def from_revision(cls, name: str, history: History) -> Target:
-        """Return the target of ``--revision``. Raises ``Problem``."""
+        """Return the target of ``--revision``. Raises ``UserError``."""
         commit = history.resolve_commit(name) or name.lower()
         if not _SHA.fullmatch(commit):
             raise UserError(

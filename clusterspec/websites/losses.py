@@ -288,7 +288,8 @@ class _Host:
                     is_front and not previous.title
                 ):
                     return (
-                        f"no route leads from {previous.path} to {previous.services} any more, but {strip_query(source.url)} "
+                        f"no route leads from {previous.path} to {previous.services} any more, but "
+                        f"{strip_query(source.url)} "
                         f"requests {path}, which returns {'the front page' if is_front else describe_response(answer)}"
                     )
         return ""

@@ -68,7 +68,7 @@ def isolate(
 
 
 def recover(state_directory: Path) -> None:
-    """Merge and remove the copies of a killed run, whose commands have exited. Raises Problem."""
+    """Merge and remove the copies of a killed run, whose commands have exited. Raises UserError."""
     for directory in state_directory.glob(f"{_PREFIX}*"):
         _Copy(directory).close()
 

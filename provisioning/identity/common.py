@@ -41,7 +41,10 @@ class Server:
     timeout: float = SECONDS
 
     def send(self, method: str, path: str, headers: Mapping[str, str], body: bytes | None) -> Response:
-        """Return the response, with any status. Raises ConnectionError if there is none, as `build_connection_error`."""
+        """Return the response, with any status.
+
+        Raises ConnectionError if there is none, as `build_connection_error`.
+        """
         try:
             reply = http.request(
                 self.vantage,

@@ -110,7 +110,7 @@ class Keycloak(KeycloakApi):
     def put_realm(self, settings: Mapping[str, object]) -> None:
         """Create the realm, or change these settings."""
         if self.realm() is None:
-            self.ask("POST", "/admin/realms", {"realm": self.realm_name, **settings})
+            self.call_path("POST", "/admin/realms", {"realm": self.realm_name, **settings})
         else:
             self.call("PUT", "", dict(settings))
 

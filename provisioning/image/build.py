@@ -45,7 +45,7 @@ class BuiltImage:
 def build(progress: Progress = silent, root: Path | None = None) -> BuiltImage:
     """Return the image of this checkout; the first build takes minutes. root: the cache folder.
 
-    Raises Problem if Debian's mirrors do not answer, or a build fails.
+    Raises UserError if Debian's mirrors do not answer, or a build fails.
     """
     tools.use()
     version = paths.version()

@@ -78,7 +78,7 @@ class Layer:
 
 
 def debian() -> Layer:
-    """Return the layer with current Debian packages. Raises Problem if the mirrors are unreachable."""
+    """Return the layer with current Debian packages. Raises UserError if the mirrors are unreachable."""
     argv = (
         # In namespaces of its own, so that nothing stays mounted if it is killed.
         *("unshare", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"),

@@ -12,7 +12,7 @@ DESCRIBED = REPOSITORY.parent / "inventories/lab.toml"
 
 
 def check(inventory: Inventory) -> None:
-    """Raise a Problem that names the keys in which an inventory contradicts the repository or the pins."""
+    """Raise a UserError that names the keys in which an inventory contradicts the repository or the pins."""
     actual = _fixed_values(inventory)
     versions = [
         pin.version

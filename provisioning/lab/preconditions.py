@@ -24,7 +24,7 @@ PATH = f"{os.environ.get('PATH', '')}:/usr/sbin:/sbin"
 
 
 def check(state: Path, *, minimal: bool = False) -> None:
-    """Raise one Problem that lists everything to change, or return.
+    """Raise one UserError that lists everything to change, or return.
 
     Args:
         state: the folder of the lab, which need not exist; its file system is checked.

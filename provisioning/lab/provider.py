@@ -60,7 +60,7 @@ def lab_name() -> str:
     """Return the lab's name: from the environment, or one that is unique to this checkout.
 
     Raises:
-        Problem: the name from the environment is not valid.
+        UserError: the name from the environment is not valid.
 
     """
     checkout = paths.ROOT
@@ -203,12 +203,12 @@ class LabProvider:
         return self.state / "inventory.toml"
 
     def check(self) -> None:
-        """Raise one Problem that says why the lab cannot be built here."""
+        """Raise one UserError that says why the lab cannot be built here."""
         preconditions.check(self.state, minimal=bool(variants.find_subset(self.variants)))
         fixed_settings.check(self.inventory)
 
     def _check_variants(self) -> None:
-        """Raise Problem if the running lab was built with different variants, and so has other machines and images."""
+        """Raise UserError if the running lab has different variants, and therefore other machines and images."""
         file = self.state / "variants"
         running_variants = file.read_text().split() if file.exists() else []
         if self.generation() and running_variants != list(self.variants):
@@ -351,7 +351,7 @@ class LabProvider:
         """Return the running lab as a target.
 
         Raises:
-            Problem: no complete lab of this name runs.
+            UserError: no complete lab of this name runs.
 
         """
         if not self.generation():
@@ -389,7 +389,7 @@ class LabProvider:
         return bool(self._artifacts or self._artifact_record.exists() or network.namespaces(self.name))
 
     def lab(self) -> Lab:
-        """Return the context of the lab's units, for the command line and for faults. Problem if there is no lab."""
+        """Return the context of the lab's units, for the command line and for faults. UserError if there is no lab."""
         if not self.is_begun():
             raise self.not_running_error()
         return self._lab()

@@ -89,7 +89,7 @@ def purge() -> None:
     """Remove every lab, and the cache's own files.
 
     Raises, before anything is removed:
-        Problem: something is mounted below a folder.
+        UserError: something is mounted below a folder.
         Refusal: another process builds a lab or an artifact.
 
     """

@@ -80,7 +80,7 @@ def propose(site: Site, identity: str, obstacles: Obstacles | None = None) -> Ag
     """Create and validate a destroy plan for every ephemeral layer, and save the plans with the known risks.
 
     Raises:
-        Problem: a plan is refused, or no plan deletes one of the inventory's machines.
+        UserError: a plan is refused, or no plan deletes one of the inventory's machines.
 
     """
     journal, kept = Journal.new(site.name), site.verify_persistent_layers()
@@ -186,7 +186,7 @@ def _parse_content(file: Path, data: bytes) -> Mapping[str, Any]:
 
 
 def find(site: Site, digest: str) -> tuple[Journal, Agreement]:
-    """Return the agreement with this digest. Raises Problem if there is none, or if it is not about this cluster."""
+    """Return the agreement with this digest. Raises UserError if there is none, or if it is not about this cluster."""
     for journal in reversed(Journal.all(site.name)):
         file = journal.folder / _FILE
         data = file.read_bytes() if file.exists() else b""

@@ -41,7 +41,7 @@ def _is_ready(item: JsonObject) -> bool:
 
 
 def wait_for_new_cluster(site: Site, journal: Journal, agreed: Agreement) -> str:
-    """Wait for the nodes; return the identity. Raises Problem, also for a cluster from before the rebuild."""
+    """Wait for the nodes; return the identity. Raises UserError, also for a cluster from before the rebuild."""
     identity = live.wait_for_nodes(site.inventory, at_least=min(agreed.content["nodes"], 1))
     if identity != agreed.content["identity"]:
         refuse_an_older_cluster(site, journal)
@@ -58,7 +58,7 @@ def refuse_an_older_cluster(site: Site, journal: Journal) -> None:
 
 
 def wait_for_gitops(site: Site, agreed: Agreement, progress: Progress) -> None:
-    """Wait for the old cluster's GitOps resources, because an empty cluster would look healthy. Raises Problem."""
+    """Wait for the old cluster's GitOps resources, because an empty cluster would look healthy. Raises UserError."""
     wanted, seconds = set(agreed.content["delivered"]), site.rebuild.deadline
     if not wanted:
         return

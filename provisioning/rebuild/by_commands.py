@@ -162,6 +162,9 @@ def _renew_agreement(
     if not agrees(proposed):
         raise Refusal(
             f"remaining steps in the rebuild of {rebuild_site.name}:\n{proposed}",
-            f"to agree, run:\n    {recovery_advice.command(rebuild_site, consent.inventory, proposed.digest, '--resume')}",
+            (
+                "to agree, run:\n    "
+                f"{recovery_advice.command(rebuild_site, consent.inventory, proposed.digest, '--resume')}"
+            ),
         )
     return proposed.digest

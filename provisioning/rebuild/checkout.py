@@ -27,7 +27,10 @@ class Checkout:
     environment: Mapping[str, str]
 
     def require_pushed_commit(self) -> str:
-        """Return the commit. Raises Problem unless nothing is uncommitted and the upstream branch is at this commit."""
+        """Return the commit.
+
+        Raises UserError unless nothing is uncommitted and the upstream branch is at this commit.
+        """
         if self._git("status", "--porcelain"):
             raise UserError(
                 f"{self.root} has files that are not committed",
@@ -43,14 +46,14 @@ class Checkout:
         return local_commit
 
     def remote(self) -> str:
-        """The address of the upstream branch's repository, perhaps with a login. Raises Problem."""
+        """The address of the upstream branch's repository, perhaps with a login. Raises UserError."""
         return self._git("ls-remote", "--get-url")
 
     def follow(self) -> list[str]:
         """Fast-forward over the commits of Flux' provider, up to the first other commit; return their subjects.
 
         Raises:
-            Problem: the fetch failed, or the branches have diverged.
+            UserError: the fetch failed, or the branches have diverged.
 
         """
         self._fetch()
@@ -65,7 +68,7 @@ class Checkout:
         return subjects
 
     def list_unmerged(self) -> list[str]:
-        """Return the hash and subject of each fetched commit that the checkout lacks. Raises Problem."""
+        """Return the hash and subject of each fetched commit that the checkout lacks. Raises UserError."""
         lines = self._git("log", "--reverse", "--format=%H %s", f"HEAD..{_UPSTREAM}").split("\n")
         return [
             f"{line[:9]} ({clean(free_text.redact_git_text(line.partition(' ')[2]))})"

@@ -43,7 +43,7 @@ class Dependency:
 
 
 def find_dependencies(site: Site, snapshot: Snapshot, states: Sequence[Backend]) -> list[Dependency]:
-    """Return all dependencies with their locations. Raises Problem or CannotObserve."""
+    """Return all dependencies with their locations. Raises UserError or CannotObserve."""
     required_kinds = {
         *own_addresses.KINDS,
         *_REQUIRED_KINDS,
@@ -70,7 +70,7 @@ def find_dependencies(site: Site, snapshot: Snapshot, states: Sequence[Backend])
 
 
 def find_problems(site: Site, dependencies: Sequence[Dependency]) -> Iterator[UserError]:
-    """Yield a Problem for each dependency that may be destroyed with the cluster."""
+    """Yield a UserError for each dependency that may be destroyed with the cluster."""
     for dependency in dependencies:
         description = clean(f"{dependency.what} {dependency.place.why}")
         if dependency.place.side == "inside":

@@ -33,7 +33,7 @@ class Destroy:
     build: str
 
     def layer(self, layer: Layer) -> str:
-        """Apply the saved plan, or a new one after an interruption, `state rm` or refresh. Raises Problem."""
+        """Apply the saved plan, or a new one after an interruption, `state rm` or refresh. Raises UserError."""
         if not self.journal.applied:
             self._rehearse(layer)
         # Each unsuccessful iteration removes at least one resource from the state.
@@ -94,7 +94,10 @@ class Destroy:
         return file
 
     def _validate_plan(self, layer: Layer, plan: SealedPlan) -> tuple[Deletion, ...]:
-        """Return a plan's deletions. Raises Problem for an unconfirmed deletion or a machine missing from the plan."""
+        """Return a plan's deletions.
+
+        Raises UserError for an unconfirmed deletion or a machine missing from the plan.
+        """
         deletes = gate.validate_destroy_plan(self.site.tool.show(layer, plan), self.site.rules(layer))
         allowed, machines = self.agreement.deletions(layer), self.site.rebuild.machines
         if unconfirmed := sorted(set(deletes) - allowed):
@@ -131,7 +134,7 @@ class Destroy:
         )
 
     def _forget(self, layer: Layer, failed: Sequence[str], stream: Stream, log: Path) -> None:
-        """Remove command-only resources whose command failed from the state. Raises Problem if there are none."""
+        """Remove command-only resources whose command failed from the state. Raises UserError if there are none."""
         if not failed:
             errors = "; ".join(streams.errors(stream)) or "the tool gave no reason"
             raise UserError(f"{layer.name} was not destroyed: {errors}", f"read {log}, and repair the cause")

@@ -43,7 +43,7 @@ def draft(root: Path, ephemeral: Sequence[str], known: Rebuild | None = None) ->
     commands are kept.
 
     Raises:
-        Problem: the layers are not named, or a plan fails.
+        UserError: the layers are not named, or a plan fails.
 
     """
     root = root.resolve()

@@ -66,7 +66,7 @@ class PlanEvaluation:
 
 
 def load(file: Path) -> JsonObject:
-    """Read the JSON of a plan. Raises OSError, and Problem, which quotes nothing of the file."""
+    """Read the JSON of a plan. Raises OSError, and UserError, which quotes nothing of the file."""
     with file.open("rb") as stream:
         content = stream.read(_LARGEST_BYTES + 1)
     if content.startswith(_ZIP):

@@ -158,7 +158,7 @@ def server(cluster: str) -> str:
 
 @contextlib.contextmanager
 def lock_directory(root: Path) -> Generator[None]:
-    """Hold the lock on the user's checkout; the kernel releases it with this process. Raises Problem."""
+    """Hold the lock on the user's checkout; the kernel releases it with this process. Raises UserError."""
     folder = os.open(root, os.O_RDONLY | os.O_DIRECTORY | os.O_CLOEXEC)
     try:
         fcntl.flock(folder, fcntl.LOCK_EX | fcntl.LOCK_NB)

@@ -42,14 +42,14 @@ _DEFAULT = Timeouts(within=900.0, every=2.0, hold=5.0)
 
 
 def require_confirmed_identity(inventory: Inventory, confirmed: str | None) -> str:
-    """Return the identity of the cluster, if the user named it and the inventory pins it. Raises Problem."""
+    """Return the identity of the cluster, if the user named it and the inventory pins it. Raises UserError."""
     target = ExistingProvider(inventory).attach()
     require_consent(target, confirmed)
     return target.identity
 
 
 def server(inventory: Inventory, identity: str) -> str:
-    """Return the URL of the API server of the cluster with this identity. Raises Problem."""
+    """Return the URL of the API server of the cluster with this identity. Raises UserError."""
     pinned = replace(inventory, cluster=replace(inventory.cluster, identity=identity))
     return kubeconfig.load_context(ExistingProvider(pinned).attach().kubeconfig).server
 
@@ -114,7 +114,7 @@ def _check_backup_ages(api: Api, inventory: Inventory, rebuild: Rebuild) -> Iter
 
 
 def losses(inventory: Inventory) -> dict[str, list[str]]:
-    """Return the data at risk: PVC names in `volumes`, and the stores `without_backup`. Raises Problem."""
+    """Return the data at risk: PVC names in `volumes`, and the stores `without_backup`. Raises UserError."""
     stores = [store for store in _STORES if store == "etcd" or store in inventory.services]
     try:
         api = _api(inventory)
@@ -178,7 +178,7 @@ def _describe_backup(copy: table.Copy) -> str:
 
 
 def check_restore_test_age(rebuild: Rebuild) -> UserError | None:
-    """Return a Problem if the inventory names a restore test record that is too old."""
+    """Return a UserError if the inventory names a restore test record that is too old."""
     drill = rebuild.restore_drill
     if drill is None or time.time() - drill.stat().st_mtime <= rebuild.drill_age:
         return None
@@ -218,7 +218,7 @@ def wait_for_nodes(inventory: Inventory, *, at_least: int | None = None) -> str:
     at_least: allow nodes that are not in the inventory, and require this many Ready nodes in total.
 
     Raises:
-        Problem: with the nodes that are not Ready.
+        UserError: with the nodes that are not Ready.
 
     """
     wanted = {node.name: True for node in inventory.nodes}
@@ -247,7 +247,7 @@ def wait_for_workloads(inventory: Inventory, seconds: float, progress: Progress 
     """Wait until all Flux resources are Ready and all workloads are available; return a summary.
 
     Raises:
-        Problem: with the objects that are not ready.
+        UserError: with the objects that are not ready.
 
     """
     gitops = inventory.gitops

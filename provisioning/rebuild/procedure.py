@@ -57,7 +57,7 @@ class Attempt:
         )
 
     def problem(self) -> UserError:
-        """Return the Problem that explains the failure."""
+        """Return the UserError that explains the failure."""
         if self.opaque:
             return UserError(self.end, f"read {self.log}, and repair the cause")
         if self.errors:

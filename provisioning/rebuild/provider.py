@@ -60,7 +60,7 @@ class RebuildProvider(ExistingProvider):
         )
 
     def check(self) -> None:
-        """Check that a rebuild may begin. Raises Problem, which lists the plans if they are not confirmed."""
+        """Check that a rebuild may begin. Raises UserError, which lists the plans if they are not confirmed."""
         options = self._options
         with start.rebuild(self._described, self._consent, options.listener, obstacles=options.obstacles):
             pass

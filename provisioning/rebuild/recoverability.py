@@ -33,7 +33,7 @@ def take_snapshot(inventory: Inventory) -> Snapshot:
 
 
 def assess(inventory: Inventory, snapshot: Snapshot | None = None) -> dict[str, Any]:
-    """Return the plan's entries about losses, backups and restore needs. Raises Problem."""
+    """Return the plan's entries about losses, backups and restore needs. Raises UserError."""
     losses = live.losses(inventory)
     try:
         snapshot = take_snapshot(inventory) if snapshot is None else snapshot

@@ -98,7 +98,7 @@ def _suggest_next_step(problem: Exception, site: Site, journal: Journal, file: P
 def record_command_end(
     journal: Journal, ended: CommandExit, what: str, event_streams: Sequence[Stream]
 ) -> None:
-    """Record that a command has ended. Raises Problem if it was interrupted."""
+    """Record that a command has ended. Raises UserError if it was interrupted."""
     if (journal.last("process") or {}).get("group"):
         journal.write("process", group=0)
     if ended.stopped:

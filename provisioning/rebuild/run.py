@@ -96,7 +96,7 @@ class Run:
         """Run the unfinished phases. after: phases that must already be complete.
 
         Raises:
-            Problem: a phase failed, or a persistent layer changed. The message includes the cluster's state and
+            UserError: a phase failed, or a persistent layer changed. The message includes the cluster's state and
                 the command to continue with.
 
         """

@@ -24,7 +24,7 @@ def list_untested_kinds(rebuild: Rebuild) -> list[SentinelName]:
 
 
 def plant(rebuild: Rebuild, variables: Variables = None) -> dict[str, str]:
-    """Plant every sentinel, and return their texts. Raises Problem if a command fails, or the text cannot be read."""
+    """Plant every sentinel, and return their texts. Raises UserError if a command fails, or the text cannot be read."""
     planted: dict[str, str] = {}
     for name, sentinel in rebuild.sentinels.items():
         text = f"clusterspec-{secrets.token_hex(8)}"

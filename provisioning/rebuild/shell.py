@@ -29,7 +29,7 @@ _PRINT = ("sh", "-c", r"printf '\0variables\0'; exec env -0")
 
 
 def variables(rebuild: Rebuild) -> dict[str, str]:
-    """Return the variables that a command has in the user's environment. Raises Problem."""
+    """Return the variables that a command has in the user's environment. Raises UserError."""
     if not rebuild.environment:
         return dict(os.environ)
     try:
@@ -65,7 +65,7 @@ def variables(rebuild: Rebuild) -> dict[str, str]:
 
 
 def check(rebuild: Rebuild, environment: Mapping[str, str], log: Path) -> None:
-    """Raise Problem if the procedure cannot start, or the user's check fails. Its output replaces the log."""
+    """Raise UserError if the procedure cannot start, or the user's check fails. Its output replaces the log."""
     for key, command in {"procedure": rebuild.procedure, "destroy": rebuild.destroy}.items():
         if command and (reason := _find_start_problem(command[0], rebuild.root, environment)):
             reason = (

@@ -39,7 +39,7 @@ class Site:
 
     @classmethod
     def of(cls, inventory: Inventory) -> Site:
-        """Resolve the inventory's rebuild settings without contacting any server. Raises Problem."""
+        """Resolve the inventory's rebuild settings without contacting any server. Raises UserError."""
         rebuild = inventory.rebuild
         if rebuild is None:
             raise UserError("the inventory has no [rebuild]", "add the section; see docs/rebuild.md")
@@ -91,7 +91,7 @@ class Site:
         )
 
     def require_idle(self) -> None:
-        """Raise Problem if a tool still works on a layer, or could not save its state."""
+        """Raise UserError if a tool still works on a layer, or could not save its state."""
         for layer in self.ephemeral_layers:
             if layer.is_locked():
                 raise UserError(
@@ -110,7 +110,7 @@ class Site:
         """Return the fingerprints of the persistent layers.
 
         Raises:
-            Problem: a layer is empty, so the procedure would recreate it, or a layer differs from `before`.
+            UserError: a layer is empty, so the procedure would recreate it, or a layer differs from `before`.
 
         """
         fingerprints: dict[str, dict[str, object]] = {}
@@ -131,7 +131,7 @@ class Site:
 
 
 def run_preflight(site: Site, confirmed: str | None) -> str:
-    """Return the cluster's identity, or raise Problem with every reason not to destroy it."""
+    """Return the cluster's identity, or raise UserError with every reason not to destroy it."""
     identity = live.require_confirmed_identity(site.inventory, confirmed)
     site.guard().check()
     reasons = list(_find_blockers(site))

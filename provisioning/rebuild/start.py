@@ -44,7 +44,7 @@ def rebuild(
     """Yield a rebuild that may begin, or continue. agrees: asks the user, on a terminal.
 
     Raises:
-        Problem: the rebuild is not allowed. Without `consent.plan`, the plans are only created and listed.
+        UserError: the rebuild is not allowed. Without `consent.plan`, the plans are only created and listed.
 
     """
     rebuild_site = _require_confirmed_name(inventory, consent)
@@ -66,7 +66,7 @@ def rebuild(
 
 @contextlib.contextmanager
 def repeat_procedure(inventory: Inventory, consent: Consent, listener: Listener) -> Generator[Run]:
-    """Yield a run by which the procedure can be repeated on the cluster that it has built. Raises Problem."""
+    """Yield a run by which the procedure can be repeated on the cluster that it has built. Raises UserError."""
     rebuild_site = _require_confirmed_name(inventory, consent)
     with _lock_rebuild(rebuild_site):
         _, agreed = agreement.find(rebuild_site, consent.plan or "")
@@ -144,7 +144,10 @@ def _resume_rebuild(rebuild_site: Site, consent: Consent, agrees: Agrees) -> Run
         if not agrees(proposed):
             raise Refusal(
                 f"resources left to destroy in {rebuild_site.name}:\n{proposed}",
-                f"to agree, run:\n    {recovery_advice.command(rebuild_site, consent.inventory, proposed.digest, '--resume')}",
+                (
+                    "to agree, run:\n    "
+                    f"{recovery_advice.command(rebuild_site, consent.inventory, proposed.digest, '--resume')}"
+                ),
             )
         digest = proposed.digest
     if digest != agreement.load_agreement(interrupted).digest:

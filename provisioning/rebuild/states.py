@@ -87,7 +87,7 @@ class Layer:
         return self.spec.name
 
     def state(self) -> State:
-        """Read the state. Raises Problem if it is not a plain state of version 4."""
+        """Read the state. Raises UserError if it is not a plain state of version 4."""
         return read(self.state_file)
 
     @property
@@ -167,7 +167,8 @@ def resolve(rebuild: Rebuild) -> tuple[Layer, ...]:
     """Return the layers by their real paths, in the file's order.
 
     Raises:
-        Problem: a folder is missing or outside of the root, a state is elsewhere, or two layers share a folder, a state
+        UserError: a folder is missing or outside of the root, a state is elsewhere, or two layers share a folder, a
+            state
             file or a lineage.
 
     """

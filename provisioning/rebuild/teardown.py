@@ -25,7 +25,7 @@ _API_STATUSES = frozenset({HTTPStatus.OK, HTTPStatus.UNAUTHORIZED, HTTPStatus.FO
 
 
 def destroy_once(site: Site, journal: Journal, agreed: Agreement, limits: Limits) -> str:
-    """Run the command, unless this consent has been used. Raises Problem unless it has exited with status 0."""
+    """Run the command, unless this consent has been used. Raises UserError unless it has exited with status 0."""
     if not agreed.content["destroys"]:
         return "the command is not run again"
     if may_run(journal, agreed):

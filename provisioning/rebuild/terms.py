@@ -38,7 +38,7 @@ delivered: the resources that Flux or Argo CD has applied.
 
 
 def collect_terms(site: Site, identity: str, salt: str = "") -> Terms:
-    """Return the terms on which the running cluster may be destroyed. Raises Problem with every reason against it."""
+    """Return the terms on which the running cluster may be destroyed. Raises UserError with every reason against it."""
     salt, rebuild = salt or secrets.token_hex(16), site.rebuild
     states = backends.find_backends(rebuild, site.tool.environment)
     try:
@@ -58,7 +58,10 @@ def collect_terms(site: Site, identity: str, salt: str = "") -> Terms:
         "layers": {},
         "destroys": True,
         "destroy": [
-            f"`{rebuild.format_command(rebuild.destroy or ())}` runs once in {site.checkout.root}, for the cluster {identity}",
+            (
+                f"`{rebuild.format_command(rebuild.destroy or ())}` runs once in {site.checkout.root}, for "
+                f"the cluster {identity}"
+            ),
             "NOT CHECKED: what it deletes; it has no plan to read",
         ],
         "needs": [

@@ -37,7 +37,7 @@ def environment(variables: Mapping[str, str]) -> dict[str, str]:
     """The environment of every command of a rebuild.
 
     Raises:
-        Problem: it has a variable that leads the tool to other layers, states or arguments.
+        UserError: it has a variable that leads the tool to other layers, states or arguments.
 
     """
     if forbidden_names := sorted(name for name in variables if name.startswith(MISLEADING)):
@@ -63,7 +63,7 @@ class Tool:
 
     @classmethod
     def find(cls, name: str, variables: Mapping[str, str] | None = None) -> Tool:
-        """The program of this name or path. variables: its environment, if not this process'. Raises Problem."""
+        """The program of this name or path. variables: its environment, if not this process'. Raises UserError."""
         clean = environment(os.environ if variables is None else variables)
         path = shutil.which(name, path=clean.get("PATH"))
         if path is None:
@@ -153,7 +153,7 @@ class Tool:
 
 
 def _require_ephemeral(layer: Layer) -> None:
-    """Raise Problem for a persistent layer: even a plan may run programs that make new credentials."""
+    """Raise UserError for a persistent layer: even a plan may run programs that make new credentials."""
     if layer.spec.lifecycle != "ephemeral":
         raise UserError(f"{layer.name} is persistent: no command runs in it", "correct its lifecycle")
 
@@ -180,7 +180,7 @@ class SealedPlan:
 
 @contextlib.contextmanager
 def seal_plan(plan: Path) -> Generator[SealedPlan]:
-    """Copy a plan file into memory. Raises Problem if it is missing."""
+    """Copy a plan file into memory. Raises UserError if it is missing."""
     try:
         data = plan.read_bytes()
     except OSError as error:

@@ -70,7 +70,7 @@ def run(
     once, and further signals have no effect until it has ended.
 
     Raises:
-        Problem: it cannot start.
+        UserError: it cannot start.
         StillRunning: it did not end after its interrupt.
 
     """

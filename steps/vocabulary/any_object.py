@@ -13,7 +13,7 @@ from clusterspec.probes.cluster import resources
 from clusterspec.probes.cluster.resources import Resource, Served
 from clusterspec.probes.kubernetes import Api, Workload
 from clusterspec.steps.vocabulary.rules import CONDITION_NOT_MET, WORKLOAD_INCOMPLETE
-from clusterspec.steps.vocabulary.sentences import WITHIN, Sentence, build_quoted_pattern
+from clusterspec.steps.vocabulary.sentences import WITHIN, Sentence, capture
 from clusterspec.steps.wiring import Wait
 
 _READERS = {
@@ -22,13 +22,11 @@ _READERS = {
     "DaemonSet": kubernetes.daemonset,
 }
 _WORKLOAD = parsers.re(
-    rf"the (?P<kind>{'|'.join(_READERS)}) {build_quoted_pattern('name')} is available(?: with at least (?P<pods>\d+) pods?)?{WITHIN}"
+    rf"the (?P<kind>{'|'.join(_READERS)}) {capture('name')} is available(?: with at least (?P<pods>\d+) pods?)?{WITHIN}"
 )
-_EVERY_WORKLOAD = parsers.re(
-    rf"every workload in the namespace {build_quoted_pattern('namespace')} is available{WITHIN}"
-)
+_EVERY_WORKLOAD = parsers.re(rf"every workload in the namespace {capture('namespace')} is available{WITHIN}")
 _CONDITION = parsers.re(
-    rf"the (?P<kind>[A-Z][\w.-]*) {build_quoted_pattern('name')} (?:is Ready|has the condition {build_quoted_pattern('condition')}){WITHIN}"
+    rf"the (?P<kind>[A-Z][\w.-]*) {capture('name')} (?:is Ready|has the condition {capture('condition')}){WITHIN}"
 )
 
 

@@ -31,7 +31,7 @@ from clusterspec.steps.vocabulary.rules import (
     UNEXPECTED_CERTIFICATE,
     UNEXPECTED_DNS_ANSWER,
 )
-from clusterspec.steps.vocabulary.sentences import FROM, WITHIN, Sentence, build_quoted_pattern
+from clusterspec.steps.vocabulary.sentences import FROM, WITHIN, Sentence, capture
 from clusterspec.steps.wiring import JudgedObjects, Wait
 from clusterspec.websites import checks, promises
 from clusterspec.websites.visitor import Visitor
@@ -40,19 +40,19 @@ _DEFAULT_TIMEOUT = "website_answers"
 _EVERY_SECONDS = 10.0
 """The pause between two rounds of requests to a host."""
 _PUBLISH = "Publish the host with an Ingress or a route, or correct its name in the scenario."
-_URL = build_quoted_pattern("url")
+_URL = capture("url")
 _ANSWERS = parsers.re(rf'{_URL} answers(?: with "(?P<text>.+)")?{FROM}')
 _STATUS = parsers.re(rf"{_URL} answers with the status (?P<status>\d\d\d){FROM}")
-_REDIRECTS = parsers.re(rf"{_URL} redirects to {build_quoted_pattern('location')}{FROM}")
-_LOGIN = parsers.re(rf"{_URL} requires a login(?: at {build_quoted_pattern('provider')})?{FROM}")
+_REDIRECTS = parsers.re(rf"{_URL} redirects to {capture('location')}{FROM}")
+_LOGIN = parsers.re(rf"{_URL} requires a login(?: at {capture('provider')})?{FROM}")
 _RESOLVES = parsers.re(
-    rf"the name {build_quoted_pattern('name')} resolves(?: to {build_quoted_pattern('addresses')})?"
-    rf"(?: at the name server {build_quoted_pattern('server')})?{FROM}"
+    rf"the name {capture('name')} resolves(?: to {capture('addresses')})?"
+    rf"(?: at the name server {capture('server')})?{FROM}"
 )
 _CERTIFICATE = parsers.re(
-    rf"the certificate of {build_quoted_pattern('host')} is valid(?: for (?P<days>\d+) more days?)?{FROM}"
+    rf"the certificate of {capture('host')} is valid(?: for (?P<days>\d+) more days?)?{FROM}"
 )
-_WORKS = parsers.re(rf"the host {build_quoted_pattern('host')} works for a visitor{WITHIN}")
+_WORKS = parsers.re(rf"the host {capture('host')} works for a visitor{WITHIN}")
 
 
 def _has_redirect(page: Page | NetworkFailure, location: str) -> bool:

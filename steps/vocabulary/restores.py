@@ -17,21 +17,21 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.steps.vocabulary.record import Recorder, no_findings
-from clusterspec.steps.vocabulary.sentences import Sentence, build_quoted_pattern
+from clusterspec.steps.vocabulary.sentences import Sentence, capture
 
-RESTORED = rf"the newest backup of {build_quoted_pattern('data')}(?: by {build_quoted_pattern('plan')})? is restored(?: from {build_quoted_pattern('path')})?"
+RESTORED = rf"the newest backup of {capture('data')}(?: by {capture('plan')})? is restored(?: from {capture('path')})?"
 """The start of the step that makes a scenario a restore test."""
 _RESTORED = parsers.re(RESTORED)
 _BY_COMMAND = parsers.re(
-    rf"{RESTORED}(?: in the image {build_quoted_pattern('image')}(?: with the Secrets? {build_quoted_pattern('secrets')})?)? by this command:?"
+    rf"{RESTORED}(?: in the image {capture('image')}(?: with the Secrets? {capture('secrets')})?)? by this command:?"
 )
 _STARTED = parsers.re(
-    rf"(?:its application|the (?P<kind>Deployment|StatefulSet|DaemonSet) {build_quoted_pattern('name')}) is started on the copy"
+    rf"(?:its application|the (?P<kind>Deployment|StatefulSet|DaemonSet) {capture('name')}) is started on the copy"
     r"(?P<uninitialised> without its init containers)?"
 )
-_EXCEPT = rf"(?:,? except {build_quoted_pattern('excepted')})?"
+_EXCEPT = rf"(?:,? except {capture('excepted')})?"
 _SCOPE = rf"(?P<strict>, also those that its backup excludes)?{_EXCEPT}"
-_SIGNED_IN = rf"(?:,? with the (?P<scheme>password|token) {build_quoted_pattern('secret')}(?: of {build_quoted_pattern('user')})?)?"
+_SIGNED_IN = rf"(?:,? with the (?P<scheme>password|token) {capture('secret')}(?: of {capture('user')})?)?"
 
 
 @given(_RESTORED)
@@ -87,7 +87,7 @@ def application_is_started(
     record("what was started", str(drill.start(workload, initialised=not uninitialised)))
 
 
-@then(parsers.re(rf'the file {build_quoted_pattern("path")} of the copy (?:has "(?P<text>.+)"|is not empty)'))
+@then(parsers.re(rf'the file {capture("path")} of the copy (?:has "(?P<text>.+)"|is not empty)'))
 def file_has(drill: Drill, sentence: Sentence, path: str, text: str | None) -> None:
     """Then the file "/data/pages/start.txt" of the copy has "Welcome".
 
@@ -99,7 +99,7 @@ def file_has(drill: Drill, sentence: Sentence, path: str, text: str | None) -> N
 @then(
     parsers.re(
         r'the query "(?P<statement>.+?)"'
-        rf"(?: in the database {build_quoted_pattern('database')}| in the SQLite file {build_quoted_pattern('file')})?"
+        rf"(?: in the database {capture('database')}| in the SQLite file {capture('file')})?"
         r' of the copy gives "(?P<row>.+)"'
     )
 )
@@ -116,11 +116,7 @@ def query_gives(
     )
 
 
-@then(
-    parsers.re(
-        rf'the page {build_quoted_pattern("path")}(?: on port (?P<port>\d+))? of the copy has "(?P<text>.+)"'
-    )
-)
+@then(parsers.re(rf'the page {capture("path")}(?: on port (?P<port>\d+))? of the copy has "(?P<text>.+)"'))
 def page_has(drill: Drill, sentence: Sentence, path: str, port: str | None, text: str) -> None:
     """Then the page "/wiki/Runbooks" of the copy has "Restoring etcd".
 
@@ -196,7 +192,7 @@ def has_files(
 @then(
     parsers.re(
         r"the copy has the rows of the original"
-        rf"(?: in the database {build_quoted_pattern('database')}| in the SQLite file {build_quoted_pattern('file')})?{_SCOPE}"
+        rf"(?: in the database {capture('database')}| in the SQLite file {capture('file')})?{_SCOPE}"
     )
 )
 def has_rows(
@@ -250,8 +246,8 @@ def serves_repositories(
 
 @then(
     parsers.re(
-        rf"the page {build_quoted_pattern('path')} of the copy lists every {build_quoted_pattern('name')} of the original, "
-        rf"dated by {build_quoted_pattern('date')}{_SIGNED_IN}"
+        rf"the page {capture('path')} of the copy lists every {capture('name')} of the original, "
+        rf"dated by {capture('date')}{_SIGNED_IN}"
     )
 )
 def page_lists(

@@ -34,7 +34,7 @@ _KEY = re.compile(r"\{([a-z_]+(?:\.[\w-]+)+)\}")
 _MINUTE = 60
 
 
-def build_quoted_pattern(name: str) -> str:
+def capture(name: str) -> str:
     """Return the pattern of an argument in quotation marks."""
     return rf'"(?P<{name}>[^"]+)"'
 
@@ -136,7 +136,7 @@ def trusted_roots(inventory: Planned) -> Path | None:
 
 
 @given(
-    parsers.re(rf"the certificate authority in {build_quoted_pattern('file')}"),
+    parsers.re(rf"the certificate authority in {capture('file')}"),
     target_fixture="trusted_roots",
 )
 def certificate_authority(request: pytest.FixtureRequest, sentence: Sentence, file: str) -> Path:

@@ -76,7 +76,7 @@ def versions(folder: Path, programs: Sequence[Program]) -> Mapping[str, str]:
     """Return the version of each program in the image of this folder, by the program's name.
 
     Raises:
-        Problem: a program is of another series than its file says.
+        UserError: a program is of another series than its file says.
 
     """
     packaged = json.loads((folder / "versions.json").read_text(encoding="utf-8"))

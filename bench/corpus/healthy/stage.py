@@ -25,7 +25,7 @@ _RAISED_MEMORY_BYTES = 9000 * 2**20
 
 
 class Stage:
-    """The programs on a lab worker. Raises Problem if the lab is down or has no such worker."""
+    """The programs on a lab worker. Raises UserError if the lab is down or has no such worker."""
 
     def __init__(self, programs: Sequence[Program], node: str) -> None:
         provider = LabProvider(inventory.load(paths.LAB_INVENTORY), Options())

@@ -60,7 +60,7 @@ KNOWN_ISSUES = define_issues(
     KnownIssue(
         slug="dns01-record-late",
         symptom="A DNS-01 challenge stays pending: the VPS does not have its TXT record.",
-        observation="The VPS serves an older version of the zone than the primary name server.",
+        observation="The VPS serves the zone, but is not configured as its secondary name server.",
         cause="Zone transfers fail or are too infrequent, so DNS-01 records arrive late.",
         remediation="Find out why zone transfers to the VPS fail.",
         inspection="Compare `dig SOA {cluster.domain}` against {vips.dns} and against {vantages.vps.address}.",

@@ -61,7 +61,7 @@ KNOWN_ISSUES = define_issues(
     KnownIssue(
         slug="axfr-vps-bridge-network",
         symptom="A manual zone transfer on the VPS works, but its name server serves an outdated zone.",
-        observation="The VPS serves an outdated zone, although the SOA refresh interval matches the inventory.",
+        observation="The VPS can transfer the zone, but is not configured as its secondary name server.",
         cause="The name server is not on the host network, or the zone is not configured as a secondary.",
         remediation=(
             "Run the name server on the host network, configure the zone as a secondary of the DNS VIP, and "

@@ -28,7 +28,7 @@ _ACCEPTED = {"NOERROR", "NXDOMAIN"}
 
 
 def frozen_with_planned_refresh(snapshot: Observations) -> bool:
-    """Return whether the VPS serves an outdated zone although the refresh interval matches the inventory."""
+    """Return whether the VPS is not a secondary of the zone, while the refresh interval matches the inventory."""
     soa, plan = snapshot.soa(PRIMARY), value_or(snapshot.plan, None)
     return snapshot.frozen and soa is not None and plan is not None and soa.refresh == plan.refresh
 

@@ -173,7 +173,8 @@ class Server(ABC):
         has_time = sessions.BATCH_HAS_TIME[self.engine] if number else "true"
         count = f"case when {has_time} then concat(count(*)) else '{_DEFERRED}' end"
         return (
-            f"(select {number}, {', '.join(values)} from {source} t {hint} where {has_time} {order} limit {MAX_COMPARED_ROWS}) "
+            f"(select {number}, {', '.join(values)} from {source} t {hint} where {has_time} {order} "
+            f"limit {MAX_COMPARED_ROWS}) "
             f"union all select {number}, '', {count}, '', '', '' "
             f"from (select 1 from {source} where {has_time} limit {MAX_COUNTED_ROWS}) counted"
         )

@@ -40,7 +40,7 @@ cat /dev/zero >"$1/filler" || true
 
 @dataclass(frozen=True, slots=True)
 class OfBackup(FaultKind):
-    """Base class for backup faults. path: the CronJob's API path, with placeholders (`faults.words`)."""
+    """Base class for backup faults. path: the CronJob's API path, with placeholders (`faults.placeholders`)."""
 
     path: str
 

@@ -34,7 +34,7 @@ Pairs = tuple[tuple[str, str], ...]
 class FileChanged(FaultKind):
     """Edit files on a machine and optionally restart the service that reads them.
 
-    Paths and changes may contain placeholders (`faults.words`).
+    Paths and changes may contain placeholders (`faults.placeholders`).
     on: a host selector (`faults.hosts`).
     paths: absolute paths on the machine. Paths after the first are ignored if their directory is missing.
     changes: pairs of regular expression and replacement.

@@ -24,7 +24,7 @@ _APPLY_TIMEOUTS = Timeouts(within=90.0, every=1.0)
 class BranchPushed(FaultKind):
     """Push an additional branch.
 
-    files: the content by path, with placeholders (`faults.words`).
+    files: the content by path, with placeholders (`faults.placeholders`).
     after: a gate to wait for before overwriting a commit pushed by an earlier part of the fault.
     """
 

@@ -70,7 +70,7 @@ class OfCluster(FaultKind):
 
 @dataclass(frozen=True, slots=True)
 class ObjectChanged(OfCluster):
-    """Patch an object. Paths and the patch may contain placeholders (`faults.words`).
+    """Patch an object. Paths and the patch may contain placeholders (`faults.placeholders`).
 
     path: the object's API path, or a collection path followed by "/*" for all objects that the patch would change.
     patch: a JSON merge patch (None removes a key) with the extensions in `faults.kinds.patches`.
@@ -151,7 +151,7 @@ class ObjectChanged(OfCluster):
 
 @dataclass(frozen=True, slots=True)
 class ObjectAdded(FaultKind):
-    """Create an object. The path, manifest and patch may contain placeholders (`faults.words`).
+    """Create an object. The path, manifest and patch may contain placeholders (`faults.placeholders`).
 
     collection: the API path without the object's name.
     then: a merge patch to apply once the workload is running.
@@ -209,7 +209,7 @@ class ObjectAdded(FaultKind):
 
 @dataclass(frozen=True, slots=True)
 class ExistingObject(OfCluster):
-    """Base class for changes to one existing object. path: its API path, with placeholders (`faults.words`)."""
+    """Base class for changes to one existing object. path: its API path, with placeholders (`faults.placeholders`)."""
 
     path: str
 
@@ -225,7 +225,7 @@ class ExistingObject(OfCluster):
 class ObjectRemoved(ExistingObject):
     """Delete an object and the object generated from it, then restart a Deployment.
 
-    All fields are API paths and may contain placeholders (`faults.words`).
+    All fields are API paths and may contain placeholders (`faults.placeholders`).
     path: the source object, which must not contain secrets.
     made: the object that a controller generates from the source.
     rolls: the Deployment to restart.
@@ -290,7 +290,7 @@ def set_environment(path: str, variables: Mapping[str, str]) -> ObjectChanged:
 class DeletionRequested(FaultKind):
     """Delete an object that is in use, so that it stays Terminating until it is released.
 
-    path: the API path, with placeholders (`faults.words`), of an object that another part of the fault created.
+    path: the API path, with placeholders (`faults.placeholders`), of an object that another part of the fault created.
     """
 
     path: str

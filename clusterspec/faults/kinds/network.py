@@ -25,7 +25,7 @@ class NetworkChanged(Change):
     """Change one network setting on a host.
 
     on: a host selector (`faults.hosts`).
-    what: the type of setting and its arguments, with placeholders (`faults.words`).
+    what: the type of setting and its arguments, with placeholders (`faults.placeholders`).
     value: the new value, which depends on the type:
 
     "address ADDRESS/PREFIX dev INTERFACE": True, an interface has this additional address.

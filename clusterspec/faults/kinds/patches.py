@@ -36,7 +36,7 @@ class Also:
 def resolve_patch(target: Target, current: Any, patch: Any) -> Any:
     """Resolve `EACH`, `TextReplaced` and `Also` against an object, and return a plain JSON merge patch.
 
-    Placeholders are expanded in all strings (`faults.words`).
+    Placeholders are expanded in all strings (`faults.placeholders`).
 
     Raises:
         LookupError: the patch contains `EACH` where the object has no list, or a placeholder has no value.

@@ -20,7 +20,7 @@ from clusterspec.provisioning.target import Power, Processes, Target
 class ProgramInterrupted(FaultKind):
     """Stop, pause or crash a service on a machine.
 
-    program: the service name, with placeholders (`faults.words`).
+    program: the service name, with placeholders (`faults.placeholders`).
     on: a host selector (`faults.hosts`).
     by: the type of interruption, one of:
 

@@ -85,7 +85,7 @@ class SecretOverwritten(ExistingObject):
     """Replace a value in a Secret, and keep the original under another key of the same Secret.
 
     Any controller that would restore the value must be suspended.
-    path: the Secret's API path, with placeholders (`faults.words`).
+    path: the Secret's API path, with placeholders (`faults.placeholders`).
     key: the data key; "" for the first key.
     by: a function that returns the new value, or None to remove the key.
     """

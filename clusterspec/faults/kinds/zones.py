@@ -33,7 +33,7 @@ _SOA_LOCK = threading.Lock()
 class ZoneChanged(Change):
     """Change a property of the cluster's DNS zone. Record changes also increase the serial.
 
-    The property, values and changes may contain placeholders (`faults.words`).
+    The property, values and changes may contain placeholders (`faults.placeholders`).
     what: the property to change, one of:
 
     * "NAME TYPE": an RRset on the primary. NAME is relative to the zone, or "@" for the apex.

@@ -11,7 +11,7 @@ from clusterspec.health.logs.lines import Line
 from clusterspec.health.logs.sources import NotRead, Run, Why
 from clusterspec.health.logs.timestamps import parse_timestamp
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.health.snapshot import parse_timestamp as moment
+from clusterspec.health.snapshot import parse_timestamp as parse_api_timestamp
 from clusterspec.jsonobjects import tables
 from clusterspec.text import clean
 
@@ -46,7 +46,7 @@ class FileLogs:
         now = self.read_at(run)
         if lines is None or now is None:
             raise NotRead(Why.NO_TIMES)
-        since = moment(options.get("sinceTime"))
+        since = parse_api_timestamp(options.get("sinceTime"))
         if "sinceSeconds" in options:
             since = now - timedelta(seconds=int(options["sinceSeconds"]))
         chosen = (line for line in lines[-tail:] if since is None or line.at >= since)
@@ -97,7 +97,7 @@ def _parse_kubelet_timestamps(texts: list[str]) -> list[Line] | None:
     partial_line = ""
     for text in texts:
         stamp, _, rest = text.partition(" ")
-        at = moment(stamp) if _KUBELET_TIME.fullmatch(stamp) else None
+        at = parse_api_timestamp(stamp) if _KUBELET_TIME.fullmatch(stamp) else None
         if at is None:
             return None
         stream = _STREAM.match(rest)

@@ -104,7 +104,10 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
             yield Finding.of(
                 RELOAD_FAILED,
                 source,
-                f"{workload} rejected the change and still uses the previous configuration: {to_single_line(rejections[-1])}",
+                (
+                    f"{workload} rejected the change and still uses the previous configuration: "
+                    f"{to_single_line(rejections[-1])}"
+                ),
                 *(of_log(log.pod, log.container, to_single_line(text)) for text in rejections),
                 related=(workload,),
                 needed_by=(workload,),

@@ -94,7 +94,7 @@ def _may_be_a_victim(container: Container) -> bool:
     ended = container.ended
     if ended.get("reason") == "OOMKilled":
         return not restarts.memory_limit(container.pod, container.spec)
-    if probe := container.killer() or container.suspected_killer():
+    if probe := container.find_killing_probe() or container.guess_killing_probe():
         return not probe.is_hopeless and not probe.asks_undeclared_port
     if errors := container.last_words().last_errors():
         return bool(messages.NO_ANSWER.search(errors)) and "refused" not in crashes.find_key_line(errors)

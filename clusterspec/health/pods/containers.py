@@ -198,7 +198,7 @@ class Container(ContainerStatus):
         )
         if ended.get("reason") == "OOMKilled" or restarts.KILLED_AT_START.search(not_executed):
             yield self._report_oom_kill(f"({exit_summary})", state, *log.quote_tail())
-        elif killer := self.killer():
+        elif killer := self.find_killing_probe():
             killed = f"has been killed {self._restarts} times" if self._restarts > 1 else "was killed"
             finding = self._build_finding(
                 _KILLED_BY[killer.kind],
@@ -207,7 +207,7 @@ class Container(ContainerStatus):
                 state,
             )
             yield from log.explain(finding, server_fails="statuscode: 50" in killer.answer)
-        elif suspect := self.suspected_killer():
+        elif suspect := self.guess_killing_probe():
             message = f"keeps exiting ({exit_summary}) after {restarts.lifetime(ended):.0f} s; suspect: "
             message += f"its {suspect.kind} probe {suspect.explain(log.complaint())}"
             advice = f"Check its Events for failures of that probe: `{self.ref.kubectl('describe')}`"

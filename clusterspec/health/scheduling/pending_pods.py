@@ -226,4 +226,7 @@ def _describe_volume_location(snapshot: Snapshot, claim: Ref) -> str:
         for expression in parts(term, "matchExpressions")
         for name in expression.get("values") or ()
     ]
-    return f"{volume} of {claim} is on {join_with_and(names)}{', and there is no such node' if snapshot.knows('Node') else ''}"
+    return (
+        f"{volume} of {claim} is on "
+        f"{join_with_and(names)}{', and there is no such node' if snapshot.knows('Node') else ''}"
+    )

@@ -198,7 +198,10 @@ def _report_stranded_workloads(
     return Finding.of(
         NEXT_POD_UNSCHEDULABLE,
         node,
-        f"no other node accepts the pods of {join_with_and([*map(str, workloads)])}, and they would not come back: {taint}",
+        (
+            f"no other node accepts the pods of {join_with_and([*map(str, workloads)])}, and they would not "
+            f"come back: {taint}"
+        ),
         remediation=remediation,
         related=workloads,
         latent=True,

@@ -37,7 +37,7 @@ class CronJob:
     wide: bool = False
 
     def check(self) -> None:
-        """Raise ``Problem`` for the first setting with which the nightly runs could never pass."""
+        """Raise ``UserError`` for the first setting with which the nightly runs could never pass."""
         plan = self.plan
         if plan.inventory.cluster.provider == "lab" or plan.profile == "all":
             raise UserError(

@@ -38,7 +38,7 @@ def install(cronjob: CronJob, api: Api) -> Iterator[str]:
     """Apply the prerequisites, wait for a first heartbeat, and then apply the CronJob. Yield progress messages.
 
     Raises:
-        Problem: nothing was changed.
+        UserError: nothing was changed.
         NoHeartbeat: the CronJob is unchanged.
         CannotObserve: the API server does not answer.
 

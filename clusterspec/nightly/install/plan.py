@@ -93,7 +93,7 @@ class Plan:
         return sorted(variables)
 
     def check(self) -> None:
-        """Raise ``Problem`` for the first setting that is invalid or would make the runs useless."""
+        """Raise ``UserError`` for the first setting that is invalid or would make the runs useless."""
         cluster = self.inventory.cluster
         if not self.inventory.nightly.channels:
             raise UserError(

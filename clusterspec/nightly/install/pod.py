@@ -41,7 +41,7 @@ class Contents:
     variables: Mapping[str, str] = field(default_factory=dict[str, str])
 
     def read_secrets(self) -> dict[str, bytes]:
-        """Read the Secret's values, skipping unset environment variables. Raises ``Problem``."""
+        """Read the Secret's values, skipping unset environment variables. Raises ``UserError``."""
         values = {key: _read_file(file) for key, file in self.named.items()}
         for key, name in self.variables.items():
             if value := os.environ.get(name):
@@ -57,7 +57,7 @@ def _resolve_command(name: str, credential: Credential) -> Credential:
 
 
 def build_contents(plan: Plan) -> Contents:
-    """Build the pod's contents. Raises ``Problem`` if the inventory needs something unavailable in a pod."""
+    """Build the pod's contents. Raises ``UserError`` if the inventory needs something unavailable in a pod."""
     inventory, settings = plan.inventory, plan.inventory.nightly
     if settings.pages:
         raise UserError("a pod cannot write to nightly.pages", "use [nightly.bucket] in its place")

@@ -199,7 +199,7 @@ def install(service: Service) -> Iterator[str]:
     """Write the units, wait for a first heartbeat, and only then start the timer. Yield progress messages.
 
     Raises:
-        Problem: nothing was changed.
+        UserError: nothing was changed.
         NoHeartbeat: the units are written, and the timer is unchanged.
 
     """

@@ -1,6 +1,7 @@
 """The root certificates that a browser trusts: an NSS database, as Chromium on Linux reads it.
 
-Chromium also trusts its built-in roots, which cannot be removed. `verify_host_certificate` therefore checks a host's certificate against
+Chromium also trusts its built-in roots, which cannot be removed. `verify_host_certificate` therefore checks a
+host's certificate against
 the given roots only, by a TLS handshake of its own.
 """
 

@@ -113,7 +113,10 @@ def resource(api: Api, kind: Served, namespace: str, name: str) -> Resource | No
 
 
 def list_resources(api: Api, name: str) -> tuple[Resource, ...]:
-    """Return the objects of a kind as `find_served_kinds` names it; none if the cluster lacks the kind. Raises CannotObserve."""
+    """Return the objects of a kind as `find_served_kinds` names it; none if the cluster lacks the kind.
+
+    Raises CannotObserve.
+    """
     return tuple(
         _parse_resource(
             kind, f"{item['metadata'].get('namespace', '')}/{item['metadata']['name']}".lstrip("/"), item

@@ -55,7 +55,8 @@ class Page:
     def __str__(self) -> str:
         target = strip_query(self.location)
         title = describe(extract_text(self.text, "title", "h1"), 120)
-        return f"HTTP {self.status} from {strip_query(self.url)}{f', a redirect to {target}' if target else f': {title}'}"
+        detail = f", a redirect to {target}" if target else f": {title}"
+        return f"HTTP {self.status} from {strip_query(self.url)}{detail}"
 
 
 def strip_query(url: str) -> str:

@@ -121,7 +121,10 @@ def get_startup_fingerprints(found: Sequence[Value], remembered: Mapping[str, st
 def find_untested_changes(
     found: Sequence[Value], known: Mapping[str, str], at_node: Callable[[str], Vantage]
 ) -> list[Finding]:
-    """Return the values that differ from those at the start. known: of `get_startup_fingerprints`. Raises CannotObserve."""
+    """Return the values that differ from those at the start.
+
+    known: of `get_startup_fingerprints`. Raises CannotObserve.
+    """
     rights.need_exec("that of the probe")  # only a run that finds a later write uses it
     outputs: dict[tuple[str, ...], str] = {}
 

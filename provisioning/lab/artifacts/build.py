@@ -96,7 +96,7 @@ def ensure(
 ) -> Artifacts:
     """Return all artifacts, verified if cached, otherwise downloaded and built in parallel.
 
-    Raises Problem if the toolchain is missing or a build fails; finished artifacts stay in the
+    Raises UserError if the toolchain is missing or a build fails; finished artifacts stay in the
     cache. ``root`` is the cache folder, by default ``cache.default_root()``; ``kubernetes`` is a version of pins.toml,
     by default its first; ``variants`` are those of the lab.
     """
@@ -269,7 +269,7 @@ def status(root: Path | None = None, variants: Sequence[str] = ()) -> tuple[Stat
 def save(file: Path, root: Path | None = None) -> str:
     """Write the cached artifacts of the current pins to ``file`` and return the file's SHA-256.
 
-    The Debian system and the images are omitted, so that each machine gets current security updates. Raises Problem
+    The Debian system and the images are omitted, so that each machine gets current security updates. Raises UserError
     if no artifact is cached.
     """
     pins, store = pinned.load(), CacheLayout(root or cache.default_root()).store
@@ -284,7 +284,7 @@ def save(file: Path, root: Path | None = None) -> str:
 
 
 def restore(file: Path, sha256: str | None = None, root: Path | None = None) -> list[str]:
-    """Import the artifacts of a cache archive and return their names. Raises Problem if the archive is damaged."""
+    """Import the artifacts of a cache archive and return their names. Raises UserError if the archive is damaged."""
     return saving.restore(file, CacheLayout(root or cache.default_root()).store, sha256)
 
 

@@ -199,7 +199,7 @@ def is_intact(folder: Path) -> bool:
 
 
 def refuse_mounts(folder: Path) -> None:
-    """Raise Problem if anything is mounted below a folder: removing the folder would remove what is mounted."""
+    """Raise UserError if anything is mounted below a folder: removing the folder would remove what is mounted."""
     table, top = Path("/proc/self/mountinfo"), folder.resolve()
     for line in table.read_bytes().splitlines() if table.exists() else ():
         unescaped = re.sub(rb"\\([0-7]{3})", lambda code: bytes([int(code[1], 8)]), line.split()[4])
@@ -210,7 +210,7 @@ def refuse_mounts(folder: Path) -> None:
 def remove(path: Path) -> None:
     """Remove a folder if it exists. It is renamed first, so that no process uses a partial one.
 
-    Raises Problem, and removes nothing, if it has a mount.
+    Raises UserError, and removes nothing, if it has a mount.
     """
     if path.exists():
         renamed = path.parent / f".removing-{path.name}"

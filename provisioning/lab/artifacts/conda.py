@@ -22,7 +22,7 @@ _DOWNLOAD = Path(__file__).with_name("download.py")
 def programs(name: str, version: str | None = None, progress: Progress = silent) -> Path:
     """Return the folder with the programs of a `[[conda]]` or `[[tool]]` of pins.toml; the first call downloads them.
 
-    Needs neither root nor Go. Raises Problem if the download fails.
+    Needs neither root nor Go. Raises UserError if the download fails.
     """
     return obtain(
         pins.load().conda(name, version), CacheLayout(cache.default_root()), Task(progress, name, 1, 1)

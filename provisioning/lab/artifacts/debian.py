@@ -16,7 +16,7 @@ _QUERY = ("dpkg-query", "--show", "--showformat=${Package} ${db:Status-Status} $
 def versions(packages: Sequence[DebianPackage], system: Path = systems.HOST) -> Mapping[str, str]:
     """The upstream version ("1.6.20") of each package of a system, by its name.
 
-    Raises one Problem that lists all packages that are missing, incomplete, or of another series.
+    Raises one UserError that lists all packages that are missing, incomplete, or of another series.
     """
     names = [package.package for package in packages]
     query = systems.command(system, [*_QUERY, f"--admindir={system / 'var/lib/dpkg'}", *names])

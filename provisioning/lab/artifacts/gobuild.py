@@ -30,7 +30,7 @@ def key(module: GoModule, go: Go) -> str:
 
 
 def build(module: GoModule, go: Go, into: Path, *, build_cache: Path, log: Path, task: Task) -> None:
-    """Build the programs of ``module`` into ``into`` under the lab's names. Raises Problem on failure."""
+    """Build the programs of ``module`` into ``into`` under the lab's names. Raises UserError on failure."""
     log.parent.mkdir(parents=True, exist_ok=True)
     log.write_text("")
     settings = module.settings
@@ -75,7 +75,7 @@ def download(
     """Download the dependencies of a module, and of ``more`` modules that share its go.mod.
 
     The packages are listed with their build settings. Without its build tags, a program would have different imports,
-    and would include files that embed data missing from the patched copy. Raises Problem on failure.
+    and would include files that embed data missing from the patched copy. Raises UserError on failure.
     """
     log.parent.mkdir(parents=True, exist_ok=True)
     log.write_text("")
@@ -122,7 +122,7 @@ def _rename_binaries(binaries: Mapping[str, str], folder: Path) -> None:
 
 
 def verify(check: Check, folder: Path) -> None:
-    """Run the version check of the programs in ``folder``. Raises Problem if the expected text is not printed."""
+    """Run the version check of the programs in ``folder``. Raises UserError if the expected text is not printed."""
     program, *arguments = check.command
     output = processes.output([str(folder / program), *arguments])
     if check.prints not in output:

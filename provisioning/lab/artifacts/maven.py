@@ -27,7 +27,7 @@ def key(tree: MavenTree) -> str:
 
 
 def build(tree: MavenTree, into: Path, log: Path, task: Task, system: Path = systems.HOST) -> None:
-    """Download an archive, verify its hash, and unpack and prepare it in ``into``. Raises Problem on failure."""
+    """Download an archive, verify its hash, and unpack and prepare it in ``into``. Raises UserError on failure."""
     log.parent.mkdir(parents=True, exist_ok=True)
     log.write_text("")
     with TemporaryDirectory(prefix=f"{tree.name}-") as scratch:

@@ -42,7 +42,7 @@ def prepare(scratch: Path, log: Path, tick: Callable[[], None], suite: str = SUI
     """Return the mmdebstrap invocation for this machine, unpacking missing tools into ``scratch``.
 
     Mirror URLs may contain passwords, so they are written to files in ``scratch``, never to a command line. Raises
-    Problem on failure.
+    UserError on failure.
     """
     if shutil.which("apt-get") is None:
         raise UserError(

@@ -278,7 +278,10 @@ class Pins:
     system_packages: tuple[str, ...] = ()  # replaces debian-packages.txt, unless it is empty
 
     def conda(self, name: str, version: str | None = None) -> CondaPrograms:
-        """Return the conda-forge pin with this name, by default its first version. Raises Problem if there is none."""
+        """Return the conda-forge pin with this name, by default its first version.
+
+        Raises UserError if there is none.
+        """
         all_pins = (*self.condas, *self.tools)
         if not (matching_pins := [pin for pin in all_pins if pin.name == name]):
             names = ", ".join(dict.fromkeys(pin.name for pin in all_pins))
@@ -295,7 +298,7 @@ class Pins:
         return tuple(self.conda(name, kubernetes if name == "kubernetes" else None) for name in names)
 
     def module(self, name: str) -> GoModule:
-        """Return the Go module pinned under ``name``. Raises Problem if there is none."""
+        """Return the Go module pinned under ``name``. Raises UserError if there is none."""
         for module in self.modules:
             if module.name == name:
                 return module
@@ -306,7 +309,7 @@ class Pins:
 def load(path: Path = PINS, modules: Path = MODULES, variants: Sequence[str] = ()) -> Pins:
     """Read ``path`` and check it against the go.mod folders in ``modules``; add the pins of these variants.
 
-    Raises one Problem that lists all errors, each with its key.
+    Raises one UserError that lists all errors, each with its key.
     """
     pins = _load(path, modules, None)
     if subset := find_subset(variants):

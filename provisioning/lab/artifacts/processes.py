@@ -26,7 +26,7 @@ def run(
     """Run ``argv`` with its output appended to ``log``; ``tick`` is called about every second.
 
     The command is killed if this process ends, even by SIGKILL (parent-death signal), or if ``tick`` raises.
-    Raises Problem with the end of the log if it does not exit with 0; ``called`` names the command in that error.
+    Raises UserError with the end of the log if it does not exit with 0; ``called`` names the command in that error.
     """
     with log.open("ab") as output:
         command = subprocess.Popen(
@@ -61,7 +61,7 @@ def _wait(command: subprocess.Popen[bytes]) -> int | None:
 
 
 def output(argv: Sequence[str], environment: Mapping[str, str] | None = None, *, seconds: float = 30) -> str:
-    """Return the combined stdout and stderr of a short command, stripped. Raises Problem on failure or timeout."""
+    """Return the combined stdout and stderr of a short command, stripped. Raises UserError on failure or timeout."""
     try:
         process = subprocess.run(
             argv,

@@ -49,7 +49,7 @@ def key(tree: PythonTree, interpreter: str) -> str:
 
 
 def build(tree: PythonTree, into: Path, log: Path, task: Task, system: Path = systems.HOST) -> None:
-    """Fill ``into`` with the compiled library and packages, as an image's root. Raises Problem if pip fails."""
+    """Fill ``into`` with the compiled library and packages, as an image's root. Raises UserError if pip fails."""
     log.parent.mkdir(parents=True, exist_ok=True)
     log.write_text("")
     install(tree, into, log, task)
@@ -63,7 +63,7 @@ def build(tree: PythonTree, into: Path, log: Path, task: Task, system: Path = sy
 
 
 def install(tree: PythonTree, into: Path, log: Path, task: Task) -> Path:
-    """Install the packages below ``into``; return their folder. Raises Problem if pip fails."""
+    """Install the packages below ``into``; return their folder. Raises UserError if pip fails."""
     packages = into / _PACKAGES
     pip = (sys.executable, "-m", "pip", "install", "--quiet", "--disable-pip-version-check", "--no-compile")
     strict = ("--no-deps", "--only-binary=:all:", "--require-hashes")

@@ -45,7 +45,7 @@ def save(entries: Iterable[Path], file: Path) -> str:
 def restore(file: Path, store: cache.Store, sha256: str | None = None) -> list[str]:
     """Add the entries of ``file`` that ``store`` lacks, and return the names of all entries in the file.
 
-    Raises Problem before any change if the file's hash differs from ``sha256``. Also raises Problem if the file is
+    Raises UserError before any change if the file's hash differs from ``sha256``. Also raises UserError if the file is
     damaged; the complete entries before the damage stay in the cache.
     """
     try:

@@ -21,7 +21,7 @@ _NOT_COMPILED = shutil.ignore_patterns("*_test.go", "testdata", "*.png", "*.gif"
 def download_source(module: GoModule, go: Go, build_cache: Path) -> Path:
     """The read-only folder with the source of ``module``, verified by go.sum; downloaded if necessary.
 
-    Raises Problem if go.sum lacks its hash or has a different hash.
+    Raises UserError if go.sum lacks its hash or has a different hash.
     """
     line_prefix = f"{module.module} {module.version} h1:"
     go_sum = module.folder / "go.sum"
@@ -50,7 +50,7 @@ def lay_out(module: GoModule, go: Go, build_cache: Path, folder: Path) -> Path:
 def create_patched_copy(module: GoModule, product: Path, folder: Path) -> Path:
     """Create ``folder`` as a go.mod folder, or add to it, with a copy of ``product`` that has the module's changes.
 
-    Raises Problem if the product lacks a file, or if a text to edit does not occur exactly once in it. go.mod and
+    Raises UserError if the product lacks a file, or if a text to edit does not occur exactly once in it. go.mod and
     go.sum are links to the pinned ones, so that Go updates those.
     """
     if not folder.exists():

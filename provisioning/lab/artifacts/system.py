@@ -69,7 +69,7 @@ def folder_of(pins: Pins, place: CacheLayout) -> Path:
 
 
 def obtain(pins: Pins, place: CacheLayout, task: Task) -> Path:
-    """Return the folder of the system, from the cache or installed now; needs root. Raises Problem on failure."""
+    """Return the folder of the system, from the cache or installed now; needs root. Raises UserError on failure."""
 
     def make(folder: Path) -> None:
         _install(packages(pins), folder, place.log(NAME), task, _download_options(pins, place, folder))

@@ -28,7 +28,7 @@ def key(tree: DebianTree) -> str:
 
 
 def build(tree: DebianTree, into: Path, log: Path, task: Task, system: Path = systems.HOST) -> None:
-    """Fill ``into`` as an image's root. Raises Problem if apt fails, or serves another series."""
+    """Fill ``into`` as an image's root. Raises UserError if apt fails, or serves another series."""
     log.parent.mkdir(parents=True, exist_ok=True)
     log.write_text("")
     with tempfile.TemporaryDirectory(dir=into) as downloads:

@@ -22,7 +22,7 @@ def key(wheel: Wheel) -> str:
 
 
 def copy(wheel: Wheel, into: Path) -> None:
-    """Copy a wheel's programs from this Python environment. Raises Problem unless the pinned version is installed."""
+    """Copy a wheel's programs from this Python environment. Raises UserError unless the pinned version is installed."""
     advice = f"run `make setup`, or install the Python package {wheel.package}=={wheel.version}"
     try:
         installed_version = importlib.metadata.version(wheel.package)

@@ -77,7 +77,7 @@ class Image:
 
 
 def load(folder: Path = _HERE, variants: Sequence[str] = ()) -> tuple[Image, ...]:
-    """Load all images, ordered by name with base images first. Raises Problem for an invalid definition."""
+    """Load all images, ordered by name with base images first. Raises UserError for an invalid definition."""
     folders = (folder, *find_paths(variants, _HERE.name))
     images = {
         path.stem: _read_image(path)

@@ -21,7 +21,7 @@ _STATIC = ("statically linked", "not a dynamic executable")
 def list_shared_libraries(program: Path, system: Path) -> tuple[SystemPath, ...]:
     """Return the shared libraries and loader that a program needs; empty for static programs and other files.
 
-    Plugins that the program loads at run time are not included. Raises Problem if a library is missing.
+    Plugins that the program loads at run time are not included. Raises UserError if a library is missing.
     """
     with program.open("rb") as file:
         head = file.read(_HEAD)

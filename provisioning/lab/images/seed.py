@@ -29,7 +29,7 @@ def key_of(images: bytes, versions: Mapping[str, str]) -> str:
 
 
 def prepare(tar: Path, folder: Path, log: Path, task: Task, system: Path = systems.HOST) -> None:
-    """Import ``tar`` with a separate containerd; needs root. Raises Problem on failure."""
+    """Import ``tar`` with a separate containerd; needs root. Raises UserError on failure."""
     log.parent.mkdir(parents=True, exist_ok=True)
     log.write_text("")
     root(folder).mkdir(mode=0o711)

@@ -86,7 +86,7 @@ def _file_copies(image: Image, sources: ImageSources) -> Iterator[Copy]:
 
 
 def _tree_copies(tree: Tree, trees: Mapping[str, Path], system: Path) -> Iterator[Copy]:
-    """Yield the files of a tree. Raises Problem for a symlink that does not point to a file.
+    """Yield the files of a tree. Raises UserError for a symlink that does not point to a file.
 
     Symlinks are resolved, because their targets may be outside the tree.
     """

@@ -109,7 +109,7 @@ class Operations:
             raise ProvisioningFailed(self.units[KINDS[kind].unit], str(error)) from error
 
     def delete(self, kind: str, name: str, planned: str) -> None:
-        """Delete an object if it exists. Raises Problem if its id differs from the id in the plan."""
+        """Delete an object if it exists. Raises UserError if its id differs from the id in the plan."""
         if not (actual_id := self.read(kind, name)):
             return
         if actual_id != planned:

@@ -47,7 +47,7 @@ def _inventory_path(lab: Lab) -> Path:
 
 @dataclass(frozen=True, slots=True)
 class Rehearsal:
-    """One rebuild of the lab. Its methods raise Problem, with the end of the command's output."""
+    """One rebuild of the lab. Its methods raise UserError, with the end of the command's output."""
 
     shell: Shell
     listener: events.Listener

@@ -81,7 +81,7 @@ class Shell:
         return status, log.read_text(errors="replace")
 
     def require(self, name: str, ended: tuple[int, str], status: int = 0) -> None:
-        """Raise Problem, quoting the end of the output, unless the script exited with the expected status."""
+        """Raise UserError, quoting the end of the output, unless the script exited with the expected status."""
         if ended[0] != status:
             output_tail = "\n".join(ended[1].splitlines()[-_TAIL_LINES:])
             log = self.operations.lab.workspace / f"{name}.log"
@@ -110,7 +110,7 @@ def shell(operations: api.Operations) -> Generator[Shell]:
 
 
 def bootstrap(operations: api.Operations) -> None:
-    """Run `bootstrap.sh`. Raises as `Shell.run`, and Problem if the script itself fails."""
+    """Run `bootstrap.sh`. Raises as `Shell.run`, and UserError if the script itself fails."""
     with shell(operations) as lab_shell:
         lab_shell.require(
             "bootstrap", lab_shell.script("bootstrap", ("env", "TF_CLI_ARGS=-no-color", "./bootstrap.sh"))

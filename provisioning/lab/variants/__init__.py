@@ -121,7 +121,7 @@ def names() -> list[str]:
 
 
 def load(chosen: Iterable[str]) -> tuple[Variant, ...]:
-    """Load the named variants, each once and followed by its items. Later ones take precedence. Raises Problem."""
+    """Load the named variants, each once and followed by its items. Later ones take precedence. Raises UserError."""
     loaded = tuple(_read_variant(folder) for name in dict.fromkeys(chosen) for folder in _folders(name))
     for variant in loaded:
         if (variant.standalone or variant.subset) and len(loaded) > 1:
@@ -134,12 +134,12 @@ def load(chosen: Iterable[str]) -> tuple[Variant, ...]:
 
 
 def standalone(chosen: Iterable[str]) -> Variant | None:
-    """Return the selected standalone variant, or None. Raises Problem for an invalid selection."""
+    """Return the selected standalone variant, or None. Raises UserError for an invalid selection."""
     return next((variant for variant in load(chosen) if variant.standalone), None)
 
 
 def find_subset(chosen: Iterable[str]) -> Subset | None:
-    """Return the parts of the default lab that these variants keep, or None if they keep all. Raises Problem."""
+    """Return the parts of the default lab that these variants keep, or None if they keep all. Raises UserError."""
     return next((variant.subset for variant in load(chosen) if variant.subset), None)
 
 

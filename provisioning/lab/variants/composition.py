@@ -23,7 +23,7 @@ _GENERATED = re.compile(r"__pycache__|\.terraform|\.tfstate")
 
 
 def inventory(chosen: Sequence[str], file: Path = paths.LAB_INVENTORY) -> Path:
-    """Return the file of a lab's inventory with these variants and their keys. Raises Problem, InventoryErrors."""
+    """Return the file of a lab's inventory with these variants and their keys. Raises UserError, InventoryErrors."""
     if not chosen:
         return file
     existing_variants = load(file).cluster.variants
@@ -65,7 +65,7 @@ def _drop_key(table: dict[str, Any], key: Sequence[str]) -> None:
 
 
 def repository(chosen: Sequence[str]) -> Path:
-    """Return the folder of the platform's repository with these variants. Raises Problem."""
+    """Return the folder of the platform's repository with these variants. Raises UserError."""
     if not chosen:
         return paths.PLATFORM
     files = {} if variants.standalone(chosen) else _read_files(paths.PLATFORM)

@@ -106,8 +106,8 @@ def restored(shop, tmp_path, monkeypatch):
     drill.copies[-1] = replace(drill.copy, files=sides.restored(copy), taken=datetime.now(UTC).isoformat())
     shell = local_shell(PATH=os.environ["PATH"])
     monkeypatch.setattr(type(drill.site), "shell", lambda *_place: shell)
-    monkeypatch.setattr(questions.watch, "stopped", lambda _site: None)
-    monkeypatch.setattr(questions.watch, "is_calm", lambda _site: True)
+    monkeypatch.setattr(questions.watch, "find_stop_error", lambda _site: None)
+    monkeypatch.setattr(questions.watch, "is_untriggered", lambda _site: True)
     monkeypatch.setattr(
         originals, "_find_original", lambda *_where: sides.original(original, time.time() + 60, shell)
     )

@@ -401,7 +401,7 @@ def world(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> World:
     for name, value in {
         "api": made,
         "lab": lab,
-        "lab_of": lab,
+        "find_lab": lab,
         "processes": made,
         "power": made,
         "is_on": False,
@@ -416,7 +416,7 @@ def world(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> World:
     monkeypatch.setattr(zones, "run", made.run)
     monkeypatch.setattr(zones, "get_server_vantage", lambda *_asked: None)
     monkeypatch.setattr(zones, "query_serial", lambda *_asked: 7)
-    monkeypatch.setattr(process.supervisor, "order", lambda *_asked: None)
+    monkeypatch.setattr(process.supervisor, "send_command", lambda *_asked: None)
     monkeypatch.setattr(process.subprocess, "run", lambda *_asked, **_words: None)
     monkeypatch.setattr(interception, "list_proxy_pids", lambda _lab: list(made.proxies))
     monkeypatch.setattr(interception, "subprocess", SimpleNamespace(run=made.start_proxy, DEVNULL=None))

@@ -50,13 +50,15 @@ def test_what_the_provider_says_of_itself_is_told_by_status_and_by_name(
         (described, (False, True)),
         (Refused(), (False, False)),
     ):
-        monkeypatch.setattr(symptoms.identity, "described", lambda _one, found=answer: {"x": found})
+        monkeypatch.setattr(
+            symptoms.identity, "fetch_discovery_documents", lambda _one, found=answer: {"x": found}
+        )
         assert (fails.holds(made.target()), renamed.holds(made.target())) == expected
 
 
 def test_what_waits_is_told_by_its_namespace_and_reason(monkeypatch: pytest.MonkeyPatch) -> None:
     found = (Waiting("gitea", "gitea-0", "configure", "CreateContainerConfigError"),)
-    monkeypatch.setattr(symptoms.identity, "waiting", lambda _one: found)
+    monkeypatch.setattr(symptoms.identity, "list_waiting_pods", lambda _one: found)
     asked = (
         ("gitea", "CreateContainerConfigError"),
         ("gitea", "CrashLoopBackOff"),

@@ -15,7 +15,7 @@ from tests.unit.nightly.services import Services, services
 def without_pauses(monkeypatch: pytest.MonkeyPatch) -> None:
     """Further attempts follow at once."""
     for module in (delivery, bucket):
-        monkeypatch.setattr(module, "AGAIN", delivery.RETRY_POLICY.new(backoff_factor=0))
+        monkeypatch.setattr(module, "RETRY_POLICY", delivery.RETRY_POLICY.new(backoff_factor=0))
     monkeypatch.setattr(apprise.NotifyBase, "throttle", lambda *_, **__: None)
 
 

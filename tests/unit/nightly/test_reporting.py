@@ -62,7 +62,7 @@ def test_a_green_night_ends_the_run_that_it_has_started(
 ) -> None:
     monkeypatch.setattr(NightlyConfig, "preflight", lambda _order: ())
     monkeypatch.setattr(NightlyConfig, "plants", False)
-    monkeypatch.setattr(command.night, "specification", lambda *_, **__: RunEvaluation(Outcome.GREEN, ()))
+    monkeypatch.setattr(command.night, "run_specification", lambda *_, **__: RunEvaluation(Outcome.GREEN, ()))
     order.out.mkdir()
     assert command.run(order).status == Outcome.GREEN
     assert [event for event, _ in watchers.pings] == ["start", "success"]

@@ -39,7 +39,7 @@ def kubelet(later: float) -> tuple[NodeService, ...]:
 def read_slowly(monkeypatch: pytest.MonkeyPatch) -> second_run.Platform:
     """The platform, of which the init has answered 9 seconds after the request."""
     monkeypatch.setattr(second_run, "SYSTEM", SimpleNamespace(now=answering(100.0, 109.0)))
-    monkeypatch.setattr(second_run.objects, "everything", answering({}))
+    monkeypatch.setattr(second_run.objects, "snapshot_objects", answering({}))
     given: Any = SimpleNamespace(nodes=[SimpleNamespace(name="worker0")], pair=None)
     return second_run.state_of_the_platform(
         given, given, answering(kubelet(-9)), given, list, lambda *_, **__: given, record

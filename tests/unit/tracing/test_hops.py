@@ -96,7 +96,9 @@ def test_the_first_hop_that_fails_is_the_cause(monkeypatch, port, answers, end):
 )
 def test_a_name_is_followed_to_the_server_that_lacks_it(monkeypatch, port, secondary, primary, end):
     monkeypatch.setattr(hops.lookup, "addresses", lambda *_: ())
-    monkeypatch.setattr(hops.lookup, "at_server", lambda _, __, at: {VPS: secondary, PRIMARY: primary}[at])
+    monkeypatch.setattr(
+        hops.lookup, "resolve_at_server", lambda _, __, at: {VPS: secondary, PRIMARY: primary}[at]
+    )
     assert ends(hops.trace(f"http://{HOST}/", way(port))) == end
 
 
@@ -113,5 +115,5 @@ def test_only_a_host_of_the_domain_must_resolve_to_the_vps(monkeypatch, port):
 )
 def test_a_host_is_outside_the_zone_only_if_the_name_servers_say_so(monkeypatch, port, answer, reason):
     monkeypatch.setattr(hops.lookup, "addresses", lambda *_: ())
-    monkeypatch.setattr(hops.lookup, "at_server", lambda *_: answer)
+    monkeypatch.setattr(hops.lookup, "resolve_at_server", lambda *_: answer)
     assert ends(hops.trace("http://wiki.org/", way(port))) == ("Name wiki.org", reason)

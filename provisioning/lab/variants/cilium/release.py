@@ -38,7 +38,7 @@ SETTINGS = ("timer_migration", "unprivileged_bpf_disabled")
 
 
 def require_own_cgroup(lab: str, host: str, membership: str) -> None:
-    """Raise Problem unless the machine has its own v2 cgroup. ``membership`` is /proc/PID/cgroup of its PID 1."""
+    """Raise UserError unless the machine has its own v2 cgroup. ``membership`` is /proc/PID/cgroup of its PID 1."""
     group = next((line[3:] for line in membership.splitlines() if line.startswith("0::")), "")
     if not f"{group}/".startswith(f"/clusterspec/{lab}/{host}/"):
         raise UserError(
@@ -48,7 +48,7 @@ def require_own_cgroup(lab: str, host: str, membership: str) -> None:
 
 
 def isolate_host_mounts(daemonset: str) -> str:
-    """Rewrite the agent's DaemonSet template to mount folders of `OWN` instead of `SHARED`. Raises Problem."""
+    """Rewrite the agent's DaemonSet template to mount folders of `OWN` instead of `SHARED`. Raises UserError."""
     for path in SHARED:
         volume = f" path: {path}\n"
         if daemonset.count(volume) != 1:
