@@ -39,7 +39,7 @@ for manifest in pathlib.Path("/cache").glob("*/artifacts/*/manifest.json"):
     entry = manifest.parent
     stamp = entry.parent / ".locks" / f"{entry.name}.verified"
     stamp.parent.mkdir(exist_ok=True)
-    stamp.write_text(cache._state(entry, json.loads(manifest.read_text())["key"]))
+    stamp.write_text(cache._metadata_hash(entry, json.loads(manifest.read_text())["key"]))
 """
 
 
