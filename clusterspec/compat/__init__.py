@@ -1,5 +1,5 @@
-"""All that keeps programs working which were written for an earlier release.
+"""Backward compatibility for programs written against an earlier release.
 
-``former.toml`` lists every former name, `table` reads it, and `imports` serves it. The other modules hold the code
-that only such programs call. Living code uses the present names alone.
+``former.toml`` lists every former name, `table` parses it, and `imports` resolves the names on import. The other
+modules hold code that only such programs call. The rest of clusterspec uses only the current names.
 """

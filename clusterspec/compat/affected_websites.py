@@ -1,4 +1,4 @@
-"""The former way of ``verify`` to ask websites: only those on whose path something has changed."""
+"""The former website check of ``verify``, limited to websites whose dependencies changed."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from clusterspec.websites.visitor import Visitor
 def websites(
     look: ClusterObservation, visitor: Visitor, accepted: Sequence[Acceptance], progress: Progress = SILENT
 ) -> tuple[Scenario, ...]:
-    """Return their scenarios; none if there is no such website."""
+    """Check the affected websites and return the scenario results; empty if none is affected."""
     hosts = [
         name for name in published_hosts(look.snapshot) if look.comparison.touches(Ref("Host", "", name))
     ]

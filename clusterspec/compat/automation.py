@@ -1,4 +1,4 @@
-"""What scenarios read in a repository's files before they ran its programs."""
+"""Static repository checks that scenarios used before they ran the repository's own programs."""
 
 from __future__ import annotations
 
@@ -49,7 +49,7 @@ def ownership_hooks(repo: Repository) -> tuple[str, ...]:
 
 
 def tailnet_keys(repo: Repository) -> dict[str, bool]:
-    """For each block that creates a key: whether every plan does, as with an unconditional data source."""
+    """Map each block that creates a tailnet key to whether it runs in every plan."""
     return {
         f"{each} in {each.file}": each.kind == "data" and not {"count", "for_each"} & each.body.keys()
         for each in repo.blocks

@@ -1,4 +1,4 @@
-"""Causes as releases passed them on: as a `Candidate`, or in the stored form. Living code passes a `Finding`."""
+"""Adapters from the former `Candidate` and stored `Cause` types to `Finding`."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ SHALLOW = frozenset(reason for reason, rule in BY_REASON.items() if rule.shallow
 
 
 class _CountingFindings(type):
-    """What returned candidates returns findings."""
+    """Makes every `Finding` an instance of `Candidate`, since functions now return findings."""
 
     def __instancecheck__(cls, instance: object) -> bool:
         return isinstance(instance, Finding)
@@ -68,13 +68,13 @@ class Candidate(Finding, metaclass=_CountingFindings):
 
     @classmethod
     def read(cls, cause: Cause) -> Candidate:
-        """Return the candidate that a record has."""
+        """Build a candidate from a stored cause."""
         finding = causes.finding_of(cause)
         return cls(**{own.name: getattr(finding, own.name) for own in fields(finding)}, recorded=cause)
 
 
 def written(self: Finding) -> Cause:
-    """`Candidate.written`."""
+    """Convert a finding to its stored form. Formerly `Candidate.written`."""
     cause, read = causes.cause_of(self), getattr(self, "recorded", None)
     return replace(cause, accepted=read.accepted, commit=read.commit, revert=read.revert) if read else cause
 
@@ -95,7 +95,7 @@ read_link = staticmethod(causes.link_of)
 
 
 def written_link(self: Link) -> Any:
-    """`Link.written`."""
+    """Convert a link to its stored form. Formerly `Link.written`."""
     return causes.hop_of(self)
 
 
@@ -105,7 +105,7 @@ def written_ref(ref: Ref) -> str:
 
 
 def is_among(ref: Ref, patterns: Iterable[str]) -> bool:
-    """`Ref.is_among`."""
+    """Return whether an object reference matches one of the patterns."""
     return ref.is_among(patterns)
 
 
@@ -116,7 +116,7 @@ def _read(value: Any) -> Any:
 
 
 def _in_stored_form(function: Callable[..., Iterable[Finding]], result: type = tuple) -> Callable[..., Any]:
-    """Let a function of findings take and return causes."""
+    """Wrap a function that takes and returns findings so that it takes and returns stored causes."""
 
     def call(*given: Any, **named: Any) -> Any:
         found = function(*map(_read, given), **{key: _read(value) for key, value in named.items()})
@@ -134,22 +134,22 @@ suspects = _in_stored_form(requests.suspects, list)
 
 
 def diagnosis(self: Any, scenario: Any, slugs: Any, settings: Any) -> list[Cause]:
-    """`Naming.diagnosis`."""
+    """Return a scenario's known issues as stored causes. Formerly `Naming.diagnosis`."""
     return [*map(causes.cause_of, self.issues(scenario, slugs, settings))]
 
 
 def of_known_issue(self: Any, evidence: Any, settings: Any) -> tuple[Cause, ...]:
-    """`KnownIssue.causes`."""
+    """Return a known issue's findings as stored causes. Formerly `KnownIssue.causes`."""
     return tuple(map(causes.cause_of, self.findings(evidence, settings)))
 
 
 def with_paths(handed: Iterable[Cause], snapshot: Any) -> tuple[Cause, ...]:
-    """`walk.located`."""
+    """Add dependency paths to stored causes. Formerly `walk.located`."""
     return _in_stored_form(walk.with_paths)(tuple(handed), snapshot)
 
 
 def with_ways(found: Any, asked: Any, failure: Any, snapshot: Any, network: Any) -> tuple[Cause, ...]:
-    """`walk.with_ways`, for which the paths came apart from the findings."""
+    """Add separately passed request paths to stored causes. Formerly `walk.with_ways`."""
     ways = {(cause.object, cause.reason): cause for cause in map(_read, asked)}
     traced = [
         replace(own, path=way.path, change=way.change) if (way := ways.get((own.object, own.reason))) else own
@@ -159,11 +159,11 @@ def with_ways(found: Any, asked: Any, failure: Any, snapshot: Any, network: Any)
 
 
 def located(cause: Cause, failure: Any, *behind: Ref, connected: bool = True) -> Cause:
-    """`websites.causes.located`."""
+    """Add the request path to a stored cause. Formerly `websites.causes.located`."""
     return causes.cause_of(requests.attach_request_path(_read(cause), failure, *behind, connected=connected))
 
 
 def cause_of(rule: Rule, subject: object, message: str, *evidence: str, warning: bool = False) -> Cause:
-    """`websites.outcome.cause_of`."""
+    """Build a stored cause from a rule. Formerly `websites.outcome.cause_of`."""
     level = "warning" if warning else None
     return causes.cause_of(Finding.of(rule, Ref.read(str(subject)), message, *evidence, level=level))

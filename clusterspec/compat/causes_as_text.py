@@ -1,4 +1,4 @@
-"""What ``check --network`` printed by itself."""
+"""The former text output of ``check --network``."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ WORDS = {Status.OK: "green", Status.RED: "red", Status.INTERRUPTED: "interrupted
 
 
 def of_causes(causes: Sequence[Cause | Finding], shown: set[tuple[str, str]]) -> Iterator[str]:
-    """Yield the lines of those causes whose object and reason are not among the shown ones; they are added."""
+    """Yield output lines for each cause whose object and reason are not in `shown`, and add them to it."""
     for cause in causes:
         if (cause.object, cause.reason) not in shown:
             shown.add((cause.object, cause.reason))

@@ -1,4 +1,4 @@
-"""Constants that living code no longer has."""
+"""Constants that were removed from their modules."""
 
 from pathlib import Path
 

@@ -1,4 +1,4 @@
-"""The reading of a cluster by the plurals of its kinds, and the run of a check to which scenarios were added."""
+"""The former discovery API, keyed by plural resource names, and the former `Check.add`."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ KINDS: Mapping[str, str] = {_plural(kind): group for group, kinds in cluster.KIN
 
 @dataclass(frozen=True, init=False)
 class Reading(cluster.Cluster):
-    """objects, unread: by plural."""
+    """A discovered cluster whose `objects` and `unread` are keyed by plural resource name."""
 
     snapshot: Objects = field(init=False, compare=False)
     objects: Mapping[str, tuple[JsonObject, ...]] = field(kw_only=True)
@@ -69,12 +69,12 @@ class Reading(cluster.Cluster):
         vars(self).update(objects=objects, unread=snapshot.unread)
 
     def of(self, kind: str, namespace: str = "") -> tuple[JsonObject, ...]:  # pyright: ignore[reportIncompatibleMethodOverride]
-        """Return the objects of a plural, of one namespace or of all."""
+        """Return the objects for a plural resource name, optionally limited to a namespace."""
         return tuple(item for item in self.objects.get(kind, ()) if namespace in {"", namespace_of(item)})
 
 
 def read(api: Api, kinds: Iterable[str] = KINDS, *, secrets: bool = True) -> Reading:
-    """Read these plurals. secrets: also their names and keys."""
+    """List resources by plural name. With `secrets`, also list the names and keys of Secrets."""
     wanted: dict[str, list[str]] = {}
     for plural in kinds:
         wanted.setdefault(KINDS[plural], []).append(_NAMES[plural])
@@ -86,7 +86,7 @@ def read(api: Api, kinds: Iterable[str] = KINDS, *, secrets: bool = True) -> Rea
 
 
 def survey(sources: Sources, namespace: str = "", *, network: bool = False) -> surveys.Survey:
-    """Find out what the cluster has, as far as the user may see it."""
+    """Discover the cluster's components, as far as the user's permissions allow."""
     api = Api(sources.kubeconfig, sources.workstation)
     namespace, notes = find_permitted_scope(api, sources.kubeconfig, namespace)
     if network or namespace:
@@ -96,7 +96,7 @@ def survey(sources: Sources, namespace: str = "", *, network: bool = False) -> s
 
 
 def add(self: Any, folder: Path, asked: Sequence[Scenario]) -> None:
-    """Add scenarios to the run that is saved in a folder, and renew its report. It was a method of `Check`."""
+    """Add scenarios to a saved run and regenerate its report. Formerly a method of `Check`."""
     run, now = store.load(folder), text.timestamp(datetime.now(UTC))
     scenarios = (*run.scenarios, *(replace(scenario, started=now) for scenario in asked))
     Recorder(folder.parent.parent, self._redactor).whole_run(replace(run, scenarios=scenarios, finished=now))

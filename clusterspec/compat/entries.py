@@ -1,4 +1,4 @@
-"""How the former ``python -m`` entries end."""
+"""Exit codes of the former ``python -m`` entry points."""
 
 from __future__ import annotations
 
@@ -8,6 +8,6 @@ from clusterspec.cli.output import Handler, Status, run_and_print
 
 
 def formerly(handler: Handler, given: argparse.Namespace) -> int:
-    """Run a command and print its answer. The exit status is 1 after every error."""
+    """Run a command and print its result. Every error gives exit code 1."""
     answer = run_and_print(handler, given)
     return 1 if "error" in answer.data and answer.status != Status.INTERRUPTED else int(answer.status)

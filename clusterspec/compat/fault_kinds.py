@@ -1,4 +1,4 @@
-"""Users' kinds of faults, which override and call the methods of `FaultKind` by their former names."""
+"""Support for custom fault kinds that override or call `FaultKind` methods by their former names."""
 
 from __future__ import annotations
 

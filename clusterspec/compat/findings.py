@@ -1,4 +1,4 @@
-"""The former ways to make a finding: from strings, from `dataclasses.asdict`, and as a `Defect`."""
+"""Former ways to construct a finding: from strings, from `dataclasses.asdict`, and as a `Defect`."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ _OF_A_DEFECT = (
 
 @functools.cache
 def _module(name: str) -> Any:
-    """This module is imported while `Finding` is defined, so it cannot import that at the top."""
+    """Import a `findings` module lazily, because this module is loaded while `Finding` is being defined."""
     return importlib.import_module(f"clusterspec.findings.{name}")
 
 
@@ -38,7 +38,7 @@ def from_strings(initialise: Callable[..., None]) -> Callable[..., None]:
         if len(given) > len(_AFTER_REASON):
             raise TypeError("Finding() has too many positional arguments")
         named.update(zip(_AFTER_REASON, given, strict=False))
-        # `replace` of what was a `Candidate`.
+        # `dataclasses.replace` on a former `Candidate` passes `subject`.
         object = named.pop("subject", object)  # noqa: A001
         if "warning" in named:
             named["level"] = "warning" if named.pop("warning") else "problem"
@@ -95,7 +95,7 @@ def _restore_rule(fields: dict[str, Any]) -> Any:
 
 
 def about_text(of: Any) -> Any:
-    """Let the probes that took their object as text still do so. They hand it to `Finding.of`."""
+    """Let `Finding.of` accept the object as a string, which probes used to allow."""
     make = of.__func__
 
     @functools.wraps(make)
@@ -107,7 +107,7 @@ def about_text(of: Any) -> Any:
 
 
 def by_all_words(equals: Callable[[Any, Any], Any]) -> Callable[[Any, Any], Any]:
-    """Let two findings of a user's step differ by any field, so that a set of them loses no message or problem."""
+    """Compare findings from custom steps by all fields, so that a set keeps each distinct message."""
 
     def compare(self: Any, other: Any) -> Any:
         is_equal = equals(self, other)
@@ -119,7 +119,7 @@ def by_all_words(equals: Callable[[Any, Any], Any]) -> Callable[[Any, Any], Any]
 
 
 class _LikeFinding(type):
-    """Makes findings, counts them as its instances, and has the attributes of their class."""
+    """A metaclass that delegates construction, `isinstance` and class attributes to `Finding`."""
 
     def __call__(cls, *given: Any, **named: Any) -> Any:
         named.update(zip(_OF_A_DEFECT, given, strict=False))
@@ -140,5 +140,5 @@ class Defect(metaclass=_LikeFinding):
 
 
 def stated(self: Any, *, suspect: bool = False) -> Any:
-    """`Defect.stated`, which returned the finding of a step."""
+    """Return the finding for a step to report. Formerly `Defect.stated`."""
     return replace(self, suspect=suspect or self.suspect)

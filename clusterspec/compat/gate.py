@@ -1,4 +1,4 @@
-"""The gate as programs called it while it was a part of the nights."""
+"""The upgrade gate's former API in the `nightly` package."""
 
 # ruff: noqa: PLC0415 - a wrapper is imported with its module, which verify imports
 
@@ -35,7 +35,7 @@ def with_step(run: Callable[..., Any]) -> Callable[..., Any]:
 
 
 def compared(then: PastRun, now: PastRun) -> tuple[Outcome, str]:
-    """Judge an upgrade by the summaries of two runs."""
+    """Evaluate an upgrade from the summaries of the runs before and after it."""
     from clusterspec.verify import gate
 
     return gate.evaluate_upgrade(_run(then), _run(now))

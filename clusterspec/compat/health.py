@@ -1,4 +1,4 @@
-"""What earlier releases offered in `health`, and living code does not need."""
+"""Functions and constants that were removed from the `health` package."""
 
 from __future__ import annotations
 
@@ -24,13 +24,13 @@ SUPPLIERS = frozenset({"its issuerRef", "its secretStoreRef", "its storeRef"})
 
 
 def of_lifecycle(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield the findings of deletions, claims, drains and conversions."""
+    """Yield the findings of deletions, PVCs, drains and conversions."""
     for analyzer in (deletions, claims, drains, conversions):
         yield from analyzer.analyze(snapshot)
 
 
 def of_risks(snapshot: Snapshot, known: Sequence[Finding]) -> Iterator[Finding]:
-    """Yield what still works, and will not at the next start, drain or attack."""
+    """Yield latent problems that would surface at the next pod start, node drain or attack."""
     of_the_platform = (conditions, flux_controllers, stores)
     for analyzer in (*of_the_platform, memory_kills, next_pods, rescheduling, webhooks, grants, nearly_full):
         yield from analyzer.analyze_further(snapshot, known)
@@ -38,7 +38,7 @@ def of_risks(snapshot: Snapshot, known: Sequence[Finding]) -> Iterator[Finding]:
 
 @property
 def is_log(evidence: Evidence) -> bool:
-    """Whether it is quoted from the log of a container."""
+    """Whether the evidence is quoted from a container log."""
     return evidence.source.startswith("log ")
 
 

@@ -53,7 +53,7 @@ def serve(name: str, package: str) -> None:
 
 
 class _Finder:
-    """Finds the modules that have moved or gone, and the living ones that had further names."""
+    """Finds modules that were moved or removed, and current modules that have former names."""
 
     def __init__(self) -> None:
         self.packages: set[str] = set()
@@ -103,12 +103,12 @@ class _Moved:
         sys.modules[module.__name__] = importlib.import_module(self._real.name)
 
     def get_code(self, _name: str) -> CodeType:
-        """What ``python -m`` runs."""
+        """Return the real module's code for ``python -m``."""
         return cast("Any", self._real.loader).get_code(self._real.name)
 
 
 class _Gone:
-    """Makes a module whose names are all in others now."""
+    """Creates a placeholder for a removed module whose names have all moved to other modules."""
 
     def create_module(self, _spec: ModuleSpec) -> None:
         return None
@@ -118,7 +118,7 @@ class _Gone:
 
 
 class _Amending:
-    """Loads a living module by its own loader, and then gives it its former names."""
+    """Loads a current module with its own loader, then adds its former names."""
 
     def __init__(self, loader: Any) -> None:
         self._loader = loader
@@ -148,7 +148,7 @@ def _public(names: Iterable[str]) -> list[str]:
 
 
 def _former(module: ModuleType, short: str, own: Any, name: str) -> Any:
-    """Return what a module had by a name that it now lacks. own: the ``__getattr__`` that it has itself."""
+    """Resolve a former module attribute. own: the module's original ``__getattr__``, if any."""
     if name in NAMES.get(short, ()):
         return Amendments(module, short).load_target(NAMES[short][name])
     if name == "__all__":  # "from module import *"

@@ -7,5 +7,5 @@ from clusterspec.provisioning.lab.images.libraries import list_shared_libraries
 
 
 def of(program: Path, system: Path = systems.HOST) -> tuple[Path, ...]:
-    """Return what `list_shared_libraries` does; only those of this machine's own system can be opened."""
+    """Return a program's shared libraries as paths, which can be opened only for the host system."""
     return tuple(Path(str(library)) for library in list_shared_libraries(program, system))

@@ -1,4 +1,4 @@
-"""The step by hand that a restore of Gitea needed while the lab's identity provider had no backup."""
+"""The manual account linking that a Gitea restore needed before the lab backed up its identity provider."""
 
 from __future__ import annotations
 

@@ -8,7 +8,7 @@ from typing import Any
 
 
 def by_its_api(probe: Callable[..., Any]) -> Callable[..., Any]:
-    """The first parameter was `listing`."""
+    """Wrap a probe so that it accepts a `Listing` in place of its first parameter, `api`."""
 
     @functools.wraps(probe)
     def call(*given: Any, **named: Any) -> Any:

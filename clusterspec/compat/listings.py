@@ -1,4 +1,4 @@
-"""The view that listed each kind when it was first read, and the rules of `health` for such a view."""
+"""The former `Listing`, which lists each kind on first use, and the `health` checks that took one."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ class Objects(objects.Objects, ABC):
         return super().of(kind, namespace)
 
     def get(self, kind: str, namespace: str = "", name: str = "") -> Any:  # pyright: ignore[reportIncompatibleMethodOverride]
-        """Return one object; None if it does not exist. Living code names it by a `Ref`, and gets nothing then."""
+        """Return one object. A missing object gives None, or an empty mapping if `kind` is a `Ref`."""
         if isinstance(kind, Ref):
             return self.of(kind.kind).get(kind, {})
         return self.of(kind).get(Ref(kind, namespace, name))
@@ -70,7 +70,7 @@ class Listing(Objects):
         self.api = api
 
     def may_list(self, *kinds: str) -> None:
-        """Record the rights for kinds that are listed only if an object refers to one."""
+        """Record the permissions for kinds that are listed only if an object refers to one."""
         rights.need(*snapshots.get_list_permissions(*kinds))
 
     def _listed(self, kind: str) -> Iterable[JsonObject]:
@@ -89,7 +89,7 @@ class SnapshotObjects(Objects):
 
 
 def called(item: JsonObject) -> Ref:
-    """Return an object as findings name it."""
+    """Return the reference that identifies an object in findings."""
     return Ref(item["kind"], *place(item))
 
 
@@ -107,7 +107,7 @@ def snapshot_for(listing: Listing, check: Check, templates: Iterable[Template] |
 
 
 def stated(defects: Iterable[Finding]) -> list[Finding]:
-    """Return findings as a step hands them over, sorted."""
+    """Return the findings sorted and without duplicates."""
     return in_order(distinct(defects))
 
 
@@ -117,12 +117,12 @@ def unschedulable(listing: Listing, templates: Iterable[Template]) -> list[Findi
 
 
 def lost_with_one_node(listing: Listing, templates: Sequence[Template]) -> list[Finding]:
-    """Return the replicated workloads that one node takes along, and the nodes whose pods have no room elsewhere."""
+    """Find workloads with all replicas on one node, and nodes whose pods fit nowhere else."""
     return stated(rescheduling.check_node_loss(snapshot_for(listing, "spreading", templates)))
 
 
 def missing_objects(listing: Listing, templates: Iterable[Template]) -> list[Finding]:
-    """Return the missing ConfigMaps and their keys, accounts, claims, classes and Services. It reads no Secret."""
+    """Find missing ConfigMaps, keys, ServiceAccounts, PVCs, classes and Services. Reads no Secret."""
     return stated(of_scenario(snapshot_for(listing, "next-pods", templates), "next-pods"))
 
 
@@ -152,7 +152,7 @@ def bindings(listing: Listing) -> list[JsonObject]:
 
 
 def granted_to_anybody(listing: Listing) -> list[Finding]:
-    """Return the bindings by which an anonymous client may see or do anything, or any account do harm."""
+    """Find bindings that give anonymous users any access, or every account dangerous permissions."""
     return stated(grants.find_broad_grants(snapshot_for(listing, "grants")))
 
 
@@ -162,5 +162,5 @@ def administering_pods(listing: Listing, trusted: Collection[str]) -> Iterator[F
 
 
 def of_kubelet(listing: Listing, node: str) -> list[Level]:
-    """Return the levels in the summary of a node's kubelet."""
+    """Return the resource usage levels from a kubelet's stats summary."""
     return space.read_kubelet_levels(listing.api, listing, node)

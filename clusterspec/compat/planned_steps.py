@@ -1,4 +1,4 @@
-"""The steps that planned scenarios had before they judged effects."""
+"""Former steps of planned scenarios, from before those scenarios tested behaviour."""
 
 # ruff: noqa: S101 - steps assert
 
@@ -77,7 +77,7 @@ def refresh_is_short(names: Names, record: Recorder, least: int, most: int) -> N
 
 
 def is_the_primary(api: Api, names: Names, record: Recorder, running: tuple[Running, ...]) -> None:
-    """One of them is behind the DNS VIP."""
+    """One of the running pods is behind the DNS VIP."""
     pod = record("the pod behind the DNS VIP", powerdns.pod(api, running[0].namespace, names.primary))
     with blaming(NOT_YET_BUILT, Ref("Pod", pod.namespace, pod.name)):
         assert pod.name in {pod.name for pod in running}, str(pod)
@@ -232,14 +232,14 @@ def read_file(in_pod: InPod, inventory: Planned, sharers: Mapping[str, Pod], rec
 
 
 def has_graphics(running: tuple[Running, ...]) -> None:
-    """Each of them has a graphics device."""
+    """Each running pod has a GPU."""
     lacking = [pod for pod in running if not pod.graphics]
     with blaming(NOT_YET_BUILT, first("Pod", lacking)):
         assert [str(pod) for pod in lacking] == []
 
 
 def also_runs(running: tuple[Running, ...], product: str) -> None:
-    """Each of them also runs {product}."""
+    """Each running pod also runs {product}."""
     lacking = [pod for pod in running if not pod.runs(product)]
     with blaming(NOT_YET_BUILT, first("Pod", lacking)):
         assert [str(pod) for pod in lacking] == []

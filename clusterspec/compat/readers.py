@@ -9,13 +9,13 @@ from clusterspec.kube.rollouts import RolloutStatus
 
 
 def applied(entry: str) -> tuple[str, str, str, str]:
-    """Return kind, group, namespace and name of an entry of an inventory."""
+    """Return the kind, group, namespace and name in a Flux inventory entry."""
     found = flux.inventory_entry(entry)
     return found.kind, found.group, found.namespace, found.name
 
 
 def read_ref(name: str) -> Ref:
-    """Return the object of this text."""
+    """Parse an object reference."""
     return Ref.read(name)
 
 

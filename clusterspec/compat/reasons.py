@@ -1,4 +1,4 @@
-"""What took or held a reason, and has a rule now."""
+"""Adapters for functions and classes that took a reason string and now take a `Rule`."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ reason = property(lambda self: self.rule.reason)
 
 
 def by_reason(function: Callable[..., Any]) -> Callable[..., Any]:
-    """Let the parameter ``rule`` be a reason, also a user's own."""
+    """Let the parameter ``rule`` accept a reason string, including a custom one."""
 
     @functools.wraps(function)
     def call(*given: Any, **named: Any) -> Any:
@@ -40,17 +40,17 @@ def _rule(given: Rule | str) -> Rule:
 
 
 def rules_about_objects() -> Mapping[str, Rule]:
-    """``health.catalogue.all_rules``."""
+    """Return the snapshot rules by reason. Formerly ``health.catalogue.all_rules``."""
     return catalogue.load_snapshot_rules()
 
 
 def topics_about_objects() -> Mapping[str, tuple[Rule, ...]]:
-    """``health.catalogue.by_topic``."""
+    """Return the snapshot rules by topic. Formerly ``health.catalogue.by_topic``."""
     return catalogue.by_topic(catalogue.SNAPSHOT_PACKAGES)
 
 
 def reasons_about_objects() -> list[str]:
-    """``cli.rules.reasons``."""
+    """Return the reasons of all snapshot rules. Formerly ``cli.rules.reasons``."""
     return [
         name for rule in catalogue.load_snapshot_rules().values() for name in (rule.reason, *rule.own_reasons)
     ]

@@ -1,4 +1,4 @@
-"""What earlier releases offered in `repository`, and living code does not need."""
+"""Classes and constants that were removed from the `repository` package."""
 
 from __future__ import annotations
 

@@ -19,7 +19,7 @@ def table() -> dict[str, str]:
 
 
 def successors(word: str) -> list[str]:
-    """Return what has replaced the scenarios that a word meant; "" for one that nothing has replaced."""
+    """Return the current ids for a former scenario selector; "" for a scenario without a replacement."""
     name, bracket, row = word.partition("[")
     found: list[str] = []
     for old, new in table().items():
@@ -31,7 +31,7 @@ def successors(word: str) -> list[str]:
 
 
 def renamed(pins: Mapping[str, T]) -> dict[str, T]:
-    """Return pins under the present ids, without those of scenarios that are gone. A present id goes first."""
+    """Re-key pins by current scenario id and drop removed scenarios. A pin under a current id wins."""
     former = {new: pin for name, pin in pins.items() for new in successors(name) if new and "*" not in new}
     return former | {name: pin for name, pin in pins.items() if not successors(name)}
 

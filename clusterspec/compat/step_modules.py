@@ -1,4 +1,4 @@
-"""What the step modules of features no longer have."""
+"""Names that were removed from the step modules."""
 
 from __future__ import annotations
 

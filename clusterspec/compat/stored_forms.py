@@ -1,4 +1,4 @@
-"""Lets what takes findings and links now take causes and hops too."""
+"""Lets functions that now take findings and links also accept stored causes and hops."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ def _typed(value: Any) -> Any:
 
 
 def in_a_trace(initialise: Callable[..., None]) -> Callable[..., None]:
-    """For `Trace.__init__`."""
+    """Wrap `Trace.__init__` to accept stored hops and a stored cause."""
 
     def accept(self: Any, hops: Any, cause: Any = None, *given: Any, **named: Any) -> None:
         initialise(self, tuple(map(_typed, hops)), _typed(cause), *given, **named)
@@ -25,7 +25,7 @@ def in_a_trace(initialise: Callable[..., None]) -> Callable[..., None]:
 
 
 def among_results(of: Callable[..., Any]) -> Any:
-    """For `Outcome.of`."""
+    """Wrap `Outcome.of` to accept stored causes among its results."""
 
     def accept(results: Any) -> Any:
         return of(map(_typed, results))

@@ -1,4 +1,4 @@
-"""The tables that commands laid out by themselves."""
+"""Former plain-text table formatters of the commands."""
 
 from __future__ import annotations
 
@@ -17,5 +17,5 @@ def of_backups(rows: Sequence[Row], now: datetime) -> list[str]:
 
 
 def of_preflight(table: Iterable[preflight.Row], works: Iterable[str] = ()) -> str:
-    """Return what works, and the table of what does not."""
+    """Format the passed preflight checks and the table of failed ones."""
     return "\n".join(preflight.format_table(table, works, Style()))

@@ -1,4 +1,4 @@
-"""Where the paths of the findings about websites waited for their step. A finding has its path now."""
+"""The former stash key for the request paths of website findings. Each finding now holds its own path."""
 
 import pytest
 
