@@ -22,17 +22,17 @@ _DISABLED = re.compile(r'rule\s+"(\w+)"\s*\{[^}]*?\benabled\s*=\s*false')
 
 def declaring(repo: Repository, resource: str) -> tuple[str, ...]:
     """The folders with a Terraform resource of this type, sorted."""
-    blocks = (each for each in repo.blocks if each.kind == "resource" and each.labels[:1] == (resource,))
-    return tuple(sorted({posixpath.dirname(each.file) or "." for each in blocks}))
+    blocks = (block for block in repo.blocks if block.kind == "resource" and block.labels[:1] == (resource,))
+    return tuple(sorted({posixpath.dirname(block.file) or "." for block in blocks}))
 
 
 def given_tls(repo: Repository) -> tuple[str, ...]:
     """The Ingresses that are rendered with TLS, and written without it or generated."""
     return tuple(
-        str(each)
-        for each in repo.objects
-        if each.kind == "Ingress" and each.get("spec", "tls") and not each.template
-        if each.source is None or not get(each.source.body, "spec", "tls")
+        str(manifest)
+        for manifest in repo.objects
+        if manifest.kind == "Ingress" and manifest.get("spec", "tls") and not manifest.template
+        if manifest.source is None or not get(manifest.source.body, "spec", "tls")
     )
 
 
@@ -51,13 +51,13 @@ def ownership_hooks(repo: Repository) -> tuple[str, ...]:
 def tailnet_keys(repo: Repository) -> dict[str, bool]:
     """Map each block that creates a tailnet key to whether it runs in every plan."""
     return {
-        f"{each} in {each.file}": each.kind == "data" and not {"count", "for_each"} & each.body.keys()
-        for each in repo.blocks
-        if each.kind in {"data", "resource"}
-        if any(_KEY.search(one) for one in each.labels[:1])
+        f"{block} in {block.file}": block.kind == "data" and not {"count", "for_each"} & block.body.keys()
+        for block in repo.blocks
+        if block.kind in {"data", "resource"}
+        if any(_KEY.search(label) for label in block.labels[:1])
         or any(
             isinstance(value, str) and "preauthkeys" in value and _KEY.search(value)
-            for _, value in walk(each.body)
+            for _, value in walk(block.body)
         )
     }
 
@@ -74,6 +74,6 @@ def applied_folders(api: Api) -> tuple[str, ...]:
         posixpath.normpath(part(item, "spec").get("path") or ".")
         for kind in resources.find_served_kinds(api, "Terraform.infra.contrib.fluxcd.io")
         for item in api.list("the Terraform objects", f"{kind.path}/{kind.plural}")
-        for each in parts(item, "status", "conditions")
-        if (each.get("type"), each.get("status")) == ("Ready", "True")
+        for condition in parts(item, "status", "conditions")
+        if (condition.get("type"), condition.get("status")) == ("Ready", "True")
     )

@@ -70,13 +70,20 @@ class Candidate(Finding, metaclass=_CountingFindings):
     def read(cls, cause: Cause) -> Candidate:
         """Build a candidate from a stored cause."""
         finding = causes.finding_of(cause)
-        return cls(**{own.name: getattr(finding, own.name) for own in fields(finding)}, recorded=cause)
+        return cls(
+            **{attribute.name: getattr(finding, attribute.name) for attribute in fields(finding)},
+            recorded=cause,
+        )
 
 
 def written(self: Finding) -> Cause:
     """Convert a finding to its stored form. Formerly `Candidate.written`."""
-    cause, read = causes.cause_of(self), getattr(self, "recorded", None)
-    return replace(cause, accepted=read.accepted, commit=read.commit, revert=read.revert) if read else cause
+    cause, stored_cause = causes.cause_of(self), getattr(self, "recorded", None)
+    return (
+        replace(cause, accepted=stored_cause.accepted, commit=stored_cause.commit, revert=stored_cause.revert)
+        if stored_cause
+        else cause
+    )
 
 
 def _stored(key: str) -> property:
@@ -110,7 +117,7 @@ def is_among(ref: Ref, patterns: Iterable[str]) -> bool:
 
 
 def _read(value: Any) -> Any:
-    if isinstance(value, list | tuple) and any(isinstance(each, Cause) for each in value):  # pyright: ignore[reportUnknownVariableType]
+    if isinstance(value, list | tuple) and any(isinstance(element, Cause) for element in value):  # pyright: ignore[reportUnknownVariableType]
         return tuple(map(_read, value))  # pyright: ignore[reportUnknownArgumentType]
     return causes.finding_of(value) if isinstance(value, Cause) else value  # pyright: ignore[reportUnknownVariableType]
 
@@ -119,8 +126,8 @@ def _in_stored_form(function: Callable[..., Iterable[Finding]], result: type = t
     """Wrap a function that takes and returns findings so that it takes and returns stored causes."""
 
     def call(*given: Any, **named: Any) -> Any:
-        found = function(*map(_read, given), **{key: _read(value) for key, value in named.items()})
-        return result(map(causes.cause_of, found))
+        findings = function(*map(_read, given), **{key: _read(value) for key, value in named.items()})
+        return result(map(causes.cause_of, findings))
 
     return call
 
@@ -150,10 +157,12 @@ def with_paths(handed: Iterable[Cause], snapshot: Any) -> tuple[Cause, ...]:
 
 def with_ways(found: Any, asked: Any, failure: Any, snapshot: Any, network: Any) -> tuple[Cause, ...]:
     """Add separately passed request paths to stored causes. Formerly `walk.with_ways`."""
-    ways = {(cause.object, cause.reason): cause for cause in map(_read, asked)}
+    traced_by_key = {(cause.object, cause.reason): cause for cause in map(_read, asked)}
     traced = [
-        replace(own, path=way.path, change=way.change) if (way := ways.get((own.object, own.reason))) else own
-        for own in map(_read, found)
+        replace(finding, path=traced_finding.path, change=traced_finding.change)
+        if (traced_finding := traced_by_key.get((finding.object, finding.reason)))
+        else finding
+        for finding in map(_read, found)
     ]
     return _in_stored_form(walk.deepen_host_findings)(traced, failure, snapshot, network)
 

@@ -78,11 +78,19 @@ def read(api: Api, kinds: Iterable[str] = KINDS, *, secrets: bool = True) -> Rea
     wanted: dict[str, list[str]] = {}
     for plural in kinds:
         wanted.setdefault(KINDS[plural], []).append(_NAMES[plural])
-    found = cluster.Cluster.of(api, wanted)
-    found = cluster.add_secret_keys(found, api) if secrets else found
-    objects = {_plural(kind): tuple(found.snapshot.all(kind)) for kind in found.snapshot.complete}
-    unread = {_plural(kind): why for kind, why in found.snapshot.unread.items()}
-    return Reading(found.server, found.version, found.identity, objects, found.secrets, unread, found.groups)
+    discovered = cluster.Cluster.of(api, wanted)
+    discovered = cluster.add_secret_keys(discovered, api) if secrets else discovered
+    objects = {_plural(kind): tuple(discovered.snapshot.all(kind)) for kind in discovered.snapshot.complete}
+    unread = {_plural(kind): error for kind, error in discovered.snapshot.unread.items()}
+    return Reading(
+        discovered.server,
+        discovered.version,
+        discovered.identity,
+        objects,
+        discovered.secrets,
+        unread,
+        discovered.groups,
+    )
 
 
 def survey(sources: Sources, namespace: str = "", *, network: bool = False) -> surveys.Survey:
@@ -91,8 +99,10 @@ def survey(sources: Sources, namespace: str = "", *, network: bool = False) -> s
     namespace, notes = find_permitted_scope(api, sources.kubeconfig, namespace)
     if network or namespace:
         return surveys.survey_cluster(sources, api, namespace, notes)
-    found = cluster.Cluster.of(api, {**cluster.KINDS, "": ("Namespace", "Node")})
-    return surveys.Survey(surveys.infer_inventory(sources, found.snapshot, found.version), "", tuple(notes))
+    discovered = cluster.Cluster.of(api, {**cluster.KINDS, "": ("Namespace", "Node")})
+    return surveys.Survey(
+        surveys.infer_inventory(sources, discovered.snapshot, discovered.version), "", tuple(notes)
+    )
 
 
 def add(self: Any, folder: Path, asked: Sequence[Scenario]) -> None:

@@ -52,7 +52,9 @@ def _run(past: PastRun) -> Run:
             tags=("planned",) if verdict.value == "planned" else (),
             steps=(Step(keyword="Then", text=past.names[scenario], verdict=verdict),),
             diagnosis=tuple(
-                Cause(seen.object, seen.reason) for seen in past.findings if scenario in seen.scenarios
+                Cause(finding.object, finding.reason)
+                for finding in past.findings
+                if scenario in finding.scenarios
             ),
         )
         for scenario, verdict in past.verdicts.items()

@@ -31,8 +31,16 @@ def of_lifecycle(snapshot: Snapshot) -> Iterator[Finding]:
 
 def of_risks(snapshot: Snapshot, known: Sequence[Finding]) -> Iterator[Finding]:
     """Yield latent problems that would surface at the next pod start, node drain or attack."""
-    of_the_platform = (conditions, flux_controllers, stores)
-    for analyzer in (*of_the_platform, memory_kills, next_pods, rescheduling, webhooks, grants, nearly_full):
+    platform_analyzers = (conditions, flux_controllers, stores)
+    for analyzer in (
+        *platform_analyzers,
+        memory_kills,
+        next_pods,
+        rescheduling,
+        webhooks,
+        grants,
+        nearly_full,
+    ):
         yield from analyzer.analyze_further(snapshot, known)
 
 

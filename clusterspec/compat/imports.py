@@ -152,17 +152,19 @@ def _former(module: ModuleType, short: str, own: Any, name: str) -> Any:
     if name in NAMES.get(short, ()):
         return Amendments(module, short).load_target(NAMES[short][name])
     if name == "__all__":  # "from module import *"
-        heirs = (importlib.import_module(current(heir)) for heir in SPLIT.get(short, ()))
-        return _public([*(key for holder in (module, *heirs) for key in vars(holder)), *NAMES.get(short, ())])
+        successors = (importlib.import_module(current(successor)) for successor in SPLIT.get(short, ()))
+        return _public(
+            [*(key for holder in (module, *successors) for key in vars(holder)), *NAMES.get(short, ())]
+        )
     # "from package import module" asks here first, and must go on to import it.
     if not name.startswith("__") and not PathFinder.find_spec(name, vars(module).get("__path__", [])):
         for former in (f"{short}.{name}", f"{stored(module.__name__)}.{name}"):
             if former in _FORMER_MODULES:
                 return importlib.import_module(current(former))
-        for heir in SPLIT.get(short, ()):
-            found = getattr(importlib.import_module(current(heir)), name, _ABSENT)
-            if found is not _ABSENT:
-                return found
+        for successor in SPLIT.get(short, ()):
+            attribute = getattr(importlib.import_module(current(successor)), name, _ABSENT)
+            if attribute is not _ABSENT:
+                return attribute
     if own:
         return own(name)
     raise AttributeError(f"module {module.__name__!r} has no attribute {name!r}")

@@ -71,9 +71,9 @@ def parent_zone_has_the_address(
 
 def refresh_is_short(names: Names, record: Recorder, least: int, most: int) -> None:
     """The SOA at the VPS has a refresh of {least:d} to {most:d} minutes."""
-    found = record("the SOA at the VPS", names.soa(names.at_vps), names.internet)
+    soa = record("the SOA at the VPS", names.soa(names.at_vps), names.internet)
     with blaming(NOT_YET_BUILT, names.zone):
-        assert least * 60 <= found.refresh <= most * 60, str(found)
+        assert least * 60 <= soa.refresh <= most * 60, str(soa)
 
 
 def is_the_primary(api: Api, names: Names, record: Recorder, running: tuple[Running, ...]) -> None:
@@ -85,9 +85,9 @@ def is_the_primary(api: Api, names: Names, record: Recorder, running: tuple[Runn
 
 def serials_agree(names: Names, record: Recorder) -> None:
     """The VPS has the primary's serial."""
-    found = record("the serials", [names.soa(names.at_primary).serial, names.soa(names.at_vps).serial])
+    serials = record("the serials", [names.soa(names.at_primary).serial, names.soa(names.at_vps).serial])
     with blaming(ZONE_NOT_TRANSFERRED, names.zone):
-        assert found[0] == found[1]
+        assert serials[0] == serials[1]
 
 
 def _parent(inventory: Planned) -> str:
@@ -105,15 +105,18 @@ def has_extension(
     """Every worker has the extension {extension}."""
     with blaming(NOT_YET_BUILT, CLUSTER):
         assert inventory.node.services == "talos", "the nodes do not run Talos"
-    found = {
+    extensions_by_node = {
         node.name: talos.extensions(workstation, str(node.address), talosconfig) for node in inventory.workers
     }
     with blaming(
-        NOT_YET_BUILT, first_named("Node", (name for name in found if extension not in found[name]))
+        NOT_YET_BUILT,
+        first_named(
+            "Node", (name for name in extensions_by_node if extension not in extensions_by_node[name])
+        ),
     ):
         assert [
             name
-            for name, extensions in record("the extensions", found).items()
+            for name, extensions in record("the extensions", extensions_by_node).items()
             if extension not in extensions
         ] == []
 
@@ -129,11 +132,11 @@ def runs_headscale(vps: Vantage, record: Recorder) -> None:
 def one_tls_port(vps: Vantage, internet: Vantage, inventory: Planned, record: Recorder) -> None:
     """Of the ports on which the VPS listens, only 443 offers TLS to the public internet."""
     address, ports = inventory.address_of("vps"), record("the listening ports", listening.ports(vps), vps)
-    shown = {port: tls.handshake(internet, address, port, inventory.dns.parent) for port in ports}
+    handshakes = {port: tls.handshake(internet, address, port, inventory.dns.parent) for port in ports}
     with blaming(NOT_YET_BUILT, Ref("Host", "", address)):
         assert [
             port
-            for port, handshake in record("the handshakes", shown, internet).items()
+            for port, handshake in record("the handshakes", handshakes, internet).items()
             if isinstance(handshake, Handshake)
         ] == [PORT]
 
@@ -168,16 +171,16 @@ def folders_are_applied(api: Api, record: Recorder, folders: tuple[str, ...]) ->
 
 def tls_is_generated(checkout: Repository, record: Recorder) -> None:
     """The repository has an Ingress that is written without TLS and rendered with it."""
-    found = record("the Ingresses that get their TLS", automation.given_tls(checkout), FROM)
+    ingresses = record("the Ingresses that get their TLS", automation.given_tls(checkout), FROM)
     with blaming(NOT_YET_BUILT, REPOSITORY):
-        assert found, "no Ingress gets its TLS settings when it is rendered"
+        assert ingresses, "no Ingress gets its TLS settings when it is rendered"
 
 
 def ownership_is_checked(checkout: Repository, record: Recorder) -> None:
     """A pre-commit hook of the repository checks ownership."""
-    found = record("the hooks that check ownership", automation.ownership_hooks(checkout), FROM)
+    hooks = record("the hooks that check ownership", automation.ownership_hooks(checkout), FROM)
     with blaming(NOT_YET_BUILT, REPOSITORY):
-        assert found, "no hook is clusterspec-decisions, or has “owner” in its id or name"
+        assert hooks, "no hook is clusterspec-decisions, or has “owner” in its id or name"
 
 
 def own_website_is_in_cluster(
@@ -185,13 +188,13 @@ def own_website_is_in_cluster(
 ) -> None:
     """The public internet gets the ingress controller's certificate for the parent domain."""
     host, roots = inventory.dns.parent, acme.chosen.roots
-    shown = {
+    handshakes = {
         "at the ingress VIP": tls.handshake(workstation, str(inventory.vips.ingress), PORT, host, roots),
         "in public": tls.handshake(internet, host, PORT, host, roots),
     }
     with blaming(UNEXPECTED_CERTIFICATE, Ref("Host", "", host)):
-        assert _same(*record(f"the certificates of {host}", shown).values()), "; ".join(
-            f"{place}: {handshake}" for place, handshake in shown.items()
+        assert _same(*record(f"the certificates of {host}", handshakes).values()), "; ".join(
+            f"{place}: {handshake}" for place, handshake in handshakes.items()
         )
 
 
@@ -203,32 +206,32 @@ def _same(inside: object, outside: object) -> bool:
 
 def nfs_storage_class(api: Api, record: Recorder) -> StorageClass:
     """An NFS StorageClass."""
-    found = record("the StorageClasses", storage.classes(api))
+    storage_classes = record("the StorageClasses", storage.classes(api))
     with blaming(
         NONE_EXISTS, Ref("StorageClass", "", ""), "Install an NFS provisioner, with a StorageClass."
     ):
-        assert any("nfs" in storage_class.provisioner for storage_class in found), (
+        assert any("nfs" in storage_class.provisioner for storage_class in storage_classes), (
             "no StorageClass has an NFS provisioner"
         )
-    return next(storage_class for storage_class in found if "nfs" in storage_class.provisioner)
+    return next(storage_class for storage_class in storage_classes if "nfs" in storage_class.provisioner)
 
 
 def write_file(in_pod: InPod, inventory: Planned, sharers: Mapping[str, Pod]) -> None:
     """The pod on the first worker writes a file."""
     pod = sharers[inventory.workers[0].name]
-    done = in_pod(pod.namespace, pod.name).run(["sh", "-c", f"echo {pod.namespace} > {FILE}"])
+    process = in_pod(pod.namespace, pod.name).run(["sh", "-c", f"echo {pod.namespace} > {FILE}"])
     with blaming(NOT_YET_BUILT, Ref("Pod", pod.namespace, pod.name)):
-        assert done.returncode == 0, done
+        assert process.returncode == 0, process
 
 
 def read_file(in_pod: InPod, inventory: Planned, sharers: Mapping[str, Pod], record: Recorder) -> None:
     """The pod on the second worker reads the same content."""
     pod = sharers[inventory.workers[1].name]
-    done = record(
+    process = record(
         "the file", in_pod(pod.namespace, pod.name).run(["cat", FILE]), "a pod on the second worker"
     )
     with blaming(NOT_YET_BUILT, Ref("Pod", pod.namespace, pod.name)):
-        assert done.stdout.strip() == pod.namespace, done
+        assert process.stdout.strip() == pod.namespace, process
 
 
 def has_graphics(running: tuple[Running, ...]) -> None:
@@ -247,7 +250,7 @@ def also_runs(running: tuple[Running, ...], product: str) -> None:
 
 def objects_are_ready(api: Api, record: Recorder, kind: str) -> None:
     """An object of the kind {kind} exists, and all of them are Ready."""
-    found = existing(kind, record(f"the objects of the kind {kind}", resources.list_resources(api, kind)))
-    unready = [resource for resource in found if not resource.meets("Ready")]
+    instances = existing(kind, record(f"the objects of the kind {kind}", resources.list_resources(api, kind)))
+    unready = [resource for resource in instances if not resource.meets("Ready")]
     with blaming(CONDITION_NOT_MET, first_named(kind, (resource.name for resource in unready))):
         assert [str(resource) for resource in unready] == []

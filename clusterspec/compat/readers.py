@@ -10,8 +10,8 @@ from clusterspec.kube.rollouts import RolloutStatus
 
 def applied(entry: str) -> tuple[str, str, str, str]:
     """Return the kind, group, namespace and name in a Flux inventory entry."""
-    found = flux.inventory_entry(entry)
-    return found.kind, found.group, found.namespace, found.name
+    parsed_entry = flux.inventory_entry(entry)
+    return parsed_entry.kind, parsed_entry.group, parsed_entry.namespace, parsed_entry.name
 
 
 def read_ref(name: str) -> Ref:

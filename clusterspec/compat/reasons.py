@@ -35,8 +35,8 @@ def _place(function: Callable[..., Any]) -> int:
 def _rule(given: Rule | str) -> Rule:
     if isinstance(given, Rule):
         return given
-    known = catalogue.rule_of(given)
-    return known if known and known.reason == given else Rule(given, "", "")
+    declared_rule = catalogue.rule_of(given)
+    return declared_rule if declared_rule and declared_rule.reason == given else Rule(given, "", "")
 
 
 def rules_about_objects() -> Mapping[str, Rule]:

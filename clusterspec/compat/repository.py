@@ -51,7 +51,7 @@ class Building:
     def clusters(self, found: Iterable[FluxKustomization]) -> Iterator[Cluster]:
         """The cluster of each root."""
         building = Clusters(self._rendering(), self.written, Sources(self.written, self.folders))
-        return (building.cluster(Root(each)) for each in found)
+        return (building.cluster(Root(kustomization)) for kustomization in found)
 
     def objects(self, rendered: Rendered, renderer: str, variables: Variables | None) -> tuple[Object, ...]:
         """The objects of a render, with variables substituted."""
@@ -60,4 +60,6 @@ class Building:
 
     def standalone(self, covered: frozenset[str], *, tell: bool) -> None:
         """Render the folders outside of Flux; with ``tell``, report failed renders as unread."""
-        self._rendering().standalone([each for each in self.known.tops() if each not in covered], tell=tell)
+        self._rendering().standalone(
+            [folder for folder in self.known.tops() if folder not in covered], tell=tell
+        )

@@ -21,13 +21,13 @@ def table() -> dict[str, str]:
 def successors(word: str) -> list[str]:
     """Return the current ids for a former scenario selector; "" for a scenario without a replacement."""
     name, bracket, row = word.partition("[")
-    found: list[str] = []
+    current_ids: list[str] = []
     for old, new in table().items():
         old_name, old_bracket, old_row = old.partition("[")
         if old_name == name and (not (bracket and old_bracket) or _overlap(row, old_row)):
             keeps_row = new and not old_bracket and "[" not in new
-            found.append(f"{new}{bracket}{row}" if keeps_row else new)
-    return found
+            current_ids.append(f"{new}{bracket}{row}" if keeps_row else new)
+    return current_ids
 
 
 def renamed(pins: Mapping[str, T]) -> dict[str, T]:
