@@ -1,4 +1,4 @@
-"""Limits that the API alone shows: quotas, pods of a node, addresses, ports, and the size of a ConfigMap."""
+"""Limits visible in the API: quotas, pods per node, IP addresses, node ports and ConfigMap sizes."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ _RESERVED = 3
 _NODE_PORTS = 32767 - 30000 + 1
 _MAX_CONFIG_MAP_BYTES = 2**20
 SIZE_FIELD = "bytesInData"
-"""Where a snapshot keeps the `notable_size` of a ConfigMap, whose values it drops."""
+"""The snapshot key that stores a ConfigMap's `notable_size`, since snapshots omit its values."""
 _ETCD_QUOTA = 2 * 2**30
 """The default etcd quota. etcd reports its actual quota since version 3.6."""
 
@@ -146,7 +146,7 @@ def measure_pools(objects: Objects) -> Iterator[Level]:
 
 
 def notable_size(config_map: JsonObject) -> int:
-    """Return the bytes of a ConfigMap's values; 0 up to a quarter of the size that the API accepts."""
+    """Return a ConfigMap's data size in bytes, or 0 if that is at most a quarter of the API limit."""
     size = sum(len(str(value).encode(errors="replace")) for value in part(config_map, "data").values())
     size += sum(len(str(encoded).rstrip("=")) * 3 // 4 for encoded in part(config_map, "binaryData").values())
     return size if size > _MAX_CONFIG_MAP_BYTES // 4 else 0

@@ -70,12 +70,12 @@ class Level:
 
     @property
     def state(self) -> str:
-        """How full it is, if it has a limit: "pods: 110 of 110 (100%): it is full"."""
+        """Usage against the limit, if there is one: "pods: 110 of 110 (100%): it is full"."""
         amounts = f"{self.amount(self.used)} of {self.amount(self.limit)} ({self.used / self.limit:.0%})"
         return f"{self.what}: {amounts}{': it is full' if self.used >= self.limit else ''}"
 
     def amount(self, number: float) -> str:
-        """Return a number in its unit."""
+        """Format a number in this resource's unit."""
         if self.unit != BYTES:
             return f"{number:.10g}" if number == round(number) else f"{number:.2f}"
         power = min(max(int(abs(number)).bit_length() - 1, 0) // 10, 4)
@@ -86,7 +86,7 @@ class Level:
 
 
 def extend_history(history: Mapping[str, Series], levels: Iterable[Level], now: float) -> dict[str, Series]:
-    """Return the history with these levels, and without old samples."""
+    """Return the history with the current levels added and expired samples removed."""
     updated = {
         name: [sample for sample in series if 0 < now - sample[0] < _RETENTION]
         for name, series in history.items()
@@ -100,10 +100,10 @@ def extend_history(history: Mapping[str, Series], levels: Iterable[Level], now: 
 
 
 def growth(series: Series) -> float:
-    """Return the growth in a second since the last clean-up; 0 without a trend.
+    """Return the growth per second since the last cleanup, or 0 if there is no trend.
 
-    It is the median of the slopes between all samples (Theil and Sen). A single step is no trend, nor is a growth
-    that has stopped.
+    Uses the Theil-Sen estimator, the median slope between all samples. A single jump, or growth that has stopped, is
+    not a trend.
     """
     starts = (
         index for index in range(1, len(series)) if series[index][1] < _CLEANUP_RATIO * series[index - 1][1]
@@ -119,7 +119,10 @@ def growth(series: Series) -> float:
 def forecast_exhaustion(
     levels: Iterable[Level], history: Mapping[str, Series], now: float, days: int
 ) -> list[Finding]:
-    """Return the levels that are nearly full, or will be full within some days. history: with these levels."""
+    """Return findings for resources that are nearly full or will be soon.
+
+    `history` must include the current levels.
+    """
     findings: list[Finding] = []
     for level in levels:
         if level.limit <= 0:

@@ -43,7 +43,7 @@ class Message:
 
 
 def applied(api: Api, namespace: str) -> dict[str, Applied]:
-    """Return the ConfigMaps and pods of a namespace by name, without what Kubernetes itself puts there."""
+    """Return a namespace's ConfigMaps and pods by name, except those that Kubernetes creates."""
     path = f"/api/v1/namespaces/{namespace}"
     maps = [
         Applied(

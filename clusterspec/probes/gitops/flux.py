@@ -116,7 +116,7 @@ class HelmRelease(Reconciled):
 
     @property
     def repeated(self) -> bool:
-        """Whether its latest revision repeats a successful one, and no change of the specification explains it.
+        """Whether the latest Helm revision repeats a successful one, and no change of the specification explains it.
 
         postRenderers and commonMetadata cause an upgrade, and are not in the digest of the values.
         """
@@ -128,9 +128,9 @@ class HelmRelease(Reconciled):
         )
 
     def has_upgrade_loop(self, commit: datetime, since: datetime | None = None) -> bool:
-        """Tell whether it was upgraded twice after this commit was fetched, or once without any change.
+        """Return whether the release was upgraded twice since the commit was fetched, or once for no change.
 
-        since: earlier upgrades do not count, as only a further one would remove them from the history.
+        Upgrades before `since` are ignored, because only another upgrade would remove them from the history.
         """
         if since and not any(upgrade.deployed > since for upgrade in self.upgrades):
             return False
@@ -340,5 +340,5 @@ def _parse_helm_release(item: JsonObject) -> HelmRelease:
 
 
 def object_key(kind: str, group: str, namespace: str, name: str) -> str:
-    """Return "KIND.GROUP NAMESPACE/NAME", without what is empty."""
+    """Return "KIND.GROUP NAMESPACE/NAME", omitting empty parts."""
     return f"{'.'.join(filter(None, (kind, group)))} {'/'.join(filter(None, (namespace, name)))}"

@@ -32,7 +32,7 @@ class AppliedCommit:
 
 
 def revisions(api: Api, url: str, since: datetime) -> frozenset[str]:
-    """Return what was applied from the followed branches of a repository, as "BRANCH@sha1:COMMIT".
+    """Return the revisions applied from the followed branches of a repository, as "BRANCH@sha1:COMMIT".
 
     That is the current revision of each Kustomization, and those of its status.history (Flux 2.7) since a time. The
     history has the last five revisions that changed its objects. Raises as `flux.sources`.

@@ -53,7 +53,7 @@ _BY_REASON = (
 
 
 def trouble(reason: str, message: str) -> str:
-    """Return the kind of trouble of a condition that is not true; "" while the first reconciliation runs."""
+    """Classify a condition that is not True; "" during the first reconciliation."""
     if reason in {"Progressing", "ProgressingWithRetry", "never reconciled"}:
         return ""
     if _FETCHING.fullmatch(reason):

@@ -129,5 +129,5 @@ def other_host() -> str:
 
 
 def get_error_message(done: Completed) -> str:
-    """Return the message of a git command, without the command."""
+    """Return a git command's error message, without the command line."""
     return (done.stderr or done.stdout).strip() or f"git exited with code {done.returncode}"

@@ -40,7 +40,7 @@ class Resolver:
         return _is_local(self.address)
 
     def is_in(self, networks: Iterable[IPv4Network]) -> bool:
-        """Whether its address is in one of these IPv4 networks."""
+        """Whether the resolver's address is in one of these IPv4 networks."""
         return ":" not in self.address and any(IPv4Address(self.address) in network for network in networks)
 
     def __str__(self) -> str:

@@ -254,7 +254,7 @@ def health(
 
 
 def parse(text: str) -> Health:
-    """Read what talosctl prints without a terminal: a line whenever the state of the running check changes."""
+    """Parse talosctl's output without a terminal: a line whenever the state of the running check changes."""
     states: dict[str, list[str]] = {}
     for check, state in _REPORT.findall(text):
         states.setdefault(check, []).append(" ".join(state.split()))

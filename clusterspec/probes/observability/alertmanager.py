@@ -99,7 +99,7 @@ def check_firing(prometheus: Server, name: str, labels: Mapping[str, str]) -> It
 def check_active(
     prometheus: Server, server: Server, name: str, labels: Mapping[str, str]
 ) -> Iterator[Finding]:
-    """Yield why an alert that fires is not active in Alertmanager."""
+    """Yield findings that explain why a firing alert is not active in Alertmanager."""
     matching = alerts(server, {"alertname": name, **labels})
     # Alertmanager keeps an alert for minutes after it last heard of it.
     alertmanagers = parts(prometheus.json("/api/v1/alertmanagers"), "data", "activeAlertmanagers")
@@ -145,7 +145,7 @@ def find_unrouted(prometheus: Server, server: Server) -> Iterator[Finding]:
 def check_route(
     prometheus: Server, server: Server, name: str, labels: Mapping[str, str], receiver: str
 ) -> Iterator[Finding]:
-    """Yield why the alert for a pod with these labels would not reach this receiver, or would page someone else."""
+    """Yield findings if a pod's alert would miss the receiver or page someone else."""
     routes, alerting_rules = configuration(server), rules.alerting(prometheus)
     if not any(rule.name == name for rule in alerting_rules):
         yield _report_missing_rule(name)
@@ -170,7 +170,7 @@ def check_route(
 
 
 def _possible_labels(rule: rules.AlertingRule, of_pod: Mapping[str, str]) -> dict[str, set[str]]:
-    """Return the values that are known before the alert fires. It also keeps labels of its series, such as `job`."""
+    """Return the label values known before the alert fires. Alerts also inherit series labels like `job`."""
     # An expression may sum over all but the namespace.
     values = {label: {value} if label == "namespace" else {value, ""} for label, value in of_pod.items()}
     for label, value in rule.labels.items():
@@ -229,7 +229,7 @@ def check_replicas(servers: Sequence[Server]) -> Iterator[Finding]:
 
 
 def matchers_of(silence: JsonObject) -> list[Matcher]:
-    """Return the conditions of a silence."""
+    """Return a silence's matchers."""
     return [_parse_matcher(item) for item in silence["matchers"]]
 
 

@@ -86,5 +86,5 @@ def _is_stored(pipeline: Pipeline, pod: JsonObject, now: float) -> bool | None:
 
 
 def _parse_timestamps(log: str) -> list[float]:
-    """Return the times of the lines that have a text."""
+    """Return the timestamps of the nonempty log lines."""
     return [parse_unix_time(time) for time in _STAMPED.findall(log)]

@@ -51,7 +51,7 @@ def count_notifications(servers: Iterable[Server]) -> Sent:
 
 
 def inbox(vantage: Vantage, url: str) -> Server:
-    """Return the server that lists what a receiver got."""
+    """Return the server that lists the notifications a receiver got."""
     return Server(Ref("Inbox", "", ""), vantage, url)
 
 
@@ -73,7 +73,7 @@ class Followed:
     before: Sent = Sent()
 
     def misrouted(self, more: Mapping[str, str]) -> Iterator[Finding]:
-        """Yield why the alert, with these labels too, would not reach the receiver, or would page someone else."""
+        """Yield findings if the alert, with the extra labels, would miss the receiver or page someone else."""
         servers = self.alertmanagers()
         self.before = count_notifications(servers)
         labels = {**self.labels, **more}
@@ -96,7 +96,7 @@ class Followed:
             )
 
     def undelivered(self, state: str) -> Iterable[Finding]:
-        """Return why the receiver was not told that it is "firing" or "resolved"."""
+        """Return findings if the receiver was not notified that the alert is "firing" or "resolved"."""
         servers = self.alertmanagers()
         if state == FIRING and (
             stuck := tuple(alertmanager.check_active(self.prometheus(), servers[0], self.name, self.labels))

@@ -67,7 +67,7 @@ class Obstacle:
 
 
 def find_unsent_critical(metrics: Server, alerts: Server, now: float) -> Iterator[Finding]:
-    """Yield what keeps critical alerts from every receiver at some time of the week.
+    """Yield findings for obstacles that keep critical alerts from every receiver at some time of the week.
 
     It is a warning if the rule's alerts about other objects are sent, or if a silence names the alert.
     """
@@ -192,7 +192,7 @@ class _Way:
         )
 
     def obstacles(self, labels: Labels) -> list[Obstacle]:
-        """Return what keeps an alert from all its receivers in some minute."""
+        """Return the obstacles that block an alert from all its receivers for at least a minute."""
         sent = self._relabel(labels)
         if isinstance(sent, Dropped):
             description = f"{sent} of its alert_relabel_configs drops {{alerts}}"

@@ -75,7 +75,7 @@ def firing(api: Api) -> Firing | None:
 
 
 def findings(alerts: Iterable[JsonObject]) -> Iterator[Finding]:
-    """Yield a finding for each alert that says that something is wrong. alerts: as either program lists them."""
+    """Yield a finding for each actionable alert in an Alertmanager or Prometheus response."""
     for item in alerts:
         annotations = part(item, "annotations")
         description = next(filter(None, map(annotations.get, ("description", "message", "summary"))), "")

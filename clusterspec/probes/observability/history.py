@@ -15,7 +15,7 @@ Remember: TypeAlias = Callable[[Callable[[dict[str, Reading]], dict[str, Reading
 """Passes the readings of earlier runs, by Unix time, to a function, and keeps its result for later runs."""
 
 _LOOK_BACK_SECONDS = tuple(60 * 2**power for power in range(11))
-"""From a minute to 17 hours."""
+"""The ages at which the store's history is sampled, from one minute to 17 hours."""
 _KEPT_SECONDS, _NEW_SECONDS = 9 * DAY, 3 * DAY
 """A change is the usual state once it has lasted for three days."""
 _FEWEST_READINGS = 3

@@ -39,7 +39,7 @@ class Week:
         }
 
     def text(self, minutes: frozenset[int]) -> str:
-        """Return these minutes in words."""
+        """Describe a set of minutes of the coming week for a message."""
         if minutes == WEEK_MINUTES:
             return "at every hour of the week"
         first = "now" if 0 in minutes else f"from {self._time(min(minutes), UTC):%A %H:%M} UTC"

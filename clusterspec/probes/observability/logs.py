@@ -35,7 +35,7 @@ class Question:
 
 @dataclass(frozen=True, slots=True)
 class Line:
-    """A line. at: Unix time in nanoseconds."""
+    """A log line. at: Unix time in nanoseconds."""
 
     at: int
     text: str
@@ -67,7 +67,7 @@ class Store(Protocol):
         ...
 
     def dropped(self) -> Mapping[str, float]:
-        """Return how many lines it has refused since its start, by reason."""
+        """Return the number of lines that the store has rejected since it started, by reason."""
         ...
 
 
@@ -145,7 +145,10 @@ class Loki:
         return self._get_shortest_retention(only_deleting=False)
 
     def deletes_after(self) -> float | None:
-        """Return after how many seconds it deletes lines; None: never, although a limit of queries may hide them."""
+        """Return the age in seconds at which Loki deletes lines; None if it never does.
+
+        A query limit may still hide older lines.
+        """
         return self._get_shortest_retention(only_deleting=True)
 
     def _get_shortest_retention(self, *, only_deleting: bool) -> float | None:
@@ -226,7 +229,7 @@ class VictoriaLogs:
         return seconds(period) or seconds(f"{period}M") or None
 
     def flags(self) -> Mapping[str, str]:
-        """Return the values of its command-line flags."""
+        """Return the server's command-line flags and their values."""
         return {
             sample.labels["name"]: sample.labels["value"] for sample in self.server.metrics().get("flag", ())
         }

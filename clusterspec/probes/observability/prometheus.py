@@ -106,7 +106,7 @@ class Target:
 
     @property
     def identity(self) -> tuple[str, str]:
-        """The job and the instance of its series."""
+        """The target's `job` and `instance` labels."""
         return self.job, self.labels.get("instance", "")
 
     @property
@@ -115,7 +115,7 @@ class Target:
         return _parse_monitor(self.pool)
 
     def is_on(self, node: str, address: str) -> bool:
-        """Return whether it is on the node with this name and address."""
+        """Return whether the target is on the node with this name and address."""
         return self.node == node or urlsplit(self.url).hostname == address
 
     @property
@@ -174,7 +174,7 @@ def find_down_targets(server: Server) -> Iterator[Finding]:
 
 
 def check_node_targets(server: Server, nodes: Mapping[str, str], jobs: Iterable[str]) -> Iterator[Finding]:
-    """Yield where a job has no target on a node, or one that is down. nodes: the address of each, by name."""
+    """Yield findings for nodes where a job's target is missing or down. nodes: addresses by name."""
     active_targets = targets(server)
     for job in jobs:
         for node, address in nodes.items():
@@ -196,7 +196,7 @@ def monitors(api: Api) -> tuple[Ref, ...]:
 
 
 def find_idle_monitors(server: Server, declared: Collection[Ref]) -> Iterator[Finding]:
-    """Yield each scrape pool without a target, and each of these monitors of which Prometheus knows nothing."""
+    """Yield findings for empty scrape pools and for monitors that Prometheus has not loaded."""
     pools = [str(config["job_name"]) for config in parts(configuration(server), "scrape_configs")]
     used = {target.pool for target in targets(server)}
     if not pools:

@@ -59,10 +59,11 @@ _SIZE = re.compile(r"([0-9.]+(?:e[0-9]+)?)(?:([kKMGTP])(i?))?B?")
 
 @dataclass(frozen=True, slots=True)
 class Usage:
-    """The space of a store, in bytes.
+    """A store's disk usage, in bytes.
 
-    held: what it occupies. growth: per second. working: what it needs beside the data. kept: its retention in seconds;
-    None: for ever. limit: at this size it deletes the oldest data. volume: the most that it can occupy.
+    held: current data size. growth: bytes per second. working: space needed in addition to the data. kept: retention
+    in seconds, or None if unlimited. limit: the size at which the oldest data is deleted. volume: the total space
+    available to the store.
     """
 
     object: Ref
@@ -145,7 +146,7 @@ def measure_metrics_store(server: Server, now: float) -> Usage:
 
 
 def measure_log_store(store: Store, metrics: Server | None, now: float) -> Usage | None:
-    """Return a log store's space; None if neither it nor Prometheus knows how much it holds."""
+    """Return a log store's disk usage; None if neither the store nor Prometheus reports it."""
     server, kept = store.server, store.deletes_after() if isinstance(store, Loki) else store.retention()
     # Average over at least a day, because startup logs are not representative.
     age = max(min(now - server.created, kept or now), DAY)

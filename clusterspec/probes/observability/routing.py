@@ -40,7 +40,7 @@ class Matcher:
     value: str
 
     def accepts(self, value: str) -> bool:
-        """Return whether a value of the label meets it; a missing label is "". Raises CannotObserve."""
+        """Return whether a label value satisfies the matcher; a missing label is "". Raises CannotObserve."""
         same = self._matches(value) if "~" in self.operator else value == self.value
         return same is not self.operator.startswith("!")
 
@@ -92,7 +92,7 @@ def list_matched_labels(route: JsonObject) -> set[str]:
 
 
 def accept(conditions: Iterable[Matcher], labels: Mapping[str, str]) -> bool:
-    """Return whether the labels meet all of these. Raises CannotObserve."""
+    """Return whether the labels satisfy all matchers. Raises CannotObserve."""
     return all(matcher.accepts(labels.get(matcher.label, "")) for matcher in conditions)
 
 
@@ -118,7 +118,7 @@ def possible_receivers(
 def _match_possible_routes(
     route: JsonObject, values: Mapping[str, Collection[str]], inherited: str, depends_on: frozenset[str]
 ) -> Iterator[tuple[str, frozenset[str]]]:
-    """As `_routed`, for a route that the alert has entered."""
+    """Resolve the possible receivers below a route that the alert has matched."""
     receiver, is_taken = route.get("receiver") or inherited, False
     for child in parts(route, "routes"):
         outcomes = [(matcher.label, _outcomes(matcher, values)) for matcher in matchers(child)]

@@ -80,7 +80,7 @@ class Alert:
 
     @property
     def name(self) -> str:
-        """The name of its rule."""
+        """The name of the alerting rule."""
         return self.labels.get("alertname", "")
 
     @property
@@ -112,7 +112,7 @@ class AlertingRule:
 
     @property
     def name(self) -> str:
-        """The name of its alerts."""
+        """The name of the alerts that this rule fires."""
         return self.labels["alertname"]
 
 
@@ -142,7 +142,7 @@ def list_by_severity(server: Server, severity: str) -> list[AlertingRule]:
 
 
 def is_constant(expression: str) -> bool:
-    """Return whether it is the expression of an alert that always fires, to show that alerts arrive."""
+    """Return whether an expression belongs to an always-firing heartbeat alert, such as Watchdog."""
     return _CONSTANT.fullmatch(expression) is not None
 
 

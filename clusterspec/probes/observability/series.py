@@ -105,7 +105,7 @@ def jobs_for_nodes(server: Server, nodes: Mapping[str, str], usual: Collection[s
         for target in targets
         if target.identity in exporters and any(target.is_on(*node) for node in nodes.items())
     )
-    # A job for some nodes only, such as the one with the disks, promises nothing about the others.
+    # A job for some nodes only, such as the one with the disks, says nothing about the others.
     return tuple(
         dict.fromkeys(
             (*existing, *(job for job, count in exporting.most_common(1) if 2 * count > len(nodes)))
@@ -219,7 +219,7 @@ def _find_renamed_jobs(
     stored_series: Mapping[str, set[tuple[str, str]]],
     targets: Sequence[Target],
 ) -> Iterator[Finding]:
-    """Yield each job that no rule names, and that has most of the metrics that rules seek in a job without targets."""
+    """Yield findings for jobs that seem renamed: they have most metrics that rules read from an empty job."""
     named = {selector.job for selector in wanted if selector.job}
     existing = {target.job for target in targets} | {
         job for series in stored_series.values() for job, _ in series

@@ -128,14 +128,14 @@ class Server:
         return self.parsed(path, self.ask(path, **query))
 
     def parsed(self, path: str, reply: http.Response) -> Any:
-        """Return the body of this answer, parsed, if it is a success."""
+        """Parse the body of a response, which must be successful."""
         try:
             return self._successful(path, reply).json()
         except ValueError:
             raise self.unusable(path, reply) from None
 
     def metrics(self) -> Mapping[str, list[Sample]]:
-        """Return its own metrics by name."""
+        """Return the server's own metrics by name."""
         samples = dict[str, list[Sample]]()
         for name, labels, value in _SAMPLE.findall(self.text("/metrics")):
             samples.setdefault(name, []).append(Sample(dict(_LABEL.findall(labels)), float(value)))
@@ -174,11 +174,11 @@ class Backend:
         return Ref("Service", namespace, name)
 
     def __call__(self) -> Server:
-        """Return the server in its first ready pod. Raises as `servers`."""
+        """Return the server in the Service's first ready pod. Raises the same errors as `servers`."""
         return self.servers()[0]
 
     def servers(self) -> tuple[Server, ...]:
-        """Return the servers in its ready pods. Raises `Failed` without any, and CannotObserve."""
+        """Return the servers in the Service's ready pods. Raises `Failed` if there are none, or CannotObserve."""
         name, namespace = self.object, self.object.namespace
         service = self.found()
         ports = [
@@ -260,12 +260,12 @@ def parse_yaml_config(text: str) -> JsonObject:
 
 
 def parse_unix_time(text: str) -> float:
-    """Return the Unix time of a time in RFC 3339."""
+    """Convert an RFC 3339 timestamp to Unix time."""
     return datetime.fromisoformat(text).timestamp()
 
 
 def span(duration: float) -> str:
-    """Return seconds as text, in the largest unit of which they are at least two."""
+    """Format a duration in the largest unit that gives a value of at least two."""
     unit = next((symbol for symbol in "dhm" if duration >= 2 * durations.UNITS[symbol]), "s")
     return f"{round(duration / float(durations.UNITS[unit]), 1):g} {'min' if unit == 'm' else unit}"
 

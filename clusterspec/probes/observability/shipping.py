@@ -170,7 +170,7 @@ class Pipeline:
                 yield Finding.of(LINES_DOUBLED, self._object, message)
 
     def check_long_lines(self, printed: Printed, now: float) -> Iterator[Finding]:
-        """Yield what is wrong with `TRACE` and `LONG` from the one pod. The trace may be one entry or several."""
+        """Yield findings if `TRACE` or `LONG` was not stored intact. The trace may be one entry or several."""
         stored_lines, (node,) = self.lines(printed, now), printed.pods
         times = [[line.at for line in stored_lines if wanted in line.text] for wanted in TRACE]
         if not all(times):

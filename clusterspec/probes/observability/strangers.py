@@ -104,7 +104,7 @@ def _build_ref(kind: str, item: JsonObject) -> Ref:
 
 
 def _list_web_addresses(name: Ref, hosts: Iterable[str], paths: Iterable[str]) -> Iterator[Entrance]:
-    # What follows a bracket is a regular expression.
+    # The text after a bracket is a regular expression.
     prefixes = [path.partition("(")[0].rstrip("/") for path in paths] or [""]
     for host in (host for host in hosts if host and "*" not in host):
         yield from (

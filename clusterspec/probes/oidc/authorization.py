@@ -45,7 +45,10 @@ _INTERACTION_ERRORS = frozenset({"login_required", "interaction_required", "cons
 
 @dataclass(frozen=True, slots=True)
 class Reply:
-    """The provider's last answer. error: OAuth's code, if a redirect had one. leaves_to: "" if the browser stays."""
+    """The provider's final response.
+
+    error: the OAuth error code in a redirect, if any. leaves_to: the redirect target outside the provider, or "".
+    """
 
     page: Page | NetworkFailure
     error: str = ""
@@ -58,7 +61,7 @@ class Reply:
 
     @property
     def refuses(self) -> bool:
-        """Whether it rejects the request. 401 asks for a login, as with Kerberos."""
+        """Whether the provider rejected the request. HTTP 401 is a login prompt, as with Kerberos."""
         if isinstance(self.page, NetworkFailure) or self.is_outage:
             return False
         rejected = self.page.status >= HTTPStatus.BAD_REQUEST and self.page.status != HTTPStatus.UNAUTHORIZED
@@ -66,7 +69,7 @@ class Reply:
 
     @property
     def has_form(self) -> bool:
-        """Whether its HTML has a field to type in."""
+        """Whether the page has an input field."""
         return isinstance(self.page, Page) and offers.outline(self.page.text, self.page.url).has_field
 
     def __str__(self) -> str:

@@ -30,7 +30,7 @@ BROWSER_HEADERS: Mapping[str, str] = {"Accept": "text/html,*/*;q=0.8", "Accept-L
 """Browser-like headers. Proxies redirect browsers to the login, but return 401 to other clients."""
 MOST_REDIRECTS = 10
 _MAX_CLICKS = 2
-"""From a front page to the login page, and from there to the provider."""
+"""The link depth to follow: from the front page to the login page, and from there to the provider."""
 _MAX_LINKS_PER_PAGE = 3
 _TIMEOUT_SECONDS = 10.0
 _INTERNAL_HOST = re.compile(r"[^.]*|.*\.svc(?:\.cluster\.local)?\.?|.*\.localhost|127\.[\d.]+|0\.0\.0\.0")
@@ -59,7 +59,7 @@ class Entrance:
 
     @property
     def provider(self) -> str:
-        """The host to which its login leads; "" without one."""
+        """The host that the website's login leads to; "" if there is no login."""
         return host_of(self.login)
 
     @property
@@ -218,7 +218,10 @@ def _follow_within_host(walker: Walker, url: str, headers: Mapping[str, str]) ->
 
 
 def _links(page: Outline, host: str) -> list[Offer]:
-    """Return the offers that stay at the host or go straight to a provider: any other is another website's."""
+    """Return the login links that stay on the host or go straight to a provider.
+
+    Any other link is another website's login.
+    """
     return [
         offer for offer in page.logins if host_of(offer.url) == host or is_authorization_request(offer.url)
     ]

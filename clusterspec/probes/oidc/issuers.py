@@ -107,7 +107,7 @@ class Provider:
         return ""
 
     def serves(self, entrance: Entrance) -> bool:
-        """Whether its document names the endpoint to which a login leads; for a portal, whether it has its host."""
+        """Whether the discovery document lists a login's endpoint or, for a portal, has the same host."""
         if not isinstance(self.document, Discovery) or entrance.request is None:
             return entrance.provider == host_of(self.issuer)
         # A provider with a wrong address of its own is still this one.
@@ -160,7 +160,7 @@ def search(stranger: Stranger, entrance: Entrance, likely: str = "") -> Provider
 
 
 def document_findings(provider: Provider) -> Iterator[Finding]:
-    """Yield what keeps a client or a browser from using a document."""
+    """Yield findings that make a discovery document unusable for clients or browsers."""
     document, evidence = provider.document, (discovery.address_of(provider.issuer),)
     if not isinstance(document, Discovery):
         message = f"the provider serves no discovery document for the inventory's issuer: {document}"
@@ -201,7 +201,7 @@ def _candidates(entrance: Entrance, likely: str) -> list[str]:
     shorter, request = list_parent_urls(entrance.login), entrance.request
     if request is None:
         return shorter[-1:]
-    # A client ID may be random, while its issuer is called as the website.
+    # A client ID may be random while its issuer is named after the website.
     names = (request.client_id, entrance.host.partition(".")[0])
     patterns = [f"{shorter[-1]}{path}" for path in _PER_CLIENT_PATHS]
     first = [substitute_client_id(likely, request.client_id)] if host_of(likely) == entrance.provider else []

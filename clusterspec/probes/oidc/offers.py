@@ -11,7 +11,7 @@ from urllib.parse import urlencode, urljoin, urlsplit
 SIGN_IN = re.compile(r"(?:sign|log)[ -]?(?:in|on)(?: (?:with|via|using|through) .+)?", re.IGNORECASE)
 """The whole label of a control that only a visitor without a session gets."""
 SINGLE_SIGN_ON, ANY_LOGIN = 2, 1
-"""The ranks of an offer."""
+"""The priorities of login controls."""
 
 _BY_PROVIDER = re.compile(
     r"(?:(?:sign|log)[ -]?(?:in|on)|continue|authenticate) (?:with|via|using|through)\b|\bsingle sign.on\b",
@@ -28,7 +28,7 @@ _LONGEST_LABEL = 60
 
 @dataclass(frozen=True, slots=True)
 class Offer:
-    """A link or a button. url: what it requests by GET; "" if it needs a script or a POST."""
+    """A login link or button. url: its GET target; "" if it needs a script or a POST."""
 
     label: str
     url: str = field(repr=False)

@@ -162,7 +162,7 @@ def parse_authorization_request(location: str) -> Start:
 
 
 def build_response_error(what: str, vantage: Vantage, seen: object) -> CannotObserve:
-    """Return the exception for an answer that is not the expected one."""
+    """Return the exception for an unexpected response."""
     return CannotObserve(what, vantage.name, str(seen))
 
 
@@ -206,7 +206,7 @@ def parse_username(
 
 
 def objects_of(page: Page | NetworkFailure, what: str, vantage: Vantage) -> list[JsonObject]:
-    """Return an answer that is a list of JSON objects. Raises CannotObserve for any other."""
+    """Parse a response as a list of JSON objects. Raises CannotObserve for anything else."""
     try:
         return require_object_list(
             json.loads(page.text) if isinstance(page, Page) and page.status == OK else None
@@ -221,7 +221,7 @@ def texts(item: JsonObject, key: str) -> list[str]:
 
 
 def errors(document: JsonObject | None) -> str:
-    """Return the error messages of a JSON answer."""
+    """Return the error messages in a JSON response."""
     document = document or {}
     listed = document.get("errors")
     if isinstance(listed, list):

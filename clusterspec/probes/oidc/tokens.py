@@ -24,10 +24,10 @@ _OK = 200
 
 
 class Revealed(Protocol):
-    """A secret that no record shows."""
+    """A secret that is never shown in run records."""
 
     def reveal(self) -> str:
-        """Return its value."""
+        """Return the secret in plain text."""
         ...
 
 
@@ -48,7 +48,7 @@ class Verifier:
 
     @property
     def challenge(self) -> str:
-        """Its S256 challenge (4.2)."""
+        """The verifier's S256 challenge (RFC 7636 4.2)."""
         return urlsafe_b64encode(hashlib.sha256(self.value.encode()).digest()).decode().rstrip("=")
 
 

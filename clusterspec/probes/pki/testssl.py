@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from clusterspec.probes.vantage import Vantage
 
 SEVERITIES = ("DEBUG", "INFO", "WARN", "OK", "LOW", "MEDIUM", "HIGH", "CRITICAL", "FATAL")
-"""In ascending order. WARN: the check could not run."""
+"""Severities in ascending order. WARN means that the check could not run."""
 SECONDS = 480.0
 """A scan takes a minute on an idle machine, and several on a busy one."""
 
@@ -80,7 +80,7 @@ def scan(
 ) -> Report:
     """Scan port 443 of an address for a host.
 
-    roots: as for `authorities.added`.
+    roots: as for `authorities.read_extra_cas`.
 
     Raises:
         CannotObserve: the program is missing, did not end, or had no result.

@@ -71,7 +71,7 @@ _BY_STATUS = {401: IMAGE_PULL_DENIED, 403: IMAGE_PULL_DENIED, 404: IMAGE_NOT_FOU
 
 @dataclass(frozen=True, slots=True)
 class Image:
-    """An image's name in its parts. version: the digest, or else the tag."""
+    """A parsed image reference. version: the digest, or else the tag."""
 
     registry: str
     repository: str
@@ -84,7 +84,7 @@ class Image:
 
     @classmethod
     def of(cls, written: str) -> Image:
-        """Read a name as container runtimes do."""
+        """Parse an image reference as container runtimes do."""
         name, _, digest = written.partition("@")
         first, slash, rest = name.partition("/")
         registry, path = (first, rest) if slash and re.search(r"[.:]|^localhost$", first) else (_HUB, name)
@@ -109,7 +109,7 @@ class Registries:
     roots: Callable[[str], Path | None]
 
     def answer(self, pull: Pull) -> http.Response | NetworkFailure:
-        """Return the answer about the manifest. Raises CannotObserve as `Vantage.dial`."""
+        """Request an image's manifest and return the response. Raises CannotObserve like `Vantage.dial`."""
         replies: list[http.Response | NetworkFailure] = []
         for vantage in self.places:
             for login in (*pull.logins, ""):

@@ -104,7 +104,7 @@ class Surroundings:
 
 
 def obstacles(objects: Objects, around: Surroundings) -> list[Finding]:
-    """Return what would stop a renewal. Raises CannotObserve."""
+    """Return findings for problems that would block a certificate renewal. Raises CannotObserve."""
     findings: list[Finding] = []
     users: dict[str, tuple[JsonObject, list[JsonObject]]] = {}
     for certificate in objects.all("Certificate"):

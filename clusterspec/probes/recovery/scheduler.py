@@ -74,7 +74,7 @@ class Cluster:
         self._rank_of: dict[str, tuple[float, str]] = {}
 
     def begin(self, without: Iterable[JsonObject], lost: str = "") -> None:
-        """Return to the present state, without some pods and perhaps without a node."""
+        """Reset the simulation to the cluster's current state, without some pods and optionally one node."""
         gone = {ref_of(pod): part(pod, "spec").get("nodeName", "") for pod in without}
         # Only the nodes that differ are counted again: this is called for every workload of a cluster.
         for node in (self._changed | {*gone.values()}) & self.nodes.keys():
@@ -109,7 +109,7 @@ class Cluster:
             self._requested[node][resource] += amount
 
     def _rank(self, node: str) -> None:
-        """Move a node to where its free memory puts it; a lost node has no rank."""
+        """Re-rank a node by its free memory. A lost node has no rank."""
         if former := self._rank_of.pop(node, None):
             del self._emptiest_first[bisect.bisect_left(self._emptiest_first, former)]
         if node in self.pods:

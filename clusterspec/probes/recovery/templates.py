@@ -1,4 +1,4 @@
-"""The pod templates of workloads, and what a pod reads from Secrets and ConfigMaps."""
+"""Workload pod templates and their references to Secrets and ConfigMaps."""
 
 from __future__ import annotations
 

@@ -37,7 +37,7 @@ _PUBLIC_VALUES = (
     "ssh-ed25519 ",
 )
 _BOOTSTRAP = "bootstrap.kubernetes.io/token"
-"""Of a Secret of this type only token-secret is secret; it also has groups, a description and a date."""
+"""The Secret type in which only token-secret is confidential, unlike its groups, description and date."""
 _PASSWORD_NAMES = re.compile(r"PASSWORD|PASSWD|PASSPHRASE|(?<!BY)(?<!COM)PASS(_|\d|$)|PWD(_|\d|$)")
 _SECRET_NAMES = re.compile(
     r"SECRET|TOKEN|CREDENTIAL|CREDS|(_|^)AUTH$"
@@ -48,7 +48,7 @@ _NOT_VALUES = re.compile(
     r"|ITERATIONS|LENGTH|LIFETIME|LIMIT|MEMORY|METHOD|MINUTES|MODE|NAME|NAMESPACE|PATH|POLICY|PORT|REF|SECONDS|SIZE"
     r"|TIMEOUT|TTL|TYPE|URI|URL|USER|USERNAME|VERSION)$|(^|_)(ALLOW|DISABLE|ENABLE|MAX|MIN|RANDOM|REQUIRE)_"
 )
-"""Names of settings about a secret, in the form of `_words`."""
+"""Names of settings that describe a secret without holding it, in UPPER_SNAKE_CASE."""
 _KEPT = frozenset({"data", "stringData"})
 """The fields with the values of a Secret."""
 _TEMPLATES = {

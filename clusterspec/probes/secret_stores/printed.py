@@ -15,7 +15,7 @@ SECONDS = 120
 
 
 def text(name: str, command: Sequence[str]) -> str:
-    """Return what the command prints, without trailing newlines. Takes at most `SECONDS`.
+    """Return the command's output, without trailing newlines. Takes at most `SECONDS`.
 
     Raises:
         CannotObserve: it fails. The error has none of its output, which may be the secret.
@@ -49,5 +49,5 @@ def content(value: str) -> bytes:
 
 
 def file(name: str, command: Sequence[str]) -> Path:
-    """Return a file in memory with what the command prints; it lasts as long as this process. Raises as `text`."""
+    """Return a file in memory with the command's output; it lasts as long as this process. Raises as `text`."""
     return memory.get_cached_file(name, content(text(name, command)))

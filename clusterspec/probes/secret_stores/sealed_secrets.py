@@ -153,7 +153,7 @@ def decrypt_to_digests(api: Api, key: bytes, selector: str = "") -> Mapping[str,
 
 
 def _scope(item: JsonObject) -> str:
-    """Return what a value is bound to: nothing, its namespace, or its namespace and name."""
+    """Return the scope that a sealed value is bound to: none, its namespace, or its namespace and name."""
     metadata, annotations = item["metadata"], part(item, "metadata", "annotations")
     if annotations.get(f"{_SCOPE}cluster-wide") == "true":
         return ""

@@ -94,7 +94,7 @@ class Member:
 
     @property
     def unsealed(self) -> bool:
-        """Whether it can decrypt its storage."""
+        """Whether the server is unsealed and can decrypt its storage."""
         return self.state in (State.ACTIVE, State.STANDBY)
 
     def __str__(self) -> str:
@@ -281,7 +281,7 @@ def _describe_mount(mount: JsonObject) -> str:
 
 
 def _request_data(client: VaultClient, call: Callable[[Any], Any]) -> JsonObject | NetworkFailure:
-    """Return what a response holds under "data"; every successful one has it."""
+    """Return the "data" field, which every successful response has."""
     reply = _request_json(client, call)
     if isinstance(reply, NetworkFailure):
         return reply

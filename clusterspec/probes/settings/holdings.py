@@ -70,7 +70,7 @@ ADDRESS_CHANGED = Rule(
 HOLDINGS = "the objects"
 """The name of this source in the accepted settings."""
 GUARDED, GUARDED_BY = "guarded", "guarded by"
-"""Keys of an Ingress or a route: what a visitor needs at each path, as "login at HOST/PATH"; and what demands it."""
+"""Keys tracked for an Ingress or route: each path's restriction ("login at HOST/PATH") and its source."""
 NOT_LISTED = "(not listed)"
 """A placeholder object whose "kinds" key lists the kinds that the user may not list."""
 _KINDS = ("PersistentVolumeClaim", "CronJob", "Ingress", "Deployment", "StatefulSet", "DaemonSet", "Service")
@@ -153,7 +153,7 @@ def _find_lost_guards(old: Mapping[str, str], routed: set[str], guarded: set[str
 
 
 def _has_moved(old: Mapping[str, str], routed: set[str], guarded: set[str]) -> bool:
-    """Whether other objects publish all its paths, as after a move from Ingress to HTTPRoute."""
+    """Whether other objects publish all of a route's paths, as after a move from Ingress to HTTPRoute."""
     routes = _split_values(old, "routes")
     # An earlier release has recorded only the annotations.
     places = {guard.partition(" at ")[2] for guard in guarded}

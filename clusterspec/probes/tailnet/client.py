@@ -60,7 +60,7 @@ class Client:
     command: Sequence[str] = ("tailscale",)
 
     def status(self) -> Status:
-        """Return its state. Raises CannotObserve if the command prints something else."""
+        """Return the client's status. Raises CannotObserve if the output cannot be parsed."""
         process = self._run("status", "--json")
         if process.returncode and _NOT_CONNECTED in process.stderr:
             return Status(NO_DAEMON, health=(process.stderr.strip(),))
@@ -82,7 +82,7 @@ class Client:
         )
 
     def preference(self, name: str) -> object:
-        """Return one of its preferences, such as "AdvertiseRoutes". Raises as `status`."""
+        """Return a client preference, such as "AdvertiseRoutes". Raises the same errors as `status`."""
         return self._json(self._run("debug", "prefs"), name)[name]
 
     def ping(self, address: str, count: int = 3) -> Pong | None:

@@ -94,7 +94,7 @@ class Headscale:
         return self._request("apikey", find_own_key)
 
     def certificate(self) -> tls.Handshake | NetworkFailure:
-        """Return the certificate that it presents, trusted or not."""
+        """Return the control server's certificate, whether or not it is trusted."""
         parts = urlsplit(self.url)
         host = parts.hostname or ""
         return tls.handshake(self.vantage, host, parts.port or 443, host, self.ca)

@@ -317,7 +317,7 @@ def check_routers(plan: Plan, members: Members) -> Iterator[Finding]:
 
 
 def check_primary_router(plan: Plan, members: Members, now: datetime) -> Iterator[Finding]:
-    """Yield why no working node serves the route."""
+    """Yield findings if no working node serves the route."""
     holder = plan.holder(members)
     if holder is None:
         routers = [member for member in members if member.name in plan.routers]
@@ -359,7 +359,7 @@ def check_primary_router(plan: Plan, members: Members, now: datetime) -> Iterato
 
 
 def check_failover(plan: Plan, members: Members, lost: str, now: datetime) -> Iterator[Finding]:
-    """Yield why no other router than the lost one serves the route."""
+    """Yield findings if the route has not failed over from the lost router."""
     holder = plan.holder(members)
     if holder and holder.name == lost:
         message = (
@@ -373,7 +373,7 @@ def check_failover(plan: Plan, members: Members, lost: str, now: datetime) -> It
 
 
 def needs_control(found: Finding) -> Finding:
-    """Return what a finding means if it has appeared with the loss of the control server."""
+    """Reinterpret a finding that appeared when the control server went down."""
     if found.reason != ROUTER_SILENT.reason:
         return found
     message = f"without the control server and its relay, the VPS does not reach {found.object}"
@@ -381,7 +381,7 @@ def needs_control(found: Finding) -> Finding:
 
 
 def check_vps(plan: Plan, vps: Status, lost: str = "") -> Iterator[Finding]:
-    """Yield why the client of the VPS does not use the route. lost: a router that it must no longer use."""
+    """Yield findings if the VPS client does not use the route. lost: a router that it must stop using."""
     if vps.state != RUNNING:
         yield Finding.of(CLIENT_NOT_RUNNING, node(VPS), f"its state is {vps.state}", *vps.health)
     elif not vps.accepts_routes:
@@ -399,7 +399,7 @@ def check_vps(plan: Plan, vps: Status, lost: str = "") -> Iterator[Finding]:
 def check_forwarding(
     router: str, pong: Pong | None, failed: Mapping[str, NetworkFailure]
 ) -> Iterator[Finding]:
-    """Yield why the VPS does not reach what answers at home. failed: by address and port."""
+    """Yield findings for endpoints that respond on the LAN but not to the VPS. failed: by address and port."""
     if not failed:
         return
     failures = "; ".join(f"{place}: {failure}" for place, failure in failed.items())
@@ -461,7 +461,7 @@ def check_key_expiry(plan: Plan, members: Members, key: ApiKey, now: datetime) -
 
 
 def check_certificate(plan: Plan, shown: Handshake | NetworkFailure, now: datetime) -> Iterator[Finding]:
-    """Yield what is wrong with the certificate of the control server."""
+    """Yield findings if the control server's certificate is untrusted or expires soon."""
     if isinstance(shown, NetworkFailure):
         yield unreachable(shown)
         return

@@ -73,7 +73,7 @@ class Survey:
         return self._check_members(self._paths)
 
     def forwarding(self, places: Iterable[Place], *, all_of_them: bool = True) -> Findings:
-        """Check that the VPS connects to all these places, or to one. This does not need the control server."""
+        """Check that the VPS can connect to all endpoints, or to one. This does not need the control server."""
         places = tuple(places)
         failed = _find_unreachable(self.vps.vantage, places)
         if not failed or (not all_of_them and len(failed) < len(places)):

@@ -62,7 +62,7 @@ done
 """
 _STATFS_SECONDS = 5
 _BROKEN = re.compile(r"no answer|Killed|Stale|I/O error|Input/output error|not connected|Host is down")
-"""What the C libraries say of a file system whose server, daemon or disk is gone."""
+"""C library error messages for a file system whose server, daemon or disk is gone."""
 # /var/lib/kubelet/pods/UID/volumes/kubernetes.io~csi/pvc-1/mount
 _KUBELET_DIRECTORY = re.compile(r"/pods/[^/]+/volumes/kubernetes\.io~[^/]+/")
 _REFUSES_WRITES = frozenset({"ro", "emergency_ro", "shutdown"})
@@ -140,9 +140,9 @@ def _is_read_only(objects: Objects, claim: JsonObject) -> bool:
 
 
 def read_mounts(node: Vantage, mounts: Sequence[Mount]) -> list[Mounted]:
-    """Return these mounts of one node, each in 5 seconds at most. Raises CannotObserve.
+    """Read the state of PVC mounts on one node, each in 5 seconds at most. Raises CannotObserve.
 
-    One is left out if its container has ended meanwhile, or if its path leads through a symbolic link.
+    A mount is omitted if its container has exited meanwhile, or if its path leads through a symbolic link.
     """
     words = (word for mount in mounts for word in (mount.container_id, mount.path))
     process = node.run(("/bin/sh", "-c", _SCRIPT, "sh", *words), timeout=30.0 + _STATFS_SECONDS * len(mounts))

@@ -135,7 +135,7 @@ def _parse_pod(pod: JsonObject, exports: dict[str, str]) -> Running:
         for volume in volumes
         if (name := part(volume, "persistentVolumeClaim").get("claimName"))
     ]
-    # Claims of two namespaces share files if their volumes are the same export.
+    # PVCs in two namespaces share files if their volumes are the same export.
     persistent = {*(exports.get(claim) or claim for claim in claims), *map(_format_nfs_export, volumes)} - {
         ""
     }

@@ -1,4 +1,4 @@
-"""Restarts of containers, and what pods lacked before their first start."""
+"""Container restarts, and Secrets or ConfigMaps that were missing when a pod first started."""
 
 from __future__ import annotations
 

@@ -75,7 +75,7 @@ class Budget:
 
     @property
     def blocks(self) -> bool:
-        """Whether it allows no eviction even while all pods are healthy."""
+        """Whether the PodDisruptionBudget allows no eviction even while all pods are healthy."""
         return 0 < self.pods <= self.needed
 
     def __str__(self) -> str:
