@@ -105,8 +105,10 @@ class Past:
         """Return the earlier and current readings. read: returns the reading at a Unix time."""
         if self._readings is None:
             new = {f"{now - age:.0f}": read(now - age) for age in _LOOK_BACK_SECONDS}
-            kept = self._remember(lambda before: _downsample(before | new, now))
-            self._readings = {float(time): reading for time, reading in (kept | new).items() if reading}
+            stored_readings = self._remember(lambda before: _downsample(before | new, now))
+            self._readings = {
+                float(time): reading for time, reading in (stored_readings | new).items() if reading
+            }
         earlier = {now - time: self._readings[time] for time in sorted(self._readings) if time < now}
         return History(earlier, read(now))
 

@@ -110,9 +110,11 @@ def _metrics_retention(server: Server) -> float | None:
     return seconds(" ".join(word for word in setting.split() if not word.endswith("B"))) or None
 
 
-def _check_retention(server: Server, kept: float | None, promised: float) -> Iterator[Finding]:
-    if kept is not None and kept < promised:
-        message = f"retention is {span(kept)}; the inventory requires {span(promised)}"
+def _check_retention(
+    server: Server, retention_seconds: float | None, required_seconds: float
+) -> Iterator[Finding]:
+    if retention_seconds is not None and retention_seconds < required_seconds:
+        message = f"retention is {span(retention_seconds)}; the inventory requires {span(required_seconds)}"
         yield Finding.of(RETENTION_SHORT, server.object, message)
 
 
@@ -147,9 +149,12 @@ def measure_metrics_store(server: Server, now: float) -> Usage:
 
 def measure_log_store(store: Store, metrics: Server | None, now: float) -> Usage | None:
     """Return a log store's disk usage; None if neither the store nor Prometheus reports it."""
-    server, kept = store.server, store.deletes_after() if isinstance(store, Loki) else store.retention()
+    server, retention_seconds = (
+        store.server,
+        store.deletes_after() if isinstance(store, Loki) else store.retention(),
+    )
     # Average over at least a day, because startup logs are not representative.
-    age = max(min(now - server.created, kept or now), DAY)
+    age = max(min(now - server.created, retention_seconds or now), DAY)
     if isinstance(store, VictoriaLogs):
         server_metrics = server.metrics()
         held = total(server_metrics.get("vl_data_size_bytes"))
@@ -157,13 +162,13 @@ def measure_log_store(store: Store, metrics: Server | None, now: float) -> Usage
             server.object,
             held,
             held / age,
-            kept=kept,
+            kept=retention_seconds,
             limit=_parse_bytes(store.flags().get("retention.maxDiskSpaceUsageBytes", "")) or None,
             volume=held + total(server_metrics.get("vl_free_disk_space_bytes")),
             refusing=bool(total(server_metrics.get("vl_storage_is_read_only"))),
         )
     used = _volumes(metrics, server, "used")
-    return None if used is None else Usage(server.object, used, used / age, kept=kept)
+    return None if used is None else Usage(server.object, used, used / age, kept=retention_seconds)
 
 
 def add_volume_size(usage: Usage, api: Api, server: Server, metrics: Server | None) -> Usage:

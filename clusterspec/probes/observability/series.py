@@ -91,8 +91,8 @@ def list_stored_series(
     server: Server, metrics: Collection[str], by: Iterable[str], at: float | None = None
 ) -> list[Mapping[str, str]]:
     """Return the values of these labels, and `__name__`, among the series of these metrics."""
-    named = f"{{__name__=~{json.dumps('|'.join(sorted(metrics)))}}}"
-    expression = f"count by ({', '.join(('__name__', *by))}) ({named})"
+    selector = f"{{__name__=~{json.dumps('|'.join(sorted(metrics)))}}}"
+    expression = f"count by ({', '.join(('__name__', *by))}) ({selector})"
     return [sample.labels for sample in prometheus.query(server, expression, at)] if metrics else []
 
 
@@ -119,8 +119,10 @@ def check_node_series(server: Server, nodes: Mapping[str, str], jobs: Collection
     targets = [
         target for target in prometheus.targets(server) if target.job in jobs and target.health == "up"
     ]
-    kept = prometheus.query(server, "sum by (job) (scrape_samples_post_metric_relabeling and up == 1)")
-    empty = {sample.labels.get("job") for sample in kept if not sample.value}
+    sample_counts = prometheus.query(
+        server, "sum by (job) (scrape_samples_post_metric_relabeling and up == 1)"
+    )
+    empty = {sample.labels.get("job") for sample in sample_counts if not sample.value}
     for job, monitor in {target.job: target.monitor for target in targets if target.job in empty}.items():
         message = f"the targets of the job {job} are up, and no sample of theirs is stored"
         yield Finding.of(SERIES_DROPPED, monitor, message)
@@ -185,12 +187,14 @@ def _find_dropped(
     for target in targets:
         alike.setdefault(tuple(target.labels.get(label, "") for label in sources), []).append(target)
     for selector, alerts in wanted.items():
-        metric, kept = selector.metric, stored_series.get(selector.metric, set())
+        metric, stored_labels = selector.metric, stored_series.get(selector.metric, set())
         # Where two jobs scrape one program, as on k3s, one of them is meant to drop the duplicates.
-        jobs = {selector.job} if selector.job else {job for job, _ in kept}
+        jobs = {selector.job} if selector.job else {job for job, _ in stored_labels}
         for group in alike.values():
             lacking = [
-                target for target in group if target.identity not in kept and (not jobs or target.job in jobs)
+                target
+                for target in group
+                if target.identity not in stored_labels and (not jobs or target.job in jobs)
             ]
             result = lacking and relabelling.relabel({**lacking[0].labels, "__name__": metric}, steps)
             if not isinstance(result, Dropped):
@@ -220,18 +224,18 @@ def _find_renamed_jobs(
     targets: Sequence[Target],
 ) -> Iterator[Finding]:
     """Yield findings for jobs that seem renamed: they have most metrics that rules read from an empty job."""
-    named = {selector.job for selector in wanted if selector.job}
+    selected_jobs = {selector.job for selector in wanted if selector.job}
     existing = {target.job for target in targets} | {
         job for series in stored_series.values() for job, _ in series
     }
-    for job in sorted(named - existing):
+    for job in sorted(selected_jobs - existing):
         sought = [
             selector
             for selector in wanted
             if selector.job == job and not _GENERIC_METRIC.fullmatch(selector.metric)
         ]
         for other, monitor in {
-            target.job: target.monitor for target in targets if target.job not in named
+            target.job: target.monitor for target in targets if target.job not in selected_jobs
         }.items():
             matching = [
                 selector

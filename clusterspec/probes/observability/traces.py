@@ -120,8 +120,8 @@ def check_stored_trace(kind: str, server: Server, trace: Trace) -> Iterator[Find
     stored_spans = set(
         (_parse_jaeger_spans if kind == "jaeger" else _parse_tempo_spans)(server.parsed(path, reply))
     )
-    if wrong := [span.name for span in trace.spans if span not in stored_spans]:
-        message = f"{trace} has missing or changed spans: {', '.join(wrong)}"
+    if differing_spans := [span.name for span in trace.spans if span not in stored_spans]:
+        message = f"{trace} has missing or changed spans: {', '.join(differing_spans)}"
         yield Finding.of(TRACE_INCOMPLETE, server.object, message)
 
 

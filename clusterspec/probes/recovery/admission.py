@@ -48,14 +48,19 @@ def refusals(api: Api, next_pods: Iterable[NextPod]) -> Iterator[Finding]:
             advice = "Raise the quota, or lower what the workload requests."
             yield Finding.of(QUOTA_EXCEEDED, quota, message, remediation=advice)
         elif pod.webhook:
-            named = (item for item, webhook in webhooks(configurations()) if webhook["name"] == pod.webhook)
+            rejecting_configurations = (
+                item for item, webhook in webhooks(configurations()) if webhook["name"] == pod.webhook
+            )
             advice = (
                 f"Bring back the server of the webhook {pod.webhook}."
                 if "failed calling webhook" in pod.refused
                 else f"Change the pod template as the webhook {pod.webhook} demands, or exempt the workload."
             )
             yield Finding.of(
-                NEXT_POD_REFUSED, next(map(ref_of, named), workload), message, remediation=advice
+                NEXT_POD_REFUSED,
+                next(map(ref_of, rejecting_configurations), workload),
+                message,
+                remediation=advice,
             )
         else:
             yield Finding.of(NEXT_POD_REFUSED, workload, message)

@@ -99,10 +99,10 @@ def wrong_keys(sealed: Sealed, secret: Ref, values: Mapping[str, bytes] | None) 
         for name in names
     }
     # An unsealer sends the shares in order, so a single wrong one may stop it.
-    wrong = sorted(keys.keys() - working) if sealed.kind == "shamir" or not working else []
-    message = f"{', '.join(wrong)} would not unseal Vault: a restarted server stays sealed"
+    invalid_keys = sorted(keys.keys() - working) if sealed.kind == "shamir" or not working else []
+    message = f"{', '.join(invalid_keys)} would not unseal Vault: a restarted server stays sealed"
     evidence = f"the {sealed.kind} seal of the running Vault has encrypted a snapshot with another key"
-    return [Finding.of(UNSEAL_KEY_WRONG, secret, message, evidence)] if wrong else []
+    return [Finding.of(UNSEAL_KEY_WRONG, secret, message, evidence)] if invalid_keys else []
 
 
 def _decode_key(value: bytes) -> bytes:

@@ -212,12 +212,12 @@ def _resolve_template_sources(template: JsonObject, spec: JsonObject) -> Iterato
     sources, texts = list(_sources(spec)), part(template, "data")
     if not template.get("templateFrom") and (not texts or template.get("mergePolicy") == "Merge"):
         yield from (source for source in sources if not texts or (source.key and source.key not in texts))
-    named = {entry.get("secretKey") for entry in parts(spec, "data")}
+    secret_keys = {entry.get("secretKey") for entry in parts(spec, "data")}
     for key, text in texts.items():
         match = _ONE_VALUE.fullmatch(str(text))
         name = str(match[1] or match[2]) if match else ""
-        if name and (name in named or len(parts(spec, "dataFrom")) == 1):
-            wanted = (source for source in sources if source.key == (name if name in named else ""))
+        if name and (name in secret_keys or len(parts(spec, "dataFrom")) == 1):
+            wanted = (source for source in sources if source.key == (name if name in secret_keys else ""))
             yield from (Source(key, source.path, source.property or name) for source in wanted)
 
 

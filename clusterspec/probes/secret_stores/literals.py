@@ -106,8 +106,8 @@ def of_secrets(api: Api) -> Search:
         raise CannotObserve(what, api.vantage.name, reason)
     count, literals, index = 0, set[Literal](), _Index(needles)
     for kind, item in objects.items(api):
-        kept = _KEPT if kind == "secrets" else frozenset[str]()
-        seen = {key: value for key, value in item.items() if key not in kept}
+        skipped_fields = _KEPT if kind == "secrets" else frozenset[str]()
+        seen = {key: value for key, value in item.items() if key not in skipped_fields}
         literals.update(_find_literals(kind, seen, needles, index))
         count += 1
     return Search(len(set(needles.values())), count, tuple(sorted(literals)))

@@ -66,8 +66,8 @@ class Consumer:
 
     def only(self, secrets: Container[tuple[str, str]]) -> Consumer:
         """Return a copy restricted to these Secrets, given as (namespace, name)."""
-        kept = frozenset(secret for secret in self.secrets if (self.namespace, secret) in secrets)
-        return replace(self, secrets=kept, not_reloaded=self.not_reloaded & kept)
+        selected_secrets = frozenset(secret for secret in self.secrets if (self.namespace, secret) in secrets)
+        return replace(self, secrets=selected_secrets, not_reloaded=self.not_reloaded & selected_secrets)
 
     def __str__(self) -> str:
         suffix = (
@@ -144,8 +144,8 @@ def consumers(api: Api) -> tuple[Consumer, ...]:
 
 
 def _is_reloaded(annotations: Mapping[str, str], secret: str) -> bool:
-    named = {name.strip() for name in annotations.get(f"secret.{_RELOADER}/reload", "").split(",")}
-    return secret in named or any(
+    watched_secrets = {name.strip() for name in annotations.get(f"secret.{_RELOADER}/reload", "").split(",")}
+    return secret in watched_secrets or any(
         annotations.get(key) == "true" for key in (f"{_RELOADER}/auto", f"secret.{_RELOADER}/auto")
     )
 

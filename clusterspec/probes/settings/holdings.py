@@ -124,15 +124,17 @@ def _extract_tracked_fields(item: JsonObject, cluster: str) -> dict[str, str]:
     annotations = part(item, "metadata", "annotations")
     guards = [name for key in annotations if annotations[key] and (name := key.rpartition("/")[2]) in _GUARDS]
     pod = part(part(spec, "jobTemplate", "spec") or spec, "template", "spec")
-    kept = {
+    tracked_fields = {
         "routes": routes,
         "guards": guards,
         "claims": _list_mounted_pvcs(pod),
         "schedule": spec.get("schedule"),
     }
     if item["kind"] == "DaemonSet":
-        kept["tolerated"] = [toleration.get("key") or _ANY for toleration in parts(pod, "tolerations")]
-    return flat(kept)
+        tracked_fields["tolerated"] = [
+            toleration.get("key") or _ANY for toleration in parts(pod, "tolerations")
+        ]
+    return flat(tracked_fields)
 
 
 def _list_mounted_pvcs(pod: JsonObject) -> list[str]:
@@ -142,8 +144,8 @@ def _list_mounted_pvcs(pod: JsonObject) -> list[str]:
     return claims_of({"volumes": [volume for volume in parts(pod, "volumes") if volume["name"] in mounted]})
 
 
-def _split_values(kept: Mapping[str, str], key: str) -> list[str]:
-    return [*filter(None, kept.get(key, "").split(", "))]
+def _split_values(tracked_fields: Mapping[str, str], key: str) -> list[str]:
+    return [*filter(None, tracked_fields.get(key, "").split(", "))]
 
 
 def _find_lost_guards(old: Mapping[str, str], routed: set[str], guarded: set[str]) -> str:

@@ -36,8 +36,8 @@ class Trouble:
     message: str = field(default="", compare=False)
 
     def __str__(self) -> str:
-        named = (("pod", self.pod), ("container", self.container))
-        where = ", ".join(f"{what} {name}" for what, name in named if name)
+        labelled_names = (("pod", self.pod), ("container", self.container))
+        where = ", ".join(f"{what} {name}" for what, name in labelled_names if name)
         return ": ".join(filter(None, (where, self.reason, self.message)))
 
 

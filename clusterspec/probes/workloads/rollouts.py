@@ -167,14 +167,16 @@ def _dry_run_pod(api: Api, kind: str, item: JsonObject) -> NextPod:
     what = f"{kind} {metadata['namespace']}/{metadata['name']}"
     claims = [part(claim, "metadata")["name"] for claim in parts(item, "spec", "volumeClaimTemplates")]
     # The controller lets a PVC replace the template's volume of the same name.
-    kept = (volume for volume in parts(template, "spec", "volumes") if volume.get("name") not in claims)
+    other_volumes = (
+        volume for volume in parts(template, "spec", "volumes") if volume.get("name") not in claims
+    )
     # Only a PVC can be a raw block device. Admission does not ask whether it exists.
     ordinal = part(item, "spec", "ordinals").get("start", 0)
     claimed = (
         {"name": name, "persistentVolumeClaim": {"claimName": f"{name}-{metadata['name']}-{ordinal}"}}
         for name in claims
     )
-    volumes = [*kept, *claimed]
+    volumes = [*other_volumes, *claimed]
     pod: JsonObject = {
         "apiVersion": "v1",
         "kind": "Pod",

@@ -36,20 +36,20 @@ _POLL_MILLISECONDS = 250.0
 
 def sign_in(page: Page, username: str, password: str) -> SignedIn | Refused | Stuck:
     """See `Provider.sign_in`."""
-    provider, asked, completed_stages = host_of(page.url), False, set[str]()
+    provider, was_prompted, completed_stages = host_of(page.url), False, set[str]()
     if not _is_in_flow(page, provider):
         return SignedIn(asked=False)
     deadline = time.monotonic() + SECONDS
     while time.monotonic() < deadline:
         stage = _detect_next_stage(page, provider, completed_stages)
         if stage == "gone":
-            return SignedIn(asked=asked)
+            return SignedIn(asked=was_prompted)
         if stage == "refused":
             return Refused("the identity provider", _read_error_message(page))
         if stage == _IDENTIFICATION:
-            asked = _submit_identification(page, username, password) or asked
+            was_prompted = _submit_identification(page, username, password) or was_prompted
         elif stage == _PASSWORD:
-            asked = True
+            was_prompted = True
             page.locator(_PASSWORD).first.fill(password)
             page.locator(_PASSWORD).first.press("Enter")
         elif stage:
