@@ -150,7 +150,7 @@ def converge(
     """Bring all units up. After a failure, wait for the units in progress and raise the first error.
 
     ``build`` labels the events of this run. An interrupt stops the waits and starts no further units; a ``start`` in
-    progress gets ``POLITE`` seconds to return, and a second interrupt does not wait for it.
+    progress gets ``INTERRUPT_GRACE_SECONDS`` seconds to return, and a second interrupt does not wait for it.
 
     Raises:
         PlanError: the graph is invalid, or the inventory lacks a gate's timeouts; nothing was started.

@@ -106,7 +106,7 @@ class Style:
         yield from (self.colorize(line, colour) for line in further)
 
     def next_step(self, step: Step, indent: str = "  ") -> Iterator[str]:
-        """Yield what to do. A command is never wrapped, so that it can be copied."""
+        """Yield the lines of advice. A command is never wrapped, so that it can be copied."""
         if step.words:
             yield from self.paragraph(f"Next: {step.words}{':' if step.command else ''}", "", indent)
         if step.command:

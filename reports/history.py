@@ -95,7 +95,7 @@ class History:
         self._key = cache(self._write_text)
 
     def close(self) -> None:
-        """Write what was added, and close the file."""
+        """Write the added rows, and close the file."""
         self._database.commit()
         self._database.close()
 

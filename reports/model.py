@@ -7,8 +7,8 @@ Units and formats in this module:
 * tags have no leading ``@``;
 * a vantage point is its name, ``"the public internet"``; ``""`` if there is none.
 
-The record holds observations, not judgements: a scenario tagged ``planned`` whose steps pass is recorded as
-``pass``, and ``reports.judge`` decides what that means.
+The record holds observations, not conclusions: a scenario tagged ``planned`` whose steps pass is recorded as
+``pass``, and ``reports.run_evaluation`` decides what that means.
 """
 
 from __future__ import annotations

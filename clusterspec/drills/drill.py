@@ -96,7 +96,7 @@ class Drill:
     def restore_by(
         self, script: str, name: str, plan: str, path: str, image: str, *, secrets: Sequence[str]
     ) -> Copy:
-        """Restore like `restore`, but with a script; see `restorers.by_command`."""
+        """Restore like `restore`, but with a script; see `restorers.restore_with_command`."""
         origin = max(self._origins(name, plan, path), key=lambda origin: origin.backup.tool == "CronJob")
         with self.watched():
             copy = restorers.restore_with_command(self.site, origin, script, image, secrets)
@@ -105,7 +105,7 @@ class Drill:
     def restore_in_place(self, name: str, variables: Mapping[str, str] | None = None) -> Copy:
         """Overwrite a PVC's files with its newest backup, after a cluster rebuild.
 
-        Stop the application first. No built-in step calls this method. See `restorers.in_place`.
+        Stop the application first. No built-in step calls this method. See `restorers.restore_in_place`.
         """
         snapshot = self._snapshot()
         stored = _find_data(snapshot, name)

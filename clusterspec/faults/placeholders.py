@@ -56,7 +56,7 @@ def expand_text(target: Target, text: str, *, on: str = "", escaped: bool = Fals
 
 
 def expand_json(target: Target, value: Any, *, on: str = "") -> Any:
-    """Expand the placeholders in all keys and strings of a JSON value. Raises the same errors as ``filled``."""
+    """Expand the placeholders in all keys and strings of a JSON value. Raises the same errors as ``expand_text``."""
     if isinstance(value, str):
         return expand_text(target, value, on=on)
     if isinstance(value, Mapping):

@@ -31,7 +31,7 @@ def is_application(item: JsonObject) -> bool:
 
 
 def resources(item: JsonObject) -> list[AppliedObject]:
-    """Return what an Application manages."""
+    """Return the objects that an Application manages."""
     return [*map(_parse_resource, Application(item).resources)]
 
 
@@ -203,7 +203,7 @@ class Application:
         is_tried = self._matches_comparison(self.result)
         if is_tried and self._phase in {"Failed", "Error"} and not self.is_operation_overtaken:
             return "failed", "its sync has failed"
-        # Argo CD syncs a revision once. What differs after a whole sync was changed by others, or awaits pruning.
+        # Argo CD syncs a revision once. Anything that differs after a full sync was changed by others, or awaits pruning.
         if self._is_synced or self.has_synced_all:
             return "applied", ""
         if self._only_prunes and not self._has_sync_option("prune"):

@@ -20,7 +20,7 @@ def occupies_node(pod: JsonObject) -> bool:
 
 
 def is_ours(item: JsonObject) -> bool:
-    """Whether its label or its name says that a scenario has created an object."""
+    """Whether an object's label or name shows that a scenario created it."""
     ours = labels_of(item).get("app.kubernetes.io/managed-by") == "clusterspec"
     return ours or bool(SCRATCH.search(f"{namespace_of(item)}/{name_of(item)}"))
 

@@ -62,7 +62,7 @@ def applier(item: JsonObject) -> Ref | None:
 
 
 def inventory(item: JsonObject) -> list[AppliedObject]:
-    """Return what a Kustomization or a HelmRelease has applied."""
+    """Return the objects that a Kustomization or a HelmRelease has applied."""
     ids = (str(entry.get("id")) for entry in tables(table(item, "status", "inventory").get("entries")))
     return [inventory_entry(entry_id) for entry_id in ids if entry_id.count("_") >= _MIN_SEPARATORS]
 

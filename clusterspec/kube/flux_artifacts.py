@@ -141,7 +141,7 @@ class Generator(flux.Resource):
         )
 
     def _has_read(self, sources: Mapping[str, flux.Source]) -> bool:
-        """Whether its status has the digest of these sources, by their aliases, as they are now."""
+        """Whether the status records the current digest of the sources, which are keyed by alias."""
         described = sorted(
             f"{alias}=[digest={source.digest},revision={source.revision},url={source.artifact}]"
             for alias, source in sources.items()

@@ -100,7 +100,7 @@ class Objects:
         return list(self.of(kind, namespace).values())
 
     def knows(self, kind: str, namespace: str = EVERYWHERE) -> bool:
-        """Whether it has all objects of a kind in a namespace."""
+        """Whether the snapshot has all objects of a kind in a namespace."""
         return not self.complete.get(kind, frozenset()).isdisjoint((EVERYWHERE, namespace))
 
     def lacks(self, ref: Ref) -> bool:

@@ -76,7 +76,7 @@ def _find_user_suite(config: pytest.Config) -> Path | None:
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_configure(config: pytest.Config) -> None:
-    """Supply what a checkout has in pyproject.toml, and turn the paths of the command line into those to collect."""
+    """Apply the pytest settings of a checkout's pyproject.toml, and resolve the paths to collect."""
     all_suites = get_suites(config)
     config.option.importmode = "importlib"
     for suite in all_suites:

@@ -114,7 +114,7 @@ def _repeat_request(url: str, failure: Failure, network: Network) -> Trace:
 
 
 def _trace_in_cluster(request: _Request, snapshot: Snapshot) -> tuple[list[Finding], tuple[Link, ...]]:
-    """Return what the objects behind the host show, and the path of the request through them."""
+    """Return the findings of the objects behind the host, and the path of the request through them."""
     trace, broken_hop = request.trace, request.broken_hop
     root_cause = health.trace(snapshot, request.url, trace.symptom)
     path = objects.path_of(snapshot, root_cause, request.hops)

@@ -146,7 +146,7 @@ def for_variants(variant_names: Sequence[str]) -> dict[str, tuple[str, str]]:
 
 
 def complete_run(run: Run, attached_variants: Sequence[str] | None) -> Run:
-    """Add the kind of each stand-in. With variants, also add the stand-ins that an attached run lacks."""
+    """Add the kind of each substitute. With variants, also add the substitutes that an attached run lacks."""
     entries = {} if attached_variants is None else for_variants(attached_variants)
     stand_ins = {name: StandIn(name, *entry) for name, entry in sorted(entries.items())}
     stand_ins |= {stand_in.name: stand_in for stand_in in run.stand_ins}
@@ -181,7 +181,7 @@ def is_sample_repository(root: Path) -> bool:
 def _is_on_lab(run: Run) -> bool:
     if any(key.startswith("image ") for key in run.versions):
         return f"image {REGISTRY}/coredns" in run.versions
-    # Listing the pods can time out on a busy host, which must not turn the stand-ins into real products.
+    # Listing the pods can time out on a busy host, which must not turn the substitutes into real products.
     return run.cluster == "lab" and f"{REGISTRY}/" in run.settings.get("cluster.preloaded_images", "")
 
 

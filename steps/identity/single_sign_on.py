@@ -49,7 +49,7 @@ class Session:
     outcome: Outcome
 
     def has_role(self, *, administrator: bool) -> bool:
-        """Whether the application shows the user, with or without admin rights."""
+        """Whether the application shows the user, with or without admin permissions."""
         name, outcome = self.member.party.name_of(self.member.person), self.outcome
         return isinstance(outcome, Landed) and (outcome.username, outcome.administrator) == (
             name,

@@ -132,7 +132,7 @@ def _names_at(
 
 
 def put_back(item: JsonObject, kept: Sequence[tuple[tuple[str | int, ...], object]]) -> None:
-    """Write what `kept_values` has returned into the scrubbed object."""
+    """Write the result of `kept_values` into the scrubbed object."""
     for (*parents, last), value in kept:
         node: Any = item
         for key in parents:

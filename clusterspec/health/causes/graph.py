@@ -58,7 +58,7 @@ class Edge:
 
 
 def edges(snapshot: Snapshot, ref: Ref, request: Request) -> Iterator[Edge]:
-    """Yield what an object depends on, the nearest first."""
+    """Yield an object's dependencies, nearest first."""
     if ref.kind == "Host":
         yield from _list_host_edges(snapshot, ref.name, request)
     elif ref.kind in {*ROUTES, "Gateway"}:

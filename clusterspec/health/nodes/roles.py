@@ -62,14 +62,14 @@ def _list_labels_and_taints(node: JsonObject) -> list[str]:
 
 
 def advice_on_cordon(snapshot: Snapshot, node: Ref) -> str:
-    """Return what to do about a cordoned node."""
+    """Return the advice for a cordoned node."""
     return (
         _advise_if_reserved(snapshot, node) or f"If its maintenance is over: `kubectl uncordon {node.name}`"
     )
 
 
 def advice_on_taint(snapshot: Snapshot, node: Ref) -> str:
-    """Return what to do about a taint that keeps pods off the only node that otherwise fits them."""
+    """Return the advice for a taint that keeps pods off the only node that otherwise fits them."""
     return (
         _advise_if_reserved(snapshot, node)
         or "If these pods are meant to run there, let them tolerate the taint."

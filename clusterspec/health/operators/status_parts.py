@@ -62,7 +62,7 @@ class Part:
         return next((by_type[name] for name in SUMMARIES if name in by_type), None)
 
     def states(self) -> dict[str, str]:
-        """Return its fields that are named as a state, a phase, a health or a result."""
+        """Return the fields whose names indicate a state, phase, health or result."""
         return {
             key: value
             for key, value in self.fields.items()

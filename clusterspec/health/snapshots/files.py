@@ -51,7 +51,7 @@ def of_objects(
     taken: datetime | None = None,
     complete: Mapping[str, Iterable[str]] | None = None,
 ) -> Snapshot:
-    """Return the redacted snapshot of objects as the API has them.
+    """Return the redacted snapshot of raw Kubernetes API objects.
 
     taken: by default the latest time in them. complete: as in `Snapshot`; by default a kind is complete in the
     namespaces in which there is an object of it.

@@ -100,7 +100,7 @@ class Variant:
     """Planned scenarios that must pass on this variant. They are added to `cluster.built`."""
     subset: Subset | None = None
     stand_in_kinds: Mapping[str, str] = field(default_factory=dict[str, str])
-    """The `StandIn.kind` of each stand-in: the third value of its entry in `[stand_ins]`."""
+    """The `StandIn.kind` of each substitute: the third value of its entry in `[stand_ins]`."""
     recognized_by: Iterable[str] = ()
     """Inventory keys or "image NAME". A run that attaches to a lab and has one of them is on this variant."""
 
