@@ -48,7 +48,7 @@ def update_reference(
         for scenario in ran
         if not scenario.verdict.red or "planned" in scenario.tags
     }
-    kept = {name: seconds for name, seconds in before.scenarios.items() if name in run.pins}
+    pinned_durations = {name: seconds for name, seconds in before.scenarios.items() if name in run.pins}
     unbroken = not any("disruptive" in scenario.tags and scenario.verdict is Verdict.PASS for scenario in ran)
     total_seconds = round(second(run.finished) - origin + _STARTUP_SECONDS)
     removal = second(run.finished) - max(second(scenario.started) + scenario.seconds for scenario in ran)
@@ -65,7 +65,7 @@ def update_reference(
         },
         artifacts={**before.artifacts, **built},
         units=units,
-        scenarios={**kept, **measured},
+        scenarios={**pinned_durations, **measured},
     )
 
 

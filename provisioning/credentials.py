@@ -108,8 +108,8 @@ def apply_kubeconfig_overrides(
     if not file:
         return _with_name(replace(inventory, cluster=cluster))
     name = cluster.kubeconfig or "kubeconfig"
-    named = Credential(file=Path(os.pathsep.join(map(str, files(file)))))
-    credentials = {**inventory.credentials, name: named}
+    override = Credential(file=Path(os.pathsep.join(map(str, files(file)))))
+    credentials = {**inventory.credentials, name: override}
     return _with_name(replace(inventory, cluster=replace(cluster, kubeconfig=name), credentials=credentials))
 
 

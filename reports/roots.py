@@ -177,14 +177,14 @@ def _combine_node_roots(first: Root, others: Sequence[Root]) -> Root:
         evidence=(*first_cause.evidence, *(f"Also affected: {cause.statement}" for cause in causes)),
         affects=tuple(dict.fromkeys(host for root in all_roots for host in root.affects)),
     )
-    shown = {result.scenario.id: result for root in all_roots for result in root.shown}
+    results_by_id = {result.scenario.id: result for root in all_roots for result in root.shown}
     following = {result.scenario.id: result for root in all_roots for result in root.consequences}
     return replace(
         first,
         title=cause.headline,
         cause=cause,
-        shown=tuple(shown.values()),
-        consequences=tuple(result for name, result in following.items() if name not in shown),
+        shown=tuple(results_by_id.values()),
+        consequences=tuple(result for name, result in following.items() if name not in results_by_id),
     )
 
 

@@ -48,11 +48,11 @@ def score(incident: Incident, planted: Sequence[Incident], results: Sequence[Doc
         if not related_causes and not any(other.app in failure for other in others):
             graded_causes += [("unrelated", _format_cause(cause)) for cause in causes if _is_confirmed(cause)]
     marks = {mark for mark, _ in graded_causes}
-    wrong = "unrelated" in marks or ("other object" in marks and not marks & {"right", "object only"})
+    is_wrong = "unrelated" in marks or ("other object" in marks and not marks & {"right", "object only"})
     return Score(
         incident,
         [*dict.fromkeys(red)],
-        "wrong" if wrong else "right" if "right" in marks else "none",
+        "wrong" if is_wrong else "right" if "right" in marks else "none",
         [f"{mark}: {line}" for mark, line in dict.fromkeys(graded_causes)],
     )
 

@@ -76,8 +76,8 @@ def trace_failed_apply(
     if revisions is None or any(now.applied == now.attempted for now in revisions[1:]):
         return None
     known = (ref for ref, state in after.objects.items() if state.applier == applier)
-    named = [ref for ref in known if f"{ref.kind}/{ref.namespace}/{ref.name} " in cause.message]
-    refused = [Difference(ref, "changed", declared_by=(ref,), revisions=revisions) for ref in named]
+    mentioned_refs = [ref for ref in known if f"{ref.kind}/{ref.namespace}/{ref.name} " in cause.message]
+    refused = [Difference(ref, "changed", declared_by=(ref,), revisions=revisions) for ref in mentioned_refs]
     if refused:
         return Origin(blame=_merge_blames([commits.blame(changed, checkout) for changed in refused]))
     return Origin(blame=commits.blame_folder(Difference(applier, "changed", revisions=revisions), checkout))

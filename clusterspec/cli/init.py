@@ -160,7 +160,7 @@ def _run_init(args: argparse.Namespace) -> CommandResult:
     written = [path for path, text in contents.items() if _create_file(path, text)]
     if existing and _ignore_credentials(existing, folder) and folder / _GITIGNORE not in written:
         updated.append(folder / _GITIGNORE)
-    kept = [path for path in contents if path not in {*written, *updated}]
+    unchanged_paths = [path for path in contents if path not in {*written, *updated}]
     verbs = dict.fromkeys(written, "wrote") | dict.fromkeys(updated, "completed")
     lines = [f"{verbs.get(path, 'kept ')}  {path}" for path in contents]
     lines += notes
@@ -173,7 +173,7 @@ def _run_init(args: argparse.Namespace) -> CommandResult:
         lines.append(f"{errors}\nto do: fix {file} and run this command again")
     else:
         lines.append(f"next: {shlex.join(['clusterspec', 'run', *run_options, '--profile', 'readonly'])}")
-    data: dict[str, object] = {"written": written, "completed": updated, "kept": kept}
+    data: dict[str, object] = {"written": written, "completed": updated, "kept": unchanged_paths}
     data |= {"missing": draft.missing if draft else (), "inventory_errors": errors}
     data["unsupported"] = draft.unsupported if draft else ()
     return CommandResult("\n".join(lines), data, _get_exit_status(draft))

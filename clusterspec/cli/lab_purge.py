@@ -25,11 +25,15 @@ def _run_purge(args: argparse.Namespace) -> CommandResult:
     from clusterspec.provisioning.lab import purge, sweep
     from clusterspec.text import clean, join_with_and
 
-    labs, folders, kept = sweep.labs(), purge.paths_to_remove(), purge.paths_to_keep()
-    names = clean(join_with_and([entry.name for entry in kept]))
-    kept_note = f"\nkept in {kept[0].parent}, which is not only a cache: {names}" if kept else ""
+    labs, folders, preserved_paths = sweep.labs(), purge.paths_to_remove(), purge.paths_to_keep()
+    names = clean(join_with_and([entry.name for entry in preserved_paths]))
+    kept_note = (
+        f"\nkept in {preserved_paths[0].parent}, which is not only a cache: {names}"
+        if preserved_paths
+        else ""
+    )
     lines = "".join(f"\n  {name}" for name in (*(f"the lab {lab}" for lab in labs), *folders))
-    data = {"labs": labs, "folders": folders, "kept": kept}
+    data = {"labs": labs, "folders": folders, "kept": preserved_paths}
     if not lines:
         return CommandResult(f"this machine has no lab and no cache{kept_note}", data)
     if not args.yes:

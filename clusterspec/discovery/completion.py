@@ -46,7 +46,11 @@ def complete_inventory(text: str, draft: str, file: Path) -> tuple[str, list[str
     """Return a valid inventory's text with the draft's additions, and the drafted keys that conflict with it."""
     text = text.removesuffix("\n") + "\n"
     document = tomllib.loads(text)
-    superseded = {path for path, own in _SUPERSEDED_BY.items() if value_at(document, own) is not None}
+    superseded = {
+        path
+        for path, overriding_path in _SUPERSEDED_BY.items()
+        if value_at(document, overriding_path) is not None
+    }
     pending = [addition for addition in _find_additions(document, draft) if addition.path not in superseded]
     if completed := _apply_if_valid(text, pending, file):
         return completed, []

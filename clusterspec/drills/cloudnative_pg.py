@@ -236,25 +236,27 @@ def build_recovery_cluster(
 
 def _without_workers(settings: JsonObject) -> JsonObject:
     """Disable background workers, because the operator promotes the server while egress is still allowed."""
-    kept = {key: settings[key] for key in ("shared_preload_libraries", "extensions") if key in settings}
+    library_settings = {
+        key: settings[key] for key in ("shared_preload_libraries", "extensions") if key in settings
+    }
     parameters = {**part(settings, "parameters"), **_NO_WORKERS}
-    if libraries := kept.get("shared_preload_libraries"):
-        kept["shared_preload_libraries"] = [
+    if libraries := library_settings.get("shared_preload_libraries"):
+        library_settings["shared_preload_libraries"] = [
             library for library in libraries if library not in _OUTBOUND_LIBRARIES
         ]
         for library in libraries:
             parameters |= _NO_JOBS.get(library, {})
-    return {**kept, "parameters": parameters}
+    return {**library_settings, "parameters": parameters}
 
 
 def _restricting_annotations(source: JsonObject) -> dict[str, str]:
     """Return the annotations that confine the operator's pods: AppArmor profiles and the pod patch."""
     containers = (_CONTAINER, "bootstrap-controller", "full-recovery")
-    kept = pods.restricting_annotations(source, {name: name for name in containers})
+    security_annotations = pods.restricting_annotations(source, {name: name for name in containers})
     patch = json.loads(part(source, "metadata", "annotations").get(_POD_PATCH) or "[]")
     if confining := [step for step in patch if _CONFINING_PATCH.fullmatch(step["path"]) and "value" in step]:
-        kept[_POD_PATCH] = json.dumps(confining)
-    return kept
+        security_annotations[_POD_PATCH] = json.dumps(confining)
+    return security_annotations
 
 
 def _copy_references(site: Site, namespace: str, spec: JsonObject) -> None:

@@ -96,13 +96,17 @@ def _build_resources(owner: JsonObject) -> JsonObject:
 
 def confinement(spec: JsonObject) -> JsonObject:
     """Return the fields of a pod's spec that a copy keeps as they are, such as its runtime and its user namespace."""
-    kept = {
+    inherited_settings = {
         key: value
         for key, value in _omit_keys(spec, _DROPPED_POD_FIELDS).items()
         if not key.startswith("host") or (key, value) == ("hostUsers", False)
     }
-    kept["securityContext"] = security_context(spec)
-    return kept | {"resources": _build_resources(spec)} if "resources" in kept else kept
+    inherited_settings["securityContext"] = security_context(spec)
+    return (
+        inherited_settings | {"resources": _build_resources(spec)}
+        if "resources" in inherited_settings
+        else inherited_settings
+    )
 
 
 def restricting_annotations(item: JsonObject, names: Mapping[str, str]) -> dict[str, str]:

@@ -54,8 +54,8 @@ class RestorePods:
             volumes.append({"name": "clusterspec-tmp", "emptyDir": {}})
             mounts.append({"name": "clusterspec-tmp", "mountPath": "/tmp"})  # noqa: S108
         original, confined = pods.sanitize_container(access.container), pods.confinement(access.spec)
-        kept = ("image", "imagePullPolicy", "env", "envFrom", "resources", "securityContext")
-        container = {key: original[key] for key in kept if key in original}
+        copied_fields = ("image", "imagePullPolicy", "env", "envFrom", "resources", "securityContext")
+        container = {key: original[key] for key in copied_fields if key in original}
         container |= {"name": _CONTAINER, "command": pods.IDLE, "volumeMounts": mounts}
         container["securityContext"]["allowPrivilegeEscalation"] = False
         if self._is_root:

@@ -40,11 +40,11 @@ def truncate_message(message: str, limit: int, size: Size = count_bytes) -> str:
         return message
     lines = message.split("\n")
 
-    def join_with_footer(kept: list[str]) -> str:
-        omitted_count = len(lines) - len(kept)
+    def join_with_footer(fitting_lines: list[str]) -> str:
+        omitted_count = len(lines) - len(fitting_lines)
         return "\n".join(
             [
-                *kept,
+                *fitting_lines,
                 *(
                     [f"… and {text.pluralize(omitted_count, 'more line')} in the report"]
                     if omitted_count
@@ -56,13 +56,13 @@ def truncate_message(message: str, limit: int, size: Size = count_bytes) -> str:
     line_count = _find_largest_fit(
         len(lines) - 1, lambda number: size(join_with_footer(lines[:number])) <= limit
     )
-    kept, line = lines[:line_count], lines[line_count]
+    fitting_lines, line = lines[:line_count], lines[line_count]
     character_count = _find_largest_fit(
-        len(line), lambda number: size(join_with_footer([*kept, f"{line[:number]}…"])) <= limit
+        len(line), lambda number: size(join_with_footer([*fitting_lines, f"{line[:number]}…"])) <= limit
     )
     if character_count >= _SHORTEST_PART:
-        return join_with_footer([*kept, f"{line[:character_count]}…"])
-    return join_with_footer(kept) if kept else truncate_line(line, limit, size)
+        return join_with_footer([*fitting_lines, f"{line[:character_count]}…"])
+    return join_with_footer(fitting_lines) if fitting_lines else truncate_line(line, limit, size)
 
 
 def truncate_line(line: str, limit: int, size: Size = count_bytes) -> str:

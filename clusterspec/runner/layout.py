@@ -34,9 +34,12 @@ _SETTINGS = {"strict_markers": True, "truncation_limit_lines": 0, "truncation_li
 def get_suites(config: pytest.Config) -> tuple[Suite, ...]:
     """The specification, and the user's suite if there is one. Raises ``pytest.UsageError``."""
     if SUITES not in config.stash:
-        own = _find_user_suite(config)
+        user_suite = _find_user_suite(config)
         specification = Suite(config.rootpath if _is_in_checkout(config) else paths.ROOT)
-        config.stash[SUITES] = (specification, *([Suite(own.resolve(), own=True)] if own else []))
+        config.stash[SUITES] = (
+            specification,
+            *([Suite(user_suite.resolve(), own=True)] if user_suite else []),
+        )
     return config.stash[SUITES]
 
 
@@ -87,9 +90,11 @@ def pytest_configure(config: pytest.Config) -> None:
         config.args = [
             collect_path for argument in config.args for collect_path in _resolve_argument(config, argument)
         ]
-    elif named := _find_selected_features(config):
+    elif selected_features := _find_selected_features(config):
         config.args = [
-            collect_path for feature in named for collect_path in _resolve_argument(config, str(feature))
+            collect_path
+            for feature in selected_features
+            for collect_path in _resolve_argument(config, str(feature))
         ]
     elif all_suites[-1].own or not _is_in_checkout(config):
         config.args = [str(collect_path) for suite in all_suites for collect_path in suite.folders]

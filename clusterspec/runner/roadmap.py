@@ -86,7 +86,7 @@ def find_unknown_selectors(config: pytest.Config) -> Iterator[tuple[RoadmapLine,
     """
     if options.inventory(config).cluster.roadmap in {None, roadmap.SHIPPED}:
         return
-    named = _load_scenario_tags(config)
+    tags_by_scenario = _load_scenario_tags(config)
     declared = _read_roadmap(config)
     for line in (*declared.lines, RoadmapLine("", "beyond", declared.beyond)):
         selectors = (
@@ -96,7 +96,7 @@ def find_unknown_selectors(config: pytest.Config) -> Iterator[tuple[RoadmapLine,
         yield from (
             (line, selector)
             for selector in selectors
-            if not (_match_ids(selector, named) or successors(selector))
+            if not (_match_ids(selector, tags_by_scenario) or successors(selector))
         )
 
 
@@ -114,10 +114,12 @@ def _load_scenario_tags(config: pytest.Config) -> dict[Name, frozenset[str]]:
     return tags_by_name
 
 
-def _match_ids(selector: str, named: Mapping[Name, frozenset[str]]) -> list[str]:
+def _match_ids(selector: str, tags_by_scenario: Mapping[Name, frozenset[str]]) -> list[str]:
     # Matching every word against every scenario would add a second to each run.
     prefixes = tuple(
         re.split(r"[\[*]", pattern)[0].strip("/") for pattern in (selector, *successors(selector))
     )
-    candidates = (name for name in named if name.id in prefixes or name.feature.startswith(prefixes))
+    candidates = (
+        name for name in tags_by_scenario if name.id in prefixes or name.feature.startswith(prefixes)
+    )
     return [str(name) for name in candidates if suites.selects(selector, name)]

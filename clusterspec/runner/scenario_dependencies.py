@@ -187,12 +187,14 @@ class ScenarioDependencies:
             self._settings.get(f"{key_prefix}host"),
         )
         inside = [ref for ref in self._workloads if ref.namespace == namespace]
-        named = [ref for ref in inside if ref.name == self._settings.get(f"{key_prefix}workload", name)]
+        matching_refs = [
+            ref for ref in inside if ref.name == self._settings.get(f"{key_prefix}workload", name)
+        ]
         is_shared = (
             sum(self._settings.get(f"services.{other}.namespace") == namespace for other in self._services)
             > 1
         )
-        yield from named if is_shared else (*named, *inside)
+        yield from matching_refs if is_shared else (*matching_refs, *inside)
         if host:
             yield Ref("Host", "", host)
 

@@ -64,5 +64,5 @@ def _nearest_pattern(step: Step, defined: Sequence[StepFunctionContext]) -> str:
 
 def _simplify_pattern(pattern: str) -> str:
     """Return a pattern with <name> for each parameter, and without its optional parts."""
-    named = _PARAMETER.sub(lambda match: f"<{match[1] or match[2]}>", pattern)
-    return _GROUP.sub(r"\1", _OPTIONAL.sub("", named))
+    with_placeholders = _PARAMETER.sub(lambda match: f"<{match[1] or match[2]}>", pattern)
+    return _GROUP.sub(r"\1", _OPTIONAL.sub("", with_placeholders))

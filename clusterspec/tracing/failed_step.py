@@ -129,7 +129,7 @@ class Failure:
         if self.signs_in or '"probes.http.' in text:
             return "page"
         request_types: list[Asked] = [
-            asked for asked, pattern in _REQUEST_TYPE_PATTERNS.items() if pattern.search(text)
+            request_type for request_type, pattern in _REQUEST_TYPE_PATTERNS.items() if pattern.search(text)
         ]
         return request_types[0] if request_types else None
 

@@ -34,8 +34,10 @@ def hold_if_incomplete(inputs: Inputs, delivery: Delivery, unread: Collection[st
     if not delivery.files:
         return delivery
     objects = _ChangedObjects(inputs, delivery.object, delivery.files, content.reading)
-    if kept := sorted(objects.find_unpruned()):
-        return replace(delivery, stage="held", why=f"it does not prune, so it has left {_format_names(kept)}")
+    if unpruned_objects := sorted(objects.find_unpruned()):
+        return replace(
+            delivery, stage="held", why=f"it does not prune, so it has left {_format_names(unpruned_objects)}"
+        )
     if skipped := sorted(objects.find_skipped()):
         return replace(delivery, stage="held", why=f"it leaves {_format_names(skipped)} alone")
     return delivery

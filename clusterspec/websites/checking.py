@@ -32,7 +32,7 @@ def check_websites(survey: Survey, accepted: Sequence[Acceptance]) -> Iterator[S
             reason = outcome.obstacle or checks.explain_unsupported(survey, requirement, outcome)
             yield _with_verdict(records[requirement], verdict, reason)
             continue
-        observations = [Observation(kept.host, kept.seen) for kept in outcome.kept]
+        observations = [Observation(passed_host.host, passed_host.seen) for passed_host in outcome.kept]
         scenario = _apply_findings(
             records[requirement], outcome.findings, observations, survey.snapshot, accepted
         )
@@ -61,7 +61,7 @@ def check_websites_and_logins(
         promises.SIGN_IN, "every login leads to a provider that accepts it, and back to its callback"
     )
     if logins.is_decided:
-        observations = [Observation(kept.host, kept.seen) for kept in logins.kept]
+        observations = [Observation(passed_host.host, passed_host.seen) for passed_host in logins.kept]
         login_record = _apply_findings(login_record, logins.findings, observations, survey.snapshot, accepted)
     else:
         login_record = _with_verdict(

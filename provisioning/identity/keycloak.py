@@ -206,11 +206,13 @@ class Keycloak(KeycloakApi):
         if client is None:
             self.call("POST", "/clients", revealed)
             return
-        kept = {key: value for key, value in client.items() if key not in {"secret", "protocolMappers"}}
-        attributes = {**part(kept, "attributes"), **part(revealed, "attributes")}
+        client_settings = {
+            key: value for key, value in client.items() if key not in {"secret", "protocolMappers"}
+        }
+        attributes = {**part(client_settings, "attributes"), **part(revealed, "attributes")}
         mappers: list[Mapping[str, Any]] = revealed.pop("protocolMappers", [])
         owner = f"/clients/{client['id']}"
-        self.call("PUT", owner, {**kept, **revealed, "attributes": attributes})
+        self.call("PUT", owner, {**client_settings, **revealed, "attributes": attributes})
         self._put_mappers(owner, mappers)
         for scope_type in ("default", "optional"):
             for name in revealed.get(f"{scope_type}ClientScopes", ()):

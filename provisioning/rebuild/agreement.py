@@ -83,7 +83,7 @@ def propose(site: Site, identity: str, obstacles: Obstacles | None = None) -> Ag
         UserError: a plan is refused, or no plan deletes one of the inventory's machines.
 
     """
-    journal, kept = Journal.new(site.name), site.verify_persistent_layers()
+    journal, persistent_layers = Journal.new(site.name), site.verify_persistent_layers()
     layers, plans = _plan_layers(site, journal)
     if site.rebuild.machines and (spared := gate.missing_machines(plans, site.rebuild.machines)):
         raise UserError(
@@ -92,12 +92,12 @@ def propose(site: Site, identity: str, obstacles: Obstacles | None = None) -> Ag
         )
     if not any(layer["deletes"] for layer in layers.values()):
         raise UserError("no ephemeral layer has resources", "run your procedure: there is nothing to destroy")
-    site.verify_persistent_layers(kept)
+    site.verify_persistent_layers(persistent_layers)
     content = {
         "cluster": site.name,
         "identity": identity,
         "commit": site.checkout.require_pushed_commit(),
-        "kept": kept,
+        "kept": persistent_layers,
         "layers": layers,
         "untested": sentinels.list_untested_kinds(site.rebuild),
         "procedure": shell.remarks(site.rebuild, site.tool.environment),

@@ -145,8 +145,8 @@ def _parse_postgres_hosts(address: str) -> list[str]:
         hosts = [] if re.search(r"://(?:[^/@]*@)?(?:[/?]|$)", address) else hosts_in(address)
     else:
         settings, hosts = _SETTING.findall(address), []
-    named = (value.strip("'") for key, value in settings if key in {"host", "hostaddr"})
-    return [*hosts, *(host for value in named for host in _parse_host_list(value))]
+    host_values = (value.strip("'") for key, value in settings if key in {"host", "hostaddr"})
+    return [*hosts, *(host for value in host_values for host in _parse_host_list(value))]
 
 
 def _parse_host_list(hosts: str) -> list[str]:

@@ -23,9 +23,9 @@ class Outdated(UserError):
 
 def command(site: Site, file: Path | None, plan: str | None, *options: str) -> str:
     """Return the command line of a rebuild. file: of the inventory, if it is known."""
-    named = (f"--inventory={file.absolute() if file else 'FILE'}", f"{OPTION}={site.name}")
+    target_options = (f"--inventory={file.absolute() if file else 'FILE'}", f"{OPTION}={site.name}")
     return shlex.join(
-        ("clusterspec", "rebuild", *named, *([f"{PLAN_OPTION}={plan}"] if plan else []), *options)
+        ("clusterspec", "rebuild", *target_options, *([f"{PLAN_OPTION}={plan}"] if plan else []), *options)
     )
 
 

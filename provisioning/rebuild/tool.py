@@ -45,11 +45,11 @@ def environment(variables: Mapping[str, str]) -> dict[str, str]:
             f"{', '.join(forbidden_names)} would change what the tool acts on",
             f"run `unset {' '.join(forbidden_names)}`",
         )
-    kept = {name: value for name, value in variables.items() if not name.startswith(_UNWANTED)}
+    inherited_variables = {name: value for name, value in variables.items() if not name.startswith(_UNWANTED)}
     # If this file is missing, a warning precedes the JSON of `show -json`.
-    if not Path(kept.get("TF_CLI_CONFIG_FILE", "")).is_file():
-        kept.pop("TF_CLI_CONFIG_FILE", None)
-    return {**kept, "TF_IN_AUTOMATION": "1", "TF_INPUT": "0"}
+    if not Path(inherited_variables.get("TF_CLI_CONFIG_FILE", "")).is_file():
+        inherited_variables.pop("TF_CLI_CONFIG_FILE", None)
+    return {**inherited_variables, "TF_IN_AUTOMATION": "1", "TF_INPUT": "0"}
 
 
 @dataclass(frozen=True, slots=True)

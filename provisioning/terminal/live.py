@@ -75,8 +75,8 @@ def render_status(status: Status, width: int, height: int) -> RenderableType:
     ]
     max_rows = max(min(_ROWS, height - 4), 0)
     # Prefer waiting tasks, which have more informative rows.
-    shown = sorted(status.rows, key=lambda row: not row.detail)[:max_rows]
-    for row in (candidate for candidate in status.rows if candidate in shown):
+    visible_rows = sorted(status.rows, key=lambda row: not row.detail)[:max_rows]
+    for row in (candidate for candidate in status.rows if candidate in visible_rows):
         label = Text(row.what)
         if row.detail:
             label.truncate(max(width * 2 // 5, 10), overflow="ellipsis")

@@ -80,20 +80,22 @@ def versions(folder: Path, programs: Sequence[Program]) -> Mapping[str, str]:
 
     """
     packaged = json.loads((folder / "versions.json").read_text(encoding="utf-8"))
-    found = {program.name: packaged[f"{program.source}/{program.package}"] for program in programs}
+    program_versions = {program.name: packaged[f"{program.source}/{program.package}"] for program in programs}
     for program in programs:
-        if not f"{found[program.name]}.".startswith((f"{program.version}.", f"{program.version}p")):
+        if not f"{program_versions[program.name]}.".startswith(
+            (f"{program.version}.", f"{program.version}p")
+        ):
             raise UserError(
-                f"{program.package} is {found[program.name]}, but {program.version} was recorded",
+                f"{program.package} is {program_versions[program.name]}, but {program.version} was recorded",
                 "record on Debian 12, or change its `version` in bench/corpus/healthy/programs/",
             )
-    return found
+    return program_versions
 
 
 def _build(packages: Sequence[str], into: Path) -> None:
     root, downloads = into / "root", into / "downloads"
-    found = _unpack(packages, root, downloads)
-    (into / "versions.json").write_text(json.dumps(found, indent=1), encoding="utf-8")
+    package_versions = _unpack(packages, root, downloads)
+    (into / "versions.json").write_text(json.dumps(package_versions, indent=1), encoding="utf-8")
     _archive(root, into / ARCHIVE)
     shutil.rmtree(root)
     shutil.rmtree(downloads)
@@ -101,14 +103,14 @@ def _build(packages: Sequence[str], into: Path) -> None:
 
 def _unpack(packages: Sequence[str], root: Path, downloads: Path) -> dict[str, str]:
     """Make a root file system of these Debian packages and the pinned ones of conda-forge; return their versions."""
-    found = _unpack_debian(packages, root, downloads / "debian")
-    found |= _unpack_conda(root / "opt/conda", downloads / "conda")
+    package_versions = _unpack_debian(packages, root, downloads / "debian")
+    package_versions |= _unpack_conda(root / "opt/conda", downloads / "conda")
     _run("rm", "--recursive", *(root / path for path in _NOT_NEEDED))
     for path, text in _FILES.items():
         (root / path).write_text(text, encoding="utf-8")
     (root / "tmp").mkdir(exist_ok=True)
     (root / "tmp").chmod(0o1777)
-    return found
+    return package_versions
 
 
 def _run(*command: str | Path) -> str:

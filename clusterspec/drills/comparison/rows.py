@@ -104,9 +104,9 @@ def _pair_databases(
         if best[1:]:
             raise ValueError(f'the dump may be of {join_with_and(best)}: write `in the database "NAME"`')
         return dict.fromkeys(best, loaded)
-    named = wanted or (dump.database if dump else "")
+    database_name = wanted or (dump.database if dump else "")
     return {
         name: name if name in filled else ""
         for name in database_names
-        if name == named or (not named and name in filled)
+        if name == database_name or (not database_name and name in filled)
     }

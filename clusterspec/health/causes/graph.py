@@ -115,9 +115,10 @@ def _list_host_edges(snapshot: Snapshot, host: str, request: Request) -> Iterato
         yield from (Edge(server, firm=False) for server in _name_servers(snapshot))
     else:
         yield from (Edge(route, firm=True) for route in host_routes)
-    named = () if unresolved else snapshot.derived(_services_by_hostname).get(host, ())
+    host_services = () if unresolved else snapshot.derived(_services_by_hostname).get(host, ())
     yield from (
-        Edge(holder, firm=True) for holder in (*named, *snapshot.derived(_index_by_address).get(host, ()))
+        Edge(holder, firm=True)
+        for holder in (*host_services, *snapshot.derived(_index_by_address).get(host, ()))
     )
 
 
@@ -200,7 +201,8 @@ def _longest_matching_path(snapshot: Snapshot, request: Request) -> str:
 def _serves_host_with(gateway: JsonObject, host: str, secret: Ref) -> bool:
     return any(
         (not host or covers(listener.get("hostname") or host, host))
-        and secret.name in (named.name for named in certificates(ref_of(gateway), listener))
+        and secret.name
+        in (certificate_ref.name for certificate_ref in certificates(ref_of(gateway), listener))
         for listener in declared_listeners(gateway)
     )
 

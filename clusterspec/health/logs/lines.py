@@ -256,8 +256,8 @@ def excerpt(lines: Sequence[Line], now: datetime, *, operator: bool = False) -> 
     # Omit single failed requests: their responses are more informative than their log lines.
     own_lines = _filter_own_lines(lines)
     others = [own_lines[indexes[-1]] for indexes in _index_errors(own_lines)]
-    kept = {*ongoing_lines, *others[: _KEPT_OF_OPERATOR if operator else _KEPT_OTHERS]}
-    ordered = (line for line in dict.fromkeys(lines) if line in kept)
+    selected_lines = {*ongoing_lines, *others[: _KEPT_OF_OPERATOR if operator else _KEPT_OTHERS]}
+    ordered = (line for line in dict.fromkeys(lines) if line in selected_lines)
     return "\n".join(_QUERY.sub("", str(line)) if fails_request(line.text) else str(line) for line in ordered)
 
 

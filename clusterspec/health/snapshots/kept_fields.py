@@ -85,11 +85,13 @@ def _locate_fields(item: JsonObject) -> list[tuple[JsonObject, str]]:
     group = str(item.get("apiVersion")).rpartition("/")[0]
     return [
         (holder, key)
-        for kept in _KEPT
-        if kept.group == group and item["kind"] in kept.kinds and kept.name in {"", item["metadata"]["name"]}
-        for path in kept.paths
+        for field_spec in _KEPT
+        if field_spec.group == group
+        and item["kind"] in field_spec.kinds
+        and field_spec.name in {"", item["metadata"]["name"]}
+        for path in field_spec.paths
         for holder, key in _resolve_path(item, _split_path(path))
-        if _is_allowed(holder[key], kept.only)
+        if _is_allowed(holder[key], field_spec.only)
     ]
 
 

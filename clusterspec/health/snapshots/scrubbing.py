@@ -126,9 +126,9 @@ class Scrubber:
         for item in items:
             siblings(item)
         for item in items:
-            kept = kept_fields.extract_fields(item)
+            preserved_fields = kept_fields.extract_fields(item)
             self._scrub_object(item)
-            for holder, key, value in kept:
+            for holder, key, value in preserved_fields:
                 holder[key] = (
                     self._scrub_address(value)
                     if isinstance(value, str)
@@ -221,10 +221,10 @@ class Scrubber:
             item["status"] = validity
         if value_flaws := detect_flaws(plain):
             item[FIELD] = value_flaws
-        if wrong := port_variables.wrong_ports(
+        if mismatched_ports := port_variables.wrong_ports(
             self._directory, item["metadata"].get("namespace") or "", plain
         ):
-            item[port_variables.FIELD] = {key: str(service) for key, service in wrong.items()}
+            item[port_variables.FIELD] = {key: str(service) for key, service in mismatched_ports.items()}
         item["data"] = {key: value and REDACTED for key, value in plain.items()}
 
     def _remember_secret(self, name: str, value: str, *, secret: bool) -> None:
@@ -262,16 +262,16 @@ class Scrubber:
             endpoints = addresses(value, self._services)
             self._public.update(host for host, _ in endpoints)
             hosts = (_url(host, port) for host, port in endpoints)
-            kept = " ".join((REDACTED, *hosts, *(f":{port}" for port in extract_listen_ports(value))))
-            self._reduced[value] = value if _HARMLESS.fullmatch(value) else kept
+            safe_value = " ".join((REDACTED, *hosts, *(f":{port}" for port in extract_listen_ports(value))))
+            self._reduced[value] = value if _HARMLESS.fullmatch(value) else safe_value
         return self._reduced[value]
 
     def _scrub_field(self, value: str) -> str:
         """Redact the secrets in a kept field, and remember them because messages may repeat them."""
-        kept = value if _PLAIN.fullmatch(value) else free_text.redact_field(value)
-        if kept != value:
+        safe_value = value if _PLAIN.fullmatch(value) else free_text.redact_field(value)
+        if safe_value != value:
             self._remember_secret("a setting", value, secret=False)
-        return kept
+        return safe_value
 
     def _scrub_address(self, value: str) -> str:
         return kept_fields.without_login(self._scrub_field(value))
@@ -397,8 +397,8 @@ def _summarize_managed_fields(entry: JsonObject) -> JsonObject:
         for inner in cast("JsonObject", children or {})
         if inner.startswith("f:") and top != "f:status"
     ]
-    kept = {key: entry[key] for key in ("manager", "time", "subresource", "fields") if key in entry}
-    return {"fields": fields, **kept}
+    entry_summary = {key: entry[key] for key in ("manager", "time", "subresource", "fields") if key in entry}
+    return {"fields": fields, **entry_summary}
 
 
 def _decode_base64(value: str) -> str:

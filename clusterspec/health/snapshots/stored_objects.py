@@ -138,9 +138,9 @@ def drop_manifests(every: Collection[Listing], omissions: Omissions) -> None:
             manifests.add(id(item))
             omissions.add(Omitted.MANIFEST, str(ref_of(item)))
     for listing in every:
-        kept = [item for item in listing.items if id(item) not in manifests]
-        listing.whole &= bool(kept) or not listing.items
-        listing.items = kept
+        live_objects = [item for item in listing.items if id(item) not in manifests]
+        listing.whole &= bool(live_objects) or not listing.items
+        listing.items = live_objects
 
 
 def deduplicate_objects(every: Iterable[Listing]) -> list[JsonObject]:
