@@ -23,11 +23,11 @@ COMMAND_TESTS := \
 # Workers take whole files in this order, the longest first.
 INTEGRATION_TESTS := tests/apiserver tests/corpus tests/collection tests/architecture tests/repository tests/integration
 REPOSITORY_CHECKS := -q -m decision --repository=platform --no-report
-# A running lab would only take processor time from these. The killed builds share a lab name, and so one process.
+# A running lab would only take CPU time from these. The killed builds share a lab name, and so one process.
 WITHOUT_LAB := -n 2 --dist loadfile --no-loadscope-reorder -k 'not two_labs' tests/lab/test_kill.py tests/rebuild tests/root
 PROOF := -k 'not test_kill.py or two_labs' \
 	tests/lab tests/proof/test_blinding.py tests/proof/test_matrix.py::test_conformance_notices
-# It judges the rebuild of the whole specification; after `make run` it would have to rebuild the lab itself.
+# It checks the rebuild of the whole specification; after `make run` it would have to rebuild the lab itself.
 REHEARSAL := tests/lab/test_rehearsal.py::test_the_rebuild_was_killed_and_has_survived_the_hazards
 # The tests start hundreds of processes, each of which would compile the project again.
 unexport PYTHONDONTWRITEBYTECODE

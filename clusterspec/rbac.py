@@ -34,7 +34,7 @@ ACCOUNT = "clusterspec"
 """The name of both the ServiceAccount and its namespace."""
 _PUBLIC = ("/api", "/healthz", "/livez", "/readyz", "/version")
 """The path prefixes that Kubernetes' default roles allow every user to request."""
-_HEAD = "# What each scenario needed of the API server. `make rights` writes this file and the manifests beside it.\n\n"
+_HEAD = "# The API permissions that each scenario used. `make rights` writes this file and the manifests beside it.\n\n"
 _RBAC = "rbac.authorization.k8s.io"
 
 Recorded = Mapping[str, Mapping[str, tuple[str, ...]]]

@@ -1,6 +1,6 @@
 # Checks the cluster's repository against the architecture decisions, on Forgejo or Gitea. Copy it there as
 # .forgejo/workflows/decisions.yaml or .gitea/workflows/decisions.yaml, and set the repository's variable CLUSTERSPEC.
-# They display no SARIF: the log has each finding with its file and line, and the file is kept for editors.
+# Neither displays SARIF: the log has each finding with its file and line, and the file is kept for editors.
 name: architecture decisions
 on: [push, pull_request]
 jobs:
@@ -18,7 +18,7 @@ jobs:
           : "${CLUSTERSPEC:?set this variable of the repository to where clusterspec is: git+URL@COMMIT, or a wheel}"
           python3 -I -m venv "$RUNNER_TEMP/clusterspec"
           "$RUNNER_TEMP/clusterspec/bin/pip" install --quiet "clusterspec[repository] @ $CLUSTERSPEC"
-      # A pull request is judged by what it brings and what it would destroy; a push, by the whole repository.
+      # A pull request is checked for new findings and destructive changes; a push checks the whole repository.
       - name: Check the decisions
         env:
           BASE: ${{ github.base_ref }}

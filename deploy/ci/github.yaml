@@ -23,7 +23,7 @@ jobs:
           : "${CLUSTERSPEC:?set this variable of the repository to where clusterspec is: git+URL@COMMIT, or a wheel}"
           python3 -I -m venv "$RUNNER_TEMP/clusterspec"
           "$RUNNER_TEMP/clusterspec/bin/pip" install --quiet "clusterspec[repository] @ $CLUSTERSPEC"
-      # A pull request is judged by what it brings and what it would destroy; a push, by the whole repository.
+      # A pull request is checked for new findings and destructive changes; a push checks the whole repository.
       - name: Check the decisions
         env:
           BASE: ${{ github.base_ref }}

@@ -7,7 +7,7 @@ on:
   push: {branches: [main]}
   schedule: [{cron: "0 1 * * *"}]
   workflow_dispatch:
-concurrency: lab # a machine has room for one
+concurrency: lab # only one lab fits on a machine
 jobs:
   lab:
     runs-on: [self-hosted, debian-12]

@@ -1,9 +1,9 @@
 # promtool test rules clusterspec.rules.test.yaml
-# Every series begins at the time 0, which is when the last night ended.
+# Every series begins at the time 0, which is when the last nightly run ended.
 rule_files: [clusterspec.rules.yaml]
 evaluation_interval: 10m
 tests:
-  - name: a green night each day raises no alert
+  - name: a green nightly run each day raises no alert
     interval: 10m
     input_series:
       # Ends at 0 h, 24 h and 48 h.
@@ -20,7 +20,7 @@ tests:
       - {eval_time: 47h, alertname: ClusterspecNoFigures}
       - {eval_time: 47h, alertname: ClusterspecClockOff}
 
-  - name: a red night is an alert until one is green
+  - name: a red nightly run is an alert until one is green
     interval: 10m
     input_series:
       - {series: 'clusterspec_night_ended_timestamp_seconds{cluster="core",outcome="green"}', values: "1000x12 9000x12"}
@@ -32,10 +32,10 @@ tests:
           - exp_labels: {cluster: core, severity: warning}
             exp_annotations:
               summary: "core: the specification fails ()"
-              description: "Read the report, or: python -m reports compare"
+              description: "Read the report, or run: clusterspec report compare"
       - {eval_time: 3h, alertname: ClusterspecNightRed}
 
-  - name: a refused night has no verdict
+  - name: a refused nightly run has no verdict
     interval: 10m
     input_series:
       - {series: 'clusterspec_night_ended_timestamp_seconds{cluster="core",outcome="green"}', values: "1000x12"}
@@ -102,7 +102,7 @@ tests:
       - {expr: *late, eval_time: 73h, exp_samples: []}
       - {expr: *late, eval_time: 75h, exp_samples: [{labels: '{tier="all"}', value: 2}]}
 
-  - name: a long night after a short one is late only after its deadline
+  - name: a long nightly run after a short one is late only after its deadline
     interval: 10m
     input_series:
       - {series: 'clusterspec_night_finished_timestamp_seconds{cluster="core",tier="all"}', values: "0x200"}
@@ -113,7 +113,7 @@ tests:
       - {expr: *late, eval_time: 29h, exp_samples: []}
       - {expr: *late, eval_time: 31h, exp_samples: [{labels: '{tier="all"}', value: 2}]}
 
-  - name: a night that begins late ends no alert while it runs
+  - name: a nightly run that begins late ends no alert while it runs
     interval: 10m
     input_series:
       - {series: 'clusterspec_night_finished_timestamp_seconds{cluster="core",tier="all"}', values: "0x300"}
@@ -123,7 +123,7 @@ tests:
     promql_expr_test:
       - {expr: *late, eval_time: 49h, exp_samples: [{labels: '{tier="all"}', value: 2}]}
 
-  - name: nights in a maintenance window raise no alert, but the time after it does
+  - name: nightly runs in a maintenance window raise no alert, but the time after it does
     interval: 10m
     input_series:
       - {series: 'clusterspec_night_ended_timestamp_seconds{cluster="core",tier="all",outcome="green"}', values: "0x310"}

@@ -1,8 +1,8 @@
-# Alerts about nights that are red, unknown, or do not take place: docs/nightly.md.
+# Alerts about nightly runs that fail, have an unknown result, or do not start: docs/nightly.md.
 # Set nightly.metrics to /var/lib/clusterspec-nightly/node-exporter, and start node_exporter with
 # --collector.textfile.directory=/var/lib/*/node-exporter, which includes Debian's own folder.
-# The figures are times, which become old when nothing runs. last_over_time keeps them when the machine is off.
-# Of the profiles of a cluster (the label tier), the newest night counts. One that has begun in time is waited for.
+# The metrics are timestamps, which age when nothing runs. last_over_time keeps them when the machine is off.
+# The newest run across all profiles (the tier label) counts. Alerts wait for a run that started on time.
 groups:
   - name: clusterspec
     rules:
@@ -13,14 +13,14 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.cluster }}: the specification fails ({{ $labels.tier }})"
-          description: "Read the report, or: python -m reports compare"
+          description: "Read the report, or run: clusterspec report compare"
       - alert: ClusterspecNightUnknown
         expr: |
           max without (outcome) (clusterspec_night_ended_timestamp_seconds{outcome=~"unknown|refused"})
             > ignoring (outcome) clusterspec_night_ended_timestamp_seconds{outcome="green"}
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.cluster }}: a night has no verdict ({{ $labels.tier }})"
+          summary: "{{ $labels.cluster }}: a nightly run has no verdict ({{ $labels.tier }})"
           description: "The first line of its output has the reason: journalctl -u 'clusterspec-nightly@*'"
       - alert: ClusterspecNoGreenNight
         expr: |
@@ -37,7 +37,7 @@ groups:
           )
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.cluster }}: no green night for 26 hours ({{ $labels.tier }})"
+          summary: "{{ $labels.cluster }}: no nightly run has passed for 26 hours ({{ $labels.tier }})"
       - alert: ClusterspecNoNight
         expr: |
           time() - topk by (cluster) (1, last_over_time(clusterspec_night_finished_timestamp_seconds[15d])) > 26 * 3600
@@ -47,15 +47,15 @@ groups:
           )
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.cluster }}: no night has ended for 26 hours ({{ $labels.tier }})"
+          summary: "{{ $labels.cluster }}: no nightly run has finished for 26 hours ({{ $labels.tier }})"
           description: "The timer, the machine or the run has stopped: systemctl list-timers 'clusterspec-nightly@*'"
       - alert: ClusterspecNoFigures
         expr: absent(last_over_time(clusterspec_night_finished_timestamp_seconds[26h]))
         for: 1h
         labels: {severity: critical}
         annotations:
-          summary: "Prometheus has no figures of any night"
-          description: "Does node_exporter run there, with --collector.textfile.directory as nightly.metrics?"
+          summary: "Prometheus has no metrics from any nightly run"
+          description: "Check that node_exporter is running and its --collector.textfile.directory matches nightly.metrics."
       - alert: ClusterspecPhaseSlow
         expr: clusterspec_night_phase_seconds > clusterspec_night_phase_budget_seconds
         labels: {severity: warning}
@@ -69,11 +69,11 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.cluster }}: the {{ $labels.channel }} of its nights do not arrive"
+          summary: "{{ $labels.cluster }}: nightly runs cannot deliver to the {{ $labels.channel }} channel"
           description: "Try every channel: clusterspec nightly --inventory=FILE --test-channels"
       - alert: ClusterspecClockOff
         expr: clusterspec_night_started_timestamp_seconds > time() + 300
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.cluster }}: its last night began in the future"
-          description: "The clock of the machine that runs the nights was ahead; its timer may now wait for that date."
+          summary: "{{ $labels.cluster }}: the start time of the last nightly run is in the future"
+          description: "The clock of the nightly runner was ahead; its timer may now wait for that date."

@@ -297,7 +297,7 @@ def _wait_for_issuance(
         stored = record(
             "the certificate", cert_manager.read_stored_certificate(api, scratch.namespace, WILDCARD)
         )
-        assert stored is not None and stored.sans == (wildcard,), (  # noqa: PT018 - one claim
+        assert stored is not None and stored.sans == (wildcard,), (  # noqa: PT018 - one check
             f"the issued certificate is {format_value(stored)}; expected one for exactly {wildcard}"
         )
     return wildcard

@@ -110,6 +110,6 @@ def token_opens_session(client: Client, person: Person, record: Recorder) -> Non
 def second_exchange_is_rejected(client: Client, record: Recorder) -> None:
     answer = record("the second exchange", client.exchanges[1], client.party.internet)
     with blaming(INVALID_LOGIN_NOT_REJECTED, client.party.ref):
-        assert isinstance(answer, Refusal) and answer.why == CODE, (  # noqa: PT018 - one claim
+        assert isinstance(answer, Refusal) and answer.why == CODE, (  # noqa: PT018 - one check
             f"Matrix did not reject the reused login token as invalid: {answer}"
         )

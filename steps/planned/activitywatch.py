@@ -81,7 +81,7 @@ def user_outside(inventory: Planned, internet: Vantage) -> Walker:
 def signs_in(inventory: Planned, people: People, record: Recorder, user: Walker) -> None:
     page = record("the page after the login", _sign_in(user, inventory, people), user.vantage)
     with blaming(LOGIN_NOT_COMPLETED, _get_site_ref(inventory)):
-        assert isinstance(page, Page) and page.status == HTTPStatus.OK, (  # noqa: PT018 - one claim
+        assert isinstance(page, Page) and page.status == HTTPStatus.OK, (  # noqa: PT018 - one check
             f"the login to ActivityWatch failed: {page}"
         )
 

@@ -62,7 +62,7 @@ def website_answers(internet: Vantage, inventory: Planned, acme: Acme, record: R
     host, at_vps = inventory.host_of("test-app"), Pinned(internet, inventory.address_of("vps"))
     answer = record(f"https://{host}", request_https(at_vps, host, acme.chosen.roots), internet)
     with blaming(UNEXPECTED_ANSWER, Ref("Host", "", host)):
-        assert isinstance(answer, Response) and answer.status == HTTPStatus.OK, (  # noqa: PT018 - one claim
+        assert isinstance(answer, Response) and answer.status == HTTPStatus.OK, (  # noqa: PT018 - one check
             f"the request for the test website ended with {answer}; expected HTTP 200"
         )
 

@@ -35,7 +35,7 @@ def service_answers(
         f"{planned.MARKS[service][0]} in {pod.name}", _query_application(api, inventory, pod, service)
     )
     with blaming(APPLICATION_UNHEALTHY, Ref("Pod", pod.namespace, pod.name)):
-        assert isinstance(answer, Answered) and answer.itself, f"{service}: {answer}"  # noqa: PT018 - one claim
+        assert isinstance(answer, Answered) and answer.itself, f"{service}: {answer}"  # noqa: PT018 - one check
 
 
 def _query_application(api: Api, inventory: Planned, pod: Running, service: str) -> Answered | NetworkFailure:

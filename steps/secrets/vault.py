@@ -157,7 +157,7 @@ def auth_method_is_enabled(
     require_use(api, method, unsupported)
     enabled = record("the auth methods", retry_on_timeout(partial(vault.logins, administered_vault.client())))
     with blaming(VAULT_LOGIN_FAILS, VAULT):
-        assert not isinstance(enabled, NetworkFailure) and enabled.kinds.get(f"{method}/") == method, (  # noqa: PT018 - one claim
+        assert not isinstance(enabled, NetworkFailure) and enabled.kinds.get(f"{method}/") == method, (  # noqa: PT018 - one check
             f"the auth method {method} was not found: {enabled}"
         )
 

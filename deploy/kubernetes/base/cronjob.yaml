@@ -1,4 +1,4 @@
-# Each night is one Job: the pods 1 to 3 run a shard each, and pod 0 waits for them and ends the night. For another
+# Each nightly run is one Job: pods 1 to 3 each run a shard, and pod 0 waits for them and reports. For another
 # number N of shards, change the argument --shard to …/N@…, and completions and parallelism to N + 1.
 apiVersion: batch/v1
 kind: CronJob
@@ -15,7 +15,7 @@ spec:
       completionMode: Indexed
       completions: 4
       parallelism: 4
-      activeDeadlineSeconds: 108000 # longer than nightly.deadline, which ends a night with a report
+      activeDeadlineSeconds: 108000 # longer than nightly.deadline, which ends the run with a report
       # Only for pods that ended without an outcome, such as those of a node that was lost.
       backoffLimitPerIndex: 3
       podFailurePolicy:
@@ -31,7 +31,7 @@ spec:
           restartPolicy: Never
           serviceAccountName: clusterspec
           automountServiceAccountToken: false
-          shareProcessNamespace: true # its first process collects what Chromium leaves
+          shareProcessNamespace: true # so that PID 1 reaps orphaned Chromium processes
           terminationGracePeriodSeconds: 960 # to restore what a scenario has changed
           securityContext:
             runAsNonRoot: true
@@ -87,7 +87,7 @@ spec:
           - name: access
             projected:
               sources:
-              # Valid for longer than a night, since programs read it when they start.
+              # Valid for longer than a nightly run, since programs read it when they start.
               - serviceAccountToken: {path: token, expirationSeconds: 43200}
               - configMap: {name: kube-root-ca.crt, items: [{key: ca.crt, path: ca.crt}]}
               - configMap: {name: clusterspec-client, items: [{key: kubeconfig, path: kubeconfig}]}

@@ -1,4 +1,4 @@
-# The nights of one cluster, with Kubernetes as their scheduler. ../example adds what is different in each cluster.
+# Nightly runs of one cluster as a Kubernetes CronJob. ../example adds the cluster-specific settings.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: clusterspec

@@ -7,7 +7,7 @@ kind: Kustomization
 resources:
 - ../base
 - rights.yaml
-# Read it, and then enable it or add --profile=smoke to the CronJob. With neither, every night is unknown.
+# Review and enable this file, or add --profile=smoke to the CronJob. Otherwise every nightly result is unknown.
 # - wide-rights.yaml
 configMapGenerator:
 - name: clusterspec-inventory
