@@ -39,7 +39,7 @@ T = TypeVar("T", bound=Named)
 
 @dataclass(frozen=True)
 class FindingComparison(Generic[T]):
-    """Findings classified as new, fixed (``mended``), still present or unknown.
+    """Findings classified as new, resolved (``mended``), still present or unknown.
 
     A finding is ``unknown`` if only one run has it and the other run has no result for its scenarios.
     """

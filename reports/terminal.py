@@ -39,7 +39,7 @@ def format_comparison(
     findings = changes.compare_run_findings(then, now)
     parts = {
         "New findings": [*map(str, findings.new)],
-        "Fixed findings": [*map(str, findings.mended)],
+        "Resolved findings": [*map(str, findings.mended)],
         "Findings that only one run checked for": [*map(str, findings.unknown)],
         "Broke": [
             *_by_cause(

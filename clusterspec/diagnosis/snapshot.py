@@ -36,7 +36,7 @@ SECONDS = 30.0
 REQUEST_TIMEOUT_SECONDS = 3.0
 """Time limit of one request, in seconds."""
 API_SECONDS = 10.0
-"""Time limit of one request to the API, in seconds; on a busy machine long lists need more than ``REQUEST_TIMEOUT_SECONDS``."""
+"""API request timeout in seconds. On a busy machine, long lists exceed ``REQUEST_TIMEOUT_SECONDS``."""
 NODE_TIMEOUT_SECONDS = 12.0
 """Time limit of one command on a node or in a pod, in seconds; it includes `kubectl exec` on a busy machine."""
 _WORKER_COUNT = 24

@@ -12,7 +12,7 @@ from clusterspec.reports.model import Verdict
 from clusterspec.state import locks
 from clusterspec.state.formats import Format, Unreadable
 
-FORMAT = Format("turn of drills")
+FORMAT = Format("restore test rotation file")
 _FAILING_VERDICTS = (Verdict.FAIL.value, Verdict.UNKNOWN.value)
 
 

@@ -96,7 +96,7 @@ def inject_faults(
 ) -> Generator[None]:
     """Inject faults that share no resources, for the duration of the block.
 
-    The faults are injected concurrently, because injection is mostly waiting. Raises the same errors as ``inject_fault``,
+    Faults are injected concurrently, because injection is mostly waiting. Raises the same errors as ``inject_fault``,
     after reverting the other faults.
     progress: returns the progress reporter for a fault slug.
     """

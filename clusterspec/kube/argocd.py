@@ -203,7 +203,7 @@ class Application:
         is_tried = self._matches_comparison(self.result)
         if is_tried and self._phase in {"Failed", "Error"} and not self.is_operation_overtaken:
             return "failed", "its sync has failed"
-        # Argo CD syncs a revision once. Anything that differs after a full sync was changed by others, or awaits pruning.
+        # Argo CD syncs a revision once. Objects that differ after a full sync were changed by others or await pruning.
         if self._is_synced or self.has_synced_all:
             return "applied", ""
         if self._only_prunes and not self._has_sync_option("prune"):

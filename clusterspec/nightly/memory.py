@@ -77,7 +77,7 @@ def _migrate_v1(document: Document) -> Document:
     return {**document, "alarmed": last_green < document.get("finished", 0.0)}
 
 
-FORMAT = Format("memory of nights", 2, migrations={1: _migrate_v1})
+FORMAT = Format("nightly state file", 2, migrations={1: _migrate_v1})
 
 
 def read(file: Path) -> NightlyState:

@@ -21,7 +21,10 @@ _CHECKSUM = 'md5sum "$@" 2>/dev/null'
 
 
 def compare(original: Original, copy: Files, reader: Shell, scope: Scope) -> Comparison:
-    """Compare the files of both sides. reader: a shell with access to the restored files. Raises as `trees.list_trees`."""
+    """Compare the live and restored files.
+
+    reader: a shell with access to the restored files. Raises the same errors as `trees.list_trees`.
+    """
     first = trees.list_trees(original, copy, reader, scope)
     result = Comparison("files", original.start.words)
     original_entries, restored_entries = first.original.entries, first.copy.entries

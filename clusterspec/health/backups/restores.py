@@ -13,7 +13,7 @@ from clusterspec.reports import codec
 from clusterspec.state.formats import Format, Newer
 
 _FOLDER = Path("backups", "drills")
-FORMAT = Format("result of a drill")
+FORMAT = Format("restore test result")
 
 
 @dataclass(frozen=True, slots=True)

@@ -50,7 +50,7 @@ def _run_scenario(
     verdict = Verdict.FAIL if findings.open else _WITHOUT_PROBLEMS[scenario_coverage.extent]
     error = "\n".join(map(str, findings.open)) or scenario_coverage.why
     count = Observation(
-        f"how many were judged, each a {subject.noun}",
+        f"number checked ({subject.noun})",
         str(scenario_coverage.judged),
         fact=scenario_coverage.judged,
     )

@@ -137,7 +137,7 @@ def etcd_status(
     timeout: of the connection to the node, and again of the command, in seconds.
 
     Raises:
-        CannotObserve: as `_etcd`.
+        CannotObserve: as `_query_etcd`.
 
     """
     rows = _query_etcd(vantage, node, talosconfig, ("status",), _STATUS, timeout)
