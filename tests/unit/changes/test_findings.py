@@ -130,7 +130,7 @@ def test_runs_of_a_cluster_that_was_never_green_are_compared_by_their_findings(t
     then, now = saved_runs.select_runs(tmp_path, None, None, None)
     assert terminal.format_comparison(then, now, {}).split("\n\n")[1:] == [
         "New findings\n  Deployment shop/web: CrashLoopBackOff",
-        "Fixed findings\n  Deployment blog/web: CrashLoopBackOff",
+        "Resolved findings\n  Deployment blog/web: CrashLoopBackOff",
         "Still there\n  Deployment wiki/web: CrashLoopBackOff",
     ]
     new = history.document(tmp_path / "runs" / now.id)["changes"]["findings"]["new"]
