@@ -1,4 +1,4 @@
-"""The reading of a cluster by the plurals of its kinds, and the run of a check to which scenarios were added."""
+"""The former discovery API, keyed by plural resource names, and the former `Check.add`."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ KINDS: Mapping[str, str] = {_plural(kind): group for group, kinds in cluster.KIN
 
 @dataclass(frozen=True, init=False)
 class Reading(cluster.Cluster):
-    """objects, unread: by plural."""
+    """A discovered cluster whose `objects` and `unread` are keyed by plural resource name."""
 
     snapshot: Objects = field(init=False, compare=False)
     objects: Mapping[str, tuple[JsonObject, ...]] = field(kw_only=True)
@@ -69,34 +69,44 @@ class Reading(cluster.Cluster):
         vars(self).update(objects=objects, unread=snapshot.unread)
 
     def of(self, kind: str, namespace: str = "") -> tuple[JsonObject, ...]:  # pyright: ignore[reportIncompatibleMethodOverride]
-        """Return the objects of a plural, of one namespace or of all."""
+        """Return the objects for a plural resource name, optionally limited to a namespace."""
         return tuple(item for item in self.objects.get(kind, ()) if namespace in {"", namespace_of(item)})
 
 
 def read(api: Api, kinds: Iterable[str] = KINDS, *, secrets: bool = True) -> Reading:
-    """Read these plurals. secrets: also their names and keys."""
+    """List resources by plural name. With `secrets`, also list the names and keys of Secrets."""
     wanted: dict[str, list[str]] = {}
     for plural in kinds:
         wanted.setdefault(KINDS[plural], []).append(_NAMES[plural])
-    found = cluster.Cluster.of(api, wanted)
-    found = cluster.add_secret_keys(found, api) if secrets else found
-    objects = {_plural(kind): tuple(found.snapshot.all(kind)) for kind in found.snapshot.complete}
-    unread = {_plural(kind): why for kind, why in found.snapshot.unread.items()}
-    return Reading(found.server, found.version, found.identity, objects, found.secrets, unread, found.groups)
+    discovered = cluster.Cluster.of(api, wanted)
+    discovered = cluster.add_secret_keys(discovered, api) if secrets else discovered
+    objects = {_plural(kind): tuple(discovered.snapshot.all(kind)) for kind in discovered.snapshot.complete}
+    unread = {_plural(kind): error for kind, error in discovered.snapshot.unread.items()}
+    return Reading(
+        discovered.server,
+        discovered.version,
+        discovered.identity,
+        objects,
+        discovered.secrets,
+        unread,
+        discovered.groups,
+    )
 
 
 def survey(sources: Sources, namespace: str = "", *, network: bool = False) -> surveys.Survey:
-    """Find out what the cluster has, as far as the user may see it."""
+    """Discover the cluster's components, as far as the user's permissions allow."""
     api = Api(sources.kubeconfig, sources.workstation)
     namespace, notes = find_permitted_scope(api, sources.kubeconfig, namespace)
     if network or namespace:
         return surveys.survey_cluster(sources, api, namespace, notes)
-    found = cluster.Cluster.of(api, {**cluster.KINDS, "": ("Namespace", "Node")})
-    return surveys.Survey(surveys.infer_inventory(sources, found.snapshot, found.version), "", tuple(notes))
+    discovered = cluster.Cluster.of(api, {**cluster.KINDS, "": ("Namespace", "Node")})
+    return surveys.Survey(
+        surveys.infer_inventory(sources, discovered.snapshot, discovered.version), "", tuple(notes)
+    )
 
 
 def add(self: Any, folder: Path, asked: Sequence[Scenario]) -> None:
-    """Add scenarios to the run that is saved in a folder, and renew its report. It was a method of `Check`."""
+    """Add scenarios to a saved run and regenerate its report. Formerly a method of `Check`."""
     run, now = store.load(folder), text.timestamp(datetime.now(UTC))
     scenarios = (*run.scenarios, *(replace(scenario, started=now) for scenario in asked))
     Recorder(folder.parent.parent, self._redactor).whole_run(replace(run, scenarios=scenarios, finished=now))

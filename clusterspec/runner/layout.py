@@ -34,9 +34,12 @@ _SETTINGS = {"strict_markers": True, "truncation_limit_lines": 0, "truncation_li
 def get_suites(config: pytest.Config) -> tuple[Suite, ...]:
     """The specification, and the user's suite if there is one. Raises ``pytest.UsageError``."""
     if SUITES not in config.stash:
-        own = _find_user_suite(config)
+        user_suite = _find_user_suite(config)
         specification = Suite(config.rootpath if _is_in_checkout(config) else paths.ROOT)
-        config.stash[SUITES] = (specification, *([Suite(own.resolve(), own=True)] if own else []))
+        config.stash[SUITES] = (
+            specification,
+            *([Suite(user_suite.resolve(), own=True)] if user_suite else []),
+        )
     return config.stash[SUITES]
 
 
@@ -76,7 +79,7 @@ def _find_user_suite(config: pytest.Config) -> Path | None:
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_configure(config: pytest.Config) -> None:
-    """Supply what a checkout has in pyproject.toml, and turn the paths of the command line into those to collect."""
+    """Apply the pytest settings of a checkout's pyproject.toml, and resolve the paths to collect."""
     all_suites = get_suites(config)
     config.option.importmode = "importlib"
     for suite in all_suites:
@@ -87,9 +90,11 @@ def pytest_configure(config: pytest.Config) -> None:
         config.args = [
             collect_path for argument in config.args for collect_path in _resolve_argument(config, argument)
         ]
-    elif named := _find_selected_features(config):
+    elif selected_features := _find_selected_features(config):
         config.args = [
-            collect_path for feature in named for collect_path in _resolve_argument(config, str(feature))
+            collect_path
+            for feature in selected_features
+            for collect_path in _resolve_argument(config, str(feature))
         ]
     elif all_suites[-1].own or not _is_in_checkout(config):
         config.args = [str(collect_path) for suite in all_suites for collect_path in suite.folders]

@@ -15,7 +15,7 @@ Remember: TypeAlias = Callable[[Callable[[dict[str, Reading]], dict[str, Reading
 """Passes the readings of earlier runs, by Unix time, to a function, and keeps its result for later runs."""
 
 _LOOK_BACK_SECONDS = tuple(60 * 2**power for power in range(11))
-"""From a minute to 17 hours."""
+"""The ages at which the store's history is sampled, from one minute to 17 hours."""
 _KEPT_SECONDS, _NEW_SECONDS = 9 * DAY, 3 * DAY
 """A change is the usual state once it has lasted for three days."""
 _FEWEST_READINGS = 3
@@ -105,8 +105,10 @@ class Past:
         """Return the earlier and current readings. read: returns the reading at a Unix time."""
         if self._readings is None:
             new = {f"{now - age:.0f}": read(now - age) for age in _LOOK_BACK_SECONDS}
-            kept = self._remember(lambda before: _downsample(before | new, now))
-            self._readings = {float(time): reading for time, reading in (kept | new).items() if reading}
+            stored_readings = self._remember(lambda before: _downsample(before | new, now))
+            self._readings = {
+                float(time): reading for time, reading in (stored_readings | new).items() if reading
+            }
         earlier = {now - time: self._readings[time] for time in sorted(self._readings) if time < now}
         return History(earlier, read(now))
 

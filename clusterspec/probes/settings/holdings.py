@@ -70,7 +70,7 @@ ADDRESS_CHANGED = Rule(
 HOLDINGS = "the objects"
 """The name of this source in the accepted settings."""
 GUARDED, GUARDED_BY = "guarded", "guarded by"
-"""Keys of an Ingress or a route: what a visitor needs at each path, as "login at HOST/PATH"; and what demands it."""
+"""Keys tracked for an Ingress or route: each path's restriction ("login at HOST/PATH") and its source."""
 NOT_LISTED = "(not listed)"
 """A placeholder object whose "kinds" key lists the kinds that the user may not list."""
 _KINDS = ("PersistentVolumeClaim", "CronJob", "Ingress", "Deployment", "StatefulSet", "DaemonSet", "Service")
@@ -124,15 +124,17 @@ def _extract_tracked_fields(item: JsonObject, cluster: str) -> dict[str, str]:
     annotations = part(item, "metadata", "annotations")
     guards = [name for key in annotations if annotations[key] and (name := key.rpartition("/")[2]) in _GUARDS]
     pod = part(part(spec, "jobTemplate", "spec") or spec, "template", "spec")
-    kept = {
+    tracked_fields = {
         "routes": routes,
         "guards": guards,
         "claims": _list_mounted_pvcs(pod),
         "schedule": spec.get("schedule"),
     }
     if item["kind"] == "DaemonSet":
-        kept["tolerated"] = [toleration.get("key") or _ANY for toleration in parts(pod, "tolerations")]
-    return flat(kept)
+        tracked_fields["tolerated"] = [
+            toleration.get("key") or _ANY for toleration in parts(pod, "tolerations")
+        ]
+    return flat(tracked_fields)
 
 
 def _list_mounted_pvcs(pod: JsonObject) -> list[str]:
@@ -142,8 +144,8 @@ def _list_mounted_pvcs(pod: JsonObject) -> list[str]:
     return claims_of({"volumes": [volume for volume in parts(pod, "volumes") if volume["name"] in mounted]})
 
 
-def _split_values(kept: Mapping[str, str], key: str) -> list[str]:
-    return [*filter(None, kept.get(key, "").split(", "))]
+def _split_values(tracked_fields: Mapping[str, str], key: str) -> list[str]:
+    return [*filter(None, tracked_fields.get(key, "").split(", "))]
 
 
 def _find_lost_guards(old: Mapping[str, str], routed: set[str], guarded: set[str]) -> str:
@@ -153,7 +155,7 @@ def _find_lost_guards(old: Mapping[str, str], routed: set[str], guarded: set[str
 
 
 def _has_moved(old: Mapping[str, str], routed: set[str], guarded: set[str]) -> bool:
-    """Whether other objects publish all its paths, as after a move from Ingress to HTTPRoute."""
+    """Whether other objects publish all of a route's paths, as after a move from Ingress to HTTPRoute."""
     routes = _split_values(old, "routes")
     # An earlier release has recorded only the annotations.
     places = {guard.partition(" at ")[2] for guard in guarded}
