@@ -93,7 +93,7 @@ class Products:
                 ]
             provider = self._connect_provider()
             if isinstance(provider, Keycloak):
-                return list(providers.ends_in_keycloak(provider.ask, provider.realm_name))
+                return list(providers.ends_in_keycloak(provider.call_path, provider.realm_name))
             return list(providers.list_authentik_expiries(provider.listed))
 
     def enrollments(self) -> list[str]:
@@ -156,7 +156,7 @@ class Products:
     def _read_identity_settings(self) -> Settings:
         provider = self._connect_provider()
         if isinstance(provider, Keycloak):
-            return providers.of_keycloak(provider.ask, provider.realm_name)
+            return providers.of_keycloak(provider.call_path, provider.realm_name)
         return providers.read_authentik_settings(provider.listed)
 
     def _accounts(self) -> Accounts:

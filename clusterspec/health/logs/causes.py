@@ -128,12 +128,12 @@ class ContainerLog:
         if hangs or (not because and lacks_a_server and not self._names_external_host(key_line)):
             because += (service for service in called if hangs or service in snapshot.objects)
         level: Level = "warning" if symptom.young else symptom.level
-        proven_findings = [*errors.forbidden(level), *errors.full(level)]
-        for quote in replace(self, text=errors.text or key_line).quoted():
+        proven_findings = [*errors.find_rbac_denials(level), *errors.find_full_pvcs(level)]
+        for quote in replace(self, text=errors.text or key_line).quote_tail():
             proven_findings += values.find_blamed_variables(snapshot, self.pod, self.container, quote)
         unresolved = bool(messages.NO_NAME.search(errors.text))
         if unresolved or hangs:
-            proven_findings += errors.absent(
+            proven_findings += errors.find_missing_services(
                 [service for service in because if snapshot.lacks(service)], called
             )
         if name_servers := describe_custom_dns(snapshot, snapshot.get(self.pod)):

@@ -49,9 +49,12 @@ BOUND = 120.0
 NOT_CALLED: Mapping[str, tuple[str, str]] = {
     "applications.*.pages.*": ("reads a page in Chromium", "browser/test_applications.py"),
     "probes.browser.*": ("reads a page in Chromium", "browser/test_login.py"),
-    "probes.cluster.kubeclient.connecting": ("returns a client that has sent nothing", "test_kubernetes.py"),
+    "probes.cluster.kubeclient.create_client": (
+        "returns a client that has sent nothing",
+        "test_kubernetes.py",
+    ),
     "probes.dns.transports": ("reads the type of the vantage point", "test_dns.py"),
-    "probes.expiry.of_the_operator": ("reads the kubeconfig", "test_expiry.py"),
+    "probes.expiry.read_kubeconfig_validity": ("reads the kubeconfig", "test_expiry.py"),
     "probes.git.run": ("returns what git has said, for its caller to read", "test_refusals.py"),
     "probes.http.session": ("returns a client that has sent nothing", "test_http.py"),
     "probes.node.pod_host": ("returns a host that has run nothing", "test_node.py"),
@@ -61,7 +64,7 @@ NOT_CALLED: Mapping[str, tuple[str, str]] = {
         "test_observability.py",
     ),
     "probes.oidc.keycloak.asks": ("reads a page that was requested before", "test_oidc.py"),
-    "probes.planned.inside": (
+    "probes.planned.forward_to_product": (
         "returns a vantage point that has sent nothing",
         "test_planned_applications.py",
     ),
@@ -75,7 +78,10 @@ NOT_CALLED: Mapping[str, tuple[str, str]] = {
         "lists by `snapshots.take`, and only what a template needs",
         "test_recovery.py",
     ),
-    "probes.secret_stores.vault_reader.reading": ("returns a client that has sent nothing", "test_vault.py"),
+    "probes.secret_stores.vault_reader.open_reader": (
+        "returns a client that has sent nothing",
+        "test_vault.py",
+    ),
     "probes.sessions.session": ("returns a connection, on which nothing was sent", "test_sessions.py"),
 }
 """Functions without an outcome of their own: why, and their test in `tests/{unit,integration}/probes`."""
@@ -84,16 +90,19 @@ LEGITIMATE: Mapping[tuple[str, str], str] = {
     ("applications.*.api.session", "403"): "the application answers that there is no session",
     ("applications.harbor.api.account", "list instead of an object"): "Harbor lists no such user",
     ("applications.harbor.api.remove", "list instead of an object"): "Harbor lists no such user",
-    ("applications.harbor.audit.ends", "list instead of an object"): "Harbor lists no robot and no project",
+    (
+        "applications.harbor.audit.list_robot_expiries",
+        "list instead of an object",
+    ): "Harbor lists no robot and no project",
     ("probes.observability.*", "404 of a proxy"): "an API server answers so for a group that it lacks",
     (
         "probes.observability.shipping.container_logs",
         "500",
     ): "an API server answers so for a node that is down",
     ("probes.observability.shipping.container_logs", "page of a proxy"): "the log itself, which is any text",
-    ("probes.planned.printed", "*"): "the output itself, which the scenario compares",
+    ("probes.planned.read_command_output", "*"): "the output itself, which the scenario compares",
     ("probes.talos.extensions", "*"): "the scenario requires the planned names",
-    ("probes.nameservers.lookup.at_server", "*"): "its steps require an address; none is a failure",
+    ("probes.nameservers.lookup.resolve_at_server", "*"): "its steps require an address; none is a failure",
     ("probes.oidc.authentik.asks", "*"): "the page is then read as a refusal",
     ("probes.resolvers.resolvers", "*"): "no nameserver in the file is itself the fault",
     ("probes.usage.top_nodes", "*"): "the scenario compares the names with those of the inventory",

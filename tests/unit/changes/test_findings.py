@@ -110,7 +110,7 @@ def test_the_two_commands_of_the_gate_share_a_saved_run(tmp_path, monkeypatch, c
         inventory=inventory,
         out=tmp_path,
         memory=tmp_path / "night.json",
-        alone=nullcontext,
+        hold_lock=nullcontext,
         preflight=tuple,
         shard=None,
     )

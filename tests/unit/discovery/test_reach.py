@@ -26,7 +26,7 @@ class Network:
     def connects(self, port, host):
         return self.closed.isdisjoint({port, host})
 
-    def gets_api(self, address):
+    def can_reach_api(self, address):
         return self.connects(6443, address)
 
     def kubelet_status(self, name):

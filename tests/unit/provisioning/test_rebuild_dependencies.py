@@ -389,7 +389,7 @@ def test_no_argument_reaches_the_settings_of_a_report(tmp_path):
     [
         ({"destroy": None}, "neither `layers` nor `destroy`"),
         ({"destroy": []}, "rebuild.destroy: found an empty list"),
-        ({"destroy": "task reset hunter"}, "rebuild.destroy: found one text"),
+        ({"destroy": "task reset hunter"}, "rebuild.destroy: found a string"),
         ({"destroy": ["task", "bootstrap"]}, "rebuild.procedure: found the command of `destroy`"),
         ({"protected": ["*"]}, "rebuild.protected: found a value"),
         (

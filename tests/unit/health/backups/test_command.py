@@ -56,7 +56,7 @@ def test_the_table_as_text_and_as_json(shop, capsys):
 def test_a_terminal_gets_what_fits_it_in_colour(shop, capsys, monkeypatch, name, width):
     objects.claim(shop, name)
     objects.volsync(shop, last=10 * DAY)
-    monkeypatch.setattr(Style, "of", lambda _stream: Style(colours=True, width=width))
+    monkeypatch.setattr(Style, "for_stream", lambda _stream: Style(colours=True, width=width))
     coloured = command(shop, capsys)[1]
     lines = clean(coloured).splitlines()
     assert "\x1b[1;31mfailing" in coloured

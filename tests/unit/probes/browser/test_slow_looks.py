@@ -26,7 +26,7 @@ class Scripted:
         self.visited, self.now, self._screens = [REQUEST, REDEEMING.url], 0.0, list(screens)
         self.page = SimpleNamespace(goto=lambda *_, **__: None)
 
-    def look(self) -> Screen:
+    def read_screen(self) -> Screen:
         self.now += 0.1 if self.now else any_login.PATIENCE_SECONDS + 1
         return self._screens.pop(0) if self._screens[1:] else self._screens[0]
 
