@@ -205,7 +205,9 @@ def is_wrong(got: Got, outcome: Outcome) -> bool:
         return False
     if got.raised:
         # Their callers in `resources` turn these errors into verdicts.
-        audits = got.name.endswith((".audit.settings", ".audit.ends"))
+        audits = got.name.endswith(
+            (".audit.settings", ".audit.list_token_expiries", ".audit.list_robot_expiries")
+        )
         caught = (OSError, *UNEXPECTED) if got.name.endswith(".remove") else (OSError,) if audits else ()
         return not isinstance(got.value, (CannotObserve, Failed, *caught))
     return not failed(got.value, outcome)
