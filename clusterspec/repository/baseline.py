@@ -1,7 +1,8 @@
 """The baseline file: findings that existed when checking began. Only new findings fail a run.
 
 Entries have no line numbers, so they survive unrelated edits. They do contain the object name and a hash of the
-message (``Violation.found``, ``Unsure.why`` or ``Unread.why``): rewording either invalidates users' baselines.
+message (``Violation.found``, ``Unsure.why`` or ``Unread.why``). Object names must not change, and a reworded
+message needs an entry in ``compat/baseline_wording.toml``, or users' baselines stop matching.
 """
 
 from __future__ import annotations
@@ -14,6 +15,7 @@ from collections.abc import Iterable
 from pathlib import Path
 from typing import NamedTuple
 
+from clusterspec.compat.baseline_wording import restore_released_wording
 from clusterspec.repository import stored
 from clusterspec.repository.decision import Unsure, Violation
 from clusterspec.repository.reading import paths
@@ -26,7 +28,7 @@ FORMAT = Format("baseline")
 _VOLATILE_TEXT = re.compile(
     r"(?<=\.yaml):\d+|(?<=\.yml):\d+| and \d+ more$|, and there is .*|: not rendered here: .*|\b0xc[0-9a-f]{9}\b"
 )
-"""Message parts that are not hashed: context such as line numbers, and memory addresses from Kustomize."""
+"""Parts of the released wording that are not hashed: line numbers, hints, and memory addresses from Kustomize."""
 
 
 class Entry(NamedTuple):
@@ -40,7 +42,8 @@ class Entry(NamedTuple):
 
 def build_entry(rule: str, finding: Violation | Unsure | Unread) -> Entry:
     """Return the baseline entry that matches a finding."""
-    message = _VOLATILE_TEXT.sub("", finding.found if isinstance(finding, Violation) else finding.why)
+    message = finding.found if isinstance(finding, Violation) else finding.why
+    message = _VOLATILE_TEXT.sub("", restore_released_wording(rule, message))
     digest = hashlib.sha256(paths.to_printable(message).encode()).hexdigest()[:12]
     return Entry(
         rule,

@@ -23,7 +23,7 @@ class Violation:
     Attributes:
         place: The file and line.
         object: A short, stable name such as "Deployment default/web". Waivers and baselines match on it.
-        found: The observation. Baselines store a hash of this text, so do not reword it.
+        found: The observation. Baselines store a hash of this text; see ``baseline`` before rewording it.
         would_satisfy: The expected state, as a noun phrase.
         aspect: The violated requirement, if the rule has several with different causes.
         cause: Violations with the same cause share a fix and are listed as one.

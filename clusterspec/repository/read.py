@@ -113,7 +113,7 @@ def read(
     unread += (*repo_files.refused.values(), *rendering.unread, *terraform.unread, *scripts.unread, *unopened)
     unread += shapes.find_type_errors(repository.manifests)
     if not (unread or objects or repository.manifests or repository.releases or terraform.blocks):
-        reason = "there is nothing to judge: no manifest, no chart and no file of Terraform"
+        reason = "there is nothing to check: no manifests, Helm charts or Terraform files"
         unread.append(Unread(Place("."), "yaml", reason))
     applied_names = {
         "/".join(kustomization.key) for cluster in clusters for kustomization in cluster.kustomizations

@@ -29,7 +29,7 @@ class Unread:
     Attributes:
         place: The file and line.
         kind: One of ``KINDS``.
-        why: The reason. Baselines store a hash of this text, so do not reword it.
+        why: The reason. Baselines store a hash of this text; see ``baseline`` before rewording it.
         text: The raw content, or None if unavailable. A rule that needs this kind of file gets the verdict
             "unknown", unless the text shows that the file is irrelevant to the rule.
         elsewhere: The input is outside the repository, and ``text`` is its URL.

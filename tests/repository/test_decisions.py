@@ -1,7 +1,8 @@
 """The example repository has no violation, and each small change to it violates exactly one rule.
 
 ``obeys/`` is the example; ``breaks/RULE.toml`` has the changes: a file, the text to replace and its replacement (or a
-new file), all findings that must follow, and the other rules that cannot pass then.
+new file), all findings that must follow, and the other rules that cannot pass then. The ``digest`` of a finding
+is stored in users' baselines: never change it. Add a reworded message to ``compat/baseline_wording.toml`` instead.
 """
 
 from __future__ import annotations
@@ -23,7 +24,7 @@ from clusterspec.diagnosis.scenario import Name
 from clusterspec.faults.catalogue import map_causes_to_scenarios
 from clusterspec.fixtures.repository import FEATURES, decisions
 from clusterspec.provisioning.lab.lab import REPOSITORY
-from clusterspec.repository import settings
+from clusterspec.repository import baseline, settings
 from clusterspec.repository.audit import Audit, Verdict, audit
 from clusterspec.repository.decision import discover
 from clusterspec.repository.read import read
@@ -99,6 +100,8 @@ def test_a_small_change_violates_exactly_its_rule(slug: str, case: dict[str, Any
     assert found == [
         (each["at"], each["object"], each["found"], each.get("aspect", "")) for each in case["expected"]
     ]
+    digests = [baseline.build_entry(slug, finding).digest for finding in findings]
+    assert digests == [expected["digest"] for expected in case["expected"]]
     others = [other for other, each in broken.judgements.items() if each.verdict is not Verdict.PASS]
     assert [other for other in others if other != slug] == case.get("also", [])
     assert broken.unread == tuple(finding.unread for finding in findings if finding.unread)

@@ -19,7 +19,7 @@ def test_a_health_check_is_no_obstacle_where_flux_ignores_it(tmp_path):
     file.parent.mkdir(parents=True)
     file.write_text(KUSTOMIZATION)
     (found,) = obstacles.find_bootstrap_blockers(tmp_path)
-    assert "it checks Deployment wiki/absent" in found
+    assert "it has a health check for Deployment wiki/absent" in found
     file.write_text(f"{KUSTOMIZATION}  wait: true\n")
     assert obstacles.find_bootstrap_blockers(tmp_path) == []
 

@@ -80,10 +80,13 @@ def _holds_data(obj: Object) -> bool:
 
 def _build_finding(owned: OwnedObject, deletion: Deletion, after: Ownership) -> Violation | Unsure:
     dropped, owner = deletion.dropped, deletion.dropped.owner
-    deleted = "it" if dropped is owned else f"{dropped.key}, which takes it along"
+    deleted = "it" if dropped is owned else f"{dropped.key}, and this object with it"
     new_owner = deletion.heir or min(filter(None, after.owners(owned.key) - {owned.owner}), default=None)
     if deletion.heir:
-        message = f"{owner} hands {deleted.partition(',')[0]} to {new_owner}, and may delete it before that one has it"
+        message = (
+            f"{owner} hands {deleted.partition(',')[0]} over to {new_owner}, and may delete it "
+            "before the new owner adopts it"
+        )
     elif new_owner:
         message = f"it moves to {new_owner}, but {owner} deletes {deleted}"
     else:
@@ -95,7 +98,7 @@ def _build_finding(owned: OwnedObject, deletion: Deletion, after: Ownership) -> 
         return Unsure(
             place,
             str(owned.key),
-            f"whether the chart {owned.object.get('chart')} keeps its data: {message}",
+            f"cannot determine whether the chart {owned.object.get('chart')} keeps its data: {message}",
             cause,
         )
     protection = _PROTECTION_BY_OWNER_KIND.get(owned.owner.kind if owned.owner else "", "")

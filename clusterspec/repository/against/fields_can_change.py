@@ -80,7 +80,7 @@ def check(repo: Repository) -> Iterator[Violation]:
         if not _is_forced(owned, after):
             message += ": the API server refuses the update"
         elif obj.kind == "PersistentVolumeClaim":
-            message += ", and its owner uses force: it deletes the claim with its data"
+            message += ", and its owner uses force, which deletes the PVC and its data"
         else:
             continue
         remedy = f"the earlier value, or a {obj.kind} with a new name"

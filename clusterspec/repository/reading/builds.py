@@ -61,11 +61,13 @@ class Builds:
         pathless = flux.kustomization(obj, None, rooted=True)
         if "${" in path:
             self._record_unread(
-                pathless, "path", f"its path {obj.get('spec', 'path')} has a variable of the cluster"
+                pathless,
+                "path",
+                f"its path {obj.get('spec', 'path')} contains a variable that is only set in the cluster",
             )
         elif delivery is None:
             self._record_external(
-                pathless, f"no ArtifactGenerator of the repository makes its source {source}"
+                pathless, f"no ArtifactGenerator in the repository produces its source {source}"
             )
         elif delivery.copies is None:
             kustomization = flux.kustomization(
@@ -104,7 +106,7 @@ class Builds:
             outside = (
                 "lies outside of the repository"
                 if is_outside_root(path)
-                else "is no folder of the repository"
+                else "is not a folder in the repository"
             )
             # The missing folder might define objects that others need, unless it is a separate cluster.
             self._record_unread(
@@ -115,7 +117,7 @@ class Builds:
             )
             return None
         if path and ignored and ignored(f"{path}/") and delivery.lacks(path):
-            reason = f"the path {path} of {kustomization} has no manifest that Flux gets"
+            reason = f"the path {path} of {kustomization} has no manifests in the source artifact"
             message = (
                 f"its source does not deliver the path {path}: see sparseCheckout, ignore and .sourceignore"
             )
@@ -147,7 +149,9 @@ class Builds:
         for name in sorted(delivery.merged):
             if build is not None and join(staging_folder, name) in build.reach.files:
                 self._record_unread(
-                    kustomization, "sourceRef", f"{name} is read without what its artifact merges into it"
+                    kustomization,
+                    "sourceRef",
+                    f"{name} is checked without the content that its artifact merges into it",
                 )
         return build
 
@@ -160,7 +164,7 @@ class Builds:
             self._record_unread(
                 kustomization,
                 "path",
-                f"the path {path or '.'} of {kustomization} has no manifest that Flux gets",
+                f"the path {path or '.'} of {kustomization} has no manifests in the source artifact",
                 "",
             )
             return None

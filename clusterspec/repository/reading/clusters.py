@@ -130,7 +130,8 @@ class Clusters:
         except BadSubstitution as error:
             match = re.search(r"^kind: (.*)\n(?:.*\n)*?  name: (.*)", text, re.MULTILINE)
             reason = (
-                f"Flux cannot substitute in {' '.join(match.groups()) if match else 'an object'}: {error}"
+                "Flux cannot substitute variables in "
+                f"{' '.join(match.groups()) if match else 'an object'}: {error}"
             )
             self.rendering.record_unread(
                 Unread(kustomization.object.at("spec", "postBuild"), "rendered", reason, text=text)

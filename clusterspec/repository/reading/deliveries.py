@@ -197,7 +197,8 @@ class Deliveries:
                 Undelivered(
                     source.at("spec", "sparseCheckout", index),
                     str(source),
-                    f"its sparseCheckout names {folder}, which the repository lacks, so it delivers nothing",
+                    f"its sparseCheckout lists {folder}, which is not in the repository, so it produces "
+                    "no artifact",
                 )
                 for index, folder in enumerate(sparse)
                 if unfiltered.lacks(join("", folder))
@@ -301,7 +302,7 @@ class Deliveries:
             if source.is_open(top):
                 external_folders.append(join("", to))
             elif planned_copies is None and source.sure:
-                message = f"its artifact {artifact.name} copies {origin}, where its source delivers nothing"
+                message = f"its artifact {artifact.name} copies {origin}, which matches no file in its source"
                 defects.append(Undelivered(generator.at(*steps, index, "from"), str(generator), message))
             for path, name in (planned_copies or {}).items():
                 if path in copies and copy.get("strategy") == "Merge":

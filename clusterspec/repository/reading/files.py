@@ -90,7 +90,7 @@ class Files:
         with (self.root / name).open("rb") as file:
             if (size := os.fstat(file.fileno()).st_size) > limit:
                 raise limits.LimitExceeded(
-                    f"it has {size / limits.MIB:.1f} MiB, above the limit of {limit // limits.MIB} MiB"
+                    f"the file size is {size / limits.MIB:.1f} MiB, above the limit of {limit // limits.MIB} MiB"
                 )
             return file.read()
 
@@ -121,7 +121,7 @@ class Files:
         if isinstance(error, OSError):
             reason = f"it cannot be opened: {error.strerror}"
         elif isinstance(error, UnicodeDecodeError):
-            reason = f"it is not text in UTF-8, from byte {error.start} on"
+            reason = f"the file is not valid UTF-8 at byte {error.start}"
         return Unread(Place(name), kind, reason, text=self.read_lossy(name))
 
 
@@ -151,11 +151,13 @@ def discover(root: Path, known: Iterable[str] = ()) -> Files:
         elif stat.S_ISLNK(mode) and _is_internal_link(root, path):
             links.append(name)
         elif stat.S_ISDIR(mode):
-            reason = "it is another Git repository, which is judged by itself"
+            reason = "it is a separate Git repository; check it separately"
             refused[name] = Unread(Place(name), "rendered", reason, text=name, elsewhere=True)
         elif kind := _KIND_BY_SUFFIX.get(path.suffix.lower()):
             reason = (
-                "it is a link to nothing in the repository" if stat.S_ISLNK(mode) else "it is no plain file"
+                "it is a symlink whose target is not in the repository"
+                if stat.S_ISLNK(mode)
+                else "it is not a regular file"
             )
             refused[name] = Unread(Place(name), kind, reason)
     return Files(root, tuple(names), tuple(links), refused)

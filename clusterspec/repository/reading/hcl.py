@@ -73,7 +73,7 @@ def read(files: Files) -> Terraform:
             unread.append(files.failure(name, "hcl", error))
             continue
         if root.has_error:
-            reason = "it is not HCL from here on"
+            reason = "the HCL syntax is invalid at this line"
             unread.append(Unread(Place(name, _find_error_line(root)), "hcl", reason, source.decode()))
         folder = folders.setdefault(folder_of(name), Folder(folder_of(name), folders))
         if name.endswith(".tfvars"):

@@ -194,13 +194,13 @@ class Index:
     def _explain_undelivered(self, entry: Entry, path: str, ignored: Ignored | None) -> str:
         if self.files.copies and entry.path not in self.files.copies and entry.path not in self.files.folders:
             beyond = "" if COPIES.match(entry.path) else "../"
-            return f"Flux does not get {beyond}{entry.path}: the artifact of its source lacks it"
+            return f"Flux cannot read {beyond}{entry.path}: it is not in the source artifact"
         is_ignored = ignored and path in self.files and ignored(path)
-        return f"Flux does not get {path}: its source ignores it" if is_ignored else ""
+        return f"Flux cannot read {path}: its source ignores it" if is_ignored else ""
 
     def _find_obstacle(self, entry: Entry, path: str) -> str:
         if path in self._unread and (entry.role != DATA or path not in self.files):
-            return f"it is not rendered, as {path} is unread"
+            return f"it is not rendered, because {path} could not be read"
         if path in self.files:
             if path not in self.by_file and self.files.size(path) > limits.LARGEST_MANIFEST:
                 return f"{path} is above the limit of {limits.LARGEST_MANIFEST // limits.MIB} MiB"
@@ -208,7 +208,7 @@ class Index:
         if path in self.files.folders:
             return f"{path or '.'} is a folder without a kustomization"
         if above := next((parent for parent in parents(path) if parent in self._unread), None):
-            return f"it is not rendered, as {above} is unread"
+            return f"it is not rendered, because {above} could not be read"
         return f"{path} does not exist in the repository"
 
     def text(self, reach: RenderInputs) -> str | None:
@@ -247,7 +247,7 @@ class Index:
             is_remote(reference) and (not exists or _SURELY_REMOTE.search(reference))
         ):
             address = LOGIN.sub("", reference)
-            reason = f"{address} lies elsewhere, and nothing is fetched"
+            reason = f"{address} is a remote resource, which is not fetched"
             text = "" if role == DATA else address
             return Unread(place, "rendered", reason, text=text, elsewhere=True, cause="address")
         if not self.files.copies and (is_outside_root(path) or is_outside_root(self.files.real(path))):
@@ -332,7 +332,7 @@ def _parse_bodies(text: str) -> list[Any]:
 def _list_remote_charts(document: Document, key: str) -> Iterator[Unread]:
     for index, chart in enumerate(get(document.body, key, default=[])):
         name = str(get(chart, "name") or get(chart, "chartName"))
-        reason = f"the Helm chart {name} is rendered by Kustomize from elsewhere, and nothing is fetched"
+        reason = f"Kustomize renders the remote Helm chart {name}, which is not fetched"
         if get(chart, "repo") or get(chart, "chartRepoUrl"):
             yield Unread(document.at(key, index), "rendered", reason, text=name, cause="chart")
 

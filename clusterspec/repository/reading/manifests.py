@@ -66,7 +66,7 @@ def _report_template(files: Files, name: str) -> Iterator[Unread]:
     """Report a non-Helm manifest template as unread, because its output is unknown."""
     text = files.read_lossy(name)
     if text is None or _MANIFEST_MARKER.search(text):
-        reason = f"it is a template (.{name.rpartition('.')[2]}): what it becomes is not in the repository"
+        reason = f"it is a template (.{name.rpartition('.')[2]}) whose output is not in the repository"
         yield Unread(Place(name), "yaml", reason, text=text, cause="template")
 
 

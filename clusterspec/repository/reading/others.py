@@ -137,7 +137,7 @@ class NonFluxReader:
             self._record_unread(
                 source,
                 "path",
-                "what its generator makes of it is not known",
+                "the output of its generator cannot be determined",
                 f"kind: {source.object.kind} {source.text('path')}",
                 elsewhere=True,
             )
@@ -152,10 +152,10 @@ class NonFluxReader:
             pass  # A `ref` source only provides values files to another source.
         elif path not in files.folders:
             self._record_unread(
-                source, "path", f"the path {path} of {source.object} is no folder of the repository", None
+                source, "path", f"the path {path} of {source.object} is not a folder in the repository", None
             )
         elif "plugin" in source.body and path not in self._known.names and path not in self._helm.own:
-            self._record_unread(source, "plugin", "a plugin renders it, and none is run", None)
+            self._record_unread(source, "plugin", "it is rendered by a plugin, and plugins are not run", None)
         elif path in self._helm.own and path not in self._known.names:
             return self._read_chart_source(source, path)
         else:

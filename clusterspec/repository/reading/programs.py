@@ -155,17 +155,18 @@ class Runner:
 
 def _read_result(program: str, status: int, stdout: IO[bytes], stderr: IO[bytes]) -> Rendered:
     if os.fstat(stdout.fileno()).st_size >= limits.LARGEST_RENDER:
-        return Rendered(error=f"its render is above the limit of {limits.LARGEST_RENDER >> 20} MiB")
+        return Rendered(error=f"the rendered output is above the limit of {limits.LARGEST_RENDER >> 20} MiB")
     stdout.seek(0)
     stderr.seek(0)
     if status == 0:
         return Rendered(stdout.read().decode("utf-8", "replace"))
     message = stderr.read(_MAX_ERROR_BYTES).decode("utf-8", "replace")
     if "out of memory" in message or "cannot allocate memory" in message:
-        message = f"its render is above the limit of {limits.RENDER_MEMORY >> 20} MiB of memory"
+        message = f"rendering is above the limit of {limits.RENDER_MEMORY >> 20} MiB of memory"
     if status in (-signal.SIGKILL, -signal.SIGXCPU):
         message = (
-            f"{program} was killed; a render has {limits.RENDER_PROCESSOR_SECONDS} seconds of processor time"
+            f"{program} was killed; rendering is limited to {limits.RENDER_PROCESSOR_SECONDS} "
+            "seconds of CPU time"
         )
     return Rendered(error=message.strip() or f"{program} ended with the status {status}")
 

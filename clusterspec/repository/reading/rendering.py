@@ -81,7 +81,7 @@ class Rendering:
         try:
             parsed = [body for _, body in yamls.parse(text)]
         except yaml.YAMLError as error:
-            reason = f"what was rendered for {renderer} is not read: {yamls.describe_error('', error)}"
+            reason = f"the rendered output of {renderer} cannot be parsed: {yamls.describe_error('', error)}"
             self.record_unread(Unread(place, "rendered", reason, text, renderer=renderer))
             return ()
         objects = kustomize.objects(parsed, self._sources, renderer, files or self.files)

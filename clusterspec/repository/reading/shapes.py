@@ -71,8 +71,8 @@ def find_type_errors(objects: Iterable[Object]) -> Iterator[Unread]:
                         (word for kind, word in _TYPE_NAMES.items() if isinstance(value, kind)), "a number"
                     )
                     reason = (
-                        f"{'.'.join(map(str, path))} of {obj} is {actual_type}, where "
-                        f"{_TYPE_NAMES[expected_type]} belongs"
+                        f"{'.'.join(map(str, path))} of {obj} is {actual_type}, but this field must be "
+                        f"{_TYPE_NAMES[expected_type]}"
                     )
                     text = f"apiVersion: {obj.api_version}\nkind: {obj.kind}\n{value}"
                     yield Unread(obj.at(*path), "rendered", reason, text, renderer=obj.renderer)

@@ -73,7 +73,7 @@ def read(files: Files, blocks: tuple[Block, ...]) -> Scripts:
             unread.append(Unread(place, "shell", str(error), text))
         else:
             if root.has_error and (reason := _check_bash_syntax(text)):
-                unread.append(Unread(place, "shell", f"it is not a script for Bash: {reason}", text))
+                unread.append(Unread(place, "shell", f"it is not a valid Bash script: {reason}", text))
     return Scripts(tuple(scripts), tuple(unread))
 
 

@@ -61,14 +61,16 @@ class Variables:
             parts.append(text[match.start() : offset] if value is None else value)
             size += len(parts[-1])
             if size > limits.LARGEST_RENDER:
-                raise BadSubstitution("its variables grow above the limit of a render")
+                raise BadSubstitution(
+                    "variable substitution grows the output above the limit for rendered manifests"
+                )
         return "".join(parts) + text[offset:]
 
     def _expand_variable(self, text: str, offset: int, depth: int) -> tuple[str | None, int]:
         """Evaluate the variable at an offset. Return its value (None if unknown) and its end offset."""
         head = _HEAD.match(text, offset)
         if head is None or depth > limits.DEEPEST or (head[1] and head[3]):
-            raise BadSubstitution("a ${ begins no variable that Flux understands; write $${ to keep it")
+            raise BadSubstitution("a ${ does not start a valid Flux variable; write $${ to escape it")
         length, name, operator = head.groups()
         arguments: list[str | None] = []
         offset = head.end()
@@ -132,7 +134,7 @@ def _take_substring(value: str, position: str, length: str) -> str:
 
 def _trim_pattern(operator: str, value: str, pattern: str) -> str:
     if len(value) + len(pattern) > _LONGEST_TRIMMED:
-        raise BadSubstitution(f"a variable is trimmed that is longer than {_LONGEST_TRIMMED} characters")
+        raise BadSubstitution(f"a variable is too long to trim; the limit is {_LONGEST_TRIMMED} characters")
     sizes = range(1, len(value) + 1)
     for size in reversed(sizes) if operator[1:] else sizes:
         cut, rest = (value[:size], value[size:]) if operator[0] == "#" else (value[-size:], value[:-size])

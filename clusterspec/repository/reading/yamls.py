@@ -58,11 +58,11 @@ def parse(text: str) -> Iterator[tuple[int, Any]]:
     try:
         loader = Loader(_without_schemas(text))
     except UnicodeEncodeError:
-        raise yaml.YAMLError("it has a character that is no Unicode") from None
+        raise yaml.YAMLError("it has a character that is not valid Unicode") from None
     try:
         yield from _build_documents(loader.get_event)
     except UnicodeDecodeError:
-        raise yaml.YAMLError("an escape in it is no Unicode") from None
+        raise yaml.YAMLError("it has an escape sequence that is not valid Unicode") from None
     finally:
         loader.dispose()
 
@@ -118,7 +118,9 @@ def _build_documents(next_event: Any) -> Iterator[tuple[int, Any]]:  # noqa: C90
             deepest = max(deepest, outer)
         elif kind is yaml.AliasEvent:
             if event.anchor not in anchors:
-                raise ComposerError(None, None, "an alias has no finished anchor before it", event.start_mark)
+                raise ComposerError(
+                    None, None, "an alias refers to an undefined or enclosing anchor", event.start_mark
+                )
             value, size, height = anchors[event.anchor]
             count, aliased, deepest = count + size, aliased + size, max(deepest, len(stack) + height)
             if aliased > limits.MOST_ALIASED:
@@ -140,7 +142,7 @@ def _build_documents(next_event: Any) -> Iterator[tuple[int, Any]]:  # noqa: C90
         elif key is _NO_KEY:
             if isinstance(value, Map | Seq):
                 # "{{ name }}" of a template is a mapping in a mapping for YAML.
-                problem = "a mapping or a list stands where a key belongs"
+                problem = "a mapping or a list is used as a key"
                 raise ComposerError(None, None, problem, event.start_mark)
             # Kubernetes supports only string keys.
             key, key_line = str(value), line

@@ -72,8 +72,8 @@ def _check_missing_generator(
     )
     earlier = repo.earlier.supplies if repo.earlier else ()
     if similar or any(name in old_supply.deliveries.artifacts for old_supply in earlier):
-        message = f"no ArtifactGenerator makes its source {name}" + "".join(
-            f", and there is {other}" for other in similar[:1]
+        message = f"no ArtifactGenerator produces its source {name}" + "".join(
+            f"; similar name: {other}" for other in similar[:1]
         )
         unread = next((unreadable for unreadable in repo.unread if unreadable.place == place), None)
         yield Violation(place, str(obj), message, "the name of an artifact", cause=name, unread=unread)

@@ -18,9 +18,9 @@ from clusterspec.repository.rules._gaps import Rendered, ref_of
 from clusterspec.repository.values import Object, get, maps, walk
 
 CHART, OPERATOR, UNREAD, BY_HAND = (
-    "a chart from elsewhere",
+    "an external chart",
     "an operator",
-    "something unread",
+    "an unreadable file",
     "a person or a script",
 )
 _COMMON_KINDS = frozenset(

@@ -18,8 +18,8 @@ def find_wrong_paths(repo: Repository) -> Iterator[Violation]:
             continue
         similar = sorted(folder for folder in repo.files.folders if _spelling.is_one_edit_away(path, folder))
         if similar or (repo.earlier and path in repo.earlier.files.folders):
-            message = f"its path {path} is no folder of the repository" + "".join(
-                f", and there is {folder}" for folder in similar[:1]
+            message = f"its path {path} is not a folder in the repository" + "".join(
+                f"; similar name: {folder}" for folder in similar[:1]
             )
             yield Violation(place, str(referrer), message, "the path of a folder", cause=path, unread=unread)
 

@@ -55,7 +55,11 @@ class ReferenceChecker:
     def findings(self) -> Iterator[Violation | Unsure]:
         """Yield at most one finding per unresolved reference."""
         for obj in self._rendered.malformed:
-            yield Unsure(obj.at(), str(obj), "what it refers to: a field is missing, or has the wrong type")
+            yield Unsure(
+                obj.at(),
+                str(obj),
+                "cannot determine its references: a field is missing or has the wrong type",
+            )
         for gap in self._gaps:
             if gap.lacks != _gaps.OBJECT:
                 yield from _report_missing_part(gap)
@@ -200,13 +204,18 @@ class ReferenceChecker:
             _may_become(ref, target) for ref in (target, *same_kind) if PLACEHOLDER.search(f"{ref} {target}")
         ):
             return Unsure(
-                gap.place, user, f"whether there will be a {target}: a name has a variable", "variable"
+                gap.place,
+                user,
+                f"cannot determine whether {target} will exist: a name contains a variable",
+                "variable",
             )
         if target not in self._known_makers:
             self._known_makers[target] = self._find_creator(gap)
         if maker := self._known_makers[target]:
             # The baseline ignores the text from ": not rendered here" on, which depends on other manifests.
-            reason = f"whether {maker.sort} makes the {target}: not rendered here: {maker.said}"
+            reason = (
+                f"cannot determine whether {maker.sort} creates the {target}: not rendered here: {maker.said}"
+            )
             return None if maker.certain else Unsure(gap.place, user, reason, "maker")
         return _report_missing_object(
             gap,
@@ -306,7 +315,7 @@ class ReferenceChecker:
 def _report_missing_object(gap: Gap, similar: str) -> Violation:
     message = (
         f"it needs {gap.target} for {gap.where}, which nothing defines"
-        + f", and there is {similar}" * bool(similar)
+        + f"; similar name: {similar}" * bool(similar)
     )
     expected = f"an applied {gap.target.kind} with that name, or a reference to an existing one"
     return Violation(gap.place, str(gap.user), message, expected, cause=str(gap.target))
@@ -326,8 +335,8 @@ def _report_missing_part(gap: Gap) -> Iterator[Violation]:
     yield Violation(
         gap.place,
         str(gap.user),
-        f"it needs the {gap.lacks} {gap.wanted} of {gap.target} for {gap.where}"
-        f", and there is only {join_with_and(list(gap.offered))}",
+        f"it needs the {gap.lacks} {gap.wanted} of {gap.target} for {gap.where}, but that "
+        f"object only has {join_with_and(list(gap.offered))}",
         f"a {gap.lacks} that the {gap.target.kind} has",
         cause=f"{gap.target} {gap.lacks}",
     )

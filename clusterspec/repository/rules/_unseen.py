@@ -23,7 +23,7 @@ def unless_source_unread(repo: Repository, violation: Violation, kind: str, name
         return violation
     if _spelling.find_intended_name(repo, name, {obj.name for obj in repo.kinds(kind)}, violation.place.file):
         return violation
-    reason = f"whether {maker} makes the {kind} {name}"
+    reason = f"cannot determine whether {maker} creates the {kind} {name}"
     return Unsure(violation.place, violation.object, reason, cause=f"{kind} {name}")
 
 
@@ -40,7 +40,7 @@ def find_unrendered_creators(repo: Repository, kind: str, name: str) -> Iterator
         if may_define(unread, kind, name) and (
             not is_unapplied or unread.text is None or name_pattern.search(unread.text)
         ):
-            yield f"what is unread at {unread.place.file}"
+            yield f"the unread input at {unread.place.file}"
 
 
 def may_define(unread: Unread, kind: str, name: str) -> bool:

@@ -37,7 +37,9 @@ def _check_sysctl(server: Server) -> Iterator[Violation]:
         server, ("spec", "securityContext", "sysctls"), "podSecurityContext", "sysctls"
     )
     if {str(sysctl.get("value")) for sysctl in maps(sysctls) if sysctl.get("name") == SYSCTL} != {"1"}:
-        yield Violation(place, server.said, f"its pods are not given {SYSCTL}", f"the sysctl {SYSCTL} = 1")
+        yield Violation(
+            place, server.said, f"its pods do not set the sysctl {SYSCTL}", f"the sysctl {SYSCTL} = 1"
+        )
 
 
 def _get_pod_setting(server: Server, inside: tuple[str, ...], *values: str) -> tuple[Any, Place]:
@@ -64,7 +66,7 @@ def _has_cilium(repo: Repository) -> bool:
 
 
 def _check_traffic_policy(repo: Repository, server: Server) -> Iterator[Violation]:
-    message = "externalTrafficPolicy is Local, so the VIP answers only at the node of the pod"
+    message = "externalTrafficPolicy is Local, so the VIP only responds on the node that runs the pod"
     for service in _powerdns.services(repo, server):
         if (
             service.get("spec", "externalTrafficPolicy") == "Local"
@@ -98,7 +100,7 @@ def _check_pod_security(repo: Repository, server: Server) -> Iterator[Violation]
             yield Violation(
                 namespace.at("metadata", "labels"),
                 str(namespace),
-                f"{message}, and the sysctl needs privileged",
+                f"{message}, but the sysctl requires the privileged level",
                 f"{PRIVILEGED}: privileged",
             )
 
@@ -147,7 +149,7 @@ def _check_kubelet(repo: Repository, server: Server) -> Iterator[Violation]:
     keys = (str(path) for source in (*repo.documents, *repo.blocks) for path, _ in walk(source.body))
     texts = (text for _, text in _words.list_all_strings(repo))
     if machines and not any("allowed-unsafe-sysctls" in text for text in chain(texts, keys)):
-        message = f"no machine's kubelet allows {SYSCTL}, and refuses its pods"
+        message = f"no kubelet allows the sysctl {SYSCTL}, so its pods are rejected"
         yield Violation(
             server.place, server.said, message, f"allowed-unsafe-sysctls: {SYSCTL} in the machines' kubelets"
         )

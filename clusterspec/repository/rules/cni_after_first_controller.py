@@ -44,7 +44,7 @@ def _check_release(repo: Repository, release: Block, resources: dict[str, Block]
         yield Violation(
             release.at("depends_on"),
             str(release),
-            "it depends on nothing that waits for the API",
+            "none of its dependencies waits for the API server",
             "depends_on with a resource that waits for the API server on the first control-plane node",
         )
     for gate in gates:

@@ -18,7 +18,7 @@ def check(repo: Repository) -> Iterator[Violation]:
         for obj in cluster.kinds(*KINDS):
             if obj.namespace == "kube-system" and obj.name in {"coredns", "kube-dns"}:
                 yield Violation(
-                    obj.at("metadata", "name"), str(obj), "Flux writes it, and so does Talos", SATISFIES
+                    obj.at("metadata", "name"), str(obj), "both Flux and Talos manage it", SATISFIES
                 )
         for release in repo.releases_in(cluster):
             if _charts.name_of(release) == "coredns" and release.namespace == "kube-system":

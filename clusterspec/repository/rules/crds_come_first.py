@@ -79,16 +79,21 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
                 repo, {key, *ancestors, *before[key], *_children(cluster, before[key])}, group
             ):
                 reason = (
-                    f"not all of what comes before Kustomization {renderer} was read; it may define {group}"
+                    f"some dependencies of Kustomization {renderer} could not be read; they may define "
+                    f"the CRDs of {group}"
                 )
                 yield Unsure(place, subject, reason, group)
             elif not any(provider.sure for provider in providers.get(group, ())) or cluster.guessed:
                 yield Unsure(
-                    place, subject, f"no manifest here is known to define the kinds of {group}", group
+                    place,
+                    subject,
+                    f"no manifest in the repository is known to define the CRDs of {group}",
+                    group,
                 )
             elif repo.once("unseen bootstrap", lambda: _has_unseen_bootstrap(repo, preinstalled)):
                 reason = (
-                    f"whether the bootstrap, which is not in the repository, defines the kinds of {group}"
+                    "cannot determine whether the bootstrap, which is not in the repository, installs "
+                    f"the CRDs of {group}"
                 )
                 yield Unsure(place, subject, reason, group, outside=True)
             else:
@@ -102,8 +107,8 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
                     place,
                     subject,
                     (
-                        f"Kustomization {renderer} uses kinds of {group}, and does not come after "
-                        f"{provider_name}, which defines them"
+                        f"Kustomization {renderer} uses CRDs of {group}, but does not wait for "
+                        f"{provider_name}, which installs them"
                     ),
                     f"a dependency on the Kustomization of {provider_name}"
                     if may_wait

@@ -76,7 +76,7 @@ def _report_missing(
         return Unsure(
             place,
             dependent,
-            f"whether the cluster of {cluster.name} has the {kind} {dependency}",
+            f"cannot determine whether the cluster of {cluster.name} has the {kind} {dependency}",
             cause=dependency,
         )
     violation = Violation(
@@ -113,7 +113,7 @@ def _walk(
             yield Violation(
                 place,
                 f"{kind} {'/'.join(key)}",
-                f"a cycle: {names}",
+                f"dependency cycle: {names}",
                 "no cycle: remove a dependency, or split out the part that the others need",
                 "cycle",
             )

@@ -35,7 +35,7 @@ def check(repo: Repository) -> Iterator[Violation]:
                     yield Violation(
                         Place(text.file, line.number),
                         f"address {address}",
-                        f"it is nowhere in the configuration, where {current_address} is",
+                        f"this address is not in the configuration, which uses {current_address}",
                         str(current_address),
                     )
 

@@ -21,13 +21,15 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
     for place, count in _find_count_gates(repo):
         if configured_count is None:
             yield Unsure(
-                place, "gate for the nodes", f"it counts {count}, and how many are made is not literal"
+                place,
+                "gate for the nodes",
+                f"it waits for {count} nodes, but the configured node count is not a literal value",
             )
         elif count != configured_count:
             yield Violation(
                 place,
                 "gate for the nodes",
-                f"it waits for {count} nodes, and {configured_count} are made",
+                f"it waits for {count} nodes, but {configured_count} are configured",
                 f"a count of {configured_count}, preferably read from a Terraform output",
             )
 

@@ -39,7 +39,7 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
             yield Violation(
                 wait.place,
                 _display_name(wait),
-                f"a gate waits in the namespace {wait.namespace}, which nothing makes",
+                f"a script waits in the namespace {wait.namespace}, which nothing creates",
                 f"the object's actual namespace{_suggest_namespaces(repo, wait)}",
             )
         elif wait.kind in MADE_BY_MANIFESTS:
@@ -48,7 +48,7 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
             yield Violation(
                 wait.place,
                 _display_name(wait),
-                "nothing makes this namespace",
+                "nothing creates this namespace",
                 "a namespace that the manifests create",
             )
     yield from _check_addresses(repo)
@@ -103,14 +103,16 @@ def _check_object(repo: Repository, wait: Wait) -> Iterator[Violation | Unsure]:
     if unknown or wait.kind == "Service":
         charts = ", ".join(sorted({candidate.chart for candidate in unknown})) or "its charts"
         yield Unsure(
-            wait.place, _display_name(wait), f"whether it will be there: not rendered here: {charts}"
+            wait.place,
+            _display_name(wait),
+            f"cannot determine whether it will exist: not rendered here: {charts}",
         )
     else:
         hint = f"; there is {', '.join(workloads)}" if workloads else ""
         yield Violation(
             wait.place,
             _display_name(wait),
-            f"nothing makes it{hint}",
+            f"nothing creates this object{hint}",
             "the name of a workload that the manifests create",
         )
 
@@ -127,12 +129,15 @@ def _check_addresses(repo: Repository) -> Iterator[Violation]:
                 if address.is_loopback or address.is_unspecified:
                     continue
                 if not any(address in network for network in known):
-                    message = f"a gate asks {address}, which is no address of the configuration"
+                    message = f"a script polls {address}, an address that is not in the configuration"
                     yield Violation(
                         command.place, f"gate for {address}", message, "an address that is configured"
                     )
                 elif address in api_vips and port not in API_PORTS and not uses_host_network:
-                    message = f"a gate asks port {port} of {address}, the VIP of the API, where nothing else listens"
+                    message = (
+                        f"a script polls port {port} of {address}, the API server VIP, where nothing else "
+                        "listens"
+                    )
                     yield Violation(
                         command.place, f"gate for {address}", message, "the address of the service itself"
                     )

@@ -30,13 +30,13 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
         )
         place = secret.at(*spec, "refreshInterval")
         if interval is None:
-            yield Unsure(place, str(secret), f"how long {configured} is")
+            yield Unsure(place, str(secret), f"cannot parse the duration {configured}")
         elif 0 < interval < YEAR:
             frequency = f"every {configured}" if configured else "every hour, which is the default"
             yield Violation(
                 place,
                 str(secret),
-                f"{random[0].kind} {random[0].name} makes a new value {frequency}",
+                f"{random[0].kind} {random[0].name} generates a new value {frequency}",
                 SATISFIES,
             )
 

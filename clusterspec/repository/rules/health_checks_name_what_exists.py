@@ -59,7 +59,7 @@ def _check_target(
         return
     if owners:
         late = "/".join(min(owners))
-        message = f"it checks {target}, which {late} brings, and does not depend on {late}"
+        message = f"it has a health check for {target}, which {late} creates, but does not depend on {late}"
         # The check passes once the other Kustomization is applied, unless that one depends on this one.
         is_minor = not all(_graph.waits_for(cluster, before, owner, kustomization.key) for owner in owners)
         expected = f"a dependency on {late}, or no such check"
@@ -74,15 +74,19 @@ def _check_target(
     elif unknown:
         names = ", ".join(sorted({candidate.chart for candidate in unknown}))
         yield Unsure(
-            target.place, str(kustomization), f"whether there will be a {target}: not rendered here: {names}"
+            target.place,
+            str(kustomization),
+            f"cannot determine whether {target} will exist: not rendered here: {names}",
         )
     elif _may_come_from_operator(cluster, target):
-        yield Unsure(target.place, str(kustomization), f"whether an operator makes the {target}")
+        yield Unsure(
+            target.place, str(kustomization), f"cannot determine whether an operator creates the {target}"
+        )
     elif kustomization.path is not None:
         violation = Violation(
             target.place,
             str(kustomization),
-            f"it checks {target}, and nothing makes that",
+            f"it has a health check for {target}, which nothing creates",
             "the name of an object that this Kustomization or one of its dependencies creates",
         )
         yield _unseen.unless_source_unread(repo, violation, target.kind, target.name)

@@ -28,11 +28,18 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
             if not request.namespace and (request.kind, request.name) in anywhere:
                 continue
             if PLACEHOLDER.search(request.name) or any("${" in name for _, name in anywhere):
-                yield Unsure(request.place, request.by, f"which issuer {request.name} will be", cause)
+                yield Unsure(
+                    request.place,
+                    request.by,
+                    f"cannot determine which issuer {request.name} resolves to",
+                    cause,
+                )
             elif maker := _find_creating_release(repo, request.name):
-                yield Unsure(request.place, request.by, f"whether {maker} makes the {cause}", cause)
+                yield Unsure(
+                    request.place, request.by, f"cannot determine whether {maker} creates the {cause}", cause
+                )
             else:
-                message = f"it asks {cause}, and there is {names}"
+                message = f"it refers to {cause}, which is not defined; defined issuers: {names}"
                 expected = "the name and kind of an issuer that is defined"
                 violation = Violation(request.place, request.by, message, expected, cause=cause)
                 yield _unseen.unless_source_unread(repo, violation, request.kind, request.name)

@@ -26,10 +26,10 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
         if _parked.is_parked(repo, kustomization.object.file):
             continue
         if folder := _find_unrooted_cluster(repo, kustomization):
-            reason = f"what points to {folder}, which lies beside the folder of a cluster"
+            reason = f"cannot determine what applies {folder}, which is next to a cluster folder"
             yield Unsure(Place(folder), f"cluster {folder}", reason)
         elif unread := next((candidate for candidate in repo.unread if _may_include(candidate)), None):
-            reason = f"whether what is unread at {unread.place.file} includes it"
+            reason = f"cannot determine whether the unread input at {unread.place.file} includes it"
             yield Unsure(
                 kustomization.object.at("metadata", "name"),
                 str(kustomization),
@@ -40,7 +40,7 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
             yield Violation(
                 kustomization.object.at("metadata", "name"),
                 str(kustomization),
-                "nothing that is applied includes this file",
+                "no applied Kustomization includes this file",
                 "this file listed in the resources of an applied kustomization, or deleted",
                 cause=kustomization.object.file,
                 habit="unlisted",

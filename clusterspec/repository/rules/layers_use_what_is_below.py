@@ -75,12 +75,13 @@ def _check_providers(
             )
             if too_early:
                 description = (
-                    "a service that GitOps brings" if name in SERVICE_PROVIDERS else "the cluster's own API"
+                    "a service deployed by GitOps" if name in SERVICE_PROVIDERS else "the cluster's own API"
                 )
                 yield Violation(
                     required.at(name),
                     f"layer {layer.name}",
-                    f"it requires the provider {name} ({description}), which layer {later:02} makes possible",
+                    f"it requires the provider {name} ({description}), which is not available until layer "
+                    f"{later:02}",
                     f"provider {name} and its resources moved to a layer after {later:02}",
                 )
 
@@ -92,7 +93,7 @@ def _check_paths(layer: Layer, block: Block) -> Iterator[Violation]:
         for path, text in strings(nested.body):
             for number in _LAYER.findall(text):
                 if int(number) > layer.number:
-                    message = f"it reads {text.strip()[:80]} of a layer that comes later"
+                    message = f"it reads {text.strip()[:80]} from a later layer"
                     yield Violation(
                         nested.at(*path), f"layer {layer.name}", message, "only paths into layers below"
                     )

@@ -31,14 +31,17 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
             place, cause = obj.at("metadata", "namespace"), f"{obj.renderer} {namespace}"
             if file := next(_mentions.find_files_creating(repo, "Namespace", namespace), None):
                 yield Unsure(
-                    place, str(obj), f"whether what {file} describes makes its namespace first", cause
+                    place,
+                    str(obj),
+                    f"cannot determine whether the steps in {file} create its namespace first",
+                    cause,
                 )
                 continue
             violation = Violation(
                 place,
                 str(obj),
-                f"only Kustomization {creator} makes its namespace, and that waits for {obj.renderer}, "
-                "which applies it: a new cluster never gets either",
+                f"only Kustomization {creator} creates its namespace, but waits for {obj.renderer}, "
+                "which applies this object: a new cluster deadlocks",
                 f"the Namespace {namespace} in {obj.renderer}, or in one that it depends on",
                 cause=f"{obj.renderer} {creator}",
             )

@@ -21,7 +21,7 @@ def check(repo: Repository) -> Iterator[Violation]:
         shared_modes = [mode for mode in claim.modes if mode in {"ReadWriteMany", "RWX"}]
         if shared_modes and not _can_share(repo, claim):
             class_description = f"the class {claim.class_name}" if claim.class_name else "the default class"
-            message = f"the claim {claim.name} asks for {shared_modes[0]} of {class_description}"
+            message = f"PVC {claim.name} requests {shared_modes[0]} from {class_description}"
             yield Violation(claim.modes_place, claim.owner, message, SATISFIES)
 
 

@@ -51,7 +51,7 @@ def _check_selections(cluster: Cluster) -> Iterator[Violation]:
         ):
             environment = "production" if match[1] == "prod" else match[1]
             if first:
-                message = f"it chooses {environment}, and {first[0]} has chosen {first[1]}"
+                message = f"it selects {environment}, but {first[0]} selects {first[1]}"
                 yield Violation(
                     kustomization.object.at("spec", "path"), str(kustomization), message, SATISFIES
                 )

@@ -19,14 +19,14 @@ def check(repo: Repository) -> Iterator[Violation]:
         for number, solver in enumerate(solvers):
             if "http01" in solver:
                 place = issuer.at("spec", "acme", "solvers", number, "http01")
-                yield Violation(place, str(issuer), "a solver http01", SATISFIES)
+                yield Violation(place, str(issuer), "it uses an http01 solver", SATISFIES)
         if not any("dns01" in entry or "http01" in entry for entry in solvers):
-            yield Violation(issuer.at("spec", "acme"), str(issuer), "no solver that can work", SATISFIES)
+            yield Violation(issuer.at("spec", "acme"), str(issuer), "it has no usable solver", SATISFIES)
     for release in repo.releases:
         for path, value in walk(release.values):
             if path and path[-1] == "http01" and isinstance(value, dict) and "solvers" in path:
                 place = release.at(*path)
-                yield Violation(place, str(release), "a solver http01 in its values", SATISFIES)
+                yield Violation(place, str(release), "its values configure an http01 solver", SATISFIES)
 
 
 def _find_acme_issuers(repo: Repository) -> Iterator[Object]:

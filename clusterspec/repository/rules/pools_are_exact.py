@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from ipaddress import IPv4Network
 from itertools import combinations
 
 from clusterspec.repository.decision import Decision, Violation
@@ -37,11 +38,7 @@ def check(repo: Repository) -> Iterator[Violation]:
 
 def _check_range(part: AddressRange) -> Iterator[Violation]:
     if part.ends is None:
-        message = (
-            f"{part.said} is no network and no range"
-            if "/" not in part.said
-            else f"{part.said} has host bits"
-        )
+        message = _describe_invalid_range(part.said)
         yield Violation(
             part.place, str(part.pool), message, "a network without host bits, or FIRST-LAST", _RANGES
         )
@@ -49,6 +46,16 @@ def _check_range(part: AddressRange) -> Iterator[Violation]:
         yield Violation(
             part.place, str(part.pool), f"{part.said} ends before it begins", "FIRST-LAST", _RANGES
         )
+
+
+def _describe_invalid_range(text: str) -> str:
+    if "/" not in text:
+        return f"{text} is not a valid IP address or range"
+    try:
+        IPv4Network(text.replace(" ", ""), strict=False)
+    except ValueError:
+        return f"{text} is not a valid CIDR"
+    return f"{text} has host bits set"
 
 
 def _check_overlaps(parts: list[AddressRange]) -> Iterator[Violation]:
@@ -76,7 +83,10 @@ def _check_auto_assign(repo: Repository, cluster: Cluster, parts: list[AddressRa
             and open_to_all
             and part.said.partition("-")[0].partition("/")[0] in requested_ips
         ):
-            message = f"its only address, {part.said}, is requested by name, and assigned to any Service (autoAssign)"
+            message = (
+                f"its only address, {part.said}, is requested explicitly, but autoAssign can give it "
+                "to any Service"
+            )
             yield Violation(
                 pool.at("spec", "autoAssign"), str(pool), message, "autoAssign: false", _AUTO_ASSIGN
             )
@@ -92,7 +102,7 @@ def _check_services(repo: Repository, cluster: Cluster, parts: list[AddressRange
             yield Violation(
                 place,
                 requester,
-                f"it asks for the pool {pool}, which is not defined",
+                f"it requests the pool {pool}, which is not defined",
                 "the name of a pool",
                 _RANGES,
             )
@@ -106,7 +116,7 @@ def _check_services(repo: Repository, cluster: Cluster, parts: list[AddressRange
                 yield Violation(
                     place,
                     requester,
-                    f"it asks for {address}, which is in no pool",
+                    f"it requests {address}, which is not in any pool",
                     "an address of a pool",
                     _RANGES,
                 )

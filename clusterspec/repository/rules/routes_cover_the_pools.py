@@ -31,7 +31,7 @@ def check(repo: Repository) -> Iterator[Violation]:
     advertised = list(dict.fromkeys(routes(repo)))
     for route in advertised:
         if route.network is None:
-            message = f"{route.said} is no network: it has host bits, or is no address"
+            message = f"{route.said} is not a valid CIDR: it is malformed or has host bits set"
             yield Violation(route.place, f"route {route.said}", message, "a network without host bits")
     networks = [entry.network for entry in advertised if entry.network]
     if not networks or len(networks) < len(advertised):
@@ -40,11 +40,11 @@ def check(repo: Repository) -> Iterator[Violation]:
     for _, pools in _pools.clusters(repo):
         for part in (part for pool in pools for part in _pools.parts(pool) if not part.is_other):
             if part.ends and not all(any(end in network for network in networks) for end in part.ends):
-                message = f"{part.said} is not covered by what is advertised: {route_list}"
+                message = f"{part.said} is not covered by the advertised routes: {route_list}"
                 yield Violation(part.place, str(part.pool), message, "a route that covers the pool")
     for vip in sorted(vips(repo)):
         if not any(vip in network for network in networks):
-            message = f"the VIP of the API, {vip}, is not covered by what is advertised: {route_list}"
+            message = f"the API server VIP {vip} is outside the advertised routes: {route_list}"
             yield Violation(
                 advertised[0].place, f"route {advertised[0].said}", message, "a route that covers the VIP"
             )

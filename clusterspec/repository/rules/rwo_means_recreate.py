@@ -132,12 +132,14 @@ def _check_deployment(
         place = workload.at("spec", "strategy") if workload.get("spec", "strategy") else workload.at("spec")
         if claim is None:
             yield Unsure(
-                place, str(workload), f"whether its claim {name} can be mounted twice: no manifest makes it"
+                place,
+                str(workload),
+                f"cannot determine whether PVC {name} can be mounted twice: no manifest defines it",
             )
         elif not {"ReadWriteMany", "ReadOnlyMany"} & set(claim.modes):
             strategy = workload.get("spec", "strategy", "type", default="RollingUpdate")
             message = (
-                f"{strategy} with the claim {name}, which is {', '.join(claim.modes) or 'ReadWriteOnce'}"
+                f"it uses {strategy} with PVC {name}, which is {', '.join(claim.modes) or 'ReadWriteOnce'}"
             )
             is_minor = _attachment.is_never_attached(repo, claim) and "ReadWriteOncePod" not in claim.modes
             yield Violation(
@@ -161,7 +163,7 @@ def _check_release(release: HelmRelease) -> Iterator[Violation | Unsure]:
     elif chart in COMMON:
         yield from _check_app_template(release)
     elif chart not in NO_DEPLOYMENT_WITH_VOLUME and (path := _find_volume_path(release)):
-        reason = f"how the chart {chart}, which is not in the repository, updates the pod with {_format_path(path)}"
+        reason = f"cannot determine how the external chart {chart} updates the pod with {_format_path(path)}"
         yield Unsure(release.at(*path), str(release), reason)
 
 
@@ -210,7 +212,7 @@ def _check_known_chart(
     yield Violation(
         release.at(*path),
         str(release),
-        f"the chart {_charts.name_of(release)} has a volume, and its Deployment is {strategy}{ignored}",
+        f"the chart {_charts.name_of(release)} has a volume, and its Deployment uses {strategy}{ignored}",
         f"{_format_path(path)}: Recreate",
         "ignored" if elsewhere else "",
         habit=_HABIT,
@@ -240,7 +242,7 @@ def _check_app_template(release: HelmRelease) -> Iterator[Violation]:
             yield Violation(
                 release.at("controllers", name, "strategy"),
                 str(release),
-                f"controller {name} is RollingUpdate, with a volume of its own",
+                f"controller {name} uses RollingUpdate and has its own volume",
                 SATISFIES,
                 habit=_HABIT,
             )

@@ -54,7 +54,8 @@ def _check_sealed_secret(
         yield Violation(
             secret.at("kind"),
             str(secret),
-            f"it is sealed, and comes after the secret store of Kustomization {after[0]}, which could have it",
+            f"it is sealed, although the secret store of Kustomization {after[0]} is ready "
+            "earlier and could provide it",
             "an ExternalSecret; or a sealed secret that layer 00 writes, if it must survive the cluster",
         )
 

@@ -28,9 +28,11 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
             if owner is cluster.root and _bootstrap_decrypts(repo, cluster):
                 continue
             if owner is cluster.root and owner.source is None:
-                yield Unsure(obj.at(), str(obj), f"whether the root {owner} decrypts it", str(owner))
+                yield Unsure(
+                    obj.at(), str(obj), f"cannot determine whether the root {owner} decrypts it", str(owner)
+                )
                 continue
-            message = f"it has no decryption, and applies {obj}, which SOPS has encrypted"
+            message = f"it applies the SOPS-encrypted {obj}, but has no spec.decryption"
             expected = (
                 "spec.decryption with the provider sops; it is not inherited from a parent Kustomization"
             )
@@ -40,9 +42,11 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
         for obj in filter(_is_encrypted, synced.objects) if "plugin" not in source.body else ():
             name = f"Application {source.name}"
             if any(_PLUGIN.search(str(document.body)) for document in repo.documents):
-                yield Unsure(source.at(), name, f"whether a plugin of Argo CD decrypts {obj}", "plugin")
+                yield Unsure(
+                    source.at(), name, f"cannot determine whether an Argo CD plugin decrypts {obj}", "plugin"
+                )
             else:
-                message = f"it applies {obj} as it is, which SOPS has encrypted"
+                message = f"it applies the SOPS-encrypted {obj} without decrypting it"
                 yield Violation(
                     source.at(), name, message, "a generator or plugin that decrypts it", cause="Argo CD"
                 )

@@ -221,7 +221,7 @@ def _scan_template_inputs(repo: Repository, releases: Iterable[HelmRelease]) -> 
                     yield Violation(
                         layer.at(*path),
                         str(release),
-                        f"{_format_path(path)} is written out in its values",
+                        f"{_format_path(path)} is in plain text in its values",
                         SATISFIES,
                         cause=_fingerprint_secret(value),
                         minor=_is_placeholder(repo, layer.at(*path).file, value),
@@ -237,7 +237,7 @@ def _scan_secret(
         (field, key, value) for field, key, value in _find_literals(obj) if is_real_secret(value)
     ]:
         cause = " ".join(_fingerprint_secret(value) for _, _, value in literals)
-        message = f"its values are written out: {', '.join(key for _, key, _ in literals)}"
+        message = f"it has unencrypted values: {', '.join((key for _, key, _ in literals))}"
         is_minor = all(
             _is_placeholder(repo, obj.file, value) or _secret_samples.is_setting(key, value)
             for _, key, value in literals
@@ -326,7 +326,7 @@ def _scan_values(
             continue
         siblings = get(merged, *path[:-1], default={}) | get(values, *path[:-1], default={})
         if setting or not _secret_names.is_name(str(path[-1]), secret, siblings):
-            place, message = at(*path), f"{setting or _format_path(path)} is written out in its values"
+            place, message = at(*path), f"{setting or _format_path(path)} is in plain text in its values"
             is_minor = (
                 _is_placeholder(repo, place.file, secret)
                 or _secret_samples.is_default(values, path, secret)
@@ -389,7 +389,7 @@ def _scan_environment(
                 and (holds_secret(_NO_LOGIN.sub("", value)) or _is_secret_setting((name,), value))
                 and is_real_secret(value)
             ):
-                place, message = obj.at(*path, "env", number), f"{name} is written out"
+                place, message = obj.at(*path, "env", number), f"{name} is in plain text"
                 is_minor = _is_placeholder(repo, obj.file, value)
                 yield Violation(
                     place, object_name, message, SATISFIES, cause=_fingerprint_secret(value), minor=is_minor
@@ -409,7 +409,7 @@ def _scan_terraform(block: Block) -> Iterator[Violation]:
             and _is_written("", value, is_sample=bool(NOT_APPLIED.search(block.file)))
         ):
             place = block.at(key if key in block.body else "default")
-            message, expected = f"{key} is written out", "a variable without a default, or Vault"
+            message, expected = f"{key} is in plain text", "a variable without a default, or Vault"
             is_minor = bool(_secret_samples.TO_CHANGE.fullmatch(value))
             yield Violation(
                 place, str(block), message, expected, cause=_fingerprint_secret(value), minor=is_minor

@@ -24,7 +24,7 @@ def check(repo: Repository) -> Iterator[Violation]:
     for external_secret in _secrets.list_external_secrets(repo):
         if _is_credential(external_secret):
             for use in _secrets.generators(external_secret):
-                message = f"{use.kind} {use.name} makes this end's credentials, and the provider has others"
+                message = f"{use.kind} {use.name} generates credentials that differ from the SSO provider's"
                 yield Violation(use.place, str(external_secret), message, SATISFIES)
     yield from _check_store_paths(repo)
     yield from _check_terraform(repo)
@@ -57,7 +57,10 @@ def _check_store_paths(repo: Repository) -> Iterator[Violation]:
         for path, place, external_secret in entries[1:]:
             if path != first:
                 yield Violation(
-                    place, str(external_secret), f"client credentials from {first} and from {path}", SATISFIES
+                    place,
+                    str(external_secret),
+                    f"the client credentials come from both {first} and {path}",
+                    SATISFIES,
                 )
 
 
@@ -69,12 +72,12 @@ def _check_terraform(repo: Repository) -> Iterator[Violation]:
         secret = block.body.get("client_secret")
         if isinstance(secret, str) and not isinstance(secret, Expression) and "${" not in secret:
             yield Violation(
-                block.at("client_secret"), str(block), "its client_secret is written out", SATISFIES
+                block.at("client_secret"), str(block), "its client_secret is in plain text", SATISFIES
             )
             continue
         random_resource = re.search(r"random_(?:password|string|id)\.\w+", str(secret))
         if random_resource and not _is_stored(repo, block, random_resource[0]):
-            message = f"{random_resource[0]} makes its secret, and nothing stores that in Vault"
+            message = f"{random_resource[0]} generates its secret, but nothing stores the secret in Vault"
             yield Violation(block.at("client_secret"), str(block), message, SATISFIES)
 
 

@@ -62,24 +62,32 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
         if repo.is_provided(f"StorageClass {name}"):
             continue
         if PLACEHOLDER.search(name):
-            yield Unsure(claim.class_place, claim.owner, f"which class {name} will be", name)
+            yield Unsure(
+                claim.class_place,
+                claim.owner,
+                f"cannot determine which StorageClass {name} resolves to",
+                name,
+            )
         elif not _is_static(repo, name):
             available = ", ".join(sorted(known))
             if storage_charts and not known:
                 yield Unsure(
                     claim.class_place,
                     claim.owner,
-                    f"whether {', '.join(storage_charts)} makes the class {name}",
+                    f"cannot determine whether {', '.join(storage_charts)} creates StorageClass {name}",
                     name,
                 )
             elif (is_usual := PREINSTALLED_CLASSES.fullmatch(name)) or _is_relied_on(repo, name):
-                reason = f"whether the cluster comes with the class {name}"
+                reason = f"cannot determine whether the cluster provides StorageClass {name}"
                 yield Unsure(claim.class_place, claim.owner, reason, name, outside=not is_usual)
             elif driver := _find_unread_driver(repo, name, known):
-                reason = f"whether {driver} makes the class {name}"
+                reason = f"cannot determine whether {driver} creates StorageClass {name}"
                 yield Unsure(claim.class_place, claim.owner, reason, name, outside=True)
             else:
-                message = f"the claim {claim.name} asks for the class {name}, and there is {available}"
+                message = (
+                    f"PVC {claim.name} requests StorageClass {name}, which is not defined; defined "
+                    f"classes: {available}"
+                )
                 expected = "the name of a defined StorageClass, or no name to use the default"
                 violation = Violation(claim.class_place, claim.owner, message, expected, cause=name)
                 yield _unseen.unless_source_unread(repo, violation, "StorageClass", name)

@@ -51,7 +51,7 @@ def _report_missing(repo: Repository, reference: SourceReference) -> Iterator[Vi
         yield Unsure(
             reference.place,
             str(reference.owner),
-            f"which {reference.kind} {reference.name} will be",
+            f"cannot determine which {reference.kind} {reference.name} resolves to",
             cause=reference.name,
         )
         return

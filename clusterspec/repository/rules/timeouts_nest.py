@@ -30,7 +30,8 @@ def check(repo: Repository) -> Iterator[Violation]:
                     yield Violation(
                         kustomization.object.at("spec", "timeout"),
                         str(kustomization),
-                        f"it gives up after {timeout:g} s, and waits for {child}, which may take {child_timeout:g} s",
+                        f"it times out after {timeout:g} s, but waits for {child}, which may take "
+                        f"{child_timeout:g} s",
                         f"a timeout of more than {child_timeout:g} s",
                         cause=_cause(kustomization, timeout, child_timeout),
                     )

@@ -50,14 +50,19 @@ def _check_undefined(cluster: Cluster, unset: Unset) -> Iterator[Violation | Uns
         if path is None:
             continue  # The variable is only in a comment of an embedded file.
         if unread:
-            yield Unsure(obj.at(*path), str(obj), f"whether {unread[0]} has the variable {name}", unread[0])
+            yield Unsure(
+                obj.at(*path),
+                str(obj),
+                f"cannot determine whether {unread[0]} defines the variable {name}",
+                unread[0],
+            )
             continue
         similar = difflib.get_close_matches(name, defined, n=1, cutoff=0.8)
         yield Violation(
             obj.at(*path),
             str(obj),
-            f"Flux replaces ${{{name}}} by nothing: Kustomization {obj.renderer} does not define it"
-            + (f", and there is {similar[0]}" if similar else ""),
+            f"Flux replaces ${{{name}}} with an empty string: Kustomization {obj.renderer} does "
+            "not define it" + (f"; similar name: {similar[0]}" if similar else ""),
             f"a variable that postBuild defines, or $${{{name}}} if the application expands it",
             cause=name if similar or name in cluster.variables else obj.file,
         )
@@ -73,7 +78,7 @@ def _check_unexpanded(cluster: Cluster, obj: Object) -> Iterator[Violation]:
                 if name in cluster.variables or obj.kind.endswith(
                     ("Ingress", "Route", "Certificate", "Gateway")
                 ):
-                    message = f"${{{name}}} stays as it is: Kustomization {obj.renderer} has no postBuild"
+                    message = f"${{{name}}} is not substituted: Kustomization {obj.renderer} has no postBuild"
                     expected = "postBuild with this variable; it is not inherited from a parent Kustomization"
                     yield Violation(obj.at(*path), str(obj), message, expected, cause=obj.renderer)
 

@@ -85,7 +85,9 @@ def _check_chart(release: HelmRelease) -> Iterator[Violation | Unsure]:
     ):
         return
     if PLACEHOLDER.search(release.version):
-        yield Unsure(release.place, str(release), f"which version {release.version} will be")
+        yield Unsure(
+            release.place, str(release), f"cannot determine which version {release.version} resolves to"
+        )
     else:
         version_text = f"version {release.version}" if release.version else "no version"
         yield Violation(
@@ -172,7 +174,7 @@ def _check_image(image: str, place: Place, object_name: str) -> Iterator[Violati
     if not PLACEHOLDER.search(image) and not _IMAGE_NAME.fullmatch(name):
         return  # A placeholder for a script, or a chart default.
     if "${" in tag and not last.startswith("$"):
-        yield Unsure(place, object_name, f"which tag the image {image} will have")
+        yield Unsure(place, object_name, f"cannot determine the tag of the image {image}")
     elif not PLACEHOLDER.search(tag or last) and (not tag or _is_floating(tag)):
         message = f"image {image}" if tag else f"image {image} without a tag"
         yield Violation(
@@ -228,7 +230,7 @@ def _check_providers(repo: Repository) -> Iterator[Violation]:
             for name, requirement in required.body.items():
                 if isinstance(requirement, dict) and not get(requirement, "version"):
                     place = required.at(name)
-                    message = "no version, and no lock file beside it"
+                    message = "it has no version constraint and no lock file"
                     yield Violation(
                         place,
                         f"provider {name} of {folder}",

@@ -18,7 +18,7 @@ def check(repo: Repository) -> Iterator[Violation]:
                 yield Violation(
                     kustomization.object.at("spec", "healthChecks"),
                     str(kustomization),
-                    f"wait: true, and {count} health check{'s' * (count != 1)} that Flux therefore ignores",
+                    f"wait: true makes Flux ignore its {count} health check{'s' * (count != 1)}",
                     "wait without healthChecks, or healthChecks without wait",
                 )
 

@@ -26,7 +26,7 @@ def check(repo: Repository) -> Iterator[Violation]:
                 yield Violation(
                     locate(*path, number, "dhcp"),
                     f"interface {name}",
-                    "an address, and dhcp: true",
+                    "it has both a static address and dhcp: true",
                     SATISFIES,
                 )
     yield from _check_terraform(repo)
@@ -46,11 +46,17 @@ def _check_terraform(repo: Repository) -> Iterator[Violation]:
         enabled_at = next((place for place, value in dhcp_settings if value == "true"), None)
         if enabled_at:
             yield Violation(
-                enabled_at, f"module {folder}", "dhcp = true, and the image has the address", SATISFIES
+                enabled_at,
+                f"module {folder}",
+                "dhcp = true, although the machine image has a static address",
+                SATISFIES,
             )
         elif not dhcp_settings:
             yield Violation(
-                texts[0][0], f"module {folder}", "DHCP is left on, and the image has the address", SATISFIES
+                texts[0][0],
+                f"module {folder}",
+                "DHCP is not disabled, although the machine image has a static address",
+                SATISFIES,
             )
 
 

@@ -78,7 +78,7 @@ def test_a_baseline_accepts_what_there_is_and_nothing_new(run, tmp_path):
     [
         ({}, "gone", "gone is not a folder"),
         ({}, "--baseline=gone.toml", "gone.toml is not a file"),
-        ({}, "--write-baseline", "no baseline is written: there is nothing to judge"),
+        ({}, "--write-baseline", "no baseline is written: there is nothing to check"),
         ({}, "--enable=only-dns", "did you mean only-dns01?"),
         ({"clusterspec-decisions.toml": 'disable = ["one-ownr"]'}, "", "did you mean one-owner?"),
         ({"clusterspec-decisions.toml": 'enable = "all"'}, "", "'enable' is not a list of strings"),

@@ -128,11 +128,11 @@ def test_what_is_delivered_is_rendered_with_its_own_files(tmp_path, case):
 @pytest.mark.parametrize(
     ("files", "place", "said"),
     [
-        (generated(IN_PLACE[:1]), "apps/wiki/kustomization.yaml:3", "does not get apps/base"),
+        (generated(IN_PLACE[:1]), "apps/wiki/kustomization.yaml:3", "cannot read apps/base"),
         (
             generated([("@repo/apps/wiki/**", "@artifact/")], "./"),
             "apps/wiki/kustomization.yaml:3",
-            "get ../base",
+            "read ../base",
         ),
         (
             generated([("@repo/apps/**", "@artifact/apps/", ["own.*"])]),
@@ -146,14 +146,18 @@ def test_what_is_delivered_is_rendered_with_its_own_files(tmp_path, case):
         ),
         (generated([("@repo/app/**", "@artifact/apps/")]), "k8s/parts.yaml:1", "copies @repo/app/**"),
         (generated([*IN_PLACE, ("@repo/gone", "@artifact/")]), "k8s/parts.yaml:1", "copies @repo/gone"),
-        (generated(IN_PLACE, asked="wkii"), "k8s/wiki.yaml:10", "makes its source wkii, and there is wiki"),
+        (
+            generated(IN_PLACE, asked="wkii"),
+            "k8s/wiki.yaml:10",
+            "produces its source wkii; similar name: wiki",
+        ),
         (sourced(sparseCheckout=["k8s"]), "k8s/wiki.yaml:8", "does not deliver the path apps/wiki"),
         (
             sourced(sparseCheckout=["apps/wiki"]),
             "apps/wiki/kustomization.yaml:3",
             "apps/base/kustomization.yaml",
         ),
-        (sourced(sparseCheckout=["apps", "gone"]), "k8s/part.yaml:1", "sparseCheckout names gone"),
+        (sourced(sparseCheckout=["apps", "gone"]), "k8s/part.yaml:1", "sparseCheckout lists gone"),
         (sourced(ignore="/*\n!/k8s"), "k8s/wiki.yaml:8", "does not deliver the path apps/wiki"),
         (sourced() | {"apps/.sourceignore": "shared.yaml"}, "apps/base/kustomization.yaml:2", "ignores it"),
         (

@@ -35,7 +35,7 @@ LOCALS = (
         ("a.yaml", f"a: &a {'x' * 100_000}\nb: [{'*a, ' * 1000}]", "aliases are above the limit"),
         ("a.yaml", "[" * 100_000, "nested too deeply"),
         ("a.yaml", "a: &a []\n" + "a: &a [*a]\n" * 200, "nested too deeply"),
-        ("a.yaml", "a: &a [*a]", "no finished anchor"),
+        ("a.yaml", "a: &a [*a]", "undefined or enclosing anchor"),
         ("a.yaml", "<<: 1", "<< takes a mapping"),
         ("a.yaml", "<<: [[a]]", "<< takes a mapping"),
         ("a.yaml", "a: \0", "not YAML"),
@@ -68,7 +68,7 @@ def test_a_slash_in_a_namespace_breaks_no_rule(tmp_path):
 
 def test_kustomize_is_not_given_a_bomb(tmp_path):
     read = repository(tmp_path, {"kustomization.yaml": resources("a.yaml"), "a.yaml": config_map("a") + BOMB})
-    assert read.unread[1].why == "it is not rendered, as a.yaml is unread"
+    assert read.unread[1].why == "it is not rendered, because a.yaml could not be read"
 
 
 def test_a_render_without_an_end_is_ended(tmp_path, monkeypatch):

@@ -175,7 +175,7 @@ def test_one_absent_object_is_one_line_at_its_name(tmp_path):
         if finding.rule == RULE
     )
     assert "intrenal" in text.splitlines()[found.line - 1]
-    assert "there is Gateway default/internal (and 1 more" in found.found
+    assert "similar name: Gateway default/internal (and 1 more" in found.found
 
 
 def test_a_file_that_its_kustomization_does_not_list_defines_nothing(tmp_path):

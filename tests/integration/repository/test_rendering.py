@@ -123,7 +123,7 @@ def test_flux_does_not_get_what_its_source_ignores(tmp_path):
     read = repository(tmp_path, files)
     assert (values(read), read.unread) == ({"one": "value"}, ())
     (unread,) = repository(tmp_path, {"apps/kustomization.yaml": resources("notes.yaml")}).unread
-    assert unread.why == "Flux does not get apps/notes.yaml: its source ignores it"
+    assert unread.why == "Flux cannot read apps/notes.yaml: its source ignores it"
 
 
 def test_clusters_without_a_bootstrap_file_are_whole_folders(tmp_path):

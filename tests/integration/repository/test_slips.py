@@ -63,7 +63,7 @@ def test_a_name_that_others_use_shows_the_slip(tmp_path):
     audit = checked(tmp_path, with_flux({**files, "apps/c.yaml": reading("registyr")}))
     (finding,) = audit.judgements["targets-exist"].findings
     assert finding.place.file == "apps/c.yaml"
-    assert finding.found.endswith("there is a reference to Secret default/registry")
+    assert finding.found.endswith("similar name: a reference to Secret default/registry")
 
 
 @pytest.mark.parametrize(("name", "mark"), [("datbaase", ""), ("queue", "?")])
@@ -109,4 +109,4 @@ def test_a_change_that_moves_a_folder_and_not_its_path(tmp_path, capfd):
     commit(tmp_path, with_flux({"apps/a.yaml": config_map("a")}))
     commit(tmp_path, {"apps/a.yaml": None, "services/a.yaml": config_map("a")})
     assert main(["decisions", str(tmp_path), "--against=HEAD~"]) == 1
-    assert "its path apps is no folder" in capfd.readouterr().out
+    assert "its path apps is not a folder" in capfd.readouterr().out

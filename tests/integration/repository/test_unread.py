@@ -49,11 +49,11 @@ def test_a_file_above_its_limit_is_unread(tmp_path, name, limit, rule):
 @pytest.mark.parametrize(
     ("files", "place", "why"),
     [
-        ({}, ".:1", "nothing to judge"),
-        ({"README.md": "# A", "ci.yaml": "a: 1"}, ".:1", "nothing to judge"),
-        (with_flux({}), "k8s/apps.yaml:8", "is no folder of the repository"),
+        ({}, ".:1", "nothing to check"),
+        ({"README.md": "# A", "ci.yaml": "a: 1"}, ".:1", "nothing to check"),
+        (with_flux({}), "k8s/apps.yaml:8", "is not a folder in the repository"),
         (with_flux({"apps/.gitkeep": ""}), "k8s/apps.yaml:8", "has no manifest"),
-        (with_flux({"apps": config_map("a")}), "k8s/apps.yaml:8", "is no folder"),
+        (with_flux({"apps": config_map("a")}), "k8s/apps.yaml:8", "is not a folder"),
         (
             {"flux/gotk-sync.yaml": SYNC},
             "flux/gotk-sync.yaml:17",
@@ -61,9 +61,21 @@ def test_a_file_above_its_limit_is_unread(tmp_path, name, limit, rule):
         ),
         (with_flux(ONE | {"k8s/b.yaml": flux("b", "../..")}), "k8s/b.yaml:8", "outside of the repository"),
         (with_flux(ONE, "  components: [../gone]\n"), "k8s/apps.yaml:8", "gone does not exist"),
-        (with_flux(ONE | {".sourceignore": "apps/"}), "k8s/apps.yaml:8", "no manifest that Flux gets"),
-        (with_flux(ONE, "  dependsOn: infra\n"), "k8s/apps.yaml:13", "is a text, where a list belongs"),
-        ({"a.yaml": deployment(more="          env: 5\n")}, "a.yaml:12", "is a number, where a list belongs"),
+        (
+            with_flux(ONE | {".sourceignore": "apps/"}),
+            "k8s/apps.yaml:8",
+            "no manifests in the source artifact",
+        ),
+        (
+            with_flux(ONE, "  dependsOn: infra\n"),
+            "k8s/apps.yaml:13",
+            "is a text, but this field must be a list",
+        ),
+        (
+            {"a.yaml": deployment(more="          env: 5\n")},
+            "a.yaml:12",
+            "is a number, but this field must be a list",
+        ),
         (
             {"a/kustomization.yaml": resources("../b"), "b/kustomization.yaml": resources("../a")},
             "a/kustomization.yaml:1",
