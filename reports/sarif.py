@@ -9,11 +9,13 @@ from __future__ import annotations
 
 import hashlib
 import json
+import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 from urllib.parse import quote
 
+from clusterspec.compat.baseline_wording import restore_released_wording
 from clusterspec.reports.model import Decision, Run, Violation
 
 SCHEMA = "https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/schemas/sarif-schema-2.1.0.json"
@@ -148,7 +150,10 @@ def message(finding: Violation) -> str:
 
 def _fingerprint(finding: Violation) -> str:
     """Identifies a violation even after its line has moved."""
-    parts = (finding.rule, finding.file, finding.object, finding.found)
+    # Code scanning tools keep dismissals by fingerprint, so rewording a message must not change the hash.
+    message, *group_suffix = re.split(r"(?= \(and \d+ more: )", finding.found, maxsplit=1)
+    released_message = restore_released_wording(finding.rule, message) + "".join(group_suffix)
+    parts = (finding.rule, finding.file, finding.object, released_message)
     return hashlib.sha256("\0".join(parts).encode()).hexdigest()[:32]
 
 

@@ -9,6 +9,7 @@ import inspect
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
+from clusterspec.compat.keywords import formerly
 from clusterspec.reports.model import Cause, Run, Scenario, Step
 
 if TYPE_CHECKING:
@@ -22,16 +23,16 @@ def with_step(run: Callable[..., Any]) -> Callable[..., Any]:
 
     @functools.wraps(run)
     def call(
-        order: NightlyConfig, *, step: str | None = None, test: bool = False, first: bool = False
+        config: NightlyConfig, *, step: str | None = None, test: bool = False, first: bool = False
     ) -> Any:
         if not step or test or first:
-            return run(order, test=test, first=first)
+            return run(config, test=test, first=first)
         from clusterspec.verify import gate
 
-        return gate.run(order, step)
+        return gate.run(config, step)
 
     vars(call)["__signature__"] = inspect.signature(call, follow_wrapped=False)
-    return call
+    return formerly(order="config")(call)
 
 
 def compared(then: PastRun, now: PastRun) -> tuple[Outcome, str]:

@@ -154,7 +154,9 @@ def _former(module: ModuleType, short: str, own: Any, name: str) -> Any:
     if name == "__all__":  # "from module import *"
         successors = (importlib.import_module(current(successor)) for successor in SPLIT.get(short, ()))
         return _public(
-            [*(key for holder in (module, *successors) for key in vars(holder)), *NAMES.get(short, ())]
+            key
+            for holder in (module, *successors)
+            for key in (*vars(holder), *NAMES.get(holder.__name__.removeprefix(PREFIX), ()))
         )
     # "from package import module" asks here first, and must go on to import it.
     if not name.startswith("__") and not PathFinder.find_spec(name, vars(module).get("__path__", [])):

@@ -25,6 +25,8 @@ def format_value(value: object) -> str:
             text = "; ".join(f"{format_value(key)}: {format_value(entry)}" for key, entry in entries)
         case AbstractSet():
             text = ", ".join(sorted(map(format_value, cast("AbstractSet[object]", value))))
+        case _ if hasattr(value, "_fields"):  # a named tuple is one value, such as a DNS record
+            text = str(value)
         case list() | tuple():
             text = ", ".join(map(format_value, cast("list[object]", value)))
         case _:

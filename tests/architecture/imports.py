@@ -22,7 +22,8 @@ COMPAT = "clusterspec.compat"
 OPEN_TO_ALL = {COMPAT, f"{COMPAT}.table", f"{COMPAT}.imports", f"{COMPAT}.scenarios"}
 """The names by which saved runs know a module, the finder, and the ids by which pins know a scenario."""
 EXCEPTIONS = {
-    # Users' baselines store hashes of the released messages.
+    # Users' baselines and SARIF fingerprints are hashes of the released messages.
+    ("clusterspec.reports.sarif", f"{COMPAT}.baseline_wording"),
     ("clusterspec.repository.baseline", f"{COMPAT}.baseline_wording"),
     # Users' kinds of faults may have the former names of their methods.
     ("clusterspec.faults.injection", f"{COMPAT}.keywords"),

@@ -44,4 +44,4 @@ FAULT = Fault(
     must_fail=("water/kettle",),
     harmless=True,
 )
-clusterspec.faults.catalogue._constants = lambda: iter((FAULT,))
+clusterspec.faults.catalogue._iter_faults = lambda: iter((FAULT,))

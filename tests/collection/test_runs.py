@@ -127,7 +127,7 @@ def refuse(*_, **__):
     raise CannotInject("the kettle is glued shut")
 
 
-faults.all_injected = refuse
+faults.inject_faults = refuse
 """
 
 

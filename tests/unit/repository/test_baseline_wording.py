@@ -10,6 +10,8 @@ from pathlib import Path
 import pytest
 
 from clusterspec.compat.baseline_wording import SHARED, load_rewordings, restore_released_wording
+from clusterspec.reports import sarif
+from clusterspec.reports.model import Violation
 from clusterspec.repository import baseline
 from clusterspec.repository.decision import Unsure
 from clusterspec.repository.rules.pools_are_exact import _describe_invalid_range
@@ -38,6 +40,13 @@ def test_sample_messages_keep_their_digests() -> None:
     samples = [json.loads(line) for line in lines]
     assert samples
     assert [[rule, message, compute_digest(rule, message)] for rule, message, _ in samples] == samples
+
+
+@pytest.mark.parametrize("suffix", ["", " (and 2 more: a, b)"])
+def test_a_reworded_message_keeps_its_sarif_fingerprint(suffix) -> None:
+    violation = Violation("waivers", "a.toml", 1, "web", f"is not needed any more: remove it{suffix}")
+    released = f"waivers\0a.toml\0web\0is not needed any more: take it away{suffix}"
+    assert sarif._fingerprint(violation) == hashlib.sha256(released.encode()).hexdigest()[:32]
 
 
 def test_no_entry_interferes_with_another() -> None:
