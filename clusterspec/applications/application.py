@@ -1,4 +1,8 @@
-"""The interface that each application adapter implements."""
+"""The interface that each application adapter implements.
+
+An adapter lets the SSO scenarios sign in to one product, such as Gitea, and inspect its accounts. The inventory, the
+TOML file that describes a cluster, lists these applications under `[relying_parties]`.
+"""
 
 from __future__ import annotations
 
@@ -62,9 +66,14 @@ class Administration(Protocol):
 
 
 class Api(Protocol):
-    """Login and account operations that need no browser. `host` is always the application's hostname.
+    """Login and account operations that need no browser.
 
-    ERRORS: maps the application's lowercase error messages to values of `Refusal.why`.
+    In all methods, `host` is the application's hostname, `walker` is an HTTP client with a cookie jar, and `party`
+    holds the application's OIDC client settings from the inventory.
+
+    Attributes:
+        ERRORS: Maps the application's lowercase error messages to the reasons for a rejected login (`Refusal.why`).
+
     """
 
     ERRORS: Mapping[str, str]
@@ -87,7 +96,16 @@ class Api(Protocol):
     def account(
         self, vantage: Vantage, host: str, username: str, access: Access | None, roots: Path | None
     ) -> Account | None:
-        """Return an account by its username; None if there is none. Raises CannotObserve."""
+        """Return an account by its username, or None if it does not exist. Raises CannotObserve.
+
+        Args:
+            vantage: The machine from which the request is sent.
+            host: The application's hostname.
+            username: The name of the account.
+            access: The administrator's credential, or None if none is available.
+            roots: A PEM file of trusted CAs, or None for the system trust store.
+
+        """
         ...
 
     def remove(self, administration: Administration, username: str) -> None:
@@ -99,11 +117,15 @@ class Api(Protocol):
 class SignIn:
     """The application's typical SSO configuration, used to generate a draft inventory.
 
-    start, back: the paths of ``login_start`` and ``redirect_uri``; {source} is the name of the login source.
-    username_claim: the OIDC claim that usually holds the username.
-    settings: for each ``[relying_parties]`` key, and for "source", where to find the value in the application's
-    settings. The first regular expression matches the end of the setting's name. An optional second one extracts the
-    value with its capture group.
+    Attributes:
+        start: The URL path that starts a login (`login_start`). `{source}` stands for the name under which the
+            identity provider is configured in the application.
+        back: The URL path of the OIDC callback (`redirect_uri`). It may also contain `{source}`.
+        username_claim: The OIDC claim that usually holds the username.
+        settings: For each `[relying_parties]` key, and for "source", the regular expressions that find the value in
+            the application's settings. The first matches the end of the setting's name. An optional second one
+            extracts the value with its capture group.
+
     """
 
     start: str
@@ -116,19 +138,25 @@ class SignIn:
 class Application:
     """An application that users sign in to.
 
-    name: the product name. In lowercase, it is the subpackage name and the key in ``[relying_parties]``.
-    credential: the ``[credentials]`` entry used to read accounts; "" if accounts are publicly readable.
-    removal_credential: the entry used to remove accounts, if it differs from `credential`.
-    administrator: the default username for the credential; "" if the credential is a token.
-    username: the application's username format, with {name} and {domain} placeholders.
-    records: the fields that an account record has: `EMAIL`, `ROLE`, `SOURCE`.
-    no_admin_group: the reason why the application does not support an admin group; "" if it does.
-    checks_audience: the application rejects an ID token for another audience with a recognizable error.
-    ends_session_by: the user action that invalidates the session's cookies or token.
-    cookies: the names of the session cookies, whose values are redacted.
-    open_to: yields a finding for each action that an anonymous user can perform. It creates nothing.
-    settings: returns the settings stored inside the application, without secrets.
-    ends: yields the expiry dates of the API tokens that the application has issued.
+    Attributes:
+        name: The product name. In lowercase, it is the subpackage name and the key in `[relying_parties]`.
+        api: The login and account operations over plain HTTP.
+        pages: The login operations in a browser.
+        sign_in: The typical SSO configuration.
+        credential: The `[credentials]` entry used to read accounts; "" if accounts are publicly readable.
+        removal_credential: The entry used to remove accounts, if it differs from `credential`.
+        administrator: The default username for the credential; "" if the credential is a token.
+        username: The application's username format, with {name} and {domain} placeholders.
+        records: The optional fields that the application stores for an account: `EMAIL`, `ROLE`, `SOURCE`.
+        no_admin_group: The reason why the application does not support an admin group; "" if it does.
+        checks_audience: Whether the application rejects an ID token for another audience with a recognizable error.
+        ends_session_by: The user action that invalidates the session's cookies or token.
+        cookies: The names of the session cookies, whose values are redacted.
+        open_to: A function that yields a finding for each action that an anonymous user can perform. The function
+            creates nothing in the application.
+        settings: A function that returns the settings stored inside the application, without secrets.
+        ends: A function that yields the expiry dates of the API tokens that the application has issued.
+
     """
 
     name: str

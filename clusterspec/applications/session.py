@@ -53,12 +53,18 @@ class Login:
 
 @dataclass(frozen=True, slots=True)
 class Session:
-    """An API session with one application. Requests time out after 30 s, and a failed request raises `Found`.
+    """An API session with one application.
 
-    application: the application's inventory key, such as "gitea".
-    headers: the headers that carry the user's token, if any.
+    Requests time out after 30 s. A failed request raises `Found`, an exception that carries findings. The `act`
+    argument of each method describes the action, completing the sentence "a user cannot …".
 
-    The `act` argument of each method describes the action, completing the sentence "a user cannot …".
+    Attributes:
+        application: The application's key in the inventory, such as "gitea".
+        host: The application's public hostname.
+        vantage: The machine from which requests are sent.
+        roots: A PEM file of trusted CAs, or None for the system trust store.
+        headers: The headers that carry the user's token, if any.
+
     """
 
     application: str

@@ -11,11 +11,13 @@ if TYPE_CHECKING:
 
 
 class _Party(Protocol):
+    """The OIDC client settings of one application (an OIDC relying party)."""
     @property
     def admin_group(self) -> str | None: ...
 
 
 class _Inventory(Protocol):
+    """The required parts of the inventory, the file that describes a cluster."""
     @property
     def relying_parties(self) -> Mapping[str, _Party]: ...
     @property
@@ -25,10 +27,14 @@ class _Inventory(Protocol):
 def get_unsupported_reason(
     name: str, inventory: _Inventory, *, client: bool = False, admin_group: bool = False
 ) -> str:
-    """Return why a scenario cannot run for an application such as "Gitea", or "" if it can.
+    """Return why a scenario cannot run for an application, or "" if it can.
 
-    client: the scenario needs the application's OIDC client secret.
-    admin_group: the scenario needs an admin group.
+    Args:
+        name: The product name, such as "Gitea".
+        inventory: The description of the cluster.
+        client: Whether the scenario needs the application's OIDC client secret.
+        admin_group: Whether the scenario needs a group whose members become administrators.
+
     """
     slug = name.lower()
     party = inventory.relying_parties.get(slug)

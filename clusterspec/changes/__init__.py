@@ -1,4 +1,10 @@
-"""Detects cluster changes between two runs, and links them to failures and Git commits."""
+"""Detects cluster changes between two runs, and links them to failures and Git commits.
+
+A fingerprint is the record of the desired state of all cluster objects that is saved with a run. `take` builds one
+from a live cluster, `of_objects` and `of_snapshot` build one from objects that were already read, and `of_run` loads
+one from a saved run. `differences` compares two fingerprints, `path` lists an object's transitive dependencies,
+`changed_on_path` returns the changes to those dependencies, and `blame` finds the commit behind a change.
+"""
 
 from __future__ import annotations
 

@@ -14,7 +14,14 @@ from clusterspec.jsonobjects import JsonObject
 
 @dataclass(frozen=True, slots=True)
 class Copy:
-    """One copy operation of an ArtifactGenerator. `pattern` is a file, a directory or a glob."""
+    """One copy operation of an ArtifactGenerator.
+
+    Attributes:
+        pattern: The source file, directory or glob.
+        to: The destination path in the artifact.
+        excluded: Globs of the files that are not copied.
+
+    """
 
     pattern: str
     to: str
@@ -41,7 +48,7 @@ class Copy:
 
 
 Route = tuple[Copy, ...]
-"""The copy operations from the repository to the artifact; empty for the repository itself."""
+"""A chain of copy operations that leads from the repository to the artifact; empty if files keep their paths."""
 
 
 class Artifact:
@@ -49,16 +56,16 @@ class Artifact:
 
     def __init__(self, checkout: Checkout, routes: Sequence[Route]) -> None:
         self._checkout, self._routes = checkout, routes
-        self._places: dict[str, dict[str, list[tuple[int, str]]]] = {}
+        self._trees_by_commit: dict[str, dict[str, list[tuple[int, str]]]] = {}
 
     def tree(self, commit: str) -> dict[str, list[tuple[int, str]]]:
         """Map each artifact path to the files copied or merged there, as (route index, source file)."""
-        if commit not in self._places:
+        if commit not in self._trees_by_commit:
             places: dict[str, list[tuple[int, str]]] = {}
             for place, number, file in self._list_copied_files(commit):
                 places.setdefault(place, []).append((number, file))
-            self._places[commit] = places
-        return self._places[commit]
+            self._trees_by_commit[commit] = places
+        return self._trees_by_commit[commit]
 
     def manifests(self, commit: str, file: str) -> list[JsonObject] | None:
         """Return the YAML documents at an artifact path."""

@@ -46,7 +46,7 @@ class Checkout:
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
-        self._answers: dict[tuple[str, ...], bytes | None] = {}
+        self._output_cache: dict[tuple[str, ...], bytes | None] = {}
         self._manifests: dict[str, list[JsonObject] | None] = {}
         self._trees: dict[str, dict[str, str]] = {}
 
@@ -103,8 +103,8 @@ class Checkout:
         return self._manifests[blob]
 
     def _git(self, *arguments: str) -> bytes:
-        if arguments not in self._answers:
-            # A partial clone would fetch what it lacks.
+        if arguments not in self._output_cache:
+            # Forbid all protocols, because a partial clone would otherwise fetch missing objects.
             command = ["git", "-c", "protocol.allow=never", "-C", str(self.folder), *arguments]
             environment = {name: value for name, value in os.environ.items() if name != "GIT_DIR"}
             try:
@@ -113,8 +113,8 @@ class Checkout:
                 )
             except (OSError, subprocess.SubprocessError) as error:
                 raise GitFailed(f"git {arguments[0]} failed in {self.folder}") from error
-            self._answers[arguments] = None if process.returncode else process.stdout
-        if (output := self._answers[arguments]) is None:
+            self._output_cache[arguments] = None if process.returncode else process.stdout
+        if (output := self._output_cache[arguments]) is None:
             raise GitFailed(f"git {arguments[0]} failed in {self.folder}")
         return output
 

@@ -1,4 +1,8 @@
-"""Finds the commit that introduced a change, and the command that reverts it."""
+"""Finds the commit that introduced a change, and the command that reverts it.
+
+A change is a `Difference` in one cluster object between two runs. Each commit that GitOps applied between the runs is
+rated with a `Touch` value, which says whether the commit edited the object's manifests: YES, PERHAPS or NO.
+"""
 
 from __future__ import annotations
 
@@ -116,7 +120,10 @@ def _classify_commits(
 
 
 def _has_other_candidates(touches: dict[Commit, Touch], changed: Difference) -> bool:
-    """Whether another commit may have contributed. A single field or a new file has only one author."""
+    """Return whether a commit rated PERHAPS may also have contributed to the change.
+
+    A change of a single field, or the addition or removal of an object, is attributed to one commit only.
+    """
     return Touch.PERHAPS in touches.values() and changed.action == "changed" and len(changed.fields) != 1
 
 

@@ -1,4 +1,10 @@
-"""Builds the dependency graph that a fingerprint stores: the objects that each object needs."""
+"""Builds the dependency graph of a cluster: the objects that each object needs.
+
+The graph is saved with each run, so that a failure can be linked to a change in a dependency. It is derived from
+`References`, an index in which `of` holds an object's outgoing references, `to` its incoming references, and `makers`
+the objects that generate it. A reference whose `need` is "perhaps" is only a possible dependency, such as a Service
+hostname in a configuration value. `table` and `tables` read a mapping and a list of mappings from JSON.
+"""
 
 from __future__ import annotations
 
@@ -18,7 +24,7 @@ from clusterspec.jsonobjects import JsonObject, table, tables
 CONTROLLING = ("Deployment", "StatefulSet", "DaemonSet")
 _BUILT_IN = re.compile(r"|apps|batch|policy|autoscaling|(?!gateway\.|snapshot\.)[a-z.]+\.k8s\.io")
 _WRITE_VERBS = frozenset({"*", "update", "patch"})
-# serviceMonitorSelector, ruleSelector
+# Matches a field that selects objects of one kind, such as serviceMonitorSelector or ruleSelector.
 _SELECTOR_OF_A_KIND = re.compile(r"(\w+?)(?<!Namespace)Selector")
 
 
@@ -46,7 +52,7 @@ class Dependencies:
         self._snapshot = snapshot
         self._references = snapshot.derived(References)
         self._bindings = defaultdict[Ref, list[Ref]](list)
-        self._custom = defaultdict[str, list[Ref]](list)
+        self._custom_resources = defaultdict[str, list[Ref]](list)
         for kind in ("RoleBinding", "ClusterRoleBinding"):
             for binding, item in snapshot.of(kind).items():
                 for subject in tables(item.get("subjects")):
@@ -56,7 +62,7 @@ class Dependencies:
                     )
         for ref, item in snapshot.objects.items():
             if group := group_of(item):
-                self._custom[group].append(ref)
+                self._custom_resources[group].append(ref)
         self.controllers = self._find_controllers()
 
     def calls(self, ref: Ref) -> list[Ref]:
@@ -90,7 +96,7 @@ class Dependencies:
 
     def _find_workload_dependencies(self, ref: Ref, pod: JsonObject) -> Iterator[Ref]:
         snapshot = self._snapshot
-        if ref not in self._references.of:  # it has no pods now
+        if ref not in self._references.of:  # the workload currently has no pods
             yield from (
                 reference.target
                 for reference in list_pod_references(snapshot, ref.namespace, pod)
@@ -117,7 +123,7 @@ class Dependencies:
                 everywhere = f"{match[1]}NamespaceSelector" in item["spec"]
                 yield from (
                     other
-                    for other in self._custom[group]
+                    for other in self._custom_resources[group]
                     if other.kind.lower().endswith(match[1].lower())
                     and (everywhere or other.namespace == ref.namespace)
                     and selects(table(item, "spec", field), labels(self._snapshot.get(other)))

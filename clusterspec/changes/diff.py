@@ -1,4 +1,10 @@
-"""The differences between two fingerprints of a cluster."""
+"""Compares two fingerprints of a cluster to find which objects changed, and whether GitOps changed them.
+
+A fingerprint is the record of the desired state of all cluster objects that is saved with a run. Values that may be
+secret are stored as keyed digests, which can be compared only if both fingerprints used the same key. A "scrubbed"
+fingerprint was built from a snapshot whose free-form values had already been removed.
+An applier is the Flux Kustomization, HelmRelease or Argo CD Application that applies an object.
+"""
 
 from __future__ import annotations
 
@@ -45,8 +51,8 @@ def difference(before: Fingerprint, after: Fingerprint, ref: Ref) -> Difference 
         if ref.kind == "Secret" and not (fields.WRITTEN in old.fields and fields.WRITTEN in new.fields):
             return None
         if old.fields != new.fields:
-            alike = before.scrubbed == after.scrubbed
-            changed = tuple(_diff_fields(old, new, has_digests=has_digests, alike=alike))
+            same_scrubbing = before.scrubbed == after.scrubbed
+            changed = tuple(_diff_fields(old, new, has_digests=has_digests, same_scrubbing=same_scrubbing))
         if not changed and (has_digests or not _may_differ_unseen(old, new)):
             return None
     elif (new and before.lacks(ref)) or (old and after.lacks(ref)):
@@ -75,7 +81,8 @@ def difference(before: Fingerprint, after: Fingerprint, ref: Ref) -> Difference 
 def _came_from_git(changed: Difference, before: Fingerprint, after: Fingerprint) -> bool:
     """Whether GitOps made the change. A new revision alone does not rule out another writer."""
     if sources := changed.declared_by[1:]:
-        # A chart or an operator may also change by itself; a chart in a GitRepository comes with a commit.
+        # The object is rendered by a chart or an operator, whose output can change without a commit. Blame Git only
+        # if an input object changed, or if the chart itself is stored in a GitRepository.
         old, new = (
             [side.objects.get(source, State()).fields for source in sources] for side in (before, after)
         )
@@ -99,15 +106,21 @@ def _find_other_generation(fingerprint: Fingerprint, ref: Ref) -> State | None:
     return max(others, key=lambda state: state.written, default=None)
 
 
-def _diff_fields(old: State, new: State, *, has_digests: bool, alike: bool) -> Iterator[Field]:
+def _diff_fields(old: State, new: State, *, has_digests: bool, same_scrubbing: bool) -> Iterator[Field]:
     """Yield the changed fields, metadata last.
 
-    `alike` means that both states were scrubbed in the same way, so a missing field is a real difference.
+    Args:
+        old: The object's earlier state.
+        new: The object's later state.
+        has_digests: Whether both states have digests that were made with the same key.
+        same_scrubbing: Whether both or neither of the states were scrubbed. Only then is a missing field a real
+            difference.
+
     """
     for path in sorted({*old.fields, *new.fields}, key=lambda path: (path.startswith("metadata."), path)):
         was, now = old.fields.get(path), new.fields.get(path)
         if was is None or now is None:
-            if alike:
+            if same_scrubbing:
                 yield Field(
                     path, "added" if was is None else "removed", _format_value(was), _format_value(now)
                 )
@@ -115,7 +128,7 @@ def _diff_fields(old: State, new: State, *, has_digests: bool, alike: bool) -> I
             hidden = was.startswith(HIDDEN) + now.startswith(HIDDEN)
             # If only one side hides the value, either the value or the redaction rules changed.
             was_written = (old.version, old.written) != (new.version, new.written)
-            if (alike and was_written) if hidden == 1 else (has_digests or not hidden):
+            if (same_scrubbing and was_written) if hidden == 1 else (has_digests or not hidden):
                 is_time = path == fields.WRITTEN
                 yield (
                     Field("data", "changed")
@@ -129,6 +142,7 @@ def _format_value(value: str | None) -> str:
 
 
 def _may_differ_unseen(old: State, new: State) -> bool:
+    """Return whether the object's version changed, so that a value that was not recorded may differ."""
     return bool(old.version and new.version) and old.version != new.version
 
 

@@ -2,6 +2,8 @@
 
 Names and counts in known API fields are kept, as are keywords such as `debug`. Every other value becomes a keyed
 digest. For a Secret, only the keys and the time of the last write are kept.
+
+The flattened fields are saved with each run, so that a later run can report which fields changed.
 """
 
 from __future__ import annotations
@@ -64,16 +66,20 @@ _CHOICE_FIELD = re.compile(
     r"(?i).*(?:policy|mode|level|format|strategy|interval|timeout|replicas|(?<!ac)count|memory|cpu)\]?"
 )
 _CHOICE = re.compile(rf"[a-zA-Z]{{1,12}}(?:-[a-z]{{1,12}})?|{_COUNT.pattern}")
-# --policy=sync, and in Go also -remoteWrite.url=…; but -pWORD gives a database's client its password.
+# Matches options such as --policy=sync and Go-style -remoteWrite.url=…, but not -pWORD, which passes a password to a
+# database client.
 _OPTION = re.compile(r"((?:--|-(?!p\w*(?:=|$))(?=[\w.]{3,}=))[a-z][a-zA-Z.-]{0,60})(?:=(.*))?", re.DOTALL)
 _WORD_OF_A_NAME = re.compile(r"[A-Z]?[a-z]{1,20}\d{0,4}|[A-Z]{1,20}\d{0,4}(?![a-z])|\d{1,5}")
 _NAME = re.compile(r"[\w./-]{1,100}", re.ASCII)
 _LETTERS_PER_WORD = 3
-"""Names have longer words on average, and random text has shorter ones."""
+"""The minimum average word length of an identifier. Random text, such as a token, splits into shorter words."""
 
 
 def flatten_object(ref: Ref, item: JsonObject, key: Key) -> dict[str, str]:
-    """Return the fields of an unscrubbed object. `ref` salts the digests."""
+    """Map the field paths of an object, as the API server returned it, to plain or hashed values.
+
+    `key` is the HMAC key for the digests, and the object's identity `ref` salts them.
+    """
     metadata = table(item, "metadata")
     declared = {name: value for name, value in item.items() if name not in _NOT_DECLARED}
     annotations = {
@@ -103,7 +109,7 @@ def last_write(item: JsonObject) -> tuple[str, str]:
 
 
 def _owns_declared_fields(entry: JsonObject) -> bool:
-    # A snapshot has the names of the fields in a list.
+    # The API lists managed fields under `fieldsV1`; a saved snapshot lists their names under `fields`.
     top_level_fields = [*(top[2:] for top in table(entry, "fieldsV1")), *(entry.get("fields") or ())]
     return any(str(top).partition(".")[0] not in _NOT_DECLARED for top in top_level_fields)
 
@@ -236,6 +242,7 @@ def _join_path(names: tuple[str, ...]) -> str:
 
 
 def _is_public(names: tuple[str, ...], value: object, value_text: str) -> bool:
+    """Return whether a value is safe to store in plain text."""
     field = names[-1]
     if isinstance(value, bool):
         return True

@@ -1,4 +1,8 @@
-"""Saves and loads a fingerprint as gzipped JSON in the run directory."""
+"""Saves and loads a fingerprint as gzipped JSON in the run directory.
+
+A fingerprint is the record of the desired state of all cluster objects that is saved with a run. Later runs compare
+their own fingerprint with it to find changes. `model.Fingerprint` describes the keys of the file.
+"""
 
 from __future__ import annotations
 
@@ -94,6 +98,7 @@ def _adapter() -> TypeAdapter[Fingerprint]:
 
 
 def _parse_refs(document: dict[str, Any]) -> dict[str, Any]:
+    """Convert the object names in a stored document back into `Ref` values."""
     def state(stored: dict[str, Any]) -> dict[str, Any]:
         edges = {name: [*map(Ref.read, stored.get(name, ()))] for name in ("uses", "calls")}
         return {

@@ -1,4 +1,11 @@
-"""Builds a fingerprint, the record of a cluster's desired state, from raw objects and their snapshot."""
+"""Builds a fingerprint, the record of a cluster's desired state, from raw objects and their snapshot.
+
+Fingerprints of two runs are compared to find changes. A snapshot holds the cluster's objects after scrubbing, which
+removes values that may be secret. To detect changes in those values too, they are hashed with a secret key before the
+objects are scrubbed.
+
+An applier is the Flux Kustomization, HelmRelease or Argo CD Application that applies an object.
+"""
 
 from __future__ import annotations
 
@@ -53,7 +60,15 @@ def of_objects(
     taken: datetime | None = None,
     complete: Mapping[str, Iterable[str]] | None = None,
 ) -> Fingerprint:
-    """Return the fingerprint of unscrubbed objects. See `health.of_objects` for `taken` and `complete`."""
+    """Return the fingerprint of objects that have not been scrubbed.
+
+    Args:
+        items: The Kubernetes objects.
+        secret: The HMAC key for values that may be secret.
+        taken: The time at which the objects were read.
+        complete: For each kind, the namespaces for which `items` contains all objects.
+
+    """
     declared = _FingerprintBuilder(secret)
     declared.read(items)
     return declared.fingerprint(files.of_objects(items, (), taken, complete))
@@ -72,7 +87,7 @@ class _FingerprintBuilder:
     def __init__(self, secret: Key) -> None:
         self._key = secret
         self._fields: dict[tuple[str, Ref], Mapping[str, str]] = {}
-        self._named: dict[Ref, list[Ref]] = {}
+        self._configs_in_args: dict[Ref, list[Ref]] = {}
         self._revisions: tuple[Revision, ...] = ()
 
     def read(self, items: Sequence[JsonObject]) -> None:
@@ -84,7 +99,7 @@ class _FingerprintBuilder:
             candidates = (
                 Ref(kind, ref.namespace, word) for word in words for kind in ("ConfigMap", "Secret")
             )
-            self._named[ref] = [setting for setting in candidates if setting in settings]
+            self._configs_in_args[ref] = [setting for setting in candidates if setting in settings]
         self._revisions = revisions.of_objects(items)
 
     def fingerprint(self, snapshot: Snapshot, *, scrubbed: bool = False) -> Fingerprint:
@@ -95,9 +110,10 @@ class _FingerprintBuilder:
             if declared is None or is_scratch(snapshot, ref):
                 continue
             metadata, applier = item["metadata"], appliers.get(ref)
-            # A chart's values configure what it renders; a Kustomization passes manifests on.
+            # A HelmRelease counts as a dependency, because its values configure the rendered objects. A Kustomization
+            # does not count, because it only passes manifests on.
             release = [applier] if applier and applier.kind == "HelmRelease" else []
-            uses = dict.fromkeys((*edges.uses(ref), *self._named.get(ref, ()), *release))
+            uses = dict.fromkeys((*edges.uses(ref), *self._configs_in_args.get(ref, ()), *release))
             written, manager = fields.last_write(item)
             objects[ref] = State(
                 fields=_drop_autoscaled_replicas(snapshot, ref, declared),
@@ -127,6 +143,7 @@ class _FingerprintBuilder:
 
 
 def _is_declared(item: JsonObject) -> bool:
+    """Return whether an object is part of the desired state, rather than transient controller output."""
     metadata, kind = table(item, "metadata"), item["kind"]
     owners = {owner.get("kind") for owner in tables(metadata.get("ownerReferences"))}
     if kind in _NEVER_DECLARED or metadata.get("generateName"):

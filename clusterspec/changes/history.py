@@ -1,4 +1,8 @@
-"""Searches the fingerprints of earlier runs to find when a failure began."""
+"""Searches the fingerprints of earlier runs to find when a failure began.
+
+A fingerprint is the record of the desired state of all cluster objects that is saved with a run. Comparing the
+fingerprints from before and after the start of a failure shows which changes may have caused it.
+"""
 
 from __future__ import annotations
 
@@ -19,7 +23,14 @@ _MAX_RUNS_BETWEEN = 50
 
 @dataclass(frozen=True, slots=True)
 class Onset:
-    """The last good run, its fingerprint, and the first bad run (None if that is the current run)."""
+    """The two runs between which a failure began.
+
+    Attributes:
+        good: The last run that did not have the failure and has a fingerprint.
+        before: The fingerprint of that run.
+        bad: The first run with the failure, or None if that is the current run.
+
+    """
 
     good: PastRun
     before: Fingerprint
@@ -27,10 +38,13 @@ class Onset:
 
 
 class PastRuns:
-    """The saved runs that precede a run. `now` is the fingerprint of the current run."""
+    """The saved runs that precede `run`, except runs with injected faults.
+
+    `out` is the directory of saved runs, and `now` is the fingerprint of the current run.
+    """
 
     def __init__(self, out: Path, run: Run, now: Fingerprint) -> None:
-        self._out, self._run, self.now = out, run, now
+        self._runs_dir, self._run, self.now = out, run, now
         self._fingerprints: dict[str, Fingerprint | None] = {}
         earlier_runs = history.query_index(
             out, lambda index: index.runs(run.cluster, run.target, before=run.id), before=run.id
@@ -40,7 +54,14 @@ class PastRuns:
     def onset(
         self, scenario: str, was_absent: Callable[[PastRun], bool], was_there: Callable[[PastRun], bool]
     ) -> Onset | None:
-        """Return when a failure of a scenario began; None if no run without it has a fingerprint."""
+        """Return when a scenario's failure began, or None if no run without the failure has a fingerprint.
+
+        Args:
+            scenario: The id of the scenario.
+            was_absent: Tests whether an earlier run is known not to have had the failure.
+            was_there: Tests whether an earlier run is known to have had the failure.
+
+        """
         bad: PastRun | None = None
         unbroken = True
         for past in self._runs:
@@ -57,7 +78,7 @@ class PastRuns:
         return None
 
     def first_with(self, onset: Onset) -> Fingerprint:
-        """Return the fingerprint of the first run with a failure; if it has none, the present one."""
+        """Return the fingerprint of the first failing run, or the current fingerprint if that run has none."""
         return (self._load_fingerprint(onset.bad.id) if onset.bad else None) or self.now
 
     def narrow_change(self, changed: Difference, onset: Onset) -> Difference | None:
@@ -73,7 +94,7 @@ class PastRuns:
             elif not _is_during(changed.at, onset.bad):
                 return None
         between = [
-            folder.name for folder in store.list_saved_runs(self._out) if onset.good.id < folder.name < until
+            folder.name for folder in store.list_saved_runs(self._runs_dir) if onset.good.id < folder.name < until
         ]
         first = onset.before
         for intermediate in filter(
@@ -91,7 +112,7 @@ class PastRuns:
     def _load_fingerprint(self, run_id: str) -> Fingerprint | None:
         """Load a run's fingerprint; None if the cluster has since been rebuilt, which changes everything."""
         if run_id not in self._fingerprints:
-            fingerprint = files.of_run(store.run_folder(self._out, run_id))
+            fingerprint = files.of_run(store.run_folder(self._runs_dir, run_id))
             self._fingerprints[run_id] = (
                 fingerprint if fingerprint and fingerprint.cluster == self.now.cluster else None
             )

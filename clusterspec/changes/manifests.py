@@ -1,4 +1,8 @@
-"""Decides from a commit's changed files whether it affects an object, without rendering manifests."""
+"""Decides from a commit's changed files whether it affects an object, without rendering manifests.
+
+This is used to find the commit behind a change in the cluster. In all functions, `changed` describes that change, and
+`changed.declared_by` lists the objects whose manifests define the changed object, such as its HelmRelease.
+"""
 
 from __future__ import annotations
 
@@ -168,7 +172,7 @@ def _changes_inclusion(
 ) -> bool:
     """Whether the commit added a new object to a kustomization, or dropped a removed object from it."""
 
-    def leads_to_it(version: str) -> bool:
+    def includes_object(version: str) -> bool:
         files = Inputs(checkout, posixpath.dirname(kustomization), [version]).namespaces
         return any(
             _classify_manifest(manifest, inputs.namespaces[file], changed) is Touch.YES
@@ -180,7 +184,7 @@ def _changes_inclusion(
         return False
     sides = (commit.parents[0], commit.id)
     having, lacking = sides if changed.action == "removed" else sides[::-1]
-    return leads_to_it(having) and not leads_to_it(lacking)
+    return includes_object(having) and not includes_object(lacking)
 
 
 def _classify_manifest(manifest: JsonObject, namespaces: set[str], changed: Difference) -> Touch:
@@ -196,15 +200,16 @@ def _classify_manifest(manifest: JsonObject, namespaces: set[str], changed: Diff
 
 
 def _match_ref(written: Ref, ref: Ref) -> Touch:
+    """Rate whether the object named in a manifest is the cluster object `ref`."""
     if written.kind != ref.kind.partition(".")[0]:
         return Touch.NO
     if written.name == ref.name:
-        # The targetNamespace of a Kustomization may move it.
+        # A Kustomization's targetNamespace may put the object into a different namespace.
         is_elsewhere = (
             ref.namespace and written.namespace not in {"", ref.namespace} and "${" not in written.namespace
         )
         return Touch.PERHAPS if is_elsewhere else Touch.YES
-    # A variable, a prefix or a suffix may make the name.
+    # The name in the cluster may result from variable substitution, a namePrefix or a nameSuffix.
     has_affix = ref.name.startswith(f"{written.name}-") or ref.name.endswith(f"-{written.name}")
     return Touch.PERHAPS if "${" in written.name or has_affix else Touch.NO
 

@@ -1,4 +1,7 @@
-"""Data classes for fingerprints (a cluster's desired state at one time) and their differences."""
+"""Data classes for fingerprints (a cluster's desired state at one time) and their differences.
+
+Each run saves a fingerprint. Comparing two fingerprints shows which objects changed between the runs.
+"""
 
 from __future__ import annotations
 
@@ -62,11 +65,17 @@ class State:
 
 @dataclass(frozen=True, slots=True)
 class Revision:
-    """The revisions of one source of a Kustomization or an Application.
+    """The revisions of one source of a Flux Kustomization or an Argo CD Application.
 
-    `applied` is the last successful revision. `attempted` is the last one tried; its objects may be in the cluster
-    even if it failed. Each is a commit hash, another source-specific revision, or "". `url` is the source URL without
-    credentials, and `path` is the directory in the source.
+    A revision is a commit hash, another source-specific identifier, or "".
+
+    Attributes:
+        applier: The Kustomization or Application.
+        applied: The last revision that was applied successfully.
+        attempted: The last revision that was tried. Its objects may be in the cluster even if the attempt failed.
+        url: The source URL without credentials.
+        path: The directory in the source.
+
     """
 
     applier: Ref
@@ -86,7 +95,7 @@ class Fingerprint:
         objects: all objects except transient ones, such as pods, and test objects.
         complete: for each kind, the namespaces that were listed completely.
         controllers: the workloads that act on the custom resources of each API group.
-        scrubbed: it was made from a snapshot, which lacks most values.
+        scrubbed: whether the fingerprint was built from a snapshot, from which most values have been removed.
         cluster: the UID of the namespace kube-system; "" if the user cannot read it.
 
     """
@@ -132,15 +141,19 @@ class Difference:
     """How one object differs between two fingerprints.
 
     Attributes:
-        fields: empty if the object was added or removed, or if only its version changed.
-        between: the times of the two fingerprints.
-        at: when it was written; by: the field manager. "" if that is not known, as for a removal.
-        applier: the Kustomization or Application that applies it, or that applies its HelmRelease.
-        declared_by: the objects whose manifests define it: itself, its HelmRelease with its values, its owner.
-        revisions: the source revisions before and after; None if they are equal, or if somebody else has
-            written the object.
-        rollout: the revision that a Deployment had before.
-        cleared: the number of other changed fields that were ruled out as the cause.
+        object: The kind, namespace and name of the object.
+        action: Whether the object was added, removed or changed.
+        fields: The changed fields. Empty if the object was added or removed, or if only its version changed.
+        between: The capture times of the two fingerprints.
+        at: The time at which the change was written; "" if unknown, as for a removal.
+        by: The field manager that wrote the change; "" if unknown.
+        applier: The Kustomization or Application that applies the object or the object's HelmRelease.
+        declared_by: The objects whose manifests define this object: first the object itself, then its owners, its
+            HelmRelease and the sources of the Helm values.
+        revisions: The source revisions before and after the change. None if they are equal, or if a client other than
+            the GitOps controller wrote the object.
+        rollout: A Deployment's rollout revision before the change.
+        cleared: The number of further changed fields that were ruled out as the cause of a failure.
 
     """
 

@@ -1,4 +1,9 @@
-"""Traces a finding to the relevant changes in its dependencies and the commit that made them."""
+"""Traces a finding to the relevant changes in its dependencies and the commit that made them.
+
+`cause` is the finding. `before` and `after` are fingerprints: records of the cluster's desired state in two runs. A
+`Blame` names the commit, or the range of commits, that made a change. An applier is a Flux Kustomization or an Argo
+CD Application.
+"""
 
 from __future__ import annotations
 
@@ -67,9 +72,10 @@ def blame_of(changes: Sequence[Difference], checkout: Checkout | None) -> Blame:
 def trace_failed_apply(
     before: Fingerprint, after: Fingerprint, cause: Cause, checkout: Checkout | None
 ) -> Origin | None:
-    """Return the origin of a revision that could not be applied, and so has changed no object; None for other causes.
+    """Return the commits behind a revision that failed to apply, or None if the finding has another cause.
 
-    The error may name the object that was refused.
+    Such a revision leaves no changed object to trace. If the error message names the objects that were rejected, the
+    commits that edited those objects are blamed; otherwise the commits that edited the applied directory.
     """
     applier = as_ref(cause.object)
     revisions = diff.find_revision_change(before, after, applier) if applier.kind in _APPLIERS else None
@@ -127,7 +133,10 @@ def _is_cosmetic_commit(checkout: Checkout, commit: Commit, changed: Difference,
 
 
 def _list_written_fields(checkout: Checkout, commit: Commit, ref: Ref) -> set[str]:
-    """Return the fields that a commit changes in the manifest of an object; none if it has no plain one."""
+    """Return the field paths that a commit changes in an object's manifest.
+
+    The result is empty if none of the commit's files contains a plain YAML manifest of the object.
+    """
     old, new = (
         {
             path: value

@@ -1,4 +1,9 @@
-"""Finds changes on a dependency path: the workloads, configuration and storage behind an object."""
+"""Finds changes on a dependency path: the workloads, configuration and storage behind an object.
+
+The dependency path of an object is the set of objects that it depends on, directly or indirectly. A distance is the
+number of dependency links that were followed. The links are read from a fingerprint, the record of the cluster's
+desired state that is saved with a run.
+"""
 
 from __future__ import annotations
 
@@ -19,13 +24,13 @@ _APPLIERS = frozenset({"Application", "HelmRelease", "Kustomization"})
 
 @dataclass(frozen=True, slots=True)
 class Start:
-    """Where a path begins.
+    """An object from which dependencies are followed.
 
     Attributes:
-        ref: an object, which need not exist, or a host: ``Ref("Host", "", "wiki.example.org")``.
-        distance: the number of hops from the failure to this start.
-        alone: do not follow dependencies, except from a host to its routes.
-        is_subject: the scenario tests this object, so it matters even if the cause is elsewhere.
+        ref: An object, which need not exist, or a hostname: ``Ref("Host", "", "wiki.example.org")``.
+        distance: The number of dependency links between the failure and this object.
+        alone: If true, include only this object and not its dependencies. A hostname still includes its routes.
+        is_subject: Whether the scenario tests this object. Its changes then matter even if the cause is elsewhere.
 
     """
 
@@ -83,7 +88,8 @@ def _list_start_dependencies(fingerprint: Fingerprint, ref: Ref, state: State) -
     elif ref.kind in _APPLIERS:
         yield from (applied for applied, other_state in objects.items() if other_state.applier == ref)
     elif ref.kind in CONTROLLING:
-        # The configuration of a controller is those of its objects that belong to no application.
+        # A controller is configured by its custom resources that are cluster-scoped or in its own namespace.
+        # Resources in other namespaces belong to applications.
         groups = {group for group, workloads in fingerprint.controllers.items() if ref in workloads}
         yield from (
             other

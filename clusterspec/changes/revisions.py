@@ -1,4 +1,8 @@
-"""Reads the revisions that Flux and Argo CD applied, and finds each object's GitOps owner."""
+"""Reads the revisions that Flux and Argo CD applied, and finds each object's GitOps owner.
+
+The revisions are saved with each run, so that a change in the cluster can be traced to a range of commits. An applier
+is the Flux Kustomization, HelmRelease or Argo CD Application that applies an object.
+"""
 
 from __future__ import annotations
 
@@ -38,6 +42,11 @@ def without_login(url: object) -> str:
 
 
 def _read_kustomization_revision(item: JsonObject, sources: Mapping[Ref, JsonObject]) -> Revision:
+    """Return a Kustomization's applied and attempted revisions, as Git commits where possible.
+
+    The source may be an artifact that a Flux ArtifactGenerator (`source.maker`) assembles by copying files. If all
+    files come from one repository, the URL and directory of that repository are returned.
+    """
     kustomization = flux.Kustomization(item)
     source = Derived(sources.get(kustomization.source, {}))
     # If the path is missing, Flux fails before it records the attempted revision.
@@ -46,7 +55,7 @@ def _read_kustomization_revision(item: JsonObject, sources: Mapping[Ref, JsonObj
     )
     last_attempt = (ends_early and source.revision) or kustomization.attempted
     applied, attempted = kustomization.applied, last_attempt
-    # An OCI artifact says from which commit it was built, but only once it is applied.
+    # Flux reports the commit from which an OCI artifact was built only after applying the artifact.
     if origin := commit_of(kustomization.applied_origin):
         applied, attempted = origin, origin if attempted == applied else attempted
     generator = Generator(sources.get(source.maker, {}) if source.maker.kind == GENERATOR else {})
@@ -96,7 +105,7 @@ def appliers(snapshot: Snapshot) -> dict[Ref, Ref]:
         for applied in gitops.list_applied_objects(snapshot, application, item)
     }
     for ref, item in snapshot.objects.items():
-        # Controllers copy labels to the objects that they make.
+        # Skip owned objects: controllers copy labels, including Flux's, to the objects that they create.
         if (applier := flux.applier(item)) and applier != ref and not item["metadata"].get("ownerReferences"):
             applier_by_ref[ref] = applier
     return applier_by_ref

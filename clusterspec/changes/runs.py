@@ -1,4 +1,8 @@
-"""Saves a run's fingerprint and annotates its failures with recent changes."""
+"""Saves a run's fingerprint and annotates its failures with recent changes.
+
+A fingerprint records the desired state of all cluster objects. Changes are found by comparing it with the
+fingerprints of earlier runs.
+"""
 
 from __future__ import annotations
 
@@ -28,10 +32,16 @@ def with_changes(
     checkouts: Sequence[Path] = (Path(),),
     starts_of: suspects.Starts = lambda _: (),
 ) -> Run:
-    """Annotate each failure with the changes to its dependencies since the earlier runs in ``out``.
+    """Annotate each failed scenario with the changes to its dependencies since earlier runs.
 
-    `checkouts` are directories that may contain the applied commits. `starts_of` returns further objects that a
-    scenario depends on, besides its causes; `clusterspec check` has none.
+    Args:
+        run: The current run.
+        fingerprint: The fingerprint of the current run.
+        out: The directory of saved runs.
+        checkouts: Git checkouts that may contain the applied commits.
+        starts_of: Returns the objects that a scenario depends on, in addition to the objects named in its diagnosis.
+            `clusterspec check` has no such objects.
+
     """
     if not any(scenario.verdict.red for scenario in run.scenarios):
         return run

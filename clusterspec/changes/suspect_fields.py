@@ -1,4 +1,8 @@
-"""Narrows changes down to the fields that could have caused a finding."""
+"""Narrows changes down to the fields that could have caused a finding.
+
+For example, if a Deployment's image and replica count both changed and its pods are in ImagePullBackOff, only the
+image remains a suspect, that is, a possible cause.
+"""
 
 from __future__ import annotations
 
@@ -45,7 +49,7 @@ _LIMIT = re.compile(r"\.resources\.limits\.(?:cpu|memory)$")
 _OPTION_OR_VARIABLE = re.compile(r"\.(?:args|command|env)\[([^]]{4,})]")
 _CONTAINER = re.compile(r"(?i)containers\[([^]]+)]\.image$")
 _REDACTED = re.compile(r"\[redacted: [^]]*]")
-"""A redaction marker. The name in it comes from clusterspec, so the program did not quote that name."""
+"""A redaction marker. clusterspec inserts the name in it, so that name does not count as the container's output."""
 _TARGET_OF_A_PROBE = re.compile(r"Probe\.\w+\.(?:port|path)$")
 
 
@@ -61,9 +65,17 @@ def is_inert(changed: Difference, field: Field) -> bool:
 def filter_relevant(
     changes: Sequence[Difference], reason: str, message: str = "", now: Fingerprint | None = None
 ) -> list[Difference]:
-    """Return the changes that could cause a finding with this reason, reduced to the relevant fields.
+    """Return the changes that could cause a finding, reduced to the relevant fields.
 
-    `message` is the finding's message. `now` identifies image pull Secrets; without it, any Secret may be one.
+    In each returned change, `cleared` counts the fields that were ruled out for this kind of finding.
+
+    Args:
+        changes: The changed objects.
+        reason: The name of the finding's rule, such as "ImagePullBackOff".
+        message: The finding's message.
+        now: The cluster's current desired state, used to identify image pull Secrets. If None, every Secret is
+            treated as a possible pull Secret.
+
     """
     suspects = _filter_fields(changes, lambda changed, field: not is_inert(changed, field))
     active = {changed.object: len(changed.fields) for changed in suspects}
@@ -95,11 +107,11 @@ def _build_filters(
     if rule is INVALID_IMAGE_NAME:
         yield _match_paths(_IMAGE_FIELDS)
     elif rule is IMAGE_PULL_BACK_OFF:
-        yield _match_paths(_PULL_FIELDS, of_data=lambda changed, _: _is_pull_secret(changed.object, now))
+        yield _match_paths(_PULL_FIELDS, data_filter=lambda changed, _: _is_pull_secret(changed.object, now))
     elif rule is UNSCHEDULABLE:
         yield _match_paths(_SCHEDULING_FIELDS)
     elif rule.check == "references":
-        yield _match_paths(_REFERENCE_FIELDS, of_data=lambda _, field: field.action == "removed")
+        yield _match_paths(_REFERENCE_FIELDS, data_filter=lambda _, field: field.action == "removed")
     elif rule.check == "services":
         yield _match_paths(_SERVICE_FIELDS)
     elif rule in _FAILURES_OF_A_PROGRAM:
@@ -109,10 +121,14 @@ def _build_filters(
             yield lambda _, field: _is_quoted(field, message)
 
 
-def _match_paths(pattern: re.Pattern[str], of_data: _Test = lambda *_: False) -> _Test:
+def _match_paths(pattern: re.Pattern[str], data_filter: _Test = lambda *_: False) -> _Test:
+    """Return a filter that keeps the fields whose path matches, and all fields of Nodes.
+
+    The data keys of ConfigMaps and Secrets are passed to `data_filter` instead.
+    """
     def test(changed: Difference, field: Field) -> bool:
         if field.path.startswith("data"):
-            return of_data(changed, field)
+            return data_filter(changed, field)
         return changed.object.kind == "Node" or pattern.search(field.path) is not None
 
     return test
@@ -130,7 +146,7 @@ def _adds_capacity(field: Field) -> bool:
     if field.action != "changed" or not (field.path == "spec.replicas" or _LIMIT.search(field.path)):
         return False
     try:
-        # The first replica starts what may have been broken for long.
+        # Scaling up from zero remains a possible cause, because it may start a workload that was already broken.
         return 0 < quantity(field.before) < quantity(field.after)
     except ValueError:
         return False

@@ -1,4 +1,12 @@
-"""Adds recent dependency changes to each failure: to its known cause, or as the suspected cause."""
+"""Links each failed scenario to recent changes in the cluster objects that it depends on.
+
+If a failure has a diagnosed cause, the relevant change and its commit are added to that cause. Otherwise the nearest
+change is reported as a suspect: a possible but unconfirmed cause. A cause marked `blamed` is also unconfirmed; its
+object was only named by the failed step.
+Dependencies are followed from `Start` objects. The objects reached form the dependency path, and a distance counts
+the links followed. An `Onset` holds the last run without a failure and the first run with it. A `Blame` names the
+commit, or the range of commits, that made a change.
+"""
 
 from __future__ import annotations
 
@@ -30,7 +38,7 @@ CHANGED = Rule(
 )
 
 Starts = Callable[[Scenario], Sequence[Start]]
-"""Returns where the path of a scenario begins."""
+"""A function that returns the objects from which a scenario's dependencies are followed."""
 _OTHERS_SHOWN = 3
 _COSMETIC_PENALTY = 100
 """The distance penalty that ranks cosmetic changes last."""
@@ -38,7 +46,14 @@ _COSMETIC_PENALTY = 100
 
 @dataclass(frozen=True, slots=True)
 class _Lead:
-    """One edit. `changes` lists the edited object, then the objects a chart or operator derived from it."""
+    """One edit that may explain a failure.
+
+    Attributes:
+        changes: The change to the edited object, followed by the changes that a chart or an operator derived from it.
+        distance: The number of dependency links to the nearest of these objects, plus a penalty if its change is
+            cosmetic.
+
+    """
 
     changes: tuple[Difference, ...]
     distance: int
@@ -91,6 +106,7 @@ def _with_suspect(scenario: Scenario, suspect: Cause) -> Scenario:
 
 
 class _Finder:
+    """Searches earlier runs and Git history for the edits behind a failure."""
     def __init__(self, earlier: PastRuns, checkouts: Sequence[Checkout]) -> None:
         self._earlier, self._checkouts = earlier, checkouts
 
@@ -98,15 +114,15 @@ class _Finder:
         """Annotate a cause with the changes since it was last absent, replacing any timestamp-based guess."""
         keys = findings.identities(cause)
 
-        def has_it(past: PastRun) -> bool:
+        def had_cause(past: PastRun) -> bool:
             return any(findings.identity(finding) in keys for finding in past.findings)
 
-        def lacks_it(past: PastRun) -> bool:
+        def lacked_cause(past: PastRun) -> bool:
             is_confirmed = not (cause.suspect or cause.blamed)
-            is_told_apart = _is_explained(past, scenario) and is_confirmed and not has_it(past)
+            is_told_apart = _is_explained(past, scenario) and is_confirmed and not had_cause(past)
             return past.verdicts[scenario] is Verdict.PASS or is_told_apart
 
-        onset = None if cause.accepted else self._earlier.onset(scenario, lacks_it, has_it)
+        onset = None if cause.accepted else self._earlier.onset(scenario, lacked_cause, had_cause)
         if onset is None:
             return cause
         if refused := self._blame_failed_apply(cause, onset):
@@ -136,7 +152,7 @@ class _Finder:
         return apply_origin.blame if apply_origin else None
 
     def suspects(self, scenario: str, starts: Sequence[Start]) -> list[_Lead]:
-        """Return what has changed on the path of a scenario since it last passed."""
+        """Return the edits to a scenario's dependencies since the scenario last passed."""
         onset = self._earlier.onset(
             scenario,
             lambda past: past.verdicts[scenario] is Verdict.PASS,
@@ -211,6 +227,7 @@ def _describe_blame(blame: Blame) -> str:
 
 
 def _is_explained(past: PastRun, scenario: str) -> bool:
+    """Return whether an earlier run has a finding for the scenario."""
     return any(scenario in finding.scenarios for finding in past.findings)
 
 

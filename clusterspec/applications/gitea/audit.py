@@ -1,4 +1,11 @@
-"""Audits anonymous access to Gitea, and reads the settings that are not in app.ini."""
+"""Audits anonymous access to Gitea, and reads the settings that are not in app.ini.
+
+A `Visitor` is an unauthenticated HTTP client. `visitor.data` fetches JSON, and `visitor.may` builds a finding that
+says "a visitor without an account may ...". `visitor.defaults` tests whether a default password still works.
+
+The settings are read with the credential of an administrator, so that `clusterspec drift` can report changes made
+outside Git. A `shape` is the structure that a JSON response must have.
+"""
 
 from __future__ import annotations
 
@@ -40,7 +47,7 @@ def open_to(visitor: Visitor) -> Iterator[Finding]:
             yield visitor.may(ANONYMOUS_READ, f"{action} ({', '.join(names)})", path, remedy)
 
     def password_of(account: str) -> str:
-        """Return the account's password, or "" if the credential is an access token, which says nothing about it."""
+        """Return the account's password from the inventory, or "" if the inventory has an access token instead."""
         credential = visitor.password_of(account)
         return "" if _ACCESS_TOKEN.fullmatch(credential) else credential
 

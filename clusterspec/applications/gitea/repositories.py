@@ -1,4 +1,8 @@
-"""Checks everyday repository operations through Gitea's web API. A failed request raises `Found`."""
+"""Checks everyday repository operations through Gitea's web API.
+
+A failed request raises `Found`, an exception that carries findings. In each `Rule`, `failing` is an example that the
+rule reports, and `harmless` is a similar example that it does not report.
+"""
 
 from __future__ import annotations
 
@@ -89,7 +93,10 @@ class HostedRepository:
             yield self.session.finding(WRONG_CONTENT, message)
 
     def check_access_control(self, other: Walker) -> Iterator[Finding]:
-        """Yield a finding if an anonymous user or a different user can access the private repository."""
+        """Yield a finding if an anonymous user or a different user can access the private repository.
+
+        `other` is an HTTP client with the session cookies of a user who does not own the repository.
+        """
         anonymous, advice = (
             replace(self.session, headers={}),
             "Check that the proxy does not add credentials or identity headers to requests.",

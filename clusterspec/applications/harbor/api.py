@@ -1,6 +1,11 @@
 """Harbor's OIDC endpoints (`/c/oidc/`) and its API v2.0. Based on its source code; the lab does not run Harbor.
 
 A rejected callback returns JSON: {"errors": [{"code": ..., "message": ...}]}.
+
+This module implements `application.Api`, which the SSO scenarios use to test logins without a browser. In its
+functions, `walker` is an HTTP client with a cookie jar, `party` holds the OIDC client settings from the inventory,
+and `vantage` is the machine from which requests are sent. `access` is the credential of an administrator, and `roots`
+is a PEM file of trusted CAs (None for the system trust store).
 """
 
 from __future__ import annotations

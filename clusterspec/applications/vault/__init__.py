@@ -1,4 +1,9 @@
-"""Vault (or OpenBao), the secret store."""
+"""Vault (or OpenBao), the secret store.
+
+`APPLICATION` tells the SSO scenarios how to sign in to this product and inspect its accounts. `start` and `back` are
+the login path and the OIDC callback path. `open_to` lists the actions that anonymous users can perform. `records`
+names the optional account fields that can be read.
+"""
 
 from clusterspec.applications.application import ROLE, SOURCE, Application, SignIn
 from clusterspec.applications.vault import api, audit, pages

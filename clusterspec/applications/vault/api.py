@@ -1,6 +1,11 @@
 """Vault's (and OpenBao's) OIDC auth method at the mount `oidc/`, and its identity entities, by the HTTP API.
 
 An account is an identity entity; its username is the entity's alias at the mount: the claim that the role names.
+
+This module implements `application.Api`, which the SSO scenarios use to test logins without a browser. In its
+functions, `walker` is an HTTP client with a cookie jar, `party` holds the OIDC client settings from the inventory,
+and `vantage` is the machine from which requests are sent. `access` is the credential of an administrator, and `roots`
+is a PEM file of trusted CAs (None for the system trust store).
 """
 
 from __future__ import annotations
@@ -140,6 +145,7 @@ def remove(administration: Administration, username: str) -> None:
 
 
 class _AdminClient:
+    """Calls the Vault API with an administrator's token. `subject` names the requested data in errors."""
     def __init__(self, walker: Walker, host: str, access: Access, subject: str) -> None:
         self._walker, self._subject = walker, subject
         self._base = f"https://{host}/v1"

@@ -1,4 +1,8 @@
-"""Audits anonymous access to Vault's public hostname. Its settings are read by `probes.settings.platform`."""
+"""Audits anonymous access to Vault's public hostname. Its settings are read by `probes.settings.platform`.
+
+A `Visitor` is an unauthenticated HTTP client. `visitor.data` fetches JSON, and `visitor.may` builds a finding that
+says "a visitor without an account may ...".
+"""
 
 from __future__ import annotations
 
