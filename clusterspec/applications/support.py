@@ -12,12 +12,14 @@ if TYPE_CHECKING:
 
 class _Party(Protocol):
     """The OIDC client settings of one application (an OIDC relying party)."""
+
     @property
     def admin_group(self) -> str | None: ...
 
 
 class _Inventory(Protocol):
     """The required parts of the inventory, the file that describes a cluster."""
+
     @property
     def relying_parties(self) -> Mapping[str, _Party]: ...
     @property

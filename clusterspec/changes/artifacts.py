@@ -61,10 +61,10 @@ class Artifact:
     def tree(self, commit: str) -> dict[str, list[tuple[int, str]]]:
         """Map each artifact path to the files copied or merged there, as (route index, source file)."""
         if commit not in self._trees_by_commit:
-            places: dict[str, list[tuple[int, str]]] = {}
-            for place, number, file in self._list_copied_files(commit):
-                places.setdefault(place, []).append((number, file))
-            self._trees_by_commit[commit] = places
+            sources_by_path: dict[str, list[tuple[int, str]]] = {}
+            for artifact_path, route_index, file in self._list_copied_files(commit):
+                sources_by_path.setdefault(artifact_path, []).append((route_index, file))
+            self._trees_by_commit[commit] = sources_by_path
         return self._trees_by_commit[commit]
 
     def manifests(self, commit: str, file: str) -> list[JsonObject] | None:
@@ -73,10 +73,10 @@ class Artifact:
         return self._checkout.manifests(commit, origins[-1][1]) if origins else []
 
     def _list_copied_files(self, commit: str) -> Iterator[tuple[str, int, str]]:
-        for number, route in enumerate(self._routes):
+        for route_index, route in enumerate(self._routes):
             for file in self._checkout.tree(commit):
-                place = file
-                for step in route:
-                    place = place and step.place(place)
-                if place:
-                    yield place, number, file
+                artifact_path = file
+                for operation in route:
+                    artifact_path = artifact_path and operation.place(artifact_path)
+                if artifact_path:
+                    yield artifact_path, route_index, file

@@ -17,8 +17,8 @@ from clusterspec.changes.model import SHORT_COMMIT
 from clusterspec.health.snapshots import free_text
 from clusterspec.jsonobjects import JsonObject
 
-_GIT_SECONDS = 20
-_COMMIT = re.compile(r"[0-9a-f]{40}")
+_GIT_TIMEOUT_SECONDS = 20
+_COMMIT_HASH = re.compile(r"[0-9a-f]{40}")
 _LOADER: Any = getattr(yaml, "CBaseLoader", yaml.BaseLoader)
 """The base loader is safe: it ignores tags and only builds strings, lists and mappings."""
 _LARGEST_MANIFEST_BYTES = 2 * 1024 * 1024
@@ -52,7 +52,7 @@ class Checkout:
 
     def has(self, revisions: Sequence[str] | None) -> bool:
         """Return whether the checkout contains all these commits. Never raises."""
-        if not revisions or not all(map(_COMMIT.fullmatch, revisions)):
+        if not revisions or not all(map(_COMMIT_HASH.fullmatch, revisions)):
             return False
         try:
             self._git("rev-list", "--no-walk", *revisions, "--")
@@ -62,7 +62,7 @@ class Checkout:
 
     def commits(self, after: str, until: str) -> list[Commit]:
         """Return the commits in `after..until`, newest first; [] unless `after` is a first-parent ancestor."""
-        if not (_COMMIT.fullmatch(after) and _COMMIT.fullmatch(until)):
+        if not (_COMMIT_HASH.fullmatch(after) and _COMMIT_HASH.fullmatch(until)):
             raise GitFailed("a revision is not a commit hash")
         options = (
             "--first-parent",
@@ -88,8 +88,10 @@ class Checkout:
             entries = (
                 self._git("ls-tree", "-r", "-z", "--full-tree", commit).decode(errors="replace").split("\0")
             )
-            described = (entry.split("\t", 1) for entry in entries if entry)
-            self._trees[commit] = {name: about.split()[2] for about, name in described if " blob " in about}
+            split_entries = (entry.split("\t", 1) for entry in entries if entry)
+            self._trees[commit] = {
+                name: object_info.split()[2] for object_info, name in split_entries if " blob " in object_info
+            }
         return self._trees[commit]
 
     def manifests(self, commit: str, file: str) -> list[JsonObject] | None:
@@ -109,7 +111,7 @@ class Checkout:
             environment = {name: value for name, value in os.environ.items() if name != "GIT_DIR"}
             try:
                 process = subprocess.run(
-                    command, capture_output=True, check=False, timeout=_GIT_SECONDS, env=environment
+                    command, capture_output=True, check=False, timeout=_GIT_TIMEOUT_SECONDS, env=environment
                 )
             except (OSError, subprocess.SubprocessError) as error:
                 raise GitFailed(f"git {arguments[0]} failed in {self.folder}") from error

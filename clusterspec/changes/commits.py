@@ -76,18 +76,20 @@ def blame(
 
 
 def _blame_commits(
-    checkout: Checkout, commits: list[Commit], changed: Difference, folder: str, cleared: Container[Commit]
+    checkout: Checkout, commits: list[Commit], changed: Difference, folder: str, ruled_out: Container[Commit]
 ) -> Blame:
     if len(commits) > _MAX_COMMITS:
         return Blame(changed.range)
     touches = _classify_commits(checkout, commits, changed, folder)
-    touches |= {commit: Touch.NO for commit in commits if commit in cleared}
-    certain = [commit for commit in commits if touches[commit] is Touch.YES]
-    candidates = tuple(certain or [commit for commit in commits if touches[commit] is Touch.PERHAPS])
+    touches |= {commit: Touch.NO for commit in commits if commit in ruled_out}
+    certain_commits = [commit for commit in commits if touches[commit] is Touch.YES]
+    candidates = tuple(certain_commits or [commit for commit in commits if touches[commit] is Touch.PERHAPS])
     if not candidates:
         # The branch was reset, or the change came from elsewhere: a variable, a chart, another client.
         return Blame(changed.range)
-    is_known = len(commits) == 1 or (len(certain) == 1 and not _has_other_candidates(touches, changed))
+    is_known = len(commits) == 1 or (
+        len(certain_commits) == 1 and not _has_other_candidates(touches, changed)
+    )
     if not is_known:
         candidates = tuple(commit for commit in commits if touches[commit])
     return Blame(changed.range, candidates, candidates[0] if is_known else None, revert(candidates))
@@ -114,8 +116,8 @@ def blame_folder(failed: Difference, checkout: Checkout | None) -> Blame:
 def _classify_commits(
     checkout: Checkout, commits: list[Commit], changed: Difference, folder: str
 ) -> dict[Commit, Touch]:
-    ends = (commits[0].id, commits[-1].parents[0]) if commits else ()
-    inputs = Inputs(checkout, folder, ends)
+    range_endpoints = (commits[0].id, commits[-1].parents[0]) if commits else ()
+    inputs = Inputs(checkout, folder, range_endpoints)
     return {commit: manifests.touch(checkout, commit, inputs, changed) for commit in commits}
 
 

@@ -22,16 +22,16 @@ from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, table, tables
 
 CONTROLLING = ("Deployment", "StatefulSet", "DaemonSet")
-_BUILT_IN = re.compile(r"|apps|batch|policy|autoscaling|(?!gateway\.|snapshot\.)[a-z.]+\.k8s\.io")
+_BUILT_IN_API_GROUP = re.compile(r"|apps|batch|policy|autoscaling|(?!gateway\.|snapshot\.)[a-z.]+\.k8s\.io")
 _WRITE_VERBS = frozenset({"*", "update", "patch"})
 # Matches a field that selects objects of one kind, such as serviceMonitorSelector or ruleSelector.
-_SELECTOR_OF_A_KIND = re.compile(r"(\w+?)(?<!Namespace)Selector")
+_KIND_SELECTOR_FIELD = re.compile(r"(\w+?)(?<!Namespace)Selector")
 
 
 def group_of(item: JsonObject) -> str:
     """Return the API group of a custom resource; "" for any other object."""
     group = str(item.get("apiVersion") or "").rpartition("/")[0]
-    return "" if _BUILT_IN.fullmatch(group) else group
+    return "" if _BUILT_IN_API_GROUP.fullmatch(group) else group
 
 
 def words_of_arguments(item: JsonObject) -> set[str]:
@@ -119,13 +119,13 @@ class Dependencies:
         """Yield the objects that a custom resource selects, such as the rules of a Prometheus."""
         group = group_of(item)
         for field, selector in table(item, "spec").items() if group else ():
-            if (match := _SELECTOR_OF_A_KIND.fullmatch(field)) and isinstance(selector, dict):
-                everywhere = f"{match[1]}NamespaceSelector" in item["spec"]
+            if (match := _KIND_SELECTOR_FIELD.fullmatch(field)) and isinstance(selector, dict):
+                spans_namespaces = f"{match[1]}NamespaceSelector" in item["spec"]
                 yield from (
                     other
                     for other in self._custom_resources[group]
                     if other.kind.lower().endswith(match[1].lower())
-                    and (everywhere or other.namespace == ref.namespace)
+                    and (spans_namespaces or other.namespace == ref.namespace)
                     and selects(table(item, "spec", field), labels(self._snapshot.get(other)))
                 )
 
@@ -133,18 +133,18 @@ class Dependencies:
         writers = defaultdict[str, dict[Ref, None]](dict)
         for kind in CONTROLLING:
             for workload, item in self._snapshot.of(kind).items():
-                account = table(template(item), "spec").get("serviceAccountName") or "default"
-                for rule in self._list_rbac_rules(Ref("ServiceAccount", workload.namespace, account)):
+                service_account = table(template(item), "spec").get("serviceAccountName") or "default"
+                for rule in self._list_rbac_rules(Ref("ServiceAccount", workload.namespace, service_account)):
                     if not _WRITE_VERBS.isdisjoint(rule.get("verbs") or ()):
                         for group in rule.get("apiGroups") or ():
                             writers[group][workload] = None
         return {
             group: tuple(writers[group])
             for group in sorted(writers)
-            if not _BUILT_IN.fullmatch(group) and group != "*"
+            if not _BUILT_IN_API_GROUP.fullmatch(group) and group != "*"
         }
 
-    def _list_rbac_rules(self, account: Ref) -> Iterator[JsonObject]:
-        for binding in self._bindings.get(account, ()):
+    def _list_rbac_rules(self, service_account: Ref) -> Iterator[JsonObject]:
+        for binding in self._bindings.get(service_account, ()):
             for role in self._references.of.get(binding, ()):
                 yield from tables(self._snapshot.get(role.target).get("rules"))

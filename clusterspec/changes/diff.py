@@ -25,10 +25,10 @@ from clusterspec.changes.model import (
 )
 from clusterspec.findings.ref import Ref
 
-_LONGEST_CHAIN = 6
+_MAX_OWNER_DEPTH = 6
 """Limits how many appliers and owners are followed, because they can form a cycle."""
-_APPLIERS_AS_MANAGERS = ("kustomize-controller", "argocd")
-_VALUES_OF_A_RELEASE = frozenset({"ConfigMap", "Secret", "OCIRepository", "HelmRepository", "GitRepository"})
+_GITOPS_FIELD_MANAGERS = ("kustomize-controller", "argocd")
+_HELM_INPUT_KINDS = frozenset({"ConfigMap", "Secret", "OCIRepository", "HelmRepository", "GitRepository"})
 
 
 def differences(before: Fingerprint, after: Fingerprint) -> tuple[Difference, ...]:
@@ -44,7 +44,7 @@ def difference(before: Fingerprint, after: Fingerprint, ref: Ref) -> Difference 
         if old and _find_other_generation(after, ref):
             return None
         old = old or _find_other_generation(before, ref)
-    changed: tuple[Field, ...] = ()
+    changed_fields: tuple[Field, ...] = ()
     action: Action = "changed"
     if old and new:
         has_digests = bool(before.key) and before.key == after.key
@@ -52,23 +52,27 @@ def difference(before: Fingerprint, after: Fingerprint, ref: Ref) -> Difference 
             return None
         if old.fields != new.fields:
             same_scrubbing = before.scrubbed == after.scrubbed
-            changed = tuple(_diff_fields(old, new, has_digests=has_digests, same_scrubbing=same_scrubbing))
-        if not changed and (has_digests or not _may_differ_unseen(old, new)):
+            changed_fields = tuple(
+                _diff_fields(old, new, has_digests=has_digests, same_scrubbing=same_scrubbing)
+            )
+        if not changed_fields and (has_digests or not _has_new_version(old, new)):
             return None
     elif (new and before.lacks(ref)) or (old and after.lacks(ref)):
         action = "added" if new else "removed"
     else:
         return None
     # The removal of a field, or a change of a label, may leave the time of the last write as it was.
-    at, by = (new.written, new.by) if new and (not old or new.written > old.written) else ("", "")
+    written_at, field_manager = (
+        (new.written, new.by) if new and (not old or new.written > old.written) else ("", "")
+    )
     declared_by, applier = _trace_origin(after if new else before, ref)
     change = Difference(
         ref,
         action,
-        changed,
+        changed_fields,
         between=(before.taken, after.taken),
-        at=at,
-        by=by,
+        at=written_at,
+        by=field_manager,
         applier=applier,
         declared_by=declared_by,
         rollout=old.rollout if old else "",
@@ -84,14 +88,15 @@ def _came_from_git(changed: Difference, before: Fingerprint, after: Fingerprint)
         # The object is rendered by a chart or an operator, whose output can change without a commit. Blame Git only
         # if an input object changed, or if the chart itself is stored in a GitRepository.
         old, new = (
-            [side.objects.get(source, State()).fields for source in sources] for side in (before, after)
+            [fingerprint.objects.get(source, State()).fields for source in sources]
+            for fingerprint in (before, after)
         )
         return not changed.is_by_hand and (old != new or any(ref.kind == "GitRepository" for ref in sources))
     if changed.by:
-        return changed.by.startswith(_APPLIERS_AS_MANAGERS)
+        return changed.by.startswith(_GITOPS_FIELD_MANAGERS)
     # Flux uses server-side apply, which records the time of every change.
-    is_of_flux = changed.applier is not None and changed.applier.kind == "Kustomization"
-    return not (is_of_flux and after.objects.get(changed.object, State()).written)
+    is_applied_by_flux = changed.applier is not None and changed.applier.kind == "Kustomization"
+    return not (is_applied_by_flux and after.objects.get(changed.object, State()).written)
 
 
 def _find_other_generation(fingerprint: Fingerprint, ref: Ref) -> State | None:
@@ -118,22 +123,25 @@ def _diff_fields(old: State, new: State, *, has_digests: bool, same_scrubbing: b
 
     """
     for path in sorted({*old.fields, *new.fields}, key=lambda path: (path.startswith("metadata."), path)):
-        was, now = old.fields.get(path), new.fields.get(path)
-        if was is None or now is None:
+        old_value, new_value = old.fields.get(path), new.fields.get(path)
+        if old_value is None or new_value is None:
             if same_scrubbing:
                 yield Field(
-                    path, "added" if was is None else "removed", _format_value(was), _format_value(now)
+                    path,
+                    "added" if old_value is None else "removed",
+                    _format_value(old_value),
+                    _format_value(new_value),
                 )
-        elif was != now:
-            hidden = was.startswith(HIDDEN) + now.startswith(HIDDEN)
+        elif old_value != new_value:
+            hidden_count = old_value.startswith(HIDDEN) + new_value.startswith(HIDDEN)
             # If only one side hides the value, either the value or the redaction rules changed.
             was_written = (old.version, old.written) != (new.version, new.written)
-            if (same_scrubbing and was_written) if hidden == 1 else (has_digests or not hidden):
-                is_time = path == fields.WRITTEN
+            if (same_scrubbing and was_written) if hidden_count == 1 else (has_digests or not hidden_count):
+                is_secret_write_time = path == fields.WRITTEN
                 yield (
                     Field("data", "changed")
-                    if is_time
-                    else Field(path, "changed", _format_value(was), _format_value(now))
+                    if is_secret_write_time
+                    else Field(path, "changed", _format_value(old_value), _format_value(new_value))
                 )
 
 
@@ -141,7 +149,7 @@ def _format_value(value: str | None) -> str:
     return "" if value is None or value == PRESENT or value.startswith(HIDDEN) else value
 
 
-def _may_differ_unseen(old: State, new: State) -> bool:
+def _has_new_version(old: State, new: State) -> bool:
     """Return whether the object's version changed, so that a value that was not recorded may differ."""
     return bool(old.version and new.version) and old.version != new.version
 
@@ -149,10 +157,10 @@ def _may_differ_unseen(old: State, new: State) -> bool:
 def _trace_origin(fingerprint: Fingerprint, ref: Ref) -> tuple[tuple[Ref, ...], Ref | None]:
     """Return the objects whose manifests define an object, and their Kustomization or Application."""
     declared_by = [ref]
-    for _ in range(_LONGEST_CHAIN):
+    for _ in range(_MAX_OWNER_DEPTH):
         state = fingerprint.objects.get(ref, State())
         if ref.kind == "HelmRelease" and len(declared_by) > 1:
-            declared_by += (used for used in state.uses if used.kind in _VALUES_OF_A_RELEASE)
+            declared_by += (used for used in state.uses if used.kind in _HELM_INPUT_KINDS)
         if state.applier and state.applier.kind != "HelmRelease":
             return tuple(dict.fromkeys(declared_by)), state.applier
         if (parent := state.applier or state.owner) is None:
@@ -166,24 +174,30 @@ def find_revision_change(
 ) -> tuple[Revision, Revision] | None:
     """Return an applier's old and new revision, if exactly one of its sources advanced."""
     old, new = (
-        [revision for revision in side.revisions if revision.applier == applier] for side in (before, after)
+        [revision for revision in fingerprint.revisions if revision.applier == applier]
+        for fingerprint in (before, after)
     )
-    for now in new[len(old) :]:
+    for new_revision in new[len(old) :]:
         # A new applier has no old revision, so use the revision of other appliers of the same source.
         sibling_revisions = {
-            revision.applied for revision in before.revisions if revision.url and revision.url == now.url
+            revision.applied
+            for revision in before.revisions
+            if revision.url and revision.url == new_revision.url
         }
         old.append(
             Revision(
                 applier,
                 sibling_revisions.pop() if len(sibling_revisions) == 1 else "",
-                url=now.url,
-                path=now.path,
+                url=new_revision.url,
+                path=new_revision.path,
             )
         )
-    moved = [
-        (was, now)
-        for was, now in zip(old, new, strict=False)
-        if was.applied and now.attempted and was.applied != now.attempted and was.url == now.url
+    advanced_revisions = [
+        (old_revision, new_revision)
+        for old_revision, new_revision in zip(old, new, strict=False)
+        if old_revision.applied
+        and new_revision.attempted
+        and old_revision.applied != new_revision.attempted
+        and old_revision.url == new_revision.url
     ]
-    return moved[0] if len(moved) == 1 else None
+    return advanced_revisions[0] if len(advanced_revisions) == 1 else None

@@ -25,7 +25,7 @@ WRITTEN = "data (last written)"
 _MAX_FIELDS = 400
 _DEPTHS = (12, 6, 3, 1)
 """Nesting limits, tried in order until the object has few enough fields. Deeper levels are hashed."""
-_NOT_DECLARED = frozenset({"apiVersion", "kind", "metadata", "status"})
+_NON_SPEC_FIELDS = frozenset({"apiVersion", "kind", "metadata", "status"})
 _BOOKKEEPING = re.compile(
     r"kubectl\.kubernetes\.io/last-applied-configuration|deployment\.kubernetes\.io/|deprecated\.daemonset\."
     r"|control-plane\.alpha\.kubernetes\.io/leader|autoscaling\.alpha\.kubernetes\.io/|reconcile\.[\w.-]+/"
@@ -58,18 +58,18 @@ _NAMING_VALUE = re.compile(r"[\w./*:, -]{1,120}", re.ASCII)
 _VERSION_FIELD = re.compile(r"tag|\w*[vV]ersion")
 _VERSION = re.compile(r"v?\d+(?:\.[\dx]+){1,3}(?:[-+][\w.+-]{1,30})?", re.ASCII)
 _IMAGE = re.compile(r"[a-z0-9][\w./:-]{0,200}(?:@sha256:[0-9a-f]{64})?", re.ASCII)
-_SWITCH = re.compile(
+_KEYWORD_VALUE = re.compile(
     r"(?i)true|false|yes|no|on|off|(?:en|dis)abled|none|always|never|trace|debug|info|warn(?:ing)?|error|fatal"
 )
 _COUNT = re.compile(r"\d{1,5}(?:m|[KMGT]i?|ms|s|h)?")
-_CHOICE_FIELD = re.compile(
+_ENUM_OR_QUANTITY_FIELD = re.compile(
     r"(?i).*(?:policy|mode|level|format|strategy|interval|timeout|replicas|(?<!ac)count|memory|cpu)\]?"
 )
-_CHOICE = re.compile(rf"[a-zA-Z]{{1,12}}(?:-[a-z]{{1,12}})?|{_COUNT.pattern}")
+_ENUM_OR_QUANTITY = re.compile(rf"[a-zA-Z]{{1,12}}(?:-[a-z]{{1,12}})?|{_COUNT.pattern}")
 # Matches options such as --policy=sync and Go-style -remoteWrite.url=…, but not -pWORD, which passes a password to a
 # database client.
 _OPTION = re.compile(r"((?:--|-(?!p\w*(?:=|$))(?=[\w.]{3,}=))[a-z][a-zA-Z.-]{0,60})(?:=(.*))?", re.DOTALL)
-_WORD_OF_A_NAME = re.compile(r"[A-Z]?[a-z]{1,20}\d{0,4}|[A-Z]{1,20}\d{0,4}(?![a-z])|\d{1,5}")
+_IDENTIFIER_WORD = re.compile(r"[A-Z]?[a-z]{1,20}\d{0,4}|[A-Z]{1,20}\d{0,4}(?![a-z])|\d{1,5}")
 _NAME = re.compile(r"[\w./-]{1,100}", re.ASCII)
 _LETTERS_PER_WORD = 3
 """The minimum average word length of an identifier. Random text, such as a token, splits into shorter words."""
@@ -81,7 +81,7 @@ def flatten_object(ref: Ref, item: JsonObject, key: Key) -> dict[str, str]:
     `key` is the HMAC key for the digests, and the object's identity `ref` salts them.
     """
     metadata = table(item, "metadata")
-    declared = {name: value for name, value in item.items() if name not in _NOT_DECLARED}
+    declared = {name: value for name, value in item.items() if name not in _NON_SPEC_FIELDS}
     annotations = {
         name: value for name, value in table(metadata, "annotations").items() if not _BOOKKEEPING.match(name)
     }
@@ -111,7 +111,7 @@ def last_write(item: JsonObject) -> tuple[str, str]:
 def _owns_declared_fields(entry: JsonObject) -> bool:
     # The API lists managed fields under `fieldsV1`; a saved snapshot lists their names under `fields`.
     top_level_fields = [*(top[2:] for top in table(entry, "fieldsV1")), *(entry.get("fields") or ())]
-    return any(str(top).partition(".")[0] not in _NOT_DECLARED for top in top_level_fields)
+    return any(str(top).partition(".")[0] not in _NON_SPEC_FIELDS for top in top_level_fields)
 
 
 def _flatten_secret(item: JsonObject) -> dict[str, str]:
@@ -143,7 +143,7 @@ def is_name(word: str) -> bool:
     if not _NAME.fullmatch(word):
         return False
     parts = (part for part in re.split(r"[._/-]", word) if len(part) > 2 * _LETTERS_PER_WORD)
-    return all(len(part) >= _LETTERS_PER_WORD * len(_WORD_OF_A_NAME.findall(part)) for part in parts)
+    return all(len(part) >= _LETTERS_PER_WORD * len(_IDENTIFIER_WORD.findall(part)) for part in parts)
 
 
 @lru_cache(maxsize=16384)
@@ -158,12 +158,14 @@ class _Flattener:
         self._object, self._key, self._depth = generated_name(str(ref)), key, depth
 
     def mapping(self, names: tuple[str, ...], mapping: JsonObject) -> Iterator[tuple[str, str]]:
-        unnamed = {str(name): value for name, value in mapping.items() if not is_name(str(name))}
+        entries_with_unsafe_keys = {
+            str(name): value for name, value in mapping.items() if not is_name(str(name))
+        }
         for name, value in mapping.items():
-            if str(name) not in unnamed:
+            if str(name) not in entries_with_unsafe_keys:
                 yield from self._flatten_value((*names, str(name)), value)
-        if unnamed:
-            yield self._hash_value((*names, "(other keys)"), unnamed)
+        if entries_with_unsafe_keys:
+            yield self._hash_value((*names, "(other keys)"), entries_with_unsafe_keys)
 
     def _flatten_value(self, names: tuple[str, ...], value: object) -> Iterator[tuple[str, str]]:
         if value is None or value == [] or (names[0] == "metadata" and value == {}):
@@ -183,9 +185,9 @@ class _Flattener:
 
     @staticmethod
     def _may_have_secret_keys(names: tuple[str, ...]) -> bool:
-        is_free = not _FREE_FORM.isdisjoint(names[:-1]) and not names[-1].endswith(("]", "Ref"))
+        is_free_form = not _FREE_FORM.isdisjoint(names[:-1]) and not names[-1].endswith(("]", "Ref"))
         return names[-1] in {"encryptedData", "stringData", "sops"} or (
-            is_free and _is_sensitive_name(names[-1])
+            is_free_form and _is_sensitive_name(names[-1])
         )
 
     def _flatten_list(self, names: tuple[str, ...], entries: list[Any]) -> Iterator[tuple[str, str]]:
@@ -207,17 +209,25 @@ class _Flattener:
         """Yield one field per long option, and one hashed field for all remaining arguments."""
         options: list[tuple[str, str | None]] = []
         others: list[str] = []
-        for before, word in zip(("", *words), words, strict=False):
-            may_be_value = before.startswith("-") and "=" not in before and _is_sensitive_name(before)
+        for previous_word, word in zip(("", *words), words, strict=False):
+            may_be_value = (
+                previous_word.startswith("-")
+                and "=" not in previous_word
+                and _is_sensitive_name(previous_word)
+            )
             if (option := _OPTION.fullmatch(word)) and is_name(option[1]) and not may_be_value:
                 options.append((option[1], option[2]))
             else:
-                others.append(f"{before if before.startswith('--') else ''} {word}")
-        times = Counter(name for name, _ in options)
-        for name in times:
+                others.append(f"{previous_word if previous_word.startswith('--') else ''} {word}")
+        option_counts = Counter(name for name, _ in options)
+        for name in option_counts:
             values = [value for other, value in options if other == name and value is not None]
-            place = (*names, f"[{name}]")
-            yield self._flatten_scalar(place, ", ".join(values)) if values else (_join_path(place), PRESENT)
+            option_path = (*names, f"[{name}]")
+            yield (
+                self._flatten_scalar(option_path, ", ".join(values))
+                if values
+                else (_join_path(option_path), PRESENT)
+            )
         if others:
             yield self._hash_value(names, others)
 
@@ -264,5 +274,7 @@ def _is_harmless_setting(name: str, value: str) -> bool:
         return False
     is_version = _VERSION_FIELD.fullmatch(name) and _VERSION.fullmatch(value)
     return bool(
-        _SWITCH.fullmatch(value) or is_version or (_CHOICE_FIELD.fullmatch(name) and _CHOICE.fullmatch(value))
+        _KEYWORD_VALUE.fullmatch(value)
+        or is_version
+        or (_ENUM_OR_QUANTITY_FIELD.fullmatch(name) and _ENUM_OR_QUANTITY.fullmatch(value))
     )

@@ -99,6 +99,7 @@ def _adapter() -> TypeAdapter[Fingerprint]:
 
 def _parse_refs(document: dict[str, Any]) -> dict[str, Any]:
     """Convert the object names in a stored document back into `Ref` values."""
+
     def state(stored: dict[str, Any]) -> dict[str, Any]:
         edges = {name: [*map(Ref.read, stored.get(name, ()))] for name in ("uses", "calls")}
         return {

@@ -29,11 +29,11 @@ from clusterspec.kube.objects import ref_of
 from clusterspec.kube.rollouts import RolloutStatus
 from clusterspec.probes.cluster.kubeapi import Api
 
-_NEVER_DECLARED = frozenset(
+_CONTROLLER_INTERNAL_KINDS = frozenset(
     {"CiliumNode", "CSINode", "EndpointSlice", "Event", "HelmChart", "PersistentVolume", "VolumeAttachment"}
 )
 """Kinds that controllers write for themselves."""
-_DECLARED_BY_AN_OPERATOR = frozenset(
+_KINDS_RECORDED_WHEN_OWNED = frozenset(
     {"Certificate", "ConfigMap", "CronJob", "DaemonSet", "Deployment", "ExternalSecret", "Secret", "Service"}
     | {"StatefulSet", "PersistentVolumeClaim", "ServiceAccount", "NetworkPolicy", "Application", *ROUTES}
 )
@@ -49,9 +49,9 @@ def take(
         CannotObserve: the API does not answer, or does not list the pods.
 
     """
-    declared = _FingerprintBuilder(key.load_key(api))
-    snapshot = live.take(api, namespace, secrets=secrets, logs=logs, before_scrubbing=declared.read)
-    return snapshot, declared.fingerprint(snapshot)
+    builder = _FingerprintBuilder(key.load_key(api))
+    snapshot = live.take(api, namespace, secrets=secrets, logs=logs, before_scrubbing=builder.read)
+    return snapshot, builder.fingerprint(snapshot)
 
 
 def of_objects(
@@ -69,16 +69,16 @@ def of_objects(
         complete: For each kind, the namespaces for which `items` contains all objects.
 
     """
-    declared = _FingerprintBuilder(secret)
-    declared.read(items)
-    return declared.fingerprint(files.of_objects(items, (), taken, complete))
+    builder = _FingerprintBuilder(secret)
+    builder.read(items)
+    return builder.fingerprint(files.of_objects(items, (), taken, complete))
 
 
 def of_snapshot(snapshot: Snapshot) -> Fingerprint:
     """Return a snapshot's fingerprint. Changes to scrubbed values show only as a new object version."""
-    declared = _FingerprintBuilder(Key())
-    declared.read(list(snapshot.objects.values()))
-    return declared.fingerprint(snapshot, scrubbed=True)
+    builder = _FingerprintBuilder(Key())
+    builder.read(list(snapshot.objects.values()))
+    return builder.fingerprint(snapshot, scrubbed=True)
 
 
 class _FingerprintBuilder:
@@ -92,14 +92,16 @@ class _FingerprintBuilder:
 
     def read(self, items: Sequence[JsonObject]) -> None:
         declared_objects = [(ref_of(item), item) for item in items if _is_declared(item)]
-        settings = {ref for ref, _ in declared_objects if ref.kind in {"ConfigMap", "Secret"}}
+        config_refs = {ref for ref, _ in declared_objects if ref.kind in {"ConfigMap", "Secret"}}
         for ref, item in declared_objects:
             self._fields[str(item.get("apiVersion")), ref] = fields.flatten_object(ref, item, self._key)
             words = sorted(dependencies.words_of_arguments(item))
             candidates = (
                 Ref(kind, ref.namespace, word) for word in words for kind in ("ConfigMap", "Secret")
             )
-            self._configs_in_args[ref] = [setting for setting in candidates if setting in settings]
+            self._configs_in_args[ref] = [
+                config_ref for config_ref in candidates if config_ref in config_refs
+            ]
         self._revisions = revisions.of_objects(items)
 
     def fingerprint(self, snapshot: Snapshot, *, scrubbed: bool = False) -> Fingerprint:
@@ -122,7 +124,9 @@ class _FingerprintBuilder:
                 by=manager,
                 applier=applier,
                 owner=owner(snapshot, ref),
-                uses=tuple(other for other in uses if other != ref and other.kind not in _NEVER_DECLARED),
+                uses=tuple(
+                    other for other in uses if other != ref and other.kind not in _CONTROLLER_INTERNAL_KINDS
+                ),
                 calls=tuple(dict.fromkeys(edges.calls(ref))),
                 hosts=tuple(dict.fromkeys(map(str, _list_hosts(ref, item)))),
                 group=group_of(item),
@@ -146,10 +150,10 @@ def _is_declared(item: JsonObject) -> bool:
     """Return whether an object is part of the desired state, rather than transient controller output."""
     metadata, kind = table(item, "metadata"), item["kind"]
     owners = {owner.get("kind") for owner in tables(metadata.get("ownerReferences"))}
-    if kind in _NEVER_DECLARED or metadata.get("generateName"):
+    if kind in _CONTROLLER_INTERNAL_KINDS or metadata.get("generateName"):
         return False
     is_static_pod = kind == "Pod" and owners == {"Node"}
-    return not owners or is_static_pod or kind in _DECLARED_BY_AN_OPERATOR
+    return not owners or is_static_pod or kind in _KINDS_RECORDED_WHEN_OWNED
 
 
 def _list_hosts(ref: Ref, item: JsonObject) -> list[str]:

@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from functools import lru_cache
 
-_PIECE = re.compile(r"\*\*/|/\*\*$|\*\*|\[[^\]]+\]|\{[^{}]*\}|\\?.", re.DOTALL)
-_WILD = {"**/": "(?:.*/)?", "/**": "(?:/.*)?", "**": ".*", "*": "[^/]*", "?": "[^/]"}
+_GLOB_TOKEN = re.compile(r"\*\*/|/\*\*$|\*\*|\[[^\]]+\]|\{[^{}]*\}|\\?.", re.DOTALL)
+_WILDCARD_REGEXES = {"**/": "(?:.*/)?", "/**": "(?:/.*)?", "**": ".*", "*": "[^/]*", "?": "[^/]"}
 
 
 def has_wildcard(pattern: str) -> bool:
@@ -26,17 +26,17 @@ def covers(pattern: str, path: str) -> bool:
 
 @lru_cache(maxsize=1024)
 def _translate_glob(pattern: str) -> str:
-    return "".join(map(_translate_token, _PIECE.findall(pattern)))
+    return "".join(map(_translate_token, _GLOB_TOKEN.findall(pattern)))
 
 
-def _translate_token(piece: str) -> str:
-    if piece in _WILD:
-        return _WILD[piece]
-    if len(piece) > 1 and piece[0] == "{":
-        return f"(?:{'|'.join(map(_translate_glob, piece[1:-1].split(',')))})"
-    if len(piece) > 1 and piece[0] == "[":
-        members = piece[1:-1].lstrip("!^")
+def _translate_token(token: str) -> str:
+    if token in _WILDCARD_REGEXES:
+        return _WILDCARD_REGEXES[token]
+    if len(token) > 1 and token[0] == "{":
+        return f"(?:{'|'.join(map(_translate_glob, token[1:-1].split(',')))})"
+    if len(token) > 1 and token[0] == "[":
+        members = token[1:-1].lstrip("!^")
         ranges = re.findall(r"(.)(?:-(.))?", members, re.DOTALL)
         character_class = "".join(f"{re.escape(low)}-{re.escape(max(low, high))}" for low, high in ranges)
-        return f"[{'' if members == piece[1:-1] else '^/'}{character_class}]"
-    return re.escape(piece[-1])
+        return f"[{'' if members == token[1:-1] else '^/'}{character_class}]"
+    return re.escape(token[-1])

@@ -63,18 +63,18 @@ class PastRuns:
 
         """
         bad: PastRun | None = None
-        unbroken = True
+        is_failure_continuous = True
         for past in self._runs:
             if past.verdicts.get(scenario) not in {Verdict.PASS, Verdict.FAIL}:
                 continue
             if was_absent(past):
                 if before := self._load_fingerprint(past.id):
                     return Onset(past, before, bad)
-                unbroken = False
-            elif was_there(past) and unbroken:
+                is_failure_continuous = False
+            elif was_there(past) and is_failure_continuous:
                 bad = past
             else:
-                unbroken = False
+                is_failure_continuous = False
         return None
 
     def first_with(self, onset: Onset) -> Fingerprint:
@@ -88,17 +88,19 @@ class PastRuns:
         """
         ref, last = changed.object, self.now
         until = self._run.id
-        if onset.bad and (first_red := self._load_fingerprint(onset.bad.id)):
-            if difference(onset.before, first_red, ref):
-                last, until = first_red, onset.bad.id
-            elif not _is_during(changed.at, onset.bad):
+        if onset.bad and (first_failing := self._load_fingerprint(onset.bad.id)):
+            if difference(onset.before, first_failing, ref):
+                last, until = first_failing, onset.bad.id
+            elif not _is_before_run_end(changed.at, onset.bad):
                 return None
-        between = [
-            folder.name for folder in store.list_saved_runs(self._runs_dir) if onset.good.id < folder.name < until
+        intermediate_run_ids = [
+            folder.name
+            for folder in store.list_saved_runs(self._runs_dir)
+            if onset.good.id < folder.name < until
         ]
         first = onset.before
         for intermediate in filter(
-            None, map(self._load_fingerprint, between[:_MAX_RUNS_BETWEEN])
+            None, map(self._load_fingerprint, intermediate_run_ids[:_MAX_RUNS_BETWEEN])
         ):  # the newest first
             if ref not in intermediate.objects and not intermediate.lacks(ref):
                 continue
@@ -119,7 +121,7 @@ class PastRuns:
         return self._fingerprints[run_id]
 
 
-def _is_during(stamp: str, run: PastRun) -> bool:
+def _is_before_run_end(stamp: str, run: PastRun) -> bool:
     """Whether a time precedes the end of a run. A change can break a run after it took its fingerprint."""
     changed_at, began = text.moment(stamp), text.moment(run.started)
     return (

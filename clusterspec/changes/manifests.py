@@ -19,8 +19,8 @@ from clusterspec.findings.ref import Ref
 from clusterspec.jsonobjects import JsonObject, table, tables
 
 KUSTOMIZATIONS = ("kustomization.yaml", "kustomization.yml", "Kustomization")
-_LISTS_OF_FILES = ("resources", "bases", "components", "generators", "transformers")
-_MANIFESTS = (".yaml", ".yml", ".json")
+_PATH_LIST_FIELDS = ("resources", "bases", "components", "generators", "transformers")
+_MANIFEST_SUFFIXES = (".yaml", ".yml", ".json")
 _GENERATORS = ("configMapGenerator", "secretGenerator")
 _DOCUMENTATION_SUFFIXES = (".md", ".rst", ".adoc")
 
@@ -76,7 +76,7 @@ class Inputs:
             for file in contained_files:
                 if not any(file.startswith(f"{folder}/") for folder in nested_folders):
                     self.files.add(file)
-                    if file == path or file.endswith(_MANIFESTS):
+                    if file == path or file.endswith(_MANIFEST_SUFFIXES):
                         self.read.add(file)
                     self.namespaces.setdefault(file, set()).add(namespace)
             for folder in nested_folders:
@@ -91,7 +91,9 @@ class Inputs:
         for file in chart_files:
             self.namespaces.setdefault(file, set()).add(namespace)
         for chart in self._checkout.manifests(commit, f"{prefix}Chart.yaml") or ():
-            for address in (str(needed.get("repository")) for needed in tables(chart.get("dependencies"))):
+            for address in (
+                str(dependency.get("repository")) for dependency in tables(chart.get("dependencies"))
+            ):
                 if address.startswith("file://"):
                     self._add(commit, _resolve_path(prefix, address.removeprefix("file://")), namespace)
 
@@ -102,33 +104,35 @@ class Inputs:
             {kustomization_file},
         )
         for kustomization in self._checkout.manifests(commit, kustomization_file) or ():
-            for word in _walk_strings([kustomization.get(field) for field in _LISTS_OF_FILES]):
+            for path_entry in _walk_strings([kustomization.get(field) for field in _PATH_LIST_FIELDS]):
                 self._add(
-                    commit, _resolve_path(path, word), namespace or str(kustomization.get("namespace", ""))
+                    commit,
+                    _resolve_path(path, path_entry),
+                    namespace or str(kustomization.get("namespace", "")),
                 )
             referenced_files.update(
-                tree.keys() & {_resolve_path(path, word) for word in _walk_strings(kustomization)}
+                tree.keys() & {_resolve_path(path, path_entry) for path_entry in _walk_strings(kustomization)}
             )
             if kustomization.get("helmCharts"):
-                home = _resolve_path(
+                chart_home = _resolve_path(
                     path, str(table(kustomization, "helmGlobals").get("chartHome") or "charts")
                 )
                 charts = tuple(
-                    f"{home}/{chart.get('name')}/" for chart in tables(kustomization["helmCharts"])
+                    f"{chart_home}/{chart.get('name')}/" for chart in tables(kustomization["helmCharts"])
                 )
                 referenced_files.update(file for file in tree if file.startswith(charts))
             for generator in (entry for field in _GENERATORS for entry in tables(kustomization.get(field))):
-                for word in _walk_strings([generator.get("files"), generator.get("envs")]):
-                    self.generated.setdefault(_resolve_path(path, word), set()).add(
+                for path_entry in _walk_strings([generator.get("files"), generator.get("envs")]):
+                    self.generated.setdefault(_resolve_path(path, path_entry), set()).add(
                         str(generator.get("name"))
                     )
         self.files |= referenced_files
         self.read |= referenced_files
 
 
-def _resolve_path(folder: str, word: str) -> str:
+def _resolve_path(folder: str, path_entry: str) -> str:
     """Resolve a path relative to a directory. Generator inputs may have the form KEY=FILE."""
-    return posixpath.normpath(posixpath.join(folder, word.rpartition("=")[2]))
+    return posixpath.normpath(posixpath.join(folder, path_entry.rpartition("=")[2]))
 
 
 def _walk_strings(value: object) -> Iterator[str]:
@@ -182,9 +186,11 @@ def _changes_inclusion(
 
     if changed.action == "changed":
         return False
-    sides = (commit.parents[0], commit.id)
-    having, lacking = sides if changed.action == "removed" else sides[::-1]
-    return includes_object(having) and not includes_object(lacking)
+    parent_and_commit = (commit.parents[0], commit.id)
+    commit_with_object, commit_without_object = (
+        parent_and_commit if changed.action == "removed" else parent_and_commit[::-1]
+    )
+    return includes_object(commit_with_object) and not includes_object(commit_without_object)
 
 
 def _classify_manifest(manifest: JsonObject, namespaces: set[str], changed: Difference) -> Touch:
@@ -199,19 +205,21 @@ def _classify_manifest(manifest: JsonObject, namespaces: set[str], changed: Diff
     )
 
 
-def _match_ref(written: Ref, ref: Ref) -> Touch:
+def _match_ref(manifest_ref: Ref, ref: Ref) -> Touch:
     """Rate whether the object named in a manifest is the cluster object `ref`."""
-    if written.kind != ref.kind.partition(".")[0]:
+    if manifest_ref.kind != ref.kind.partition(".")[0]:
         return Touch.NO
-    if written.name == ref.name:
+    if manifest_ref.name == ref.name:
         # A Kustomization's targetNamespace may put the object into a different namespace.
         is_elsewhere = (
-            ref.namespace and written.namespace not in {"", ref.namespace} and "${" not in written.namespace
+            ref.namespace
+            and manifest_ref.namespace not in {"", ref.namespace}
+            and "${" not in manifest_ref.namespace
         )
         return Touch.PERHAPS if is_elsewhere else Touch.YES
     # The name in the cluster may result from variable substitution, a namePrefix or a nameSuffix.
-    has_affix = ref.name.startswith(f"{written.name}-") or ref.name.endswith(f"-{written.name}")
-    return Touch.PERHAPS if "${" in written.name or has_affix else Touch.NO
+    has_affix = ref.name.startswith(f"{manifest_ref.name}-") or ref.name.endswith(f"-{manifest_ref.name}")
+    return Touch.PERHAPS if "${" in manifest_ref.name or has_affix else Touch.NO
 
 
 def _classify_kustomization(before: JsonObject, after: JsonObject, changed: Difference) -> Touch:

@@ -21,7 +21,7 @@ PRESENT = "+"
 SHORT_COMMIT = 10
 _FIELDS_SHOWN = 4
 Action = Literal["added", "removed", "changed"]
-_BY_HAND = ("kubectl", "k9s", "headlamp", "node-fetch", "Mozilla")
+_INTERACTIVE_FIELD_MANAGERS = ("kubectl", "k9s", "headlamp", "node-fetch", "Mozilla")
 """Field manager prefixes of interactive tools."""
 _HASH_SUFFIX = re.compile(r"-[2456789bcdfghkmt]{10}$")
 
@@ -180,7 +180,7 @@ class Difference:
     @property
     def is_by_hand(self) -> bool:
         """Whether the change was made with an interactive tool such as kubectl."""
-        return self.by.startswith(_BY_HAND)
+        return self.by.startswith(_INTERACTIVE_FIELD_MANAGERS)
 
     @property
     def what(self) -> str:

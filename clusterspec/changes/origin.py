@@ -44,8 +44,8 @@ def find_changes(before: Fingerprint, after: Fingerprint, cause: Cause) -> list[
     changes = [*paths.changed_on_path(before, after, [subject])]
     rule = findings_catalogue.rule_of(cause.reason)
     if rule and rule.check == "references":
-        users = (ref for ref, state in after.objects.items() if subject in state.uses)
-        changes += filter(None, (diff.difference(before, after, user) for user in users))
+        referrers = (ref for ref, state in after.objects.items() if subject in state.uses)
+        changes += filter(None, (diff.difference(before, after, referrer) for referrer in referrers))
     return list({changed.object: changed for changed in changes}.values())
 
 
@@ -81,11 +81,15 @@ def trace_failed_apply(
     revisions = diff.find_revision_change(before, after, applier) if applier.kind in _APPLIERS else None
     if revisions is None or any(now.applied == now.attempted for now in revisions[1:]):
         return None
-    known = (ref for ref, state in after.objects.items() if state.applier == applier)
-    mentioned_refs = [ref for ref in known if f"{ref.kind}/{ref.namespace}/{ref.name} " in cause.message]
-    refused = [Difference(ref, "changed", declared_by=(ref,), revisions=revisions) for ref in mentioned_refs]
-    if refused:
-        return Origin(blame=_merge_blames([commits.blame(changed, checkout) for changed in refused]))
+    applied_refs = (ref for ref, state in after.objects.items() if state.applier == applier)
+    mentioned_refs = [
+        ref for ref in applied_refs if f"{ref.kind}/{ref.namespace}/{ref.name} " in cause.message
+    ]
+    rejected_changes = [
+        Difference(ref, "changed", declared_by=(ref,), revisions=revisions) for ref in mentioned_refs
+    ]
+    if rejected_changes:
+        return Origin(blame=_merge_blames([commits.blame(changed, checkout) for changed in rejected_changes]))
     return Origin(blame=commits.blame_folder(Difference(applier, "changed", revisions=revisions), checkout))
 
 
@@ -105,19 +109,19 @@ def _blame(changed: Difference, checkout: Checkout | None) -> Blame:
         }
     except GitFailed:
         return blame
-    active = [field for field in changed.fields if not is_inert(changed, field)]
+    effective_fields = [field for field in changed.fields if not is_inert(changed, field)]
     if not all(written_paths for _, written_paths in written):
         return (
             commits.blame(changed, checkout, cleared=cosmetic_commits)
-            if active and cosmetic_commits
+            if effective_fields and cosmetic_commits
             else blame
         )
-    last = (
+    last_writers = (
         next((commit for commit, written_paths in written if field.path in written_paths), None)
-        for field in active or changed.fields
+        for field in effective_fields or changed.fields
     )
     # A field that no commit has written is a default of the API.
-    writers = tuple(dict.fromkeys(filter(None, last)))
+    writers = tuple(dict.fromkeys(filter(None, last_writers)))
     return _build_blame(blame.range, writers, is_known=len(writers) == 1) if writers else blame
 
 
@@ -180,5 +184,7 @@ def _merge_blames(blames: Sequence[Blame]) -> Blame:
     return _build_blame(ranges.pop(), candidates, is_known=is_known)
 
 
-def _build_blame(within: tuple[str, str] | None, candidates: tuple[Commit, ...], *, is_known: bool) -> Blame:
-    return Blame(within, candidates, candidates[0] if is_known else None, commits.revert(candidates))
+def _build_blame(
+    revision_range: tuple[str, str] | None, candidates: tuple[Commit, ...], *, is_known: bool
+) -> Blame:
+    return Blame(revision_range, candidates, candidates[0] if is_known else None, commits.revert(candidates))

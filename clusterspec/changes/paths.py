@@ -17,9 +17,9 @@ from clusterspec.changes.model import Difference, Fingerprint, State
 from clusterspec.findings.ref import Ref
 from clusterspec.kube.routes import covers
 
-_MAX_CALLS = 2
+_MAX_SERVICE_CALLS = 2
 """Maximum number of Service calls to follow. With more, nearly every object would be on the path."""
-_APPLIERS = frozenset({"Application", "HelmRelease", "Kustomization"})
+_GITOPS_KINDS = frozenset({"Application", "HelmRelease", "Kustomization"})
 
 
 @dataclass(frozen=True, slots=True)
@@ -59,8 +59,10 @@ def _walk_dependencies(fingerprint: Fingerprint, start: Start) -> dict[Ref, int]
         state = fingerprint.objects.get(ref, State())
         neighbours = [(used, calls) for used in state.uses]
         if ref == start.ref:
-            neighbours += ((behind, calls) for behind in _list_start_dependencies(fingerprint, ref, state))
-        if calls < _MAX_CALLS:
+            neighbours += (
+                (dependency, calls) for dependency in _list_start_dependencies(fingerprint, ref, state)
+            )
+        if calls < _MAX_SERVICE_CALLS:
             neighbours += ((service, calls + 1) for service in state.calls)
         for other, call_count in neighbours:
             if other not in distance_by_ref:
@@ -70,8 +72,8 @@ def _walk_dependencies(fingerprint: Fingerprint, start: Start) -> dict[Ref, int]
                     queue.append((other, call_count))
     # A missing object or Service port may be a mistake in the object that refers to it.
     if not start.alone and (start.ref.kind == "Service" or fingerprint.lacks(start.ref)):
-        users = (ref for ref, state in fingerprint.objects.items() if start.ref in state.uses)
-        return dict.fromkeys(users, start.distance + 1) | distance_by_ref
+        referrers = (ref for ref, state in fingerprint.objects.items() if start.ref in state.uses)
+        return dict.fromkeys(referrers, start.distance + 1) | distance_by_ref
     return distance_by_ref
 
 
@@ -85,7 +87,7 @@ def _list_start_dependencies(fingerprint: Fingerprint, ref: Ref, state: State) -
             for route, other_state in objects.items()
             if any(covers(host, ref.name) for host in other_state.hosts)
         )
-    elif ref.kind in _APPLIERS:
+    elif ref.kind in _GITOPS_KINDS:
         yield from (applied for applied, other_state in objects.items() if other_state.applier == ref)
     elif ref.kind in CONTROLLING:
         # A controller is configured by its custom resources that are cluster-scoped or in its own namespace.
@@ -96,7 +98,7 @@ def _list_start_dependencies(fingerprint: Fingerprint, ref: Ref, state: State) -
             for other, other_state in (objects.items() if groups else ())
             if other_state.group in groups
             and other.namespace in {"", ref.namespace}
-            and other.kind not in _APPLIERS
+            and other.kind not in _GITOPS_KINDS
         )
     else:
         yield from fingerprint.controllers.get(state.group, ())

@@ -21,7 +21,7 @@ from clusterspec.kube.flux_artifacts import GENERATOR, Derived, Generator, Opera
 from clusterspec.kube.gitops import commit_of
 from clusterspec.kube.objects import kind_of, ref_of
 
-_LOGIN = re.compile(r"(?<=://)[^/]*@")
+_URL_CREDENTIALS = re.compile(r"(?<=://)[^/]*@")
 
 
 def of_objects(items: Sequence[JsonObject]) -> tuple[Revision, ...]:
@@ -38,7 +38,9 @@ def of_objects(items: Sequence[JsonObject]) -> tuple[Revision, ...]:
 
 def without_login(url: object) -> str:
     """Return a repository URL without credentials."""
-    return _LOGIN.sub("", free_text.redact_field(str(url or ""))).partition("?")[0].partition("#")[0]
+    return (
+        _URL_CREDENTIALS.sub("", free_text.redact_field(str(url or ""))).partition("?")[0].partition("#")[0]
+    )
 
 
 def _read_kustomization_revision(item: JsonObject, sources: Mapping[Ref, JsonObject]) -> Revision:
@@ -50,10 +52,10 @@ def _read_kustomization_revision(item: JsonObject, sources: Mapping[Ref, JsonObj
     kustomization = flux.Kustomization(item)
     source = Derived(sources.get(kustomization.source, {}))
     # If the path is missing, Flux fails before it records the attempted revision.
-    ends_early = kustomization.ready.get("reason") == "ArtifactFailed" and not kustomization.is_overtaken(
-        source
-    )
-    last_attempt = (ends_early and source.revision) or kustomization.attempted
+    failed_before_attempt = kustomization.ready.get(
+        "reason"
+    ) == "ArtifactFailed" and not kustomization.is_overtaken(source)
+    last_attempt = (failed_before_attempt and source.revision) or kustomization.attempted
     applied, attempted = kustomization.applied, last_attempt
     # Flux reports the commit from which an OCI artifact was built only after applying the artifact.
     if origin := commit_of(kustomization.applied_origin):
@@ -76,8 +78,8 @@ def _find_source_folder(copies: Sequence[Operation], path: str) -> str:
     """Map an artifact path to its repository directory; "." if that is ambiguous."""
     (copy, *others), folder = copies, copies[0].pattern.removesuffix("/**")
     relative_path = posixpath.relpath(f"/{path}", f"/{copy.to}")
-    is_plain = not others and folder != copy.pattern and not relative_path.startswith("..")
-    return posixpath.normpath(posixpath.join(folder, relative_path)) if is_plain else "."
+    is_unambiguous = not others and folder != copy.pattern and not relative_path.startswith("..")
+    return posixpath.normpath(posixpath.join(folder, relative_path)) if is_unambiguous else "."
 
 
 def _read_application_revisions(item: JsonObject) -> Iterator[Revision]:
@@ -88,7 +90,8 @@ def _read_application_revisions(item: JsonObject) -> Iterator[Revision]:
 
 def _build_revision(applier: Ref, applied: str, attempted: str, url: str, path: str) -> Revision:
     succeeded, last_attempt = (
-        commit_of(word) or free_text.without_assigned(word) for word in (applied, attempted or applied)
+        commit_of(revision) or free_text.without_assigned(revision)
+        for revision in (applied, attempted or applied)
     )
     address = without_login(url)
     return Revision(

@@ -20,7 +20,7 @@ from clusterspec.health.pods.probes import LIVENESS_PROBE_FAILED, READINESS_PROB
 from clusterspec.health.scheduling.pending_pods import UNSCHEDULABLE
 from clusterspec.kube.quantities import quantity
 
-_Test = Callable[[Difference, Field], bool]
+_FieldFilter = Callable[[Difference, Field], bool]
 
 _IMAGE_FIELDS = re.compile(r"\.image$|imagePullPolicy")
 _PULL_FIELDS = re.compile(r"\.image$|imagePull|serviceAccount")
@@ -30,14 +30,14 @@ _SCHEDULING_FIELDS = re.compile(
 )
 _REFERENCE_FIELDS = re.compile(r"Ref|(?i:secret|configMap|service|className|port)|volumes")
 _SERVICE_FIELDS = re.compile(r"selector|[pP]ort|template\.metadata\.labels|^spec\.type")
-_PASSIVE_KINDS = frozenset(
+_KINDS_UNAFFECTED_BY_METADATA = frozenset(
     {"ConfigMap", "CronJob", "DaemonSet", "Deployment", "Job", "Service", "StatefulSet"}
 )
 # Annotations that only trigger a restart, and labels that only record a release.
 _COSMETIC_FIELDS = re.compile(
     r"annotations\..*(?i:restartedAt|checksum|reloader)|labels\.(?:helm\.sh/chart|.*/version)$"
 )
-_FAILURES_OF_A_PROGRAM = (
+_CONTAINER_FAILURE_RULES = (
     CRASH_LOOP_BACK_OFF,
     CREATE_CONTAINER_ERROR,
     LIVENESS_PROBE_FAILED,
@@ -50,16 +50,18 @@ _OPTION_OR_VARIABLE = re.compile(r"\.(?:args|command|env)\[([^]]{4,})]")
 _CONTAINER = re.compile(r"(?i)containers\[([^]]+)]\.image$")
 _REDACTED = re.compile(r"\[redacted: [^]]*]")
 """A redaction marker. clusterspec inserts the name in it, so that name does not count as the container's output."""
-_TARGET_OF_A_PROBE = re.compile(r"Probe\.\w+\.(?:port|path)$")
+_PROBE_TARGET_FIELD = re.compile(r"Probe\.\w+\.(?:port|path)$")
 
 
 def is_inert(changed: Difference, field: Field) -> bool:
     """Whether a field has no effect on behaviour, such as a label on the Deployment itself."""
-    is_passive = changed.object.kind in _PASSIVE_KINDS
+    ignores_metadata = changed.object.kind in _KINDS_UNAFFECTED_BY_METADATA
     is_own_label = field.path.startswith("metadata.labels")
     # Load balancers and DNS are configured by the annotations of a Service.
-    is_own_note = field.path.startswith("metadata.annotations") and changed.object.kind != "Service"
-    return (is_passive and (is_own_label or is_own_note)) or _COSMETIC_FIELDS.search(field.path) is not None
+    is_own_annotation = field.path.startswith("metadata.annotations") and changed.object.kind != "Service"
+    return (ignores_metadata and (is_own_label or is_own_annotation)) or _COSMETIC_FIELDS.search(
+        field.path
+    ) is not None
 
 
 def filter_relevant(
@@ -78,13 +80,15 @@ def filter_relevant(
 
     """
     suspects = _filter_fields(changes, lambda changed, field: not is_inert(changed, field))
-    active = {changed.object: len(changed.fields) for changed in suspects}
+    field_counts = {changed.object: len(changed.fields) for changed in suspects}
     for test in _build_filters(suspects, reason, message, now):
         suspects = _filter_fields(suspects, test) or suspects
-    return [replace(changed, cleared=active[changed.object] - len(changed.fields)) for changed in suspects]
+    return [
+        replace(changed, cleared=field_counts[changed.object] - len(changed.fields)) for changed in suspects
+    ]
 
 
-def _filter_fields(changes: Sequence[Difference], test: _Test) -> list[Difference]:
+def _filter_fields(changes: Sequence[Difference], test: _FieldFilter) -> list[Difference]:
     """Keep the fields that pass the test. Added and removed objects have no fields and are always kept."""
     filtered_changes = (
         (changed, tuple(field for field in changed.fields if test(changed, field))) for changed in changes
@@ -98,7 +102,7 @@ def _filter_fields(changes: Sequence[Difference], test: _Test) -> list[Differenc
 
 def _build_filters(
     changes: Sequence[Difference], reason: str, message: str, now: Fingerprint | None
-) -> Iterator[_Test]:
+) -> Iterator[_FieldFilter]:
     """Yield the filters for suspect fields. The caller skips a filter that would remove every change."""
     rule = findings_catalogue.rule_of(reason)
     if rule is None:
@@ -114,18 +118,19 @@ def _build_filters(
         yield _match_paths(_REFERENCE_FIELDS, data_filter=lambda _, field: field.action == "removed")
     elif rule.check == "services":
         yield _match_paths(_SERVICE_FIELDS)
-    elif rule in _FAILURES_OF_A_PROGRAM:
+    elif rule in _CONTAINER_FAILURE_RULES:
         yield lambda _, field: not _adds_capacity(field)
         # If the message quotes no changed field, no field can be ruled out.
-        if any(_is_quoted(field, message) for changed in changes for field in changed.fields):
-            yield lambda _, field: _is_quoted(field, message)
+        if any(_is_mentioned(field, message) for changed in changes for field in changed.fields):
+            yield lambda _, field: _is_mentioned(field, message)
 
 
-def _match_paths(pattern: re.Pattern[str], data_filter: _Test = lambda *_: False) -> _Test:
+def _match_paths(pattern: re.Pattern[str], data_filter: _FieldFilter = lambda *_: False) -> _FieldFilter:
     """Return a filter that keeps the fields whose path matches, and all fields of Nodes.
 
     The data keys of ConfigMaps and Secrets are passed to `data_filter` instead.
     """
+
     def test(changed: Difference, field: Field) -> bool:
         if field.path.startswith("data"):
             return data_filter(changed, field)
@@ -137,8 +142,10 @@ def _match_paths(pattern: re.Pattern[str], data_filter: _Test = lambda *_: False
 def _is_pull_secret(ref: Ref, now: Fingerprint | None) -> bool:
     if ref.kind != "Secret" or now is None:
         return ref.kind == "Secret"
-    neighbours = (state for other, state in now.objects.items() if other.namespace == ref.namespace)
-    return any(f"imagePullSecrets[{ref.name}]" in path for state in neighbours for path in state.fields)
+    states_in_namespace = (state for other, state in now.objects.items() if other.namespace == ref.namespace)
+    return any(
+        f"imagePullSecrets[{ref.name}]" in path for state in states_in_namespace for path in state.fields
+    )
 
 
 def _adds_capacity(field: Field) -> bool:
@@ -152,11 +159,11 @@ def _adds_capacity(field: Field) -> bool:
         return False
 
 
-def _is_quoted(field: Field, message: str) -> bool:
+def _is_mentioned(field: Field, message: str) -> bool:
     """Whether a failure names a changed option or variable, a new container, or the new target of a probe."""
     message = _REDACTED.sub("", message)
     match = _OPTION_OR_VARIABLE.search(field.path)
     if not match and field.action == "added":
         match = _CONTAINER.search(field.path)
-    word = match[1] if match else field.after if _TARGET_OF_A_PROBE.search(field.path) else ""
+    word = match[1] if match else field.after if _PROBE_TARGET_FIELD.search(field.path) else ""
     return len(word) > 1 and re.search(rf"(?<![A-Za-z_-]){re.escape(word)}(?![\w/-])", message) is not None

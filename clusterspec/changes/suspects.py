@@ -73,7 +73,7 @@ def annotate_failures(
     scenarios: Sequence[Scenario], earlier: PastRuns, starts_of: Starts, checkouts: Sequence[Path] = ()
 ) -> tuple[Scenario, ...]:
     """Return the scenarios annotated with changes. `checkouts` may contain the applied commits."""
-    finder = _Finder(earlier, [Checkout(folder) for folder in checkouts])
+    finder = _ChangeFinder(earlier, [Checkout(folder) for folder in checkouts])
     annotated: dict[str, Scenario] = {}
     unexplained: dict[str, list[_Lead]] = {}
     for scenario in filter(_has_failed, scenarios):
@@ -86,10 +86,12 @@ def annotate_failures(
         ):
             unexplained[scenario.id] = finder.suspects(scenario.id, starts)
     # At equal distance, prefer the change that the most failed scenarios depend on.
-    shared = Counter(lead.edited.object for leads in unexplained.values() for lead in leads)
+    failures_per_object = Counter(lead.edited.object for leads in unexplained.values() for lead in leads)
     for name, leads in unexplained.items():
         if leads:
-            leads.sort(key=lambda lead: (lead.distance, -shared[lead.edited.object], lead.edited.object))
+            leads.sort(
+                key=lambda lead: (lead.distance, -failures_per_object[lead.edited.object], lead.edited.object)
+            )
             annotated[name] = _with_suspect(annotated[name], finder.suspect(annotated[name], leads))
     return tuple(annotated.get(scenario.id, scenario) for scenario in scenarios)
 
@@ -105,8 +107,9 @@ def _with_suspect(scenario: Scenario, suspect: Cause) -> Scenario:
     return replace(scenario, diagnosis=(suspect, *scenario.diagnosis), causes=causes, root=suspect.reason)
 
 
-class _Finder:
+class _ChangeFinder:
     """Searches earlier runs and Git history for the edits behind a failure."""
+
     def __init__(self, earlier: PastRuns, checkouts: Sequence[Checkout]) -> None:
         self._earlier, self._checkouts = earlier, checkouts
 
@@ -119,17 +122,17 @@ class _Finder:
 
         def lacked_cause(past: PastRun) -> bool:
             is_confirmed = not (cause.suspect or cause.blamed)
-            is_told_apart = _is_explained(past, scenario) and is_confirmed and not had_cause(past)
-            return past.verdicts[scenario] is Verdict.PASS or is_told_apart
+            had_different_cause = _is_explained(past, scenario) and is_confirmed and not had_cause(past)
+            return past.verdicts[scenario] is Verdict.PASS or had_different_cause
 
         onset = None if cause.accepted else self._earlier.onset(scenario, lacked_cause, had_cause)
         if onset is None:
             return cause
-        if refused := self._blame_failed_apply(cause, onset):
+        if apply_blame := self._blame_failed_apply(cause, onset):
             return _attach_blame(
-                replace(cause, change=f"the revision of {cause.object}; {refused}."), refused
+                replace(cause, change=f"the revision of {cause.object}; {apply_blame}."), apply_blame
             )
-        related_names = (*cause.effects, *(hop.name for hop in cause.path))
+        related_names = (*cause.effects, *(path_entry.name for path_entry in cause.path))
         cause_starts = [
             Start(Ref.read(cause.object)),
             *(Start(Ref.read(name), 1, alone=True) for name in related_names),

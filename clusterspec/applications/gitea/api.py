@@ -45,7 +45,7 @@ if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api
     from clusterspec.probes.vantage import Vantage
 
-_SETTINGS, _LOGIN = "/user/settings", "/user/login"
+_SETTINGS_PATH, _LOGIN_PATH = "/user/settings", "/user/login"
 ERRORS: Mapping[str, str] = {
     "state token mismatch": STATE,
     "invalid_grant": CODE,
@@ -75,10 +75,10 @@ def finish(walker: Walker, url: str) -> SignedIn | Refusal | NetworkFailure:
 
 def session(walker: Walker, host: str) -> str | NetworkFailure:
     """Return the signed-in user, or "" if Gitea redirects to its login page."""
-    page = walker.get(f"https://{host}{_SETTINGS}")
+    page = walker.get(f"https://{host}{_SETTINGS_PATH}")
     if isinstance(page, NetworkFailure):
         return page
-    if urlsplit(page.location).path == _LOGIN:
+    if urlsplit(page.location).path == _LOGIN_PATH:
         return ""
     username_inputs = [
         element.attributes for element in elements(page.text) if element.attributes.get("id") == "username"

@@ -33,12 +33,12 @@ if TYPE_CHECKING:
 
 _ERROR_SELECTOR = ".flash-error, .flash-message.flash-error, .ui.negative.message"
 _USERNAME_INPUT = "input#username"
-_ADMINISTRATION = "/-/admin"
-_LOGIN = "/user/login"
-_SETTINGS = "/user/settings"
-_LOGOUT = "/user/logout"
+_ADMIN_PATH = "/-/admin"
+_LOGIN_PATH = "/user/login"
+_SETTINGS_PATH = "/user/settings"
+_LOGOUT_PATH = "/user/logout"
 _REDIRECT_STATUSES = frozenset({302, 303, 307})
-_CSRF = "() => window.config?.csrfToken ?? ''"
+_READ_CSRF_TOKEN_SCRIPT = "() => window.config?.csrfToken ?? ''"
 
 
 def begin(page: Page, site: Site) -> Page | Stuck:
@@ -47,8 +47,8 @@ def begin(page: Page, site: Site) -> Page | Stuck:
     With a single login source Gitea redirects to the identity provider by itself.
     """
     stuck = site.front(page)
-    if not stuck and site.shows(page) and urlsplit(page.url).path != _LOGIN:
-        stuck = follow(page, f"a[href*='{_LOGIN}']", "to the sign-in")
+    if not stuck and site.shows(page) and urlsplit(page.url).path != _LOGIN_PATH:
+        stuck = follow(page, f"a[href*='{_LOGIN_PATH}']", "to the sign-in")
     if not stuck and site.shows(page):
         stuck = follow(page, f"a[href*='{site.login_path}']", "to the identity provider")
     return stuck or page
@@ -68,7 +68,7 @@ def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
 
 def is_administrator(page: Page, site: Site) -> bool | Stuck:
     """Return whether the user can open the site administration (AdminRequired in Gitea's services/context)."""
-    response = page.goto(f"{site.url}{_ADMINISTRATION}", wait_until="domcontentloaded")
+    response = page.goto(f"{site.url}{_ADMIN_PATH}", wait_until="domcontentloaded")
     status, location = _read_first_response(response)
     if location:
         return report_stuck(page, f"the site administration redirects to {strip_query(location)}")
@@ -81,10 +81,15 @@ def sign_out(page: Page, site: Site) -> None:
     Before Gitea 1.26 this takes a POST with the CSRF token. Later versions use a GET, which may redirect to the
     identity provider.
     """
-    page.goto(site.url + _SETTINGS, wait_until="domcontentloaded")
-    status, _ = fetch_json(page, _LOGOUT, method="POST", headers={"X-Csrf-Token": str(page.evaluate(_CSRF))})
+    page.goto(site.url + _SETTINGS_PATH, wait_until="domcontentloaded")
+    status, _ = fetch_json(
+        page,
+        _LOGOUT_PATH,
+        method="POST",
+        headers={"X-Csrf-Token": str(page.evaluate(_READ_CSRF_TOKEN_SCRIPT))},
+    )
     if status != OK:
-        page.goto(site.url + _LOGOUT, wait_until="domcontentloaded")
+        page.goto(site.url + _LOGOUT_PATH, wait_until="domcontentloaded")
 
 
 def held(page: Page, site: Site) -> Held:
@@ -95,9 +100,9 @@ def held(page: Page, site: Site) -> Held:
 def signed_in(page: Page, site: Site) -> bool | Stuck:
     """Return whether the browser has a session. Without one, the settings page redirects to the login page."""
     status, location = _read_first_response(
-        page.goto(f"{site.url}{_SETTINGS}", wait_until="domcontentloaded")
+        page.goto(f"{site.url}{_SETTINGS_PATH}", wait_until="domcontentloaded")
     )
-    if status in _REDIRECT_STATUSES and urlsplit(location).path == _LOGIN:
+    if status in _REDIRECT_STATUSES and urlsplit(location).path == _LOGIN_PATH:
         return False
     if status == OK and page.locator(_USERNAME_INPUT).count():
         return True

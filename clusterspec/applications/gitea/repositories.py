@@ -43,7 +43,7 @@ WRONG_CONTENT = Rule(
 
 _BRANCH, _FILE, _TEXT = "topic/notes", "docs/notes #1.txt", b"written in Gitea\n"
 """Test data. The branch and file names need percent-encoding in a URL path."""
-_GZIP = b"\x1f\x8b"
+_GZIP_MAGIC_BYTES = b"\x1f\x8b"
 _OK = 200
 
 
@@ -88,7 +88,7 @@ class HostedRepository:
         self.session.request_ok("open a branch", "GET", f"{self._api}/branches/{branch}")
         raw = self.session.request_ok("read a file", "GET", f"{self._api}/raw/{file}?ref={branch}")
         archive = self.session.request_ok("download an archive", "GET", f"{self._api}/archive/main.tar.gz")
-        if raw.body != _TEXT or not archive.body.startswith(_GZIP):
+        if raw.body != _TEXT or not archive.body.startswith(_GZIP_MAGIC_BYTES):
             message = "a downloaded file or archive has the wrong content"
             yield self.session.finding(WRONG_CONTENT, message)
 

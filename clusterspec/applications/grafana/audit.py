@@ -25,8 +25,8 @@ from clusterspec.probes.strangers.visitor import ANONYMOUS_READ, SIGN_UP_OPEN, V
 
 _DEFAULT_LOGINS = (("admin", "admin"), ("admin", "prom-operator"))
 """The default credentials of Grafana and of kube-prometheus-stack."""
-_SECTIONS = ("auth", "security", "users")
-_TOKEN = {"name": str, "expiration": str | None}
+_RECORDED_SECTIONS = ("auth", "security", "users")
+_TOKEN_SHAPE = {"name": str, "expiration": str | None}
 
 
 def open_to(visitor: Visitor) -> Iterator[Finding]:
@@ -53,7 +53,7 @@ def settings(administration: Administration) -> Settings:
     settings_by_object: dict[str, object] = {
         f"Grafana setting {name}": section
         for name, section in sections.items()
-        if name.partition(".")[0] in _SECTIONS
+        if name.partition(".")[0] in _RECORDED_SECTIONS
     }
     for datasource in _get(administration, "/datasources", [{"name": str}]):
         settings_by_object[f"Grafana source {datasource['name']}"] = {
@@ -73,7 +73,7 @@ def settings(administration: Administration) -> Settings:
 def list_token_expiries(administration: Administration) -> Iterator[Expiry]:
     """Yield the expiry dates of the tokens of enabled service accounts."""
     for account in _list_service_accounts(administration):
-        for token in _get(administration, f"/serviceaccounts/{account['id']}/tokens", [_TOKEN]):
+        for token in _get(administration, f"/serviceaccounts/{account['id']}/tokens", [_TOKEN_SHAPE]):
             if token.get("expiration") and not account.get("isDisabled"):
                 expires_at = datetime.fromisoformat(token["expiration"])
                 yield Expiry(

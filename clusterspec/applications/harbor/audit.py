@@ -30,8 +30,8 @@ _API, _PAGE_SIZE = "/api/v2.0", 100
 _IGNORED_FIELDS = frozenset(
     {"id", "creation_time", "update_time", "editable", "status", "expires_at", "retention_id"}
 )
-_NAMED = {"name": str}
-_ROBOT = {"name": str, "expires_at": int | None}
+_NAMED_OBJECT_SHAPE = {"name": str}
+_ROBOT_SHAPE = {"name": str, "expires_at": int | None}
 
 
 def open_to(visitor: Visitor) -> Iterator[Finding]:
@@ -42,7 +42,9 @@ def open_to(visitor: Visitor) -> Iterator[Finding]:
     system_info: JsonObject = visitor.data(f"{_API}/systeminfo", shape={"auth_mode": str}) or {}
     if system_info.get("self_registration") and system_info.get("auth_mode") == "db_auth":
         yield visitor.may(SIGN_UP_OPEN, "sign up", f"{_API}/systeminfo", "Turn self-registration off.")
-    projects: list[JsonObject] = visitor.data(f"{_API}/projects?page_size={_PAGE_SIZE}", shape=[_NAMED]) or []
+    projects: list[JsonObject] = (
+        visitor.data(f"{_API}/projects?page_size={_PAGE_SIZE}", shape=[_NAMED_OBJECT_SHAPE]) or []
+    )
     if names := [
         project["name"]
         for project in projects
@@ -79,7 +81,7 @@ def settings(administration: Administration) -> Settings:
     for kind, path in (("registry", "/registries"), ("robot", "/robots")):
         settings_by_object |= {
             f"Harbor {kind} {resource['name']}": resource
-            for resource in _paginate(administration, path, _NAMED)
+            for resource in _paginate(administration, path, _NAMED_OBJECT_SHAPE)
         }
     users = _paginate(administration, "/users", {"username": str})
     settings_by_object |= {
@@ -92,10 +94,10 @@ def settings(administration: Administration) -> Settings:
 
 def _list_robots(administration: Administration) -> Iterator[JsonObject]:
     """Yield all robot accounts. Project-level accounts must be queried separately for each project."""
-    yield from _paginate(administration, "/robots", _ROBOT)
+    yield from _paginate(administration, "/robots", _ROBOT_SHAPE)
     for project in _paginate(administration, "/projects", {"project_id": int}):
         yield from _paginate(
-            administration, "/robots", _ROBOT, q=f"Level=project,ProjectID={project['project_id']}"
+            administration, "/robots", _ROBOT_SHAPE, q=f"Level=project,ProjectID={project['project_id']}"
         )
 
 

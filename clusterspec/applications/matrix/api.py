@@ -46,7 +46,7 @@ if TYPE_CHECKING:
     from clusterspec.applications.application import Administration
     from clusterspec.probes.vantage import Vantage
 
-_CLIENT = "/_matrix/client/v3"
+_CLIENT_API = "/_matrix/client/v3"
 _UNKNOWN_USER_ERRORS = frozenset({"M_NOT_FOUND", "M_UNKNOWN"})
 """Synapse's errors for an unknown user; for an unknown path it is M_UNRECOGNIZED."""
 ERRORS: Mapping[str, str] = {
@@ -87,7 +87,7 @@ def exchange(walker: Walker, host: str, token: str) -> SignedIn | Refusal | Netw
 
 def login(walker: Walker, host: str, token: str) -> Login | Refusal | NetworkFailure:
     """Exchange a login token for a session, and return the user with the session's access token."""
-    page = walker.post_json(f"https://{host}{_CLIENT}/login", {"type": "m.login.token", "token": token})
+    page = walker.post_json(f"https://{host}{_CLIENT_API}/login", {"type": "m.login.token", "token": token})
     if isinstance(page, NetworkFailure):
         return page
     access_token = (page.json or {}).get("access_token")
@@ -136,13 +136,13 @@ def session(walker: Walker, host: str) -> str | NetworkFailure:
 
 def _get_current_user(walker: Walker, host: str, headers: Mapping[str, str]) -> str | NetworkFailure:
     return parse_username(
-        walker.get(f"https://{host}{_CLIENT}/account/whoami", headers), "user_id", walker.vantage
+        walker.get(f"https://{host}{_CLIENT_API}/account/whoami", headers), "user_id", walker.vantage
     )
 
 
 def list_sso_providers(walker: Walker, host: str) -> tuple[str, ...] | Page | NetworkFailure:
     """Return the ids of the identity providers that clients are offered; empty without single sign-on."""
-    page = walker.get(f"https://{host}{_CLIENT}/login")
+    page = walker.get(f"https://{host}{_CLIENT_API}/login")
     if isinstance(page, NetworkFailure) or page.status != OK or "flows" not in (page.json or {}):
         return page
     flows = [flow for flow in parts(page.json or {}, "flows") if flow.get("type") == "m.login.sso"]
@@ -161,7 +161,7 @@ def account(
     user_id = username if username.startswith("@") else f"@{username}:{host.partition('.')[2]}"
     walker = Walker(vantage, roots)
     if access is None:
-        page = walker.get(f"https://{host}{_CLIENT}/profile/{quote(user_id, safe='')}")
+        page = walker.get(f"https://{host}{_CLIENT_API}/profile/{quote(user_id, safe='')}")
     else:
         page = walker.get(
             f"https://{host}/_synapse/admin/v2/users/{quote(user_id, safe='')}",
@@ -197,18 +197,18 @@ def remove(administration: Administration, username: str) -> None:
     The registration secret is used to create a temporary administrator, which deactivates itself afterwards.
     """
     user = f"@{username}:{administration.host.partition('.')[2]}"
-    profile = f"{_CLIENT}/profile/{quote(user)}"
-    if administration.call("GET", profile, expected=range(1000))[0] == NOT_FOUND:
+    profile_path = f"{_CLIENT_API}/profile/{quote(user)}"
+    if administration.call("GET", profile_path, expected=range(1000))[0] == NOT_FOUND:
         return
-    register = "/_synapse/admin/v1/register"
-    _, challenge = administration.call("GET", register)
-    helper = f"clusterspec-helper-{secrets.token_hex(4)}"
-    password = administration.secret(f"the password of {helper}", secrets.token_urlsafe(24)).reveal()
+    register_path = "/_synapse/admin/v1/register"
+    _, challenge = administration.call("GET", register_path)
+    temporary_admin = f"clusterspec-helper-{secrets.token_hex(4)}"
+    password = administration.secret(f"the password of {temporary_admin}", secrets.token_urlsafe(24)).reveal()
     body = build_admin_registration(
-        administration.access.secret.reveal(), challenge["nonce"], helper, password
+        administration.access.secret.reveal(), challenge["nonce"], temporary_admin, password
     )
-    _, created = administration.call("POST", register, body)
-    token = administration.secret(f"the token of {helper}", str(created["access_token"]))
+    _, created = administration.call("POST", register_path, body)
+    token = administration.secret(f"the token of {temporary_admin}", str(created["access_token"]))
     headers = {"Authorization": f"Bearer {token.reveal()}"}
     try:
         _remove_room_and_files(administration, user, headers)

@@ -14,7 +14,7 @@ from clusterspec.jsonobjects import parse_json_object, parts
 from clusterspec.probes.settings.recorded import Settings, flat
 from clusterspec.probes.strangers.visitor import ANONYMOUS_READ, SIGN_UP_OPEN, Visitor
 
-_CLIENT = "/_matrix/client/v3"
+_CLIENT_API = "/_matrix/client/v3"
 
 
 def open_to(visitor: Visitor) -> Iterator[Finding]:
@@ -22,18 +22,18 @@ def open_to(visitor: Visitor) -> Iterator[Finding]:
 
     An empty registration request creates no user; the response lists the stages that a real one requires.
     """
-    response = parse_json_object(visitor.ask(f"{_CLIENT}/register", {}).body) or {}
-    flows = visitor.validate_shape(f"{_CLIENT}/register", response.get("flows", []), [{"stages": [str]}])
+    response = parse_json_object(visitor.ask(f"{_CLIENT_API}/register", {}).body) or {}
+    flows = visitor.validate_shape(f"{_CLIENT_API}/register", response.get("flows", []), [{"stages": [str]}])
     if any("m.login.registration_token" not in flow["stages"] for flow in flows):
         advice = "Set enable_registration to false, or enable registration_requires_token."
-        yield visitor.may(SIGN_UP_OPEN, "sign up", f"{_CLIENT}/register", advice)
-    if visitor.data(f"{_CLIENT}/publicRooms?limit=1", shape={"chunk": list}) is not None:
+        yield visitor.may(SIGN_UP_OPEN, "sign up", f"{_CLIENT_API}/register", advice)
+    if visitor.data(f"{_CLIENT_API}/publicRooms?limit=1", shape={"chunk": list}) is not None:
         advice = "Set allow_public_rooms_without_auth to false."
-        yield visitor.may(ANONYMOUS_READ, "list the rooms", f"{_CLIENT}/publicRooms", advice)
+        yield visitor.may(ANONYMOUS_READ, "list the rooms", f"{_CLIENT_API}/publicRooms", advice)
 
 
 def settings(administration: Administration) -> Settings:
     """Return the login flows and identity providers that Synapse offers."""
-    flows = administration.call("GET", f"{_CLIENT}/login", shape={"flows": [{"type": str}]})[1]["flows"]
+    flows = administration.call("GET", f"{_CLIENT_API}/login", shape={"flows": [{"type": str}]})[1]["flows"]
     providers = [provider["id"] for flow in flows for provider in parts(flow, "identity_providers")]
     return {"Matrix setting login": flat({"flows": [flow["type"] for flow in flows], "providers": providers})}

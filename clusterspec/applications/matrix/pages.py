@@ -34,11 +34,11 @@ from clusterspec.probes.browser.site import (
 if TYPE_CHECKING:
     from playwright.sync_api import Page
 
-_CLIENT = "/_matrix/client/versions"
+_CLIENT_PAGE_PATH = "/_matrix/client/versions"
 _API = "/_matrix/client/v3"
 _CONTINUE_LINK = "a[href*='loginToken=']"
 _ERROR_SELECTOR = "#errormsg, .error_page header"
-_REFUSED = "M_FORBIDDEN"
+_FORBIDDEN_ERROR_CODE = "M_FORBIDDEN"
 _STORAGE_KEY = "clusterspec"
 _STORE_TOKEN = f"token => localStorage.setItem('{_STORAGE_KEY}', token)"
 _READ_TOKEN = f"() => localStorage.getItem('{_STORAGE_KEY}') ?? ''"
@@ -46,7 +46,7 @@ _READ_TOKEN = f"() => localStorage.getItem('{_STORAGE_KEY}') ?? ''"
 
 def begin(page: Page, site: Site) -> Page:
     """Start a login by opening the SSO redirect URL, as a Matrix client does."""
-    query = urlencode({"redirectUrl": site.url + _CLIENT})
+    query = urlencode({"redirectUrl": site.url + _CLIENT_PAGE_PATH})
     page.goto(f"{site.login_start}?{query}", wait_until="domcontentloaded")
     return page
 
@@ -76,7 +76,7 @@ def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
 def is_administrator(page: Page, site: Site) -> bool | Stuck:
     """Return whether the user can list registration tokens. A 403 counts only if it comes from Synapse itself."""
     status, body = _request_with_token(page, held(page, site), "/_synapse/admin/v1/registration_tokens")
-    if status == FORBIDDEN and _REFUSED not in str(body):
+    if status == FORBIDDEN and _FORBIDDEN_ERROR_CODE not in str(body):
         return report_stuck(page, "a proxy in front of Synapse refuses the list of registration tokens")
     return interpret_access_status(page, "the list of registration tokens", status, FORBIDDEN)
 
@@ -89,7 +89,7 @@ def sign_out(page: Page, site: Site) -> None:
 def held(page: Page, site: Site) -> Held:
     """Return the access token stored in the browser."""
     if not site.shows(page):
-        page.goto(site.url + _CLIENT, wait_until="domcontentloaded")
+        page.goto(site.url + _CLIENT_PAGE_PATH, wait_until="domcontentloaded")
     return Held(token=str(page.evaluate(_READ_TOKEN)))
 
 
@@ -101,7 +101,7 @@ def signed_in(page: Page, site: Site) -> bool | Stuck:
 def accepts(page: Page, site: Site, held: Held) -> bool | Stuck:
     """Return whether Synapse accepts this saved access token."""
     if not site.shows(page):
-        page.goto(site.url + _CLIENT, wait_until="domcontentloaded")
+        page.goto(site.url + _CLIENT_PAGE_PATH, wait_until="domcontentloaded")
     status, _ = _request_with_token(page, held, f"{_API}/account/whoami")
     return interpret_access_status(page, "Synapse's current user", status, UNAUTHORIZED)
 

@@ -14,7 +14,7 @@ from clusterspec.applications.session import Session
 from clusterspec.findings.finding import Finding
 from clusterspec.jsonobjects import JsonObject, part, parts
 
-_CLIENT = "/_matrix/client/v3"
+_CLIENT_API = "/_matrix/client/v3"
 _LONG_POLL_MILLISECONDS = 5000
 _PRIVACY_ADVICE = "Check the default join rule and history visibility of new private rooms."
 
@@ -29,7 +29,7 @@ class Room:
     @property
     def path(self) -> str:
         """The prefix of this room's API paths."""
-        return f"{_CLIENT}/rooms/{quote(self.id, safe='')}"
+        return f"{_CLIENT_API}/rooms/{quote(self.id, safe='')}"
 
 
 @dataclass(frozen=True, slots=True)
@@ -44,13 +44,15 @@ class Client:
         name = self.user.removeprefix("@")
         payload = {"preset": "private_chat", "room_alias_name": name.partition(":")[0]}
         return Room(
-            self.session.request_json("create a room", "POST", f"{_CLIENT}/createRoom", payload)["room_id"],
+            self.session.request_json("create a room", "POST", f"{_CLIENT_API}/createRoom", payload)[
+                "room_id"
+            ],
             f"#{name}",
         )
 
     def resolve(self, alias: str) -> str:
         """Return the id of the room with an alias."""
-        path = f"{_CLIENT}/directory/room/{quote(alias, safe='')}"
+        path = f"{_CLIENT_API}/directory/room/{quote(alias, safe='')}"
         return str(self.session.request_json("find a room by its alias", "GET", path).get("room_id"))
 
     def check_access_control(self, room: Room) -> Iterator[Finding]:
@@ -70,9 +72,11 @@ class Client:
     def join(self, room: Room) -> str:
         """Join a room by its alias, and return the sync token to pass to `messages`."""
         self.session.request_ok(
-            "join a room by its alias", "POST", f"{_CLIENT}/join/{quote(room.alias, safe='')}", {}
+            "join a room by its alias", "POST", f"{_CLIENT_API}/join/{quote(room.alias, safe='')}", {}
         )
-        return str(self.session.request_json("synchronize", "GET", f"{_CLIENT}/sync?timeout=0")["next_batch"])
+        return str(
+            self.session.request_json("synchronize", "GET", f"{_CLIENT_API}/sync?timeout=0")["next_batch"]
+        )
 
     def send_file(self, room: Room, content: bytes) -> None:
         """Upload a file, and send the message that refers to it."""
@@ -82,7 +86,7 @@ class Client:
 
     def messages(self, room: Room, since: str) -> list[JsonObject]:
         """Return the messages sent since a sync token. The server waits up to five seconds for new events."""
-        path = f"{_CLIENT}/sync?since={quote(since)}&timeout={_LONG_POLL_MILLISECONDS}"
+        path = f"{_CLIENT_API}/sync?since={quote(since)}&timeout={_LONG_POLL_MILLISECONDS}"
         timeline = part(
             self.session.request_json("synchronize", "GET", path), "rooms", "join", room.id, "timeline"
         )

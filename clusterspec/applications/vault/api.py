@@ -146,6 +146,7 @@ def remove(administration: Administration, username: str) -> None:
 
 class _AdminClient:
     """Calls the Vault API with an administrator's token. `subject` names the requested data in errors."""
+
     def __init__(self, walker: Walker, host: str, access: Access, subject: str) -> None:
         self._walker, self._subject = walker, subject
         self._base = f"https://{host}/v1"

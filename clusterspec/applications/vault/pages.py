@@ -32,11 +32,11 @@ from clusterspec.probes.waiting import NeverHappened, Timeouts, eventually
 if TYPE_CHECKING:
     from playwright.sync_api import Page, Response
 
-_BUTTON = re.compile(r"sign in with", re.IGNORECASE)
-_METHODS = "select[name=auth-method], select[name=selectedAuthMethod]"
+_SIGN_IN_LABEL = re.compile(r"sign in with", re.IGNORECASE)
+_METHOD_DROPDOWN = "select[name=auth-method], select[name=selectedAuthMethod]"
 """Selectors for the auth method dropdown, up to Vault 1.19 and in later versions."""
 _METHOD = "oidc"
-_REVOKE = re.compile(r"^(revoke|confirm)$", re.IGNORECASE)
+_CONFIRM_REVOKE_LABEL = re.compile(r"^(revoke|confirm)$", re.IGNORECASE)
 _ERROR_SELECTOR = ".message-inline.is-danger, .message.is-danger, .hds-alert--color-critical"
 _LOGIN_FAILED = "login failed"
 """The error text for a rejected authorization code. Other errors may be left over from an earlier click."""
@@ -73,7 +73,7 @@ def begin(page: Page, site: Site) -> Page | Stuck:
 
 def _open_login_popup(page: Page) -> Page:
     """Click the sign-in button, retrying once, and return the popup window."""
-    button = page.get_by_role("button", name=_BUTTON)
+    button = page.get_by_role("button", name=_SIGN_IN_LABEL)
     with page.expect_popup() as popup:
         button.click()
         with suppress(BrowserTimedOut):
@@ -88,8 +88,8 @@ def _open_login_popup(page: Page) -> Page:
 
 def _select_oidc_method(page: Page, site: Site) -> None:
     """Select the OIDC auth method. Navigate by URL if the UI uses tabs or OIDC is already selected."""
-    methods = page.locator(_METHODS)
-    methods.or_(page.get_by_role("button", name=_BUTTON)).first.wait_for()
+    methods = page.locator(_METHOD_DROPDOWN)
+    methods.or_(page.get_by_role("button", name=_SIGN_IN_LABEL)).first.wait_for()
     if methods.count() and methods.input_value() != _METHOD:
         methods.select_option(_METHOD)
     else:
@@ -148,9 +148,9 @@ def sign_out(page: Page, site: Site) -> None:
     del site
     page.get_by_role("button", name="User menu").first.click()
     page.get_by_role("button", name="Revoke token").click()
-    page.get_by_role("button", name=_REVOKE).click()
+    page.get_by_role("button", name=_CONFIRM_REVOKE_LABEL).click()
     page.wait_for_url(_LOGIN_URL, wait_until="commit")
-    page.locator(_METHODS).or_(page.get_by_role("button", name=_BUTTON)).first.wait_for()
+    page.locator(_METHOD_DROPDOWN).or_(page.get_by_role("button", name=_SIGN_IN_LABEL)).first.wait_for()
 
 
 def held(page: Page, site: Site) -> Held:
