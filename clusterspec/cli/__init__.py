@@ -42,13 +42,13 @@ def main(arguments: Sequence[str] | None = None) -> int:
 
         argcomplete.autocomplete(parser(), always_complete_options=False)
     argv = sys.argv[1:] if arguments is None else list(arguments)
-    # Register only the requested subcommand: registering all takes longer than many commands run.
+    # Register only the requested subcommand, because registering all of them would dominate short commands.
     requested_modules = [name for name in COMMANDS if argv[:1] == [name.replace("_", "-")]]
     try:
         args = _build_parser(requested_modules or COMMANDS).read(argv)
     except SystemExit as system_exit:
         return int(system_exit.code or 0)
-    args.typed = argv
+    args.typed = argv  # the original command line, which is saved with the run
     return output.run_handler(args.handler, args)
 
 

@@ -1,4 +1,9 @@
-"""``clusterspec backups``: list each PVC and database with its backups."""
+"""``clusterspec backups``: list each PVC and database with its backups.
+
+The command reads a snapshot of the cluster's objects, from the API server or from a file. `clock_inferred` is set for
+a file without a capture time, such as `kubectl get` output, which may contain only some objects. `expectations` are
+the user's settings that declare a state as intended, such as optional nodes or disabled rules.
+"""
 
 from __future__ import annotations
 
@@ -119,6 +124,7 @@ def _run_backups(args: argparse.Namespace) -> CommandResult:
 def _load_snapshot(
     args: argparse.Namespace, expectations: Expectations
 ) -> tuple[str, Snapshot, Sequence[str]]:
+    """Read the snapshot file. Return its display name, the snapshot and notes for the user."""
     from clusterspec import health
 
     file: Path = args.snapshot
@@ -138,6 +144,10 @@ def _load_snapshot(
 def _take_snapshot(
     args: argparse.Namespace, expectations: Expectations
 ) -> tuple[str, Snapshot, Sequence[str]]:
+    """Read the live cluster. Return its name, the snapshot and notes for the user.
+
+    Backups that earlier runs saw are added from a state file (`memory.recall`), so that their removal is noticed.
+    """
     from clusterspec import health, paths
     from clusterspec.discovery.scope import read_permitted_scope
     from clusterspec.health.backups import memory
@@ -147,7 +157,8 @@ def _take_snapshot(
 
     access = kubeconfig.find(args.kubeconfig, args.context)
     api = Api(access.path, LocalVantage(vantages.DISPLAY_NAMES["workstation"]))
-    # Velero and Longhorn declare the backups of every namespace in their own, so all that is visible is read.
+    # Velero and Longhorn keep the backup objects for all namespaces in their own namespace. Therefore read every
+    # permitted namespace, even with --namespace.
     take_snapshot = partial(health.take, api, secrets=args.secrets or "names", logs=not args.no_logs)
     snapshot, notes = read_permitted_scope(
         take_snapshot, api, access.path, "", otherwise=args.namespace or ""

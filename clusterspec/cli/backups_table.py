@@ -1,4 +1,8 @@
-"""The table that ``clusterspec backups`` prints."""
+"""The table that ``clusterspec backups`` prints.
+
+Each `Row` describes a PVC, an inline volume or a database, and each `Copy` describes one of its backups. Columns with
+a `spare` rank may be omitted if the terminal is too narrow.
+"""
 
 from __future__ import annotations
 
@@ -44,6 +48,7 @@ def format_table(rows: Sequence[Row], now: datetime, style: Style) -> list[str]:
 
 
 def _describe_limits(backup: Copy) -> Iterator[str]:
+    """Yield a note if a backup is partial, its location is unknown, or support for its tool is untested."""
     if backup.part:
         yield f"{backup.object} covers only {backup.part}"
     limits = [

@@ -1,4 +1,8 @@
-"""Builds the run record and the output of ``clusterspec check``."""
+"""Builds the run record and the output of ``clusterspec check``.
+
+The run record (`Run`) holds one result per health scenario, evaluated against a snapshot of the cluster's objects. A
+digest is the summary of a run that is printed: the overall verdict and the root causes.
+"""
 
 from __future__ import annotations
 
@@ -46,9 +50,14 @@ def without_garbage_collection() -> Generator[None]:
 def evaluate_snapshot(
     snapshot: Snapshot, accepted: Sequence[Acceptance], run: Run, asked: Sequence[Scenario] = ()
 ) -> Run:
-    """Evaluate a snapshot and add the results to a run that has only its id, cluster and start time.
+    """Evaluate the health scenarios against a snapshot, and return the completed run record.
 
-    The last argument holds the scenarios that ``--network`` has already evaluated.
+    Args:
+        snapshot: The cluster's objects.
+        accepted: The findings that the user has chosen to ignore.
+        run: A run record without results, which supplies the id, cluster name and start time.
+        asked: The results of the scenarios that ``--network`` has already evaluated.
+
     """
     now = datetime.now(UTC)
     scenarios = tuple(
@@ -104,9 +113,15 @@ def build_result(
     more: Mapping[str, object],
     page: Path | None = None,
 ) -> CommandResult:
-    """Format a run as the options request, or as both text and JSON if there are no options.
+    """Build the command's output and exit status from a run.
 
-    ``more`` holds additional keys for the full JSON document.
+    Args:
+        args: The command-line options that select the format. If None, both text and JSON are built.
+        run: The run record.
+        judged: The overall evaluation of the run.
+        more: Additional keys for the full JSON document.
+        page: The path of the HTML report, if one was written.
+
     """
     run_digest = digest(run, judged)
     status = (

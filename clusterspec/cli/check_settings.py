@@ -1,4 +1,8 @@
-"""The ``settings`` key in the JSON of ``clusterspec check``: the discovered inventory plus user settings."""
+"""The ``settings`` key in the JSON of ``clusterspec check``: the discovered inventory plus user settings.
+
+An inventory describes a cluster. `check` does not require an inventory file, so one is inferred from the cluster's
+objects. `owner` holds the user's settings, such as accepted findings and disabled rules.
+"""
 
 from __future__ import annotations
 
@@ -32,7 +36,7 @@ def discover_settings(
             apply_user_settings(survey.infer_inventory(sources, snapshot, version), check.owner)
         )
     except InventoryErrors:
-        return {}  # a cluster that no inventory can describe still gets its verdict
+        return {}  # an invalid inferred inventory must not fail the check
 
 
 def apply_user_settings(inventory: Inventory, owner: UserSettings) -> Inventory:

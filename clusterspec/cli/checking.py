@@ -1,4 +1,8 @@
-"""Steps shared by ``check`` and ``verify``: snapshot the cluster, request its websites and save the run."""
+"""Steps shared by ``check`` and ``verify``: snapshot the cluster, request its websites and save the run.
+
+A snapshot holds the cluster's objects at one moment. A fingerprint records the desired state of the cluster's
+objects, so that two runs can be compared.
+"""
 
 from __future__ import annotations
 
@@ -41,7 +45,14 @@ WORKSTATION = "the operator's workstation"
 
 @dataclass(frozen=True, slots=True)
 class RecordedCheck:
-    """A completed check. ``folder`` holds the saved run, or is None if the run could not be saved."""
+    """A completed check.
+
+    Attributes:
+        run: The record with the result of each scenario.
+        judged: The overall evaluation of the run.
+        folder: The directory in which the run is saved, or None if it could not be saved.
+
+    """
 
     run: Run
     judged: RunEvaluation
@@ -54,11 +65,18 @@ class RecordedCheck:
 
 
 class Check:
-    """A check of the part of a cluster that the user may read. Methods raise CannotObserve.
+    """A health check of the part of a cluster that the user may read.
+
+    Methods raise CannotObserve if the cluster cannot be read. The `roots` argument is the CA bundle for website
+    requests, or None for the system trust store.
 
     Attributes:
-        out: the folder of the saved runs.
-        lists: the API lists behind the last snapshot, if it was taken with a cache.
+        owner: The user's settings, such as accepted findings and disabled rules.
+        access: The kubeconfig of the cluster.
+        redactor: Removes credentials from the saved run.
+        api: The Kubernetes API client.
+        out: The directory of saved runs.
+        lists: The cache of API list responses, or None if caching is not enabled.
 
     """
 
@@ -70,7 +88,7 @@ class Check:
         redactor: Redactor,
         roots: Path | None,
     ) -> None:
-        self._began, self._started = time.monotonic(), text.timestamp(datetime.now(UTC))
+        self._start_monotonic, self._started = time.monotonic(), text.timestamp(datetime.now(UTC))
         self._args, self.redactor, self._ca_bundle = args, redactor, roots
         self.owner, self.access = owner, access
         self.api = Api(access.path, LocalVantage(WORKSTATION))
@@ -124,7 +142,7 @@ class Check:
         return Visitor.of(self.api, self._ca_bundle)
 
     def keep_lists(self) -> None:
-        """From now on, list each kind only once."""
+        """Start caching API list responses, so that each resource kind is requested only once."""
         from clusterspec.probes.cluster.list_cache import ListCache
 
         self.lists = ListCache(self.namespace)
@@ -163,7 +181,16 @@ class Check:
         version: str = "",
         facts: Mapping[str, Fact] | None = None,
     ) -> RecordedCheck:
-        """Evaluate the snapshot, add the network results, and save the run with its report."""
+        """Evaluate the snapshot, add the network results, and save the run with its report.
+
+        Args:
+            snapshot: The cluster's objects.
+            fingerprint: The desired state, which is compared with earlier runs and saved with this run.
+            asked: The results of the website and alert checks.
+            version: The Kubernetes version.
+            facts: Additional values to store in the run record.
+
+        """
         run = Run(
             store.new_run_id(),
             self.access.cluster_name,
@@ -181,10 +208,10 @@ class Check:
         checkout = getattr(self._args, "repository", None) or Path()
         run = runs.with_changes(run, fingerprint, self.out, [checkout])
         recorder = Recorder(self.out, self.redactor)
-        judged, saved = recorder.whole_run(replace(run, seconds=time.monotonic() - self._began))
+        judged, saved = recorder.whole_run(replace(run, seconds=time.monotonic() - self._start_monotonic))
         if saved:
             runs.keep(fingerprint, recorder.folder, self.redactor)
-        self._began, self._started = time.monotonic(), text.timestamp(datetime.now(UTC))
+        self._start_monotonic, self._started = time.monotonic(), text.timestamp(datetime.now(UTC))
         return RecordedCheck(recorder.run, judged, recorder.folder if saved else None)
 
 

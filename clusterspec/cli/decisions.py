@@ -1,4 +1,9 @@
-"""``clusterspec decisions``: run the repository checks on a GitOps repository."""
+"""``clusterspec decisions``: run the repository checks on a GitOps repository.
+
+Each check (a "decision") is an architecture rule that is evaluated from the files alone. An `Audit` holds one result
+(`judgement`) per rule, and lists the files that could not be read or rendered (`unread`). The baseline file lists
+existing findings to ignore, and a waiver permits a violation until a given date.
+"""
 
 from __future__ import annotations
 
@@ -151,6 +156,7 @@ def _check_change(terms: AuditConfig, against: str, folder: Path) -> tuple[Audit
 
 
 def _write_baseline(audit: Audit, file: Path) -> None:
+    """Write the current findings, including uncertain ones and unreadable files, to the baseline file."""
     from clusterspec.repository import baseline, waivers
     from clusterspec.repository.reading import programs
 

@@ -1,4 +1,10 @@
-"""Formats the findings, rule list and rule explanations of ``clusterspec decisions``."""
+"""Formats the findings, rule list and rule explanations of ``clusterspec decisions``.
+
+The command checks a GitOps repository against architecture rules. A `Decision` is one rule, a `Judgement` is the
+result of one rule, and an `Audit` holds all results. A finding is `waived` if it is ignored: because of a waiver (an
+exception with an expiry date), the baseline file of known findings, an excluded path, or because it predates the
+change under review.
+"""
 
 from __future__ import annotations
 
@@ -55,8 +61,15 @@ def build_result(
 ) -> CommandResult:
     """Format the findings, with paths relative to the working directory, and a summary.
 
-    ``written`` is a newly written baseline file, and ``compared`` is the commit whose findings are omitted.
-    ``verbose`` also lists what cannot be checked from the files alone.
+    Args:
+        checked: The results of all rules.
+        folder: The repository path as the user typed it.
+        each: Whether to list every finding instead of one per cause.
+        annotations: Whether to print GitHub Actions annotations too.
+        written: The baseline file, if this command has just written it.
+        compared: The base commit whose findings are omitted, or "".
+        verbose: Whether to list the cases that cannot be checked from the files alone.
+
     """
     all_findings = listing.list_findings(checked, together=not each)
     open_findings = [finding for finding in all_findings if not finding.waived]

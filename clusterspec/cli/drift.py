@@ -1,4 +1,9 @@
-"""``clusterspec drift``: list or accept settings that changed outside Git."""
+"""``clusterspec drift``: list or accept settings that changed outside Git.
+
+The current settings are compared with a baseline file of accepted settings. Both are grouped by source, the system
+from which they were read, such as Vault. The special source `HOLDINGS` lists the cluster's workloads and other
+objects, and is checked only for removals.
+"""
 
 from __future__ import annotations
 
@@ -81,7 +86,7 @@ def _run_drift(args: argparse.Namespace) -> CommandResult:
     status = Status.UNKNOWN if current.unread or has_unaccepted_source else Status.OK
     data = {"file": file, "changes": [finding.as_json() for finding in findings], "unread": current.unread}
     lines = _format_changes(
-        findings, current.unread, summary, is_open=args.accept is None and bool(findings or new_sources)
+        findings, current.unread, summary, has_unaccepted=args.accept is None and bool(findings or new_sources)
     )
     return CommandResult("\n".join(lines), data, Status.RED if findings and args.accept is None else status)
 
@@ -103,9 +108,9 @@ def _merge_accepted(
 
 
 def _format_changes(
-    findings: Sequence[Finding], unread: Mapping[str, str], summary: str, *, is_open: bool
+    findings: Sequence[Finding], unread: Mapping[str, str], summary: str, *, has_unaccepted: bool
 ) -> list[str]:
-    """Format the changes. ``is_open`` means that some settings have not been accepted."""
+    """Format the changes. ``has_unaccepted`` means that some settings have not been accepted."""
     from clusterspec.reports import console
     from clusterspec.reports.digest import Step
 
@@ -113,7 +118,7 @@ def _format_changes(
     # The evidence lists every changed value, so the message is redundant. The advice is printed once.
     changes = [replace(finding, message="", remediation="") for finding in findings]
     remarks = [*(f"{source} could not be read: {reason}" for source, reason in unread.items()), summary]
-    step = Step("To accept all changes", "clusterspec drift --accept") if is_open else Step()
+    step = Step("To accept all changes", "clusterspec drift --accept") if has_unaccepted else Step()
     ending = (line for remark in remarks if remark for line in style.paragraph(remark, "", ""))
     return console.join_blocks(
         (console.format_findings(changes, (), style), [*ending, *style.next_step(step, "")])

@@ -1,4 +1,9 @@
-"""Builds the output of ``clusterspec explain``."""
+"""Builds the output of ``clusterspec explain``.
+
+The command describes scenarios, faults (deliberate breakages that test whether the scenarios detect them) and known
+causes of failures. A profile is a named set of scenarios. The pins file, stored next to the cluster's inventory file,
+lists the expected result of each scenario.
+"""
 
 from __future__ import annotations
 
@@ -135,7 +140,7 @@ def explain_scenario(definition: ScenarioDefinition, inventory: Path | None) -> 
 
 
 def _must_fail(known_fault: fault.Fault, name: Name) -> bool:
-    """Whether a fault must turn the scenario red, or one of its rows."""
+    """Return whether injecting the fault must fail the scenario or one of its example rows."""
     return any(name.matches(pattern.partition("[")[0]) for pattern in known_fault.must_fail)
 
 

@@ -1,4 +1,8 @@
-"""``clusterspec faults``: list or revert the faults that fault-injection tests use."""
+"""``clusterspec faults``: list or revert the faults that fault-injection tests use.
+
+A fault is a deliberate breakage of the cluster that tests whether the scenarios detect it. Injected faults are
+recorded in a journal, so that they can be reverted even if the run is killed.
+"""
 
 from __future__ import annotations
 
@@ -72,6 +76,7 @@ def revert(args: argparse.Namespace) -> CommandResult:
 
 
 def _print_progress(expected: str, observed: object, elapsed: float, within: float) -> None:
+    """Print the awaited state and the observed state. `elapsed` and the timeout `within` are in seconds."""
     from clusterspec.probes.describe import describe
 
     print(

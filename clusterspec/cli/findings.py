@@ -21,7 +21,15 @@ from clusterspec.text import sentence
 def build_result(
     session_result: SessionResult, folder: Path, discovered: Survey, args: argparse.Namespace | None = None
 ) -> CommandResult:
-    """Load the run saved in ``folder`` and format it as the command-line options request."""
+    """Load a saved run and format it as the command-line options request.
+
+    Args:
+        session_result: The result of the pytest session.
+        folder: The directory in which the run is saved.
+        discovered: The result of cluster discovery, which supplies the checked namespace and notes for the user.
+        args: The command-line options. If None, both text and JSON are built.
+
+    """
     run = store.load(folder)
     run = replace(run, notes=(*run.notes, *map(sentence, discovered.notes)))
     steps = (step for scenario in run.scenarios for step in scenario.steps)

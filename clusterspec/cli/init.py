@@ -1,4 +1,9 @@
-"""``clusterspec init``: generate an inventory from the running cluster, and scaffold a scenario suite."""
+"""``clusterspec init``: generate an inventory from the running cluster, and scaffold a scenario suite.
+
+The inventory is the TOML file that describes a cluster. A `Draft` is a generated inventory together with notes on the
+values that were guessed or are missing. A suite is a directory with the user's own Gherkin features and steps. If an
+incomplete inventory already exists, the discovered values are added to it.
+"""
 
 from __future__ import annotations
 
@@ -122,6 +127,7 @@ def list_draft_notes(draft: Draft) -> list[str]:
 
 
 def _suggest_addition(draft: Draft, file: Path) -> list[str]:
+    """Return a note about the inventory addition that would enable the most scenarios, if there is one."""
     import tomllib
 
     from clusterspec import text
@@ -184,7 +190,7 @@ def _load_existing(file: Path) -> tuple[Inventory | None, str]:
     from clusterspec.inventory import InventoryErrors, load
 
     try:
-        # The user may not have created the credential files yet.
+        # `destroyed=True` permits missing files: the user may not have created the credential files yet.
         return load(file, destroyed=True) if _exists(file) else None, ""
     except InventoryErrors as errors:
         return None, str(errors)
@@ -193,7 +199,10 @@ def _load_existing(file: Path) -> tuple[Inventory | None, str]:
 def _complete_if_reachable(
     args: argparse.Namespace, existing: Inventory, file: Path
 ) -> tuple[Draft | None, list[str]]:
-    """Complete an inventory, and return notes for the user. The rest of the suite needs no cluster."""
+    """Complete an inventory, and return the result with notes for the user.
+
+    An unreachable cluster results only in a note, because the suite's other files can still be written.
+    """
     from clusterspec.inventory.problem import UserError
     from clusterspec.probes.outcomes import CannotObserve
 

@@ -1,4 +1,12 @@
-"""``clusterspec lab``: manage the lab, a small copy of the platform that runs on this machine."""
+"""``clusterspec lab``: manage the lab, a small copy of the platform that runs on this machine.
+
+The lab's hosts are built from Linux namespaces. Its bootstrap is divided into units, which are build steps with
+dependencies and a readiness check. Units are grouped into numbered layers; layer 00 holds the persistent state that
+survives `lab down`. A variant is an alternative lab configuration. The inventory is the TOML file that describes a
+cluster.
+
+After a build, `baseline.accept_first` records the initial settings with which `clusterspec drift` later compares.
+"""
 
 from __future__ import annotations
 
@@ -168,7 +176,7 @@ def rehearse(args: argparse.Namespace) -> CommandResult:
 
 
 def layers(args: argparse.Namespace) -> int:
-    """Run a program in the lab's checkout; return its own exit status."""
+    """Run a program, such as tofu, in the lab's checkout of platform/, and return its exit status."""
     return _create_provider(args).in_layers([args.program, *args.words])
 
 
@@ -255,7 +263,8 @@ def shell(args: argparse.Namespace) -> NoReturn:
     if not netns.exists():
         raise UserError(f"{args.host} is off", "start the lab: `clusterspec lab up`")
     command = args.words or ["/bin/sh", "-i"]
-    # A machine has namespaces of every kind; the other hosts have only a network namespace.
+    # A host with a running machine process has Linux namespaces of every type; other hosts have only a network
+    # namespace.
     pid = pids.get(args.host)
     nsenter = ["nsenter", "--target", str(pid), "--all"] if pid else ["nsenter", f"--net={netns}"]
     search_path = f"/opt/clusterspec/bin:{lab.artifacts.bin}:{os.environ['PATH']}:/usr/sbin:/sbin"

@@ -1,4 +1,8 @@
-"""``clusterspec lab cache``: manage the lab's cached binaries and images."""
+"""``clusterspec lab cache``: manage the lab's cached binaries and images.
+
+The lab is a small test installation of the platform that runs on this machine. Each cached item is called an
+artifact, and pins.toml fixes the versions and checksums.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""``clusterspec lab run``: build the lab from scratch, test it, and write the report."""
+"""``clusterspec lab run``: build the lab from scratch, test it, and write the report.
+
+The lab is a small test installation of the platform that runs on this machine. Its inventory is the TOML file that
+describes it, and a variant is a named modification of that inventory.
+"""
 
 from __future__ import annotations
 
@@ -74,7 +78,8 @@ def _run_lab(args: argparse.Namespace) -> CommandResult | Status:
     setup = ["bash", str(paths.ROOT / "setup.sh"), sys.executable, "-", level]
     if subprocess.run(setup, stdout=sys.stderr.fileno(), check=False).returncode:
         return Status.USAGE
-    # Scenarios use kubectl, which this machine need not have. The bootstrap builds what the cache lacks.
+    # Put the lab's cached programs on PATH, because scenarios need kubectl and this machine may not have it. The
+    # bootstrap builds any program that is not cached yet.
     programs = build.programs(inventory.cluster.kubernetes_version, inventory.cluster.variants)
     os.environ["PATH"] += f"{os.pathsep}{programs}"
     session_result = session.run(

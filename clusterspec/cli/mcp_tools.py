@@ -33,7 +33,17 @@ _OBJECTS: Schema = {"type": "array", "items": {"type": "object"}}
 
 @dataclass(frozen=True, slots=True)
 class ServerConfig:
-    """The server's startup options. ``folder`` is the checkout, and ``out`` holds the saved runs."""
+    """The server's startup options, which each tool receives as `setting`.
+
+    Attributes:
+        access: The kubeconfig and context that were selected at startup.
+        folder: The Git checkout of the cluster's manifests.
+        out: The directory of saved runs.
+        accepted: A TOML file with the findings to ignore, or None.
+        network: Whether the tools may also send requests to the cluster's websites.
+        authorities: A PEM file of additional CA certificates for those requests, or None.
+
+    """
 
     access: kubeconfig.Kubeconfig
     folder: Path
@@ -52,7 +62,10 @@ class ServerConfig:
         return [option, *_format_option("ca-file", self.authorities)] if self.network else []
 
     def empty_folder(self) -> Path:
-        """Return an empty working directory, because an inventory or suite in it could run programs."""
+        """Return an empty working directory.
+
+        Commands load an inventory file and test suite from their working directory, and those could run programs.
+        """
         gitignore.create_ignored_folder(self.out)
         (self.out / "empty").mkdir(parents=True, exist_ok=True)
         return self.out / "empty"

@@ -1,4 +1,10 @@
-"""``clusterspec nightly``: run the specification unattended, and report the outcome."""
+"""``clusterspec nightly``: run the specification unattended, and report the outcome.
+
+`nightly run` runs the scenarios once, and `nightly install` schedules such runs with systemd or a CronJob. The
+inventory is the TOML file that describes a cluster. A profile is a named set of scenarios, and a shard is one part of
+a run that is split across pods. A heartbeat is a ping that tells an external monitor that the runs still happen. With
+`--gate`, runs before and after an upgrade are compared. Pins are the recorded expected results of the scenarios.
+"""
 
 from __future__ import annotations
 
@@ -251,6 +257,7 @@ def _install_schedule(args: argparse.Namespace) -> CommandResult:
 
 
 def _build_plan(args: argparse.Namespace) -> Plan:
+    """Collect and validate the settings of the schedule to install."""
     from clusterspec.inventory import load
     from clusterspec.nightly.configuration import with_fixed_context
     from clusterspec.nightly.install import systemd

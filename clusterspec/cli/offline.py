@@ -27,9 +27,15 @@ def check_snapshot(
     expectations: Expectations | None = None,
     args: argparse.Namespace | None = None,
 ) -> CommandResult:
-    """Check the objects in a file, limited to ``namespace`` if it is set.
+    """Check the Kubernetes objects in a file.
 
-    The command-line options select the output format and the folder of saved runs.
+    Args:
+        file: The snapshot file, "-" for standard input, or "example" for the bundled snapshot.
+        namespace: The only namespace to check, or "" for all namespaces.
+        accepted: The findings that the user has chosen to ignore.
+        expectations: The user's rule settings, such as optional nodes and disabled rules.
+        args: The command-line options, which select the output format and the directory of saved runs.
+
     """
     started, is_example = time.monotonic(), parsing.resolve_snapshot(file) != file
     try:

@@ -143,7 +143,7 @@ def _get_error_status(error: Exception) -> Status | None:
         isinstance(error, UserError) and isinstance(error.__cause__, CannotObserve)
     ):
         return Status.UNKNOWN
-    # A wait timed out, or a bootstrap unit did not become ready (such errors carry a log).
+    # A wait timed out, or a step of the cluster bootstrap did not become ready (such errors carry a log).
     if isinstance(error, AssertionError) or (isinstance(error, UserError) and hasattr(error, "log")):
         return Status.RED
     return Status.USAGE if isinstance(error, UserError | OSError) else None
@@ -151,7 +151,7 @@ def _get_error_status(error: Exception) -> Status | None:
 
 @contextlib.contextmanager
 def _output_to_stderr() -> Generator[None]:
-    """Keep standard output for the JSON document: progress, also that of child processes, goes to standard error."""
+    """Redirect stdout to stderr, including in child processes, so that stdout contains only the final JSON."""
     sys.stdout.flush()
     saved_stdout = os.dup(1)
     os.dup2(2, 1)

@@ -152,6 +152,7 @@ class Parser(argparse.ArgumentParser):
         self.error(f"there is no option {name}{suggest_similar(name, visible_options) or hint}")
 
     def _check_value(self, action: argparse.Action, value: Any) -> None:
+        """Override argparse's validation of `choices` to suggest similar values."""
         if action.choices is not None and value not in action.choices:
             allowed = [str(choice) for choice in action.choices]
             raise argparse.ArgumentError(
@@ -185,7 +186,14 @@ def commands(parser: Parser) -> Commands:
 
 
 def list_in_groups(parser: Parser, below: Commands, groups: Mapping[str, Sequence[str]]) -> None:
-    """Group the subcommands in ``--help``, above the options. ``groups`` maps titles to module names."""
+    """Group the subcommands in ``--help``, above the options.
+
+    Args:
+        parser: The parent parser.
+        below: The parent's collection of subcommands.
+        groups: Maps each group title to the module names of its subcommands.
+
+    """
     # argparse has one list of subcommands, and no public way to divide it.
     rows = {row.dest.replace("-", "_"): row for row in below._get_subactions()}  # pyright: ignore[reportPrivateUsage]  # noqa: SLF001
     sections = parser._action_groups  # pyright: ignore[reportPrivateUsage]  # noqa: SLF001
@@ -198,7 +206,10 @@ def list_in_groups(parser: Parser, below: Commands, groups: Mapping[str, Sequenc
 
 
 def group(below: Commands, name: str, about: str) -> tuple[Parser, Commands]:
-    """Declare a command that consists of subcommands."""
+    """Add a command that has subcommands of its own, and return its parser and its subcommand collection.
+
+    `below` is the parent's collection of subcommands, and `about` is the one-line summary for ``--help``.
+    """
     parser = below.add_parser(name, help=about, description=_format_sentence(about))
     return parser, commands(parser)
 
@@ -212,9 +223,17 @@ def command(
     more: str = "",
     aliases: Sequence[str] = (),
 ) -> Parser:
-    """Register a command with ``--output`` and the named ``SHARED`` options, and return its parser.
+    """Register a command, and return its parser.
 
-    ``about`` is a one-line summary in lower case without a full stop. ``more`` is the rest of the ``--help`` text.
+    Args:
+        below: The parent's collection of subcommands.
+        name: The name of the command.
+        about: A one-line summary in lower case, without a full stop.
+        handler: The function that runs the command.
+        *shared: The ``SHARED`` options that the command accepts in addition to ``--output``.
+        more: The rest of the ``--help`` text.
+        aliases: Alternative names of the command.
+
     """
     description = "\n\n".join(filter(None, (_format_sentence(about), more)))
     parser = below.add_parser(name, help=about, description=description, aliases=aliases)

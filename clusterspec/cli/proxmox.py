@@ -1,4 +1,8 @@
-"""``clusterspec proxmox``: power commands for Proxmox VE machines, for use in an inventory's ``[power]``."""
+"""``clusterspec proxmox``: power commands for Proxmox VE machines, for use in an inventory's ``[power]``.
+
+The inventory is the TOML file that describes a cluster. Its `[power]` table holds the commands with which disruptive
+scenarios switch nodes off and on.
+"""
 
 from __future__ import annotations
 

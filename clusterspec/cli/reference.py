@@ -1,4 +1,9 @@
-"""The rule reference. ``python -m clusterspec.cli.reference`` writes it to ``docs/findings.md``."""
+"""The rule reference. ``python -m clusterspec.cli.reference`` writes it to ``docs/findings.md``.
+
+A rule defines one kind of finding, and its `reason` is its name. `failing` is an example that the rule reports,
+`harmless` is a similar example that it does not report, and `grace` is the number of seconds for which the state is
+tolerated. `check` names the health check to which the rule belongs.
+"""
 
 from __future__ import annotations
 
@@ -41,7 +46,10 @@ def scenario_of(rule: Rule) -> str:
 
 
 def level_of(rule: Rule) -> str:
-    """Return "problem", "warning" or "on a path"."""
+    """Return the rule's level: "problem", "warning" or "on a path".
+
+    "On a path" means that the rule is reported only as the root cause of another failure.
+    """
     is_on_a_path = not scenario_of(rule) and rule.reason in catalogue.load_snapshot_rules()
     return "on a path" if is_on_a_path else rule.level
 

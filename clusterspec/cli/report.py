@@ -1,4 +1,9 @@
-"""``clusterspec report``: inspect, compare and re-evaluate saved runs."""
+"""``clusterspec report``: inspect, compare and re-evaluate saved runs.
+
+The subcommands are `judge` (re-evaluate a run), `compare`, `why` (show a scenario's failure history), `fleet` (an
+overview of all clusters), `import`, `pin` (record the expected result of each scenario) and `rights` (generate RBAC
+roles). A profile is a named set of scenarios. The inventory is the TOML file that describes a cluster.
+"""
 
 from __future__ import annotations
 
@@ -191,7 +196,7 @@ def reevaluate_run(args: argparse.Namespace) -> CommandResult:
     from clusterspec.runner.causes import with_causes
 
     folder, saved_run = _load_run(args)
-    # A run that was moved elsewhere is its own folder of runs.
+    # If the run was moved out of its "runs" directory, write all reports into the run's own directory.
     runs_dir = folder.parent.parent if folder.parent.name == "runs" else folder
     if args.forget_pins:
         saved_run = replace(saved_run, pins={}, expected={})

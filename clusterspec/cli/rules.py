@@ -1,4 +1,8 @@
-"""Lists and explains rules, for ``check --rules`` and ``explain REASON``."""
+"""Lists and explains rules, for ``check --rules`` and ``explain REASON``.
+
+A reason is the CamelCase name that is printed with a finding, such as CrashLoopBackOff. It is usually the name of the
+rule. Generic ("quoting") rules instead copy the reason from an object's own status or Event.
+"""
 
 from __future__ import annotations
 
@@ -15,7 +19,7 @@ from clusterspec.text import join_with_and as in_a_list
 
 
 def list_rules(expectations: Expectations) -> CommandResult:
-    """Return a line for each rule, under its topic."""
+    """List all rules by topic. Rules that the user's settings (`expectations`) disable are shown as "off"."""
     lines: list[str] = []
     all_rules = catalogue.all_rules()
     disabled = {rule for rule in all_rules.values() if expectations.is_disabled(rule.reason, rule)}

@@ -1,4 +1,8 @@
-"""``clusterspec run``: the specification and your own scenarios, against the cluster of an inventory."""
+"""``clusterspec run``: the specification and your own scenarios, against the cluster of an inventory.
+
+The inventory is the TOML file that describes a cluster. A profile is a named set of scenarios, selected by a pytest
+marker. This module translates the command's options into pytest options and starts pytest.
+"""
 
 from __future__ import annotations
 
@@ -128,7 +132,7 @@ def _translate_selectors(words: list[str]) -> list[str]:
     ]
     if len(files) == len(words):
         return words
-    # pytest would collect only the paths, and so miss the other names.
+    # If paths and names are mixed, convert the paths to names. Otherwise pytest would collect only the paths.
     return [f"--scenario={re.sub(_FEATURE_PATH_AFFIXES, '', word)}" for word in words]
 
 

@@ -1,4 +1,9 @@
-"""Queries over saved runs, for ``clusterspec report`` and ``python -m reports``."""
+"""Queries over saved runs, for ``clusterspec report`` and ``python -m reports``.
+
+In all functions, `out` is the directory of saved runs, and `then` and `now` are the earlier and the later run of a
+comparison. An `Incident` describes a known cause of failures. A run is green if it passed and red if it failed. A
+fingerprint records the desired state of the cluster's objects, so that two runs can be compared.
+"""
 
 from __future__ import annotations
 
@@ -27,9 +32,13 @@ class NoAnswer(Exception):
 
 @dataclass(frozen=True, slots=True)
 class Command:
-    """A subcommand: its help, its argparse arguments, and its handler.
+    """A subcommand of ``python -m reports``.
 
-    Arguments are named as in argparse. An argument with a default may be omitted.
+    Attributes:
+        help: The help text.
+        arguments: Maps each argument name to its keyword arguments for argparse's `add_argument`.
+        answer: The handler, which returns the text to print.
+
     """
 
     help: str
@@ -63,7 +72,7 @@ def _run_import(args: argparse.Namespace) -> str:
 
 
 def import_runs(out: Path, places: Sequence[Path]) -> tuple[str, list[str], list[str]]:
-    """Import runs into the history. Return a summary, the new run ids, and the ids already present."""
+    """Import the runs in the directories `places`. Return a summary, the new ids and the ids already present."""
     new, known = archive.import_runs(out, places)
     archive.prune_runs(out)
     were = "was" if len(known) == 1 else "were"
@@ -164,7 +173,11 @@ def _run_why(args: argparse.Namespace) -> str:
 def load_scenario_history(
     out: Path, cluster: str | None, words: str
 ) -> tuple[str, list[PastRun], Mapping[str, Any]]:
-    """Return a scenario's id, its cluster's runs, and its last red run's results. Raises ``NoAnswer``."""
+    """Return a scenario's id, the runs of its cluster, and the results of the last run in which it failed.
+
+    `words` is the id or part of the title. If the scenario never failed, the results of its newest run are returned.
+    Raises ``NoAnswer``.
+    """
     runs = _list_target_runs(out, cluster)
     titles = {name: title for run in reversed(runs) for name, title in run.names.items()}
     scenario = _resolve_scenario(words, titles)

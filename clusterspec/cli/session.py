@@ -22,8 +22,12 @@ _FORWARDED_OPTIONS = ("inventory", "kubeconfig", "context", "run_dir", "confirm_
 class SessionResult:
     """The result of a pytest session.
 
-    ``folder`` is where the run was saved, if it was. ``results`` is its ``results.json``, if the run started.
-    ``pinned`` describes what ``--pin`` wrote.
+    Attributes:
+        status: The exit status.
+        folder: The directory in which the run was saved, or None if it was not saved.
+        results: The content of the run's ``results.json``; empty if the run did not start.
+        pinned: A description of the file of expected results that ``--pin`` wrote.
+
     """
 
     status: Status
@@ -57,7 +61,7 @@ def run(
 ) -> SessionResult:
     """Run pytest with these options. Configuration files of pytest in the working folder are not read.
 
-    cache: where pytest may remember what failed, for its option ``--lf``.
+    `cache` is pytest's cache directory, which ``--lf`` needs. If it is None, the cache is disabled.
 
     Raises:
         Failure: the run is refused, or an option or a file is wrong.
@@ -94,6 +98,7 @@ class _ResultCollector:
 
     @pytest.hookimpl(wrapper=True)
     def pytest_cmdline_main(self) -> Generator[None, int, int]:
+        """Convert pytest's usage errors into `Failure`."""
         try:
             return (yield)
         except pytest.UsageError as error:
@@ -105,6 +110,7 @@ class _ResultCollector:
 
     @pytest.hookimpl(tryfirst=True)
     def pytest_unconfigure(self, config: pytest.Config) -> None:
+        """Read the results before other plugins clean up."""
         from clusterspec.fixtures import pins, target
         from clusterspec.reports import store
         from clusterspec.runner import options

@@ -1,4 +1,8 @@
-"""Runs the read-only scenarios of ``--network`` with a temporary, discovered inventory."""
+"""Runs the read-only scenarios of ``--network`` with a temporary, discovered inventory.
+
+Scenarios need an inventory, the TOML file that describes a cluster. If the user has none, `check --network` and
+`verify --network` generate one from the cluster's objects.
+"""
 
 from __future__ import annotations
 
@@ -28,7 +32,14 @@ from clusterspec.runner.handover import Handover
 
 @dataclass(frozen=True, slots=True)
 class TemporaryInventory:
-    """A temporary inventory file, the discovery result, and the value for pytest's ``--kubeconfig``."""
+    """A generated inventory file.
+
+    Attributes:
+        file: The path of the file.
+        found: The discovery result from which the file was written.
+        kubeconfig: The value for pytest's ``--kubeconfig`` option.
+
+    """
 
     file: Path
     found: Survey
@@ -39,7 +50,7 @@ class TemporaryInventory:
         """Discover the inventory and write it into a folder. Raises CannotObserve."""
         sources = Sources(check.access.path, check.api.vantage, folder / "check.toml")
         discovered = survey.survey_cluster(sources, check.api, check.namespace, check.remarks)
-        # A run is compared with earlier ones of an inventory of the same name.
+        # Put the namespace into the file name, because only runs with the same inventory name are compared.
         file = sources.path.with_stem("-".join(filter(None, ("check", discovered.namespace))))
         file.write_text(
             write(check_settings.apply_user_settings(discovered.inventory, check.owner)), encoding="utf-8"
@@ -64,9 +75,11 @@ class TemporaryInventory:
 def build_handover(
     check: Check, snapshot: Snapshot, fingerprint: Fingerprint, network_scenarios: Sequence[Scenario]
 ) -> Handover:
-    """Build the pytest plugin that carries the check's own results into the run.
+    """Build the pytest plugin that passes the data already collected by the check to the pytest run.
 
-    Reusing these results ensures that no host is skipped because the discovered inventory omits it.
+    The plugin carries the cluster's objects (`snapshot`), their recorded desired state (`fingerprint`) and the
+    website and alert results. Reusing these results ensures that no host is skipped because the discovered inventory
+    omits it.
     """
     started, redactor = text.timestamp(datetime.now(UTC)), check.redactor
     redacted_scenarios = (

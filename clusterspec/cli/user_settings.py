@@ -23,7 +23,15 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class UserSettings:
-    """The user's accepted findings, rule settings and CA file."""
+    """The user's settings for a health check.
+
+    Attributes:
+        accepted: The findings that the user has chosen to ignore.
+        expectations: The rule settings, such as disabled rules, nodes that may be offline, and files that describe
+            the health fields of operators.
+        ca_file: A PEM file of additional CA certificates to trust.
+
+    """
 
     accepted: tuple[Accepted, ...] = ()
     expectations: Expectations = Expectations()  # noqa: RUF009 - it is frozen

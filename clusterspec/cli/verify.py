@@ -1,4 +1,8 @@
-"""``clusterspec verify``: check whether a commit or a command broke anything."""
+"""``clusterspec verify``: check whether a commit or a command broke anything.
+
+This module defines and validates the options; `verifying` implements the workflow. `args.passed` is the command after
+`--`. With an inventory, the TOML file that describes the cluster, the affected scenarios are run too.
+"""
 
 from __future__ import annotations
 
@@ -88,7 +92,8 @@ def _run_verify(args: argparse.Namespace) -> CommandResult:
     from clusterspec.cli import verifying
     from clusterspec.inventory.load import describes_cluster
 
-    # A file that only tunes the checks is read for that purpose, and must not start a run of scenarios.
+    # An inventory file may contain only check settings, such as accepted findings. Such a file still configures the
+    # health check, but must not cause scenarios to run.
     needs_inventory = (
         explicit_inventory or inventory_options or (args.all_scenarios and args.network != check.ALL)
     )

@@ -1,4 +1,12 @@
-"""The ``clusterspec verify`` workflow: choose a baseline, wait, check, run scenarios and notify."""
+"""The ``clusterspec verify`` workflow: choose a baseline, wait, check, run scenarios and notify.
+
+The change to verify is a Git commit (`target`) or the command after `--` (`args.passed`). The baseline is a run from
+before the change; only problems that the baseline did not have make the result red.
+
+A snapshot holds the cluster's objects at one moment. A fingerprint records the desired state of the cluster's
+objects, so that two runs can be compared. Scenarios need an inventory, the TOML file that describes the cluster;
+without one, `--network` discovers a temporary inventory (`draft`).
+"""
 
 from __future__ import annotations
 
@@ -51,7 +59,16 @@ _STATES: dict[str, State] = {"green": "success", "red": "failure", "unknown": "e
 
 @dataclass(frozen=True, slots=True)
 class _VerifyRequest:
-    """The validated command-line options."""
+    """The validated command-line options.
+
+    Attributes:
+        given: The parsed arguments.
+        inventory: The user's description of the cluster, if there is one.
+        history: The Git history of the checkout.
+        target: The commit to wait for, if `--revision` is set.
+        forge: The Git hosting service on which the commit status is set, if `--commit-status` is set.
+
+    """
 
     given: argparse.Namespace
     inventory: Inventory | None
@@ -218,7 +235,7 @@ def _evaluate_change(
     verification = verdict.decide(evidence)
     # After a red check the scenarios would only wait for their timeouts.
     should_continue = verification.colour == "green" or (args.all_scenarios and observation.is_final)
-    # A commit or a command may change what is not read, such as the value of a Secret.
+    # Even if no object seems changed, a commit or command may have changed unread data, such as a Secret's value.
     may_differ = _may_differ(comparison) or evidence.target or args.passed
     inventory = request.inventory if may_differ and args.profile != "none" else None
     if not (should_continue and (inventory or draft)):
@@ -247,6 +264,7 @@ def _evaluate_change(
 
 
 def _may_differ(comparison: Comparison) -> bool:
+    """Return whether objects have changed since the baseline, or there is no baseline to compare with."""
     return comparison.before is None or bool(comparison.differences)
 
 

@@ -1,4 +1,9 @@
-"""Runs the scenarios that a change affects, fastest first, for ``clusterspec verify``."""
+"""Runs the scenarios that a change affects, fastest first, for ``clusterspec verify``.
+
+A `Comparison` holds two fingerprints: records of the cluster's desired state before and after the change. pytest
+receives both through `--touched`, and selects the scenarios that depend on a changed object. Slow scenarios are
+skipped unless `--all-scenarios` is set. The inventory is the TOML file that describes a cluster.
+"""
 
 from __future__ import annotations
 
@@ -35,7 +40,13 @@ _ALL_SCENARIOS_HINT = "--all-scenarios runs them"
 
 @dataclass(frozen=True, slots=True)
 class ScenarioRun:
-    """The scenarios that ran. ``run`` omits those that never started, and is None if none was selected."""
+    """The result of running the affected scenarios.
+
+    Attributes:
+        run: The run record without the scenarios that never started, or None if no scenario was selected.
+        left_out: The affected scenarios that were skipped, grouped by reason.
+
+    """
 
     run: Run | None = None
     left_out: tuple[NotJudged, ...] = ()
@@ -64,7 +75,16 @@ def run_with_draft(
     comparison: Comparison,
     folder: Path,
 ) -> ScenarioRun:
-    """Run the affected scenarios among those of ``check --network``."""
+    """Run the affected read-only scenarios with a temporary inventory, as ``check --network`` does.
+
+    Args:
+        args: The command-line options.
+        draft: The inventory that was discovered from the cluster.
+        handover: The pytest plugin that supplies the snapshot and the results of the finished network checks.
+        comparison: The cluster's state before and after the change.
+        folder: A directory for temporary files.
+
+    """
     options = ["-m", "readonly and not health", *draft.options(args)]
     return _run_scenarios(args, options, comparison, folder, _SERIAL_SLOW_SECONDS, [handover])
 
@@ -120,9 +140,9 @@ class _ProgressPlugin:
     """A pytest plugin that prints progress and starts no more scenarios after a confirmed new problem."""
 
     def __init__(self, comparison: Comparison, *, stops: bool) -> None:
-        self._comparison, self._stops = comparison, stops
+        self._comparison, self._stop_on_problem = comparison, stops
         self._finished: set[str] = set()
-        self._began = self._printed = time.monotonic()
+        self._start_time = self._last_print_time = time.monotonic()
         self._session: pytest.Session | None = None
         self.has_stopped = False
 
@@ -139,10 +159,10 @@ class _ProgressPlugin:
         )
         if scenario and scenario.verdict is Verdict.FAIL and not self.has_stopped:
             self._print_progress(f"failed: {scenario.name}")
-            if self._stops and (statement := self._find_confirmed_problem(self.so_far(recorded))):
+            if self._stop_on_problem and (statement := self._find_confirmed_problem(self.so_far(recorded))):
                 self._print_progress(f"a new problem: {statement}; waiting for running scenarios to finish")
                 self._stop()
-        elif len(self._finished) == 1 or time.monotonic() - self._printed >= _PROGRESS_SECONDS:
+        elif len(self._finished) == 1 or time.monotonic() - self._last_print_time >= _PROGRESS_SECONDS:
             total = sum(bool(candidate.node) for candidate in recorded.scenarios)
             self._print_progress(f"{len(self._finished)} of {text.pluralize(total, 'scenario')} finished")
 
@@ -178,5 +198,5 @@ class _ProgressPlugin:
             self.has_stopped = True
 
     def _print_progress(self, line: str) -> None:
-        self._printed = time.monotonic()
-        print(f"{self._printed - self._began:4.0f} s  {text.clean(text.first_line(line))}", file=sys.stderr)
+        self._last_print_time = time.monotonic()
+        print(f"{self._last_print_time - self._start_time:4.0f} s  {text.clean(text.first_line(line))}", file=sys.stderr)

@@ -1,4 +1,10 @@
-"""``clusterspec report fleet --roadmap``: combine saved runs of all clusters and lab variants."""
+"""``clusterspec report fleet --roadmap``: combine saved runs of all clusters and lab variants.
+
+The roadmap is the user's list of platform goals (`cluster.roadmap` in the inventory). The page shows the newest
+scenario results for each item. A `Source` is one saved run, labelled with the cluster or lab variant on which it ran.
+The lab is the local test cluster, and a variant is an alternative configuration of it. Stand-ins are the substitutes
+that the lab uses in place of production components.
+"""
 
 from __future__ import annotations
 
@@ -19,7 +25,10 @@ _PROOFS = "proof"
 
 
 def write_roadmap(out: Path, more: Sequence[Path]) -> CommandResult:
-    """Write the roadmap page into ``out`` from the runs under all folders. Raises ``UnreadableRun``."""
+    """Write the roadmap page into `out`, using the runs saved under `out` and the directories in `more`.
+
+    Raises ``UnreadableRun``.
+    """
     roadmap = whole_roadmap.merge_runs(_load_sources(out, more))
     if roadmap is None:
         raise Failure(
@@ -39,7 +48,10 @@ def write_roadmap(out: Path, more: Sequence[Path]) -> CommandResult:
 
 
 def _load_sources(out: Path, more: Sequence[Path]) -> Iterator[Source]:
-    """Yield the runs, newest first. Skip fault-injection runs, and checks, which have no roadmap."""
+    """Yield the runs, newest first. Skip fault-injection runs and `clusterspec check` runs.
+
+    The latter have no roadmap.
+    """
     folders = _find_run_folders(out)
     for root in more:
         if not (run_folders := _find_run_folders(root)):
@@ -74,7 +86,7 @@ def _recorded_variants(run: Run) -> list[str]:
 
 
 def _find_proof_variants(folder: Path) -> list[str]:
-    """Return the variant in whose folder of end-to-end tests a run is saved."""
+    """Infer the lab variant from a run path that contains proof/VARIANT. Return at most one name."""
     known = variants.names()
     return [
         ancestor.name

@@ -1,6 +1,14 @@
 """Loads the known issues and matches them against the failed scenarios of a run.
 
 Only the run record is read, so the current known issues can also explain an old run.
+
+A known issue detects one documented cause of failures, and its slug is its id. It is tested against `Evidence`: the
+values that a scenario observed (facts) and the snapshots of the platform that were collected after the failure. An
+underlying issue, such as lost etcd quorum, makes nodes and pods fail and takes precedence over other matches.
+
+An issue's breadth says how specifically it applies to a scenario: 0 for the scenario itself, 1 for its feature,
+`CHAPTER` for its category, `ANY_SCENARIO` for all scenarios, and `NONE` if it does not apply. `relation` maps each
+slug to the scenarios that fail when the issue is deliberately injected as a fault.
 """
 
 from __future__ import annotations
@@ -102,10 +110,10 @@ class RootCauseMatcher:
     """
 
     def __init__(self, relation: Mapping[str, Iterable[str]], read: Read = text_of) -> None:
-        self._known = link_issues_to_scenarios(relation)
+        self._issues_by_slug = link_issues_to_scenarios(relation)
         self._read = read
-        self._last: Mapping[type, object] = {}
-        self._latest: tuple[Scenario, Evidence] | None = None
+        self._snapshots: Mapping[type, object] = {}
+        self._cached_evidence: tuple[Scenario, Evidence] | None = None
 
     def causes(self, scenario: Scenario) -> tuple[str, ...]:
         """Return the slugs of the known issues that match a failed scenario.
@@ -116,26 +124,27 @@ class RootCauseMatcher:
         if not scenario.verdict.red:
             return ()
         evidence = self._get_evidence(scenario)
-        breadths = {slug: issue.breadth(evidence.scenario) for slug, issue in self._known.items()}
+        breadths = {slug: issue.breadth(evidence.scenario) for slug, issue in self._issues_by_slug.items()}
         too_broad = NONE if _may_follow_from_an_outage(scenario, evidence) else ANY_SCENARIO
         matching_slugs = [
             slug
-            for slug, issue in self._known.items()
+            for slug, issue in self._issues_by_slug.items()
             if breadths[slug] < too_broad and issue.matches(evidence)
         ]
-        breadths |= {slug: -1 for slug in matching_slugs if _is_underlying(self._known[slug], evidence)}
+        breadths |= {slug: -1 for slug in matching_slugs if _is_underlying(self._issues_by_slug[slug], evidence)}
         closest = min((breadths[slug] for slug in matching_slugs), default=NONE)
         is_ambiguous = closest >= CHAPTER and sum(breadths[slug] == closest for slug in matching_slugs) > 1
         return () if is_ambiguous else tuple(sorted(matching_slugs, key=breadths.__getitem__))
 
     def issues(self, scenario: Scenario, slugs: Sequence[str], settings: Mapping[str, str]) -> list[Finding]:
-        """Return findings for the most specific of these known issues, or only for the first if it is underlying.
+        """Return findings for the most specific of the known issues in `slugs`.
 
-        A finding is marked as a suspect if its evidence is not confirmed, or if no fault links the issue to the
-        scenario's feature.
+        If the first issue is underlying, only that issue is reported. A finding is marked as a suspect (a possible
+        cause) if its evidence is not confirmed, or if no fault links the issue to the scenario's feature. `settings`
+        holds the inventory values that are inserted into the findings.
         """
         evidence = self._get_evidence(scenario)
-        matching = [self._known[slug] for slug in slugs]
+        matching = [self._issues_by_slug[slug] for slug in slugs]
         if not matching:
             return []
         breadth = matching[0].breadth(evidence.scenario)
@@ -156,7 +165,8 @@ class RootCauseMatcher:
     def root(self, scenario: Scenario) -> str:
         """Return the slug of the known issue that blocks a host that the scenario could not reach.
 
-        This explains failures that have no cause of their own. Returns "" unless exactly one issue qualifies.
+        This explains failures that have no cause of their own. `issue.closes` returns the hosts that an issue blocks.
+        Returns "" unless exactly one issue qualifies.
         """
         failed_steps = [step for step in scenario.steps if step.error]
         evidence = self._get_evidence(scenario)
@@ -168,17 +178,17 @@ class RootCauseMatcher:
         provider_host = _get_provider_host(evidence) if evidence.scenario.matches(_LOGIN_FEATURES) else ""
         blocking_slugs = [
             issue.slug
-            for issue in self._known.values()
+            for issue in self._issues_by_slug.values()
             if issue.closes is not nothing
             and any(host == provider_host or _mentions_host(texts, host) for host in issue.closes(evidence))
         ]
         return blocking_slugs[0] if len(blocking_slugs) == 1 else ""
 
     def _get_evidence(self, scenario: Scenario) -> Evidence:
-        if self._latest is None or self._latest[0] is not scenario:
-            self._last = _merge_snapshots(read_snapshots(scenario, self._read), self._last)
-            self._latest = scenario, evidence_of(scenario, self._last)
-        return self._latest[1]
+        if self._cached_evidence is None or self._cached_evidence[0] is not scenario:
+            self._snapshots = _merge_snapshots(read_snapshots(scenario, self._read), self._snapshots)
+            self._cached_evidence = scenario, evidence_of(scenario, self._snapshots)
+        return self._cached_evidence[1]
 
 
 def _merge_snapshots(

@@ -1,4 +1,8 @@
-"""The dependencies between workloads, Secrets and operators during the bootstrap."""
+"""Snapshot of the dependencies between workloads, Secrets and operators, used to detect bootstrap cycles.
+
+The snapshot is collected after a scenario fails, so that known issues can be matched against it. `COLLECTORS` maps
+each field of `Observations` to the function that reads it. A field that could not be read is `Unavailable`.
+"""
 
 from __future__ import annotations
 
@@ -12,7 +16,7 @@ from clusterspec.probes.workloads.dependencies import Needs
 
 @dataclass(frozen=True, slots=True)
 class Observations:
-    """The dependencies at one moment."""
+    """The snapshot. `needs` is the dependency graph, which maps each object to the objects that it requires."""
 
     needs: Needs | Unavailable
 

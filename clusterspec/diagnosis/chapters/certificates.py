@@ -1,4 +1,11 @@
-"""Snapshot of the websites' TLS certificates and of cert-manager's issuers, Certificates and orders."""
+"""Snapshot of the websites' TLS certificates and of cert-manager's issuers, Certificates and orders.
+
+The snapshot is collected after a scenario fails, so that known issues can be matched against it. `COLLECTORS` maps
+each field of `Observations` to the function that reads it. A field that could not be read is `Unavailable`.
+
+A vantage is a machine from which probes are sent, such as the operator's workstation. The VPS is the public server in
+front of the cluster.
+"""
 
 from __future__ import annotations
 
@@ -33,9 +40,12 @@ class Plan:
 class Website:
     """The TLS handshakes with one website.
 
-    shown: handshakes at the ingress VIP, keyed by the ACME environment whose root CAs were used for verification.
-    at_vps: the handshake at the VPS.
-    at: the time of the handshakes, in UTC.
+    Attributes:
+        shown: The handshakes at the ingress VIP, keyed by the ACME environment whose root CAs were used for
+            verification.
+        at_vps: The handshake at the VPS, made from the public internet.
+        at: The time of the handshakes, in UTC.
+
     """
 
     shown: Mapping[str, Handshake | NetworkFailure]
@@ -60,7 +70,16 @@ class Website:
 
 @dataclass(frozen=True, slots=True)
 class Observations:
-    """The certificate snapshot. `websites` is keyed by host; `issuance` includes completed requests and orders."""
+    """The certificate snapshot.
+
+    Attributes:
+        plan: The expected ACME settings from the inventory.
+        websites: The TLS handshakes, keyed by hostname.
+        issuers: The cert-manager issuers.
+        certificates: The cert-manager Certificate resources.
+        issuance: The resources that track issuance, such as CertificateRequests and Orders, including completed ones.
+
+    """
 
     plan: Plan | Unavailable
     websites: Mapping[str, Website] | Unavailable

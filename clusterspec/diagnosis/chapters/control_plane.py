@@ -1,4 +1,9 @@
-"""The control plane: the API at its VIP and on each control-plane node, etcd, leaders, anonymous access."""
+"""The control plane: the API at its VIP and on each control-plane node, etcd, leaders, anonymous access.
+
+The snapshot is collected after a scenario fails, so that known issues can be matched against it. `COLLECTORS` maps
+each field of `Observations` to the function that reads it. A field that could not be read is `Unavailable`. A vantage
+is a machine from which probes are sent, such as the operator's workstation.
+"""
 
 from __future__ import annotations
 
@@ -27,13 +32,16 @@ T = TypeVar("T")
 
 @dataclass(frozen=True, slots=True)
 class Observations:
-    """A snapshot of the control plane. Mappings are keyed by node name, except for `leaders`.
+    """A snapshot of the control plane.
 
-    vip, servers: API health at the VIP and on each node.
-    anonymous: each API server's response to an unauthenticated health request.
-    members: the result of a TCP connection to each etcd member.
-    leaders: the leader lease of each component.
-    workloads: the workloads in all namespaces.
+    Attributes:
+        vip: The health of the API at its VIP.
+        servers: The health of each API server, keyed by node name.
+        anonymous: Each API server's response to an unauthenticated health request, keyed by node name.
+        members: The result of a TCP connection to each etcd member, keyed by node name.
+        leaders: The leader election leases, keyed by component name.
+        workloads: The workloads in all namespaces.
+
     """
 
     vip: ApiHealth | Unavailable
@@ -45,12 +53,12 @@ class Observations:
 
     @property
     def answers(self) -> bool:
-        """The API is ready at its VIP."""
+        """Whether the API was probed at its VIP and is ready."""
         return isinstance(self.vip, ApiHealth) and self.vip.answering
 
     @property
     def silent(self) -> bool:
-        """The API is not ready at its VIP."""
+        """Whether the API was probed at its VIP and is not ready."""
         return isinstance(self.vip, ApiHealth) and not self.vip.answering
 
 

@@ -1,4 +1,11 @@
-"""Snapshot of DNS: the primary name server, zone transfers to the secondary on the VPS, and the delegation."""
+"""Snapshot of DNS: the primary name server, zone transfers to the secondary on the VPS, and the delegation.
+
+The primary is PowerDNS in the cluster, the VPS is the public server in front of the cluster, and the parent is the
+name server of the parent zone. A vantage is a machine from which probes are sent, such as the operator's workstation.
+
+The snapshot is collected after a scenario fails, so that known issues can be matched against it. `COLLECTORS` maps
+each field of `Observations` to the function that reads it. A field that could not be read is `Unavailable`.
+"""
 
 from __future__ import annotations
 
@@ -37,11 +44,17 @@ _STALL_SECONDS = 4.0
 
 @dataclass(frozen=True, slots=True)
 class Plan:
-    """The zone as the inventory specifies it.
+    """The expected zone settings from the inventory, the file that describes the cluster.
 
-    clients: the networks that may request a zone transfer.
-    vip: the DNS VIP.
-    refresh, expire, minimum: SOA timers in seconds. `expire` is a lower bound and `minimum` an upper bound.
+    Attributes:
+        zone: The cluster's domain.
+        nameservers: The hostnames of the zone's name servers.
+        refresh: The SOA refresh interval, in seconds.
+        clients: The networks that may request a zone transfer.
+        vip: The VIP of the primary name server.
+        expire: The lowest permitted SOA expire value, in seconds.
+        minimum: The highest permitted SOA minimum value, in seconds.
+
     """
 
     zone: str
@@ -57,18 +70,25 @@ class Plan:
 class Observations:
     """A snapshot of the name servers and the PowerDNS configuration.
 
-    soas: SOA responses from `PRIMARY` and `VPS`, also over TCP and from other clients.
-    name_servers: NS responses from `PRIMARY`, `VPS` and `PARENT`.
-    addresses: the primary's A responses for the name servers in the inventory.
-    transfers: zone transfers from the primary to `VPS` and `WORKSTATION`, and from the VPS to `INTERNET`.
-    settings: the PowerDNS settings by name.
-    probing: the tcp_mtu_probing sysctl in the PowerDNS pod: "0", "1" or "2".
-    kind, kind_at_vps: the PowerDNS zone kind on the primary and on the VPS.
-    workloads: the PowerDNS and external-dns workloads.
-    forwarded: the address to which the cluster DNS forwards the zone, or "".
-    chain: the DS records at `PARENT` and the DNSKEY records at `PRIMARY`.
-    loops: whether the cluster DNS forwards public hostnames to itself.
-    tsig: for "PowerDNS" and "cert-manager", the digests of their TSIG keys by key name.
+    Attributes:
+        plan: The expected zone settings.
+        soas: The SOA responses of the primary and the VPS, keyed by the query names in `_list_soa_queries`.
+        name_servers: The NS responses from `PRIMARY`, `VPS` and `PARENT`.
+        addresses: The primary's A responses for the name servers in the inventory.
+        transfers: The zone transfers, keyed by client. `VPS` and `WORKSTATION` query the primary; `INTERNET` queries
+            the VPS.
+        settings: The PowerDNS settings by name.
+        pod: The PowerDNS pod.
+        probing: The tcp_mtu_probing sysctl in the PowerDNS pod: "0", "1" or "2".
+        services: The Services of PowerDNS.
+        kind: The PowerDNS zone kind on the primary, such as "Native".
+        kind_at_vps: The PowerDNS zone kind on the VPS.
+        workloads: The PowerDNS and external-dns workloads.
+        forwarded: The address to which the cluster DNS forwards the zone, or "".
+        chain: The DNSSEC chain of trust: the DS records at `PARENT` and the DNSKEY records at `PRIMARY`.
+        loops: Whether the cluster DNS forwards public hostnames to itself.
+        tsig: For "PowerDNS" and "cert-manager", the digests of their TSIG keys by key name.
+
     """
 
     plan: Plan | Unavailable
@@ -101,7 +121,7 @@ class Observations:
 
     @property
     def frozen(self) -> bool:
-        """The VPS serves the zone and could retrieve it, but is not configured as its secondary."""
+        """Whether the zone on the VPS gets no updates: transfers work, but the VPS is not set up as a secondary."""
         can_transfer = (
             isinstance(value_or(self.transfers, {}).get(VPS), Transferred) and self.soa(VPS) is not None
         )
@@ -153,7 +173,10 @@ def _list_soa_queries(context: Context) -> Mapping[str, tuple[str, str, bool]]:
 
 
 def soa(context: Context, which: str) -> Answer | NetworkFailure:
-    """Query one name server for the zone's SOA, without a TCP connection that would refresh its ARP entry."""
+    """Send only the SOA query named `which` in `_list_soa_queries`.
+
+    No additional TCP connection is opened, because that would refresh the ARP entry for the server.
+    """
     vantage_name, server, over_tcp = _list_soa_queries(context)[which]
     return dns.query(
         context.vantages[vantage_name],

@@ -1,4 +1,9 @@
-"""Flux: its sources, Kustomizations, HelmReleases, Alerts and Deployments."""
+"""Snapshot of Flux: its sources, Kustomizations, HelmReleases, Alerts and Deployments.
+
+The snapshot is collected after a scenario fails, so that known issues can be matched against it. `COLLECTORS` maps
+each field of `Observations` to the function that reads it. A field that could not be read is `Unavailable`. A
+resource's `trouble` classifies why it is not Ready, and a Kustomization's `needs` are its `dependsOn` entries.
+"""
 
 from __future__ import annotations
 
@@ -79,7 +84,7 @@ def find_premature_timeouts(snapshot: Observations) -> list[Kustomization]:
     ]
 
 
-# Former names.
+# These functions are kept for compatibility with earlier releases.
 def has_cycle(snapshot: Observations) -> bool:
     """Return whether the Kustomizations have a dependency cycle."""
     return bool(cycle(snapshot))

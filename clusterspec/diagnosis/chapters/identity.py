@@ -1,4 +1,11 @@
-"""Snapshot of SSO: the identity provider's responses and settings, each login redirect, and waiting pods."""
+"""Snapshot of SSO: the identity provider's responses and settings, each login redirect, and waiting pods.
+
+The snapshot is collected after a scenario fails, so that known issues can be matched against it. `COLLECTORS` maps
+each field of `Observations` to the function that reads it. A field that could not be read is `Unavailable`.
+
+A relying party (`party`) is an application that uses SSO. A vantage is a machine from which probes are sent, such as
+the operator's workstation. A `Walker` is an HTTP client with a cookie jar.
+"""
 
 from __future__ import annotations
 
@@ -51,11 +58,13 @@ _SCRATCH_PREFIX = "clusterspec-"
 
 @dataclass(frozen=True, slots=True)
 class Plan:
-    """The SSO settings from the inventory.
+    """The expected SSO settings from the inventory, the file that describes the cluster.
 
-    host: the identity provider's hostname.
-    code_lifetime: the authorization code lifetime in seconds.
-    administrators: the admin group of each relying party, or "" if it has none.
+    Attributes:
+        host: The identity provider's hostname.
+        code_lifetime: The authorization code lifetime, in seconds.
+        administrators: The admin group of each relying party, or "" if it has none.
+
     """
 
     host: str
@@ -67,8 +76,11 @@ class Plan:
 class Described:
     """A summary of an OIDC discovery document.
 
-    asked: the issuer whose document was requested.
-    hosts: the hosts and ports of the document's endpoints.
+    Attributes:
+        asked: The issuer URL whose document was requested.
+        issuer: The issuer URL that the document contains.
+        hosts: The hosts and ports of the document's endpoints.
+
     """
 
     asked: str
@@ -105,7 +117,14 @@ class Registered:
 
 @dataclass(frozen=True, slots=True)
 class Step:
-    """A step of the login flow. level: its depth; the steps of a subflow follow it, one level deeper."""
+    """A step of Keycloak's browser authentication flow.
+
+    Attributes:
+        name: The authenticator's id, or the display name of a subflow.
+        requirement: Keycloak's requirement setting, such as "DISABLED".
+        level: The nesting depth. The steps of a subflow are listed after the subflow, one level deeper.
+
+    """
 
     name: str
     requirement: str
@@ -114,9 +133,14 @@ class Step:
 
 @dataclass(frozen=True, slots=True)
 class Realm:
-    """The settings of a Keycloak realm. code_lifetime: in seconds. clients: by relying party.
+    """The settings of a Keycloak realm.
 
-    groups_in: where the requested scopes add the groups claim: `ID_TOKEN`, `USERINFO`.
+    Attributes:
+        code_lifetime: The authorization code lifetime, in seconds.
+        groups_in: The responses that include the groups claim: `ID_TOKEN`, `USERINFO`, both or neither.
+        flow: The steps of the browser authentication flow.
+        clients: The registered OIDC clients, keyed by relying party.
+
     """
 
     code_lifetime: float
@@ -144,13 +168,17 @@ def _iter_active_steps(flow: Iterable[Step]) -> Iterator[str]:
 class Observations:
     """A snapshot of SSO as seen from the public internet.
 
-    shown: the TLS handshake at the identity provider's public hostname.
-    described: the discovery document of each issuer.
-    logins: the start of a login at each relying party.
-    exchanges: for each relying party, the result of exchanging an invalid code with its client secret.
-    ahead: how far the identity provider's clock is ahead, in seconds.
-    gitea_groups: Gitea's admin groups.
-    waiting: the waiting pods, excluding pods that scenarios created.
+    Attributes:
+        plan: The expected SSO settings.
+        shown: The TLS handshake at the identity provider's public hostname.
+        described: The discovery document of each issuer.
+        logins: The start of a login at each relying party.
+        exchanges: For each relying party, the result of exchanging an invalid code with its client secret.
+        realm: The settings of the Keycloak realm.
+        ahead: The number of seconds by which the identity provider's clock is ahead of this machine's clock.
+        gitea_groups: Gitea's admin groups.
+        waiting: The waiting pods, excluding pods that scenarios created.
+
     """
 
     plan: Plan | Unavailable
