@@ -27,9 +27,9 @@ from clusterspec.reports.digest import digest
 from clusterspec.reports.model import CHECK, HEALTH, Run, Scenario
 from clusterspec.reports.run_evaluation import RunEvaluation
 
-_STATUS = {"green": Status.OK, "red": Status.RED, "unknown": Status.UNKNOWN}
-_LIMITS = ("Only objects, Events and logs were read: no website was requested, and no node was probed.",)
-_LIMITS_WITH_NETWORK = (
+_STATUS_BY_VERDICT = {"green": Status.OK, "red": Status.RED, "unknown": Status.UNKNOWN}
+_LIMITATIONS = ("Only objects, Events and logs were read: no website was requested, and no node was probed.",)
+_LIMITATIONS_WITH_NETWORK = (
     "Websites were requested anonymously from this machine, in place of a client on the internet.",
     "Only GET requests were sent: upload sizes were declared, but no body was sent. No node was probed.",
 )
@@ -80,7 +80,7 @@ def evaluate_snapshot(
         nodes=tuple(node.name for node in snapshot.of("Node")),
         acceptances=tuple(map(label, accepted)),
         notes=(*run.notes, *snapshot.expectations.notes, *unmatched.notes(snapshot)),
-        limits=_LIMITS_WITH_NETWORK if asked else _LIMITS,
+        limits=_LIMITATIONS_WITH_NETWORK if asked else _LIMITATIONS,
         versions={**run.versions, "specification": paths.version()},
     )
 
@@ -125,7 +125,9 @@ def build_result(
     """
     run_digest = digest(run, judged)
     status = (
-        Status.INTERRUPTED if run.interrupted.startswith("KeyboardInterrupt") else _STATUS[run_digest.colour]
+        Status.INTERRUPTED
+        if run.interrupted.startswith("KeyboardInterrupt")
+        else _STATUS_BY_VERDICT[run_digest.colour]
     )
     report = {"report": str(page)} if page else {}
     if args and args.short:

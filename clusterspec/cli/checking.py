@@ -208,11 +208,11 @@ class Check:
         checkout = getattr(self._args, "repository", None) or Path()
         run = runs.with_changes(run, fingerprint, self.out, [checkout])
         recorder = Recorder(self.out, self.redactor)
-        judged, saved = recorder.whole_run(replace(run, seconds=time.monotonic() - self._start_monotonic))
+        evaluation, saved = recorder.whole_run(replace(run, seconds=time.monotonic() - self._start_monotonic))
         if saved:
             runs.keep(fingerprint, recorder.folder, self.redactor)
         self._start_monotonic, self._started = time.monotonic(), text.timestamp(datetime.now(UTC))
-        return RecordedCheck(recorder.run, judged, recorder.folder if saved else None)
+        return RecordedCheck(recorder.run, evaluation, recorder.folder if saved else None)
 
 
 @contextlib.contextmanager

@@ -94,8 +94,8 @@ def _validate_args(args: argparse.Namespace) -> None:
     for file in (args.waivers, None if args.write_baseline else args.baseline):
         if file is not None and not file.is_file():
             raise Failure(f"{file} is not a file")
-    for complaint in settings.report_unknown_rules(set(args.enable) - {settings.ALL}, discover()):
-        raise Failure(f"--enable: {complaint}")
+    for error_message in settings.report_unknown_rules(set(args.enable) - {settings.ALL}, discover()):
+        raise Failure(f"--enable: {error_message}")
     if args.against is not None and args.write_baseline:
         raise Failure("--write-baseline accepts the whole repository, and cannot be combined with --against")
 
@@ -109,7 +109,7 @@ def _check_repository(args: argparse.Namespace) -> CommandResult:
     root: Path = args.repository.absolute()
     baseline_file = (args.baseline or root / baseline.NAME).absolute()
     try:
-        terms = checking.load_audit_config(
+        audit_config = checking.load_audit_config(
             root,
             (args.waivers or root / waivers.NAME).absolute(),
             None if args.write_baseline or args.no_baseline else baseline_file,
@@ -118,17 +118,17 @@ def _check_repository(args: argparse.Namespace) -> CommandResult:
     except stored.BadFile as error:
         raise Failure(str(error)) from None
     if args.rules:
-        return decisions_output.list_rules(terms.rules)
+        return decisions_output.list_rules(audit_config.rules)
     for stale_folder in process_locks.find_orphaned_folders(checking.STAGED):
         process_locks.remove(stale_folder)
     with process_locks.folder(checking.STAGED, "command") as folder:
         if args.against is None:
-            audit, base_commit = terms.run_audit(terms.read(folder)), ""
+            audit, base_commit = audit_config.run_audit(audit_config.read(folder)), ""
         else:
-            audit, base_commit = _check_change(terms, args.against, folder)
+            audit, base_commit = _check_change(audit_config, args.against, folder)
     if args.write_baseline:
         _write_baseline(audit, baseline_file)
-        audit = checking.with_baseline(terms, baseline_file).run_audit(audit.repository)
+        audit = checking.with_baseline(audit_config, baseline_file).run_audit(audit.repository)
     if args.sarif:
         decisions_output.write_sarif(audit, args.sarif)
     new_baseline = args.baseline or args.repository / baseline.NAME if args.write_baseline else None
@@ -143,16 +143,16 @@ def _check_repository(args: argparse.Namespace) -> CommandResult:
     )
 
 
-def _check_change(terms: AuditConfig, against: str, folder: Path) -> tuple[Audit, str]:
+def _check_change(audit_config: AuditConfig, against: str, folder: Path) -> tuple[Audit, str]:
     """Check a change. Return the audit and the base commit."""
     from clusterspec.repository.against import comparing, revision
 
     try:
-        commit = revision.find(terms.root, against)
-        before = comparing.read_commit(terms, commit, folder)
+        commit = revision.find(audit_config.root, against)
+        before = comparing.read_commit(audit_config, commit, folder)
     except revision.NoRevision as error:
         raise Failure(f"--against: {error}") from None
-    return comparing.audit_change(terms, terms.read(folder), before), str(commit)
+    return comparing.audit_change(audit_config, audit_config.read(folder), before), str(commit)
 
 
 def _write_baseline(audit: Audit, file: Path) -> None:

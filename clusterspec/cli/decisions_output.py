@@ -76,22 +76,24 @@ def build_result(
     relative_findings = [
         replace(finding, file=os.path.normpath(folder / finding.file)) for finding in open_findings
     ]
-    outside = listing.list_out_of_scope(checked)
+    out_of_scope = listing.list_out_of_scope(checked)
     verdicts = {slug: _get_verdict(judgement) for slug, judgement in checked.judgements.items()}
     violations = sum(finding.level == "violation" for finding in open_findings)
     errors = [finding for finding in open_findings if finding.level != listing.WARNING]
-    is_open = errors or "unknown" in verdicts.values()
-    status = Status.RED if violations else Status.UNKNOWN if is_open else Status.OK
+    has_unresolved = errors or "unknown" in verdicts.values()
+    status = Status.RED if violations else Status.UNKNOWN if has_unresolved else Status.OK
     lines = [
         *map(_format_finding, relative_findings),
         *(sarif.github(relative_findings) if annotations else ()),
     ]
     if verbose:
-        from_here = (replace(finding, file=os.path.normpath(folder / finding.file)) for finding in outside)
-        lines += (_format_finding(finding, "not checked") for finding in from_here)
+        relative_out_of_scope = (
+            replace(finding, file=os.path.normpath(folder / finding.file)) for finding in out_of_scope
+        )
+        lines += (_format_finding(finding, "not checked") for finding in relative_out_of_scope)
     lines += [""] * bool(lines)
     lines += [f"Compared with {compared}."] * bool(compared)
-    notes = _summarize_unchecked(outside, verbose=verbose)
+    notes = _summarize_unchecked(out_of_scope, verbose=verbose)
     if (
         ungrouped_count := sum(
             not finding.waived for finding in listing.list_findings(checked, together=False)
@@ -118,7 +120,7 @@ def build_result(
         "findings": [asdict(finding) for finding in errors],
         "warnings": [asdict(finding) for finding in open_findings if finding.level == listing.WARNING],
         **({"top": manifest_root} if manifest_root else {}),
-        "outside": [asdict(finding) for finding in outside],
+        "outside": [asdict(finding) for finding in out_of_scope],
         "waived": [
             asdict(finding) for finding in all_findings if finding.waived and finding.waived != audit.EARLIER
         ],
@@ -130,9 +132,9 @@ def build_result(
     )
 
 
-def _find_manifest_root(checked: Audit, folder: Path) -> str:
+def _find_manifest_root(audit_result: Audit, folder: Path) -> str:
     """Return the ancestor folder against which the manifests' missing paths resolve, or ""."""
-    repository = checked.repository
+    repository = audit_result.repository
     root = repository.root.resolve()
     referenced_paths = {
         *(kustomization.path for kustomization in repository.kustomizations if kustomization.path),
@@ -176,33 +178,34 @@ def _format_finding(finding: model.Violation, label: str = "unknown") -> str:
     return ("./" * line.lstrip().startswith("::") + line).replace("##[", "## [")
 
 
-def _summarize_unchecked(outside: list[model.Violation], *, verbose: bool) -> list[str]:
-    if not outside:
+def _summarize_unchecked(out_of_scope: list[model.Violation], *, verbose: bool) -> list[str]:
+    if not out_of_scope:
         return []
     by_rule = ", ".join(
-        f"{count:,} of {rule}" for rule, count in Counter(finding.rule for finding in outside).most_common()
+        f"{count:,} of {rule}"
+        for rule, count in Counter(finding.rule for finding in out_of_scope).most_common()
     )
     hint = "" if verbose else " -v lists them."
     return [f"Not checked, because the files alone are not enough: {by_rule}.{hint}"]
 
 
 def _format_summary(
-    checked: Audit,
+    audit_result: Audit,
     all_findings: list[model.Violation],
     verdicts: dict[str, str],
-    written: Path | None,
+    new_baseline: Path | None,
     notes: list[str],
 ) -> Iterator[str]:
     open_findings = [finding for finding in all_findings if not finding.waived]
     violations = sum(finding.level == "violation" for finding in open_findings)
     reasons = Counter(finding.waived for finding in all_findings if finding.waived)
-    known, excluded = reasons.pop(audit.IN_BASELINE, 0), reasons.pop(audit.EXCLUDED, 0)
-    earlier = reasons.pop(audit.EARLIER, 0)
+    baseline_count, excluded = reasons.pop(audit.IN_BASELINE, 0), reasons.pop(audit.EXCLUDED, 0)
+    preexisting_count = reasons.pop(audit.EARLIER, 0)
     counts = Counter(verdicts.values())
-    yield f"Read: {checked.summary or 'nothing'}."
+    yield f"Read: {audit_result.summary or 'nothing'}."
     yield f"Rules: {', '.join(f'{counts[key]} {word}' for key, word in _VERDICT_LABELS.items() if counts[key])}."
     if unknown := [
-        slug for slug, judgement in checked.judgements.items() if judgement.verdict is Verdict.UNKNOWN
+        slug for slug, judgement in audit_result.judgements.items() if judgement.verdict is Verdict.UNKNOWN
     ]:
         yield f"Unknown: {', '.join(unknown)}."
     yield from notes
@@ -210,8 +213,8 @@ def _format_summary(
     other_counts = {
         "warning" if warnings == 1 else "warnings": warnings,
         "not checked": len(open_findings) - violations - warnings,
-        "from before the change": earlier,
-        "in the baseline": known,
+        "from before the change": preexisting_count,
+        "in the baseline": baseline_count,
         "waived": reasons.total(),
         "in excluded files": excluded,
     }
@@ -220,13 +223,13 @@ def _format_summary(
         *(f"{count:,} {word}" for word, count in other_counts.items() if count),
     ]
     yield f"{', '.join(parts)}."
-    if written:
-        yield f"The baseline is in {written}: commit it."
-    elif checked.mended:
-        yield f"Baseline entries no longer found: {checked.mended}. Run with --write-baseline to remove them."
-    elif open_findings and checked.repository.earlier:
+    if new_baseline:
+        yield f"The baseline is in {new_baseline}: commit it."
+    elif audit_result.mended:
+        yield f"Baseline entries no longer found: {audit_result.mended}. Run with --write-baseline to remove them."
+    elif open_findings and audit_result.repository.earlier:
         yield "`clusterspec explain RULE` explains a rule, and how to waive a finding."
-    elif open_findings and not known:
+    elif open_findings and not baseline_count:
         yield "`clusterspec explain RULE` explains a rule; --write-baseline accepts these findings."
 
 
@@ -279,7 +282,7 @@ def explain_rule(slug: str) -> CommandResult:
     if rule is not None:
         from clusterspec.diagnosis import causes
 
-        incident = causes.discover()[rule.incident]
+        known_issue = causes.discover()[rule.incident]
         default, key = (
             ("off, because many repositories deliberately differ", "enable")
             if rule.optional
@@ -288,8 +291,8 @@ def explain_rule(slug: str) -> CommandResult:
         if rule.warns:
             default, key = "a warning, which fails only a change that introduces it (--against)", "enable"
         fields |= {
-            "Symptom": incident.symptom,
-            "Cure": incident.remediation,
+            "Symptom": known_issue.symptom,
+            "Cure": known_issue.remediation,
             "Not covered": catalogue.not_covered(slug),
             "By default": f'{default}. To change it, write {key} = ["{slug}"] into {settings.NAME}.',
         }

@@ -86,17 +86,20 @@ def _run_drift(args: argparse.Namespace) -> CommandResult:
     status = Status.UNKNOWN if current.unread or has_unaccepted_source else Status.OK
     data = {"file": file, "changes": [finding.as_json() for finding in findings], "unread": current.unread}
     lines = _format_changes(
-        findings, current.unread, summary, has_unaccepted=args.accept is None and bool(findings or new_sources)
+        findings,
+        current.unread,
+        summary,
+        has_unaccepted=args.accept is None and bool(findings or new_sources),
     )
     return CommandResult("\n".join(lines), data, Status.RED if findings and args.accept is None else status)
 
 
 def _merge_accepted(
-    pattern: str, accepted: Mapping[str, Settings], present: Mapping[str, Settings]
+    pattern: str, accepted: Mapping[str, Settings], current_settings: Mapping[str, Settings]
 ) -> dict[str, Settings]:
     """Merge the current settings of matching objects into the accepted ones. Only "*" adds a source."""
     merged = dict(accepted)
-    for source, settings in present.items():
+    for source, settings in current_settings.items():
         if pattern == "*" or source in accepted:
             unmatched = {
                 name: old for name, old in accepted.get(source, {}).items() if not fnmatchcase(name, pattern)
@@ -119,7 +122,7 @@ def _format_changes(
     changes = [replace(finding, message="", remediation="") for finding in findings]
     remarks = [*(f"{source} could not be read: {reason}" for source, reason in unread.items()), summary]
     step = Step("To accept all changes", "clusterspec drift --accept") if has_unaccepted else Step()
-    ending = (line for remark in remarks if remark for line in style.paragraph(remark, "", ""))
+    footer_lines = (line for remark in remarks if remark for line in style.paragraph(remark, "", ""))
     return console.join_blocks(
-        (console.format_findings(changes, (), style), [*ending, *style.next_step(step, "")])
+        (console.format_findings(changes, (), style), [*footer_lines, *style.next_step(step, "")])
     )

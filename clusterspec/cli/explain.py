@@ -37,8 +37,8 @@ def _run_explain(args: argparse.Namespace) -> CommandResult:
     from clusterspec.cli import rules
     from clusterspec.findings.catalogue import reasons
 
-    if args.id and not args.steps and (answer := rules.explain_reason(args.id)):
-        return answer
+    if args.id and not args.steps and (explanation := rules.explain_reason(args.id)):
+        return explanation
     from clusterspec.cli import explanations
     from clusterspec.repository import catalogue
 
@@ -49,8 +49,8 @@ def _run_explain(args: argparse.Namespace) -> CommandResult:
         raise Failure(f"the inventory {file} does not exist")
     scenarios = explanations.load_scenarios(suites.find_suites(args.suite, file))
     name = (args.id or "").removeprefix("@").removeprefix("id:").partition("[")[0]
-    decisions = [*catalogue.decisions(), *catalogue.CHANGE_RULES, "unread", "waivers"]
-    if name in decisions and name not in scenarios:
+    repository_rules = [*catalogue.decisions(), *catalogue.CHANGE_RULES, "unread", "waivers"]
+    if name in repository_rules and name not in scenarios:
         from clusterspec.cli import decisions_output
 
         return decisions_output.explain_rule(name)
@@ -63,7 +63,7 @@ def _run_explain(args: argparse.Namespace) -> CommandResult:
     explainers = explanations.build_explainers()
     if name in explainers:
         return explainers[name]()
-    suggestion = parsing.suggest_similar(name, [*scenarios, *explainers, *decisions, *reasons()])
+    suggestion = parsing.suggest_similar(name, [*scenarios, *explainers, *repository_rules, *reasons()])
     raise Failure(
         f"no scenario, finding, fault or cause is called {name}{suggestion}{rules.format_reason_hint(name)}"
     )

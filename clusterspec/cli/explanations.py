@@ -52,8 +52,8 @@ class ScenarioDefinition:
     def tags(self) -> list[str]:
         """The tags of the scenario and of its feature, rule and example tables."""
         template = self.template
-        holders = (template, template.feature, template.rule, *template.examples)
-        return sorted({tag for holder in holders if holder is not None for tag in holder.tags})
+        tagged_elements = (template, template.feature, template.rule, *template.examples)
+        return sorted({tag for element in tagged_elements if element is not None for tag in element.tags})
 
     def get_tag_values(self, prefix: str) -> list[str]:
         """Return the values of the scenario's ``@PREFIX:VALUE`` tags."""
@@ -133,9 +133,9 @@ def explain_scenario(definition: ScenarioDefinition, inventory: Path | None) -> 
         "line": template.line_number,
         "steps": steps,
     }
-    keyed = {label.lower().replace(" ", "_"): values for label, values in facts.items()}
+    json_fields = {label.lower().replace(" ", "_"): values for label, values in facts.items()}
     return CommandResult(
-        "\n\n".join(parts), {**data, "feature": template.feature.name, "why": paragraphs, **keyed}
+        "\n\n".join(parts), {**data, "feature": template.feature.name, "why": paragraphs, **json_fields}
     )
 
 

@@ -93,8 +93,16 @@ def check_with_network(args: argparse.Namespace, owner: UserSettings) -> Command
         check = checking.Check(args, owner, access, redactor, ca_bundle)
         snapshot, fingerprint = check.take_snapshot(ListCache)
         network_scenarios = (*check.check_websites(snapshot), check.check_alerts(snapshot))
-        handover = temporary_inventory.build_handover(check, snapshot, fingerprint, network_scenarios)
-        draft = temporary_inventory.TemporaryInventory.discover(check, Path(folder))
-        selection = ("-m", "health") if draft.found.namespace else ("-m", "readonly", "--without-refresh")
-        session_result = temporary_inventory.run_quietly([*selection, *draft.options(args)], [handover])
-    return findings.build_result(session_result, session_result.folder or check.out, draft.found, args)
+        results_plugin = temporary_inventory.build_handover(check, snapshot, fingerprint, network_scenarios)
+        discovered_inventory = temporary_inventory.TemporaryInventory.discover(check, Path(folder))
+        selection = (
+            ("-m", "health")
+            if discovered_inventory.found.namespace
+            else ("-m", "readonly", "--without-refresh")
+        )
+        session_result = temporary_inventory.run_quietly(
+            [*selection, *discovered_inventory.options(args)], [results_plugin]
+        )
+    return findings.build_result(
+        session_result, session_result.folder or check.out, discovered_inventory.found, args
+    )

@@ -51,26 +51,26 @@ def serve(setting: ServerConfig) -> None:
     anyio.run(_serve, setting)
 
 
-async def _serve(setting: ServerConfig) -> None:
+async def _serve(config: ServerConfig) -> None:
     async def list_tools(*_: object) -> types.ListToolsResult:
         return types.ListToolsResult(
-            tools=[_describe_tool(name, tool, setting) for name, tool in TOOLS.items()]
+            tools=[_describe_tool(name, tool, config) for name, tool in TOOLS.items()]
         )
 
     server = Server(
         "clusterspec",
         version=paths.version(),
-        instructions=f"Health checks for the Kubernetes cluster {setting.access.cluster_name}. The tools change "
+        instructions=f"Health checks for the Kubernetes cluster {config.access.cluster_name}. The tools change "
         "nothing. "
         f"After every change to the cluster, call verify; report success only if it is green. {NOTICE}",
         on_list_tools=list_tools,
-        on_call_tool=partial(_call_tool, setting, anyio.Semaphore(_MAX_CONCURRENT_CALLS)),
+        on_call_tool=partial(_call_tool, config, anyio.Semaphore(_MAX_CONCURRENT_CALLS)),
     )
     async with stdio_server() as (requests, responses):
         await server.run(requests, responses, server.create_initialization_options())
 
 
-def _describe_tool(name: str, tool: type[Tool], setting: ServerConfig) -> types.Tool:
+def _describe_tool(name: str, tool: type[Tool], config: ServerConfig) -> types.Tool:
     arguments = {
         key: value for key, value in tool.model_json_schema().items() if key not in {"title", "description"}
     }
@@ -79,7 +79,7 @@ def _describe_tool(name: str, tool: type[Tool], setting: ServerConfig) -> types.
         description=inspect.getdoc(tool),
         input_schema=arguments,
         output_schema=_build_output_schema(tool.answer()),
-        annotations=types.ToolAnnotations(read_only_hint=True, open_world_hint=setting.network),
+        annotations=types.ToolAnnotations(read_only_hint=True, open_world_hint=config.network),
     )
 
 
@@ -96,7 +96,7 @@ def _build_output_schema(evidence_schema: Schema | None) -> Schema:
 
 
 async def _call_tool(
-    setting: ServerConfig,
+    config: ServerConfig,
     semaphore: anyio.Semaphore,
     context: ServerRequestContext[Any],
     call: types.CallToolRequestParams,
@@ -114,7 +114,7 @@ async def _call_tool(
 
     try:
         async with semaphore:
-            process_result = await _run_command(tool.command(setting), progress)
+            process_result = await _run_command(tool.command(config), progress)
     except OSError as error:
         return _build_error(f"{error.filename or call.name}: {error.strerror}")
     return _build_result(tool, process_result)

@@ -27,8 +27,8 @@ _Namespace = Annotated[
     ),
 ]
 _MAX_SECONDS = 3600
-_TEXTS: Schema = {"type": "array", "items": {"type": "string"}}
-_OBJECTS: Schema = {"type": "array", "items": {"type": "object"}}
+_STRING_ARRAY: Schema = {"type": "array", "items": {"type": "string"}}
+_OBJECT_ARRAY: Schema = {"type": "array", "items": {"type": "object"}}
 
 
 @dataclass(frozen=True, slots=True)
@@ -151,17 +151,20 @@ class Verify(Tool):
         schema["properties"] |= {
             "revision": {"description": "The commit that the cluster has applied."},
             "compared_with": {"description": "The earlier run."},
-            "mended": {**_TEXTS, "description": "Problems that the change resolved or that disappeared."},
-            "still_there": {**_TEXTS, "description": "Problems from before the change."},
+            "mended": {
+                **_STRING_ARRAY,
+                "description": "Problems that the change resolved or that disappeared.",
+            },
+            "still_there": {**_STRING_ARRAY, "description": "Problems from before the change."},
             "unrelated": {
-                **_TEXTS,
+                **_STRING_ARRAY,
                 "description": "New problems that the change did not cause.",
             },
             "observed": {
                 "type": "string",
                 "description": "The checks on which the verdict is based, and those that were skipped.",
             },
-            "pending": {**_TEXTS, "description": "Syncs and rollouts that have not finished."},
+            "pending": {**_STRING_ARRAY, "description": "Syncs and rollouts that have not finished."},
         }
         return schema
 
@@ -183,10 +186,15 @@ class Backups(Tool):
     def answer(cls) -> Schema:
         """Return the schema of the top-level keys."""
         data = {
-            **_OBJECTS,
+            **_OBJECT_ARRAY,
             "description": "A row for each PVC and database, with the `state` of its backup.",
         }
-        properties = {"data": data, "problems": _OBJECTS, "warnings": _OBJECTS, "remarks": _TEXTS}
+        properties = {
+            "data": data,
+            "problems": _OBJECT_ARRAY,
+            "warnings": _OBJECT_ARRAY,
+            "remarks": _STRING_ARRAY,
+        }
         return {"type": "object", "properties": properties, "required": [*properties]}
 
 
@@ -205,8 +213,8 @@ class NextNode(Tool):
     @classmethod
     def answer(cls) -> Schema:
         """Return the schema of the top-level keys."""
-        scenarios = {**_OBJECTS, "description": "Each condition, with its `verdict` and its `problems`."}
-        properties = {"scenarios": scenarios, "remarks": _TEXTS}
+        scenarios = {**_OBJECT_ARRAY, "description": "Each condition, with its `verdict` and its `problems`."}
+        properties = {"scenarios": scenarios, "remarks": _STRING_ARRAY}
         return {"type": "object", "properties": properties, "required": [*properties]}
 
 

@@ -27,8 +27,10 @@ _HELP_DETAILS = """\
 Checks only what a drain would break or be blocked by, so the result can be green despite unrelated problems.
 Changes nothing, and connects only to the API server. With an inventory, `clusterspec run --profile next-node`
 also queries the etcd members and the image registries."""
-_LIMITS = "etcd members and image registries were not checked; use `clusterspec run --profile next-node`"
-_PAUSE_SECONDS = 10.0
+_LIMITATIONS_NOTE = (
+    "etcd members and image registries were not checked; use `clusterspec run --profile next-node`"
+)
+_POLL_INTERVAL_SECONDS = 10.0
 
 
 @dataclass(frozen=True, slots=True)
@@ -97,7 +99,7 @@ def _run_next_node(args: argparse.Namespace) -> CommandResult:
         Api(access.path, LocalVantage(vantages.DISPLAY_NAMES["workstation"])), settings, args.wait
     )
     status = _get_exit_status(results)
-    remarks = [*notes, _LIMITS]
+    remarks = [*notes, _LIMITATIONS_NOTE]
     scenarios = [
         {
             **asdict(replace(result, problems=())),
@@ -121,7 +123,7 @@ def _wait_until_safe(api: Api, settings: UserSettings, seconds: float) -> _Poll:
 
     if seconds:
         with suppress(NeverHappened):
-            timeouts = Timeouts(seconds, every=min(seconds, _PAUSE_SECONDS))
+            timeouts = Timeouts(seconds, every=min(seconds, _POLL_INTERVAL_SECONDS))
             eventually(poll, lambda status: status is Status.OK, expected="it is safe", timeouts=timeouts)
     else:
         poll()

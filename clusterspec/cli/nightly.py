@@ -44,10 +44,10 @@ def add(commands: parsing.Commands) -> None:
         "--run-dir",
         "--confirm-target",
     )
-    _add_run(run_parser)
+    _add_run_options(run_parser)
     parser.default_command = run_parser
     shared = ("--inventory", "--context", "--confirm-target")
-    _add_install(
+    _add_install_options(
         parsing.command(
             subcommands,
             "install",
@@ -59,7 +59,7 @@ def add(commands: parsing.Commands) -> None:
     )
 
 
-def _add_scenarios(parser: parsing.Parser) -> None:
+def _add_scenario_options(parser: parsing.Parser) -> None:
     run.add_suite(parser)
     parser.add_argument(
         "--profile",
@@ -70,9 +70,9 @@ def _add_scenarios(parser: parsing.Parser) -> None:
     )
 
 
-def _add_run(parser: parsing.Parser) -> None:
+def _add_run_options(parser: parsing.Parser) -> None:
     parsing.add(parser, "--inventory", action="append")
-    _add_scenarios(parser)
+    _add_scenario_options(parser)
     mode_group = parser.add_mutually_exclusive_group()
     mode_group.add_argument("--gate", choices=("before", "after"), help="run before and after an upgrade")
     mode_group.add_argument(
@@ -88,8 +88,8 @@ def _add_run(parser: parsing.Parser) -> None:
     )
 
 
-def _add_install(parser: parsing.Parser) -> None:
-    _add_scenarios(parser)
+def _add_install_options(parser: parsing.Parser) -> None:
+    _add_scenario_options(parser)
     parser.add_argument(
         "--scheduler",
         choices=("systemd", "kubernetes"),

@@ -73,8 +73,10 @@ def check_snapshot(
         return check_result.build_result(args, run, evaluate_run(run), extra_keys)
     command = shlex.join(["clusterspec", *getattr(args, "typed", ())])
     run = replace(check_result.with_applications(run, snapshot), cluster=name, command=command)
-    run, judged, page = _save_run(replace(run, seconds=time.monotonic() - started), runs_dir.absolute())
-    return check_result.build_result(args, replace(run, cluster=title), judged, extra_keys, page)
+    run, evaluation, report_path = _save_run(
+        replace(run, seconds=time.monotonic() - started), runs_dir.absolute()
+    )
+    return check_result.build_result(args, replace(run, cluster=title), evaluation, extra_keys, report_path)
 
 
 def _prepare_example_folder() -> Path:
@@ -90,5 +92,5 @@ def _save_run(run: Run, runs_dir: Path) -> tuple[Run, RunEvaluation, Path | None
     from clusterspec.reports.recorder import Recorder
 
     recorder = Recorder(runs_dir)
-    judged, saved = recorder.whole_run(run)
-    return recorder.run, judged, runs_dir / PAGE if saved else None
+    evaluation, saved = recorder.whole_run(run)
+    return recorder.run, evaluation, runs_dir / PAGE if saved else None

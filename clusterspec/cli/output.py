@@ -75,19 +75,19 @@ def run_handler(handler: Handler, args: argparse.Namespace) -> int:
 def run_and_print(handler: Handler, args: argparse.Namespace) -> CommandResult:
     """Run a command, print its result or error, and return the result."""
     as_json = getattr(args, "output", "") == "json" or getattr(args, "short", False)
-    answer = CommandResult(status=Status.INTERRUPTED)  # used if the pipe breaks early
+    command_result = CommandResult(status=Status.INTERRUPTED)  # used if the pipe breaks early
     try:
         with _output_to_stderr() if as_json else contextlib.nullcontext():
-            answer = _call_handler(handler, args)
+            command_result = _call_handler(handler, args)
         if as_json:
-            print(format_json(answer))
-        elif answer.text:
-            print(answer.text.removesuffix("\n"))
+            print(format_json(command_result))
+        elif command_result.text:
+            print(command_result.text.removesuffix("\n"))
         sys.stdout.flush()
     except BrokenPipeError:
         # The reader of our pipe, such as `head`, exited. The interpreter must not fail when it flushes the rest.
         os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
-    return answer
+    return command_result
 
 
 def format_json(answer: CommandResult) -> str:

@@ -27,20 +27,22 @@ def check_plan(file: Path, allowed: Sequence[str], rebuild: Rebuild | None) -> C
     assessment = everyday.evaluate_plan(everyday.load(file), rebuild.protected if rebuild else (), machines)
     relevant_losses = [loss for loss in assessment.losses if loss.what or not loss.judged]
     allowed_losses = [loss for loss in relevant_losses if gate.matches(loss.address, allowed)]
-    refused = [loss for loss in relevant_losses if loss.judged and loss not in allowed_losses]
+    blocking_losses = [loss for loss in relevant_losses if loss.judged and loss not in allowed_losses]
     unchecked = [loss for loss in relevant_losses if not loss.judged and loss not in allowed_losses]
-    others = [loss for loss in assessment.losses if loss not in relevant_losses]
-    status = Status.RED if refused else Status.UNKNOWN if unchecked or assessment.doubts else Status.OK
+    harmless_losses = [loss for loss in assessment.losses if loss not in relevant_losses]
+    status = (
+        Status.RED if blocking_losses else Status.UNKNOWN if unchecked or assessment.doubts else Status.OK
+    )
     lines = [
-        *map(_format_loss, refused),
+        *map(_format_loss, blocking_losses),
         *(f"not checked: {_format_loss(loss)}" for loss in unchecked),
         *(f"allowed: {_format_loss(loss)}" for loss in allowed_losses),
-        *(f"note: {_format_loss(loss)}" for loss in others),
+        *(f"note: {_format_loss(loss)}" for loss in harmless_losses),
         *(f"unknown: {doubt}" for doubt in assessment.doubts),
     ]
     changes = f"The plan changes {pluralize(assessment.changes, 'resource')}"
-    if refused:
-        option = shlex.quote(f"--allow={refused[0].address}")
+    if blocking_losses:
+        option = shlex.quote(f"--allow={blocking_losses[0].address}")
         lines.append(f"red: {changes}, and destroys a resource that holds data or an identity.")
         lines.append(f"Do not apply it. If the loss is intended, allow it: {option}")
     elif assessment.doubts:
@@ -55,10 +57,10 @@ def check_plan(file: Path, allowed: Sequence[str], rebuild: Rebuild | None) -> C
     data = {
         "verdict": _VERDICTS[status],
         "changes": assessment.changes,
-        "refused": list(map(asdict, refused)),
+        "refused": list(map(asdict, blocking_losses)),
         "not_judged": list(map(asdict, unchecked)),
         "allowed": list(map(asdict, allowed_losses)),
-        "others": list(map(asdict, others)),
+        "others": list(map(asdict, harmless_losses)),
         "doubts": assessment.doubts,
     }
     return CommandResult(clean("\n".join(lines)), data, status)

@@ -50,8 +50,8 @@ def level_of(rule: Rule) -> str:
 
     "On a path" means that the rule is reported only as the root cause of another failure.
     """
-    is_on_a_path = not scenario_of(rule) and rule.reason in catalogue.load_snapshot_rules()
-    return "on a path" if is_on_a_path else rule.level
+    is_root_cause_only = not scenario_of(rule) and rule.reason in catalogue.load_snapshot_rules()
+    return "on a path" if is_root_cause_only else rule.level
 
 
 def describe_rule(rule: Rule) -> dict[str, str]:

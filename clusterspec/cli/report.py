@@ -89,8 +89,8 @@ def add(commands: parsing.Commands) -> None:
     ).add_argument(
         "places", nargs="+", type=parsing.path, metavar="FOLDER", help="a run, or a folder with runs"
     )
-    _add_pin(subcommands)
-    _add_rights(subcommands)
+    _add_pin_command(subcommands)
+    _add_rbac_command(subcommands)
 
 
 def add_judge_options(parser: argparse.ArgumentParser) -> None:
@@ -106,7 +106,7 @@ def add_judge_options(parser: argparse.ArgumentParser) -> None:
     )
 
 
-def _add_pin(subcommands: parsing.Commands) -> None:
+def _add_pin_command(subcommands: parsing.Commands) -> None:
     parser = parsing.command(
         subcommands,
         "pin",
@@ -123,7 +123,7 @@ def _add_pin(subcommands: parsing.Commands) -> None:
     )
 
 
-def _add_rights(subcommands: parsing.Commands) -> None:
+def _add_rbac_command(subcommands: parsing.Commands) -> None:
     parser = parsing.command(
         subcommands,
         "rights",
@@ -203,22 +203,25 @@ def reevaluate_run(args: argparse.Namespace) -> CommandResult:
     if args.require_finished:
         return _require_finished(runs_dir, saved_run)
     saved_run = with_causes(saved_run, folder)
-    problems, judged = publish.publish(runs_dir, folder, saved_run, Redactor())
+    problems, evaluation = publish.publish(runs_dir, folder, saved_run, Redactor())
     for problem in problems:
         print(problem, file=sys.stderr)
-    root_causes = roots.roots(saved_run, judged)
-    reasons = (*roots.list_run_reasons(judged, root_causes), *judged.why_red[len(judged.run_reasons) :])
+    root_causes = roots.roots(saved_run, evaluation)
+    reasons = (
+        *roots.list_run_reasons(evaluation, root_causes),
+        *evaluation.why_red[len(evaluation.run_reasons) :],
+    )
     lines = [
-        f"{saved_run.cluster}, {saved_run.id}: {judged.sentence}",
+        f"{saved_run.cluster}, {saved_run.id}: {evaluation.sentence}",
         *(
             f"  {line}"
-            for line in summary.lines(root_causes, roots.find_unrelated_problems(judged, root_causes))
+            for line in summary.lines(root_causes, roots.find_unrelated_problems(evaluation, root_causes))
         ),
         *(f"  red: {reason}" for reason in reasons),
-        *(f"  note: {note}" for note in judged.attention),
+        *(f"  note: {note}" for note in evaluation.attention),
         str(folder / publish.PAGE),
     ]
-    data = {**results.results(saved_run, judged), "report": folder / publish.PAGE}
+    data = {**results.results(saved_run, evaluation), "report": folder / publish.PAGE}
     return CommandResult("\n".join(lines), data, Status.RED if problems else status_of(data))
 
 
@@ -226,12 +229,12 @@ def _require_finished(runs_dir: Path, saved_run: Run) -> CommandResult:
     from clusterspec.cli.verdict import status_of
     from clusterspec.reports import results, run_evaluation, store
 
-    if killed := store.find_unrecorded_run(runs_dir):
-        raise Failure(f"The run {killed} was killed before it recorded anything.", Status.UNKNOWN)
-    judged = run_evaluation.evaluate_run(saved_run)
-    for reason in judged.why_red:
+    if killed_run_id := store.find_unrecorded_run(runs_dir):
+        raise Failure(f"The run {killed_run_id} was killed before it recorded anything.", Status.UNKNOWN)
+    evaluation = run_evaluation.evaluate_run(saved_run)
+    for reason in evaluation.why_red:
         print(f"{saved_run.cluster}, {saved_run.id}: {reason}", file=sys.stderr)
-    data = results.results(saved_run, judged)
+    data = results.results(saved_run, evaluation)
     return CommandResult(data=data, status=status_of(data))
 
 

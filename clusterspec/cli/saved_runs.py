@@ -153,7 +153,7 @@ def write_fleet(out: Path, incidents: Mapping[str, Incident]) -> Path:
     return out / fleet.PAGE
 
 
-def _run_rights(args: argparse.Namespace) -> str:
+def _run_rbac_command(args: argparse.Namespace) -> str:
     run = store.load(store.find(args.run or args.out))
     if args.save:
         rights.save(run)
@@ -164,7 +164,7 @@ def _run_rights(args: argparse.Namespace) -> str:
     )
 
 
-def _run_why(args: argparse.Namespace) -> str:
+def _run_why_command(args: argparse.Namespace) -> str:
     return terminal.explain_scenario(
         *load_scenario_history(args.out, args.cluster, args.scenario), _index_incidents(args)
     )
@@ -228,7 +228,7 @@ def _resolve_scenario(words: str, titles: Mapping[str, str]) -> str:
     raise NoAnswer(f"{reason} “{words}”.{suggestion}")
 
 
-_CLUSTER: Mapping[str, Mapping[str, object]] = {
+_CLUSTER_OPTION: Mapping[str, Mapping[str, object]] = {
     "--cluster": {"metavar": "NAME", "help": "name of the cluster (default: the one tested last)"}
 }
 COMMANDS: Mapping[str, Command] = {
@@ -241,7 +241,7 @@ COMMANDS: Mapping[str, Command] = {
                 "help": "id or date of a run (default: the last green one)",
             },
             "now": {"nargs": "?", "metavar": "B", "help": "id or date of a later run (default: the newest)"},
-            **_CLUSTER,
+            **_CLUSTER_OPTION,
         },
         _run_compare,
     ),
@@ -272,14 +272,14 @@ COMMANDS: Mapping[str, Command] = {
             "--profile": {"choices": rights.PROFILES, "default": rights.PROFILES[0]},
             "--save": {"action": "store_true", "help": "update deploy/rbac from the run"},
         },
-        _run_rights,
+        _run_rbac_command,
     ),
     "why": Command(
         "Show why a scenario is red: its history, its causes, and the command that reproduces it.",
         {
             "scenario": {"metavar": "SCENARIO", "help": "the scenario's id, or words from its name"},
-            **_CLUSTER,
+            **_CLUSTER_OPTION,
         },
-        _run_why,
+        _run_why_command,
     ),
 }

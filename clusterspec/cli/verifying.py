@@ -53,8 +53,8 @@ from clusterspec.websites import promises
 if TYPE_CHECKING:
     from clusterspec.cli.temporary_inventory import TemporaryInventory
 
-_STATUS = {"green": Status.OK, "red": Status.RED, "unknown": Status.UNKNOWN}
-_STATES: dict[str, State] = {"green": "success", "red": "failure", "unknown": "error"}
+_EXIT_STATUS_BY_VERDICT = {"green": Status.OK, "red": Status.RED, "unknown": Status.UNKNOWN}
+_COMMIT_STATE_BY_VERDICT: dict[str, State] = {"green": "success", "red": "failure", "unknown": "error"}
 
 
 @dataclass(frozen=True, slots=True)
@@ -129,8 +129,8 @@ def run_verification(args: argparse.Namespace) -> CommandResult:
         name = inventory.cluster.name if inventory else access.cluster_name
         notes = [*request.set_status(name, "pending", "waiting for the cluster to settle")]
         try:
-            acme_roots = inventory.public_roots if inventory and not args.ca_file else None
-            check = Check(args, settings, access, redactor, acme_roots or ca_bundle)
+            acme_ca_bundle = inventory.public_roots if inventory and not args.ca_file else None
+            check = Check(args, settings, access, redactor, acme_ca_bundle or ca_bundle)
             verification, page = _verify_change(request, check)
         except BaseException as error:
             # The text of an error may name addresses of the cluster, and a repository may be public.
@@ -142,7 +142,7 @@ def run_verification(args: argparse.Namespace) -> CommandResult:
             for note in request.set_status(name, "error", reason):
                 print(note, file=sys.stderr)
             raise
-    notes += request.set_status(name, _STATES[verification.colour], verification.summary)
+    notes += request.set_status(name, _COMMIT_STATE_BY_VERDICT[verification.colour], verification.summary)
     if args.notify and inventory:
         from clusterspec.verify.notifications import announce
 
@@ -159,7 +159,9 @@ def run_verification(args: argparse.Namespace) -> CommandResult:
     lines = _format_verification(verification, console.Style.for_stream(sys.stdout, verbose=args.verbose))
     lines += [check_result.format_report_line(page)] if page else []
     data = {**verification.document(), **({"report": str(page)} if page else {})}
-    return CommandResult("\n".join(lines), data, _STATUS[verification.colour], compact=args.short)
+    return CommandResult(
+        "\n".join(lines), data, _EXIT_STATUS_BY_VERDICT[verification.colour], compact=args.short
+    )
 
 
 def _require_one_cluster(args: argparse.Namespace, access: kubeconfig.Kubeconfig) -> None:
@@ -170,33 +172,33 @@ def _require_one_cluster(args: argparse.Namespace, access: kubeconfig.Kubeconfig
 
 
 def _format_verification(verification: Verification, style: console.Style) -> list[str]:
-    passes = "; ".join(filter(None, (verification.observed, verification.passes)))
-    verdict_line = [*style.paragraph(f"{verification.colour}: {passes}", verification.colour, "")]
-    before = console.lines(replace(verification, passes=passes), style)[: -len(verdict_line)]
+    verdict_details = "; ".join(filter(None, (verification.observed, verification.passes)))
+    verdict_line = [*style.paragraph(f"{verification.colour}: {verdict_details}", verification.colour, "")]
+    report_lines = console.lines(replace(verification, passes=verdict_details), style)[: -len(verdict_line)]
     remarks = [line for remark in verification.remarks() for line in style.paragraph(remark, "", "")]
-    return [*before, *remarks, *([""] if remarks else ()), *verdict_line]
+    return [*report_lines, *remarks, *([""] if remarks else ()), *verdict_line]
 
 
 def _verify_change(request: _VerifyRequest, check: Check) -> tuple[Verification, Path | None]:
     """Return the verdict and the HTML report of the last run on which it is based."""
     args = request.given
-    poll = Poller(check.api, check.namespace)
-    _require_gitops(request, poll)
-    before, command_error = _run_with_baseline(request, check) if args.passed else (None, "")
+    poller = Poller(check.api, check.namespace)
+    _require_gitops(request, poller)
+    baseline_run, command_error = _run_with_baseline(request, check) if args.passed else (None, "")
     target = request.target or (
-        None if before else Target.find_unfetched(delivery.sources(poll()), request.history)
+        None if baseline_run else Target.find_unfetched(delivery.sources(poller()), request.history)
     )
-    baseline = Baseline(check.out, check.access.cluster_name, target, before)
+    baseline = Baseline(check.out, check.access.cluster_name, target, baseline_run)
     watch = Watch(
-        ClusterReader(poll, check.take_snapshot),
+        ClusterReader(poller, check.take_snapshot),
         target,
         baseline.compare,
         check.owner.accepted,
-        any_start=bool(before),
+        any_start=bool(baseline_run),
         history=request.history,
     )
     observation = watch.settle(
-        args.timeout, _make_progress_printer(), _load_clients if args.network else None
+        args.timeout, _make_progress_printer(), _preload_network_modules if args.network else None
     )
     with tempfile.TemporaryDirectory(prefix="clusterspec-verify-") as folder:
         return _evaluate_change(
@@ -207,7 +209,7 @@ def _verify_change(request: _VerifyRequest, check: Check) -> tuple[Verification,
         )
 
 
-def _load_clients() -> None:
+def _preload_network_modules() -> None:
     """Import the website and scenario modules while waiting, which saves about two seconds later."""
     for name in ("websites.checking", "discovery.login_starts", "cli.verifying_scenarios"):
         importlib.import_module(f"clusterspec.{name}")
@@ -247,10 +249,10 @@ def _evaluate_change(
     if inventory:
         scenario_run = verifying_scenarios.run_with_inventory(args, inventory, comparison, folder)
     elif draft:
-        handover = temporary_inventory.build_handover(
+        results_plugin = temporary_inventory.build_handover(
             check, observation.snapshot, comparison.now, network_scenarios
         )
-        scenario_run = verifying_scenarios.run_with_draft(args, draft, handover, comparison, folder)
+        scenario_run = verifying_scenarios.run_with_draft(args, draft, results_plugin, comparison, folder)
     evidence = replace(evidence, left_out=scenario_run.left_out)
     if scenario_run.run is None:
         return verdict.decide(evidence), recorded.page
@@ -275,7 +277,7 @@ def _check_network(
     from clusterspec.verify import websites
 
     args, earlier = request.given, observation.comparison.earlier
-    served = earlier.last_result(promises.STILL_SERVED) if earlier else None
+    earlier_url_results = earlier.last_result(promises.STILL_SERVED) if earlier else None
     check.keep_lists()
 
     def draft() -> TemporaryInventory:
@@ -292,7 +294,9 @@ def _check_network(
             executor.submit(draft) if has_scenarios and _may_differ(observation.comparison) else None
         )
         network_scenarios = websites.check_until_stable(
-            observation, partial(check.websites_since, observation.snapshot, served), _make_progress_printer()
+            observation,
+            partial(check.websites_since, observation.snapshot, earlier_url_results),
+            _make_progress_printer(),
         )
         return (*network_scenarios, alerts.result()), draft_future.result() if draft_future else None
 

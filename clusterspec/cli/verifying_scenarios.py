@@ -199,4 +199,7 @@ class _ProgressPlugin:
 
     def _print_progress(self, line: str) -> None:
         self._last_print_time = time.monotonic()
-        print(f"{self._last_print_time - self._start_time:4.0f} s  {text.clean(text.first_line(line))}", file=sys.stderr)
+        print(
+            f"{self._last_print_time - self._start_time:4.0f} s  {text.clean(text.first_line(line))}",
+            file=sys.stderr,
+        )

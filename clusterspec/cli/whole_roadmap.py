@@ -20,7 +20,7 @@ from clusterspec.reports import gitignore, store, whole_roadmap
 from clusterspec.reports.model import CHECK, Run
 from clusterspec.reports.whole_roadmap import Source
 
-_PROOFS = "proof"
+_END_TO_END_FOLDER = "proof"
 """The folder in which ``make proof-variants`` keeps the runs of each variant under its name."""
 
 
@@ -47,13 +47,13 @@ def write_roadmap(out: Path, more: Sequence[Path]) -> CommandResult:
     return CommandResult("\n".join((*map(text.clean, lines), str(page))), data)
 
 
-def _load_sources(out: Path, more: Sequence[Path]) -> Iterator[Source]:
+def _load_sources(out: Path, extra_folders: Sequence[Path]) -> Iterator[Source]:
     """Yield the runs, newest first. Skip fault-injection runs and `clusterspec check` runs.
 
     The latter have no roadmap.
     """
     folders = _find_run_folders(out)
-    for root in more:
+    for root in extra_folders:
         if not (run_folders := _find_run_folders(root)):
             raise Failure(f"no run is saved in or below {root}")
         folders += run_folders
@@ -73,7 +73,7 @@ def _build_source(run: Run, folder: Path) -> Source:
     detected = stand_ins.detect_attached_variants(run)
     if detected is None:
         return Source(run.cluster, run, folder)
-    variant_names = detected or _find_proof_variants(folder)
+    variant_names = detected or _infer_variant_from_path(folder)
     return Source(_format_label(run, variant_names), stand_ins.complete_run(run, variant_names), folder)
 
 
@@ -85,11 +85,11 @@ def _recorded_variants(run: Run) -> list[str]:
     return json.loads(run.settings.get("cluster.variants", "[]"))
 
 
-def _find_proof_variants(folder: Path) -> list[str]:
+def _infer_variant_from_path(folder: Path) -> list[str]:
     """Infer the lab variant from a run path that contains proof/VARIANT. Return at most one name."""
     known = variants.names()
     return [
         ancestor.name
         for ancestor in folder.parents
-        if ancestor.parent.name == _PROOFS and ancestor.name in known
+        if ancestor.parent.name == _END_TO_END_FOLDER and ancestor.name in known
     ][:1]

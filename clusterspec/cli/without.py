@@ -27,8 +27,10 @@ examples:
   clusterspec without kubernetes.io/hostname=worker-1      one node
 Simulates the scheduler and changes nothing. The result is red if a workload stays down or data has no copy elsewhere,
 and unknown if the objects do not show where a copy is stored."""
-_KINDS = ("Node", "Pod", "PersistentVolume", "PersistentVolumeClaim")
-_LIMITS = "dependents of stopped workloads are not traced; only Longhorn's storage replicas are located"
+_REQUIRED_KINDS = ("Node", "Pod", "PersistentVolume", "PersistentVolumeClaim")
+_LIMITATIONS_NOTE = (
+    "dependents of stopped workloads are not traced; only Longhorn's storage replicas are located"
+)
 
 
 def add(commands: parsing.Commands) -> None:
@@ -76,15 +78,19 @@ def _run_without(args: argparse.Namespace) -> CommandResult:
             raise
         raise Failure(f"{args.snapshot} cannot be read: it contains a malformed Kubernetes object") from error
     style = console.Style.for_stream(sys.stdout)
-    lines = console.join_blocks([*(_format_loss(loss, style) for loss in losses), style.notes([_LIMITS])])
+    lines = console.join_blocks(
+        [*(_format_loss(loss, style) for loss in losses), style.notes([_LIMITATIONS_NOTE])]
+    )
     is_red = any(
         loss.control_plane
         or loss.stopped
-        or not all(stored.backup or stored.has_peers or stored.doubt for stored in loss.data)
+        or not all(lost_data.backup or lost_data.has_peers or lost_data.doubt for lost_data in loss.data)
         for loss in losses
     )
-    document = {"losses": [*map(_serialize_loss, losses)], "remarks": [_LIMITS]}
-    is_unknown = any(stored.doubt and not stored.has_peers for loss in losses for stored in loss.data)
+    document = {"losses": [*map(_serialize_loss, losses)], "remarks": [_LIMITATIONS_NOTE]}
+    is_unknown = any(
+        lost_data.doubt and not lost_data.has_peers for loss in losses for lost_data in loss.data
+    )
     status = Status.RED if is_red else Status.UNKNOWN if is_unknown else Status.OK
     return CommandResult("\n".join(lines), document, status)
 
@@ -109,7 +115,9 @@ def _load_snapshot(args: argparse.Namespace) -> Snapshot:
         snapshot = health.take(api, secrets="none")
     # A file without PVCs does not need to contain PersistentVolumes.
     required_kinds = (
-        _KINDS if snapshot.of("PersistentVolumeClaim") or not snapshot.clock_inferred else _KINDS[:2]
+        _REQUIRED_KINDS
+        if snapshot.of("PersistentVolumeClaim") or not snapshot.clock_inferred
+        else _REQUIRED_KINDS[:2]
     )
     if snapshot.incomplete:
         raise Failure(f"the snapshot is incomplete: {snapshot.incomplete}", Status.UNKNOWN)
@@ -137,18 +145,20 @@ def _describe_effects(loss: Loss) -> Iterator[tuple[str, str]]:
     if loss.control_plane:
         yield "stops", f"the control plane, so no pod moves: {loss.control_plane}"
     yield from (("stops", f"{workload}: {reason}") for workload, reason in loss.stopped.items())
-    for stored in loss.data:
+    for lost_data in loss.data:
         backup_status = (
-            f"its last backup is from {stored.backup}" if stored.backup else "it has no backup elsewhere"
+            f"its last backup is from {lost_data.backup}"
+            if lost_data.backup
+            else "it has no backup elsewhere"
         )
-        if stored.doubt:
+        if lost_data.doubt:
             backup_status = (
-                f"{backup_status}, but {stored.doubt}"
-                if stored.backup
-                else f"no backup is known: {stored.doubt}"
+                f"{backup_status}, but {lost_data.doubt}"
+                if lost_data.backup
+                else f"no backup is known: {lost_data.doubt}"
             )
-        peers = "; other pods of its StatefulSet keep theirs" if stored.has_peers else ""
-        yield "gone", f"{stored.ref}: {backup_status}{peers}"
+        peers = "; other pods of its StatefulSet keep theirs" if lost_data.has_peers else ""
+        yield "gone", f"{lost_data.ref}: {backup_status}{peers}"
     if loss.moved:
         yield "moves", join_with_and([*map(str, loss.moved)])
 
@@ -162,11 +172,11 @@ def _serialize_loss(loss: Loss) -> dict[str, object]:
         "moved": [*map(str, loss.moved)],
         "data": [
             {
-                "object": str(stored.ref),
-                "last_backup": stored.backup or None,
-                "has_peers": stored.has_peers,
-                "doubt": stored.doubt or None,
+                "object": str(lost_data.ref),
+                "last_backup": lost_data.backup or None,
+                "has_peers": lost_data.has_peers,
+                "doubt": lost_data.doubt or None,
             }
-            for stored in loss.data
+            for lost_data in loss.data
         ],
     }

@@ -131,7 +131,9 @@ class RootCauseMatcher:
             for slug, issue in self._issues_by_slug.items()
             if breadths[slug] < too_broad and issue.matches(evidence)
         ]
-        breadths |= {slug: -1 for slug in matching_slugs if _is_underlying(self._issues_by_slug[slug], evidence)}
+        breadths |= {
+            slug: -1 for slug in matching_slugs if _is_underlying(self._issues_by_slug[slug], evidence)
+        }
         closest = min((breadths[slug] for slug in matching_slugs), default=NONE)
         is_ambiguous = closest >= CHAPTER and sum(breadths[slug] == closest for slug in matching_slugs) > 1
         return () if is_ambiguous else tuple(sorted(matching_slugs, key=breadths.__getitem__))
@@ -152,8 +154,10 @@ class RootCauseMatcher:
         by_subject: dict[Ref, Finding] = {}
         for issue in closest[:1] if _is_underlying(closest[0], evidence) else closest:
             prevents_observation = issue.underlies and scenario.verdict is model.Verdict.UNKNOWN
-            connected = breadth < CHAPTER or prevents_observation or issue.slug == self.root(scenario)
-            confirmed = connected and issue.confirms(evidence)
+            is_linked_to_scenario = (
+                breadth < CHAPTER or prevents_observation or issue.slug == self.root(scenario)
+            )
+            confirmed = is_linked_to_scenario and issue.confirms(evidence)
             if scenario.broken and not confirmed:
                 continue  # an exception in the step's own code is no reason to suspect the cluster
             for finding in issue.findings(evidence, settings):
@@ -211,8 +215,8 @@ def _is_underlying(issue: KnownIssue, evidence: Evidence) -> bool:
 
 def _may_follow_from_an_outage(scenario: Scenario, evidence: Evidence) -> bool:
     """Return whether a node or API outage could explain the failure. An outage cannot explain a wrong value."""
-    waited_in_vain = any(step.error and step.fact is not None for step in scenario.steps)
-    return scenario.verdict is not model.Verdict.FAIL or waited_in_vain or _has_unreachable_target(evidence)
+    wait_timed_out = any(step.error and step.fact is not None for step in scenario.steps)
+    return scenario.verdict is not model.Verdict.FAIL or wait_timed_out or _has_unreachable_target(evidence)
 
 
 def _has_unreachable_target(evidence: Evidence) -> bool:
@@ -221,8 +225,8 @@ def _has_unreachable_target(evidence: Evidence) -> bool:
 
 def _get_provider_host(evidence: Evidence) -> str:
     snapshot = evidence.snapshot(identity.Observations)
-    plan = value_or(snapshot.plan, None) if snapshot else None
-    return plan.host if plan else ""
+    sso_settings = value_or(snapshot.plan, None) if snapshot else None
+    return sso_settings.host if sso_settings else ""
 
 
 def _mentions_host(text: str, host: str) -> bool:

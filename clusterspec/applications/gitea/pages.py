@@ -38,7 +38,7 @@ _LOGIN_PATH = "/user/login"
 _SETTINGS_PATH = "/user/settings"
 _LOGOUT_PATH = "/user/logout"
 _REDIRECT_STATUSES = frozenset({302, 303, 307})
-_READ_CSRF_TOKEN_SCRIPT = "() => window.config?.csrfToken ?? ''"
+_READ_CSRF_SCRIPT = "() => window.config?.csrfToken ?? ''"
 
 
 def begin(page: Page, site: Site) -> Page | Stuck:
@@ -86,7 +86,7 @@ def sign_out(page: Page, site: Site) -> None:
         page,
         _LOGOUT_PATH,
         method="POST",
-        headers={"X-Csrf-Token": str(page.evaluate(_READ_CSRF_TOKEN_SCRIPT))},
+        headers={"X-Csrf-Token": str(page.evaluate(_READ_CSRF_SCRIPT))},
     )
     if status != OK:
         page.goto(site.url + _LOGOUT_PATH, wait_until="domcontentloaded")

@@ -26,9 +26,9 @@ from clusterspec.diagnosis.snapshot import value_or
 def _find_dependency_cycle(evidence: Evidence) -> list[str]:
     """Return the objects to report for a dependency cycle, preferring Flux Kustomizations."""
     bootstrap, flux = evidence.snapshot(Observations), evidence.snapshot(gitops.Observations)
-    needs = value_or(bootstrap.needs, None) if bootstrap else None
+    dependency_graph = value_or(bootstrap.needs, None) if bootstrap else None
     flux_cycle = [f"Kustomization {name}" for name in gitops.cycle(flux)] if flux else []
-    return [*dict.fromkeys(flux_cycle or (needs.cycle[:1] if needs else ()))]
+    return [*dict.fromkeys(flux_cycle or (dependency_graph.cycle[:1] if dependency_graph else ()))]
 
 
 KNOWN_ISSUES = define_issues(

@@ -23,8 +23,8 @@ from clusterspec.probes.pki.cert_manager import CertificateResource, IssuanceSte
 from clusterspec.probes.pki.tls import Handshake
 from clusterspec.probes.web import ingresses
 
-_HTTPS = 443
-_PARALLEL = 8
+_HTTPS_PORT = 443
+_MAX_CONCURRENT_PROBES = 8
 """Maximum number of websites to probe concurrently."""
 
 
@@ -94,14 +94,14 @@ def _require_acme(context: Context) -> Acme:
     return context.inventory.acme
 
 
-def _read_plan(context: Context) -> Plan:
+def _read_expected_settings(context: Context) -> Plan:
     acme = _require_acme(context)
     return Plan(acme.environment, acme.chosen.directory)
 
 
 def _probe_websites(context: Context) -> Mapping[str, Website]:
     hosts = sorted({host for ingress in context.ask(ingresses.ingresses) for host in ingress.tls})
-    with ThreadPoolExecutor(max_workers=_PARALLEL) as pool:
+    with ThreadPoolExecutor(max_workers=_MAX_CONCURRENT_PROBES) as pool:
         return dict(zip(hosts, pool.map(partial(_probe_website, context), hosts), strict=True))
 
 
@@ -113,17 +113,17 @@ def _probe_website(context: Context, host: str) -> Website:
     return Website(
         shown={
             name: tls.handshake(
-                workstation, vip, _HTTPS, host, environment.roots, timeout=REQUEST_TIMEOUT_SECONDS
+                workstation, vip, _HTTPS_PORT, host, environment.roots, timeout=REQUEST_TIMEOUT_SECONDS
             )
             for name, environment in environments.items()
         },
-        at_vps=tls.handshake(internet, vps_address, _HTTPS, host, timeout=REQUEST_TIMEOUT_SECONDS),
+        at_vps=tls.handshake(internet, vps_address, _HTTPS_PORT, host, timeout=REQUEST_TIMEOUT_SECONDS),
         at=datetime.now(tz=UTC),
     )
 
 
 COLLECTORS: Mapping[str, Collector] = {
-    "plan": _read_plan,
+    "plan": _read_expected_settings,
     "websites": _probe_websites,
     "issuers": lambda context: context.ask(cert_manager.issuers),
     "certificates": lambda context: context.ask(cert_manager.certificate_resources),

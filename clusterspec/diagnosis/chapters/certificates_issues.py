@@ -54,15 +54,15 @@ def _find_wrong_environment_issuers(snapshot: Observations) -> list[str | _Certi
 
     If there are none, and no issuer uses the expected directory URL, return all ACME issuers.
     """
-    plan = value_or(snapshot.plan, None)
-    if plan is None:
+    expected = value_or(snapshot.plan, None)
+    if expected is None:
         return []
     sites = value_or(snapshot.websites, {}).items()
-    if hosts := [host for host, site in sites if site.authorities - {plan.environment}]:
+    if hosts := [host for host, site in sites if site.authorities - {expected.environment}]:
         certificates = value_or(snapshot.certificates, ())
         return [issuer_of(host, certificates) or _CertificateOf((host,)) for host in hosts]
     acme = [issuer for issuer in value_or(snapshot.issuers, ()) if issuer.directory]
-    has_expected_directory = any(issuer.directory == plan.directory for issuer in acme)
+    has_expected_directory = any(issuer.directory == expected.directory for issuer in acme)
     return [] if has_expected_directory else [format_issuer(issuer.namespace, issuer.name) for issuer in acme]
 
 

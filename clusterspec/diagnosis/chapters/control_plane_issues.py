@@ -54,13 +54,15 @@ def _is_vip_unreachable(snapshot: Observations) -> bool:
 
 def _find_refusing_servers(evidence: Evidence) -> dict[str, ServiceState]:
     """Return the state of the API server's service on each node where it refuses connections."""
-    snapshot, machines = evidence.snapshot(Observations), evidence.snapshot(nodes.Observations)
-    if snapshot is None or machines is None:
+    snapshot, node_snapshot = evidence.snapshot(Observations), evidence.snapshot(nodes.Observations)
+    if snapshot is None or node_snapshot is None:
         return {}
     refusing_nodes = (
         name for name, health in value_or(snapshot.servers, {}).items() if isinstance(health.outcome, Refused)
     )
-    return {name: service.state for name in refusing_nodes if (service := machines.program(name, API_SERVER))}
+    return {
+        name: service.state for name in refusing_nodes if (service := node_snapshot.program(name, API_SERVER))
+    }
 
 
 def _find_stopped_servers(evidence: Evidence) -> list[str]:
@@ -89,47 +91,52 @@ def _can_reach_any_member(snapshot: Observations) -> bool:
     return any(isinstance(outcome, Connected) for outcome in value_or(snapshot.members, {}).values())
 
 
-def _etcd_states(evidence: Evidence) -> dict[str, ServiceState]:
+def _get_etcd_states(evidence: Evidence) -> dict[str, ServiceState]:
     """Return the state of the etcd service on each node that reported its services."""
-    machines = evidence.snapshot(nodes.Observations)
-    if machines is None:
+    node_snapshot = evidence.snapshot(nodes.Observations)
+    if node_snapshot is None:
         return {}
-    services = {name: machines.program(name, _ETCD) for name in value_or(machines.programs, {})}
+    services = {name: node_snapshot.program(name, _ETCD) for name in value_or(node_snapshot.programs, {})}
     return {name: service.state for name, service in services.items() if service}
 
 
-def _stopped_members(evidence: Evidence) -> set[str]:
-    return {name for name, state in _etcd_states(evidence).items() if state is not ServiceState.RUNNING}
+def _find_stopped_members(evidence: Evidence) -> set[str]:
+    return {name for name, state in _get_etcd_states(evidence).items() if state is not ServiceState.RUNNING}
 
 
-def _lost_members(evidence: Evidence, snapshot: Observations) -> list[str]:
+def _find_lost_members(evidence: Evidence, snapshot: Observations) -> list[str]:
     """Return the unreachable etcd members, excluding members that are known to be running."""
-    states = _etcd_states(evidence)
+    states = _get_etcd_states(evidence)
     return [
         name for name in _find_unreachable_members(snapshot) if states.get(name) is not ServiceState.RUNNING
     ]
 
 
 def _list_api_health(snapshot: Observations) -> list[ApiHealth]:
-    answers = (snapshot.vip, *value_or(snapshot.servers, {}).values())
-    return [answer for answer in answers if isinstance(answer, ApiHealth)]
+    responses = (snapshot.vip, *value_or(snapshot.servers, {}).values())
+    return [health for health in responses if isinstance(health, ApiHealth)]
 
 
 def _api_reports_etcd_failed(snapshot: Observations) -> bool:
     """Return whether /readyz reports a failed etcd check, as in "[-]etcd failed: reason withheld"."""
-    outcomes = [answer.outcome for answer in _list_api_health(snapshot)]
+    outcomes = [health.outcome for health in _list_api_health(snapshot)]
     return any(isinstance(outcome, HttpStatus) and "[-]etcd" in outcome.text for outcome in outcomes)
 
 
 def _find_single_lost_member(evidence: Evidence) -> list[str]:
     """Return the only unreachable etcd member, provided that its node is Ready and the API responds at its VIP."""
-    snapshot, machines = evidence.snapshot(Observations), evidence.snapshot(nodes.Observations)
-    if snapshot is None or machines is None or not snapshot.answers or not _can_reach_any_member(snapshot):
+    snapshot, node_snapshot = evidence.snapshot(Observations), evidence.snapshot(nodes.Observations)
+    if (
+        snapshot is None
+        or node_snapshot is None
+        or not snapshot.answers
+        or not _can_reach_any_member(snapshot)
+    ):
         return []
     ready = {
-        node.name for node in value_or(machines.nodes, ()) if nodes.get_ready_status(node) == nodes.READY
+        node.name for node in value_or(node_snapshot.nodes, ()) if nodes.get_ready_status(node) == nodes.READY
     }
-    lost = _lost_members(evidence, snapshot)
+    lost = _find_lost_members(evidence, snapshot)
     return lost if len(lost) == 1 and lost[0] in ready else []
 
 
@@ -137,13 +144,15 @@ def _find_members_breaking_quorum(evidence: Evidence) -> list[str]:
     """Return the unreachable etcd members, if they are at least half of all members and no API server is ready."""
     snapshot = evidence.snapshot(Observations)
     # A server is ready only while its own check of etcd passes, which needs the quorum.
-    if snapshot is None or any(answer.answering for answer in _list_api_health(snapshot)):
+    if snapshot is None or any(health.answering for health in _list_api_health(snapshot)):
         return []
-    points_at_etcd = (
-        _api_reports_etcd_failed(snapshot) or _can_reach_any_member(snapshot) or _stopped_members(evidence)
+    has_etcd_evidence = (
+        _api_reports_etcd_failed(snapshot)
+        or _can_reach_any_member(snapshot)
+        or _find_stopped_members(evidence)
     )
-    lost = _lost_members(evidence, snapshot)
-    return lost if points_at_etcd and 2 * len(lost) >= len(value_or(snapshot.members, {})) else []
+    lost = _find_lost_members(evidence, snapshot)
+    return lost if has_etcd_evidence and 2 * len(lost) >= len(value_or(snapshot.members, {})) else []
 
 
 def _are_members_confirmed_down(evidence: Evidence) -> bool:
@@ -154,13 +163,13 @@ def _are_members_confirmed_down(evidence: Evidence) -> bool:
     snapshot = evidence.snapshot(Observations)
     if snapshot is None:
         return False
-    stopped = _stopped_members(evidence).issuperset(_lost_members(evidence, snapshot))
+    stopped = _find_stopped_members(evidence).issuperset(_find_lost_members(evidence, snapshot))
     return stopped or (_api_reports_etcd_failed(snapshot) and _can_reach_any_member(snapshot))
 
 
 def _describe_lost_members(evidence: Evidence) -> str:
     snapshot = evidence.snapshot(Observations)
-    lost = len(_lost_members(evidence, snapshot)) if snapshot else 0
+    lost = len(_find_lost_members(evidence, snapshot)) if snapshot else 0
     members = len(value_or(snapshot.members, {})) if snapshot else 0
     state = "down" if _are_members_confirmed_down(evidence) else "not reachable from the workstation"
     if members == 1:
@@ -191,10 +200,10 @@ def _is_scheduler_leaderless(evidence: Evidence) -> bool:
 
 def _find_anonymous_servers(snapshot: Observations) -> list[str]:
     """Return the API servers that respond to an unauthenticated request with a status other than 401."""
-    answers = value_or(snapshot.anonymous, {}).items()
+    responses = value_or(snapshot.anonymous, {}).items()
     return [
         name
-        for name, response in answers
+        for name, response in responses
         if isinstance(response, Response) and response.status != UNAUTHORIZED
     ]
 

@@ -128,7 +128,7 @@ class Observations:
         return can_transfer and value_or(self.kind_at_vps, "") in {"Native", *NOTIFYING}
 
 
-def _read_plan(context: Context) -> Plan:
+def _read_expected_settings(context: Context) -> Plan:
     dns_config = _require_dns(context)
     clients = frozenset(map(str, dns_config.transfer_clients))
     limits = dns_config.expire, dns_config.minimum
@@ -283,7 +283,7 @@ def _read_tsig_digests(context: Context) -> Mapping[str, Mapping[str, str]]:
 
 
 COLLECTORS: Mapping[str, Collector] = {
-    "plan": _read_plan,
+    "plan": _read_expected_settings,
     "soas": _query_soas,
     "name_servers": _query_name_servers,
     "addresses": _query_server_addresses,

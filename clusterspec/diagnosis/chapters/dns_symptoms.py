@@ -31,14 +31,14 @@ from clusterspec.probes.network.routes import NetworkPath
 
 TAILNET_MTU = 1280
 """The MTU of the tailnet."""
-_ACCEPTED = {"NOERROR", "NXDOMAIN"}
+_UPDATE_ACCEPTED_RCODES = {"NOERROR", "NXDOMAIN"}
 """Response codes that show that a server accepts unsigned updates."""
 
 
 def frozen_with_planned_refresh(snapshot: Observations) -> bool:
     """Return whether the VPS is not a secondary of the zone, while the refresh interval matches the inventory."""
-    soa, plan = snapshot.soa(PRIMARY), value_or(snapshot.plan, None)
-    return snapshot.frozen and soa is not None and plan is not None and soa.refresh == plan.refresh
+    soa, expected = snapshot.soa(PRIMARY), value_or(snapshot.plan, None)
+    return snapshot.frozen and soa is not None and expected is not None and soa.refresh == expected.refresh
 
 
 def is_transfer_intercepted(snapshot: Observations) -> bool:
@@ -47,18 +47,20 @@ def is_transfer_intercepted(snapshot: Observations) -> bool:
     Either the pod is not exempt from the proxy, or only transfers to the VPS are interrupted despite MTU probing.
     """
     pod, transfers = value_or(snapshot.pod, None), value_or(snapshot.transfers, {})
-    open_to_proxies = pod is not None and "53/TCP" not in pod.kept_from_proxies
-    to_workstation = isinstance(transfers.get(WORKSTATION), Transferred)
-    is_interrupted = to_workstation and isinstance(transfers.get(VPS), CutAfterOpening | Stalled)
-    return open_to_proxies or (is_interrupted and value_or(snapshot.probing, "") == "1")
+    lacks_proxy_exemption = pod is not None and "53/TCP" not in pod.kept_from_proxies
+    workstation_can_transfer = isinstance(transfers.get(WORKSTATION), Transferred)
+    is_interrupted = workstation_can_transfer and isinstance(transfers.get(VPS), CutAfterOpening | Stalled)
+    return lacks_proxy_exemption or (is_interrupted and value_or(snapshot.probing, "") == "1")
 
 
 def packets_too_large(evidence: Evidence) -> bool:
     """Return whether the tailnet MTU on the VPS exceeds 1280 bytes, or the PowerDNS pod has MTU probing disabled."""
-    snapshot, path = evidence.snapshot(Observations), evidence.snapshot(public_path.Observations)
-    route = value_or(path.route, None) if path else None
+    snapshot, vps_snapshot = evidence.snapshot(Observations), evidence.snapshot(public_path.Observations)
+    route = value_or(vps_snapshot.route, None) if vps_snapshot else None
     in_tailnet = (
-        path is not None and isinstance(route, NetworkPath) and route.source == value_or(path.tailnet, "")
+        vps_snapshot is not None
+        and isinstance(route, NetworkPath)
+        and route.source == value_or(vps_snapshot.tailnet, "")
     )
     is_probing_disabled = snapshot is not None and value_or(snapshot.probing, "1") != "1"
     return is_probing_disabled or (in_tailnet and isinstance(route, NetworkPath) and route.mtu > TAILNET_MTU)
@@ -66,19 +68,19 @@ def packets_too_large(evidence: Evidence) -> bool:
 
 def vip_is_local(snapshot: Observations) -> bool:
     """A Service with the DNS VIP has externalTrafficPolicy Local."""
-    plan = value_or(snapshot.plan, None)
+    expected = value_or(snapshot.plan, None)
     vip_services = (
         service
         for service in value_or(snapshot.services, ())
-        if plan and plan.vip in service.external_addresses
+        if expected and expected.vip in service.external_addresses
     )
     return any(service.traffic_policy == "Local" for service in vip_services)
 
 
 def forwards_elsewhere(snapshot: Observations) -> bool:
     """Return whether the cluster DNS forwards the domain to an address other than the DNS VIP."""
-    forward_address, plan = value_or(snapshot.forwarded, ""), value_or(snapshot.plan, None)
-    return bool(forward_address) and plan is not None and forward_address != plan.vip
+    forward_address, expected = value_or(snapshot.forwarded, ""), value_or(snapshot.plan, None)
+    return bool(forward_address) and expected is not None and forward_address != expected.vip
 
 
 def has_stale_ds_record(snapshot: Observations) -> bool:
@@ -92,8 +94,8 @@ def has_stale_ds_record(snapshot: Observations) -> bool:
 
 def lacks_server_addresses(snapshot: Observations) -> bool:
     """Return whether a name server lacks an A record in the zone or a glue record in the parent zone."""
-    plan, referral = value_or(snapshot.plan, None), value_or(snapshot.name_servers, {}).get(PARENT)
-    names = plan.nameservers if plan else ()
+    expected, referral = value_or(snapshot.plan, None), value_or(snapshot.name_servers, {}).get(PARENT)
+    names = expected.nameservers if expected else ()
     without_glue = isinstance(referral, Answer) and not all(map(referral.glue, names))
     addresses = value_or(snapshot.addresses, {}).values()
     return without_glue or any(
@@ -111,18 +113,18 @@ def is_notify_enabled(snapshot: Observations) -> bool:
 
 def name_servers_differ(snapshot: Observations) -> bool:
     """The primary and the parent have different NS records."""
-    plan, servers = value_or(snapshot.plan, None), value_or(snapshot.name_servers, {})
+    expected, servers = value_or(snapshot.plan, None), value_or(snapshot.name_servers, {})
     parent, primary = servers.get(PARENT), servers.get(PRIMARY)
-    if plan is None or not isinstance(parent, Answer) or not isinstance(primary, Answer):
+    if expected is None or not isinstance(parent, Answer) or not isinstance(primary, Answer):
         return False
-    delegated = set(parent.referred_to(plan.zone))
+    delegated = set(parent.referred_to(expected.zone))
     return bool(delegated) and delegated != {hostname.rstrip(".").lower() for hostname in primary.data("NS")}
 
 
 def transfer_clients_differ(snapshot: Observations) -> bool:
     """Return whether allow-axfr-ips differs from the networks in the inventory."""
-    plan, allowed = value_or(snapshot.plan, None), value_or(snapshot.settings, {}).get("allow-axfr-ips")
-    return plan is not None and allowed is not None and powerdns.networks(allowed) != plan.clients
+    expected, allowed = value_or(snapshot.plan, None), value_or(snapshot.settings, {}).get("allow-axfr-ips")
+    return expected is not None and allowed is not None and powerdns.networks(allowed) != expected.clients
 
 
 def api_exposed(snapshot: Observations) -> list[str]:
@@ -133,20 +135,20 @@ def api_exposed(snapshot: Observations) -> list[str]:
 
 def is_secondary_unreachable(evidence: Evidence) -> bool:
     """The VPS accepts no connections on port 53."""
-    path = evidence.snapshot(public_path.Observations)
-    return path is not None and public_path.is_port_closed(path, public_path.NAME_SERVER)
+    vps_snapshot = evidence.snapshot(public_path.Observations)
+    return vps_snapshot is not None and public_path.is_port_closed(vps_snapshot, public_path.NAME_SERVER)
 
 
 def wrong_mname(snapshot: Observations) -> bool:
     """Return whether the SOA MNAME is not one of the name servers in the inventory."""
-    soa, plan = snapshot.soa(PRIMARY), value_or(snapshot.plan, None)
-    return soa is not None and plan is not None and soa.mname.rstrip(".") not in plan.nameservers
+    soa, expected = snapshot.soa(PRIMARY), value_or(snapshot.plan, None)
+    return soa is not None and expected is not None and soa.mname.rstrip(".") not in expected.nameservers
 
 
 def long_refresh(snapshot: Observations) -> bool:
     """Return whether the SOA refresh interval is longer than the inventory specifies."""
-    soa, plan = snapshot.soa(PRIMARY), value_or(snapshot.plan, None)
-    return soa is not None and plan is not None and soa.refresh > plan.refresh
+    soa, expected = snapshot.soa(PRIMARY), value_or(snapshot.plan, None)
+    return soa is not None and expected is not None and soa.refresh > expected.refresh
 
 
 def is_vip_unannounced(snapshot: Observations) -> bool:
@@ -168,13 +170,17 @@ def public_transfer(snapshot: Observations) -> bool:
 def open_to_updates(evidence: Evidence) -> bool:
     """The primary accepts updates without a TSIG key."""
     updates = (response for response in evidence.facts(Answer) if response.opcode == "UPDATE")
-    return any(response.rcode in _ACCEPTED for response in updates)
+    return any(response.rcode in _UPDATE_ACCEPTED_RCODES for response in updates)
 
 
 def short_expire(snapshot: Observations) -> bool:
     """Return whether the SOA expire value is shorter, or its minimum value longer, than the inventory specifies."""
-    soa, plan = snapshot.soa(PRIMARY), value_or(snapshot.plan, None)
-    return soa is not None and plan is not None and (soa.expire < plan.expire or soa.minimum > plan.minimum)
+    soa, expected = snapshot.soa(PRIMARY), value_or(snapshot.plan, None)
+    return (
+        soa is not None
+        and expected is not None
+        and (soa.expire < expected.expire or soa.minimum > expected.minimum)
+    )
 
 
 def serial_went_backwards(snapshot: Observations) -> bool:

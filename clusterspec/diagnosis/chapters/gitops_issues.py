@@ -29,7 +29,7 @@ from clusterspec.probes.gitops.flux import Download, HelmRelease, Source
 from clusterspec.probes.gitops.flux_history import AppliedCommit
 from clusterspec.probes.gitops.ownership import Held, Holdings
 
-_PENDING = frozenset({"pending-install", "pending-rollback", "pending-upgrade"})
+_PENDING_HELM_STATUSES = frozenset({"pending-install", "pending-rollback", "pending-upgrade"})
 _FLUX_CONTROLLERS = frozenset(
     f"{component}-controller" for component in ("source", "kustomize", "helm", "notification")
 )
@@ -38,6 +38,7 @@ _FLUX_CONTROLLERS = frozenset(
 @dataclass(frozen=True, slots=True)
 class _IssuedSecret:
     """A TLS Secret that cert-manager issued for `hosts` and that was later edited by hand."""
+
     name: str
     hosts: tuple[str, ...]
     description: str
@@ -47,7 +48,7 @@ class _IssuedSecret:
 
 
 def _find_edited_objects(evidence: Evidence) -> list[Held]:
-    return [resource for holdings in evidence.facts(Holdings) for resource in holdings.edited]
+    return [resource for drift_result in evidence.facts(Holdings) for resource in drift_result.edited]
 
 
 def _find_edited_tls_secrets(evidence: Evidence) -> list[_IssuedSecret]:
@@ -60,16 +61,20 @@ def _find_edited_tls_secrets(evidence: Evidence) -> list[_IssuedSecret]:
 
 def _find_sources_on_wrong_branch(snapshot: Observations) -> list[Source]:
     """Return the sources whose branch is missing, and the platform's source if it follows an unexpected branch."""
-    planned = value_or(snapshot.planned, None)
-    platform_source = planned and planned.branch and ("GitRepository", planned.namespace, planned.source)
+    gitops_settings = value_or(snapshot.planned, None)
+    platform_source = (
+        gitops_settings
+        and gitops_settings.branch
+        and ("GitRepository", gitops_settings.namespace, gitops_settings.source)
+    )
     return [
         source
         for source in value_or(snapshot.sources, ())
         if source.trouble == troubles.NO_BRANCH
         or (
-            planned
+            gitops_settings
             and (source.kind, source.namespace, source.name) == platform_source
-            and source.branch != planned.branch
+            and source.branch != gitops_settings.branch
         )
     ]
 
@@ -85,9 +90,11 @@ def _find_suspended_objects(snapshot: Observations) -> list[object]:
 
 def _is_controller_down(snapshot: Observations) -> bool:
     """Return whether a Flux controller has no ready pod. Other Deployments, such as a dashboard, are ignored."""
-    planned = value_or(snapshot.planned, None)
-    return planned is not None and any(
-        workload.namespace == planned.namespace and workload.name in _FLUX_CONTROLLERS and workload.ready == 0
+    gitops_settings = value_or(snapshot.planned, None)
+    return gitops_settings is not None and any(
+        workload.namespace == gitops_settings.namespace
+        and workload.name in _FLUX_CONTROLLERS
+        and workload.ready == 0
         for workload in value_or(snapshot.workloads, ())
     )
 
@@ -105,7 +112,7 @@ def _find_pending_releases(snapshot: Observations) -> list[HelmRelease]:
     return [
         release
         for release in value_or(snapshot.releases, ())
-        if release.upgrades and release.upgrades[0].status in _PENDING
+        if release.upgrades and release.upgrades[0].status in _PENDING_HELM_STATUSES
     ]
 
 
@@ -140,8 +147,8 @@ KNOWN_ISSUES = define_issues(
         remediation=issue_rules.DELETED_WHILE_IN_USE.remediation,
         finds=lambda evidence: [
             resource.key
-            for holdings in evidence.facts(Holdings)
-            for resource in holdings.unowned
+            for drift_result in evidence.facts(Holdings)
+            for resource in drift_result.unowned
             if resource.pruned
         ],
         reproduce="clusterspec lab run --profile conformance --fault claim_pruned",
@@ -189,8 +196,8 @@ KNOWN_ISSUES = define_issues(
         "gitops.unowned. Delete it only if nothing uses it.",
         finds=lambda evidence: [
             resource.key
-            for holdings in evidence.facts(Holdings)
-            for resource in holdings.unowned
+            for drift_result in evidence.facts(Holdings)
+            for resource in drift_result.unowned
             if not resource.pruned
         ],
         reproduce="clusterspec lab run --profile conformance --fault object_beside_git",

@@ -50,8 +50,8 @@ ID_TOKEN, USERINFO = "id.token.claim", "userinfo.token.claim"
 """Keycloak mapper settings that add a claim to the ID token and to the userinfo response."""
 _PAGE_TIMEOUT_SECONDS = 8.0
 """Page timeout in seconds. An application that has just started responds slowly."""
-_HTTPS, _OK = 443, 200
-_TIME = "%a %b %d %H:%M:%S %Z %Y"
+_HTTPS_PORT, _OK = 443, 200
+_SERVER_TIME_FORMAT = "%a %b %d %H:%M:%S %Z %Y"
 _SCRATCH_PREFIX = "clusterspec-"
 """Prefix of the scenarios' temporary namespaces. Failures there are not platform failures."""
 
@@ -206,7 +206,7 @@ def _get_provider_host(context: Context) -> str:
     return host_of(_require_identity(context).issuer)
 
 
-def _read_plan(context: Context) -> Plan:
+def _read_expected_settings(context: Context) -> Plan:
     groups = {name: party.admin_group or "" for name, party in context.inventory.relying_parties.items()}
     return Plan(_get_provider_host(context), _require_identity(context).code_lifetime, groups)
 
@@ -214,7 +214,7 @@ def _read_plan(context: Context) -> Plan:
 def _probe_certificate(context: Context) -> Handshake | NetworkFailure:
     vantage, host = _get_external_vantage(context), _get_provider_host(context)
     return tls.handshake(
-        vantage, host, _HTTPS, host, context.inventory.public_roots, timeout=REQUEST_TIMEOUT_SECONDS
+        vantage, host, _HTTPS_PORT, host, context.inventory.public_roots, timeout=REQUEST_TIMEOUT_SECONDS
     )
 
 
@@ -269,19 +269,19 @@ def _exchange_invalid_codes(
 ) -> Mapping[str, Tokens | RefusedExchange | NetworkFailure | Unavailable]:
     """Exchange an invalid code: with the right client secret the error is invalid_grant."""
     identity, parties = _require_identity(context), context.inventory.relying_parties
-    vantage, roots = _get_external_vantage(context), context.inventory.public_roots
+    vantage, ca_bundle = _get_external_vantage(context), context.inventory.public_roots
 
     def exchange_code(name: str) -> Tokens | RefusedExchange | NetworkFailure:
         party = parties[name]
         document = discovery.discover(
-            vantage, identity.issuer_of(party.client_id), roots, timeout=_PAGE_TIMEOUT_SECONDS
+            vantage, identity.issuer_of(party.client_id), ca_bundle, timeout=_PAGE_TIMEOUT_SECONDS
         )
         endpoint = document.url("token_endpoint") if isinstance(document, Discovery) else ""
         issuer_url = urlsplit(identity.issuer)
         if urlsplit(endpoint)[:2] != issuer_url[:2]:
             raise LookupError(f"the token endpoint is not at {issuer_url.netloc}: {document}")
         client = Client(party.client_id, _read_client_secret(context, name), party.redirect_uri)
-        return tokens.exchange(vantage, endpoint, client, "no-code", roots, timeout=_PAGE_TIMEOUT_SECONDS)
+        return tokens.exchange(vantage, endpoint, client, "no-code", ca_bundle, timeout=_PAGE_TIMEOUT_SECONDS)
 
     return _probe_concurrently(exchange_code, parties)
 
@@ -316,7 +316,11 @@ def _read_realm(context: Context) -> Realm:
     scopes = [
         scope for scope in _query_admin_api(context, "/client-scopes") if scope["name"] in requested_scopes
     ]
-    mappers = [part(mapper, "config") for owner in (*scopes, *clients.values()) for mapper in _mappers(owner)]
+    mappers = [
+        part(mapper, "config")
+        for owner in (*scopes, *clients.values())
+        for mapper in _list_protocol_mappers(owner)
+    ]
     group_mappers = [mapper for mapper in mappers if mapper.get("claim.name") == "groups"]
     flow = quote(str(settings["browserFlow"]), safe="")
     steps = _query_admin_api(context, f"/authentication/flows/{flow}/executions")
@@ -339,7 +343,7 @@ def _query_admin_api(context: Context, path: str) -> Any:
     return context.administration(path)
 
 
-def _mappers(owner: JsonObject) -> list[JsonObject]:
+def _list_protocol_mappers(owner: JsonObject) -> list[JsonObject]:
     return parts(owner, "protocolMappers")
 
 
@@ -358,11 +362,11 @@ def _parse_client(client: JsonObject) -> Registered:
 
 def _measure_clock_offset(context: Context) -> float:
     time = part(_query_admin_api(context, "/admin/serverinfo"), "systemInfo").get("serverTime", "")
-    server_time = datetime.strptime(time, _TIME).replace(tzinfo=UTC)
+    server_time = datetime.strptime(time, _SERVER_TIME_FORMAT).replace(tzinfo=UTC)
     return round((server_time - datetime.now(tz=UTC)).total_seconds())
 
 
-def _gitea_groups(context: Context) -> tuple[str, ...]:
+def _read_gitea_admin_groups(context: Context) -> tuple[str, ...]:
     return gitea.admin_groups(context.api(), context.inventory.services["gitea"].namespace)
 
 
@@ -378,13 +382,13 @@ def _probe_concurrently(probe: Callable[[str], T], names: Iterable[str]) -> dict
 
 
 COLLECTORS: Mapping[str, Collector] = {
-    "plan": _read_plan,
+    "plan": _read_expected_settings,
     "shown": _probe_certificate,
     "described": fetch_discovery_documents,
     "logins": _start_logins,
     "exchanges": _exchange_invalid_codes,
     "realm": _read_realm,
     "ahead": _measure_clock_offset,
-    "gitea_groups": _gitea_groups,
+    "gitea_groups": _read_gitea_admin_groups,
     "waiting": list_waiting_pods,
 }

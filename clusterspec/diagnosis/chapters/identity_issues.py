@@ -41,13 +41,13 @@ from clusterspec.probes.oidc.walk import Page
 from clusterspec.probes.pki.tls import Handshake
 from clusterspec.probes.secret_stores.vault import Logins
 
-_UNKNOWN_CLIENT = frozenset({"invalid_client", "unauthorized_client"})
+_CLIENT_AUTH_ERRORS = frozenset({"invalid_client", "unauthorized_client"})
 """Errors for failed client authentication: the first is from RFC 6749, section 5.2; Keycloak uses the second."""
-_HMAC = frozenset({"HS256", "HS384", "HS512"})
+_HMAC_ALGORITHMS = frozenset({"HS256", "HS384", "HS512"})
 _DENY_AUTHENTICATOR = "deny-access-authenticator"
 """The Keycloak authenticator that denies a login."""
 _SSO_AUTH_METHODS = frozenset({"oidc", "jwt"})
-_MINUTE = 60
+_MAX_CLOCK_OFFSET_SECONDS = 60
 _ALTERED_URI_SCENARIO = "redirect-uri-exact"
 """The scenario that alters redirect URIs: a refusal is its expected result."""
 
@@ -66,14 +66,14 @@ def _make_client_finder(is_misconfigured: Callable[[Registered], bool]) -> Finds
 
 def _has_wrong_admin_group(snapshot: Observations) -> bool:
     """Return whether Gitea's admin group differs from the inventory."""
-    plan = value_or(snapshot.plan, None)
-    expected_group = plan.administrators.get("gitea") if plan else None
+    expected = value_or(snapshot.plan, None)
+    expected_group = expected.administrators.get("gitea") if expected else None
     return bool(expected_group) and bool(set(value_or(snapshot.gitea_groups, ())) - {expected_group})
 
 
 def _is_code_lifetime_too_long(snapshot: Observations) -> bool:
-    plan, realm = value_or(snapshot.plan, None), value_or(snapshot.realm, None)
-    return plan is not None and realm is not None and realm.code_lifetime > plan.code_lifetime
+    expected, realm = value_or(snapshot.plan, None), value_or(snapshot.realm, None)
+    return expected is not None and realm is not None and realm.code_lifetime > expected.code_lifetime
 
 
 def _is_groups_claim_missing(snapshot: Observations) -> bool:
@@ -98,10 +98,10 @@ def _has_wrong_issuer(snapshot: Observations) -> bool:
 
 def _redirects_to_wrong_host(snapshot: Observations) -> bool:
     """Return whether an application redirects to the wrong host although the discovery documents are correct."""
-    plan = value_or(snapshot.plan, None)
+    expected = value_or(snapshot.plan, None)
     starts = [login.start for login in _list_logins(snapshot)]
     wrong_redirects = [
-        start for start in starts if isinstance(start, Start) and plan and start.host != plan.host
+        start for start in starts if isinstance(start, Start) and expected and start.host != expected.host
     ]
     return bool(wrong_redirects) and not _has_wrong_issuer(snapshot)
 
@@ -119,10 +119,10 @@ def _find_rejected_redirect_uris(evidence: Evidence) -> list[str]:
         for name, login in logins
         if isinstance(login.arrived, Denied) and login.arrived.why == REDIRECT_URI
     ]
-    observed = evidence.scenario.id != _ALTERED_URI_SCENARIO and any(
+    scenario_saw_rejection = evidence.scenario.id != _ALTERED_URI_SCENARIO and any(
         denial.why == REDIRECT_URI for denial in evidence.facts(Denied)
     )
-    return rejected_parties or [evidence.scenario.row.lower()] * observed
+    return rejected_parties or [evidence.scenario.row.lower()] * scenario_saw_rejection
 
 
 def _find_rejected_clients(snapshot: Observations) -> list[str]:
@@ -131,7 +131,7 @@ def _find_rejected_clients(snapshot: Observations) -> list[str]:
     return [
         name
         for name, exchange in exchanges
-        if isinstance(exchange, RefusedExchange) and exchange.error in _UNKNOWN_CLIENT
+        if isinstance(exchange, RefusedExchange) and exchange.error in _CLIENT_AUTH_ERRORS
     ]
 
 
@@ -196,7 +196,7 @@ KNOWN_ISSUES = define_issues(
         observation="The client's ID tokens are signed with a symmetric (HMAC) algorithm.",
         cause="No signing key is configured for the client.",
         remediation="Configure a signing key, and RS256 for the client.",
-        finds=_make_client_finder(lambda client: client.signature in _HMAC),
+        finds=_make_client_finder(lambda client: client.signature in _HMAC_ALGORITHMS),
         object="Client *",
         about=("id-token-signed-asymmetrically",),
         reproduce="clusterspec lab run --profile conformance --fault signed_with_a_secret",
@@ -254,7 +254,9 @@ KNOWN_ISSUES = define_issues(
         cause="Time synchronization is not running on the provider's node.",
         describes=messages.describe_provider_clock,
         remediation="Start the node's time service.",
-        matches=match_snapshot(Observations, lambda snapshot: abs(value_or(snapshot.ahead, 0.0)) > _MINUTE),
+        matches=match_snapshot(
+            Observations, lambda snapshot: abs(value_or(snapshot.ahead, 0.0)) > _MAX_CLOCK_OFFSET_SECONDS
+        ),
         reproduce="clusterspec lab run --profile conformance --fault provider_clock_off",
     ),
     KnownIssue(
