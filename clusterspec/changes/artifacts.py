@@ -14,7 +14,14 @@ from clusterspec.jsonobjects import JsonObject
 
 @dataclass(frozen=True, slots=True)
 class Copy:
-    """One copy operation of an ArtifactGenerator. `pattern` is a file, a directory or a glob."""
+    """One copy operation of an ArtifactGenerator.
+
+    Attributes:
+        pattern: The source file, directory or glob.
+        to: The destination path in the artifact.
+        excluded: Globs of the files that are not copied.
+
+    """
 
     pattern: str
     to: str
@@ -41,7 +48,7 @@ class Copy:
 
 
 Route = tuple[Copy, ...]
-"""The copy operations from the repository to the artifact; empty for the repository itself."""
+"""A chain of copy operations that leads from the repository to the artifact; empty if files keep their paths."""
 
 
 class Artifact:
@@ -49,16 +56,16 @@ class Artifact:
 
     def __init__(self, checkout: Checkout, routes: Sequence[Route]) -> None:
         self._checkout, self._routes = checkout, routes
-        self._places: dict[str, dict[str, list[tuple[int, str]]]] = {}
+        self._trees_by_commit: dict[str, dict[str, list[tuple[int, str]]]] = {}
 
     def tree(self, commit: str) -> dict[str, list[tuple[int, str]]]:
         """Map each artifact path to the files copied or merged there, as (route index, source file)."""
-        if commit not in self._places:
-            places: dict[str, list[tuple[int, str]]] = {}
-            for place, number, file in self._list_copied_files(commit):
-                places.setdefault(place, []).append((number, file))
-            self._places[commit] = places
-        return self._places[commit]
+        if commit not in self._trees_by_commit:
+            sources_by_path: dict[str, list[tuple[int, str]]] = {}
+            for artifact_path, route_index, file in self._list_copied_files(commit):
+                sources_by_path.setdefault(artifact_path, []).append((route_index, file))
+            self._trees_by_commit[commit] = sources_by_path
+        return self._trees_by_commit[commit]
 
     def manifests(self, commit: str, file: str) -> list[JsonObject] | None:
         """Return the YAML documents at an artifact path."""
@@ -66,10 +73,10 @@ class Artifact:
         return self._checkout.manifests(commit, origins[-1][1]) if origins else []
 
     def _list_copied_files(self, commit: str) -> Iterator[tuple[str, int, str]]:
-        for number, route in enumerate(self._routes):
+        for route_index, route in enumerate(self._routes):
             for file in self._checkout.tree(commit):
-                place = file
-                for step in route:
-                    place = place and step.place(place)
-                if place:
-                    yield place, number, file
+                artifact_path = file
+                for operation in route:
+                    artifact_path = artifact_path and operation.place(artifact_path)
+                if artifact_path:
+                    yield artifact_path, route_index, file

@@ -1,4 +1,11 @@
-"""Builds a fingerprint, the record of a cluster's desired state, from raw objects and their snapshot."""
+"""Builds a fingerprint, the record of a cluster's desired state, from raw objects and their snapshot.
+
+Fingerprints of two runs are compared to find changes. A snapshot holds the cluster's objects after scrubbing, which
+removes values that may be secret. To detect changes in those values too, they are hashed with a secret key before the
+objects are scrubbed.
+
+An applier is the Flux Kustomization, HelmRelease or Argo CD Application that applies an object.
+"""
 
 from __future__ import annotations
 
@@ -22,11 +29,11 @@ from clusterspec.kube.objects import ref_of
 from clusterspec.kube.rollouts import RolloutStatus
 from clusterspec.probes.cluster.kubeapi import Api
 
-_NEVER_DECLARED = frozenset(
+_CONTROLLER_INTERNAL_KINDS = frozenset(
     {"CiliumNode", "CSINode", "EndpointSlice", "Event", "HelmChart", "PersistentVolume", "VolumeAttachment"}
 )
 """Kinds that controllers write for themselves."""
-_DECLARED_BY_AN_OPERATOR = frozenset(
+_KINDS_RECORDED_WHEN_OWNED = frozenset(
     {"Certificate", "ConfigMap", "CronJob", "DaemonSet", "Deployment", "ExternalSecret", "Secret", "Service"}
     | {"StatefulSet", "PersistentVolumeClaim", "ServiceAccount", "NetworkPolicy", "Application", *ROUTES}
 )
@@ -42,9 +49,9 @@ def take(
         CannotObserve: the API does not answer, or does not list the pods.
 
     """
-    declared = _FingerprintBuilder(key.load_key(api))
-    snapshot = live.take(api, namespace, secrets=secrets, logs=logs, before_scrubbing=declared.read)
-    return snapshot, declared.fingerprint(snapshot)
+    builder = _FingerprintBuilder(key.load_key(api))
+    snapshot = live.take(api, namespace, secrets=secrets, logs=logs, before_scrubbing=builder.read)
+    return snapshot, builder.fingerprint(snapshot)
 
 
 def of_objects(
@@ -53,17 +60,25 @@ def of_objects(
     taken: datetime | None = None,
     complete: Mapping[str, Iterable[str]] | None = None,
 ) -> Fingerprint:
-    """Return the fingerprint of unscrubbed objects. See `health.of_objects` for `taken` and `complete`."""
-    declared = _FingerprintBuilder(secret)
-    declared.read(items)
-    return declared.fingerprint(files.of_objects(items, (), taken, complete))
+    """Return the fingerprint of objects that have not been scrubbed.
+
+    Args:
+        items: The Kubernetes objects.
+        secret: The HMAC key for values that may be secret.
+        taken: The time at which the objects were read.
+        complete: For each kind, the namespaces for which `items` contains all objects.
+
+    """
+    builder = _FingerprintBuilder(secret)
+    builder.read(items)
+    return builder.fingerprint(files.of_objects(items, (), taken, complete))
 
 
 def of_snapshot(snapshot: Snapshot) -> Fingerprint:
     """Return a snapshot's fingerprint. Changes to scrubbed values show only as a new object version."""
-    declared = _FingerprintBuilder(Key())
-    declared.read(list(snapshot.objects.values()))
-    return declared.fingerprint(snapshot, scrubbed=True)
+    builder = _FingerprintBuilder(Key())
+    builder.read(list(snapshot.objects.values()))
+    return builder.fingerprint(snapshot, scrubbed=True)
 
 
 class _FingerprintBuilder:
@@ -72,19 +87,21 @@ class _FingerprintBuilder:
     def __init__(self, secret: Key) -> None:
         self._key = secret
         self._fields: dict[tuple[str, Ref], Mapping[str, str]] = {}
-        self._named: dict[Ref, list[Ref]] = {}
+        self._configs_in_args: dict[Ref, list[Ref]] = {}
         self._revisions: tuple[Revision, ...] = ()
 
     def read(self, items: Sequence[JsonObject]) -> None:
         declared_objects = [(ref_of(item), item) for item in items if _is_declared(item)]
-        settings = {ref for ref, _ in declared_objects if ref.kind in {"ConfigMap", "Secret"}}
+        config_refs = {ref for ref, _ in declared_objects if ref.kind in {"ConfigMap", "Secret"}}
         for ref, item in declared_objects:
             self._fields[str(item.get("apiVersion")), ref] = fields.flatten_object(ref, item, self._key)
             words = sorted(dependencies.words_of_arguments(item))
             candidates = (
                 Ref(kind, ref.namespace, word) for word in words for kind in ("ConfigMap", "Secret")
             )
-            self._named[ref] = [setting for setting in candidates if setting in settings]
+            self._configs_in_args[ref] = [
+                config_ref for config_ref in candidates if config_ref in config_refs
+            ]
         self._revisions = revisions.of_objects(items)
 
     def fingerprint(self, snapshot: Snapshot, *, scrubbed: bool = False) -> Fingerprint:
@@ -95,9 +112,10 @@ class _FingerprintBuilder:
             if declared is None or is_scratch(snapshot, ref):
                 continue
             metadata, applier = item["metadata"], appliers.get(ref)
-            # A chart's values configure what it renders; a Kustomization passes manifests on.
+            # A HelmRelease counts as a dependency, because its values configure the rendered objects. A Kustomization
+            # does not count, because it only passes manifests on.
             release = [applier] if applier and applier.kind == "HelmRelease" else []
-            uses = dict.fromkeys((*edges.uses(ref), *self._named.get(ref, ()), *release))
+            uses = dict.fromkeys((*edges.uses(ref), *self._configs_in_args.get(ref, ()), *release))
             written, manager = fields.last_write(item)
             objects[ref] = State(
                 fields=_drop_autoscaled_replicas(snapshot, ref, declared),
@@ -106,7 +124,9 @@ class _FingerprintBuilder:
                 by=manager,
                 applier=applier,
                 owner=owner(snapshot, ref),
-                uses=tuple(other for other in uses if other != ref and other.kind not in _NEVER_DECLARED),
+                uses=tuple(
+                    other for other in uses if other != ref and other.kind not in _CONTROLLER_INTERNAL_KINDS
+                ),
                 calls=tuple(dict.fromkeys(edges.calls(ref))),
                 hosts=tuple(dict.fromkeys(map(str, _list_hosts(ref, item)))),
                 group=group_of(item),
@@ -127,12 +147,13 @@ class _FingerprintBuilder:
 
 
 def _is_declared(item: JsonObject) -> bool:
+    """Return whether an object is part of the desired state, rather than transient controller output."""
     metadata, kind = table(item, "metadata"), item["kind"]
     owners = {owner.get("kind") for owner in tables(metadata.get("ownerReferences"))}
-    if kind in _NEVER_DECLARED or metadata.get("generateName"):
+    if kind in _CONTROLLER_INTERNAL_KINDS or metadata.get("generateName"):
         return False
     is_static_pod = kind == "Pod" and owners == {"Node"}
-    return not owners or is_static_pod or kind in _DECLARED_BY_AN_OPERATOR
+    return not owners or is_static_pod or kind in _KINDS_RECORDED_WHEN_OWNED
 
 
 def _list_hosts(ref: Ref, item: JsonObject) -> list[str]:

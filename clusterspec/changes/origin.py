@@ -1,4 +1,9 @@
-"""Traces a finding to the relevant changes in its dependencies and the commit that made them."""
+"""Traces a finding to the relevant changes in its dependencies and the commit that made them.
+
+`cause` is the finding. `before` and `after` are fingerprints: records of the cluster's desired state in two runs. A
+`Blame` names the commit, or the range of commits, that made a change. An applier is a Flux Kustomization or an Argo
+CD Application.
+"""
 
 from __future__ import annotations
 
@@ -39,8 +44,8 @@ def find_changes(before: Fingerprint, after: Fingerprint, cause: Cause) -> list[
     changes = [*paths.changed_on_path(before, after, [subject])]
     rule = findings_catalogue.rule_of(cause.reason)
     if rule and rule.check == "references":
-        users = (ref for ref, state in after.objects.items() if subject in state.uses)
-        changes += filter(None, (diff.difference(before, after, user) for user in users))
+        referrers = (ref for ref, state in after.objects.items() if subject in state.uses)
+        changes += filter(None, (diff.difference(before, after, referrer) for referrer in referrers))
     return list({changed.object: changed for changed in changes}.values())
 
 
@@ -67,19 +72,24 @@ def blame_of(changes: Sequence[Difference], checkout: Checkout | None) -> Blame:
 def trace_failed_apply(
     before: Fingerprint, after: Fingerprint, cause: Cause, checkout: Checkout | None
 ) -> Origin | None:
-    """Return the origin of a revision that could not be applied, and so has changed no object; None for other causes.
+    """Return the commits behind a revision that failed to apply, or None if the finding has another cause.
 
-    The error may name the object that was refused.
+    Such a revision leaves no changed object to trace. If the error message names the objects that were rejected, the
+    commits that edited those objects are blamed; otherwise the commits that edited the applied directory.
     """
     applier = as_ref(cause.object)
     revisions = diff.find_revision_change(before, after, applier) if applier.kind in _APPLIERS else None
     if revisions is None or any(now.applied == now.attempted for now in revisions[1:]):
         return None
-    known = (ref for ref, state in after.objects.items() if state.applier == applier)
-    mentioned_refs = [ref for ref in known if f"{ref.kind}/{ref.namespace}/{ref.name} " in cause.message]
-    refused = [Difference(ref, "changed", declared_by=(ref,), revisions=revisions) for ref in mentioned_refs]
-    if refused:
-        return Origin(blame=_merge_blames([commits.blame(changed, checkout) for changed in refused]))
+    applied_refs = (ref for ref, state in after.objects.items() if state.applier == applier)
+    mentioned_refs = [
+        ref for ref in applied_refs if f"{ref.kind}/{ref.namespace}/{ref.name} " in cause.message
+    ]
+    rejected_changes = [
+        Difference(ref, "changed", declared_by=(ref,), revisions=revisions) for ref in mentioned_refs
+    ]
+    if rejected_changes:
+        return Origin(blame=_merge_blames([commits.blame(changed, checkout) for changed in rejected_changes]))
     return Origin(blame=commits.blame_folder(Difference(applier, "changed", revisions=revisions), checkout))
 
 
@@ -99,19 +109,19 @@ def _blame(changed: Difference, checkout: Checkout | None) -> Blame:
         }
     except GitFailed:
         return blame
-    active = [field for field in changed.fields if not is_inert(changed, field)]
+    effective_fields = [field for field in changed.fields if not is_inert(changed, field)]
     if not all(written_paths for _, written_paths in written):
         return (
             commits.blame(changed, checkout, cleared=cosmetic_commits)
-            if active and cosmetic_commits
+            if effective_fields and cosmetic_commits
             else blame
         )
-    last = (
+    last_writers = (
         next((commit for commit, written_paths in written if field.path in written_paths), None)
-        for field in active or changed.fields
+        for field in effective_fields or changed.fields
     )
     # A field that no commit has written is a default of the API.
-    writers = tuple(dict.fromkeys(filter(None, last)))
+    writers = tuple(dict.fromkeys(filter(None, last_writers)))
     return _build_blame(blame.range, writers, is_known=len(writers) == 1) if writers else blame
 
 
@@ -127,7 +137,10 @@ def _is_cosmetic_commit(checkout: Checkout, commit: Commit, changed: Difference,
 
 
 def _list_written_fields(checkout: Checkout, commit: Commit, ref: Ref) -> set[str]:
-    """Return the fields that a commit changes in the manifest of an object; none if it has no plain one."""
+    """Return the field paths that a commit changes in an object's manifest.
+
+    The result is empty if none of the commit's files contains a plain YAML manifest of the object.
+    """
     old, new = (
         {
             path: value
@@ -171,5 +184,7 @@ def _merge_blames(blames: Sequence[Blame]) -> Blame:
     return _build_blame(ranges.pop(), candidates, is_known=is_known)
 
 
-def _build_blame(within: tuple[str, str] | None, candidates: tuple[Commit, ...], *, is_known: bool) -> Blame:
-    return Blame(within, candidates, candidates[0] if is_known else None, commits.revert(candidates))
+def _build_blame(
+    revision_range: tuple[str, str] | None, candidates: tuple[Commit, ...], *, is_known: bool
+) -> Blame:
+    return Blame(revision_range, candidates, candidates[0] if is_known else None, commits.revert(candidates))

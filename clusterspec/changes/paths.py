@@ -1,4 +1,9 @@
-"""Finds changes on a dependency path: the workloads, configuration and storage behind an object."""
+"""Finds changes on a dependency path: the workloads, configuration and storage behind an object.
+
+The dependency path of an object is the set of objects that it depends on, directly or indirectly. A distance is the
+number of dependency links that were followed. The links are read from a fingerprint, the record of the cluster's
+desired state that is saved with a run.
+"""
 
 from __future__ import annotations
 
@@ -12,20 +17,20 @@ from clusterspec.changes.model import Difference, Fingerprint, State
 from clusterspec.findings.ref import Ref
 from clusterspec.kube.routes import covers
 
-_MAX_CALLS = 2
+_MAX_SERVICE_CALLS = 2
 """Maximum number of Service calls to follow. With more, nearly every object would be on the path."""
-_APPLIERS = frozenset({"Application", "HelmRelease", "Kustomization"})
+_GITOPS_KINDS = frozenset({"Application", "HelmRelease", "Kustomization"})
 
 
 @dataclass(frozen=True, slots=True)
 class Start:
-    """Where a path begins.
+    """An object from which dependencies are followed.
 
     Attributes:
-        ref: an object, which need not exist, or a host: ``Ref("Host", "", "wiki.example.org")``.
-        distance: the number of hops from the failure to this start.
-        alone: do not follow dependencies, except from a host to its routes.
-        is_subject: the scenario tests this object, so it matters even if the cause is elsewhere.
+        ref: An object, which need not exist, or a hostname: ``Ref("Host", "", "wiki.example.org")``.
+        distance: The number of dependency links between the failure and this object.
+        alone: If true, include only this object and not its dependencies. A hostname still includes its routes.
+        is_subject: Whether the scenario tests this object. Its changes then matter even if the cause is elsewhere.
 
     """
 
@@ -54,8 +59,10 @@ def _walk_dependencies(fingerprint: Fingerprint, start: Start) -> dict[Ref, int]
         state = fingerprint.objects.get(ref, State())
         neighbours = [(used, calls) for used in state.uses]
         if ref == start.ref:
-            neighbours += ((behind, calls) for behind in _list_start_dependencies(fingerprint, ref, state))
-        if calls < _MAX_CALLS:
+            neighbours += (
+                (dependency, calls) for dependency in _list_start_dependencies(fingerprint, ref, state)
+            )
+        if calls < _MAX_SERVICE_CALLS:
             neighbours += ((service, calls + 1) for service in state.calls)
         for other, call_count in neighbours:
             if other not in distance_by_ref:
@@ -65,8 +72,8 @@ def _walk_dependencies(fingerprint: Fingerprint, start: Start) -> dict[Ref, int]
                     queue.append((other, call_count))
     # A missing object or Service port may be a mistake in the object that refers to it.
     if not start.alone and (start.ref.kind == "Service" or fingerprint.lacks(start.ref)):
-        users = (ref for ref, state in fingerprint.objects.items() if start.ref in state.uses)
-        return dict.fromkeys(users, start.distance + 1) | distance_by_ref
+        referrers = (ref for ref, state in fingerprint.objects.items() if start.ref in state.uses)
+        return dict.fromkeys(referrers, start.distance + 1) | distance_by_ref
     return distance_by_ref
 
 
@@ -80,17 +87,18 @@ def _list_start_dependencies(fingerprint: Fingerprint, ref: Ref, state: State) -
             for route, other_state in objects.items()
             if any(covers(host, ref.name) for host in other_state.hosts)
         )
-    elif ref.kind in _APPLIERS:
+    elif ref.kind in _GITOPS_KINDS:
         yield from (applied for applied, other_state in objects.items() if other_state.applier == ref)
     elif ref.kind in CONTROLLING:
-        # The configuration of a controller is those of its objects that belong to no application.
+        # A controller is configured by its custom resources that are cluster-scoped or in its own namespace.
+        # Resources in other namespaces belong to applications.
         groups = {group for group, workloads in fingerprint.controllers.items() if ref in workloads}
         yield from (
             other
             for other, other_state in (objects.items() if groups else ())
             if other_state.group in groups
             and other.namespace in {"", ref.namespace}
-            and other.kind not in _APPLIERS
+            and other.kind not in _GITOPS_KINDS
         )
     else:
         yield from fingerprint.controllers.get(state.group, ())

@@ -1,4 +1,8 @@
-"""Narrows changes down to the fields that could have caused a finding."""
+"""Narrows changes down to the fields that could have caused a finding.
+
+For example, if a Deployment's image and replica count both changed and its pods are in ImagePullBackOff, only the
+image remains a suspect, that is, a possible cause.
+"""
 
 from __future__ import annotations
 
@@ -16,7 +20,7 @@ from clusterspec.health.pods.probes import LIVENESS_PROBE_FAILED, READINESS_PROB
 from clusterspec.health.scheduling.pending_pods import UNSCHEDULABLE
 from clusterspec.kube.quantities import quantity
 
-_Test = Callable[[Difference, Field], bool]
+_FieldFilter = Callable[[Difference, Field], bool]
 
 _IMAGE_FIELDS = re.compile(r"\.image$|imagePullPolicy")
 _PULL_FIELDS = re.compile(r"\.image$|imagePull|serviceAccount")
@@ -26,14 +30,14 @@ _SCHEDULING_FIELDS = re.compile(
 )
 _REFERENCE_FIELDS = re.compile(r"Ref|(?i:secret|configMap|service|className|port)|volumes")
 _SERVICE_FIELDS = re.compile(r"selector|[pP]ort|template\.metadata\.labels|^spec\.type")
-_PASSIVE_KINDS = frozenset(
+_KINDS_UNAFFECTED_BY_METADATA = frozenset(
     {"ConfigMap", "CronJob", "DaemonSet", "Deployment", "Job", "Service", "StatefulSet"}
 )
 # Annotations that only trigger a restart, and labels that only record a release.
 _COSMETIC_FIELDS = re.compile(
     r"annotations\..*(?i:restartedAt|checksum|reloader)|labels\.(?:helm\.sh/chart|.*/version)$"
 )
-_FAILURES_OF_A_PROGRAM = (
+_CONTAINER_FAILURE_RULES = (
     CRASH_LOOP_BACK_OFF,
     CREATE_CONTAINER_ERROR,
     LIVENESS_PROBE_FAILED,
@@ -45,34 +49,46 @@ _LIMIT = re.compile(r"\.resources\.limits\.(?:cpu|memory)$")
 _OPTION_OR_VARIABLE = re.compile(r"\.(?:args|command|env)\[([^]]{4,})]")
 _CONTAINER = re.compile(r"(?i)containers\[([^]]+)]\.image$")
 _REDACTED = re.compile(r"\[redacted: [^]]*]")
-"""A redaction marker. The name in it comes from clusterspec, so the program did not quote that name."""
-_TARGET_OF_A_PROBE = re.compile(r"Probe\.\w+\.(?:port|path)$")
+"""A redaction marker. clusterspec inserts the name in it, so that name does not count as the container's output."""
+_PROBE_TARGET_FIELD = re.compile(r"Probe\.\w+\.(?:port|path)$")
 
 
 def is_inert(changed: Difference, field: Field) -> bool:
     """Whether a field has no effect on behaviour, such as a label on the Deployment itself."""
-    is_passive = changed.object.kind in _PASSIVE_KINDS
+    ignores_metadata = changed.object.kind in _KINDS_UNAFFECTED_BY_METADATA
     is_own_label = field.path.startswith("metadata.labels")
     # Load balancers and DNS are configured by the annotations of a Service.
-    is_own_note = field.path.startswith("metadata.annotations") and changed.object.kind != "Service"
-    return (is_passive and (is_own_label or is_own_note)) or _COSMETIC_FIELDS.search(field.path) is not None
+    is_own_annotation = field.path.startswith("metadata.annotations") and changed.object.kind != "Service"
+    return (ignores_metadata and (is_own_label or is_own_annotation)) or _COSMETIC_FIELDS.search(
+        field.path
+    ) is not None
 
 
 def filter_relevant(
     changes: Sequence[Difference], reason: str, message: str = "", now: Fingerprint | None = None
 ) -> list[Difference]:
-    """Return the changes that could cause a finding with this reason, reduced to the relevant fields.
+    """Return the changes that could cause a finding, reduced to the relevant fields.
 
-    `message` is the finding's message. `now` identifies image pull Secrets; without it, any Secret may be one.
+    In each returned change, `cleared` counts the fields that were ruled out for this kind of finding.
+
+    Args:
+        changes: The changed objects.
+        reason: The name of the finding's rule, such as "ImagePullBackOff".
+        message: The finding's message.
+        now: The cluster's current desired state, used to identify image pull Secrets. If None, every Secret is
+            treated as a possible pull Secret.
+
     """
     suspects = _filter_fields(changes, lambda changed, field: not is_inert(changed, field))
-    active = {changed.object: len(changed.fields) for changed in suspects}
+    field_counts = {changed.object: len(changed.fields) for changed in suspects}
     for test in _build_filters(suspects, reason, message, now):
         suspects = _filter_fields(suspects, test) or suspects
-    return [replace(changed, cleared=active[changed.object] - len(changed.fields)) for changed in suspects]
+    return [
+        replace(changed, cleared=field_counts[changed.object] - len(changed.fields)) for changed in suspects
+    ]
 
 
-def _filter_fields(changes: Sequence[Difference], test: _Test) -> list[Difference]:
+def _filter_fields(changes: Sequence[Difference], test: _FieldFilter) -> list[Difference]:
     """Keep the fields that pass the test. Added and removed objects have no fields and are always kept."""
     filtered_changes = (
         (changed, tuple(field for field in changed.fields if test(changed, field))) for changed in changes
@@ -86,7 +102,7 @@ def _filter_fields(changes: Sequence[Difference], test: _Test) -> list[Differenc
 
 def _build_filters(
     changes: Sequence[Difference], reason: str, message: str, now: Fingerprint | None
-) -> Iterator[_Test]:
+) -> Iterator[_FieldFilter]:
     """Yield the filters for suspect fields. The caller skips a filter that would remove every change."""
     rule = findings_catalogue.rule_of(reason)
     if rule is None:
@@ -95,24 +111,29 @@ def _build_filters(
     if rule is INVALID_IMAGE_NAME:
         yield _match_paths(_IMAGE_FIELDS)
     elif rule is IMAGE_PULL_BACK_OFF:
-        yield _match_paths(_PULL_FIELDS, of_data=lambda changed, _: _is_pull_secret(changed.object, now))
+        yield _match_paths(_PULL_FIELDS, data_filter=lambda changed, _: _is_pull_secret(changed.object, now))
     elif rule is UNSCHEDULABLE:
         yield _match_paths(_SCHEDULING_FIELDS)
     elif rule.check == "references":
-        yield _match_paths(_REFERENCE_FIELDS, of_data=lambda _, field: field.action == "removed")
+        yield _match_paths(_REFERENCE_FIELDS, data_filter=lambda _, field: field.action == "removed")
     elif rule.check == "services":
         yield _match_paths(_SERVICE_FIELDS)
-    elif rule in _FAILURES_OF_A_PROGRAM:
+    elif rule in _CONTAINER_FAILURE_RULES:
         yield lambda _, field: not _adds_capacity(field)
         # If the message quotes no changed field, no field can be ruled out.
-        if any(_is_quoted(field, message) for changed in changes for field in changed.fields):
-            yield lambda _, field: _is_quoted(field, message)
+        if any(_is_mentioned(field, message) for changed in changes for field in changed.fields):
+            yield lambda _, field: _is_mentioned(field, message)
 
 
-def _match_paths(pattern: re.Pattern[str], of_data: _Test = lambda *_: False) -> _Test:
+def _match_paths(pattern: re.Pattern[str], data_filter: _FieldFilter = lambda *_: False) -> _FieldFilter:
+    """Return a filter that keeps the fields whose path matches, and all fields of Nodes.
+
+    The data keys of ConfigMaps and Secrets are passed to `data_filter` instead.
+    """
+
     def test(changed: Difference, field: Field) -> bool:
         if field.path.startswith("data"):
-            return of_data(changed, field)
+            return data_filter(changed, field)
         return changed.object.kind == "Node" or pattern.search(field.path) is not None
 
     return test
@@ -121,8 +142,10 @@ def _match_paths(pattern: re.Pattern[str], of_data: _Test = lambda *_: False) ->
 def _is_pull_secret(ref: Ref, now: Fingerprint | None) -> bool:
     if ref.kind != "Secret" or now is None:
         return ref.kind == "Secret"
-    neighbours = (state for other, state in now.objects.items() if other.namespace == ref.namespace)
-    return any(f"imagePullSecrets[{ref.name}]" in path for state in neighbours for path in state.fields)
+    states_in_namespace = (state for other, state in now.objects.items() if other.namespace == ref.namespace)
+    return any(
+        f"imagePullSecrets[{ref.name}]" in path for state in states_in_namespace for path in state.fields
+    )
 
 
 def _adds_capacity(field: Field) -> bool:
@@ -130,17 +153,17 @@ def _adds_capacity(field: Field) -> bool:
     if field.action != "changed" or not (field.path == "spec.replicas" or _LIMIT.search(field.path)):
         return False
     try:
-        # The first replica starts what may have been broken for long.
+        # Scaling up from zero remains a possible cause, because it may start a workload that was already broken.
         return 0 < quantity(field.before) < quantity(field.after)
     except ValueError:
         return False
 
 
-def _is_quoted(field: Field, message: str) -> bool:
+def _is_mentioned(field: Field, message: str) -> bool:
     """Whether a failure names a changed option or variable, a new container, or the new target of a probe."""
     message = _REDACTED.sub("", message)
     match = _OPTION_OR_VARIABLE.search(field.path)
     if not match and field.action == "added":
         match = _CONTAINER.search(field.path)
-    word = match[1] if match else field.after if _TARGET_OF_A_PROBE.search(field.path) else ""
+    word = match[1] if match else field.after if _PROBE_TARGET_FIELD.search(field.path) else ""
     return len(word) > 1 and re.search(rf"(?<![A-Za-z_-]){re.escape(word)}(?![\w/-])", message) is not None

@@ -1,4 +1,12 @@
-"""Adds recent dependency changes to each failure: to its known cause, or as the suspected cause."""
+"""Links each failed scenario to recent changes in the cluster objects that it depends on.
+
+If a failure has a diagnosed cause, the relevant change and its commit are added to that cause. Otherwise the nearest
+change is reported as a suspect: a possible but unconfirmed cause. A cause marked `blamed` is also unconfirmed; its
+object was only named by the failed step.
+Dependencies are followed from `Start` objects. The objects reached form the dependency path, and a distance counts
+the links followed. An `Onset` holds the last run without a failure and the first run with it. A `Blame` names the
+commit, or the range of commits, that made a change.
+"""
 
 from __future__ import annotations
 
@@ -30,7 +38,7 @@ CHANGED = Rule(
 )
 
 Starts = Callable[[Scenario], Sequence[Start]]
-"""Returns where the path of a scenario begins."""
+"""A function that returns the objects from which a scenario's dependencies are followed."""
 _OTHERS_SHOWN = 3
 _COSMETIC_PENALTY = 100
 """The distance penalty that ranks cosmetic changes last."""
@@ -38,7 +46,14 @@ _COSMETIC_PENALTY = 100
 
 @dataclass(frozen=True, slots=True)
 class _Lead:
-    """One edit. `changes` lists the edited object, then the objects a chart or operator derived from it."""
+    """One edit that may explain a failure.
+
+    Attributes:
+        changes: The change to the edited object, followed by the changes that a chart or an operator derived from it.
+        distance: The number of dependency links to the nearest of these objects, plus a penalty if its change is
+            cosmetic.
+
+    """
 
     changes: tuple[Difference, ...]
     distance: int
@@ -58,7 +73,7 @@ def annotate_failures(
     scenarios: Sequence[Scenario], earlier: PastRuns, starts_of: Starts, checkouts: Sequence[Path] = ()
 ) -> tuple[Scenario, ...]:
     """Return the scenarios annotated with changes. `checkouts` may contain the applied commits."""
-    finder = _Finder(earlier, [Checkout(folder) for folder in checkouts])
+    finder = _ChangeFinder(earlier, [Checkout(folder) for folder in checkouts])
     annotated: dict[str, Scenario] = {}
     unexplained: dict[str, list[_Lead]] = {}
     for scenario in filter(_has_failed, scenarios):
@@ -71,10 +86,12 @@ def annotate_failures(
         ):
             unexplained[scenario.id] = finder.suspects(scenario.id, starts)
     # At equal distance, prefer the change that the most failed scenarios depend on.
-    shared = Counter(lead.edited.object for leads in unexplained.values() for lead in leads)
+    failures_per_object = Counter(lead.edited.object for leads in unexplained.values() for lead in leads)
     for name, leads in unexplained.items():
         if leads:
-            leads.sort(key=lambda lead: (lead.distance, -shared[lead.edited.object], lead.edited.object))
+            leads.sort(
+                key=lambda lead: (lead.distance, -failures_per_object[lead.edited.object], lead.edited.object)
+            )
             annotated[name] = _with_suspect(annotated[name], finder.suspect(annotated[name], leads))
     return tuple(annotated.get(scenario.id, scenario) for scenario in scenarios)
 
@@ -90,7 +107,9 @@ def _with_suspect(scenario: Scenario, suspect: Cause) -> Scenario:
     return replace(scenario, diagnosis=(suspect, *scenario.diagnosis), causes=causes, root=suspect.reason)
 
 
-class _Finder:
+class _ChangeFinder:
+    """Searches earlier runs and Git history for the edits behind a failure."""
+
     def __init__(self, earlier: PastRuns, checkouts: Sequence[Checkout]) -> None:
         self._earlier, self._checkouts = earlier, checkouts
 
@@ -98,22 +117,22 @@ class _Finder:
         """Annotate a cause with the changes since it was last absent, replacing any timestamp-based guess."""
         keys = findings.identities(cause)
 
-        def has_it(past: PastRun) -> bool:
+        def had_cause(past: PastRun) -> bool:
             return any(findings.identity(finding) in keys for finding in past.findings)
 
-        def lacks_it(past: PastRun) -> bool:
+        def lacked_cause(past: PastRun) -> bool:
             is_confirmed = not (cause.suspect or cause.blamed)
-            is_told_apart = _is_explained(past, scenario) and is_confirmed and not has_it(past)
-            return past.verdicts[scenario] is Verdict.PASS or is_told_apart
+            had_different_cause = _is_explained(past, scenario) and is_confirmed and not had_cause(past)
+            return past.verdicts[scenario] is Verdict.PASS or had_different_cause
 
-        onset = None if cause.accepted else self._earlier.onset(scenario, lacks_it, has_it)
+        onset = None if cause.accepted else self._earlier.onset(scenario, lacked_cause, had_cause)
         if onset is None:
             return cause
-        if refused := self._blame_failed_apply(cause, onset):
+        if apply_blame := self._blame_failed_apply(cause, onset):
             return _attach_blame(
-                replace(cause, change=f"the revision of {cause.object}; {refused}."), refused
+                replace(cause, change=f"the revision of {cause.object}; {apply_blame}."), apply_blame
             )
-        related_names = (*cause.effects, *(hop.name for hop in cause.path))
+        related_names = (*cause.effects, *(path_entry.name for path_entry in cause.path))
         cause_starts = [
             Start(Ref.read(cause.object)),
             *(Start(Ref.read(name), 1, alone=True) for name in related_names),
@@ -136,7 +155,7 @@ class _Finder:
         return apply_origin.blame if apply_origin else None
 
     def suspects(self, scenario: str, starts: Sequence[Start]) -> list[_Lead]:
-        """Return what has changed on the path of a scenario since it last passed."""
+        """Return the edits to a scenario's dependencies since the scenario last passed."""
         onset = self._earlier.onset(
             scenario,
             lambda past: past.verdicts[scenario] is Verdict.PASS,
@@ -211,6 +230,7 @@ def _describe_blame(blame: Blame) -> str:
 
 
 def _is_explained(past: PastRun, scenario: str) -> bool:
+    """Return whether an earlier run has a finding for the scenario."""
     return any(scenario in finding.scenarios for finding in past.findings)
 
 

@@ -1,4 +1,9 @@
-"""Builds the output of ``clusterspec explain``."""
+"""Builds the output of ``clusterspec explain``.
+
+The command describes scenarios, faults (deliberate breakages that test whether the scenarios detect them) and known
+causes of failures. A profile is a named set of scenarios. The pins file, stored next to the cluster's inventory file,
+lists the expected result of each scenario.
+"""
 
 from __future__ import annotations
 
@@ -47,8 +52,8 @@ class ScenarioDefinition:
     def tags(self) -> list[str]:
         """The tags of the scenario and of its feature, rule and example tables."""
         template = self.template
-        holders = (template, template.feature, template.rule, *template.examples)
-        return sorted({tag for holder in holders if holder is not None for tag in holder.tags})
+        tagged_elements = (template, template.feature, template.rule, *template.examples)
+        return sorted({tag for element in tagged_elements if element is not None for tag in element.tags})
 
     def get_tag_values(self, prefix: str) -> list[str]:
         """Return the values of the scenario's ``@PREFIX:VALUE`` tags."""
@@ -128,14 +133,14 @@ def explain_scenario(definition: ScenarioDefinition, inventory: Path | None) -> 
         "line": template.line_number,
         "steps": steps,
     }
-    keyed = {label.lower().replace(" ", "_"): values for label, values in facts.items()}
+    json_fields = {label.lower().replace(" ", "_"): values for label, values in facts.items()}
     return CommandResult(
-        "\n\n".join(parts), {**data, "feature": template.feature.name, "why": paragraphs, **keyed}
+        "\n\n".join(parts), {**data, "feature": template.feature.name, "why": paragraphs, **json_fields}
     )
 
 
 def _must_fail(known_fault: fault.Fault, name: Name) -> bool:
-    """Whether a fault must turn the scenario red, or one of its rows."""
+    """Return whether injecting the fault must fail the scenario or one of its example rows."""
     return any(name.matches(pattern.partition("[")[0]) for pattern in known_fault.must_fail)
 
 

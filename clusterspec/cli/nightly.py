@@ -1,4 +1,10 @@
-"""``clusterspec nightly``: run the specification unattended, and report the outcome."""
+"""``clusterspec nightly``: run the specification unattended, and report the outcome.
+
+`nightly run` runs the scenarios once, and `nightly install` schedules such runs with systemd or a CronJob. The
+inventory is the TOML file that describes a cluster. A profile is a named set of scenarios, and a shard is one part of
+a run that is split across pods. A heartbeat is a ping that tells an external monitor that the runs still happen. With
+`--gate`, runs before and after an upgrade are compared. Pins are the recorded expected results of the scenarios.
+"""
 
 from __future__ import annotations
 
@@ -38,10 +44,10 @@ def add(commands: parsing.Commands) -> None:
         "--run-dir",
         "--confirm-target",
     )
-    _add_run(run_parser)
+    _add_run_options(run_parser)
     parser.default_command = run_parser
     shared = ("--inventory", "--context", "--confirm-target")
-    _add_install(
+    _add_install_options(
         parsing.command(
             subcommands,
             "install",
@@ -53,7 +59,7 @@ def add(commands: parsing.Commands) -> None:
     )
 
 
-def _add_scenarios(parser: parsing.Parser) -> None:
+def _add_scenario_options(parser: parsing.Parser) -> None:
     run.add_suite(parser)
     parser.add_argument(
         "--profile",
@@ -64,9 +70,9 @@ def _add_scenarios(parser: parsing.Parser) -> None:
     )
 
 
-def _add_run(parser: parsing.Parser) -> None:
+def _add_run_options(parser: parsing.Parser) -> None:
     parsing.add(parser, "--inventory", action="append")
-    _add_scenarios(parser)
+    _add_scenario_options(parser)
     mode_group = parser.add_mutually_exclusive_group()
     mode_group.add_argument("--gate", choices=("before", "after"), help="run before and after an upgrade")
     mode_group.add_argument(
@@ -82,8 +88,8 @@ def _add_run(parser: parsing.Parser) -> None:
     )
 
 
-def _add_install(parser: parsing.Parser) -> None:
-    _add_scenarios(parser)
+def _add_install_options(parser: parsing.Parser) -> None:
+    _add_scenario_options(parser)
     parser.add_argument(
         "--scheduler",
         choices=("systemd", "kubernetes"),
@@ -251,6 +257,7 @@ def _install_schedule(args: argparse.Namespace) -> CommandResult:
 
 
 def _build_plan(args: argparse.Namespace) -> Plan:
+    """Collect and validate the settings of the schedule to install."""
     from clusterspec.inventory import load
     from clusterspec.nightly.configuration import with_fixed_context
     from clusterspec.nightly.install import systemd

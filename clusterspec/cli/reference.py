@@ -1,4 +1,9 @@
-"""The rule reference. ``python -m clusterspec.cli.reference`` writes it to ``docs/findings.md``."""
+"""The rule reference. ``python -m clusterspec.cli.reference`` writes it to ``docs/findings.md``.
+
+A rule defines one kind of finding, and its `reason` is its name. `failing` is an example that the rule reports,
+`harmless` is a similar example that it does not report, and `grace` is the number of seconds for which the state is
+tolerated. `check` names the health check to which the rule belongs.
+"""
 
 from __future__ import annotations
 
@@ -41,9 +46,12 @@ def scenario_of(rule: Rule) -> str:
 
 
 def level_of(rule: Rule) -> str:
-    """Return "problem", "warning" or "on a path"."""
-    is_on_a_path = not scenario_of(rule) and rule.reason in catalogue.load_snapshot_rules()
-    return "on a path" if is_on_a_path else rule.level
+    """Return the rule's level: "problem", "warning" or "on a path".
+
+    "On a path" means that the rule is reported only as the root cause of another failure.
+    """
+    is_root_cause_only = not scenario_of(rule) and rule.reason in catalogue.load_snapshot_rules()
+    return "on a path" if is_root_cause_only else rule.level
 
 
 def describe_rule(rule: Rule) -> dict[str, str]:

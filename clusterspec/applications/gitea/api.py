@@ -1,6 +1,11 @@
 """Gitea's login, session and accounts: its pages, and its API (v1) for administrators.
 
 The API does not accept a browser's session, so the signed-in user is read from the page of the user's settings.
+
+This module implements `application.Api`, which the SSO scenarios use to test logins without a browser. In its
+functions, `walker` is an HTTP client with a cookie jar, `party` holds the OIDC client settings from the inventory,
+and `vantage` is the machine from which requests are sent. `access` is the credential of an administrator, and `roots`
+is a PEM file of trusted CAs (None for the system trust store).
 """
 
 from __future__ import annotations
@@ -40,7 +45,7 @@ if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api
     from clusterspec.probes.vantage import Vantage
 
-_SETTINGS, _LOGIN = "/user/settings", "/user/login"
+_SETTINGS_PATH, _LOGIN_PATH = "/user/settings", "/user/login"
 ERRORS: Mapping[str, str] = {
     "state token mismatch": STATE,
     "invalid_grant": CODE,
@@ -70,10 +75,10 @@ def finish(walker: Walker, url: str) -> SignedIn | Refusal | NetworkFailure:
 
 def session(walker: Walker, host: str) -> str | NetworkFailure:
     """Return the signed-in user, or "" if Gitea redirects to its login page."""
-    page = walker.get(f"https://{host}{_SETTINGS}")
+    page = walker.get(f"https://{host}{_SETTINGS_PATH}")
     if isinstance(page, NetworkFailure):
         return page
-    if urlsplit(page.location).path == _LOGIN:
+    if urlsplit(page.location).path == _LOGIN_PATH:
         return ""
     username_inputs = [
         element.attributes for element in elements(page.text) if element.attributes.get("id") == "username"

@@ -1,4 +1,8 @@
-"""Checks everyday repository operations through Gitea's web API. A failed request raises `Found`."""
+"""Checks everyday repository operations through Gitea's web API.
+
+A failed request raises `Found`, an exception that carries findings. In each `Rule`, `failing` is an example that the
+rule reports, and `harmless` is a similar example that it does not report.
+"""
 
 from __future__ import annotations
 
@@ -39,7 +43,7 @@ WRONG_CONTENT = Rule(
 
 _BRANCH, _FILE, _TEXT = "topic/notes", "docs/notes #1.txt", b"written in Gitea\n"
 """Test data. The branch and file names need percent-encoding in a URL path."""
-_GZIP = b"\x1f\x8b"
+_GZIP_MAGIC_BYTES = b"\x1f\x8b"
 _OK = 200
 
 
@@ -84,12 +88,15 @@ class HostedRepository:
         self.session.request_ok("open a branch", "GET", f"{self._api}/branches/{branch}")
         raw = self.session.request_ok("read a file", "GET", f"{self._api}/raw/{file}?ref={branch}")
         archive = self.session.request_ok("download an archive", "GET", f"{self._api}/archive/main.tar.gz")
-        if raw.body != _TEXT or not archive.body.startswith(_GZIP):
+        if raw.body != _TEXT or not archive.body.startswith(_GZIP_MAGIC_BYTES):
             message = "a downloaded file or archive has the wrong content"
             yield self.session.finding(WRONG_CONTENT, message)
 
     def check_access_control(self, other: Walker) -> Iterator[Finding]:
-        """Yield a finding if an anonymous user or a different user can access the private repository."""
+        """Yield a finding if an anonymous user or a different user can access the private repository.
+
+        `other` is an HTTP client with the session cookies of a user who does not own the repository.
+        """
         anonymous, advice = (
             replace(self.session, headers={}),
             "Check that the proxy does not add credentials or identity headers to requests.",

@@ -4,6 +4,11 @@ The client opens the server's `login/sso/redirect`. After the identity provider,
 client (templates/sso_redirect_confirm.html, omitted for listed clients) and redirects to it with a login token, which
 the client exchanges for an access token (Client-Server API, "SSO client login"). The server's `/versions` endpoint acts
 as the client page, so everything shares one origin. The access token stays in that origin's local storage.
+
+The SSO scenarios call these functions with a Playwright page and a `Site`, which holds the URLs of the application.
+`site.shows(page)` tests whether the browser is on one of its pages. A login results in `Greeted` (the user is signed
+in) or `Refused` (the application rejected the login). `Stuck` means that the browser reached an unexpected page or
+response. `Held` contains the session cookies or token, saved so that they can be tried again after a logout.
 """
 
 from __future__ import annotations
@@ -29,11 +34,11 @@ from clusterspec.probes.browser.site import (
 if TYPE_CHECKING:
     from playwright.sync_api import Page
 
-_CLIENT = "/_matrix/client/versions"
+_CLIENT_PAGE_PATH = "/_matrix/client/versions"
 _API = "/_matrix/client/v3"
 _CONTINUE_LINK = "a[href*='loginToken=']"
 _ERROR_SELECTOR = "#errormsg, .error_page header"
-_REFUSED = "M_FORBIDDEN"
+_FORBIDDEN_ERROR_CODE = "M_FORBIDDEN"
 _STORAGE_KEY = "clusterspec"
 _STORE_TOKEN = f"token => localStorage.setItem('{_STORAGE_KEY}', token)"
 _READ_TOKEN = f"() => localStorage.getItem('{_STORAGE_KEY}') ?? ''"
@@ -41,7 +46,7 @@ _READ_TOKEN = f"() => localStorage.getItem('{_STORAGE_KEY}') ?? ''"
 
 def begin(page: Page, site: Site) -> Page:
     """Start a login by opening the SSO redirect URL, as a Matrix client does."""
-    query = urlencode({"redirectUrl": site.url + _CLIENT})
+    query = urlencode({"redirectUrl": site.url + _CLIENT_PAGE_PATH})
     page.goto(f"{site.login_start}?{query}", wait_until="domcontentloaded")
     return page
 
@@ -71,7 +76,7 @@ def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
 def is_administrator(page: Page, site: Site) -> bool | Stuck:
     """Return whether the user can list registration tokens. A 403 counts only if it comes from Synapse itself."""
     status, body = _request_with_token(page, held(page, site), "/_synapse/admin/v1/registration_tokens")
-    if status == FORBIDDEN and _REFUSED not in str(body):
+    if status == FORBIDDEN and _FORBIDDEN_ERROR_CODE not in str(body):
         return report_stuck(page, "a proxy in front of Synapse refuses the list of registration tokens")
     return interpret_access_status(page, "the list of registration tokens", status, FORBIDDEN)
 
@@ -84,7 +89,7 @@ def sign_out(page: Page, site: Site) -> None:
 def held(page: Page, site: Site) -> Held:
     """Return the access token stored in the browser."""
     if not site.shows(page):
-        page.goto(site.url + _CLIENT, wait_until="domcontentloaded")
+        page.goto(site.url + _CLIENT_PAGE_PATH, wait_until="domcontentloaded")
     return Held(token=str(page.evaluate(_READ_TOKEN)))
 
 
@@ -96,7 +101,7 @@ def signed_in(page: Page, site: Site) -> bool | Stuck:
 def accepts(page: Page, site: Site, held: Held) -> bool | Stuck:
     """Return whether Synapse accepts this saved access token."""
     if not site.shows(page):
-        page.goto(site.url + _CLIENT, wait_until="domcontentloaded")
+        page.goto(site.url + _CLIENT_PAGE_PATH, wait_until="domcontentloaded")
     status, _ = _request_with_token(page, held, f"{_API}/account/whoami")
     return interpret_access_status(page, "Synapse's current user", status, UNAUTHORIZED)
 

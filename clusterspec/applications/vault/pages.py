@@ -2,6 +2,11 @@
 
 The interface stores the token in the browser's local storage, as "vault-<method>☃<cluster>"; it is used from there
 and never leaves the browser.
+
+The SSO scenarios call these functions with a Playwright page and a `Site`, which holds the URLs of the application.
+`site.shows(page)` tests whether the browser is on one of its pages. A login results in `Greeted` (the user is signed
+in) or `Refused` (the application rejected the login). `Stuck` means that the browser reached an unexpected page or
+response. `Held` contains the session cookies or token, saved so that they can be tried again after a logout.
 """
 
 from __future__ import annotations
@@ -27,11 +32,11 @@ from clusterspec.probes.waiting import NeverHappened, Timeouts, eventually
 if TYPE_CHECKING:
     from playwright.sync_api import Page, Response
 
-_BUTTON = re.compile(r"sign in with", re.IGNORECASE)
-_METHODS = "select[name=auth-method], select[name=selectedAuthMethod]"
+_SIGN_IN_LABEL = re.compile(r"sign in with", re.IGNORECASE)
+_METHOD_DROPDOWN = "select[name=auth-method], select[name=selectedAuthMethod]"
 """Selectors for the auth method dropdown, up to Vault 1.19 and in later versions."""
 _METHOD = "oidc"
-_REVOKE = re.compile(r"^(revoke|confirm)$", re.IGNORECASE)
+_CONFIRM_REVOKE_LABEL = re.compile(r"^(revoke|confirm)$", re.IGNORECASE)
 _ERROR_SELECTOR = ".message-inline.is-danger, .message.is-danger, .hds-alert--color-critical"
 _LOGIN_FAILED = "login failed"
 """The error text for a rejected authorization code. Other errors may be left over from an earlier click."""
@@ -68,7 +73,7 @@ def begin(page: Page, site: Site) -> Page | Stuck:
 
 def _open_login_popup(page: Page) -> Page:
     """Click the sign-in button, retrying once, and return the popup window."""
-    button = page.get_by_role("button", name=_BUTTON)
+    button = page.get_by_role("button", name=_SIGN_IN_LABEL)
     with page.expect_popup() as popup:
         button.click()
         with suppress(BrowserTimedOut):
@@ -83,8 +88,8 @@ def _open_login_popup(page: Page) -> Page:
 
 def _select_oidc_method(page: Page, site: Site) -> None:
     """Select the OIDC auth method. Navigate by URL if the UI uses tabs or OIDC is already selected."""
-    methods = page.locator(_METHODS)
-    methods.or_(page.get_by_role("button", name=_BUTTON)).first.wait_for()
+    methods = page.locator(_METHOD_DROPDOWN)
+    methods.or_(page.get_by_role("button", name=_SIGN_IN_LABEL)).first.wait_for()
     if methods.count() and methods.input_value() != _METHOD:
         methods.select_option(_METHOD)
     else:
@@ -143,9 +148,9 @@ def sign_out(page: Page, site: Site) -> None:
     del site
     page.get_by_role("button", name="User menu").first.click()
     page.get_by_role("button", name="Revoke token").click()
-    page.get_by_role("button", name=_REVOKE).click()
+    page.get_by_role("button", name=_CONFIRM_REVOKE_LABEL).click()
     page.wait_for_url(_LOGIN_URL, wait_until="commit")
-    page.locator(_METHODS).or_(page.get_by_role("button", name=_BUTTON)).first.wait_for()
+    page.locator(_METHOD_DROPDOWN).or_(page.get_by_role("button", name=_SIGN_IN_LABEL)).first.wait_for()
 
 
 def held(page: Page, site: Site) -> Held:

@@ -1,4 +1,11 @@
-"""Snapshot of the websites' TLS certificates and of cert-manager's issuers, Certificates and orders."""
+"""Snapshot of the websites' TLS certificates and of cert-manager's issuers, Certificates and orders.
+
+The snapshot is collected after a scenario fails, so that known issues can be matched against it. `COLLECTORS` maps
+each field of `Observations` to the function that reads it. A field that could not be read is `Unavailable`.
+
+A vantage is a machine from which probes are sent, such as the operator's workstation. The VPS is the public server in
+front of the cluster.
+"""
 
 from __future__ import annotations
 
@@ -16,8 +23,8 @@ from clusterspec.probes.pki.cert_manager import CertificateResource, IssuanceSte
 from clusterspec.probes.pki.tls import Handshake
 from clusterspec.probes.web import ingresses
 
-_HTTPS = 443
-_PARALLEL = 8
+_HTTPS_PORT = 443
+_MAX_CONCURRENT_PROBES = 8
 """Maximum number of websites to probe concurrently."""
 
 
@@ -33,9 +40,12 @@ class Plan:
 class Website:
     """The TLS handshakes with one website.
 
-    shown: handshakes at the ingress VIP, keyed by the ACME environment whose root CAs were used for verification.
-    at_vps: the handshake at the VPS.
-    at: the time of the handshakes, in UTC.
+    Attributes:
+        shown: The handshakes at the ingress VIP, keyed by the ACME environment whose root CAs were used for
+            verification.
+        at_vps: The handshake at the VPS, made from the public internet.
+        at: The time of the handshakes, in UTC.
+
     """
 
     shown: Mapping[str, Handshake | NetworkFailure]
@@ -60,7 +70,16 @@ class Website:
 
 @dataclass(frozen=True, slots=True)
 class Observations:
-    """The certificate snapshot. `websites` is keyed by host; `issuance` includes completed requests and orders."""
+    """The certificate snapshot.
+
+    Attributes:
+        plan: The expected ACME settings from the inventory.
+        websites: The TLS handshakes, keyed by hostname.
+        issuers: The cert-manager issuers.
+        certificates: The cert-manager Certificate resources.
+        issuance: The resources that track issuance, such as CertificateRequests and Orders, including completed ones.
+
+    """
 
     plan: Plan | Unavailable
     websites: Mapping[str, Website] | Unavailable
@@ -75,14 +94,14 @@ def _require_acme(context: Context) -> Acme:
     return context.inventory.acme
 
 
-def _read_plan(context: Context) -> Plan:
+def _read_expected_settings(context: Context) -> Plan:
     acme = _require_acme(context)
     return Plan(acme.environment, acme.chosen.directory)
 
 
 def _probe_websites(context: Context) -> Mapping[str, Website]:
     hosts = sorted({host for ingress in context.ask(ingresses.ingresses) for host in ingress.tls})
-    with ThreadPoolExecutor(max_workers=_PARALLEL) as pool:
+    with ThreadPoolExecutor(max_workers=_MAX_CONCURRENT_PROBES) as pool:
         return dict(zip(hosts, pool.map(partial(_probe_website, context), hosts), strict=True))
 
 
@@ -94,17 +113,17 @@ def _probe_website(context: Context, host: str) -> Website:
     return Website(
         shown={
             name: tls.handshake(
-                workstation, vip, _HTTPS, host, environment.roots, timeout=REQUEST_TIMEOUT_SECONDS
+                workstation, vip, _HTTPS_PORT, host, environment.roots, timeout=REQUEST_TIMEOUT_SECONDS
             )
             for name, environment in environments.items()
         },
-        at_vps=tls.handshake(internet, vps_address, _HTTPS, host, timeout=REQUEST_TIMEOUT_SECONDS),
+        at_vps=tls.handshake(internet, vps_address, _HTTPS_PORT, host, timeout=REQUEST_TIMEOUT_SECONDS),
         at=datetime.now(tz=UTC),
     )
 
 
 COLLECTORS: Mapping[str, Collector] = {
-    "plan": _read_plan,
+    "plan": _read_expected_settings,
     "websites": _probe_websites,
     "issuers": lambda context: context.ask(cert_manager.issuers),
     "certificates": lambda context: context.ask(cert_manager.certificate_resources),

@@ -1,4 +1,15 @@
-"""Known causes of certificates that are missing, expired, or of the wrong ACME environment."""
+"""Known causes of certificates that are missing, expired, or of the wrong ACME environment.
+
+Each `KnownIssue` is tested against the evidence of a failed scenario: the values that its steps observed, and the
+snapshots (`Observations`) collected after the failure. `matches` detects the issue, and `finds` returns the affected
+objects. `about` lists further scenarios that the issue can explain. `object` is the name to report, by default the
+first argument of `define_issues`; `*` in it stands for each result of `finds`. Braces refer to values from the
+inventory, the file that describes the cluster. `has_violation` matches if a check of the GitOps repository failed.
+
+For each website, `own` is the TLS handshake at the ingress VIP, `at` is the time of that handshake, and `authorities`
+are the ACME environments (staging, production) whose root CAs verify the certificate. The VPS is the public server
+that should act as the secondary name server; `frozen` means that it is not configured to do so.
+"""
 
 from __future__ import annotations
 
@@ -43,15 +54,15 @@ def _find_wrong_environment_issuers(snapshot: Observations) -> list[str | _Certi
 
     If there are none, and no issuer uses the expected directory URL, return all ACME issuers.
     """
-    plan = value_or(snapshot.plan, None)
-    if plan is None:
+    expected = value_or(snapshot.plan, None)
+    if expected is None:
         return []
     sites = value_or(snapshot.websites, {}).items()
-    if hosts := [host for host, site in sites if site.authorities - {plan.environment}]:
+    if hosts := [host for host, site in sites if site.authorities - {expected.environment}]:
         certificates = value_or(snapshot.certificates, ())
         return [issuer_of(host, certificates) or _CertificateOf((host,)) for host in hosts]
     acme = [issuer for issuer in value_or(snapshot.issuers, ()) if issuer.directory]
-    has_expected_directory = any(issuer.directory == plan.directory for issuer in acme)
+    has_expected_directory = any(issuer.directory == expected.directory for issuer in acme)
     return [] if has_expected_directory else [format_issuer(issuer.namespace, issuer.name) for issuer in acme]
 
 
