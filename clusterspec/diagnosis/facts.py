@@ -1,10 +1,13 @@
 """Encodes probe results as JSON for the run record, and decodes them back to their original types.
 
-A dataclass, a named tuple or an enumeration becomes ``{"type": "probes.storage.StorageClass", "fields": {...}}``; all
-else becomes plain JSON. Fields with ``repr=False`` may hold secrets, and are encoded as empty. Of bytes only the length
-and SHA-256 are kept, and decoded bytes are that digest. A finding has the fields of its `Cause`.
+The run record is the saved result of a test run, and a "fact" is a value that a probe observed during that run.
 
-A value of a type that has changed or no longer exists decodes to None: an old record is never an error.
+A dataclass, named tuple or enum becomes ``{"type": "probes.storage.StorageClass", "fields": {...}}``. Other values
+become plain JSON. Fields with ``repr=False`` may hold secrets, so their values are not stored. For a bytes value,
+only the length and SHA-256 digest are stored, and decoding returns the digest. A `Finding` is stored in its
+serializable form, `Cause`.
+
+A value whose type has changed or no longer exists decodes to None, so that old records always load.
 """
 
 from __future__ import annotations

@@ -1,4 +1,9 @@
-"""Known causes of failures, and the evidence that identifies them."""
+"""Defines `KnownIssue`, a detector for one known cause of failure, and the `Evidence` that it examines.
+
+Diagnosis runs these detectors after a scenario fails. Three terms recur. A repository check is a static check of the
+cluster's Git repository. A fault is a defect that is injected into the test lab on purpose. A traced finding is a
+problem that was found by following the dependencies of a failing request or object.
+"""
 
 from __future__ import annotations
 
@@ -15,6 +20,7 @@ from clusterspec.findings.ref import Ref
 from clusterspec.reports.model import Violation
 
 T = TypeVar("T")
+# Results of `KnownIssue.breadth`: a pattern matches a category of features, matches every scenario, or does not match.
 CHAPTER = 2
 ANY_SCENARIO = 3
 NONE = 4
@@ -27,9 +33,13 @@ _KEY = re.compile(r"\{([\w.-]+)\}")
 class Evidence:
     """The evidence recorded for one failed scenario.
 
-    observed: the scenario's encoded observations, including the last poll of a failed wait (`diagnosis.facts`).
-    snapshots: the snapshot of each category after the failure, keyed by type.
-    findings: the violations that the scenario's repository check reported.
+    Attributes:
+        scenario: The name of the scenario.
+        observed: The values that the scenario's steps observed, including the last poll of a failed wait, as encoded
+            by `diagnosis.facts`.
+        snapshots: The snapshots taken after the failure (DNS, nodes and so on), keyed by their class.
+        findings: The violations that the scenario's repository check reported.
+
     """
 
     scenario: Name
@@ -111,26 +121,34 @@ def match_any(*matches: Callable[[Evidence], bool]) -> Callable[[Evidence], bool
 class KnownIssue:
     """A detector for one known cause. `findings.slugs` assigns it the rule under which it is reported.
 
-    cause: what a match establishes. If `observation` is set, it is only the likely explanation, and is labelled so.
-    observation: what a match establishes, if `cause` goes beyond that.
-    remediation: the fix. It is shown only for a confirmed cause, because it may restore, delete or expose something.
-    inspection: a read-only step, shown while the cause is unconfirmed. It may contain inventory keys in braces,
-        `{name}` for the object's name, and `{describe}` for the command that describes the object.
-    confirms: returns whether a match is proven rather than suspected. An unreachable port alone is not proof.
-    describes: returns the observation with its actual and expected values, or "" to use the fixed text.
-    matches: returns whether the evidence shows this cause; false if the required facts were not observed.
-    about: `Name.matches` patterns for scenarios that the issue can explain, besides those that its faults break.
-    closes: returns the public hosts that the issue makes unusable for clients.
-    underlies: the issue makes nodes and pods fail, so it takes precedence over other matching causes.
-    reproduce: the command that reproduces the issue in the lab, or "".
-    unproven: the reason why no fault reproduces the issue, or "".
-    finds: returns the affected objects as probe results or names. A non-empty result also counts as a match.
-    object: a template for the object name, with inventory keys in braces and `*` for each result of `finds`.
-    host: a template for the affected website. If empty, the `hosts` attribute of the affected object is used.
-    hides: templates for the objects whose findings are only symptoms of this issue.
-    reasons: the reasons of the traced findings that the issue can explain; empty means any reason.
-    is_structural: the issue is a relation between objects, so a finding about one object does not describe it.
-    breaks_tls: the issue is grouped with a certificate failure on one of its hosts, if that was also observed.
+    Attributes:
+        slug: The stable identifier of the issue, such as "vault-sealed".
+        symptom: The effect that users notice.
+        cause: The explanation of the failure. If `observation` is set, it is labelled as only the likely cause.
+        remediation: The fix. It is shown only for a confirmed cause, because it may restore, delete or expose
+            something.
+        matches: Returns whether the evidence shows this cause; false if the required values were not observed.
+        about: `Name.matches` patterns for the scenarios that the issue can explain, in addition to the scenarios that
+            fail when the issue is reproduced in the lab.
+        closes: Returns the public hosts that the issue makes unusable for clients.
+        underlies: Whether the issue makes nodes and pods fail, and so takes precedence over other matching causes.
+        reproduce: The command that reproduces the issue in the lab, or "".
+        unproven: The reason why the lab cannot reproduce the issue, or "".
+        finds: Returns the affected objects as probe results or names. A non-empty result also counts as a match.
+        object: A template for the object name, with inventory keys in braces and `*` for each result of `finds`.
+        hides: Name templates of the objects whose findings are only symptoms of this issue.
+        reasons: The reason codes of the traced findings that the issue can explain; empty means any reason.
+        inspection: A read-only troubleshooting step, shown while the cause is unconfirmed. It may contain inventory
+            keys in braces, `{name}` for the object's name, and `{describe}` for the command that describes the
+            object.
+        confirms: Returns whether a match is proven rather than suspected. An unreachable port alone is not proof.
+        describes: Returns a message with the actual and expected values, or "" to use the fixed text.
+        host: A template for the affected website. If empty, the `hosts` attribute of the affected object is used.
+        is_structural: Whether the issue lies in a relation between objects, so that no finding about a single object
+            describes it.
+        breaks_tls: Whether to group the issue with a certificate failure that was observed on one of its hosts.
+        observation: The fact that a match proves. Set this when `cause` is an inference from that fact.
+
     """
 
     slug: str

@@ -1,4 +1,8 @@
-"""Messages with the observed and the expected values of a known issue. Each is "" if a value was not recorded."""
+"""Builds the messages that report a known cause of failure with its observed and expected values.
+
+Each function reads a snapshot taken after a scenario failed, and returns "" if a required value was not recorded. A
+snapshot's `plan` holds the expected values from the inventory.
+"""
 
 from __future__ import annotations
 

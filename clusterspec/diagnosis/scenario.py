@@ -1,4 +1,7 @@
-"""Stable scenario names, used by faults, known issues and the pins file. They do not depend on scenario titles."""
+"""Stable scenario names that do not change when a scenario's title is edited.
+
+Fault-injection tests, known issues and the file of expected results refer to scenarios by these names.
+"""
 
 from __future__ import annotations
 
@@ -10,9 +13,11 @@ from dataclasses import dataclass
 class Name:
     """The name of one scenario, or of one example row of a scenario outline.
 
-    feature: the feature file's path below ``features/``, without the extension ("dns/zone_replication").
-    id: the value of the scenario's unique ``@id:…`` tag ("axfr-complete").
-    row: the values of the example row, joined by ", ".
+    Attributes:
+        feature: The feature file's path below ``features/``, without the extension ("dns/zone_replication").
+        id: The value of the scenario's unique ``@id:…`` tag ("axfr-complete").
+        row: The values of the example row, joined by ", ".
+
     """
 
     feature: str

@@ -1,4 +1,9 @@
-"""Maps traced root causes to the slugs in `traced_issues.tsv`. The first matching signature wins."""
+"""Recognises which known issue a root cause is an instance of.
+
+Root cause tracing follows the dependencies of a failing object, and returns a finding whose `path` has one `Link` per
+object on the way. A signature is a pattern for such a finding. The first matching signature determines the slug,
+which identifies a known issue in `traced_issues.tsv`.
+"""
 
 from __future__ import annotations
 
@@ -28,10 +33,15 @@ _MISSING = (NOT_FOUND, KEY_NOT_FOUND)
 class Signature:
     """Conditions that a root cause, or an object on its dependency path, must meet. An empty field matches anything.
 
-    names: glob patterns for the object name.
-    rules, own_reasons: the finding has one of these rules, or one of these reasons reported by a controller.
-    says: the controller's message contains one of these strings.
-    down: the object is a workload without a ready pod.
+    Attributes:
+        slug: The identifier of the known issue.
+        kinds: The Kubernetes kinds that the object may have.
+        names: Glob patterns for the object name.
+        rules: The finding must have one of these rules, unless `own_reasons` matches.
+        own_reasons: Status reasons reported by the object's controller, accepted as an alternative to `rules`.
+        says: Text fragments, one of which must occur in the controller's message.
+        down: Whether the object must be a workload without a ready pod.
+
     """
 
     slug: str
@@ -150,7 +160,10 @@ SIGNATURES = (
 
 
 def slug_of(cause: Finding) -> str:
-    """Return the slug of a traced cause. An unconfirmed or unmatched cause without its own slug gives ""."""
+    """Return the slug of the known issue for a root cause, or "" if no signature matches.
+
+    A cause that already has a slug keeps it. An unconfirmed cause (`suspect`) is not matched against signatures.
+    """
     if cause.slug or cause.suspect:
         return cause.slug
     return next((signature.slug for signature in SIGNATURES if signature.fits(cause)), "")

@@ -3,6 +3,9 @@
 Each category is a module in `diagnosis.chapters` with an ``Observations`` dataclass and a ``COLLECTORS`` mapping from
 field names to functions that take a `Context`. Every field has the type ``T | Unavailable``; a collector that raises
 an exception yields ``Unavailable``. Collectors are read-only, and their results contain no secrets.
+
+A category is an area of the platform, such as DNS or storage. A vantage point (`Vantage`) is a machine or pod from
+which probes are sent.
 """
 
 from __future__ import annotations
@@ -54,12 +57,16 @@ _PLACE_BY_FIELD = {
     ("public_path", "ports"): "websites",
     ("public_path", "unknown_sni"): "ingress-vip",
 }
-"""The entry of ``out_of_reach.places`` that each field connects to. Such connections fail on a healthy cluster too."""
+"""Maps (category, field) to the endpoint that the field's collector connects to.
+
+The collector is skipped if the inventory lists that endpoint as unreachable (``out_of_reach.places``), because the
+connection would fail on a healthy cluster too.
+"""
 
 
 @dataclass(frozen=True, slots=True)
 class Unavailable:
-    """A value that could not be observed."""
+    """A value that could not be observed. `because` gives the reason."""
 
     because: str
 
@@ -81,15 +88,15 @@ class Once:
 
     def __init__(self) -> None:
         self._lock = threading.Lock()
-        self._answers: dict[Hashable, Future[Any]] = {}
+        self._futures: dict[Hashable, Future[Any]] = {}
 
     def __call__(self, key: Hashable, ask: Callable[[], T]) -> T:
         """Return the result, or raise the exception, of the first call with this key."""
         with self._lock:
-            future = self._answers.get(key)
+            future = self._futures.get(key)
             is_first_call = future is None
             if future is None:
-                future = self._answers[key] = Future()
+                future = self._futures[key] = Future()
         if is_first_call:
             try:
                 future.set_result(ask())
@@ -114,12 +121,15 @@ class _CachingApi(Api):
 class Context:
     """Gives collectors access to the platform.
 
-    vantages: the vantage points by inventory name. Another vantage point may substitute for "internet".
-    in_pod: returns the vantage point inside a pod, given its namespace and name.
-    on_node: returns the vantage point on a node, given its name.
-    programs: returns the supervised services of each host; None if the provider does not supervise them.
-    administration: sends a GET to the identity provider's admin API. The path is relative to the realm, or absolute
-    (`/admin/...`). None if the inventory has no identity provider.
+    Attributes:
+        vantages: The vantage points by inventory name. Another vantage point may substitute for "internet".
+        in_pod: Returns the vantage point inside a pod, given the pod's namespace and name.
+        on_node: Returns the vantage point on a node, given the node's name.
+        programs: Returns the system services of each host. None if the cluster provider does not supervise them.
+        administration: Sends a GET request to the identity provider's admin API. The path is relative to the realm,
+            or absolute (`/admin/...`). None if the inventory has no identity provider.
+        once: The cache through which collectors share query results.
+
     """
 
     inventory: Strict
@@ -147,7 +157,10 @@ class Context:
         return tuple(workload for workload in self.ask(kubernetes.workloads) if workload.name in names)
 
     def require_internet_vantage(self) -> Vantage:
-        """Return the real internet vantage point. Raises LeftOut if the inventory has only a substitute."""
+        """Return the vantage point on the internet, never a substitute.
+
+        Raises `LeftOut` if the inventory does not define that vantage point.
+        """
         _ = self.inventory.vantages["internet"]
         return self.vantages["internet"]
 

@@ -1,8 +1,11 @@
-"""Loads the known issues in `traced_issues.tsv`. Pins files, tags and saved runs refer to their slugs.
+"""Loads the known causes of failure that are listed in `traced_issues.tsv`.
 
-An issue is detected either by root cause tracing (see `signatures`) or by a repository check. For a repository check,
-the ``about`` column is the scenario and the ``rule`` column is the violated aspect (``*`` for any). The remaining
-rows cannot be detected and appear only in `clusterspec explain`.
+Each row has a slug, a stable identifier that expected-results files, scenario tags and saved runs refer to.
+
+Some issues are detected by matching a root cause against the patterns in `signatures`. Others are detected by a
+static check of the cluster's Git repository. For those, the ``about`` column names the scenario that runs the check,
+and the ``rule`` column names the part of the check that must fail (``*`` for any). The remaining issues cannot be
+detected and appear only in `clusterspec explain`.
 """
 
 from __future__ import annotations

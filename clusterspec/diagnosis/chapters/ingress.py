@@ -1,4 +1,8 @@
-"""IngressClasses, Ingresses and the ingress controller."""
+"""Collects a snapshot of IngressClasses, Ingresses and the ingress controller.
+
+Failure diagnosis takes this snapshot after a scenario fails. `COLLECTORS` maps each field of `Observations` to the
+function that reads it; a field that could not be read is `Unavailable`.
+"""
 
 from __future__ import annotations
 
@@ -14,10 +18,12 @@ from clusterspec.probes.web.ingresses import Ingress, IngressClass
 
 @dataclass(frozen=True, slots=True)
 class Observations:
-    """Ingress at one moment.
+    """A snapshot of the ingress configuration.
 
-    controllers: the workloads of the ingress controller.
-    without_secret: the hosts whose TLS Secret does not exist, each with that Secret as "NAMESPACE/NAME".
+    Attributes:
+        controllers: The workloads of the ingress controller.
+        without_secret: Maps each host whose TLS Secret does not exist to that Secret's "NAMESPACE/NAME".
+
     """
 
     classes: tuple[IngressClass, ...] | Unavailable

@@ -1,4 +1,8 @@
-"""The cluster's networks: routes between pods, the CNI, MetalLB, kube-proxy and cluster DNS."""
+"""Collects a snapshot of pod routes, the CNI plugin, MetalLB and cluster DNS.
+
+Failure diagnosis takes this snapshot after a scenario fails. `COLLECTORS` maps each field of `Observations` to the
+function that reads it; a field that could not be read is `Unavailable`.
+"""
 
 from __future__ import annotations
 
@@ -22,7 +26,16 @@ CNI = frozenset({"calico", "calico-node", "cilium", "flannel", "kube-flannel", "
 
 @dataclass(frozen=True, slots=True)
 class Plan:
-    """The networks in the inventory. `route` is advertised on the tailnet; `interface` is the nodes' interface."""
+    """The network configuration that the inventory expects.
+
+    Attributes:
+        pools: The MetalLB address pools.
+        route: The network that the cluster advertises on the tailnet (the Tailscale VPN).
+        interface: The name of the nodes' network interface.
+        controlplanes: The names of the control-plane nodes.
+        workers: The names of the worker nodes.
+
+    """
 
     pools: tuple[AddressPool, ...]
     route: IPv4Network
@@ -35,9 +48,12 @@ class Plan:
 class Observations:
     """A snapshot of the cluster networks.
 
-    hops: the first hop from each node to the pods of every other node, keyed by source and then destination node.
-    Nodes that did not respond are omitted.
-    workloads: the CNI agents, the MetalLB speakers and the cluster DNS.
+    Attributes:
+        plan: The expected values from the inventory.
+        hops: The next hop of the route from each node to the pods of every other node, keyed by source node and then
+            by destination node. Nodes that did not respond are omitted.
+        workloads: The CNI agents, the MetalLB speakers and the cluster DNS.
+
     """
 
     plan: Plan | Unavailable

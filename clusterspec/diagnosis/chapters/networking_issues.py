@@ -1,4 +1,9 @@
-"""Known causes of unreachable pods and Services, and of cluster DNS failures."""
+"""Known causes of unreachable pods and Services, and of cluster DNS failures.
+
+Each `KnownIssue` detects one cause in the evidence of a failed scenario: the values that its steps observed
+(`evidence.facts`), and the snapshots taken after the failure. A snapshot's `plan` holds the expected values from the
+inventory. Its `hops` are the next hops of the routes from each node to the pods of the other nodes.
+"""
 
 from __future__ import annotations
 
@@ -36,7 +41,7 @@ def _find_nodes_without_route(snapshot: Observations) -> list[str]:
 
 
 def _are_pods_unreachable_from_api(snapshot: Observations) -> bool:
-    """No control-plane node has a route to the pods of some worker."""
+    """Return whether no control-plane node has a route to the pods of some worker."""
     plan = value_or(snapshot.plan, None)
     if plan is None:
         return False
@@ -62,7 +67,7 @@ def _list_node_services(evidence: Evidence) -> list[NodeService]:
 
 
 def _is_kube_proxy_down(evidence: Evidence) -> bool:
-    """kube-proxy is down on some node."""
+    """Return whether kube-proxy is down on some node."""
     return any(
         service.name == PROXY and service.state is not ServiceState.RUNNING
         for service in _list_node_services(evidence)
@@ -70,12 +75,12 @@ def _is_kube_proxy_down(evidence: Evidence) -> bool:
 
 
 def _is_dns_down(snapshot: Observations) -> bool:
-    """The Deployment of cluster DNS has no ready pod."""
+    """Return whether the Deployment of cluster DNS has no ready pod."""
     return any(workload.name in DNS and workload.ready == 0 for workload in value_or(snapshot.workloads, ()))
 
 
 def _are_speakers_down(snapshot: Observations) -> bool:
-    """No speaker of MetalLB is ready."""
+    """Return whether the MetalLB speaker workload has no ready pod."""
     return any(
         workload.name in SPEAKERS and workload.ready == 0 for workload in value_or(snapshot.workloads, ())
     )

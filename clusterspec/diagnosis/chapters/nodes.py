@@ -1,4 +1,8 @@
-"""The nodes: their objects in the API, their kubelets, services, interfaces and clocks."""
+"""Collects a snapshot of the Node objects and of each node's kubelet, services, interfaces and clock.
+
+Failure diagnosis takes this snapshot after a scenario fails. `COLLECTORS` maps each field of `Observations` to the
+function that reads it; a field that could not be read is `Unavailable`.
+"""
 
 from __future__ import annotations
 
@@ -44,10 +48,12 @@ Kubelet = Response | Connected | NetworkFailure
 class Plan:
     """The nodes as the inventory specifies them.
 
-    version: the Kubernetes version.
-    vip: the API VIP.
-    sysctls: the allowed unsafe sysctls.
-    own: the networks whose addresses respond only while the cluster is running.
+    Attributes:
+        version: The Kubernetes version.
+        vip: The virtual IP address of the Kubernetes API.
+        sysctls: The unsafe sysctls that pods may set.
+        own: The cluster's own networks, whose addresses respond only while the cluster is running.
+
     """
 
     nodes: tuple[Planned, ...]
@@ -62,10 +68,13 @@ class Plan:
 class Observations:
     """A snapshot of the nodes. Mappings are keyed by node name and omit nodes that did not respond.
 
-    kubelets: the response to an unauthenticated request for /pods, without its body. The value is `Connected` if the
-    kubelet accepts the connection but does not respond.
-    programs: the services that the node's init system supervises.
-    optional: the nodes that the inventory allows to be offline.
+    Attributes:
+        plan: The expected values from the inventory.
+        kubelets: Each kubelet's response to an unauthenticated request for /pods, without the body. The value is
+            `Connected` if the kubelet accepts the connection but does not respond.
+        programs: The services that each node's init system supervises.
+        optional: The names of the nodes that the inventory allows to be offline.
+
     """
 
     plan: Plan | Unavailable
@@ -112,14 +121,14 @@ class Observations:
         return frozenset(name for name in lost if isinstance(kubelets.get(name), TimedOut | Unreachable))
 
     def program(self, host: str, name: str) -> NodeService | None:
-        """Return a service of a node by its name; None if it was not seen."""
+        """Return the service `name` on the node `host`, or None if the snapshot does not have that service."""
         return next(
             (service for service in value_or(self.programs, {}).get(host, ()) if service.name == name), None
         )
 
 
 def get_ready_status(cluster_node: Node) -> str:
-    """Return the status of a node's condition Ready; `UNKNOWN` without one."""
+    """Return the status of a node's Ready condition, or `UNKNOWN` if the node has no such condition."""
     return next(
         (condition.status for condition in cluster_node.conditions if condition.type == "Ready"), UNKNOWN
     )

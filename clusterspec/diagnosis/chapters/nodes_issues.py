@@ -1,4 +1,9 @@
-"""Known causes of nodes that are powered off, NotReady, or different from the inventory."""
+"""Known causes of nodes that are powered off, NotReady, or different from the inventory.
+
+Each `KnownIssue` detects one cause in the evidence of a failed scenario: the values that its steps observed
+(`evidence.facts`), and the snapshots taken after the failure. A snapshot's `plan` holds the expected values from the
+inventory.
+"""
 
 from __future__ import annotations
 
@@ -82,7 +87,10 @@ def _are_kubelets_confirmed_stopped(snapshot: Observations) -> bool:
 
 
 def _only_workers_are_cordoned(snapshot: Observations) -> bool:
-    """A control-plane node may be cordoned on purpose, to keep workloads off it."""
+    """Return whether all cordoned nodes are workers.
+
+    A control-plane node may be cordoned on purpose, to keep workloads off it.
+    """
     cordoned = [node for node in value_or(snapshot.nodes, ()) if not node.schedulable]
     roles = ((f"node-role.kubernetes.io/{role}", "") for node in cordoned for role in node.roles)
     taints = (taint.rpartition(":")[0].split("=", 1) for node in cordoned for taint in node.taints)

@@ -1,4 +1,8 @@
-"""Registry mirrors, the registry cache, and the CronJobs for backups."""
+"""Collects a snapshot of registry mirrors, the registry cache and the backup CronJobs.
+
+Failure diagnosis takes this snapshot after a scenario fails. `COLLECTORS` maps each field of `Observations` to the
+function that reads it; a field that could not be read is `Unavailable`.
+"""
 
 from __future__ import annotations
 
@@ -23,12 +27,14 @@ _STORES = ("etcd", "vault")
 class Observations:
     """A snapshot of the platform services.
 
-    mirrored: the registries that the inventory lists as mirrored.
-    mirrors: the mirrors configured on each node.
-    registry: the workloads of the registry cache.
-    pods: the pods in all namespaces, unready pods first.
-    jobs: the backup CronJob for "etcd" and for "vault", or None if it does not exist.
-    at: the time of the snapshot, in UTC.
+    Attributes:
+        mirrored: The registries that the inventory lists as mirrored.
+        mirrors: The registry mirrors configured on each node, by node name.
+        registry: The workloads of the registry cache.
+        pods: The pods in all namespaces, unready pods first.
+        jobs: Maps "etcd" and "vault" to their backup CronJobs, or to None if the CronJob does not exist.
+        at: The time of the snapshot, in UTC.
+
     """
 
     mirrored: tuple[str, ...] | Unavailable

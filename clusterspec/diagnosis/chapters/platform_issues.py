@@ -1,4 +1,8 @@
-"""Known causes of failed image pulls and missing backups."""
+"""Known causes of failed image pulls and missing backups.
+
+Each `KnownIssue` detects one cause in the evidence of a failed scenario: the values that its steps observed
+(`evidence.facts`), and the snapshots taken after the failure.
+"""
 
 from __future__ import annotations
 
@@ -52,7 +56,7 @@ def _find_nodes_without_fallback(snapshot: Observations) -> list[str]:
 
 
 def _find_overdue_backups(snapshot: Observations) -> list[str]:
-    """Return the stores whose backup CronJob is missing, is suspended, or has not succeeded recently."""
+    """Return "etcd", "vault" or both if their backup CronJob is missing, suspended or overdue."""
     now, jobs = value_or(snapshot.at, None), value_or(snapshot.jobs, {}).items()
     return [
         name
@@ -68,14 +72,14 @@ def _find_overdue_backups(snapshot: Observations) -> list[str]:
 
 
 def _is_backup_unusable(evidence: Evidence) -> bool:
-    """A snapshot is empty, or could not be restored."""
+    """Return whether a backup is empty or could not be restored."""
     empty = any(not backup.size for backup in evidence.facts(Backup))
     has_no_data = any(revision.empty for revision in evidence.facts(Revision))
     return empty or has_no_data or bool(evidence.facts(NotRestored))
 
 
 def _is_schedule_too_infrequent(evidence: Evidence) -> bool:
-    """A CronJob that the scenario observed does not run within a day."""
+    """Return whether a CronJob that the scenario observed is not scheduled to run in the next 25 hours."""
     snapshot = evidence.snapshot(Observations)
     now = value_or(snapshot.at, None) if snapshot else None
     next_runs = [cron_job.next_run(now) for cron_job in evidence.facts(CronJob)] if now else []

@@ -1,4 +1,11 @@
-"""The path from the public internet to the cluster: the VPS, its proxy and name server, its route to the VIPs."""
+"""Collects a snapshot of the network path from the public internet to the cluster.
+
+A public VPS runs a name server and a proxy, and reaches the cluster's VIPs through a tailnet (a Tailscale VPN). A
+vantage point is a machine from which a probe is sent: the workstation, the VPS, or a host on the internet.
+
+Failure diagnosis takes this snapshot after a scenario fails. `COLLECTORS` maps each field of `Observations` to the
+function that reads it; a field that could not be read is `Unavailable`.
+"""
 
 from __future__ import annotations
 
@@ -29,13 +36,15 @@ _UNKNOWN_HOST = "unknown.invalid"
 class Observations:
     """A snapshot of the path from the public internet to the cluster.
 
-    ports: connection attempts from the internet to the services on the VPS.
-    unknown_sni: TLS handshakes with an unknown SNI, at the `VPS` and at the `INGRESS` VIP.
-    plain_http: the response of the VPS to a plain HTTP request for one of the cluster's websites.
-    tailnet: the tailnet address of the VPS, from the inventory.
-    route: the route from the VPS to the API VIP.
-    api: API health at the VIP.
-    exposed: connection attempts from the internet to each VIP, keyed by VIP name.
+    Attributes:
+        ports: The result of connecting from the internet to each service on the VPS.
+        unknown_sni: TLS handshakes for a hostname that nobody serves, keyed by target (`VPS` or `INGRESS`).
+        plain_http: The response of the VPS to a plain HTTP request for one of the cluster's websites.
+        tailnet: The tailnet address of the VPS, from the inventory.
+        route: The route from the VPS to the API VIP.
+        api: The health of the Kubernetes API at its VIP.
+        exposed: The result of connecting from the internet to each VIP, keyed by VIP name.
+
     """
 
     ports: Mapping[str, Connected | NetworkFailure] | Unavailable

@@ -1,4 +1,10 @@
-"""Known causes of websites that are unreachable from the internet, and of unintended public exposure."""
+"""Known causes of websites that are unreachable from the internet, and of unintended public exposure.
+
+Public traffic arrives at a VPS, whose proxy forwards it to the cluster through a tailnet (a Tailscale VPN).
+
+Each `KnownIssue` detects one cause in the evidence of a failed scenario: the values that its steps observed
+(`evidence.facts`), and the snapshots taken after the failure.
+"""
 
 from __future__ import annotations
 
@@ -51,12 +57,12 @@ def _is_tls_terminated_at_vps(evidence: Evidence) -> bool:
 
 
 def _is_http_forwarded(snapshot: Observations) -> bool:
-    """The VPS does not answer plain HTTP itself."""
+    """Return whether the VPS responds to plain HTTP with a status other than its own 404."""
     return isinstance(snapshot.plain_http, Response) and snapshot.plain_http.status != _NOT_FOUND
 
 
 def _is_vip_exposed(snapshot: Observations) -> bool:
-    """A VIP accepts connections from the public internet."""
+    """Return whether a VIP accepts connections from the public internet."""
     return any(isinstance(connection, Connected) for connection in value_or(snapshot.exposed, {}).values())
 
 
@@ -77,7 +83,7 @@ def _is_tls_broken_at_vps(evidence: Evidence) -> bool:
 
 
 def _is_certificate_expiring(evidence: Evidence) -> bool:
-    """A certificate that the VPS presented for its own websites expires soon."""
+    """Return whether a certificate that the VPS presented for its own websites expires soon."""
     snapshot = evidence.snapshot(certificates.Observations)
     times = [site.at for site in value_or(snapshot.websites, {}).values()] if snapshot else []
     return any(

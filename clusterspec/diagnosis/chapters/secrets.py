@@ -1,4 +1,8 @@
-"""Vault, secret stores, ExternalSecrets, SealedSecrets, the sealing keys and their operators."""
+"""Collects a snapshot of Vault, secret stores, ExternalSecrets, SealedSecrets and their operators.
+
+Failure diagnosis takes this snapshot after a scenario fails. `COLLECTORS` maps each field of `Observations` to the
+function that reads it; a field that could not be read is `Unavailable`.
+"""
 
 from __future__ import annotations
 
@@ -29,13 +33,16 @@ EXTERNAL_SECRETS, RELOADER, SEALED_SECRETS = "external-secrets", "reloader", sea
 class Observations:
     """A snapshot of secret management.
 
-    servers: the seal status of each Vault pod.
-    external_secrets, sealed: the ExternalSecrets and SealedSecrets, excluding those that scenarios created.
-    keys: the keys of the sealed-secrets controller.
-    pair: the sealing key pair from Terraform layer 00, which persists across rebuilds.
-    operators: the Deployments of External Secrets, sealed-secrets and Reloader.
-    at: the time of the snapshot, in UTC.
-    lacked: the missing Secrets and ConfigMaps that Vault pods waited for in the last hour.
+    Attributes:
+        servers: The seal status of each Vault pod, by pod name.
+        external_secrets: The ExternalSecrets, excluding those that scenarios created.
+        sealed: The SealedSecrets, excluding those that scenarios created.
+        keys: The keys with which the sealed-secrets controller decrypts SealedSecrets.
+        pair: The sealing certificate and key that the first Terraform stage (layer 00) keeps across cluster rebuilds.
+        operators: The Deployments of External Secrets, sealed-secrets and Reloader.
+        at: The time of the snapshot, in UTC.
+        lacked: The missing Secrets and ConfigMaps that Vault pods waited for in the last hour.
+
     """
 
     servers: Mapping[str, SealStatus | NetworkFailure] | Unavailable

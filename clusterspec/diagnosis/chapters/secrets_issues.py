@@ -1,4 +1,11 @@
-"""Known causes of missing, outdated or undecryptable secrets."""
+"""Known causes of missing, outdated or undecryptable secrets.
+
+Each `KnownIssue` detects one cause in the evidence of a failed scenario: the values that its steps observed
+(`evidence.facts`), and the snapshots taken after the failure.
+
+"Layer 00" is the first Terraform stage, whose resources survive a cluster rebuild. It holds the key pair with which
+SealedSecrets are encrypted (`snapshot.pair`).
+"""
 
 from __future__ import annotations
 
@@ -73,7 +80,7 @@ def _may_have_wrong_key_pair(snapshot: Observations) -> bool:
 
 
 def _has_extra_key_pair(snapshot: Observations) -> bool:
-    """The cluster has the key pair of layer 00 and others."""
+    """Return whether the cluster has further sealing key pairs besides the pair from layer 00."""
     pair, keys = (
         value_or(snapshot.pair, None),
         {key.certificate.public_key for key in value_or(snapshot.keys, ())},
@@ -82,7 +89,7 @@ def _has_extra_key_pair(snapshot: Observations) -> bool:
 
 
 def _is_certificate_expiring(snapshot: Observations) -> bool:
-    """The certificate of layer 00 expires within 30 days."""
+    """Return whether the sealing certificate from layer 00 expires within 30 days."""
     pair, now = value_or(snapshot.pair, None), value_or(snapshot.at, None)
     return pair is not None and now is not None and pair.certificate.not_after - now < _EXPIRING
 

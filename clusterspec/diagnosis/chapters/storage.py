@@ -1,4 +1,8 @@
-"""Snapshot of StorageClasses, PersistentVolumes, PVCs, and the workloads that provision and mount volumes."""
+"""Snapshot of StorageClasses, PersistentVolumes, PVCs, and the workloads that provision and mount volumes.
+
+Failure diagnosis takes this snapshot after a scenario fails. `COLLECTORS` maps each field of `Observations` to the
+function that reads it; a field that could not be read is `Unavailable`.
+"""
 
 from __future__ import annotations
 
@@ -14,7 +18,14 @@ from clusterspec.probes.cluster.storage import Claim, Deployment, StorageClass, 
 
 @dataclass(frozen=True, slots=True)
 class Observations:
-    """A snapshot of storage. `provisioners` are the workloads of the inventory's "storage" service."""
+    """A snapshot of the cluster's storage.
+
+    Attributes:
+        claims: The PVCs.
+        provisioners: The workloads of the inventory's "storage" service.
+        pending: The pods in the Pending phase.
+
+    """
 
     classes: tuple[StorageClass, ...] | Unavailable
     volumes: tuple[Volume, ...] | Unavailable
