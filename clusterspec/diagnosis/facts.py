@@ -39,15 +39,15 @@ T = TypeVar("T")
 JSON = Any
 """Dicts with string keys, lists, strings, numbers, booleans, None."""
 _ALLOWED_PACKAGES = ("probes", "inventory", "diagnosis", "health", "findings", "kube", "tracing")
-_FINDING = "probes.findings.Finding"
-_DEFECT = "health.model.Defect"
+_FINDING_TYPE_NAME = "probes.findings.Finding"
+_LEGACY_FINDING_TYPE_NAME = "health.model.Defect"
 """The type name under which earlier releases recorded analyzer findings."""
 _TYPE, _FIELDS = "type", "fields"
-_STORED = {"Observations": "Look", "Unavailable": "Unseen"}
+_STORED_CLASS_NAMES = {"Observations": "Look", "Unavailable": "Unseen"}
 """Maps class names in this package to the names used in run records, which remain available as aliases."""
 _MAX_DEPTH = 24
 """Values that are nested more deeply are encoded as text."""
-_AS_TEXT = (date, IPv4Address, IPv6Address, IPv4Network, IPv6Network, PurePath)
+_TYPES_ENCODED_AS_TEXT = (date, IPv4Address, IPv6Address, IPv4Network, IPv6Network, PurePath)
 
 
 def encode(value: object, depth: int = 0) -> JSON:  # noqa: C901, PLR0911 - one branch per type
@@ -63,7 +63,7 @@ def encode(value: object, depth: int = 0) -> JSON:  # noqa: C901, PLR0911 - one 
         case str():
             return str(value)  # xdist cannot serialize str subclasses such as `Ref`
         case Finding():
-            return {_TYPE: _FINDING, _FIELDS: codec.to_json(cause_of(value))}
+            return {_TYPE: _FINDING_TYPE_NAME, _FIELDS: codec.to_json(cause_of(value))}
         case bytes():
             digest = hashlib.sha256(value).hexdigest()
             return {_TYPE: "bytes", _FIELDS: {"length": len(value), "sha256": digest}}
@@ -75,7 +75,7 @@ def encode(value: object, depth: int = 0) -> JSON:  # noqa: C901, PLR0911 - one 
             return _tag_with_type(
                 type(value), {name: str(getattr(value, name)) for name in _CANNOT_OBSERVE_FIELDS}
             )
-        case _ if isinstance(value, _AS_TEXT):
+        case _ if isinstance(value, _TYPES_ENCODED_AS_TEXT):
             return str(value)
         case _:
             return _encode_container(value, child_depth)
@@ -111,7 +111,7 @@ def _encode_container(value: object, depth: int) -> JSON:
 def _tag_with_type(kind: type, fields: Mapping[str, JSON]) -> JSON:
     module, name = former.stored(kind.__module__), kind.__qualname__
     return {
-        _TYPE: f"{module}.{_STORED.get(name, name) if module.startswith('diagnosis.') else name}",
+        _TYPE: f"{module}.{_STORED_CLASS_NAMES.get(name, name) if module.startswith('diagnosis.') else name}",
         _FIELDS: fields,
     }
 
@@ -170,7 +170,7 @@ def _build_value(name: str, fields: dict[str, Any]) -> object | None:  # noqa: P
         if issubclass(kind, Finding):
             return finding_of(
                 _get_adapter(Cause).validate_python(
-                    _convert_legacy_defect(fields) if name == _DEFECT else fields
+                    _convert_legacy_defect(fields) if name == _LEGACY_FINDING_TYPE_NAME else fields
                 )
             )
         if issubclass(kind, Ref | Evidence):
@@ -193,7 +193,7 @@ def _get_adapter(kind: type) -> TypeAdapter[Any]:
 @cache
 def _resolve_type(name: str) -> type | None:
     """Return the class with this recorded name. A record can only import classes from the allowed packages."""
-    if name in {_FINDING, _DEFECT}:
+    if name in {_FINDING_TYPE_NAME, _LEGACY_FINDING_TYPE_NAME}:
         return Finding
     module, _, kind = name.rpartition(".")
     if module.partition(".")[0] not in _ALLOWED_PACKAGES:

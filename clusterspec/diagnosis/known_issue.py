@@ -26,7 +26,7 @@ ANY_SCENARIO = 3
 NONE = 4
 EACH = "*"
 """Placeholder in `KnownIssue.object` and `KnownIssue.host` for each value that `KnownIssue.finds` returns."""
-_KEY = re.compile(r"\{([\w.-]+)\}")
+_TEMPLATE_PLACEHOLDER = re.compile(r"\{([\w.-]+)\}")
 
 
 @dataclass(frozen=True, slots=True)
@@ -253,7 +253,7 @@ def define_issues(default_object: str, *issues: KnownIssue, inspection: str = ""
 
 def fill_template(pattern: str, settings: Mapping[str, str]) -> str:
     """Replace the inventory keys in braces with their values."""
-    return _KEY.sub(lambda key: settings.get(key[1]) or _get_default_value(key[1]), pattern)
+    return _TEMPLATE_PLACEHOLDER.sub(lambda key: settings.get(key[1]) or _get_default_value(key[1]), pattern)
 
 
 def _get_default_value(key: str) -> str:

@@ -26,7 +26,7 @@ from clusterspec.health.scheduling.pending_pods import UNSCHEDULABLE
 from clusterspec.health.workloads.stalled_rollouts import SCALED_TO_ZERO
 from clusterspec.probes.nameservers.search_list import WILDCARD_IN_SEARCH_LIST, WILDCARD_IN_ZONE
 
-_MISSING = (NOT_FOUND, KEY_NOT_FOUND)
+_NOT_FOUND_RULES = (NOT_FOUND, KEY_NOT_FOUND)
 
 
 @dataclass(frozen=True, slots=True)
@@ -108,7 +108,7 @@ SIGNATURES = (
     _match_workload_down("provisioner-down", "*provisioner", "*csi*controller"),
     _match_workload_down("registry-down", "registry", "harbor-*"),
     _match_workload_down("authentik-503", "keycloak", "authentik*"),
-    Signature("gitea-crashloop-10h", ("Secret",), namespace="gitea", rules=_MISSING),
+    Signature("gitea-crashloop-10h", ("Secret",), namespace="gitea", rules=_NOT_FOUND_RULES),
     # ssh: handshake failed: knownhosts: key mismatch
     Signature("git-host-key-changed", ("GitRepository",), says=("knownhosts: key", "host key mismatch")),
     # ssh: handshake failed: ssh: unable to authenticate, attempted methods [none publickey]
@@ -153,7 +153,7 @@ SIGNATURES = (
         rules=(IMAGE_PULL_BACK_OFF, INVALID_IMAGE_NAME),
         own_reasons=("ErrImagePull",),
     ),
-    Signature("workload-lacks-configuration", ("Secret", "ConfigMap"), rules=_MISSING),
+    Signature("workload-lacks-configuration", ("Secret", "ConfigMap"), rules=_NOT_FOUND_RULES),
     Signature("workload-not-ready", rules=(READINESS_PROBE_FAILED,)),
     Signature("workload-unschedulable", rules=(UNSCHEDULABLE,)),
 )

@@ -44,7 +44,7 @@ NODE_TIMEOUT_SECONDS = 12.0
 """Time limit of one command on a node or in a pod, in seconds; it includes `kubectl exec` on a busy machine."""
 _WORKER_COUNT = 24
 _TIMEOUT_PREFIX = "it took more than"
-_LISTED_WHOLE = ("daemonsets", "deployments", "ingresses", "nodes", "pods", "statefulsets")
+_CACHED_KINDS = ("daemonsets", "deployments", "ingresses", "nodes", "pods", "statefulsets")
 """Kinds that at least one category lists in full. Other requests for them are served from that cached list."""
 _PLACE_BY_FIELD = {
     ("control_plane", "vip"): "api-vip",
@@ -110,7 +110,7 @@ class _CachingApi(Api):
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self._once, self._cache = Once(), ListCache(only=_LISTED_WHOLE)
+        self._once, self._cache = Once(), ListCache(only=_CACHED_KINDS)
 
     def request(self, method: str, path: str, *, what: str, **options: Any) -> Any:
         send = partial(super().request, method, path, what=what, **options)
@@ -202,16 +202,16 @@ def snapshots(context: Context) -> Mapping[str, Any]:
 def _collect_snapshots(
     context: Context,
     categories: Mapping[str, tuple[type[Any], Mapping[str, Collector]]],
-    within: float = SECONDS,
+    timeout_seconds: float = SECONDS,
 ) -> Mapping[str, Any]:
-    timed_out = Unavailable(f"{_TIMEOUT_PREFIX} {within:g} s")
+    timed_out = Unavailable(f"{_TIMEOUT_PREFIX} {timeout_seconds:g} s")
     defaults = {
-        (chapter, name): timed_out for chapter, (_, collectors) in categories.items() for name in collectors
+        (category, name): timed_out for category, (_, collectors) in categories.items() for name in collectors
     }
     collected: dict[tuple[str, str], object] = {**defaults}
     pending: queue.SimpleQueue[tuple[tuple[str, str], Collector]] = queue.SimpleQueue()
-    for chapter, name in defaults:
-        pending.put(((chapter, name), categories[chapter][1][name]))
+    for category, name in defaults:
+        pending.put(((category, name), categories[category][1][name]))
 
     def work() -> None:
         with contextlib.suppress(queue.Empty):
@@ -223,21 +223,21 @@ def _collect_snapshots(
     workers = [threading.Thread(target=work, name="snapshot", daemon=True) for _ in range(_WORKER_COUNT)]
     for worker in workers:
         worker.start()
-    deadline = deadlines.Deadline(within)
+    deadline = deadlines.Deadline(timeout_seconds)
     for worker in workers:
         while worker.is_alive() and deadline.remaining:
             worker.join(deadline.remaining)
     at_deadline = dict(collected)
     return {
-        chapter: kind(**{name: at_deadline[chapter, name] for name in collectors})
-        for chapter, (kind, collectors) in categories.items()
+        category: kind(**{name: at_deadline[category, name] for name in collectors})
+        for category, (kind, collectors) in categories.items()
     }
 
 
 def _collect_field(key: tuple[str, str], collector: Collector, context: Context) -> object:
-    place = _PLACE_BY_FIELD.get(key)
-    if place and place in context.inventory.out_of_reach.places:
-        return Unavailable(f"out_of_reach.places lists {place}")
+    endpoint = _PLACE_BY_FIELD.get(key)
+    if endpoint and endpoint in context.inventory.out_of_reach.places:
+        return Unavailable(f"out_of_reach.places lists {endpoint}")
     return collector(context)
 
 

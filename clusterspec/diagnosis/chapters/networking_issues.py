@@ -56,13 +56,15 @@ def _are_pods_unreachable_from_api(snapshot: Observations) -> bool:
 
 def _list_node_services(evidence: Evidence) -> list[NodeService]:
     """Return the services of the powered-on nodes, from the snapshot and from the scenario's observations."""
-    machines = evidence.snapshot(nodes.Observations)
-    if machines is None:
+    node_snapshot = evidence.snapshot(nodes.Observations)
+    if node_snapshot is None:
         return [*evidence.facts(NodeService)]
     services_by_node = (
-        services for name, services in value_or(machines.programs, {}).items() if name not in machines.off
+        services
+        for name, services in value_or(node_snapshot.programs, {}).items()
+        if name not in node_snapshot.off
     )
-    observed = () if machines.off else evidence.facts(NodeService)
+    observed = () if node_snapshot.off else evidence.facts(NodeService)
     return [*observed, *(service for services in services_by_node for service in services)]
 
 

@@ -113,12 +113,14 @@ class Observations:
     def off(self) -> frozenset[str]:
         """The nodes that have stopped reporting and are unreachable. A node that reports NotReady is still on."""
         kubelets = value_or(self.kubelets, {})
-        lost = (
+        nodes_without_status = (
             cluster_node.name
             for cluster_node in value_or(self.nodes, ())
             if get_ready_status(cluster_node) == UNKNOWN
         )
-        return frozenset(name for name in lost if isinstance(kubelets.get(name), TimedOut | Unreachable))
+        return frozenset(
+            name for name in nodes_without_status if isinstance(kubelets.get(name), TimedOut | Unreachable)
+        )
 
     def program(self, host: str, name: str) -> NodeService | None:
         """Return the service `name` on the node `host`, or None if the snapshot does not have that service."""

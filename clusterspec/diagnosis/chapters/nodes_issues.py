@@ -70,7 +70,7 @@ def _find_ready_nodes_without_kubelet(snapshot: Observations) -> list[str]:
     """Return the Ready nodes whose kubelet is stopped, or refuses connections that other kubelets accept."""
     kubelets = value_or(snapshot.kubelets, {})
 
-    def is_gone(name: str) -> bool:
+    def is_kubelet_down(name: str) -> bool:
         if snapshot.program(name, "kubelet"):
             return _kubelet_is_stopped(snapshot, name)
         return isinstance(kubelets.get(name), Refused) and _can_reach_any_kubelet(snapshot)
@@ -78,7 +78,7 @@ def _find_ready_nodes_without_kubelet(snapshot: Observations) -> list[str]:
     return [
         node.name
         for node in value_or(snapshot.nodes, ())
-        if get_ready_status(node) == READY and is_gone(node.name)
+        if get_ready_status(node) == READY and is_kubelet_down(node.name)
     ]
 
 

@@ -20,7 +20,7 @@ from clusterspec.probes.nodes.mirrors import Mirror
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.together import map_concurrently
 
-_STORES = ("etcd", "vault")
+_BACKED_UP_STORES = ("etcd", "vault")
 
 
 @dataclass(frozen=True, slots=True)
@@ -67,7 +67,9 @@ def _list_pods(context: Context) -> tuple[Pod, ...]:
 
 def _read_backup_cron_jobs(context: Context) -> Mapping[str, CronJob | None]:
     backup_config = context.inventory.backups
-    return map_concurrently(lambda store: backups.cron_job(context.api(), *backup_config.job(store)), _STORES)
+    return map_concurrently(
+        lambda store: backups.cron_job(context.api(), *backup_config.job(store)), _BACKED_UP_STORES
+    )
 
 
 COLLECTORS: Mapping[str, Collector] = {

@@ -28,7 +28,7 @@ from clusterspec.probes.web.http import Response
 NAME_SERVER, PROXY, WEB = "name server", "proxy", "web"
 VPS, INGRESS = "VPS", "ingress"
 _PORTS = {NAME_SERVER: 53, PROXY: 443, WEB: 80}
-_DNS, _HTTPS = 53, 443
+_DNS_PORT, _HTTPS_PORT = 53, 443
 _UNKNOWN_HOST = "unknown.invalid"
 
 
@@ -74,9 +74,9 @@ def unknown_sni(context: Context) -> Mapping[str, Handshake | NetworkFailure]:
     vip = str(context.inventory.vips.ingress)
     return {
         VPS: tls.handshake(
-            internet, _get_vps_address(context), _HTTPS, _UNKNOWN_HOST, timeout=REQUEST_TIMEOUT_SECONDS
+            internet, _get_vps_address(context), _HTTPS_PORT, _UNKNOWN_HOST, timeout=REQUEST_TIMEOUT_SECONDS
         ),
-        INGRESS: tls.handshake(workstation, vip, _HTTPS, _UNKNOWN_HOST, timeout=REQUEST_TIMEOUT_SECONDS),
+        INGRESS: tls.handshake(workstation, vip, _HTTPS_PORT, _UNKNOWN_HOST, timeout=REQUEST_TIMEOUT_SECONDS),
     }
 
 
@@ -121,7 +121,11 @@ def _probe_api_health(context: Context) -> ApiHealth:
 
 def _probe_vips_from_internet(context: Context) -> Mapping[str, Connected | NetworkFailure]:
     vips, internet = context.inventory.vips, context.require_internet_vantage()
-    endpoints = {"api": (vips.api, API_PORT), "dns": (vips.dns, _DNS), "ingress": (vips.ingress, _HTTPS)}
+    endpoints = {
+        "api": (vips.api, API_PORT),
+        "dns": (vips.dns, _DNS_PORT),
+        "ingress": (vips.ingress, _HTTPS_PORT),
+    }
     return {
         name: tcp.connect(internet, str(vip), port, REQUEST_TIMEOUT_SECONDS)
         for name, (vip, port) in endpoints.items()

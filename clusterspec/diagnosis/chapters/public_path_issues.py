@@ -43,11 +43,13 @@ _FIRST_ERROR_STATUS, _NOT_FOUND = 400, 404
 
 def _is_tls_terminated_at_vps(evidence: Evidence) -> bool:
     """Return whether the VPS presents its default certificate for a website that works at the ingress VIP."""
-    path, snapshot = evidence.snapshot(Observations), evidence.snapshot(certificates.Observations)
-    if path is None or snapshot is None:
+    path_snapshot, snapshot = evidence.snapshot(Observations), evidence.snapshot(certificates.Observations)
+    if path_snapshot is None or snapshot is None:
         return False
-    unknown = value_or(path.unknown_sni, {})
-    if not isinstance(default_handshake := unknown.get(VPS), Handshake) or is_forwarded_to_ingress(unknown):
+    unknown_sni_handshakes = value_or(path_snapshot.unknown_sni, {})
+    if not isinstance(
+        default_handshake := unknown_sni_handshakes.get(VPS), Handshake
+    ) or is_forwarded_to_ingress(unknown_sni_handshakes):
         return False
     vps_handshakes = (site.at_vps for site in value_or(snapshot.websites, {}).values() if site.authorities)
     return any(
@@ -75,8 +77,13 @@ def _lacks_tailnet_route(snapshot: Observations) -> bool:
 
 def _is_tls_broken_at_vps(evidence: Evidence) -> bool:
     """Return whether the VPS accepts connections, but TLS fails there for all websites that work at the VIP."""
-    path, snapshot = evidence.snapshot(Observations), evidence.snapshot(certificates.Observations)
-    if path is None or snapshot is None or is_port_closed(path, PROXY) or _lacks_tailnet_route(path):
+    path_snapshot, snapshot = evidence.snapshot(Observations), evidence.snapshot(certificates.Observations)
+    if (
+        path_snapshot is None
+        or snapshot is None
+        or is_port_closed(path_snapshot, PROXY)
+        or _lacks_tailnet_route(path_snapshot)
+    ):
         return False
     trusted = [site for site in value_or(snapshot.websites, {}).values() if site.authorities]
     return bool(trusted) and all(isinstance(site.at_vps, Reset | TlsFailed | Truncated) for site in trusted)

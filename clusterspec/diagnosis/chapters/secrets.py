@@ -57,8 +57,8 @@ class Observations:
 
 
 def _read_seal_statuses(context: Context) -> Mapping[str, SealStatus | NetworkFailure]:
-    planned, namespace = context.inventory.vault, context.inventory.services["vault"].namespace
-    names = (f"{planned.workload}-{number}" for number in range(planned.servers))
+    vault_config, namespace = context.inventory.vault, context.inventory.services["vault"].namespace
+    names = (f"{vault_config.workload}-{number}" for number in range(vault_config.servers))
     return map_concurrently(partial(seal.status, context.api(), namespace), names)
 
 

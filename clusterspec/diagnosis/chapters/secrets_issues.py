@@ -29,7 +29,7 @@ from clusterspec.probes.secret_stores.seal import SealStatus
 from clusterspec.probes.secret_stores.secrets import Consumer, SecretDigests
 
 _YEAR = timedelta(hours=8760)
-_EXPIRING = timedelta(days=30)
+_EXPIRY_WARNING_PERIOD = timedelta(days=30)
 
 
 def _find_sealed_servers(snapshot: Observations) -> list[str]:
@@ -91,7 +91,7 @@ def _has_extra_key_pair(snapshot: Observations) -> bool:
 def _is_certificate_expiring(snapshot: Observations) -> bool:
     """Return whether the sealing certificate from layer 00 expires within 30 days."""
     pair, now = value_or(snapshot.pair, None), value_or(snapshot.at, None)
-    return pair is not None and now is not None and pair.certificate.not_after - now < _EXPIRING
+    return pair is not None and now is not None and pair.certificate.not_after - now < _EXPIRY_WARNING_PERIOD
 
 
 def _find_edited_secrets(evidence: Evidence) -> tuple[SecretDigests, ...]:
