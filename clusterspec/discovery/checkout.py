@@ -1,4 +1,8 @@
-"""Discover node settings that the Kubernetes API does not expose from the cluster's Git repository."""
+"""Read the cluster's Git repository for node settings that the Kubernetes API does not expose.
+
+`clusterspec init` drafts an inventory from the results. Each `Fact` proposes a value for one inventory key and says
+where the value was read.
+"""
 
 from __future__ import annotations
 
@@ -18,8 +22,13 @@ from clusterspec.repository.values import get
 def discover_repository(root: Path, within: IPv4Network) -> Iterator[Fact]:
     """Yield the nodes' registry mirrors and DNS resolvers, and the advertised route.
 
-    within: the smallest network with the load balancer addresses; a repository may describe several clusters.
-    Raises NotADirectoryError.
+    Raises NotADirectoryError if `root` is not a directory.
+
+    Args:
+        root: The directory of the Git checkout.
+        within: The smallest network that contains the cluster's load balancer addresses. Only routes that cover this
+            network are used, because a repository may describe several clusters.
+
     """
     yield Fact("repository.path", str(root.absolute()))
     repository = read(root)
@@ -32,7 +41,7 @@ def discover_repository(root: Path, within: IPv4Network) -> Iterator[Fact]:
 
 
 def _discover_resolvers(repository: Repository) -> Iterator[Fact]:
-    """The resolvers in Talos' machine configuration."""
+    """Yield the DNS resolvers from the Talos machine configuration."""
     for document in repository.documents:
         nameservers = [
             str(address) for address in get(document.body, "machine", "network", "nameservers", default=())

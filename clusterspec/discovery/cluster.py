@@ -1,4 +1,4 @@
-"""The input to discovery: a snapshot of the cluster's objects, and API server metadata."""
+"""Reads the cluster's objects and API server metadata, from which an inventory is then drafted."""
 
 from __future__ import annotations
 
@@ -41,7 +41,14 @@ KINDS: Mapping[str, Collection[str]] = {
 class Cluster:
     """A cluster snapshot with API server metadata.
 
-    groups: the served API groups, or None if unknown. secrets: each Secret's keys, by namespace and name.
+    Attributes:
+        snapshot: The Kubernetes objects that were read.
+        server: The URL of the API server.
+        version: The Kubernetes version of the API server.
+        identity: The UID of the kube-system namespace, which identifies the cluster; "" if it is not readable.
+        groups: The served API groups, or None if they are unknown.
+        secrets: The key names in each Secret, by the Secret's namespace and name.
+
     """
 
     snapshot: Objects

@@ -1,4 +1,8 @@
-"""Complete a small inventory from a draft. The user's values always take precedence."""
+"""Add discovered settings to an inventory file that the user has only partly filled in.
+
+The draft is the TOML text that `clusterspec init` generates from the cluster. The user's values always take
+precedence over the draft.
+"""
 
 from __future__ import annotations
 
@@ -26,11 +30,17 @@ _SUPERSEDED_BY: dict[KeyPath, KeyPath] = {
     ("credentials", "kubeconfig"): ("cluster", "kubeconfig"),
     ("nightly", "deadline"): ("nightly",),  # an installed timer depends on the current deadline
 }
-"""Drafted keys that would change the meaning of another key, if the user has set that one."""
+"""Maps a drafted key to a related key.
+
+If the user has set the related key, the drafted key is not added, because adding it would change the meaning of the
+user's setting.
+"""
 
 
 @dataclass(frozen=True, slots=True)
 class _Addition:
+    """A table or key to add: `insert` puts the TOML text `source` into the inventory at the key path `path`."""
+
     insert: Callable[[str, KeyPath, str], str]
     path: KeyPath
     source: str
@@ -43,7 +53,10 @@ def is_incomplete(inventory: Inventory) -> bool:
 
 
 def complete_inventory(text: str, draft: str, file: Path) -> tuple[str, list[str]]:
-    """Return a valid inventory's text with the draft's additions, and the drafted keys that conflict with it."""
+    """Merge the draft into the valid inventory `text`.
+
+    Return the merged text, and the drafted keys that were left out because they would make the inventory invalid.
+    """
     text = text.removesuffix("\n") + "\n"
     document = tomllib.loads(text)
     superseded = {
@@ -68,14 +81,17 @@ def complete_inventory(text: str, draft: str, file: Path) -> tuple[str, list[str
 
 
 def _find_additions(document: dict[str, Any], draft: str) -> Iterator[_Addition]:
-    """Each paragraph of a draft has at most one table."""
+    """Yield the tables and keys of the draft that the user's parsed inventory, `document`, lacks.
+
+    The draft is split at blank lines; each resulting paragraph has at most one table.
+    """
     for paragraph in re.findall(r"(?:.+\n)+", re.sub(r"(?m)^schema = .*\n", "", f"{draft}\n")):
         statements = list(parse_statements(paragraph))
         table = statements[0].table if statements else ()
         existing = value_at(document, table)
         if not table or existing is None:
             yield _Addition(add_table, table, paragraph)
-        # A credential has exactly one source, and a list of tables is one value.
+        # Never extend an existing credential, which allows only one source, or an existing list of tables.
         elif isinstance(existing, dict) and table[:-1] != ("credentials",):
             start = statements[0].end
             for statement in statements[1:]:

@@ -1,4 +1,8 @@
-"""Discover which Secrets hold the credentials that scenarios use. Only names and keys are recorded."""
+"""Discover which Secrets hold the credentials that scenarios use. Only names and keys are recorded.
+
+`clusterspec init` drafts an inventory from the results. Each `Fact` proposes a value for one inventory key and says
+where the value was read. The `known` argument holds the cluster's objects and the products detected among them.
+"""
 
 from __future__ import annotations
 
@@ -21,8 +25,12 @@ Reference = tuple[str, str, str]
 class CredentialSearch:
     """Search patterns for a credential. Patterns are regular expressions, best match first.
 
-    product: the product whose namespace is searched. variable: patterns for environment variables that come from a
-    Secret. secret: patterns for "NAME/KEY". used: consider only Secrets that the product's pods use.
+    Attributes:
+        product: The product whose namespace is searched.
+        variable: Patterns for the names of environment variables whose values come from a Secret.
+        secret: Patterns for a Secret's name and key, written as "NAME/KEY".
+        used: Whether to consider only Secrets that the product's pods use.
+
     """
 
     product: str
@@ -66,7 +74,7 @@ _USERNAME_KEYS = frozenset({"username", "admin-user"})
 
 
 def discover_credentials(known: DiscoveredCluster) -> Iterator[Fact]:
-    """The credentials that scenarios use."""
+    """Yield a Secret reference for each credential that is found, and non-default admin user names."""
     references = {
         name: reference
         for name, search in CREDENTIAL_SEARCHES.items()
@@ -106,7 +114,7 @@ def _discover_admin_name(
 
 
 def client_secret(known: DiscoveredCluster, name: str) -> Reference | None:
-    """Return where the client secret of an application is."""
+    """Return the namespace, name and key of the Secret with an application's OIDC client secret, or None."""
     return _find_credential(known, CredentialSearch(name, *CLIENT_SECRET))
 
 

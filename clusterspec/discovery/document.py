@@ -1,4 +1,8 @@
-"""Render a draft as TOML in schema order. Missing values become comments that say where to find them."""
+"""Render the inventory that `clusterspec init` drafts as TOML, in schema order.
+
+Each `Fact` is a discovered value for one inventory key. Missing values become comments that say where to find them.
+In this module, `hint` is the type annotation of a key in the inventory schema.
+"""
 
 from __future__ import annotations
 
@@ -44,7 +48,7 @@ PLACES: Mapping[str, str] = {
     "repository": "--repository=DIR",
     "vips.api": "the address in the kubeconfig is not a VIP",
 }
-"""Hints for values that were not discovered. Keys without a hint use their reference description."""
+"""Advice on where to find each value that was not discovered. Other keys use their schema description."""
 _MAX_LINE_LENGTH = 118
 _MAX_ALTERNATIVES = 20
 _HEADER = """\
@@ -58,7 +62,7 @@ class Document:
 
     def __init__(self, facts: Mapping[str, Fact], refused: Mapping[str, str]) -> None:
         self._facts = facts
-        self._refused = {key: one_line(reason) for key, reason in refused.items()}
+        self._validation_errors = {key: one_line(reason) for key, reason in refused.items()}
 
     def text(self) -> str:
         """Render all sections that can be discovered from a cluster."""
@@ -75,9 +79,9 @@ class Document:
         return "\n".join(lines)
 
     def _render_table_list(self, name: str) -> Iterator[str]:
-        """Yield a list of tables: the nodes, the pools."""
+        """Yield the lines of a TOML array of tables, such as [[nodes]] or [[pools]]."""
         if name not in self._facts:
-            yield from (f"# [[{name}]]: {self._refused.get(name, 'not found')}", "")
+            yield from (f"# [[{name}]]: {self._validation_errors.get(name, 'not found')}", "")
             return
         fact = self._facts[name]
         yield f"# From {fact.source}."
@@ -87,7 +91,7 @@ class Document:
             yield ""
 
     def _render_named_tables(self, section: str, hint: Any) -> Iterator[str]:
-        """Yield the tables of a section with free names, such as [services.vault]."""
+        """Yield the tables of a section whose table names the user chooses, such as [services.vault]."""
         table = get_args(unwrap_type(hint))[1]
         names = [key.split(".")[1] for key in self._facts if key.startswith(f"{section}.")]
         for name in dict.fromkeys(names):
@@ -99,8 +103,8 @@ class Document:
     def _render_table(self, place: str, hint: Any, *, required: bool) -> list[str]:
         """Render one table. An incomplete optional table is commented out entirely."""
         table, has_facts = unwrap_type(hint), any(key.startswith(f"{place}.") for key in self._facts)
-        if not has_facts and place in self._refused:
-            return [f"# [{place}]: {self._refused[place]}", ""]
+        if not has_facts and place in self._validation_errors:
+            return [f"# [{place}]: {self._validation_errors[place]}", ""]
         if not has_facts and not required:
             advice = PLACES.get(place)
             return [f"# [{place}]: not found. Where to look: {advice}.", ""] if advice else []
@@ -115,7 +119,7 @@ class Document:
             elif key.default is REQUIRED:
                 missing_keys.append(path)
                 lines.append(f"# {name} = …  # not found; {self._explain_missing(path, table)}")
-            elif path in PLACES or path in self._refused:
+            elif path in PLACES or path in self._validation_errors:
                 lines.append(f"# {name} = …  # not found; {self._explain_missing(path, table)}")
         lines += ["", *subtables]
         if missing_keys and not required:
@@ -125,8 +129,8 @@ class Document:
 
     def _explain_missing(self, path: str, table: type[Any]) -> str:
         name = path.rpartition(".")[2]
-        if path in self._refused:
-            return self._refused[path]
+        if path in self._validation_errors:
+            return self._validation_errors[path]
         return PLACES.get(path) or read_field_docs(table)[name]
 
 
@@ -141,7 +145,10 @@ def is_default(key: str, value: object) -> bool:
 
 
 def _render_key(name: str, fact: Fact) -> list[str]:
-    """Return a key with its value and its source; a long line gets the source above it. A guess is a comment."""
+    """Return the TOML lines that assign a value, with a comment that says where the value was read.
+
+    The comment goes above the assignment if one line would be too long. A guessed value is commented out.
+    """
     remarks = (
         fact.source,
         f"it could also be {join_with_and(list(fact.others), _MAX_ALTERNATIVES)}" if fact.others else "",

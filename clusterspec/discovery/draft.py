@@ -1,4 +1,8 @@
-"""Drafts an inventory: collects facts from all sources, and writes those that the loader accepts."""
+"""Drafts an inventory file from a running cluster, for `clusterspec init`.
+
+Discovery functions yield facts; a `Fact` proposes a value for one inventory key. This module runs those functions,
+chooses the most certain fact for each key, and renders the facts that pass inventory validation as TOML.
+"""
 
 from __future__ import annotations
 
@@ -71,10 +75,15 @@ _SNAPSHOT_FINDERS = (
 
 @dataclass(frozen=True, slots=True)
 class Sources:
-    """Where facts come from. Only the kubeconfig is needed.
+    """The inputs of discovery. The repository, Talos and VPS inputs are optional.
 
-    workstation: where requests start. path: where the inventory will be.
-    ssh: "user@host" of the VPS, and vps: the vantage point there.
+    Attributes:
+        workstation: Runs commands and sends requests from the local machine.
+        path: The path at which the inventory will be written.
+        repository: A checkout of the cluster's Git repository.
+        ssh: The SSH destination ("user@host") of the VPS in front of the cluster.
+        vps: Runs commands on that VPS.
+
     """
 
     kubeconfig: Path
@@ -90,10 +99,16 @@ class Sources:
 class Draft:
     """A drafted inventory and its summary.
 
-    missing: errors in the cluster access settings; the draft is valid if there are none. found, guessed: the number
-    of keys, and how many need review. notes: sources that could not be read. out_of_reach: endpoints and programs
-    that are unavailable on the workstation. unsupported: detected products that no table describes. incomplete:
-    partly discovered sections, which are commented out.
+    Attributes:
+        text: The inventory as TOML.
+        missing: Validation errors in the cluster access settings. The draft is valid if there are none.
+        found: The number of keys for which a value was discovered.
+        guessed: The number of those keys that the user should review.
+        notes: Messages about sources that could not be read.
+        out_of_reach: The endpoints and programs that are unavailable on the workstation.
+        unsupported: The detected products that no inventory table can describe.
+        incomplete: The sections that were only partly discovered, and are therefore commented out.
+
     """
 
     text: str
@@ -107,7 +122,7 @@ class Draft:
 
 
 def draft(sources: Sources) -> Draft:
-    """Draft an inventory, in about ten seconds; with a repository, a minute.
+    """Draft an inventory. This takes about ten seconds, or about a minute if a repository is read too.
 
     Raises:
         UserError: the kubeconfig is invalid.
@@ -163,7 +178,7 @@ def given(sources: Sources, cluster: Cluster) -> Iterator[Fact]:
 
 
 def _discover_access(path: Path) -> Iterator[Fact]:
-    """The files and the context behind a kubeconfig, which may be a copy in memory."""
+    """Yield the kubeconfig's context and original location. `path` itself may be an in-memory copy."""
     access = kubeconfig.load_context(path)
     yield Fact("cluster.context", access.context, "the kubeconfig")
     if len(access.files) == 1 and access.files[0].is_file():
@@ -217,7 +232,7 @@ def _run_task(task: DiscoveryTask) -> tuple[list[Fact], list[str]]:
 
 
 def render_draft(facts: Iterable[Fact], path: Path, notes: Iterable[str] = ()) -> Draft:
-    """Write the best fact of each key. A guess, and a value that the loader refuses, become comments."""
+    """Render the most certain fact for each key as TOML. Guessed and invalid values become comments."""
     chosen = {
         key: fact
         for key, fact in _choose_facts(facts).items()
@@ -313,5 +328,6 @@ def _read_example_footer(chosen: Mapping[str, Fact]) -> str:
     """Return the example inventory's text on capabilities and nightly runs, which cannot be discovered."""
     text = EXAMPLE.read_text(encoding="utf-8")
     rest = text[text.index("# Disruptive actions, such as") : text.index("\n# The layers of the checkout")]
-    # Only a DNS zone needs the long deadline. Without the table, users can append their own [nightly].
+    # The example's [nightly] table sets a long deadline, which only DNS scenarios need. Otherwise omit the table, so
+    # that users can append their own.
     return rest if any(_is_within(key, "dns") for key in chosen) else rest[: rest.index("\n[nightly]") + 1]

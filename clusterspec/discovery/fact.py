@@ -9,11 +9,18 @@ from typing import cast
 
 @dataclass(frozen=True, slots=True)
 class Fact:
-    """A candidate value for an inventory key. The most certain fact wins; on a tie, the first.
+    """A candidate value for an inventory key.
 
-    key: a dotted key such as "vips.dns", or a list of tables such as "nodes". value: the TOML value. source: where
-    the value was read, shown in the draft. guess: the value has no evidence and is commented out, so no scenario
-    checks it. assumed: the value was not observed but is likely enough to use. others: equally likely values.
+    If several facts have the same key, the most certain one is used; among equally certain facts, the first.
+
+    Attributes:
+        key: A dotted key such as "vips.dns", or the name of a list of tables such as "nodes".
+        value: The value to write as TOML.
+        source: A description of where the value was read, shown as a comment in the drafted inventory.
+        guess: Whether the value lacks evidence. A guess is commented out, so no scenario checks it.
+        assumed: Whether the value was not observed, but is likely enough to use.
+        others: Alternative values that are equally likely.
+
     """
 
     key: str
@@ -25,7 +32,7 @@ class Fact:
 
     @property
     def doubt(self) -> tuple[bool, bool]:
-        """Sorts the most certain fact first."""
+        """A sort key that puts observed values first, then assumed values, then guesses."""
         return self.guess, self.assumed
 
     @property

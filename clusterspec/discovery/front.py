@@ -1,4 +1,8 @@
-"""Discover the VPS in front of the cluster with one read-only SSH command."""
+"""Discover the VPS in front of the cluster with one read-only SSH command.
+
+`clusterspec init` drafts an inventory from the results. Each `Fact` proposes a value for one inventory key and says
+where the value was read.
+"""
 
 from __future__ import annotations
 
@@ -32,7 +36,13 @@ _TIMEOUT_SECONDS = 20.0
 
 
 def discover_vps(vps: Vantage, domain: str) -> Iterator[Fact]:
-    """The addresses and the services of the VPS. domain: the cluster's zone. Raises CannotObserve without ssh."""
+    """Yield the addresses and services of the VPS. Raises CannotObserve if the SSH command fails.
+
+    Args:
+        vps: Runs commands on the VPS.
+        domain: The cluster's DNS zone. Websites outside this zone count as hosted by the VPS itself.
+
+    """
     process = vps.run(["/bin/sh", "-c", SCRIPT], timeout=_TIMEOUT_SECONDS)
     if process.returncode:
         raise CannotObserve("the VPS", vps.name, str(process))
@@ -40,7 +50,7 @@ def discover_vps(vps: Vantage, domain: str) -> Iterator[Fact]:
 
 
 def read(text: str, domain: str) -> Iterator[Fact]:
-    """Read the output of the script."""
+    """Parse the output of `SCRIPT` into facts. `domain` is the cluster's DNS zone."""
     sections = _split_sections(text)
     yield Fact("vps.services", "systemd" if sections["init"] == ["systemd"] else "s6", "PID 1 on the VPS")
     addresses = [

@@ -1,4 +1,9 @@
-"""Discover Flux: the platform's GitRepository, the root Kustomization and the Git credentials."""
+"""Discover Flux: the platform's GitRepository, the root Kustomization and the Git credentials.
+
+`clusterspec init` drafts an inventory from the results. Each `Fact` proposes a value for one inventory key and says
+where the value was read. The `known` argument holds the cluster's objects and the products detected among them.
+`place` returns an object's namespace and name.
+"""
 
 from __future__ import annotations
 
@@ -15,7 +20,7 @@ _CREDENTIAL_NAMES = {"identity": "git-key", "known_hosts": "git-known-hosts", "p
 
 
 def discover_flux(known: DiscoveredCluster) -> Iterator[Fact]:
-    """The table [gitops], and the credentials for the repository."""
+    """Yield the `[gitops]` settings and the credentials for the Git repository."""
     roots = _find_roots(known)
     for root, repository in roots[:1]:
         source = f"the Kustomization {'/'.join(place(root))}, which no other creates"
@@ -32,7 +37,11 @@ def url(known: DiscoveredCluster) -> str:
 
 
 def _find_roots(known: DiscoveredCluster) -> list[tuple[JsonObject, JsonObject]]:
-    """Return the Kustomizations that no other creates, each with its GitRepository; the most likely one first."""
+    """Return each root Kustomization with its GitRepository.
+
+    A root is not managed by another Kustomization. Roots that manage themselves come first, because they are most
+    likely the platform's entry point.
+    """
     pairs = list[tuple[JsonObject, JsonObject]]()
     repositories = {place(repository): repository for repository in known.snapshot.all("GitRepository")}
     roots = filter(_is_root, known.snapshot.all("Kustomization"))

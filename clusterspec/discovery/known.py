@@ -1,4 +1,7 @@
-"""The shared input of the discovery functions: a cluster snapshot and the products detected in it."""
+"""The shared input of the discovery functions: a cluster snapshot and the products detected in it.
+
+Discovery drafts an inventory from a running cluster. A product is a recognised component, such as Vault or CoreDNS.
+"""
 
 from __future__ import annotations
 
@@ -46,7 +49,7 @@ class DiscoveredCluster:
         return self.cluster.published
 
     def settings(self, product: str, pattern: str) -> tuple[Setting, ...]:
-        """Return the settings of a product whose name, or its end, matches a regular expression."""
+        """Return a product's settings whose full name or name suffix matches a regular expression."""
         workload = self.products.get(product)
         return values(settings(self.cluster, workload), pattern) if workload else ()
 
@@ -61,11 +64,11 @@ class DiscoveredCluster:
         return hosts_of(self.cluster, workload) if workload else ()
 
     def setting(self, key: str, product: str, pattern: str) -> Iterator[Fact]:
-        """Yield a setting of a product as the value of a key."""
+        """Propose the product's first setting that matches `pattern` as the value of the inventory key `key`."""
         return first_of(key, ((setting.value, setting.source) for setting in self.settings(product, pattern)))
 
     def balancers(self, product: str) -> tuple[tuple[JsonObject, str], ...]:
-        """Return the load balancer's IPv4 addresses of a product, each with its Service."""
+        """Return a (Service, address) pair for each IPv4 load balancer address of a product."""
         workload = self.products.get(product)
         if workload is None:
             return ()

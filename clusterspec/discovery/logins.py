@@ -2,6 +2,10 @@
 
 The sources, best first, are the application's login redirect, its settings, and its typical configuration. No user
 signs in, and no secret is sent.
+
+`clusterspec init` drafts an inventory from the results. Each `Fact` proposes a value for one inventory key and says
+where the value was read. The `known` argument holds the cluster's objects and the products detected among them. A
+vantage point (`Vantage`) is the machine from which requests are sent.
 """
 
 from __future__ import annotations
@@ -36,7 +40,7 @@ _TIMEOUT = 5.0
 
 
 ConfiguredValues = Mapping[str, tuple[tuple[str, ...], str]]
-"""The values that an application's settings have for a key of the inventory, and their source."""
+"""Maps an inventory key to the values found in an application's settings, and to where they were read."""
 _NOTHING: tuple[tuple[str, ...], str] = ((), "")
 
 
@@ -44,8 +48,14 @@ _NOTHING: tuple[tuple[str, ...], str] = ((), "")
 class Login:
     """The start of an application's login flow.
 
-    client_id, login_start, redirect_uri, role: the application's typical values. said: the values in its settings.
-    started: the authorization request that it redirects to, or None if it did not respond.
+    Attributes:
+        client_id: The OIDC client ID that the application typically uses.
+        login_start: The URL at which the application typically starts an SSO login.
+        redirect_uri: The application's typical OIDC callback URL.
+        said: The values that are actually configured in the application's settings.
+        role: The role to request at login, if the application has one.
+        started: The authorization request that the application redirected to, or None if none was observed.
+
     """
 
     client_id: str
@@ -166,7 +176,7 @@ def _read_setting(
 def _start_login(
     known: DiscoveredCluster, application: Application, vantage: Vantage, login: Login
 ) -> Start | None:
-    """Return the request to which a login at the application redirects; None if it does not, or does not answer."""
+    """Start a login and return the authorization request, or None if the application does not redirect."""
     for roots in _list_ca_bundles(known):
         try:
             outcome = application.api.begin(Walker(vantage, roots, timeout=_TIMEOUT), login)
@@ -178,7 +188,7 @@ def _start_login(
 
 
 def _find_matrix_provider(known: DiscoveredCluster, vantage: Vantage, host: str) -> str:
-    """Return the provider that Synapse offers to its clients, without its prefix; "" if it offers none."""
+    """Return the provider that Synapse offers to its clients, without "oidc-"; "" if it offers none."""
     for roots in _list_ca_bundles(known):
         providers = list_sso_providers(Walker(vantage, roots, timeout=_TIMEOUT), host)
         if isinstance(providers, tuple) and providers:

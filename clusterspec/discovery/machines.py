@@ -1,6 +1,9 @@
 """Discover the node network and gateway, and with talosctl the DNS resolvers and registry mirrors.
 
 The output format follows Talos 1.9: `pkg/machinery/resources/network`, `cmd/talosctl/cmd/talos/output`.
+
+`clusterspec init` drafts an inventory from the results. Each `Fact` proposes a value for one inventory key and says
+where the value was read.
 """
 
 from __future__ import annotations
@@ -81,7 +84,7 @@ class Route:
 
 
 def discover_node_network(routes: Iterable[Route], node: str, source: str) -> Iterator[Fact]:
-    """The network of a node, its router and its interface."""
+    """Yield the network, default gateway and interface that a routing table gives for the address `node`."""
     ipv4_routes = tuple(route for route in routes if ":" not in route.target)
     for route in ipv4_routes:
         network = IPv4Network(route.target or "0.0.0.0/0", strict=False)

@@ -1,4 +1,9 @@
-"""Discover the cluster's DNS zone, name servers, SOA timers and certificate issuers."""
+"""Discover the cluster's DNS zone, name servers, SOA timers and certificate issuers.
+
+`clusterspec init` drafts an inventory from the results. Each `Fact` proposes a value for one inventory key and says
+where the value was read. The `known` argument holds the cluster's objects and the products detected among them.
+`place` returns an object's namespace and name.
+"""
 
 from __future__ import annotations
 
@@ -28,7 +33,7 @@ _STAGING = re.compile(r"staging|test", re.IGNORECASE)
 
 
 def zone(known: DiscoveredCluster) -> str:
-    """Return the zone of the cluster's host names; "" if nothing names it."""
+    """Return the DNS zone of the cluster's hostnames, or "" if it cannot be determined."""
     return next(_list_configured_zones(known), "") or _find_common_domain(known)
 
 
@@ -59,7 +64,7 @@ def _find_common_domain(known: DiscoveredCluster) -> str:
 
 
 def discover_zone(known: DiscoveredCluster, workstation: Vantage) -> Iterator[Fact]:
-    """The zone, its delegation, and the settings of its primary and of external-dns."""
+    """Yield the DNS zone, its delegation, and the settings of PowerDNS and external-dns."""
     name = zone(known)
     if not name:
         return
@@ -110,7 +115,7 @@ def discover_resolvers(known: DiscoveredCluster) -> Iterator[Fact]:
 
 
 def _list_dns_servers(known: DiscoveredCluster) -> tuple[str, ...]:
-    """Return the servers to ask: this machine's resolver, the cluster's, and the zone's primary."""
+    """Return the servers to query: this machine's resolvers, cert-manager's resolvers, and PowerDNS."""
     primary = (address for _, address in known.balancers("powerdns"))
     return tuple(dict.fromkeys((*_read_local_resolvers(), *resolvers(known), *primary)))
 
@@ -126,7 +131,7 @@ def _read_local_resolvers() -> Iterator[str]:
 
 @dataclass(frozen=True, slots=True)
 class ZoneLookup:
-    """Queries several name servers in order, and uses the first that returns records."""
+    """Queries name servers in order from the machine `vantage`, and uses the first that returns records."""
 
     vantage: Vantage
     servers: tuple[str, ...]
@@ -140,7 +145,7 @@ class ZoneLookup:
         return (), ""
 
     def timers(self, zone: str) -> Iterator[Fact]:
-        """The name servers of a zone, and the timers of its SOA record."""
+        """Yield the name servers of a zone, and the timers of its SOA record."""
         records, source = self.records(zone, "SOA")
         for record in records:
             fields = record.split()
@@ -151,7 +156,7 @@ class ZoneLookup:
             yield Fact("dns.nameservers", [nameserver.lower() for nameserver in records], source)
 
     def parent(self, zone: str) -> Iterator[Fact]:
-        """The zone above this one, and the address of one of its name servers."""
+        """Yield the parent zone, and the address of one of the parent zone's name servers."""
         parent_zone = zone.partition(".")[2]
         while "." in parent_zone:
             servers, source = self.records(parent_zone, "NS")
@@ -170,7 +175,7 @@ def _format_duration(seconds: int) -> str:
 
 
 def discover_certificates(known: DiscoveredCluster) -> Iterator[Fact]:
-    """The ClusterIssuer of the Ingresses, its ACME environment, and the internal CA."""
+    """Yield the ClusterIssuer of the Ingresses, its ACME environment, and the internal CA."""
     issuers = {place(issuer)[1]: part(issuer, "spec") for issuer in known.snapshot.all("ClusterIssuer")}
     referenced_issuers = [
         str(part(ingress, "metadata", "annotations").get("cert-manager.io/cluster-issuer", ""))
@@ -198,7 +203,10 @@ def _discover_acme(issuer: str, directory: str, alternatives: list[str]) -> Iter
 
 
 def _discover_ca_bundle(known: DiscoveredCluster) -> Iterator[Fact]:
-    """The ConfigMap with the roots that programs trust: trust-manager's, or one that several namespaces have."""
+    """Yield the ConfigMap that distributes trusted CA certificates.
+
+    A trust-manager Bundle identifies it. A ConfigMap with certificates that exists in several namespaces is a guess.
+    """
     for bundle in known.snapshot.all("Bundle"):
         if key := part(bundle, "spec", "target", "configMap").get("key"):
             yield Fact("internal_ca.bundle", place(bundle)[1], "the Bundle of trust-manager")
@@ -213,7 +221,7 @@ def _discover_ca_bundle(known: DiscoveredCluster) -> Iterator[Fact]:
 
 
 def find_ca_bundles(known: DiscoveredCluster) -> Iterator[tuple[str, str, str]]:
-    """Yield the ConfigMaps with root certificates: name, key and content, without Kubernetes' own."""
+    """Yield (name, key, content) for each ConfigMap entry with certificates, except in kube-root-ca.crt."""
     for configmap in known.snapshot.all("ConfigMap"):
         name, data = place(configmap)[1], part(configmap, "data")
         for key, text in data.items():

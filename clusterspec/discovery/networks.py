@@ -1,4 +1,9 @@
-"""Discover nodes, networks, VIPs and MetalLB address pools."""
+"""Discover nodes, networks, VIPs and MetalLB address pools.
+
+`clusterspec init` drafts an inventory from the results. Each `Fact` proposes a value for one inventory key and says
+where the value was read. The `known` argument holds the cluster's objects and the products detected among them.
+`place` returns an object's namespace and name.
+"""
 
 from __future__ import annotations
 
@@ -36,14 +41,14 @@ _SAFE_SYSCTLS = frozenset(
 _COMMON_PREFIX_LENGTHS = (24, 16, 12, 8)
 """Usual lengths of a network's prefix."""
 _OPTIONS = {"--cluster-cidr": "pod_network", "--service-cluster-ip-range": "service_network"}
-"""Options of the control plane's static pods."""
+"""Maps command-line flags of the control plane's static pods to keys of the inventory's `[cluster]` table."""
 _IPV4 = r'"?(?:[0-9a-fA-F:]+/\d+, ?)?(\d+\.[\d./]+)'
 """Captures an IPv4 CIDR, which may follow an IPv6 CIDR on a dual-stack cluster."""
 _PATTERNS = {
     "pod_network": re.compile(rf"(?:podSubnet|clusterCIDR|native-routing-cidr|pool-ipv4-cidr)\"?: {_IPV4}"),
     "service_network": re.compile(f"serviceSubnet: {_IPV4}"),
 }
-"""Settings of kubeadm, kube-proxy and Cilium."""
+"""Patterns that find each network in the ConfigMaps of kubeadm, kube-proxy and Cilium."""
 
 
 def addresses(known: DiscoveredCluster) -> tuple[str, ...]:
@@ -56,7 +61,7 @@ def _sort_nodes(known: DiscoveredCluster) -> list[JsonObject]:
 
 
 def nodes(known: DiscoveredCluster) -> Iterator[Fact]:
-    """The nodes, their roles and addresses, and what supervises their services."""
+    """Yield the nodes with their roles and addresses, and their service manager, sysctls and interface."""
     sorted_nodes = _sort_nodes(known)
     tables = [
         {
@@ -130,7 +135,7 @@ def pools(known: DiscoveredCluster) -> Iterator[Fact]:
 
 
 def vips(known: DiscoveredCluster) -> Iterator[Fact]:
-    """The virtual IP addresses, and the route that leads to them."""
+    """Yield the API, ingress and DNS VIPs, and a guess for the advertised route to them."""
     node_addresses = {address_of(node) for node in known.snapshot.all("Node")}
     api = urlsplit(known.cluster.server).hostname or ""
     kubeadm_config = known.cluster.configmap("kube-system", "kubeadm-config").get("ClusterConfiguration", "")
@@ -183,7 +188,7 @@ def _matches_pod_ips(known: DiscoveredCluster, fact: Fact) -> bool:
     try:
         network = IPv4Network(str(fact.value), strict=False)
     except ValueError:
-        return True  # the loader says what is wrong with it
+        return True  # inventory validation reports the malformed CIDR later
     return all(IPv4Address(address) in network for address in addresses)
 
 
@@ -221,7 +226,7 @@ def find_enclosing_network(addresses: Iterable[IPv4Address]) -> IPv4Network:
 
 
 def widen_to_common_prefix(network: IPv4Network) -> IPv4Network:
-    """Return the smallest network of a usual length that contains this one."""
+    """Widen a network to the nearest common prefix length: /24, /16, /12 or /8."""
     length = next(
         (prefix_length for prefix_length in _COMMON_PREFIX_LENGTHS if prefix_length <= network.prefixlen),
         network.prefixlen,
@@ -230,7 +235,7 @@ def widen_to_common_prefix(network: IPv4Network) -> IPv4Network:
 
 
 def _list_pool_bounds(known: DiscoveredCluster) -> Iterator[IPv4Address]:
-    """Yield the first and the last address of each part of MetalLB's pools."""
+    """Yield the first and the last address of each address range in MetalLB's pools."""
     for pool in known.snapshot.all("IPAddressPool"):
         for address_range in _list_ipv4_ranges(pool):
             first, _, last = address_range.partition("-")
@@ -241,7 +246,7 @@ def _list_pool_bounds(known: DiscoveredCluster) -> Iterator[IPv4Address]:
 
 
 def _list_ipv4_ranges(pool: JsonObject) -> list[str]:
-    """Return the IPv4 parts of a pool. MetalLB ignores the host bits of a network."""
+    """Return the IPv4 address ranges of a pool. MetalLB ignores the host bits of a network."""
     ipv4_ranges = list[str]()
     for address_range in part(pool, "spec").get("addresses") or ():
         first, dash, last = (word.strip() for word in str(address_range).partition("-"))

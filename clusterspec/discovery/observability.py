@@ -1,4 +1,9 @@
-"""Discover the Services for metrics, alerts, logs, traces and dashboards. Never enables test alerts."""
+"""Discover the Services for metrics, alerts, logs, traces and dashboards. Never enables test alerts.
+
+`clusterspec init` drafts an inventory from the results. Each `Fact` proposes a value for one inventory key and says
+where the value was read. The `known` argument holds the cluster's objects and the products detected among them.
+`place` returns an object's namespace and name.
+"""
 
 from __future__ import annotations
 
@@ -88,7 +93,7 @@ def _discover_liveness_alert(known: DiscoveredCluster, namespace: str) -> Iterat
 
 
 def discover_logs(known: DiscoveredCluster) -> Iterator[Fact]:
-    """The log store, and its collector."""
+    """Yield the `[logs]` settings for Loki or VictoriaLogs, and for the log collector DaemonSet."""
     loki = _find_endpoint(known, "loki")
     if (store := loki or _find_endpoint(known, "victoria-logs")) is None:
         return
@@ -153,7 +158,10 @@ def _list_product_names(workload: Workload) -> frozenset[str]:
 
 
 def _find_endpoint(known: DiscoveredCluster, product: str) -> _Endpoint | None:
-    """Return a product's Service: not a headless one, and that of a query frontend, if there is a choice."""
+    """Return the Service and port at which a product serves queries, or None.
+
+    Services with a cluster IP are preferred to headless ones, and then a query frontend to other components.
+    """
     endpoints = [
         _Endpoint(known, workload, service, port["port"])
         for workload in known.workloads

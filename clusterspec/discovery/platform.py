@@ -1,4 +1,9 @@
-"""Discover the platform's services: namespaces, hostnames and the settings that scenarios need."""
+"""Discover the platform's services: namespaces, hostnames and the settings that scenarios need.
+
+`clusterspec init` drafts an inventory from the results. Each `Fact` proposes a value for one inventory key and says
+where the value was read. The `known` argument holds the cluster's objects and the products detected among them.
+`place` returns an object's namespace and name.
+"""
 
 from __future__ import annotations
 
@@ -16,7 +21,7 @@ from clusterspec.probes.web import ingresses
 
 _DEFAULT_PODS = "app.kubernetes.io/name=ingress-nginx,app.kubernetes.io/component!=admission-webhook"
 _SNAPSHOTS: Mapping[str, str] = {"etcd": "etcdctl.*snapshot save", "vault": "raft snapshot save"}
-"""The command of the CronJob that takes the snapshots of each store."""
+"""Patterns for the commands that identify the backup CronJobs of etcd and Vault."""
 _METRICS_API = "metrics.k8s.io"
 _DAILY = re.compile(r"@(daily|midnight|hourly)|.*(\s+[*?]){3}")
 _WEBSITES: Mapping[str, str] = {"vectorim/element-web": "element", "firecrawl/firecrawl": "firecrawl"}
@@ -24,7 +29,7 @@ _WEBSITES: Mapping[str, str] = {"vectorim/element-web": "element", "firecrawl/fi
 
 
 def discover_services(known: DiscoveredCluster) -> Iterator[Fact]:
-    """The namespaces, host names and workloads of the services that were recognised."""
+    """Yield the namespaces, host names and workloads of the services that were recognised."""
     services = {
         "identity" if name in PROVIDERS else name: (name, workload)
         for name, workload in known.products.items()
@@ -48,7 +53,7 @@ def discover_services(known: DiscoveredCluster) -> Iterator[Fact]:
 
 
 def _discover_host(known: DiscoveredCluster, service: str) -> Iterator[Fact]:
-    # Clients reach the registry of Harbor through its core.
+    # Clients reach Harbor's registry through the harbor-core component, so use that component's host.
     product = "harbor" if service == "registry" and not known.host(service) else service
     if host := known.host(product):
         alternatives = (other for other in known.hosts(product) if other.count(".") == host.count("."))
@@ -87,7 +92,7 @@ def _find_test_websites(known: DiscoveredCluster) -> Iterator[tuple[Workload, st
     products = {(product.namespace, product.name) for product in known.products.values()}
     for workload in known.workloads:
         hosts = hosts_of(known.cluster, workload)
-        # The zone's own name may have the word too.
+        # Check only the first label of each hostname, because the cluster's domain may itself contain "test".
         words = (workload.name, workload.namespace, *(host.partition(".")[0] for host in hosts))
         if (
             hosts
@@ -98,7 +103,7 @@ def _find_test_websites(known: DiscoveredCluster) -> Iterator[tuple[Workload, st
 
 
 def discover_ingress(known: DiscoveredCluster) -> Iterator[Fact]:
-    """The ingress controller's class, replicas and pods."""
+    """Yield the ingress controller's class, replica count and pod selector."""
     classes = [ingresses.ingress_class(manifest) for manifest in known.snapshot.all("IngressClass")]
     likely = [ingress_class for ingress_class in classes if ingress_class.default] or classes
     yield from first_of(
@@ -124,7 +129,7 @@ def discover_storage(known: DiscoveredCluster) -> Iterator[Fact]:
 
 
 def discover_idle_workloads(known: DiscoveredCluster) -> Iterator[Fact]:
-    """The workloads that their owner, or the provider of the cluster, keeps at zero replicas."""
+    """Yield the workloads that are currently scaled to zero replicas."""
     idle = [
         f"{workload.namespace}/{workload.name}"
         for workload in known.workloads
@@ -135,7 +140,7 @@ def discover_idle_workloads(known: DiscoveredCluster) -> Iterator[Fact]:
 
 
 def discover_vault(known: DiscoveredCluster) -> Iterator[Fact]:
-    """Vault's servers, and the mount of its secrets."""
+    """Yield Vault's workload name, its replica count, and the mount path of its secrets engine."""
     if workload := known.products.get("vault"):
         yield Fact("vault.workload", workload.name, str(workload))
         yield Fact("vault.servers", _get_replicas(workload), str(workload))
@@ -145,7 +150,7 @@ def discover_vault(known: DiscoveredCluster) -> Iterator[Fact]:
 
 
 def discover_backups(known: DiscoveredCluster) -> Iterator[Fact]:
-    """The CronJobs that take snapshots every day."""
+    """Yield the CronJobs that back up etcd or Vault at least once a day."""
     for cron_job in known.snapshot.all("CronJob"):
         if not _DAILY.fullmatch(str(part(cron_job, "spec").get("schedule", "")).strip()):
             continue
@@ -158,14 +163,14 @@ def discover_backups(known: DiscoveredCluster) -> Iterator[Fact]:
 
 
 def discover_registry(known: DiscoveredCluster) -> Iterator[Fact]:
-    """The registries that the platform's registry caches, where its configuration names one."""
+    """Yield the upstream registry, if the platform's registry is configured as a pull-through cache."""
     for setting in known.settings("registry", r"proxy\.remoteurl|REGISTRY_PROXY_REMOTEURL"):
         host = setting.value.partition("://")[2].partition("/")[0].rpartition("@")[2]
         yield Fact("registry.mirrored", ["docker.io" if host.endswith("docker.io") else host], setting.source)
 
 
 def discover_probe(known: DiscoveredCluster) -> Iterator[Fact]:
-    """The DaemonSet that runs a shell on each node."""
+    """Yield the DaemonSet through which scenarios run commands on nodes: it sleeps in the host namespaces."""
     for workload in known.workloads:
         idle = re.search(r"\bsleep\b", _join_commands(workload.pod))
         uses_host_namespaces = workload.pod.get("hostPID") and workload.pod.get("hostNetwork")

@@ -1,6 +1,6 @@
-"""Detect the platform's products under any name and in any namespace.
+"""Detect which workloads run known products, such as Vault or CoreDNS, under any name or namespace.
 
-Labels weigh most, then images, then the workload's name.
+Each workload is scored against each product. Matching labels score highest, then images, then the workload's name.
 """
 
 from __future__ import annotations
@@ -16,7 +16,11 @@ from clusterspec.discovery.workloads import Workload
 class ProductSignature:
     """The traits that identify a product.
 
-    words: alternative sets of label values. images: image name suffixes. named: typical workload names.
+    Attributes:
+        words: Sets of label values. A workload matches if its labels include all values of any one set.
+        images: Suffixes of the product's image names.
+        named: Typical names of the product's workload.
+
     """
 
     words: tuple[frozenset[str], ...]

@@ -1,4 +1,8 @@
-"""Distinguish an identity provider's own hostname from the application hosts that it proxies."""
+"""Distinguish an identity provider's own hostname from the application hosts that it proxies.
+
+Several hosts can route to the provider's pods, but a drafted inventory needs the one that serves the login page.
+`Stranger` is an unauthenticated HTTP client; its `entrance` method finds where a URL sends users to log in.
+"""
 
 from __future__ import annotations
 
@@ -26,7 +30,14 @@ _ISSUER = re.compile(r"https://([\w.-]+)(?::\d+)?(?:/auth)?/(?:realms|applicatio
 def discover_provider_host(
     known: DiscoveredCluster, vantage: Vantage, targets: Collection[str]
 ) -> Fact | None:
-    """Return the provider's host, as a guess if ambiguous. `targets` are observed login redirect hosts."""
+    """Return the provider's host as an inventory value, marked as a guess if ambiguous; None if there is none.
+
+    Args:
+        known: The cluster's objects and the products detected among them.
+        vantage: The machine from which requests are sent.
+        targets: The hosts to which application logins were seen to redirect.
+
+    """
     hosts = [host for host in known.hosts(known.provider) if not _is_outpost_only(known, host)]
     if confirmed := [host for host in hosts if host in targets]:
         return Fact(KEY, confirmed[0], "logins lead there").tied_with(confirmed)
@@ -36,7 +47,7 @@ def discover_provider_host(
     )
     if confirmed := [host for host in hosts if host in redirects.values()]:
         return Fact(KEY, confirmed[0], "logins lead there").tied_with(confirmed)
-    # A host whose login leads elsewhere is an application's.
+    # A host that redirects to another host for login belongs to an application, not to the provider.
     hosts = [host for host in hosts if not redirects[host]]
     configured_hosts = {host: source for host, source in _find_configured_hosts(known) if host in hosts}
     for host, source in configured_hosts.items():
@@ -61,7 +72,7 @@ def _is_outpost_only(known: DiscoveredCluster, host: str) -> bool:
 
 
 def _find_configured_hosts(known: DiscoveredCluster) -> Iterator[tuple[str, str]]:
-    """Yield the hosts that settings give as the provider's, each with its source."""
+    """Yield each provider hostname that appears in workload settings, with where it was read."""
     for setting in known.settings(known.provider, _HOSTNAME_SETTINGS):
         yield re.split("[:/]", setting.value.rpartition("://")[2])[0], setting.source
     for workload in known.workloads:

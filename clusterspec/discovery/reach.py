@@ -1,6 +1,10 @@
-"""Detect endpoints and programs that the workstation lacks, so that scenarios do not fail over them.
+"""Detect the endpoints that the workstation cannot reach, and the programs that it does not have.
 
-Each endpoint is probed once, in parallel, in the same way as its scenarios would.
+`clusterspec init` lists them in the inventory's `[out_of_reach]` table, so that scenarios do not report them as
+cluster failures. A `Place` is the name of a group of endpoints, such as "etcd" or "kubelets". Each endpoint is probed
+once, in parallel, in the same way as scenarios access it.
+
+The `known` argument holds the cluster's objects and the products detected among them.
 """
 
 from __future__ import annotations
@@ -46,7 +50,7 @@ _SCP_STYLE = re.compile(r"([^/:]+):(?!//)")
 
 @dataclass(frozen=True, slots=True)
 class Workstation:
-    """The machine that will run the scenarios, and its credentials."""
+    """The machine that will run the scenarios, and its credentials. `vantage` runs commands on that machine."""
 
     vantage: Vantage
     kubeconfig: Path
@@ -122,7 +126,8 @@ def _list_probes(
     for name, (probe, addresses) in direct.items():
         yield name, partial(_can_reach_all, probe, addresses)
     if names := [place(node)[1] for node in nodes]:
-        # A single unresponsive kubelet is a cluster failure. RBAC for nodes/proxy says nothing about exec.
+        # One responding kubelet is enough: if others fail, the cluster is at fault. For "pods", HTTP 403 also counts,
+        # because a user without the nodes/proxy permission may still be allowed to exec into pods.
         yield "node-proxy", partial(_has_kubelet_status, workstation, names, {HTTPStatus.OK})
         yield "pods", partial(_has_kubelet_status, workstation, names, {HTTPStatus.OK, HTTPStatus.FORBIDDEN})
     if hosts := [name for name, host in known.published.items() if not host.is_wildcard][:_MAX_HOSTS]:
@@ -173,7 +178,11 @@ def git_server(url: str) -> tuple[str, int] | None:
 
 
 def discover_missing_programs(known: DiscoveredCluster, workstation: Workstation) -> Iterator[Fact]:
-    """Yield missing programs, including talosctl without access and Chromium without the browser extra."""
+    """Yield the programs that are not usable on the workstation.
+
+    talosctl also counts as missing if it reaches no node, and Chromium if the "browser" package extra is not
+    installed.
+    """
     probes: dict[Program, Callable[[], bool]] = {
         "certutil": partial(workstation.has, "certutil"),
         "chromium": lambda: (

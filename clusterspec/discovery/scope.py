@@ -17,10 +17,16 @@ T = TypeVar("T")
 def read_permitted_scope(
     take: Callable[[str], T], api: Api, config: Path, namespace: str, *, otherwise: str = ""
 ) -> tuple[T, list[str]]:
-    """Call `take` for a namespace ("" for all), and return its result with notes for the user.
+    """Read the cluster as far as the user is permitted to, and return the result with notes for the user.
 
-    `take` must list pods first, and raise CannotObserve if that is forbidden. Without cluster-wide access, the scope
-    falls back to the namespace `otherwise`, or else to the namespace of the kubeconfig context.
+    Args:
+        take: Reads the given namespace ("" for all). It must list pods first, and raise CannotObserve if that is
+            forbidden.
+        api: The Kubernetes API client.
+        config: The path of the kubeconfig.
+        namespace: The namespace that the user requested, or "" for all.
+        otherwise: The namespace to fall back to if cluster-wide access is forbidden. It defaults to the namespace of
+            the kubeconfig context.
 
     Raises:
         UserError: there is no such namespace, or the user may not see its pods.

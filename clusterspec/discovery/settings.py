@@ -1,7 +1,7 @@
-"""The settings of a workload as names and values, whatever their format.
+"""Read a workload's configuration as flat name-value pairs, for drafting an inventory.
 
-Sources are the environment, its arguments, the files of its ConfigMaps and the values of its HelmRelease. Secrets are
-not read.
+Settings come from the workload's environment variables, command-line arguments, ConfigMap files and HelmRelease
+values. Secrets are not read.
 """
 
 from __future__ import annotations
@@ -28,7 +28,15 @@ _LINE = re.compile(r"^\s*([\w.-]+)\s*=\s*(.*?)\s*$")
 
 @dataclass(frozen=True, slots=True)
 class Setting:
-    """One setting. name: "GITEA__oauth2_client__USERNAME", "--name", "oidc_providers.0.idp_id", "server.DOMAIN"."""
+    """One configuration value of a workload.
+
+    Attributes:
+        name: An environment variable, a flag, or a dotted path in a file. Examples are
+            "GITEA__oauth2_client__USERNAME", "--name", "oidc_providers.0.idp_id" and "server.DOMAIN".
+        value: The value as text.
+        source: A description of where the value was read.
+
+    """
 
     name: str
     value: str
@@ -41,7 +49,7 @@ def settings(cluster: Cluster, workload: Workload) -> tuple[Setting, ...]:
 
 
 def values(all_settings: tuple[Setting, ...], pattern: str) -> tuple[Setting, ...]:
-    """Return the settings whose whole name, or its end after a separator, matches a pattern."""
+    """Return the non-empty settings whose full name, or a suffix after ".", "_" or "-", matches a pattern."""
     regex = re.compile(rf"(^|.*[._-])(?:{pattern})", re.IGNORECASE)
     return tuple(setting for setting in all_settings if setting.value and regex.fullmatch(setting.name))
 
@@ -88,7 +96,7 @@ def _parse_config_file(file: str, text: str) -> Iterator[tuple[str, str]]:
     if file.endswith((".json", ".yaml", ".yml")):
         yield from _flatten(_parse_yaml(text))
         return
-    yield file, text.strip()  # a ConfigMap for an environment has one value for each key
+    yield file, text.strip()  # with envFrom, the key is a variable name and the text is its value
     yield from options(text)
     section = ""
     for line in text.splitlines():

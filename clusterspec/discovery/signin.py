@@ -2,6 +2,10 @@
 
 The sources, best first, are the login redirects of published hosts, URLs of those hosts in workload settings, and the
 only host with a discovery document at its root. No user signs in.
+
+`clusterspec init` drafts an inventory from the results. Each `Fact` proposes a value for one inventory key and says
+where the value was read. `Stranger` is an unauthenticated HTTP client, and an `Entrance` records where a website sent
+that client to log in.
 """
 
 from __future__ import annotations
@@ -30,7 +34,7 @@ _MAX_ISSUERS = 12
 
 
 def discover_sign_in(known: DiscoveredCluster, workstation: Vantage) -> Iterator[Fact]:
-    """Yield `[sign_in]`. Hosts are probed as in a test run, so that a run can confirm the draft."""
+    """Yield the `[sign_in]` settings. Hosts are probed as in a test run, so that a run gets the same results."""
     client = Stranger(workstation, None, frozenset(known.published), _TIMEOUT_SECONDS)
     login_pages = list(
         map_concurrently(
@@ -97,7 +101,7 @@ def _fetch_issuers(client: Stranger, candidates: Iterable[str]) -> dict[str, str
 
 
 def _issuer_of(document: object) -> str:
-    """Return the issuer that a document names, if it is served there; else ""."""
+    """Return a discovery document's issuer if it matches the URL that was queried, and "" otherwise."""
     if isinstance(document, Discovery) and document.issuer.rstrip("/") == document.asked.rstrip("/"):
         return document.issuer
     return ""

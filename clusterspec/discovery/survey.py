@@ -1,4 +1,8 @@
-"""The inventory of ``clusterspec check``: drafted without any credential, and with short timeouts."""
+"""Builds the in-memory inventory that ``clusterspec check`` discovers from the cluster.
+
+Unlike the inventory from ``clusterspec init``, it refers to no credentials in Secrets, and all its timeouts
+(`Inventory.patience`) are short. A `Fact` is a discovered value for one inventory key.
+"""
 
 from __future__ import annotations
 
@@ -19,7 +23,7 @@ from clusterspec.kube.objects import Objects
 from clusterspec.probes.cluster.kubeapi import Api
 
 _SHORT_TIMEOUT = Waiting(within=3.0, every=1.5)
-"""A check reports the current state, so it waits only for momentary conditions."""
+"""Poll every 1.5 s for at most 3 s: a check reports the current state and does not wait for recovery."""
 
 
 @dataclass(frozen=True, slots=True)

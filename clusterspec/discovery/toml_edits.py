@@ -66,13 +66,16 @@ def value_at(document: dict[str, Any], path: KeyPath) -> Any:
 
 
 def add_table(text: str, path: KeyPath, source: str) -> str:
-    """Add a table that the text lacks. source: its header, keys and comments."""
+    """Return `text` with a new table at `path`. `source` is the table's TOML: header, keys and comments."""
     value = value_at(tomllib.loads(source), path)
     return _extend_inline_table(text, list(parse_statements(text)), path, value) or f"{text}\n{source}"
 
 
 def add_key(text: str, path: KeyPath, source: str) -> str:
-    """Add a key to a table that the text has. source: any comment lines, then a one-line assignment."""
+    """Return `text` with a new key in an existing table.
+
+    `source` is the TOML to insert: optional comment lines, followed by a one-line assignment.
+    """
     statements, table = list(parse_statements(text)), path[:-1]
     if extended := _extend_inline_table(text, statements, path, tomllib.loads(source)[path[-1]]):
         return extended
@@ -81,7 +84,7 @@ def add_key(text: str, path: KeyPath, source: str) -> str:
             *comments, assignment = source.rstrip("\n").split("\n")
             dotted = ".".join((*table[len(sibling.table) :], assignment))
             return text[: sibling.end] + "\n".join((*comments, dotted, text[sibling.end :]))
-    return f"{text}\n[{'.'.join(table)}]\n{source}"  # so far only its subtables have headers
+    return f"{text}\n[{'.'.join(table)}]\n{source}"  # the table had no header, only subtables
 
 
 def _extend_inline_table(text: str, statements: Sequence[Statement], path: KeyPath, value: object) -> str:

@@ -1,4 +1,8 @@
-"""Detect products that the cluster runs but no inventory table can describe."""
+"""Detect products that the cluster runs but no inventory table can describe.
+
+`clusterspec init` lists these products at the end of the inventory that it drafts. The `known` argument holds the
+cluster's objects and the products detected among them.
+"""
 
 from __future__ import annotations
 
@@ -22,7 +26,7 @@ _ALTERNATIVES: Mapping[str, str] = {
     "[dns] describes only PowerDNS": "bind9 k8s_gateway knot technitium",
     "[[pools]] describes only MetalLB": "kube-vip-cloud-provider purelb",
 }
-"""Image names or labels of alternatives to supported products, by explanation."""
+"""Maps each explanation to the space-separated image names or label values of the products it applies to."""
 
 
 def describe_unsupported(known: DiscoveredCluster) -> Iterator[str]:

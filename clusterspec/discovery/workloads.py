@@ -18,8 +18,12 @@ _LABELS = ("app.kubernetes.io/name", "app.kubernetes.io/component", "app", "comp
 class Workload:
     """A Deployment, StatefulSet or DaemonSet.
 
-    words: the values of the identifying labels. images: names without registry and tag, such as "metallb/speaker".
-    labels: the pod labels. body: the full object.
+    Attributes:
+        words: The values of the labels that identify the application, such as `app.kubernetes.io/name`.
+        images: The image names without registry and tag, such as "metallb/speaker".
+        labels: The labels of the pod template.
+        body: The full Kubernetes object.
+
     """
 
     kind: str
@@ -60,7 +64,7 @@ def services_of(cluster: Cluster, workload: Workload) -> Iterator[JsonObject]:
     """Yield the Services whose selector matches the workload's pods."""
     for service in cluster.snapshot.all("Service", workload.namespace):
         selector = part(service, "spec", "selector")
-        # The label of a single pod of a StatefulSet is not in the template.
+        # A Service that selects one StatefulSet pod does not match, because the pod template lacks per-pod labels.
         if selector and all(workload.labels.get(key) == value for key, value in selector.items()):
             yield service
 
