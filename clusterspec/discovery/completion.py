@@ -124,8 +124,8 @@ def rewrite_file(file: Path, text: str) -> None:
     )
     raw = content.decode(encoding)
     newline = match[0] if (match := re.search(r"\r\n?|\n", raw)) else "\n"
-    mark = _BOM if raw.startswith(_BOM) else ""
-    atomic.write(file, (mark + text.replace("\n", newline)).encode(encoding), private=True)
+    byte_order_mark = _BOM if raw.startswith(_BOM) else ""
+    atomic.write(file, (byte_order_mark + text.replace("\n", newline)).encode(encoding), private=True)
     with contextlib.suppress(PermissionError):
         os.chown(file, status.st_uid, status.st_gid)
     file.chmod(status.st_mode)

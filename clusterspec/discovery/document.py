@@ -100,17 +100,17 @@ class Document:
             if key.startswith(f"{section}.") and key.count(".") == 1 and key.split(".")[1] not in names:
                 yield from (f"# [{key}]: not found. Where to look: {advice}.", "")
 
-    def _render_table(self, place: str, hint: Any, *, required: bool) -> list[str]:
+    def _render_table(self, table_path: str, hint: Any, *, required: bool) -> list[str]:
         """Render one table. An incomplete optional table is commented out entirely."""
-        table, has_facts = unwrap_type(hint), any(key.startswith(f"{place}.") for key in self._facts)
-        if not has_facts and place in self._validation_errors:
-            return [f"# [{place}]: {self._validation_errors[place]}", ""]
+        table, has_facts = unwrap_type(hint), any(key.startswith(f"{table_path}.") for key in self._facts)
+        if not has_facts and table_path in self._validation_errors:
+            return [f"# [{table_path}]: {self._validation_errors[table_path]}", ""]
         if not has_facts and not required:
-            advice = PLACES.get(place)
-            return [f"# [{place}]: not found. Where to look: {advice}.", ""] if advice else []
-        lines, subtables, missing_keys = [f"[{place}]"], list[str](), list[str]()
+            advice = PLACES.get(table_path)
+            return [f"# [{table_path}]: not found. Where to look: {advice}.", ""] if advice else []
+        lines, subtables, missing_keys = [f"[{table_path}]"], list[str](), list[str]()
         for name, key in keys(table).items():
-            path = f"{place}.{name}"
+            path = f"{table_path}.{name}"
             if is_table(key.hint) and path not in self._facts:
                 subtables += self._render_table(path, key.hint, required=False)
             elif path in self._facts:
@@ -136,9 +136,9 @@ class Document:
 
 def is_default(key: str, value: object) -> bool:
     """Return whether the value is the key's default."""
-    *place, name = key.split(".")
-    table = unwrap_type(hint_at(tuple(place)))
-    definition = keys(table)[name] if place else keys(Inventory)[name]
+    *table_path, name = key.split(".")
+    table = unwrap_type(hint_at(tuple(table_path)))
+    definition = keys(table)[name] if table_path else keys(Inventory)[name]
     if definition.default is REQUIRED or definition.default is None:
         return False
     return adapter(definition.hint).dump_python(definition.default, mode="json") == value

@@ -233,56 +233,58 @@ def _run_task(task: DiscoveryTask) -> tuple[list[Fact], list[str]]:
 
 def render_draft(facts: Iterable[Fact], path: Path, notes: Iterable[str] = ()) -> Draft:
     """Render the most certain fact for each key as TOML. Guessed and invalid values become comments."""
-    chosen = {
+    facts_by_key = {
         key: fact
         for key, fact in _choose_facts(facts).items()
         if fact.others or not is_default(key, fact.value)
     }
     discovered_sections = dict.fromkeys(
-        key.partition(".")[0] for key, fact in chosen.items() if not fact.guess
+        key.partition(".")[0] for key, fact in facts_by_key.items() if not fact.guess
     )
-    chosen |= {fact.key: fact for fact in _suggest_test_images(chosen)}
-    refused = dict[str, str]()
+    facts_by_key |= {fact.key: fact for fact in _suggest_test_images(facts_by_key)}
+    rejection_reasons = dict[str, str]()
     while True:
-        text = f"{Document(chosen, refused).text()}\n{_read_example_footer(chosen)}"
+        text = f"{Document(facts_by_key, rejection_reasons).text()}\n{_read_example_footer(facts_by_key)}"
         errors = _validate_draft(text, path)
         # Drop a whole table only if the error cannot be attributed to a single key.
-        blamed = {key: reason for key, reason in errors.items() if key in chosen} or {
+        rejected_keys = {key: reason for key, reason in errors.items() if key in facts_by_key} or {
             table: f"{key}: {reason}"
             for key, reason in errors.items()
-            if (table := _find_table_to_drop(key, reason, chosen))
+            if (table := _find_table_to_drop(key, reason, facts_by_key))
         }
-        if not blamed:
+        if not rejected_keys:
             missing = tuple(f"{key}: {reason}" for key, reason in errors.items())
-            guessed = sum(fact.needs_review for fact in chosen.values())
+            guessed = sum(fact.needs_review for fact in facts_by_key.values())
             unavailable = (
-                chosen[key].value for key in (reach.PLACES_KEY, reach.PROGRAMS_KEY) if key in chosen
+                facts_by_key[key].value
+                for key in (reach.PLACES_KEY, reach.PROGRAMS_KEY)
+                if key in facts_by_key
             )
             out_of_reach = tuple(name for value in unavailable for name in cast("list[str]", value))
             document = tomllib.loads(text)
             incomplete = tuple(section for section in discovered_sections if section not in document)
             return Draft(
-                text, missing, len(chosen), guessed, tuple(notes), out_of_reach, incomplete=incomplete
+                text, missing, len(facts_by_key), guessed, tuple(notes), out_of_reach, incomplete=incomplete
             )
-        refused |= blamed
-        chosen = {
+        rejection_reasons |= rejected_keys
+        facts_by_key = {
             key: fact
-            for key, fact in chosen.items()
-            if not any(_is_within(key, blamed_key) for blamed_key in blamed)
+            for key, fact in facts_by_key.items()
+            if not any(_is_within(key, rejected_key) for rejected_key in rejected_keys)
         }
 
 
 def _choose_facts(facts: Iterable[Fact]) -> dict[str, Fact]:
     """Choose the most certain fact for each key, and record ties as alternatives."""
-    chosen = dict[str, Fact]()
+    facts_by_key = dict[str, Fact]()
     for fact in sorted(facts, key=lambda candidate: candidate.doubt):
-        first = chosen.setdefault(fact.key, fact)
+        first = facts_by_key.setdefault(fact.key, fact)
         if first.doubt == fact.doubt:
-            chosen[fact.key] = first.tied_with([fact.value])
-    return chosen
+            facts_by_key[fact.key] = first.tied_with([fact.value])
+    return facts_by_key
 
 
-def _find_table_to_drop(key: str, reason: str, chosen: Iterable[str]) -> str:
+def _find_table_to_drop(key: str, reason: str, facts_by_key: Iterable[str]) -> str:
     """Return the optional table to drop to resolve an error: one that requires or contains the key."""
     words = key.partition("[")[0].split(".")
     enclosing = (".".join(words[:length]) for length in range(len(words), 0, -1))
@@ -291,7 +293,7 @@ def _find_table_to_drop(key: str, reason: str, chosen: Iterable[str]) -> str:
         (
             table
             for table in tables
-            if table != "cluster" and any(_is_within(chosen_key, table) for chosen_key in chosen)
+            if table != "cluster" and any(_is_within(chosen_key, table) for chosen_key in facts_by_key)
         ),
         "",
     )
@@ -310,11 +312,11 @@ def _validate_draft(text: str, path: Path) -> dict[str, str]:
     return {}
 
 
-def _suggest_test_images(chosen: Mapping[str, Fact]) -> Iterator[Fact]:
+def _suggest_test_images(facts_by_key: Mapping[str, Fact]) -> Iterator[Fact]:
     """Suggest the example inventory's test images whose registries are mirrored."""
-    if "registry.mirrored" in chosen:
+    if "registry.mirrored" in facts_by_key:
         images: list[str] = tomllib.loads(EXAMPLE.read_text(encoding="utf-8"))["registry"]["unseen"]
-        mirrored = cast("list[str]", chosen["registry.mirrored"].value)
+        mirrored = cast("list[str]", facts_by_key["registry.mirrored"].value)
         if mirrored_images := [image for image in images if image.partition("/")[0] in mirrored]:
             yield Fact(
                 "registry.unseen",
@@ -324,10 +326,14 @@ def _suggest_test_images(chosen: Mapping[str, Fact]) -> Iterator[Fact]:
             )
 
 
-def _read_example_footer(chosen: Mapping[str, Fact]) -> str:
+def _read_example_footer(facts_by_key: Mapping[str, Fact]) -> str:
     """Return the example inventory's text on capabilities and nightly runs, which cannot be discovered."""
     text = EXAMPLE.read_text(encoding="utf-8")
-    rest = text[text.index("# Disruptive actions, such as") : text.index("\n# The layers of the checkout")]
+    footer = text[text.index("# Disruptive actions, such as") : text.index("\n# The layers of the checkout")]
     # The example's [nightly] table sets a long deadline, which only DNS scenarios need. Otherwise omit the table, so
     # that users can append their own.
-    return rest if any(_is_within(key, "dns") for key in chosen) else rest[: rest.index("\n[nightly]") + 1]
+    return (
+        footer
+        if any(_is_within(key, "dns") for key in facts_by_key)
+        else footer[: footer.index("\n[nightly]") + 1]
+    )

@@ -14,23 +14,23 @@ from clusterspec.discovery.fact import Fact
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
 
-_MARK = "--clusterspec-"
+_SECTION_MARKER = "--clusterspec-"
 SCRIPT = f"""
 PATH=$PATH:/usr/sbin:/sbin
-echo {_MARK}init; cat /proc/1/comm
-echo {_MARK}addresses; ip -4 -o address
-echo {_MARK}listeners; ss -Hlntp
-echo {_MARK}units
+echo {_SECTION_MARKER}init; cat /proc/1/comm
+echo {_SECTION_MARKER}addresses; ip -4 -o address
+echo {_SECTION_MARKER}listeners; ss -Hlntp
+echo {_SECTION_MARKER}units
 for pid in $(ss -Hlntp | sed -n 's/.*pid=\\([0-9]*\\),.*/\\1/p' | sort -u); do
   echo "$pid" $(cat "/proc/$pid/cgroup")
 done
-echo {_MARK}sites; nginx -T 2>/dev/null | sed -n 's/^ *server_name *//p'
-echo {_MARK}metrics
+echo {_SECTION_MARKER}sites; nginx -T 2>/dev/null | sed -n 's/^ *server_name *//p'
+echo {_SECTION_MARKER}metrics
 sed -n 's/^ *webserver-port *= *//p' /etc/powerdns/pdns.conf /etc/pdns/pdns.conf 2>/dev/null
 true
 """
-_TAILNET = IPv4Network("100.64.0.0/10")
-_SITE = re.compile(r"^[a-z0-9-]+(\.[a-z0-9-]+)+$")
+_TAILSCALE_NETWORK = IPv4Network("100.64.0.0/10")
+_HOSTNAME_PATTERN = re.compile(r"^[a-z0-9-]+(\.[a-z0-9-]+)+$")
 _PORTS = {"name_server": 53, "proxy": 443}
 _TIMEOUT_SECONDS = 20.0
 
@@ -57,18 +57,25 @@ def read(text: str, domain: str) -> Iterator[Fact]:
         IPv4Address(match) for line in sections["addresses"] for match in re.findall(r"inet ([\d.]+)", line)
     ]
     for address in addresses:
-        if address in _TAILNET:
+        if address in _TAILSCALE_NETWORK:
             yield Fact("vantages.vps.tailnet_address", str(address), "the VPS network interfaces")
         elif address.is_global:
             yield Fact("vantages.vps.address", str(address), "the VPS network interfaces")
-    units = dict(line.split(" ", 1) for line in sections["units"] if " " in line)
+    cgroup_by_pid = dict(line.split(" ", 1) for line in sections["units"] if " " in line)
     for key, port in _PORTS.items():
         for line in sections["listeners"]:
-            owner = re.search(rf":{port}\s.*pid=(\d+)", line)
-            unit = re.search(r"/([^/\s]+)\.service", units.get(owner[1], "")) if owner else None
-            if unit:
-                yield Fact(f"vps.{key}", unit[1], f"the service that listens on port {port}")
-    names = {name for line in sections["sites"] for name in line.rstrip(";").split() if _SITE.match(name)}
+            pid_match = re.search(rf":{port}\s.*pid=(\d+)", line)
+            systemd_unit = (
+                re.search(r"/([^/\s]+)\.service", cgroup_by_pid.get(pid_match[1], "")) if pid_match else None
+            )
+            if systemd_unit:
+                yield Fact(f"vps.{key}", systemd_unit[1], f"the service that listens on port {port}")
+    names = {
+        name
+        for line in sections["sites"]
+        for name in line.rstrip(";").split()
+        if _HOSTNAME_PATTERN.match(name)
+    }
     if own_sites := sorted(name for name in names if not f".{name}".endswith(f".{domain}")):
         yield Fact("vps.own_sites", own_sites, "nginx' server names")
     for port in sections["metrics"][:1]:
@@ -77,7 +84,7 @@ def read(text: str, domain: str) -> Iterator[Fact]:
 
 def _split_sections(text: str) -> Mapping[str, list[str]]:
     sections = dict[str, list[str]]()
-    for section in text.split(_MARK)[1:]:
+    for section in text.split(_SECTION_MARKER)[1:]:
         name, *lines = section.splitlines()
         sections[name] = [line.strip() for line in lines if line.strip()]
     return sections

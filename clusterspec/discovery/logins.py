@@ -33,15 +33,15 @@ from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
 
-_SCOPES = ("openid", "email", "profile")
+_DEFAULT_SCOPES = ("openid", "email", "profile")
 """The scopes to suggest if an application's own cannot be discovered."""
 _REALM = re.compile(r"/realms/[^/\s\"']+")
-_TIMEOUT = 5.0
+_TIMEOUT_SECONDS = 5.0
 
 
 ConfiguredValues = Mapping[str, tuple[tuple[str, ...], str]]
 """Maps an inventory key to the values found in an application's settings, and to where they were read."""
-_NOTHING: tuple[tuple[str, ...], str] = ((), "")
+_NOT_CONFIGURED: tuple[tuple[str, ...], str] = ((), "")
 
 
 @dataclass(frozen=True, slots=True)
@@ -123,15 +123,15 @@ def _inspect_login(known: DiscoveredCluster, name: str, vantage: Vantage) -> Log
     """Return how a login at an application begins; None if nothing shows that it uses an identity provider."""
     application, host = APPLICATIONS[name], known.host(name)
     configured = {key: _read_setting(known, application, key) for key in application.sign_in.settings}
-    source = next(iter(configured.get("source", _NOTHING)[0]), "")
-    if name == "matrix" and not source:
-        source = _find_matrix_provider(known, vantage, host)
-    if "{source}" in application.sign_in.start and not source:
+    auth_source_name = next(iter(configured.get("source", _NOT_CONFIGURED)[0]), "")
+    if name == "matrix" and not auth_source_name:
+        auth_source_name = _find_matrix_provider(known, vantage, host)
+    if "{source}" in application.sign_in.start and not auth_source_name:
         return None
     if not client_secret(known, name) and not any(values for values, _ in configured.values()):
         return None
     start, redirect_uri = (
-        f"https://{host}{path.format(source=source)}"
+        f"https://{host}{path.format(source=auth_source_name)}"
         for path in (application.sign_in.start, application.sign_in.back)
     )
     login = Login(name, start, redirect_uri, configured)
@@ -157,7 +157,7 @@ def _discover_relying_party(
     yield Fact(f"{key}.client_id", name, default_source, guess=True)
     yield Fact(f"{key}.login_start", login.login_start, default_source, assumed=login.started is None)
     yield Fact(f"{key}.redirect_uri", login.redirect_uri, default_source, assumed=True)
-    yield Fact(f"{key}.scopes", list(_SCOPES), default_source, guess=True)
+    yield Fact(f"{key}.scopes", list(_DEFAULT_SCOPES), default_source, guess=True)
     yield Fact(f"{key}.username_claim", application.sign_in.username_claim, default_source, guess=True)
 
 
@@ -177,9 +177,9 @@ def _start_login(
     known: DiscoveredCluster, application: Application, vantage: Vantage, login: Login
 ) -> Start | None:
     """Start a login and return the authorization request, or None if the application does not redirect."""
-    for roots in _list_ca_bundles(known):
+    for ca_bundle in _list_ca_bundles(known):
         try:
-            outcome = application.api.begin(Walker(vantage, roots, timeout=_TIMEOUT), login)
+            outcome = application.api.begin(Walker(vantage, ca_bundle, timeout=_TIMEOUT_SECONDS), login)
         except CannotObserve:
             return None
         if isinstance(outcome, Start):
@@ -189,8 +189,8 @@ def _start_login(
 
 def _find_matrix_provider(known: DiscoveredCluster, vantage: Vantage, host: str) -> str:
     """Return the provider that Synapse offers to its clients, without "oidc-"; "" if it offers none."""
-    for roots in _list_ca_bundles(known):
-        providers = list_sso_providers(Walker(vantage, roots, timeout=_TIMEOUT), host)
+    for ca_bundle in _list_ca_bundles(known):
+        providers = list_sso_providers(Walker(vantage, ca_bundle, timeout=_TIMEOUT_SECONDS), host)
         if isinstance(providers, tuple) and providers:
             return providers[0].removeprefix("oidc-")
     return ""

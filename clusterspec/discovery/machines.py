@@ -22,15 +22,15 @@ from clusterspec.jsonobjects import JsonObject, part, require_object_list
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
 
-_MIRRORS = "/etc/cri/conf.d/hosts"
-_TIMEOUT = 10.0
-_REGISTRY = re.compile(r"^[a-z0-9-]+(\.[a-z0-9-]+)+$")
+_MIRROR_CONFIG_DIR = "/etc/cri/conf.d/hosts"
+_TIMEOUT_SECONDS = 10.0
+_REGISTRY_HOSTNAME = re.compile(r"^[a-z0-9-]+(\.[a-z0-9-]+)+$")
 
 
 def discover_local_network(workstation: Vantage, node: str) -> Iterator[Fact]:
     """Yield the node network and gateway, if this machine shares a network with the address `node`."""
     try:
-        process = workstation.run(["ip", "-4", "-json", "route"], timeout=_TIMEOUT)
+        process = workstation.run(["ip", "-4", "-json", "route"], timeout=_TIMEOUT_SECONDS)
     except CannotObserve:  # not every workstation has iproute2
         return
     routes = [
@@ -68,10 +68,10 @@ def discover_talos_settings(workstation: Vantage, talosconfig: Path, node: str) 
         for spec in specs
     ]
     yield from discover_node_network(routes, node, source)
-    listing = _run_talosctl(workstation, talosconfig, node, "list", _MIRRORS)
+    listing = _run_talosctl(workstation, talosconfig, node, "list", _MIRROR_CONFIG_DIR)
     names = (line.split()[-1] for line in listing.splitlines() if line.split())
-    if registries := sorted(name for name in names if _REGISTRY.match(name)):
-        yield Fact("registry.mirrored", registries, f"{_MIRRORS}, {source}")
+    if registries := sorted(name for name in names if _REGISTRY_HOSTNAME.match(name)):
+        yield Fact("registry.mirrored", registries, f"{_MIRROR_CONFIG_DIR}, {source}")
 
 
 @dataclass(frozen=True, slots=True)
@@ -121,7 +121,7 @@ def parse_json_stream(text: str) -> list[JsonObject]:
 
 def _run_talosctl(workstation: Vantage, talosconfig: Path, node: str, *arguments: str) -> str:
     command = ("talosctl", f"--talosconfig={talosconfig}", f"--nodes={node}", *arguments)
-    process = workstation.run(command, timeout=_TIMEOUT)
+    process = workstation.run(command, timeout=_TIMEOUT_SECONDS)
     if process.returncode:
         raise CannotObserve(f"the settings of {node}", workstation.name, str(process))
     return process.stdout

@@ -24,7 +24,7 @@ from clusterspec.probes.nameservers.dns import Answer
 from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
 
-_TIMEOUT = 2.0
+_TIMEOUT_SECONDS = 2.0
 _API_PORT = 8081
 """The port of PowerDNS' API."""
 _REFRESH, _RETRY = 3, 4
@@ -71,7 +71,8 @@ def discover_zone(known: DiscoveredCluster, workstation: Vantage) -> Iterator[Fa
     source = "external-dns, cert-manager's solvers or the published hosts"
     yield Fact("cluster.domain", name, source).tied_with(_list_configured_zones(known))
     servers = map_concurrently(
-        lambda server: dns.query(workstation, server, name, "SOA", timeout=_TIMEOUT), _list_dns_servers(known)
+        lambda server: dns.query(workstation, server, name, "SOA", timeout=_TIMEOUT_SECONDS),
+        _list_dns_servers(known),
     )
     lookup = ZoneLookup(
         workstation, tuple(server for server, answer in servers.items() if isinstance(answer, Answer))
@@ -139,7 +140,7 @@ class ZoneLookup:
     def records(self, name: str, kind: str) -> tuple[tuple[str, ...], str]:
         """Return a name's record values, without trailing dots, and a description of their source."""
         for server in self.servers:
-            response = dns.query(self.vantage, server, name, kind, timeout=_TIMEOUT)
+            response = dns.query(self.vantage, server, name, kind, timeout=_TIMEOUT_SECONDS)
             if isinstance(response, Answer) and (data := response.data(kind)):
                 return tuple(value.rstrip(".") for value in data), f"the {kind} record of {name}, by {server}"
         return (), ""
@@ -181,11 +182,13 @@ def discover_certificates(known: DiscoveredCluster) -> Iterator[Fact]:
         str(part(ingress, "metadata", "annotations").get("cert-manager.io/cluster-issuer", ""))
         for ingress in known.snapshot.all("Ingress")
     ]
-    public = [name for name, spec in issuers.items() if part(spec, "acme").get("server")]
-    if public:
-        name = max(public, key=referenced_issuers.count)
+    acme_issuers = [name for name, spec in issuers.items() if part(spec, "acme").get("server")]
+    if acme_issuers:
+        name = max(acme_issuers, key=referenced_issuers.count)
         alternatives = [
-            other for other in public if referenced_issuers.count(other) == referenced_issuers.count(name)
+            other
+            for other in acme_issuers
+            if referenced_issuers.count(other) == referenced_issuers.count(name)
         ]
         yield from _discover_acme(name, str(part(issuers[name], "acme")["server"]), alternatives)
     for name, spec in issuers.items():

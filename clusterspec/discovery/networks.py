@@ -40,11 +40,11 @@ _SAFE_SYSCTLS = frozenset(
 """The sysctls that every kubelet allows."""
 _COMMON_PREFIX_LENGTHS = (24, 16, 12, 8)
 """Usual lengths of a network's prefix."""
-_OPTIONS = {"--cluster-cidr": "pod_network", "--service-cluster-ip-range": "service_network"}
+_KEY_BY_FLAG = {"--cluster-cidr": "pod_network", "--service-cluster-ip-range": "service_network"}
 """Maps command-line flags of the control plane's static pods to keys of the inventory's `[cluster]` table."""
 _IPV4 = r'"?(?:[0-9a-fA-F:]+/\d+, ?)?(\d+\.[\d./]+)'
 """Captures an IPv4 CIDR, which may follow an IPv6 CIDR on a dual-stack cluster."""
-_PATTERNS = {
+_NETWORK_PATTERNS = {
     "pod_network": re.compile(rf"(?:podSubnet|clusterCIDR|native-routing-cidr|pool-ipv4-cidr)\"?: {_IPV4}"),
     "service_network": re.compile(f"serviceSubnet: {_IPV4}"),
 }
@@ -167,9 +167,11 @@ def ranges(known: DiscoveredCluster) -> Iterator[Fact]:
     The pod network is not inferred from per-node CIDRs, because capacity checks would then rely on a guess.
     """
     cluster = known.cluster
-    machines = [IPv4Address(address_of(node)) for node in cluster.snapshot.all("Node") if address_of(node)]
-    if machines:
-        lan = widen_to_common_prefix(find_enclosing_network([*machines, *_list_pool_bounds(known)]))
+    node_addresses = [
+        IPv4Address(address_of(node)) for node in cluster.snapshot.all("Node") if address_of(node)
+    ]
+    if node_addresses:
+        lan = widen_to_common_prefix(find_enclosing_network([*node_addresses, *_list_pool_bounds(known)]))
         yield Fact("cluster.node_network", str(lan), "a usual network with all nodes and pools", guess=True)
     yield from (fact for fact in _discover_configured_networks(known) if _matches_pod_ips(known, fact))
     for service_cidr in cluster.snapshot.all("ServiceCIDR"):
@@ -201,12 +203,12 @@ def _discover_configured_networks(known: DiscoveredCluster) -> Iterator[Fact]:
             for word in container.get("command") or ()
         )
         for option, _, value in (word.partition("=") for word in words):
-            if option in _OPTIONS:
+            if option in _KEY_BY_FLAG:
                 for cidr in value.split(","):
-                    yield from _make_network_fact(_OPTIONS[option], cidr, f"{option} of {place(pod)[1]}")
+                    yield from _make_network_fact(_KEY_BY_FLAG[option], cidr, f"{option} of {place(pod)[1]}")
     for configmap in known.snapshot.all("ConfigMap", "kube-system"):
         text = "\n".join(f"{key}: {value}" for key, value in part(configmap, "data").items())
-        for key, pattern in _PATTERNS.items():
+        for key, pattern in _NETWORK_PATTERNS.items():
             for cidr in pattern.findall(text):
                 yield from _make_network_fact(key, cidr, f"the ConfigMap {'/'.join(place(configmap))}")
 
@@ -251,8 +253,8 @@ def _list_ipv4_ranges(pool: JsonObject) -> list[str]:
     for address_range in part(pool, "spec").get("addresses") or ():
         first, dash, last = (word.strip() for word in str(address_range).partition("-"))
         with suppress(ValueError):  # IPv6
-            ends = f"{IPv4Address(first)}-{IPv4Address(last)}" if dash else ""
-            ipv4_ranges.append(ends or str(IPv4Network(first, strict=False)))
+            explicit_range = f"{IPv4Address(first)}-{IPv4Address(last)}" if dash else ""
+            ipv4_ranges.append(explicit_range or str(IPv4Network(first, strict=False)))
     return ipv4_ranges
 
 

@@ -18,7 +18,7 @@ from clusterspec.discovery.workloads import Workload, services_of
 from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube.fields import place
 
-_PORTS: Mapping[str, tuple[int, ...]] = {
+_QUERY_PORTS: Mapping[str, tuple[int, ...]] = {
     "prometheus": (9090,),
     "alertmanager": (9093,),
     "loki": (3100,),
@@ -28,15 +28,17 @@ _PORTS: Mapping[str, tuple[int, ...]] = {
     "grafana": (3000,),
 }
 """The ports on which each product answers queries, by the name of its image."""
-_IMAGES = {"all-in-one": "jaeger", "jaeger-query": "jaeger"}
+_PRODUCT_BY_IMAGE = {"all-in-one": "jaeger", "jaeger-query": "jaeger"}
 _NON_QUERY_COMPONENTS = frozenset(
     {"write", "backend", "ingester", "distributor", "compactor", "ruler", "index-gateway", "query-scheduler"}
 )
 """The components of a distributed Loki or Tempo that answer no query."""
-_COLLECTORS = frozenset({"promtail", "alloy", "fluent-bit", "fluentd", "vector", "vlagent", "log-collector"})
+_LOG_COLLECTORS = frozenset(
+    {"promtail", "alloy", "fluent-bit", "fluentd", "vector", "vlagent", "log-collector"}
+)
 _VLAGENT_LABELS = {"namespace": "pod_namespace", "pod": "pod_name", "node": "pod_node_name"}
-_OTLP = 4318
-_LIVENESS = re.compile(r"alert: *(\w+)\s+expr:(?:(?!alert:).)*prober_probe_total", re.DOTALL)
+_OTLP_HTTP_PORT = 4318
+_LIVENESS_ALERT_PATTERN = re.compile(r"alert: *(\w+)\s+expr:(?:(?!alert:).)*prober_probe_total", re.DOTALL)
 
 
 @dataclass(frozen=True, slots=True)
@@ -88,7 +90,7 @@ def discover_alerts(known: DiscoveredCluster) -> Iterator[Fact]:
 
 def _discover_liveness_alert(known: DiscoveredCluster, namespace: str) -> Iterator[Fact]:
     for configmap in known.snapshot.all("ConfigMap", namespace):
-        for name in _LIVENESS.findall("\n".join(map(str, part(configmap, "data").values()))):
+        for name in _LIVENESS_ALERT_PATTERN.findall("\n".join(map(str, part(configmap, "data").values()))):
             yield Fact("alerts.failing_pod", name, f"the ConfigMap {'/'.join(place(configmap))}", guess=True)
 
 
@@ -104,7 +106,7 @@ def discover_logs(known: DiscoveredCluster) -> Iterator[Fact]:
     collectors = [
         workload
         for workload in known.workloads
-        if workload.kind == "DaemonSet" and _COLLECTORS & _list_product_names(workload)
+        if workload.kind == "DaemonSet" and _LOG_COLLECTORS & _list_product_names(workload)
     ]
     yield from first_of(
         "logs.collector",
@@ -128,7 +130,7 @@ def discover_traces(known: DiscoveredCluster) -> Iterator[Fact]:
     otlp_services = [
         service
         for service in known.snapshot.all("Service")
-        if _OTLP in {port["port"] for port in parts(service, "spec", "ports")}
+        if _OTLP_HTTP_PORT in {port["port"] for port in parts(service, "spec", "ports")}
     ]
     if store is None:
         return
@@ -137,7 +139,8 @@ def discover_traces(known: DiscoveredCluster) -> Iterator[Fact]:
     yield from store.facts("traces")
     otlp_services.sort(key=lambda service: (_is_headless(service), place(service) == place(store.service)))
     for fact in first_of(
-        "traces.collector", (("/".join(place(service)), f"its port {_OTLP}") for service in otlp_services)
+        "traces.collector",
+        (("/".join(place(service)), f"its port {_OTLP_HTTP_PORT}") for service in otlp_services),
     ):
         yield replace(fact, guess=bool(fact.others))
 
@@ -154,7 +157,9 @@ def _find_settings(known: DiscoveredCluster, workload: Workload, pattern: str) -
 
 
 def _list_product_names(workload: Workload) -> frozenset[str]:
-    return workload.names | {_IMAGES[name] for name in workload.names & _IMAGES.keys() - workload.words}
+    return workload.names | {
+        _PRODUCT_BY_IMAGE[name] for name in workload.names & _PRODUCT_BY_IMAGE.keys() - workload.words
+    }
 
 
 def _find_endpoint(known: DiscoveredCluster, product: str) -> _Endpoint | None:
@@ -170,7 +175,7 @@ def _find_endpoint(known: DiscoveredCluster, product: str) -> _Endpoint | None:
         and not workload.words & _NON_QUERY_COMPONENTS
         for service in services_of(known.cluster, workload)
         for port in parts(service, "spec", "ports")
-        if _resolve_target_port(workload, port) in _PORTS[product]
+        if _resolve_target_port(workload, port) in _QUERY_PORTS[product]
     ]
     if not endpoints:
         return None

@@ -19,11 +19,13 @@ from clusterspec.kube.fields import place
 from clusterspec.probes.cluster import storage
 from clusterspec.probes.web import ingresses
 
-_DEFAULT_PODS = "app.kubernetes.io/name=ingress-nginx,app.kubernetes.io/component!=admission-webhook"
-_SNAPSHOTS: Mapping[str, str] = {"etcd": "etcdctl.*snapshot save", "vault": "raft snapshot save"}
+_INGRESS_NGINX_SELECTOR = (
+    "app.kubernetes.io/name=ingress-nginx,app.kubernetes.io/component!=admission-webhook"
+)
+_BACKUP_COMMANDS: Mapping[str, str] = {"etcd": "etcdctl.*snapshot save", "vault": "raft snapshot save"}
 """Patterns for the commands that identify the backup CronJobs of etcd and Vault."""
 _METRICS_API = "metrics.k8s.io"
-_DAILY = re.compile(r"@(daily|midnight|hourly)|.*(\s+[*?]){3}")
+_DAILY_SCHEDULE = re.compile(r"@(daily|midnight|hourly)|.*(\s+[*?]){3}")
 _WEBSITES: Mapping[str, str] = {"vectorim/element-web": "element", "firecrawl/firecrawl": "firecrawl"}
 """Maps image names to inventory service names."""
 
@@ -113,7 +115,7 @@ def discover_ingress(known: DiscoveredCluster) -> Iterator[Fact]:
     if workload := known.products.get("ingress"):
         yield Fact("ingress.replicas", _get_replicas(workload), str(workload))
         if workload.labels.get("app.kubernetes.io/name") == "ingress-nginx":
-            yield Fact("ingress.pods", _DEFAULT_PODS, str(workload))
+            yield Fact("ingress.pods", _INGRESS_NGINX_SELECTOR, str(workload))
         else:
             selector = part(workload.body, "spec", "selector", "matchLabels")
             pods = ",".join(f"{key}={value}" for key, value in selector.items())
@@ -152,10 +154,10 @@ def discover_vault(known: DiscoveredCluster) -> Iterator[Fact]:
 def discover_backups(known: DiscoveredCluster) -> Iterator[Fact]:
     """Yield the CronJobs that back up etcd or Vault at least once a day."""
     for cron_job in known.snapshot.all("CronJob"):
-        if not _DAILY.fullmatch(str(part(cron_job, "spec").get("schedule", "")).strip()):
+        if not _DAILY_SCHEDULE.fullmatch(str(part(cron_job, "spec").get("schedule", "")).strip()):
             continue
         pod = part(cron_job, "spec", "jobTemplate", "spec", "template", "spec")
-        for store, command in _SNAPSHOTS.items():
+        for store, command in _BACKUP_COMMANDS.items():
             if re.search(command, _join_commands(pod), re.DOTALL):
                 yield Fact(
                     f"backups.{store}", "/".join(place(cron_job)), f"the CronJob {'/'.join(place(cron_job))}"

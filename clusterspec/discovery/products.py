@@ -30,21 +30,25 @@ class ProductSignature:
     def likeness(self, workload: Workload) -> int:
         """Score how well a workload matches the product; 0 means no match."""
         label_matches = max((len(labels) for labels in self.words if labels <= workload.words), default=0)
-        has_image = any(f"/{image}".endswith(f"/{end}") for image in workload.images for end in self.images)
+        has_image = any(
+            f"/{image}".endswith(f"/{suffix}") for image in workload.images for suffix in self.images
+        )
         return 8 * label_matches + 4 * has_image + (workload.name in self.named)
 
 
 def _make_signature(
-    *words: str, images: tuple[str, ...] = (), named: tuple[str, ...] = ()
+    *label_sets: str, images: tuple[str, ...] = (), workload_names: tuple[str, ...] = ()
 ) -> ProductSignature:
-    return ProductSignature(tuple(frozenset(labels.split()) for labels in words), images, named or words[:1])
+    return ProductSignature(
+        tuple(frozenset(labels.split()) for labels in label_sets), images, workload_names or label_sets[:1]
+    )
 
 
 PRODUCTS: Mapping[str, ProductSignature] = {
     **{name: _make_signature(name, images=(name,)) for name in applications.NAMES},
     "coredns": _make_signature("coredns", "kube-dns", images=("coredns",)),
     "metallb": _make_signature(
-        "metallb speaker", images=("metallb/speaker", "metallb-speaker"), named=("speaker",)
+        "metallb speaker", images=("metallb/speaker", "metallb-speaker"), workload_names=("speaker",)
     ),
     "metrics-server": _make_signature("metrics-server", images=("metrics-server",)),
     "storage": _make_signature(
@@ -62,20 +66,22 @@ PRODUCTS: Mapping[str, ProductSignature] = {
     "external-dns": _make_signature("external-dns", images=("external-dns",)),
     "cert-manager": _make_signature("cert-manager", images=("cert-manager-controller",)),
     "vault": _make_signature(
-        "vault", "openbao", images=("hashicorp/vault", "vault", "openbao"), named=("vault",)
+        "vault", "openbao", images=("hashicorp/vault", "vault", "openbao"), workload_names=("vault",)
     ),
     "external-secrets": _make_signature("external-secrets", images=("external-secrets",)),
     "sealed-secrets": _make_signature("sealed-secrets", images=("sealed-secrets-controller",)),
     "reloader": _make_signature("reloader", "reloader-reloader", images=("stakater/reloader",)),
     "registry": _make_signature(
-        "registry", "docker-registry", images=("registry", "distribution"), named=("registry",)
+        "registry", "docker-registry", images=("registry", "distribution"), workload_names=("registry",)
     ),
     "keycloak": _make_signature("keycloak", images=("keycloak",)),
     "authentik": _make_signature(
-        "authentik server", images=("goauthentik/server",), named=("authentik-server",)
+        "authentik server", images=("goauthentik/server",), workload_names=("authentik-server",)
     ),
-    "loki": _make_signature("loki", images=("grafana/loki",), named=("loki",)),
-    "harbor": _make_signature("harbor core", images=("goharbor/harbor-core",), named=("harbor-core",)),
+    "loki": _make_signature("loki", images=("grafana/loki",), workload_names=("loki",)),
+    "harbor": _make_signature(
+        "harbor core", images=("goharbor/harbor-core",), workload_names=("harbor-core",)
+    ),
     "matrix": _make_signature("synapse", "matrix-synapse", images=("synapse",)),
 }
 """Signatures by inventory service name. Identity providers are keyed by product name."""

@@ -43,7 +43,7 @@ _MAX_NODES, _MAX_HOSTS = 32, 32
 _TALOS_PORT, _HTTPS_PORT, _HTTP_PORT = 50000, 443, 80
 _DENIED = (HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN)
 _GIT_PORTS = {"http": 80, "https": 443, "ssh": 22}
-_FIND = 'for name; do command -v "$name" >/dev/null && exit; done; exit 1'
+_FIND_PROGRAM_SCRIPT = 'for name; do command -v "$name" >/dev/null && exit; done; exit 1'
 _SCP_STYLE = re.compile(r"([^/:]+):(?!//)")
 """The beginning of "git@host:path"."""
 
@@ -74,7 +74,7 @@ class Workstation:
     def has(self, *names: str) -> bool:
         """Return whether one of these programs is installed."""
         return not self.vantage.run(
-            ("sh", "-c", _FIND, "sh", *names), timeout=10 * _TIMEOUT_SECONDS
+            ("sh", "-c", _FIND_PROGRAM_SCRIPT, "sh", *names), timeout=10 * _TIMEOUT_SECONDS
         ).returncode
 
     def can_reach_talos(self, address: str) -> bool:

@@ -43,7 +43,7 @@ def read_permitted_scope(
         namespace = otherwise or str(kubeconfig.load_context(config).names.get("namespace") or "default")
         if not otherwise:
             notes.append(f"the user may not list the pods of all namespaces, so only {namespace} is checked")
-    if _is_absent(api, namespace):
+    if _is_namespace_missing(api, namespace):
         raise UserError(f"the cluster has no namespace {namespace}", "`kubectl get namespaces` lists them")
     try:
         return take(namespace), notes
@@ -65,7 +65,7 @@ def find_permitted_scope(api: Api, config: Path, namespace: str) -> tuple[str, l
     return read_permitted_scope(probe_access, api, config, namespace)
 
 
-def _is_absent(api: Api, namespace: str) -> bool:
+def _is_namespace_missing(api: Api, namespace: str) -> bool:
     try:
         return api.get(f"the namespace {namespace}", f"/api/v1/namespaces/{namespace}", optional=True) is None
     except CannotObserve as error:

@@ -22,8 +22,8 @@ from clusterspec.kube.fields import place
 from clusterspec.probes.scripts import options
 from clusterspec.repository.values import walk
 
-_SECTION = re.compile(r"^\s*\[([^\]]+)\]\s*$")
-_LINE = re.compile(r"^\s*([\w.-]+)\s*=\s*(.*?)\s*$")
+_INI_SECTION = re.compile(r"^\s*\[([^\]]+)\]\s*$")
+_INI_ASSIGNMENT = re.compile(r"^\s*([\w.-]+)\s*=\s*(.*?)\s*$")
 
 
 @dataclass(frozen=True, slots=True)
@@ -100,9 +100,9 @@ def _parse_config_file(file: str, text: str) -> Iterator[tuple[str, str]]:
     yield from options(text)
     section = ""
     for line in text.splitlines():
-        if match := _SECTION.match(line):
+        if match := _INI_SECTION.match(line):
             section = f"{match[1]}."
-        elif match := _LINE.match(line):
+        elif match := _INI_ASSIGNMENT.match(line):
             yield f"{section}{match[1]}", match[2].strip("\"'")
 
 

@@ -43,18 +43,18 @@ def parse_statements(text: str) -> Iterator[Statement]:
         except tomllib.TOMLDecodeError:
             continue  # the value continues on the next line
         if source.lstrip().startswith("["):
-            table = _only_path(parsed)
+            table = _get_single_key_path(parsed)
             yield Statement(table, (), start, line.end())
         elif parsed and (key := _KEY.match(source)):
-            yield Statement(table, _only_path(tomllib.loads(f"{key[0]}0")), start, line.end())
+            yield Statement(table, _get_single_key_path(tomllib.loads(f"{key[0]}0")), start, line.end())
         start = line.end()
 
 
-def _only_path(value: object) -> KeyPath:
+def _get_single_key_path(value: object) -> KeyPath:
     if not (isinstance(value, dict) and value):
         return ()
     ((name, inner),) = cast("dict[str, object]", value).items()
-    return (name, *_only_path(inner))
+    return (name, *_get_single_key_path(inner))
 
 
 def value_at(document: dict[str, Any], path: KeyPath) -> Any:

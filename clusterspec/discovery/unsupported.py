@@ -13,7 +13,7 @@ from clusterspec.discovery import networks
 from clusterspec.discovery.known import DiscoveredCluster
 from clusterspec.discovery.workloads import hosts_of
 
-_ALTERNATIVES: Mapping[str, str] = {
+_UNSUPPORTED_PRODUCTS: Mapping[str, str] = {
     "[metrics] describes only Prometheus": "cortex mimir thanos victoria-metrics vmselect vmsingle",
     "[logs] describes only Loki and VictoriaLogs": "elasticsearch graylog openobserve opensearch",
     "[traces] describes only Jaeger and Tempo": "victoria-traces zipkin",
@@ -32,7 +32,7 @@ _ALTERNATIVES: Mapping[str, str] = {
 def describe_unsupported(known: DiscoveredCluster) -> Iterator[str]:
     """Yield a line for each unsupported product, and one for the websites of all other applications."""
     explained = set(known.products.values())
-    for explanation, programs in _ALTERNATIVES.items():
+    for explanation, programs in _UNSUPPORTED_PRODUCTS.items():
         for program in programs.split():
             if matches := [workload for workload in known.workloads if program in workload.names]:
                 explained.update(matches)

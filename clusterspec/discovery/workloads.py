@@ -10,7 +10,14 @@ from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube.fields import place
 
 _KINDS = ("Deployment", "StatefulSet", "DaemonSet")
-_LABELS = ("app.kubernetes.io/name", "app.kubernetes.io/component", "app", "component", "k8s-app", "name")
+_IDENTIFYING_LABELS = (
+    "app.kubernetes.io/name",
+    "app.kubernetes.io/component",
+    "app",
+    "component",
+    "k8s-app",
+    "name",
+)
 """Labels whose values say what a workload is."""
 
 
@@ -95,7 +102,7 @@ def _parse_workload(kind: str, manifest: JsonObject) -> Workload:
         kind=kind,
         namespace=namespace,
         name=name,
-        words=frozenset(str(all_labels[key]) for key in _LABELS if all_labels.get(key)),
+        words=frozenset(str(all_labels[key]) for key in _IDENTIFYING_LABELS if all_labels.get(key)),
         images=tuple(_strip_image_name(str(container.get("image", ""))) for container in containers),
         labels=labels,
         body=manifest,
