@@ -1,4 +1,9 @@
-"""Derives access to backup storage from the backup tool's pod, without mounting the source PVC."""
+"""Works out how a restore test can reach backup storage, by reading the backup tool's pod template.
+
+The restore pod reuses the tool's image, credentials and storage volumes, but never mounts the source PVC, which holds
+the production data. The `site` argument gives access to the cluster and to the restore test's temporary namespace.
+`origin` identifies the data and its backup; `origin.backup.plan` is the object that defines the backup.
+"""
 
 from __future__ import annotations
 
@@ -32,7 +37,7 @@ class Access:
         usual_host: the hostname prefix of the snapshots if the invocation sets no hostname.
         metadata: the pod's metadata.
         confidential: additional environment variables whose values come from another namespace.
-        init_container: the init container that must be running while an external tool fills the PVC, if any.
+        init_container: the init container that must be running while another tool restores into the PVC, if any.
         claim_annotations: the annotations that the external tool needs on the target PVC.
 
     """
@@ -56,7 +61,7 @@ class Access:
 
     @property
     def stores(self) -> list[str]:
-        """The mount paths of PVCs, network shares and hostPath volumes."""
+        """The mount paths where backups may be stored: PVCs, network shares and hostPath volumes."""
         persistent_volumes = {
             volume["name"] for volume in parts(self.spec, "volumes") if not pods.settings_volume(volume)
         }

@@ -1,4 +1,11 @@
-"""Starts a workload's containers on restored PVCs, without access to production data."""
+"""Starts a copy of a workload on restored PVCs for a restore test, without access to production data.
+
+Two helper containers are added to the pod. The gate is an init container that delays the application until a
+NetworkPolicy has isolated the pod. The reader gives the test a shell on the restored files, and runs the disk
+watchdog, which stops the pod before a disk fills up.
+
+The `site` argument gives access to the cluster and to the restore test's temporary namespace.
+"""
 
 from __future__ import annotations
 
@@ -28,8 +35,15 @@ _MIN_SIDECAR_MINOR_VERSION = 29
 class Application:
     """A workload running on restored data.
 
-    container: the first container that mounts a restored PVC. port: the first declared port, or 0.
-    names: the Service hostnames of the original. is_isolated: the NetworkPolicy was verified to block traffic.
+    Attributes:
+        workload: The production workload that was copied.
+        pod: The name of the pod in the test namespace.
+        container: The first container that mounts a restored PVC.
+        address: The pod's IP address.
+        port: The first declared container port, or 0 if there is none.
+        names: The Service hostnames of the production workload.
+        is_isolated: Whether the NetworkPolicy was verified to block the pod's traffic.
+
     """
 
     workload: Ref
@@ -55,7 +69,7 @@ def get_mount_path(files: Files) -> str:
 
 
 def claims_by_volume(workload: Ref, item: JsonObject, known: Sequence[Ref]) -> dict[str, Ref]:
-    """Map a workload's volume names to the given PVCs."""
+    """Map a workload's volume names to their PVCs, for the PVCs in `known`. `item` is the workload's manifest."""
     volume_claims = {
         volume["name"]: Ref(
             CLAIM, workload.namespace, part(volume, "persistentVolumeClaim").get("claimName", "")
@@ -90,8 +104,13 @@ def path_in_claim(workload: Ref, item: JsonObject, claim: Ref, path: str) -> Pur
 def build_pod_spec(item: JsonObject, claims: Mapping[str, str], *, initialised: bool = True) -> JsonObject:
     """Build the pod spec for a copy of a workload.
 
-    claims: the restored PVCs by volume name. Other data volumes become emptyDirs. Containers that mount no restored
-    PVC, such as tunnels and exporters, only serve the original and are dropped.
+    Containers that mount no restored PVC, such as tunnels and exporters, only serve production and are dropped.
+
+    Args:
+        item: The manifest of the production workload.
+        claims: The names of the restored PVCs, by volume name. Other data volumes become emptyDirs.
+        initialised: Whether to keep the init containers.
+
     """
     source = template(item)["spec"]
 
@@ -152,9 +171,16 @@ def start(
 ) -> Application:
     """Start a copy of a workload, and wait until it is ready.
 
-    claims: the replacement for each PVC. files: restored files to mount at `get_mount_path` as well.
-    tools: provides an image with a shell. others: the copies that the workload may connect to.
-    initialised: whether to run init containers. dedicated: the restored PVCs that have their own file system.
+    Args:
+        site: The restore test's access to the cluster.
+        snapshot: The cluster's objects.
+        workload: The production workload to copy.
+        claims: Maps each production PVC to the name of the PVC that replaces it.
+        files: The restored PVCs to mount additionally at `get_mount_path`.
+        tools: A restored PVC whose restore image has a shell; the helper containers use that image.
+        others: The copies of other workloads that this copy may connect to.
+        initialised: Whether to run the workload's init containers.
+        dedicated: The names of the restored PVCs that have their own file system.
 
     Raises:
         Found: the pod does not become ready.

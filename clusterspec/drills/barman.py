@@ -1,6 +1,10 @@
 """Locates CloudNativePG backups, in a built-in `barmanObjectStore` or the Barman Cloud plugin's ObjectStore.
 
 Source: cloudnative-pg/plugin-barman-cloud v0.15.0, internal/cnpgi/operator/{config/config,lifecycle}.go.
+
+Restore tests use this module. In all functions, `source` is the manifest of the production Cluster, `plan` is the
+manifest of its Backup or ScheduledBackup, and `ref` identifies that backup object in messages. The `site` argument
+gives access to the cluster and to the restore test's temporary namespace.
 """
 
 from __future__ import annotations
@@ -56,7 +60,11 @@ def _get_plugin_parameters(source: JsonObject) -> JsonObject:
 def object_store(
     source: JsonObject, plan: JsonObject, ref: Ref, plugin: JsonObject | None = None
 ) -> JsonObject:
-    """Return the destination of a Backup or ScheduledBackup. plugin: see `get_plugin_store`. Raises CannotDrill."""
+    """Return the object store configuration that a Backup or ScheduledBackup writes to.
+
+    `plugin` is the ObjectStore spec from `get_plugin_store`, if the plugin is used. Raises CannotDrill if a restore
+    test cannot read that store.
+    """
     if plugin:
         store, server = part(plugin, "configuration"), _get_plugin_parameters(source).get("serverName")
     elif _get_backup_method(plan) != BUILT_IN:
@@ -120,9 +128,17 @@ def find_latest_backup(
 
 
 def copy_access(site: Site, namespace: str, external: JsonObject, plugin: JsonObject) -> None:
-    """Copy the credentials of an `externalClusters` entry and update its references. plugin: see `get_plugin_store`.
+    """Copy the object store credentials into the test namespace, and make `external` refer to the copies.
 
-    The plugin only archives WAL and applies retention for Clusters that list it in `spec.plugins`.
+    With the plugin, an ObjectStore is created too. This cannot alter the backups, because the plugin archives WAL and
+    applies retention only for Clusters that list it in `spec.plugins`.
+
+    Args:
+        site: The restore test's access to the cluster.
+        namespace: The namespace of the production Cluster.
+        external: The `externalClusters` entry of the recovery Cluster, which is modified in place.
+        plugin: The ObjectStore spec from `get_plugin_store`; empty if the plugin is not used.
+
     """
     store = external[BUILT_IN]
     selectors = [

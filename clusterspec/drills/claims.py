@@ -1,4 +1,9 @@
-"""Creates the PVCs for restored data and checks for free space."""
+"""Creates the PVCs into which a restore test restores a backup, and checks for free space.
+
+A volume is "dedicated" if it has its own file system. Other volumes are directories on a shared disk, of which a
+reserve must stay free. The `site` argument gives access to the cluster and to the restore test's temporary namespace.
+`Found` is the exception that reports a defect, and `CannotDrill` means that the restore test cannot be performed.
+"""
 
 from __future__ import annotations
 
@@ -24,7 +29,7 @@ _OWN_FOLDER = re.compile(r"\.PVC\.name\b|\.PVName\b|pvc?\.metadata\.name\b", re.
 _OVERHEAD = 1.25
 """Headroom for file system metadata and for the application's writes."""
 RESERVE_PERCENT = 15
-"""A kubelet evicts pods when less of its disk is free."""
+"""The percentage of a shared disk that must stay free. Below this level, the kubelet evicts pods."""
 NEGLIGIBLE_PERCENT = 1
 """Percentage of the free space that a restore may use on a disk that is already below its reserve."""
 _ARCHIVES_BY_DEFAULT = re.compile(r"nfs-subdir|nfs-client|fuseim\.pri/ifs")
@@ -78,7 +83,10 @@ def choose_storage_class(site: Site, of_source: str) -> str:
 
 
 def _explain_file_retention(item: JsonObject) -> str:
-    """Explain why a StorageClass retains deleted volumes' files, or return "". The watchdog covers other cases."""
+    """Explain why a StorageClass keeps the files of deleted volumes, or return "".
+
+    As a safeguard for cases not detected here, restore test pods also empty their volumes when they terminate.
+    """
     parameters = {key.lower(): (key, str(value).lower()) for key, value in part(item, "parameters").items()}
     for parameter, deletes in (("ondelete", {"delete"}), ("archiveondelete", {"false", "f", "0"})):
         key, value = parameters.get(parameter, ("", ""))

@@ -1,6 +1,11 @@
-"""Restores a CloudNativePG database the documented way: a new Cluster recovers from the object store.
+"""Restores a CloudNativePG database for a restore test: a new Cluster recovers from the object store.
 
-The new Cluster has neither `backup` nor `plugins`, so it never archives into the source's path.
+The new Cluster is called "the copy", and the production Cluster "the source". The copy has neither `backup` nor
+`plugins`, so it never archives into the source's path. A Job from the `keeper` module owns the copy and limits its
+lifetime.
+
+The `site` argument gives access to the cluster and to the restore test's temporary namespace. `origin` identifies the
+data and its backup; `origin.backup.plan` is the object that defines the backup.
 """
 
 from __future__ import annotations
@@ -129,7 +134,10 @@ def _get_source_storage_class(origin: Origin) -> str:
 
 
 def _check_space_and_isolation(site: Site, origin: Origin, source: JsonObject, used_bytes: int) -> Files:
-    """Check disk space and isolation in a trial pod, because the operator's pod would start the server first."""
+    """Check disk space and network isolation with a temporary pod and PVC, and return the PVC's description.
+
+    The operator's own pod cannot be used, because it would start the server before the checks had run.
+    """
     spec = source["spec"]
     container = {"image": part(source, "status").get("image") or spec.get("imageName")}
     container |= {key: spec[key] for key in ("imagePullPolicy",) if key in spec}
@@ -178,7 +186,7 @@ def _get_storage_size(storage: JsonObject) -> str:
 
 
 def _get_database_and_owner(source: JsonObject) -> JsonObject:
-    """Return the application's database and its owner; with other names, the operator would create them."""
+    """Return the source's database and owner names. Without them, the operator would create new ones."""
     methods = (
         part(source, "spec", "bootstrap", method) for method in ("initdb", "recovery", "pg_basebackup")
     )
@@ -283,7 +291,10 @@ def _copy_references(site: Site, namespace: str, spec: JsonObject) -> None:
 
 
 def _wait_for(site: Site, origin: Origin, name: str, condition: str, expected: str) -> str:
-    """Return the name of the instance's pod once it has a condition. Raises as `restore`."""
+    """Wait until the instance's pod has the given condition, and return the pod's name.
+
+    `expected` describes the wait in progress output. Raises the same errors as `restore`.
+    """
 
     def poll_pods() -> tuple[str, Place | None]:
         cluster_pods = site.api.list(

@@ -1,4 +1,7 @@
-"""Runs database clients in the server's container, with credentials from its environment variables."""
+"""Runs database clients in the server's container, with credentials from its environment variables.
+
+Restore tests use these functions to load dumps and to query MariaDB, MySQL, PostgreSQL and SQLite.
+"""
 
 from __future__ import annotations
 
@@ -99,13 +102,13 @@ def query(shell: Shell, engine: Engine, database: str, statement: str) -> Comple
 
 def query_each(shell: Shell, engine: Engine, database: str, statements: str) -> Completed:
     """Run statements like `query`, but continue after a failure."""
-    # A new connection would lack the limits of the session.
+    # Do not reconnect, because a new connection would lose the resource limits that were set for this session.
     option = "--force --skip-reconnect" if engine == "mariadb" else "-v ON_ERROR_STOP=0"
     return _run(shell, engine, database, f"client {option}", stdin=statements)
 
 
 def query_sqlite(shell: Shell, file: str, statement: str) -> Completed:
-    """As `query`. The exit status is `NO_PROGRAM` without a client."""
+    """Run a query on a SQLite file, with output like `query`. Exits with `NO_PROGRAM` if sqlite3 is missing."""
     script = (
         'command -v sqlite3 >/dev/null || exit 127; [ -s "$1" ] || { echo "no such file" >&2; exit 1; }\n'
     )
@@ -115,7 +118,15 @@ def query_sqlite(shell: Shell, file: str, statement: str) -> Completed:
 
 
 def load(shell: Shell, plan: Ref, dump: Dump, folder: str) -> None:
-    """Load a dump into an empty database. folder: the mount path of the dump's PVC. Raises Found."""
+    """Load a dump into an empty database. Raises Found, with a finding, if loading fails.
+
+    Args:
+        shell: A shell in the database server's container.
+        plan: The object that defines the backup, such as a CronJob. Findings are reported against it.
+        dump: The dump to load.
+        folder: The mount path of the PVC that holds the dump.
+
+    """
     script = (
         f'unpack=$1 file=$2 archive=$3\ncommand -v "${{1%% *}}" >/dev/null || exit 127{_LOADERS[dump.engine]}'
     )

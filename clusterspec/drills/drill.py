@@ -1,4 +1,9 @@
-"""Coordinates one restore test: restores backups and starts applications on the restored data."""
+"""Coordinates one restore test: restores backups and starts applications on the restored data.
+
+A `Drill` is one restore test, a `Copy` is a restored backup, and an `Origin` is the production data together with the
+backup to restore. A `Site` gives access to the cluster and to the test's temporary namespace. The disk watchdog is a
+container that stops the pod before a disk fills up, and empties the restored volumes when the pod terminates.
+"""
 
 from __future__ import annotations
 
@@ -44,8 +49,8 @@ class Drill:
         self.applications: list[Application] = []
         self.tried: list[Ref] = []
         self.is_refuted = False
-        self._begun = time.monotonic()
-        self._dedicated = set[str]()
+        self._started_at = time.monotonic()
+        self._dedicated_pvcs = set[str]()
 
     @contextlib.contextmanager
     def watched(self) -> Generator[None]:
@@ -61,11 +66,11 @@ class Drill:
     @property
     def seconds(self) -> float:
         """The elapsed time since the restore test started."""
-        return time.monotonic() - self._begun
+        return time.monotonic() - self._started_at
 
     @property
     def copy(self) -> Copy:
-        """The last copy. Raises ValueError if there is none."""
+        """The most recently restored backup. Raises ValueError if there is none."""
         if not self.copies:
             raise ValueError(
                 'nothing has been restored: begin with `Given the newest backup of "NAMESPACE/NAME" is restored`'
@@ -73,9 +78,12 @@ class Drill:
         return self.copies[-1]
 
     def restore(self, name: str, plan: str = "", path: str = "") -> Copy:
-        """Restore the newest backup of "NAMESPACE/NAME"; a dump is loaded into a new server.
+        """Restore the newest backup of a PVC or database. A database dump is also loaded into a new server.
 
-        plan: the name of the backup object, if there are several. path: a pattern for the dump file.
+        Args:
+            name: The PVC or database, as "NAMESPACE/NAME".
+            plan: The name of the object that defines the backup, such as a CronJob, if the data has several backups.
+            path: A glob pattern that selects the dump file within the backup.
 
         Raises:
             Found: there is no backup, or the restore fails.
@@ -120,7 +128,7 @@ class Drill:
     def _register_copy(self, copy: Copy) -> Copy:
         self.copies.append(copy)
         if copy.files and copy.files.is_dedicated:
-            self._dedicated.add(copy.files.claim)
+            self._dedicated_pvcs.add(copy.files.claim)
         if copy.dump:
             with self.watched():
                 self._load_dump()
@@ -142,7 +150,7 @@ class Drill:
             claims.require_room(shell, files.folder, class_name, needed)
         empty = claims.create(site, class_name, claims.size_for(needed))
         if files.is_dedicated:
-            self._dedicated.add(empty)
+            self._dedicated_pvcs.add(empty)
         application = self._start(self._get_default_workload(), {origin.data.ref: empty}, initialised=True)
         server = site.shell(Place(application.pod, application.container))
         ping = site.wait(
@@ -172,7 +180,11 @@ class Drill:
         return origin.applications[0]
 
     def start(self, workload: Ref | None = None, *, initialised: bool = True) -> Application | Server:
-        """Start a workload on restored PVCs; by default the workload of the last one. Raises as `restore`."""
+        """Start a workload on the restored PVCs. Raises the same errors as `restore`.
+
+        The default is the workload that mounts the most recently restored PVC. `initialised` controls whether the
+        workload's init containers run.
+        """
         if workload is None and self.copy.server:
             return self.copy.server
         if workload is not None and workload not in self.copy.origin.snapshot.objects:
@@ -208,7 +220,7 @@ class Drill:
             tools=tools,
             others=self.applications,
             initialised=initialised,
-            dedicated=self._dedicated,
+            dedicated=self._dedicated_pvcs,
         )
         for number, files in mounted_files.items():
             moved = replace(

@@ -1,4 +1,8 @@
-"""Finds a dump among restored files and checks that it is complete. Clients load truncated dumps without error."""
+"""Finds a database dump among the files that a restore test restored, and checks that it is complete.
+
+The check is needed because database clients load truncated dumps without an error. `plan` is the object that defines
+the backup, such as a CronJob; findings are reported against it.
+"""
 
 from __future__ import annotations
 
@@ -44,7 +48,7 @@ def find_newest_dump(shell: Shell, plan: Ref, folder: str, pattern: str = "") ->
 
     Raises:
         Found: the folder has no file.
-        CannotDrill: none is named like a dump.
+        CannotDrill: no file is named like a dump.
 
     """
     lines = (line.split(" ", 2) for line in shell(_LIST, folder).stdout.splitlines())
@@ -84,7 +88,7 @@ def verify_dump(shell: Shell, plan: Ref, folder: str, file: str) -> Dump:
         raise rules.failed(plan, rules.BACKUP_EMPTY, f"its dump {file} is empty")
     head = shell(_HEAD, unpack, path).stdout
     if head.startswith("PGDMP"):
-        # pg_restore notices where an archive ends early.
+        # The custom archive format needs no check here, because pg_restore detects truncation.
         return Dump(file, unpack, "postgresql", is_archive=True, written=written)
     for engine, beginning, end in _DUMP_MARKERS:
         if beginning in head:

@@ -21,7 +21,7 @@ PVC_LABELS: Mapping[str, str] = {
 
 
 def exclude_from_backups(metadata: JsonObject, *, is_claim: bool = False) -> JsonObject:
-    """Return the metadata with the exclusion labels and annotations added."""
+    """Return the metadata with the exclusion labels and annotations added. Set `is_claim` for a PVC."""
     return {
         **metadata,
         "labels": {**part(metadata, "labels"), **LABELS, **(PVC_LABELS if is_claim else {})},

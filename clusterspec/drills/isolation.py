@@ -1,4 +1,9 @@
-"""Restricts a restored pod's traffic to other restored pods, and verifies this before the application starts."""
+"""Restricts a restored pod's traffic to other restored pods, and verifies this before the application starts.
+
+A restore test starts a copy of a workload on restored data, and that copy must not reach production services. The
+`site` argument gives access to the cluster and to the restore test's temporary namespace. `CannotDrill` means that
+the restore test cannot be performed safely.
+"""
 
 from __future__ import annotations
 
@@ -30,7 +35,7 @@ connect "${2:-$KUBERNETES_SERVICE_HOST}" "${1:-$KUBERNETES_SERVICE_PORT}"
 """
 _CONNECTS = Timeouts(within=10.0)
 _TAKES_EFFECT = Timeouts(within=15.0, hold=1.0)
-"""The hold time prevents a single lost packet from being mistaken for an enforced policy."""
+"""Connections must stay blocked for `hold` seconds, so that one lost packet is not mistaken for an enforced policy."""
 _API_SERVER = "the API server"
 _OTHER_POLICIES = (
     ("cilium.io", "v2", "ciliumnetworkpolicies"),
@@ -46,7 +51,7 @@ def has_consent(site: Site, workload: Ref) -> bool:
 
 
 def require_consent(site: Site, workload: Ref, reason: str) -> None:
-    """Raise CannotDrill unless the inventory waives isolation. reason: the reason that the copy is not isolated."""
+    """Raise CannotDrill unless the inventory waives isolation. `reason` says why the copy is not isolated."""
     if not has_consent(site, workload):
         raise CannotDrill(
             f"{reason}, so a copy of {workload} could reach production services; "
@@ -55,9 +60,15 @@ def require_consent(site: Site, workload: Ref, reason: str) -> None:
 
 
 def isolate(site: Site, gate: Place, workload: Ref) -> bool:
-    """Isolate a pod with a NetworkPolicy and return whether isolation was verified. Raises as `require_consent`.
+    """Isolate a pod with a NetworkPolicy, and return whether the isolation was verified.
 
-    gate: a container of the pod that has a shell. workload: the original workload.
+    Raises CannotDrill if verification fails and the inventory does not waive isolation.
+
+    Args:
+        site: The restore test's access to the cluster.
+        gate: A container of the pod that has a shell, from which test connections are made.
+        workload: The production workload that the pod is a copy of.
+
     """
     if has_consent(site, workload) and not site.inventory.cni.enforces_policies:
         _create_policy(site, gate.pod)

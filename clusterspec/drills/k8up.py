@@ -1,6 +1,10 @@
-"""The pod in which K8up runs restic, rebuilt from its Backup, its PodConfig and the settings of its operator.
+"""Reconstructs the pod in which K8up runs restic, so that a restore test can read K8up backups directly.
 
-A K8up Restore would lock the repository, and could not write into another namespace.
+The pod configuration (`Access`) is derived from the Schedule or Backup, its PodConfig, and the operator's settings. A
+K8up Restore object is not used, because it would lock the repository and cannot write into another namespace.
+
+`site` gives access to the cluster. `origin` identifies the data and its backup; `origin.backup.plan` is the object
+that defines the backup. `CannotDrill` means that the backup cannot be tested.
 
 Sources: k8up-io/k8up v2.13.1, api/v1/backend.go, operator/executor/envvarconverter.go, operator/job/job.go,
 cmd/operator/main.go and cmd/restic/main.go.
@@ -88,7 +92,7 @@ class _Operator:
                 )
 
     def setting(self, option: str) -> str:
-        """Return the value of an option, or else of its variable; "" if it has none."""
+        """Return an operator setting from its flag, or else from its BACKUP_* variable; "" if it is unset."""
         args: list[str] = [*self.container.get("command", ()), *self.container.get("args", ())]
         for value in _find_option_values(args, option):
             return (

@@ -1,7 +1,8 @@
-"""The Job that limits the lifetime of an operator-managed copy, whose pods would otherwise be recreated.
+"""Creates the "keeper" Job, which limits the lifetime of a database that an operator restores for a test.
 
-The Job runs the disk watchdog and owns the copy. Kubernetes deletes both when the Job reaches its deadline or the
-watchdog stops it.
+A pod deadline is not enough, because the operator would recreate the pods. The Job therefore owns the restored
+database. It also runs the disk watchdog, a container that stops when a disk is nearly full. Kubernetes deletes the
+Job and the database when the Job reaches its deadline or the watchdog stops.
 """
 
 from __future__ import annotations
@@ -21,13 +22,19 @@ _VERSION, _CONTAINER = "batch/v1", "watch"
 def create(site: Site, trial: Files, claims: Sequence[str], user: int) -> JsonObject:
     """Create the Job and return it as stored by the API server. Raises CannotObserve.
 
-    trial: a PVC of the same StorageClass on the copy's node. claims: the PVCs that the operator will create.
-    user: the UID that owns their files.
+    Args:
+        site: The restore test's access to the cluster and to its temporary namespace.
+        trial: The temporary PVC with which free space was checked. It supplies the image, the node placement, and
+            whether volumes of its StorageClass have their own file system.
+        claims: The names of the PVCs that the operator will create.
+        user: The UID that owns the files on those PVCs.
+
     """
     name = site.new_name("keeper")
     context = {"runAsUser": user, "allowPrivilegeEscalation": False, "capabilities": {"drop": ["ALL"]}}
     container = {**trial.tools["containers"][0], "name": _CONTAINER, "securityContext": context}
-    # A dedicated volume cannot fill a shared disk, and some drivers attach it to one pod only.
+    # Do not mount volumes that have their own file system: they cannot fill a shared disk, and some drivers attach
+    # them to one pod only.
     volumes = [
         {"name": f"copy-{number}", "persistentVolumeClaim": {"claimName": claim}}
         for number, claim in enumerate(() if trial.is_dedicated else claims)
@@ -48,7 +55,10 @@ def create(site: Site, trial: Files, claims: Sequence[str], user: int) -> JsonOb
 
 
 def wait_for(site: Site, job: JsonObject, trial: Files) -> None:
-    """Wait until the watchdog runs. Like the copy's first pod, it needs the PVCs. Raises CannotObserve."""
+    """Wait until the Job's watchdog container runs. Raises CannotObserve on timeout.
+
+    The Job's pod cannot start before the operator has created the PVCs that the pod mounts.
+    """
     path, selector = f"/api/v1/namespaces/{site.namespace}/pods", f"clusterspec/pod={job['metadata']['name']}"
 
     def list_running_pods() -> list[str]:

@@ -13,7 +13,7 @@ from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject
 
 Engine = Literal["mariadb", "postgresql"]
-"""MariaDB's client also serves MySQL."""
+"""The supported database engines. "mariadb" includes MySQL, because the same client works for both."""
 
 
 class CannotDrill(Exception):
@@ -24,7 +24,12 @@ class CannotDrill(Exception):
 class Origin:
     """A PVC or database, and the backup to restore it from.
 
-    path: a pattern for a path within the backup, if the scenario specifies one.
+    Attributes:
+        snapshot: The cluster's Kubernetes objects.
+        data: The production PVC or database.
+        backup: The backup of that data. `backup.plan` is the object that defines it, such as a CronJob.
+        path: A glob pattern for a path within the backup, if the scenario specifies one.
+
     """
 
     snapshot: Snapshot = field(repr=False)
@@ -34,7 +39,7 @@ class Origin:
 
     @property
     def applications(self) -> list[Ref]:
-        """The workloads that mount the data, without those that run on a schedule."""
+        """The workloads that mount the data, excluding CronJobs."""
         users = self.snapshot.derived(Users).workloads.get(self.data.ref, {})
         return [user for user in users if user.kind != "CronJob"]
 
@@ -49,7 +54,11 @@ class Place:
 
 @dataclass(frozen=True, slots=True)
 class Watched:
-    """A disk watchdog container and the StorageClass of the volumes that it monitors."""
+    """A disk watchdog container and the StorageClass of the volumes that it monitors.
+
+    The disk watchdog is a container that stops the pod before a disk fills up, and empties the restored volumes when
+    the pod terminates.
+    """
 
     place: Place
     storage_class: Ref
@@ -57,7 +66,10 @@ class Watched:
 
 @dataclass(frozen=True, slots=True)
 class Server:
-    """A database server on restored data. database: the default for queries; "" for the server's default."""
+    """A database server that runs on restored data.
+
+    Queries use `database` unless they name another one; "" means the server's default database.
+    """
 
     pod: str
     container: str
@@ -72,8 +84,13 @@ class Server:
 class Dump:
     """A complete database dump.
 
-    file: the path relative to the PVC root. unpack: the command that prints the dump, such as "gzip -dc".
-    written: the file's mtime as a Unix timestamp.
+    Attributes:
+        file: The path of the dump, relative to the PVC root.
+        unpack: The command that prints the uncompressed dump, such as "gzip -dc".
+        database: The database name in the dump's header, or "".
+        is_archive: Whether the dump has PostgreSQL's custom format, which needs pg_restore.
+        written: The file's mtime as a Unix timestamp.
+
     """
 
     file: str
@@ -88,11 +105,17 @@ class Dump:
 class Files:
     """A PVC with restored files in the test namespace.
 
-    reader: the container that mounts the files at ``folder`` until an application needs the PVC.
-    tools: a pod spec with one container that has a shell and no credentials. placement: the PVC's node constraints.
-    sub_path: the PVC directory that holds the files, if the backup covers only that directory.
-    owner: the UID of all files if a non-root restore lost their ownership; otherwise 0.
-    class_name: the PVC's StorageClass. is_dedicated: the volume has its own file system.
+    Attributes:
+        claim: The name of the PVC.
+        reader: The container through which the files are read. It changes when an application takes over the PVC.
+        folder: The path of the files in the reader container.
+        tools: A pod spec for helper containers, with one container that has a shell and no credentials.
+        placement: The node constraints for pods that mount the PVC.
+        sub_path: The PVC directory that holds the files, if the backup covers only that directory.
+        owner: The UID of all files if a non-root restore lost their ownership; otherwise 0.
+        class_name: The PVC's StorageClass.
+        is_dedicated: Whether the volume has its own file system, rather than a directory on a shared disk.
+
     """
 
     claim: str
@@ -110,10 +133,15 @@ class Files:
 class Copy:
     """A restored backup: files, a dump file, or a running server.
 
-    taken: the backup time in ISO 8601; "" if unknown. name: the backup's name in storage.
-    began: a time no later than the backup's first read; "" if it must be derived from the backup's runs.
-    excluded: the backup's exclusion patterns. A leading "/" anchors a pattern at the PVC root; other patterns match
-    at any depth.
+    Attributes:
+        origin: The production data and the backup that was restored.
+        taken: The time of the backup in ISO 8601; "" if it is unknown.
+        name: The backup's name in storage, as shown in messages.
+        began: A time at or before which the backup had not read any data yet; "" if the start must be looked up in
+            the backup's runs.
+        excluded: The backup's exclusion patterns. A leading "/" anchors a pattern at the PVC root; other patterns
+            match at any depth.
+
     """
 
     origin: Origin

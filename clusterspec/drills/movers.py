@@ -1,4 +1,8 @@
-"""The pods in which operators run restic. They exist only during a run, so they are rebuilt from the objects.
+"""Reconstructs the pod in which VolSync runs restic (its "mover"), so that a restore test can read backups.
+
+Mover pods exist only while a backup runs, so their configuration (`Access`) is derived from the ReplicationSource and
+the operator's Deployment. `site` gives access to the cluster, and `origin` identifies the data and its backup.
+`CannotDrill` means that the backup cannot be tested.
 
 Source: backube/volsync, internal/controller/mover/restic/mover.go and mover-restic/entry.sh.
 """
@@ -60,7 +64,7 @@ BY_TOOL = {"VolSync": derive_volsync_access, "K8up": derive_k8up_access}
 
 
 def _find_mover_image(site: Site, origin: Origin) -> str:
-    """Return the image that the operator gives its pods."""
+    """Return the restic image that the VolSync operator is configured to use for mover pods."""
     for ref, item in origin.snapshot.of("Deployment").items():
         if any("volsync" in str(container.get("image")) for container in containers(template(item))):
             operator_containers = containers(template(site.live(ref, origin.snapshot)))

@@ -1,4 +1,9 @@
-"""Builds restore test pods from existing templates. Fields not listed here are kept, so no restriction is lost."""
+"""Builds the pods of a restore test from production pod templates, with privileges removed.
+
+Any field that this module does not explicitly drop is kept, so that the copied pod loses no security restriction. The
+`site` argument gives access to the cluster and to the restore test's temporary namespace. The disk watchdog is a
+container that stops the pod before a disk fills up, and empties the restored volumes when the pod terminates.
+"""
 
 from __future__ import annotations
 
@@ -22,7 +27,7 @@ AS_ROOT: JsonObject = {
     "allowPrivilegeEscalation": False,
     "capabilities": {"drop": ["ALL"], "add": ["CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID"]},
 }
-"""Enough to read and restore the files of any user."""
+"""A security context with just enough capabilities to read and restore the files of any user."""
 _DROPPED_POD_FIELDS = frozenset(
     {
         "containers",
@@ -73,7 +78,7 @@ _HARMLESS_CAPABILITIES = frozenset(
 )
 _SETTINGS = ("configMap", "secret", "projected", "downwardAPI", "emptyDir")
 _PROJECTED_SETTINGS = ("configMap", "secret", "downwardAPI", "clusterTrustBundle")
-"""Any other source may issue a credential, as serviceAccountToken and podCertificate do."""
+"""The projected volume sources to keep. Others, such as serviceAccountToken, may issue a credential."""
 _DEADLINE_FACTOR = 6
 """A pod's deadline as a multiple of the "restored" timeout, in case the run is killed."""
 _EMPTYING_SECONDS = 120
@@ -89,7 +94,10 @@ def _omit_keys(item: JsonObject, keys: frozenset[str]) -> JsonObject:
 
 
 def _build_resources(owner: JsonObject) -> JsonObject:
-    """Keep CPU, memory and storage limits but no devices. Zero the requests, which may not fit on a node twice."""
+    """Keep CPU, memory and storage limits, but drop devices.
+
+    Requests are set to zero, because a node may not have room for both the production pod and its copy.
+    """
     limits = _pick_keys(part(owner, "resources", "limits"), ("cpu", "memory", "ephemeral-storage"))
     return {"limits": limits, "requests": dict.fromkeys(limits, "0")}
 
@@ -110,7 +118,10 @@ def confinement(spec: JsonObject) -> JsonObject:
 
 
 def restricting_annotations(item: JsonObject, names: Mapping[str, str]) -> dict[str, str]:
-    """Return the annotations that restrict a pod. names: maps original container names to the copy's."""
+    """Return the annotations of the manifest `item` that restrict a pod, such as AppArmor profiles.
+
+    `names` maps the original container names to the container names in the copied pod.
+    """
     kept: dict[str, str] = {}
     for key, value in part(item, "metadata", "annotations").items():
         match = _RESTRICTING_ANNOTATION.fullmatch(key)
@@ -178,7 +189,10 @@ def placement(spec: JsonObject) -> JsonObject:
 
 
 def on_node(spec: JsonObject, node: str) -> JsonObject:
-    """Return a placement that pins a pod to the node, if given. Affinity lets the scheduler still bind the PVCs."""
+    """Return scheduling constraints that pin a pod to `node`, or the pod's own constraints if `node` is "".
+
+    Node affinity is used instead of nodeName, so that the scheduler still runs and binds the PVCs.
+    """
     if not node:
         return placement(spec)
     terms = [{"matchFields": [{"key": "metadata.name", "operator": "In", "values": [node]}]}]
@@ -256,6 +270,6 @@ def build_labels(name: str, role: str) -> dict[str, str]:
 def create(
     site: Site, name: str, role: str, spec: Mapping[str, object], annotations: Mapping[str, str] | None = None
 ) -> None:
-    """Create a `make_transient` pod."""
+    """Create a pod in the test namespace, with the deadline and restrictions from `make_transient`."""
     metadata = {"name": name, "labels": build_labels(name, role), "annotations": dict(annotations or {})}
     site.create({"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": make_transient(site, spec)})

@@ -1,4 +1,9 @@
-"""Checks on restored data. Each check returns findings, which never include file contents."""
+"""The checks that scenario steps run on restored data: files, query results, web pages and backup age.
+
+Each check returns findings, which never include file contents. `drill` is the running restore test, and `drill.copy`
+is its most recently restored backup. A failed content check sets `drill.is_refuted`, so that the backup does not
+count as verified. If the disk watchdog stopped the pod because a disk was nearly full, that is reported instead.
+"""
 
 from __future__ import annotations
 
@@ -22,7 +27,7 @@ from clusterspec.probes.web import pages
 _ABSENT, _EMPTY = 3, 4
 _CONTAINS_SCRIPT = (
     f'[ -f "$1" ] || exit {_ABSENT}; [ -s "$1" ] || exit {_EMPTY}; '
-    # Whole words, except in a binary file, where the byte beside a text may be any letter.
+    # Match whole words only, except in a binary file, where the bytes next to the text may happen to be letters.
     'case $2 in ""|[!a-zA-Z0-9]*|*[!a-zA-Z0-9]) words= ;; *) words=w ;; esac; '
     r"""[ -n "$words" ] && tr -dc '\0' <"$1" | tr '\0' '\n' | grep -q '^' && words=; """
     # BusyBox' grep reads a line only up to its first NUL.
@@ -34,12 +39,12 @@ _COLUMNS = " | "
 
 @dataclass(frozen=True, slots=True)
 class OnePort(Forwarded):
-    """Every connection leads to this port of the pod, whatever the URL says."""
+    """A port forward that sends every connection to one port of a pod, regardless of the port in the URL."""
 
     port: int = 0
 
     def dial(self, host: str, port: int, *, timeout: float = 5.0) -> socket.socket:
-        """See `Vantage.dial`."""
+        """Connect to the fixed port, ignoring the requested one."""
         del port
         return Forwarded.dial(self, host, self.port, timeout=timeout)
 
@@ -66,7 +71,10 @@ def _get_restored_files(drill: Drill) -> Files:
 
 
 def _restored_path(drill: Drill, path: str) -> str:
-    """Return a file's path in the reader container. path: as the application sees it, or relative to the PVC root."""
+    """Return a file's path in the container that mounts the restored PVC; "" if the backup does not cover it.
+
+    `path` is either absolute, as the application sees it, or relative to the PVC root.
+    """
     origin, files = drill.copy.origin, _get_restored_files(drill)
     places = (
         applications.path_in_claim(user, drill.site.live(user, origin.snapshot), origin.data.ref, path)
@@ -95,9 +103,9 @@ def check_file(drill: Drill, path: str, text: str = "") -> list[Finding]:
 def check_row(
     drill: Drill, statement: str, wanted: str, database: str = "", sqlite: str = ""
 ) -> list[Finding]:
-    """Check that a query returns a row, written with " | " between its columns.
+    """Check that an SQL query returns the row `wanted`, which is written with " | " between its columns.
 
-    sqlite: the path of a database file. By default, the query goes to the restored server.
+    The query runs on the restored database server, unless `sqlite` gives the path of a SQLite file.
     """
     process = _query_sqlite(drill, sqlite, statement) if sqlite else _query_server(drill, database, statement)
     if process.returncode:
@@ -170,7 +178,8 @@ def _query_server(drill: Drill, database: str, statement: str) -> Completed:
 def check_page(drill: Drill, path: str, text: str, port: int = 0) -> list[Finding]:
     """Check that the last started application serves a page containing the text.
 
-    path: "/PATH", or "http://HOST/PATH" if the application needs its hostname. port: defaults to the first port.
+    `path` is "/PATH", or "http://HOST/PATH" if the application needs its hostname. `port` defaults to the
+    application's first declared port.
     """
     if not drill.applications:
         raise ValueError(

@@ -1,4 +1,8 @@
-"""The two NetworkPolicies for a CloudNativePG recovery. Both are created before the Cluster."""
+"""Builds the two NetworkPolicies for a CloudNativePG Cluster that a restore test recovers from a backup.
+
+One policy isolates the recovered Cluster from production. The other allows DNS and object store traffic during the
+recovery. Both are created before the Cluster. `site` gives access to the Kubernetes API.
+"""
 
 from __future__ import annotations
 
@@ -24,7 +28,11 @@ def api_servers(site: Site) -> list[JsonObject]:
 
 
 def policy(name: str, api_servers: list[JsonObject]) -> JsonObject:
-    """Build the copy's NetworkPolicy. The instance manager needs the API server, and the operator polls its status."""
+    """Build the NetworkPolicy that isolates the recovered Cluster `name`.
+
+    The policy allows traffic with other restored pods, egress to the API server, which the instance manager needs,
+    and ingress to the status port, which the operator polls.
+    """
     copies = [{"podSelector": {"matchLabels": {pods.ROLE: "copy"}}}]
     spec = {
         "podSelector": {"matchLabels": {CLUSTER_LABEL: name}},
@@ -64,7 +72,7 @@ def _build_endpoint_rules(endpoints: JsonObject) -> Iterator[JsonObject]:
 def build_storage_policy(site: Site, name: str, store: JsonObject, env: Sequence[JsonObject]) -> JsonObject:
     """Build the policy that allows DNS and object store traffic until the recovered server has started.
 
-    env: the Cluster's environment variables, which may set a proxy.
+    `env` holds the Cluster's environment variables, which may set a proxy.
     """
     path = store.get("destinationPath", "")
     urls = [store.get("endpointURL") or (path if path.startswith("http") else "https://")]
@@ -106,7 +114,10 @@ def _is_address(host: str) -> bool:
 
 
 def _build_backend_rules(service: JsonObject, host: str, port: int) -> Iterator[JsonObject]:
-    """Yield egress rules for a Service's pods and target ports. Any hostname may resolve to an exposed Service."""
+    """Yield egress rules for a Service's pods if a connection to `host` and `port` may go to that Service.
+
+    A LoadBalancer or external IP matches any host, because any hostname could resolve to its address.
+    """
     spec, metadata = part(service, "spec"), service["metadata"]
     is_named = host.split(".")[:2] == [metadata["name"], metadata.get("namespace")] or host == spec.get(
         "clusterIP"

@@ -1,4 +1,8 @@
-"""Reads a restic repository. It takes no lock and keeps no cache, so it writes nothing but the restored files."""
+"""Finds and restores a backup's newest restic snapshot, for a restore test.
+
+restic runs without a lock or cache, so it writes nothing except the restored files. `Found` is the exception that
+reports a defect, and `CannotDrill` means that the restore test cannot be performed.
+"""
 
 from __future__ import annotations
 
@@ -31,7 +35,10 @@ _SETTINGS = {
         *("-p", "--password-file", "--password-command", "--insecure-no-password")
     },
 }
-"""Without one of these variables or options, a failure says nothing about the backup."""
+"""The variables, and alternative options, that supply the repository and its password.
+
+If either setting is missing, restic fails for a reason that says nothing about the backup.
+"""
 _MISSING_SETTING_EXIT_CODE = 120
 _LISTING_SECONDS = 120
 """Timeout for listings. Without it, restic retries unreachable storage for 15 minutes."""
@@ -42,8 +49,14 @@ _ROOT, _ITSELF = PurePosixPath("/"), PurePosixPath()
 class ResticSnapshot:
     """A restic snapshot and the location of the data in it.
 
-    inside: the snapshot directory with the data. below: the corresponding directory of the source.
-    owner: the files' "UID:GID" if the snapshot lacks their parent directory. size_bytes: the total file size.
+    Attributes:
+        id: The short snapshot ID.
+        taken: The time of the snapshot in ISO 8601.
+        size_bytes: The total size of the files.
+        inside: The directory within the snapshot that holds the PVC's data.
+        below: The directory, relative to the PVC's mount path, that `inside` corresponds to.
+        owner: The "UID:GID" to give the target directory, if the snapshot does not include that directory itself.
+
     """
 
     id: str
@@ -56,7 +69,14 @@ class ResticSnapshot:
 
 @dataclass(frozen=True, slots=True)
 class Repository:
-    """The repository of a backup, from a container that has the backup's variables and files."""
+    """The restic repository of one backup.
+
+    Attributes:
+        plan: The object that defines the backup, such as a CronJob. Findings are reported against it.
+        access: The backup's pod configuration and its parsed `restic backup` command.
+        shell: A shell in a container that has the backup's environment variables and mounted files.
+
+    """
 
     plan: Ref
     access: Access
@@ -120,10 +140,10 @@ class Repository:
         raise rules.failed(self.plan, rule, message, _extract_messages(process.stderr))
 
     def newest(self, path: str = "") -> ResticSnapshot:
-        """Return the newest snapshot of this backup. path: a pattern for one of its paths.
+        """Return the newest snapshot of this backup. The glob pattern `path` selects a dump by its path.
 
         Raises:
-            Found: there is none, it is empty, or the repository cannot be read.
+            Found: there is no snapshot, it is empty, or the repository cannot be read.
             CannotDrill: the backup's command does not identify the repository and credentials.
 
         """
@@ -200,7 +220,7 @@ class Repository:
         return is_stated and any(fnmatchcase(path, pattern) for pattern in patterns)
 
     def restore(self, stored: ResticSnapshot, target: str) -> None:
-        """Restore the data of a snapshot; its tree begins in ``target``. Raises Found."""
+        """Restore a snapshot with its root at the directory `target`. Raises Found."""
         only = ("--include", str(stored.inside)) if stored.inside != _ROOT else ()
         process = self._run("restore", stored.id, "--target", target, *only)
         if not process.returncode:
@@ -259,7 +279,10 @@ def _extract_messages(stderr: str) -> str:
 
 
 def _find_tree_root(paths: Sequence[str], top: Sequence[JsonObject], call: Call) -> PurePosixPath:
-    """Return the folder at which the tree of a snapshot begins: the working folder, if its paths were relative."""
+    """Return the source directory that corresponds to the snapshot's root.
+
+    If the backup used relative paths, this is the backup's working directory.
+    """
     common = PurePosixPath(os.path.commonpath(paths))
     if {path.rstrip("/") for path in call.paths} == {"."}:
         return common

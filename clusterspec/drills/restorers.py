@@ -1,4 +1,9 @@
-"""The restore method for each backup tool. Backups that cannot be read safely are rejected with a reason."""
+"""Chooses and runs the restore method for each backup tool during a restore test.
+
+A backup that cannot be read safely is rejected with `CannotDrill` and a reason. The result of a restore is a `Copy`.
+The `site` argument gives access to the cluster and to the restore test's temporary namespace. `origin` identifies the
+data and its backup; `origin.backup.plan` is the object that defines the backup.
+"""
 
 from __future__ import annotations
 
@@ -116,7 +121,7 @@ def _restore_dump_file(site: Site, origin: Origin, access: Access) -> Copy:
 def restore_with_command(
     site: Site, origin: Origin, script: str, image: str = "", secrets: Sequence[str] = ()
 ) -> Copy:
-    """Restore with a user-provided script that fills the directory $TARGET. Raises as `restore`.
+    """Restore with a user-provided script that fills the directory $TARGET. Errors are as for `restore`.
 
     The script runs in the backup's container, or in `image` with variables from `secrets` in the data's namespace.
     """
@@ -155,7 +160,8 @@ def restore_with_command(
 def restore_in_place(site: Site, origin: Origin, variables: Mapping[str, str]) -> Copy:
     """Overwrite the source PVC with its newest snapshot. Unlike a restore test, this destroys data.
 
-    variables: overrides for the backup's environment, such as a previous cluster's repository. Raises as `restore`.
+    `variables` overrides the backup's environment variables, for example to use a previous cluster's repository.
+    Raises the same errors as `restore`.
     """
     plan, tool = origin.backup.plan, origin.backup.tool
     access = ACCESSES[tool](site, origin) if tool in ACCESSES else None

@@ -1,4 +1,7 @@
-"""Rules for restore test failures."""
+"""Rules for restore test failures.
+
+In each rule, `failing` is an example that triggers the rule, and `harmless` is a similar example that does not.
+"""
 
 from __future__ import annotations
 
@@ -112,7 +115,10 @@ _LAST_LINES, _LONGEST_LINE = 8, 300
 def finding(
     about: Ref, rule: Rule, message: str, output: str = "", *, remediation: str | None = None
 ) -> Finding:
-    """Build a finding with the last lines of `output` as evidence. remediation: overrides the rule's advice."""
+    """Build a finding for the object `about`, with the last lines of `output` as evidence.
+
+    `remediation`, if given, replaces the rule's advice.
+    """
     lines = [line.strip()[:_LONGEST_LINE] for line in output.splitlines() if line.strip()]
     evidence = ("\n".join(lines[-_LAST_LINES:]),) if lines else ()
     return Finding.of(rule, about, message, *evidence, remediation=remediation)

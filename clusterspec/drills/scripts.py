@@ -1,4 +1,7 @@
-"""Statically parses the ``restic backup`` invocations in a container's command and scripts."""
+"""Statically parses the ``restic backup`` invocations in a container's command and scripts.
+
+A restore test uses the result to find the backup's repository and snapshots without running the backup script.
+"""
 
 from __future__ import annotations
 
@@ -13,7 +16,7 @@ _VARIABLE = re.compile(r"\$(?:\{(\w+)(?::?[-?][^{}$]*)?\}|(\w+))")
 _READS_A_FILE = re.compile(r"\$\(\s*(?:cat\s+|<\s*)[\"']?(/[\w./-]+)[\"']?\s*\)")
 _SUBSTITUTION = re.compile(r"\$\([^()]*\)|`[^`]*`")
 _FILE = re.compile("\x01([^\x01]*)\x01")
-"""Placeholder for the content of the named file."""
+"""Matches the placeholder that replaces `$(cat FILE)` during parsing: the file's path between two 0x01 bytes."""
 _VARIABLE_OR_FILE = re.compile(r"(\$\{\w+(?::?[-?][^{}$]*)?\}|\$\w+|\x01[^\x01]*\x01)")
 UNKNOWN = "\x00"
 """Placeholder for a value that is only known at run time."""
@@ -51,8 +54,12 @@ _OTHER_WITH_VALUE = {
 class Call:
     """A ``restic backup`` invocation. Values may contain environment variable references and `UNKNOWN`.
 
-    variables: the script's earlier assignments. connection: the repository access options.
-    paths: the paths as written, or the file name for stdin. exclusions: pairs of option and value.
+    Attributes:
+        variables: The shell variables that the script assigned before this invocation.
+        connection: The command-line options for accessing the repository, such as `--repo`.
+        paths: The backed-up paths as written in the command, or the file name under which stdin is stored.
+        exclusions: The exclusion options, as (option, value) pairs.
+
     """
 
     variables: Mapping[str, str] = field(default_factory=dict[str, str], repr=False)
@@ -66,9 +73,9 @@ class Call:
 def find_restic_calls(
     command: Sequence[str], scripts: Sequence[str] = (), *, is_restic: bool = False
 ) -> list[Call]:
-    """Return the calls in a container's command and arguments, and in its scripts.
+    """Return the ``restic backup`` invocations in a container's command, arguments and scripts.
 
-    is_restic: the image's entry point is restic, and the command has only its arguments.
+    Set `is_restic` if the image's entrypoint is restic, so that `command` holds only restic's arguments.
     """
     # Kubernetes expands $(NAME) in a command.
     words = [re.sub(r"\$\(([A-Z_][A-Z0-9_]*)\)", r"${\1}", word) for word in command]
@@ -165,7 +172,10 @@ def to_glob(word: str, variables: Mapping[str, str]) -> str:
 
 
 def quote_for_shell(word: str) -> str:
-    """Return a word without `UNKNOWN` as shell code that only expands its variables and reads its files."""
+    """Quote a parsed word so that a shell evaluates only its variable references and file placeholders.
+
+    The word must not contain `UNKNOWN`.
+    """
     pieces = _VARIABLE_OR_FILE.split(word)
     return "".join(
         shlex.quote(piece) if number % 2 == 0 else _quote_expansion(piece)

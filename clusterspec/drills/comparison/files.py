@@ -1,4 +1,8 @@
-"""Compares restored files with the original files."""
+"""Compares the files restored from a backup (the copy) with the production files (the original).
+
+A missing or different file counts as lost only if it predates the backup. The resulting `Comparison` lists proven
+data loss in `losses` and uncertain cases in `doubts`, and counts changes made after the backup in `later`.
+"""
 
 from __future__ import annotations
 
@@ -21,9 +25,14 @@ _CHECKSUM = 'md5sum "$@" 2>/dev/null'
 
 
 def compare(original: Original, copy: Files, reader: Shell, scope: Scope) -> Comparison:
-    """Compare the live and restored files.
+    """Compare the production and restored files. Raises the same errors as `trees.list_trees`.
 
-    reader: a shell with access to the restored files. Raises the same errors as `trees.list_trees`.
+    Args:
+        original: The production container that mounts the PVC.
+        copy: The PVC with the restored files.
+        reader: A shell with access to the restored files.
+        scope: The files that are allowed to be missing.
+
     """
     first = trees.list_trees(original, copy, reader, scope)
     result = Comparison("files", original.start.words)
@@ -72,7 +81,11 @@ _DESCRIPTIONS = {
 
 
 def _classify_file(tree_pair: Trees, path: str, databases: Collection[str]) -> str:
-    """Classify a missing or different file as a key of `_DESCRIPTIONS`, or as "later"."""
+    """Classify a missing or different file as a key of `_DESCRIPTIONS`, or as "later".
+
+    "later" means changed after the backup, "passing" means temporary, and "excepted" means that the scenario lists
+    the file as an exception.
+    """
     entry, is_missing = tree_pair.original.entries[path], path not in tree_pair.copy.entries
     if tree_pair.is_excepted(path):
         return "excepted"

@@ -1,4 +1,9 @@
-"""Compares the items that a JSON endpoint lists on the restored and the original application."""
+"""Compares the items that a JSON endpoint lists on the restored and the original application.
+
+Restore tests use this to find items that the production application had before the backup, but that the restored
+application lacks. The resulting `Comparison` lists proven data loss in `losses` and uncertain cases in `doubts`, and
+counts changes made after the backup in `later`.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +25,16 @@ _NEXT = re.compile(r'<([^>]+)>\s*;\s*rel="?next')
 
 
 def compare(original: Original, gets: tuple[Get, Get], path: str, name: str, date: str) -> Comparison:
-    """Compare both lists. name, date: the fields with an item's name and creation time. Raises CannotObserve."""
+    """Fetch the list from both applications and compare the items. Raises CannotObserve.
+
+    Args:
+        original: The production container, with the backup's start time.
+        gets: Two functions that send a GET request: to the production application, and to the restored one.
+        path: The URL path of the JSON endpoint.
+        name: The JSON field that holds an item's name.
+        date: The JSON field that holds an item's creation time.
+
+    """
     result = Comparison("items", original.start.words)
     original_items = _fetch_items(gets[0], path, name, date)
     if isinstance(original_items, str):

@@ -1,4 +1,8 @@
-"""Reads production data through a running container, because a restore test never mounts the production PVC."""
+"""Reads production data through a running container, because a restore test never mounts the production PVC.
+
+"The copy" is the data restored from a backup, and "the original" is the production data. A `Drill` is one restore
+test, and a `Place` is a pod and container name.
+"""
 
 from __future__ import annotations
 
@@ -23,7 +27,14 @@ _NO_SHELL = "executable file not found"
 
 @dataclass(frozen=True, slots=True)
 class Mount:
-    """A PVC mount. path: the mount path. folder: the subPath, starting with "/". hidden: nested mount points."""
+    """A PVC's mount in a container.
+
+    Attributes:
+        path: The mount path in the container.
+        folder: The mounted directory of the PVC (the subPath), starting with "/".
+        hidden: Other mount points below `path`, which hide the PVC's files there.
+
+    """
 
     path: str
     folder: str = "/"
@@ -32,7 +43,7 @@ class Mount:
 
 @dataclass(frozen=True, slots=True)
 class Original:
-    """A container with the production data. start: the backup's start time on this container's clock."""
+    """A container with the production data. `start` is the backup's start time on this container's clock."""
 
     namespace: str
     pod: str
@@ -45,9 +56,10 @@ class Original:
 
 
 def read(drill: Drill, compare: Callable[[Original], T], container: str = "") -> T:
-    """Compare the latest copy with its original, retrying once in case the pod was replaced.
+    """Find the production container for the last restored backup, and call `compare` with it.
 
-    container: the name of the preferred container.
+    The call is retried once, in case the pod was replaced. If several containers mount the data, the one named
+    `container` is preferred.
 
     Raises:
         CannotDrill: no running container with a shell has the data.
@@ -115,7 +127,10 @@ def _read_clock(shell: Shell) -> int:
 
 
 def _is_application_pod(pod: JsonObject) -> bool:
-    """Whether a pod is a live application pod. A backup Job's pod may mount a copy over the real file."""
+    """Return whether a pod is a live application pod.
+
+    Job pods do not count, because a backup Job may mount a temporary copy of a file over the real file.
+    """
     return (
         "deletionTimestamp" not in pod["metadata"]
         and part(pod, "status").get("phase") not in {"Succeeded", "Failed"}

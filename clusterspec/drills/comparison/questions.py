@@ -1,4 +1,9 @@
-"""The comparisons available to scenarios. Each raises as `originals.read`, or ValueError for an invalid step."""
+"""The entry points through which scenario steps compare restored data with production data.
+
+"The copy" is the data restored from a backup, and "the original" is the production data. A `Drill` is the running
+restore test, and a `Scope` lists the data that may be missing from the copy. Each comparison raises the same errors
+as `originals.read`, or ValueError if the step does not apply to the backup.
+"""
 
 from __future__ import annotations
 
@@ -45,13 +50,17 @@ def _with_selection(drill: Drill, scope: Scope) -> Scope:
 
 
 def compare_files(drill: Drill, scope: Scope) -> Comparison:
-    """Compare the files of the last copy."""
+    """Compare the files of the most recently restored backup with the production files."""
     copied, scope = _get_restored_files(drill, is_untouched=True), _with_selection(drill, scope)
     return originals.read(drill, lambda original: of_files.compare(original, *copied, scope))
 
 
 def compare_rows(drill: Drill, scope: Scope, database: str = "", sqlite: str = "") -> Comparison:
-    """Compare the tables of the last copy: those of its server, or else those of its SQLite files."""
+    """Compare the tables of the most recently restored backup with the production tables.
+
+    The restored database server is used if there is one, and SQLite files otherwise. `database` selects one database
+    on the server, and `sqlite` selects one SQLite file by its path.
+    """
     copy, scope = drill.copy, _with_selection(drill, scope)
     server = None if sqlite else copy.server or _started_server(drill)
     if server is None:
@@ -120,7 +129,10 @@ def _build_getters(drill: Drill, original: Original, headers: Mapping[str, str])
 
 
 def compare_repositories(drill: Drill, scope: Scope, headers: Mapping[str, str]) -> Comparison:
-    """Compare the Git repositories of the last started application. headers: administrator credentials."""
+    """Compare the Git repositories of the last started application.
+
+    `headers` are the HTTP headers that authenticate an administrator.
+    """
     running, copied, scope = (
         _get_last_application(drill),
         _get_restored_files(drill),

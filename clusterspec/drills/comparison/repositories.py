@@ -1,6 +1,10 @@
 """Checks that the restored application serves every original Git repository with its branches and tags.
 
 Repositories are discovered as bare "OWNER/NAME.git" directories in the PVC, the layout of Gitea, Forgejo and Gogs.
+
+"The copy" is the data restored from a backup, and "the original" is the production data. The resulting `Comparison`
+lists proven data loss in `losses` and uncertain cases in `doubts`, and counts changes made after the backup in
+`later`.
 """
 
 from __future__ import annotations
@@ -22,7 +26,7 @@ from clusterspec.probes.web.http import Response
 from clusterspec.text import join_with_and
 
 Get = Callable[[str], Response]
-"""Requests a path of an application."""
+"""A function that sends a GET request for a URL path to an application."""
 _REF = r"refs/(?:heads|tags)/[^\s^\x00]+"
 _IN_FILE = re.compile(
     rf"(/.*\.git)/(?:({_REF}):([0-9a-f]{{40,64}})|packed-refs:([0-9a-f]{{40,64}}) ({_REF}))"
@@ -41,7 +45,15 @@ _REFUSED = {HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN}
 
 
 def compare(original: Original, tree_pair: Trees, application: Shell, gets: tuple[Get, Get]) -> Comparison:
-    """Compare the repositories. application: a shell in the restored container. gets: for the original and the copy."""
+    """Compare the restored Git repositories with the production repositories.
+
+    Args:
+        original: The production container, with the backup's start time.
+        tree_pair: The file listings of the production PVC and the restored PVC.
+        application: A shell in the restored application's container.
+        gets: Two functions that send a GET request: to the production application, and to the restored one.
+
+    """
     result = Comparison("repositories", original.start.words)
     entries = tree_pair.original.entries
     folders = [

@@ -1,4 +1,7 @@
-"""The scope and result of a comparison. Results contain counts and names, never the data itself."""
+"""The scope and result of comparing restored data (the copy) with production data (the original).
+
+Results contain counts and names, never the data itself. A `Drill` is the restore test that runs the comparison.
+"""
 
 from __future__ import annotations
 
@@ -19,8 +22,11 @@ from clusterspec.text import clean, pluralize
 class Scope:
     """The data that may be absent from the copy.
 
-    excepted: the scenario's exception patterns. is_strict: allow only those exceptions.
-    selection: the backup's configured exclusions.
+    Attributes:
+        excepted: Patterns for the files or tables that the scenario lists as exceptions.
+        is_strict: Whether only those exceptions may be absent, regardless of the backup's own exclusions.
+        selection: The exclusions that are configured in the backup.
+
     """
 
     excepted: tuple[str, ...] = ()
@@ -61,7 +67,11 @@ class Comparison:
         )
 
     def findings(self, drill: Drill) -> list[Finding]:
-        """Convert the result to findings about the backup. Raises CannotObserve if nothing could be verified."""
+        """Convert the result to findings about the backup. Raises CannotObserve if nothing could be verified.
+
+        Data loss marks the restore test as failed (`is_refuted`). If the copy was stopped because a disk was nearly
+        full, that finding is returned instead of the data loss.
+        """
         copy = drill.copy
         plan, where = copy.origin.backup.plan, f"the copy of {copy.origin.data.ref}"
         if self.losses:

@@ -1,4 +1,9 @@
-"""Pairs restored databases with their originals and compares their rows, allowing for dump exclusions."""
+"""Pairs restored databases with their originals and compares their rows, allowing for dump exclusions.
+
+"The copy" is the data restored from a backup, and "the original" is the production data. The resulting `Comparison`
+lists proven data loss in `losses` and uncertain cases in `doubts`, and counts changes made after the backup in
+`later`.
+"""
 
 from __future__ import annotations
 
@@ -41,7 +46,16 @@ def compare_sqlite_rows(original: Original, both: Trees, file: str = "") -> Comp
 def compare_server_rows(
     original: Original, dump: Dump | None, servers: tuple[Server, Server], scope: Scope, database: str = ""
 ) -> Comparison:
-    """Compare one database, or all that the backup has. servers: the original's, and the copy's."""
+    """Compare the rows of a production database server with the rows of the restored server.
+
+    Args:
+        original: The production container, with the backup's start time.
+        dump: The dump that was loaded into the restored server; None for a physical backup.
+        servers: The production server and the restored server, in that order.
+        scope: The tables that are allowed to be missing.
+        database: The database to compare, or "" for all databases in the backup.
+
+    """
     (original_server, restored_server), start = servers, original.start
     written = dump.written if dump else 0
     stale_since = written if 0 < written < start.seconds else 0

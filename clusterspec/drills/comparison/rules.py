@@ -1,4 +1,7 @@
-"""Rules for differences between restored data and production data."""
+"""Rules for differences between restored data and production data.
+
+In each rule, `failing` is an example that triggers the rule, and `harmless` is a similar example that does not.
+"""
 
 from __future__ import annotations
 

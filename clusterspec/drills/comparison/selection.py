@@ -1,4 +1,8 @@
-"""Extracts file and table exclusions from a backup's command."""
+"""Extracts file and table exclusions from a backup's command.
+
+A restore test uses the exclusions to tell data that was left out on purpose from data that was lost. `Copy` is a
+restored backup, `Access` is the backup tool's pod configuration, and `site` gives access to the cluster.
+"""
 
 from __future__ import annotations
 
@@ -29,11 +33,11 @@ class Selection:
     """A backup's configured exclusions.
 
     Attributes:
-        files: patterns, as in `Copy.excluded`.
-        markers: the names of files that exclude their folder.
-        largest_bytes: the maximum file size; 0 without a limit.
-        tables: patterns of excluded tables.
-        dumps: the backup command creates the database dump.
+        files: Glob patterns of excluded files. A leading "/" anchors a pattern at the PVC root.
+        markers: File names whose presence excludes the containing directory (`--exclude-if-present`).
+        largest_bytes: The size above which files are excluded; 0 if there is no limit.
+        tables: Glob patterns of excluded tables.
+        dumps: Whether the backup command creates the database dump itself.
 
     """
 

@@ -1,6 +1,7 @@
 """Reads the tables of MariaDB, MySQL and PostgreSQL in a read-only session.
 
-Only each row's checksums, serial number and date leave the server. Identifiers are transferred hex-encoded.
+A restore test reads both the production server and the restored server this way, and compares the results. Only each
+row's checksums, auto-increment ID and date leave the server. Table and column names are transferred hex-encoded.
 """
 
 from __future__ import annotations
@@ -26,7 +27,7 @@ from clusterspec.drills.site import NO_PROGRAM, Shell
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.text import first_line
 
-# ruff: noqa: S608 - the server's own names, quoted
+# ruff: noqa: S608 - the interpolated identifiers come from the server's catalog and are quoted
 
 _DATABASE_SECONDS = 600
 """Tables that have not been read after this time are not compared."""
@@ -37,8 +38,11 @@ _DEFERRED = "deferred"
 class Column(NamedTuple):
     """A table column.
 
-    is_counted: the column auto-increments. key_position: 1-based position in the primary index; 0 if unusable for
-    ordering.
+    Attributes:
+        is_key: Whether the column is part of the primary key.
+        is_counted: Whether the column auto-increments.
+        key_position: The column's 1-based position in the primary index; 0 if the index cannot order by it.
+
     """
 
     name: str
@@ -49,7 +53,14 @@ class Column(NamedTuple):
 
 
 class _Selected(NamedTuple):
-    """The rows read from a table. count: None if unreadable. writers: each row's transaction ID, by key."""
+    """The rows read from a table.
+
+    Attributes:
+        rows: The rows, by the checksum of their key.
+        count: The table's row count; None if the table is unreadable.
+        writers: The ID of the transaction that wrote each row, keyed like `rows`.
+
+    """
 
     rows: dict[str, Row]
     count: int | None
@@ -66,7 +77,7 @@ def _parse_int(word: str) -> int | None:
 
 @dataclass(frozen=True)
 class Server(ABC):
-    """The database server in a container. whose: the name to use in messages."""
+    """A database server, reached through a shell in its container. `whose` is its name in error messages."""
 
     shell: Shell = field(repr=False)
     whose: str
@@ -114,7 +125,11 @@ class Server(ABC):
         return by_table
 
     def tables(self, database: str, start: float, excepted: Sequence[str] = ()) -> dict[str, Table]:
-        """Read the tables, skipping the rows of excepted ones. start: the backup's start as a Unix timestamp."""
+        """Read all tables of a database.
+
+        `start` is the backup's start as a Unix timestamp. Rows are not read for tables that match a pattern in
+        `excepted`.
+        """
         columns = self.columns(database)
         lines = self._read_rows(
             database, {name: columns[name] for name in columns if not tables.matches_table(name, excepted)}
@@ -180,6 +195,7 @@ class Server(ABC):
         )
 
     def _writer(self) -> str:
+        """Return the SQL expression for the ID of the transaction that wrote a row; empty if the engine has none."""
         return "''"
 
     @abstractmethod
@@ -281,7 +297,7 @@ from information_schema.tables where table_schema = database()"""
                     table,
                     counter=_parse_int(counter) or 0,
                     existed=existed,
-                    # MariaDB notes when the transaction began (trx_t::commit_tables).
+                    # MariaDB's update_time is the start of the transaction, not its commit (trx_t::commit_tables).
                     is_unchanged=is_known and (changed or 0) < start - LONG_TRANSACTION_SECONDS,
                     seems_unchanged=is_known and (changed or 0) < start,
                 )
@@ -316,7 +332,8 @@ select {_TABLE}, encode(convert_to(a.attname, 'UTF8'), 'hex'),
     where indrelid = c.oid and indisprimary and indkey[k] = a.attnum)
 {_OWN_TABLES.format("join pg_attribute a on a.attrelid = c.oid and a.attnum > 0 and not a.attisdropped")}
 order by c.oid, a.attnum"""
-    # All but the first statement may be refused. The checkpoint must be read before the files that it has written.
+    # Every statement but the first may fail for lack of privileges. The checkpoint must be read before the
+    # modification times of the files that the checkpoint wrote.
     _AGES = f"""
 select 'table', {_TABLE}, c.oid, c.xmin, c.relpersistence {_OWN_TABLES.format("")};
 select 'counter', {_TABLE}, pg_sequence_last_value(s.seqrelid)
@@ -360,13 +377,17 @@ select 'file', {
         flushed, horizon = _parse_checkpoint(records["checkpoint"], start)
 
         def newest_on_disk(name: str, before: float) -> int:
-            """Return the first transaction after those that wrote a table's file before a time."""
+            """Return one more than the table's highest flushed transaction ID.
+
+            The result is 0 unless the table's file was last modified before the Unix timestamp `before`.
+            """
             is_quiet = written.get(name, before) < before
             return (
                 max((writer + 1 for writer in writers[name].values() if writer < flushed), default=0)
                 * is_quiet
             )
 
+        # Rows with a transaction ID below the horizon are known to predate the backup.
         horizon = max(
             (horizon, *(newest_on_disk(name, start - LONG_TRANSACTION_SECONDS) for name in by_table))
         )
@@ -391,7 +412,11 @@ select 'file', {
 
 
 def _parse_checkpoint(records: Mapping[str, Sequence[str]], start: float) -> tuple[int, int]:
-    """Return the transaction IDs below which all are finished and flushed: now, and at backup start; 0 if unknown."""
+    """Return two transaction ID bounds, each 0 if it is unknown.
+
+    All transactions below the first bound are finished and flushed to disk now. All transactions below the second
+    bound were already finished and flushed when the backup started.
+    """
     for next_xid, (oldest_open, seconds) in records.items():
         epoch, _, number = next_xid.partition(":")
         # In later epochs, transaction IDs have wrapped around.

@@ -1,7 +1,8 @@
-"""Limits the load of a comparison's database session, and cancels the session when the run is interrupted.
+"""Runs SQL with resource limits, so that a restore test's queries cannot overload a production database.
 
-A process that `kubectl exec` starts outlives its client, so the server enforces all limits. They work without
-superuser privileges, except for PostgreSQL's `temp_file_limit`. A stricter setting of the server is kept.
+The session is cancelled if the test run is interrupted. A process that `kubectl exec` starts outlives its client, so
+the database server itself enforces all limits. The limits need no superuser privileges, except for PostgreSQL's
+`temp_file_limit`. If the server already has a stricter limit, that limit is kept.
 """
 
 from __future__ import annotations
@@ -19,7 +20,7 @@ from clusterspec.probes.vantage import Completed
 
 STATEMENT_SECONDS = 30
 BATCH_SECONDS = 10
-"""A session starts no further table after this time, so the queries of a killed run stop by themselves."""
+"""After this time, a session does not start reading another table, so a killed run's queries stop by themselves."""
 _TEMP_BYTES = 64 * 2**20
 _CANCEL_SECONDS = 20
 
@@ -27,7 +28,7 @@ BATCH_HAS_TIME: Mapping[Engine, str] = {
     "mariadb": "unix_timestamp() < @clusterspec_deadline",
     "postgresql": "extract(epoch from now()) < current_setting('clusterspec.deadline')::float8",
 }
-"""An SQL condition that the server evaluates once per statement."""
+"""An SQL condition that is true until `BATCH_SECONDS` have passed. The server evaluates it once per statement."""
 # Only MariaDB executes /*M! */, and only MySQL executes /*!50708 */.
 _LIMITS: Mapping[Engine, str] = {
     "mariadb": """
@@ -67,7 +68,7 @@ def run_limited(
 ) -> Completed:
     """Run statements in a new session with limits. Raises CannotObserve.
 
-    settings: SQL that prepares the session. may_fail: continue after a statement fails.
+    `settings` is SQL that prepares the session. With `may_fail`, the session continues after a statement fails.
     """
     tag = f"clusterspec-{secrets.token_hex(8)}"
     limits = _LIMITS[engine].format(

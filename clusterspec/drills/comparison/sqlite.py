@@ -1,6 +1,8 @@
-"""Compares SQLite files by loading the original and the copy into this process's memory.
+"""Compares a SQLite file restored from a backup (the copy) with the production file (the original).
 
-Few images include `sqlite3`, and opening the original with a client would create files next to it.
+Both files are loaded into this process's memory, because few images include `sqlite3`, and opening the original with
+a client would create files next to it. The resulting `Comparison` lists proven data loss in `losses` and uncertain
+cases in `doubts`, and counts changes made after the backup in `later`.
 """
 
 from __future__ import annotations
@@ -51,7 +53,12 @@ class _NotComparable(Exception):
 class _Fetched:
     """A database file and its WAL, if any.
 
-    times: the mtimes of the file and of a non-empty WAL. is_amid_write: an active rollback journal exists.
+    Attributes:
+        file: The content of the database file.
+        log: The content of the write-ahead log (WAL), or None if there is none.
+        times: The mtime of the database file, followed by the mtime of the WAL if the WAL is not empty.
+        is_amid_write: Whether an active rollback journal shows that a transaction was in progress.
+
     """
 
     file: bytes = field(repr=False)
@@ -69,7 +76,7 @@ def find_databases(tree: Tree, paths: Iterable[str]) -> set[str]:
 
 
 def compare(tree_pair: Trees, path: str, result: Comparison) -> None:
-    """Add the rows of one file to a result."""
+    """Compare the rows of the SQLite file at `path` in both file trees, and add the outcome to `result`."""
     name = tree_pair.shown(path)
     if path not in tree_pair.copy.entries:
         if tree_pair.is_excluded(path):
@@ -98,7 +105,7 @@ def compare(tree_pair: Trees, path: str, result: Comparison) -> None:
         return
     if max(original_file.times) < tree_pair.start and tree_pair.predates(path):
         original = {key: replace(table, existed=True, is_unchanged=True) for key, table in original.items()}
-    # `cp` gives its copy a new mtime.
+    # A backup made with `cp` has a new mtime, so use the original's mtime if the contents are equal.
     written = original_file.times[0] if restored_file.file == original_file.file else restored_file.times[0]
     is_stale = (
         restored_file.file[_VERSIONS] == _WITH_LOG and restored_file.log is None and written < tree_pair.start
@@ -189,7 +196,7 @@ def _read_tables(content: bytes) -> dict[str, Table] | None:
             if content:
                 database.deserialize(content)
             database.execute("pragma trusted_schema = off")
-            # An application may have collations and functions of its own.
+            # The check cannot run if the schema uses collations or functions that the application defines.
             with contextlib.suppress(sqlite3.OperationalError):
                 if database.execute("pragma quick_check(1)").fetchone() != ("ok",):
                     return None
@@ -216,7 +223,7 @@ def _read_tables(content: bytes) -> dict[str, Table] | None:
 def _read_table(database: sqlite3.Connection, name: str, definition: str) -> Table:
     table_info = database.execute("select name, type, pk from pragma_table_info(?)", (name,)).fetchall()
     names = [column for column, *_ in table_info]
-    # A migration may rebuild a table only for a constraint.
+    # Include the table definition, because a migration may rebuild a table just to change a constraint.
     columns = (_checksum(definition.partition("(")[2]), *names)
     key = [
         names.index(column)
@@ -227,7 +234,7 @@ def _read_table(database: sqlite3.Connection, name: str, definition: str) -> Tab
     # Without AUTOINCREMENT, IDs are reused and are often assigned by the application.
     is_counted = is_counted and "autoincrement" in definition.lower()
     dated = tables.date_column(names) if key else ""
-    # By name, as in `user_id`: many applications, such as Gitea, declare no foreign keys.
+    # Infer references from column names such as `user_id`: many applications, such as Gitea, declare no foreign keys.
     references = {
         index: column.removesuffix("_id") for index, column in enumerate(names) if column.endswith("_id")
     }

@@ -1,4 +1,9 @@
-"""Determines when a backup started. Storage only records the upload, which follows the dump or volume snapshot."""
+"""Determines when a backup started, so that a restore test knows which data the backup must contain.
+
+Backup storage records only the time of the upload (`Copy.taken`), which follows the dump or volume snapshot. The
+start is therefore looked up in the backup's runs, such as its Jobs. A `Copy` is a restored backup. A backup's `plan`
+is the Kubernetes object that defines it, such as a CronJob.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +25,10 @@ _ASSUMED_HOURS = 6
 class Start:
     """A backup's start time.
 
-    seconds: a Unix timestamp; older data must be in the copy. words: text that follows "the backup began".
+    Attributes:
+        seconds: The time as a Unix timestamp. All older data must be in the backup.
+        words: The time as text for messages; it completes the phrase "the backup began".
+
     """
 
     seconds: float
@@ -65,7 +73,7 @@ def _list_successful_runs(copy: Copy) -> Iterator[tuple[float, float]]:
 
 
 def find_backup_start(copy: Copy) -> Start:
-    """Return the start of the run that has made a copy. Raises CannotDrill."""
+    """Return the start of the backup run from which `copy` was restored. Raises CannotDrill if it is unknown."""
     if copy.began:
         return from_timestamp(_parse_timestamp(copy.began))
     backup, taken = copy.origin.backup, _parse_timestamp(copy.taken)

@@ -10,6 +10,10 @@ or if two of these indicators apply. Each indicator alone has a harmless explana
 * the copy was last written before both the backup and the row's date (the database may have been idle)
 
 A missing row of unknown age counts as newer than the backup if it references a newer row.
+
+"The copy" is the data restored from a backup, and "the original" is the production data. The resulting `Comparison`
+lists proven data loss in `losses` and uncertain cases in `doubts`, and counts changes made after the backup in
+`later`.
 """
 
 from __future__ import annotations
@@ -28,7 +32,7 @@ from clusterspec.text import join_with_and, pluralize
 MAX_COMPARED_ROWS = 50_000
 """Maximum number of rows read per table, in primary key order."""
 MAX_COUNTED_ROWS = 1_000_000
-"""A database server stops counting a table here."""
+"""The maximum number of rows that a database server counts in one table."""
 LONG_TRANSACTION_SECONDS = 3600
 _EPHEMERAL_TABLE = re.compile(r"(?:^|[_.])(?:session|cache|lock|nonce)s?(?:_|$)", re.IGNORECASE)
 _DATES = tuple(
@@ -37,14 +41,19 @@ _DATES = tuple(
 )
 _FIRST_DATE = datetime(1990, 1, 1, tzinfo=UTC).timestamp()
 _LAST_DATE = datetime(2200, 1, 1, tzinfo=UTC).timestamp()
-_WESTMOST_SECONDS = 12 * 3600
+_WESTMOST_SECONDS = 12 * 3600  # a time without a zone may be as far west as UTC-12
 
 
 class Row(NamedTuple):
     """A row's fingerprint.
 
-    content: a checksum. number: the auto-increment key, if any. is_old: the engine knows that the row predates the
-    backup. parents: the table and ID of each referenced row.
+    Attributes:
+        content: A checksum of the row's values.
+        number: The row's auto-increment ID, if it has one.
+        date: The row's creation or modification time as a Unix timestamp, if a column records it.
+        is_old: Whether the database engine knows that the row predates the backup.
+        parents: The table name and ID of each row that this row references.
+
     """
 
     content: str
@@ -142,7 +151,17 @@ def matches_table(table: str, patterns: Iterable[str]) -> bool:
 
 @dataclass(slots=True)
 class _Verdict:
-    """A table's row counts by outcome. is_lost: the whole table is missing."""
+    """The result of comparing one table.
+
+    Attributes:
+        same: The number of rows that match in the copy.
+        later: The number of rows added or changed after the backup.
+        lost: The number of rows that predate the backup but are missing from the copy.
+        different: The number of rows that predate the backup but differ in the copy.
+        undecided: The number of missing or different rows whose age is unknown.
+        is_lost: Whether the whole table is missing from the copy.
+
+    """
 
     same: int = 0
     later: int = 0
@@ -153,7 +172,7 @@ class _Verdict:
 
 
 def compare(databases: Databases, scope: Scope, result: Comparison) -> None:
-    """Add one database to a result."""
+    """Compare all tables of a database with their restored versions, and add the outcome to `result`."""
     names_by_kind: dict[str, list[str]] = {}
     for name, table in sorted(
         databases.original.items(), key=lambda named: (-(named[1].count or 0), named[0])
@@ -231,7 +250,10 @@ def _is_dated_before(row: Row, seconds: float) -> bool:
 
 
 def _is_stale(databases: Databases, missing: Sequence[Row]) -> bool:
-    """Whether a stale copy explains the missing rows. Dates before its last write cannot be insertion times."""
+    """Return whether the rows are missing because the backup stored an outdated file or dump.
+
+    If a missing row is dated well before the copy's last write, the dates are not insertion times and prove nothing.
+    """
     before = databases.stale_since - LONG_TRANSACTION_SECONDS
     return bool(databases.stale_since) and not any(_is_dated_before(row, before) for row in missing)
 
@@ -298,7 +320,7 @@ def _classify_missing_rows(
         if databases.has_one_writer
         else (highest, databases.start - LONG_TRANSACTION_SECONDS)
     )
-    # A dump of the schema has no counters.
+    # A schema-only dump has no auto-increment values, so a counter of 0 proves nothing.
     has_counted = counter > 0 or databases.has_one_writer
     undecided: list[Row] = []
     for row in missing:
@@ -329,7 +351,7 @@ def _classify_missing_rows(
 
 
 def _count_children_of_new_rows(databases: Databases, rows: Sequence[Row]) -> int:
-    """Count the undated rows with a parent that is newer than the backup by both its number and its date."""
+    """Count the undated rows that reference a row whose ID and date are both newer than the backup."""
     new_parents = {
         (name, parent.number)
         for name in {name for row in rows for name, _ in row.parents}

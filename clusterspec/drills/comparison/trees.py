@@ -2,6 +2,8 @@
 
 Paths start with "/" at the PVC root. No single timestamp is reliable: `cp -p` and uploads set the mtime, `fsGroup`
 updates every ctime on each mount, and neither changes when a parent directory is renamed.
+
+"The copy" is the data restored from a backup, and "the original" is the production data.
 """
 
 from __future__ import annotations
@@ -34,7 +36,7 @@ _EPHEMERAL_FOLDERS = ("cache", "caches", ".cache", "tmp", "temp", ".tmp", "sessi
 _EPHEMERAL_FILES = ("*.lock", "lock", ".lock", "*.pid", "*.tmp", ".nfs*", "*-wal", "*-shm", "*-journal")
 """Ephemeral files. SQLite WALs and journals are covered by the row comparison."""
 _FIXED_TIMES = 10**9
-"""Reproducible packages give all their files one mtime, long before this."""
+"""Older mtimes (before September 2001) are not trusted: reproducible builds give all files one fixed, early mtime."""
 _CACHE_MARK = "CACHEDIR.TAG"
 
 
@@ -59,7 +61,7 @@ class Entry(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Tree:
-    """A PVC's files as seen from a container. unread: the number of directories that could not be listed."""
+    """A PVC's files as seen from a container. `unread` counts the directories that could not be listed."""
 
     shell: Shell = field(repr=False)
     mounts: tuple[Mount, ...]
@@ -93,7 +95,10 @@ def _is_below(name: str, folder: str) -> bool:
 
 
 def list_files(shell: Shell, mounts: Sequence[Mount], whose: str) -> Tree:
-    """List a PVC's files. Raises CannotObserve, or CannotDrill if `find` or `stat` is missing."""
+    """List a PVC's files. Raises CannotObserve, or CannotDrill if `find` or `stat` is missing.
+
+    `whose` is the name of the pod to use in error messages.
+    """
     process = shell(_LIST, *(mount.path for mount in mounts))
     if process.returncode == NO_PROGRAM:
         raise CannotDrill(f"the image of {whose} lacks `find` or `stat`, so its files cannot be compared")
@@ -130,7 +135,13 @@ def list_parents(path: str) -> Iterator[str]:
 
 @dataclass(frozen=True)
 class Trees:
-    """The original and restored file trees. start: the backup's start as a Unix timestamp."""
+    """The file listings of the production PVC and the restored PVC.
+
+    Attributes:
+        start: The backup's start as a Unix timestamp.
+        scope: The files that are allowed to be missing from the restored PVC.
+
+    """
 
     original: Tree
     copy: Tree
@@ -205,7 +216,7 @@ class Trees:
     def _has_no_new_entries(self, folder: str) -> bool:
         """Whether a directory has gained no entries since the backup.
 
-        `rsync` can set its mtime, but rarely to the old value.
+        `rsync` can backdate the directory's mtime, but rarely to the exact value that the restored directory has.
         """
         entry, restored_entry = self.original.entries.get(folder), self.copy.entries.get(folder)
         if entry is None or entry.mtime >= self.start:
@@ -221,7 +232,7 @@ class Trees:
 
     def _has_moved(self, path: str) -> bool:
         entries = self.original.entries
-        # A new entry renews a folder's ctime as a rename does, but only a rename also changes its parent.
+        # Both adding an entry and renaming update a directory's ctime, but only renaming also changes its parent.
         may_be_renamed = any(
             entries[folder].ctime >= self.start and not self._has_no_new_entries(posixpath.dirname(folder))
             for folder in list_parents(path)
@@ -254,7 +265,10 @@ class Trees:
 
 
 def list_trees(original: Original, files: Files, reader: Shell, scope: Scope) -> Trees:
-    """List both file trees. reader: a shell with access to the restored files. Raises as `list_files`."""
+    """List the production files and the restored files.
+
+    `reader` is a shell with access to the restored files. Raises the same errors as `list_files`.
+    """
     restored_tree = list_files(
         reader, [Mount(files.folder, str(PurePosixPath("/", files.sub_path)))], "the restore test's pod"
     )
