@@ -77,7 +77,7 @@ def derive_cron_job_access(site: Site, origin: Origin) -> Access:
     plan = origin.backup.plan
     pod = template(site.live(plan, origin.snapshot))
     spec, metadata = pod["spec"], part(pod, "metadata")
-    sources = {
+    source_volume_names = {
         volume["name"]
         for volume in parts(spec, "volumes")
         if Ref(CLAIM, plan.namespace, part(volume, "persistentVolumeClaim").get("claimName", ""))
@@ -86,15 +86,15 @@ def derive_cron_job_access(site: Site, origin: Origin) -> Access:
     candidates: list[Access] = []
     for container in containers({"spec": spec}):
         mounts = parts(container, "volumeMounts")
-        source = next((mount for mount in mounts if mount["name"] in sources), dict[str, str]())
-        folder, part_of_claim = source.get("mountPath", ""), source.get("subPath", "")
+        source = next((mount for mount in mounts if mount["name"] in source_volume_names), dict[str, str]())
+        folder, sub_path = source.get("mountPath", ""), source.get("subPath", "")
         tool_container = {
             **container,
             "env": [_with_namespace(env, plan.namespace) for env in parts(container, "env")],
             "volumeMounts": [
                 mount
                 for mount in mounts
-                if mount["name"] not in sources
+                if mount["name"] not in source_volume_names
                 and not (folder and mount["mountPath"].startswith(f"{folder}/"))
             ],
         }
@@ -104,9 +104,7 @@ def derive_cron_job_access(site: Site, origin: Origin) -> Access:
         )
         calls = _find_restic_calls(site, plan.namespace, spec, container) or [Call() if is_restic else None]
         candidates += (
-            Access(
-                plan.namespace, spec, tool_container, call, folder, part_of_claim, f"{plan.name}-", metadata
-            )
+            Access(plan.namespace, spec, tool_container, call, folder, sub_path, f"{plan.name}-", metadata)
             for call in calls
         )
     # A CronJob may back up several PVCs with separate restic invocations.
@@ -175,9 +173,9 @@ def _resolve_shared_volume(
     """Return a volume source and node placement that mount an NFS share or host directory without its PVC."""
     spec, description = volume, f"its volume {volume['name']}"
     if name := part(volume, "persistentVolumeClaim").get("claimName"):
-        claim = Ref(CLAIM, access.namespace, name)
-        bound = Ref("PersistentVolume", "", part(site.get(claim) or {}, "spec").get("volumeName", ""))
-        spec, description = part(site.get(bound) or {}, "spec") if bound.name else {}, str(claim)
+        pvc = Ref(CLAIM, access.namespace, name)
+        bound_volume = Ref("PersistentVolume", "", part(site.get(pvc) or {}, "spec").get("volumeName", ""))
+        spec, description = part(site.get(bound_volume) or {}, "spec") if bound_volume.name else {}, str(pvc)
     if share := part(spec, "nfs"):
         return {"nfs": {**share, "readOnly": True}}, {}
     if part(spec, "csi").get("driver") == "nfs.csi.k8s.io":
@@ -197,8 +195,10 @@ def _get_volume_placement(origin: Origin, access: Access, volume: JsonObject) ->
     if terms := part(volume, "nodeAffinity", "required"):
         affinity = {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": terms}}
         return {**pods.placement(access.spec), "affinity": affinity}
-    runs = [origin.snapshot.get(pod) for pod in origin.snapshot.derived(Pods).of.get(origin.backup.plan, ())]
-    node = part(max(runs, key=get_creation_time, default={}), "spec").get("nodeName") or access.spec.get(
+    backup_pods = [
+        origin.snapshot.get(pod) for pod in origin.snapshot.derived(Pods).of.get(origin.backup.plan, ())
+    ]
+    node = part(max(backup_pods, key=get_creation_time, default={}), "spec").get(
         "nodeName"
-    )
+    ) or access.spec.get("nodeName")
     return pods.on_node(access.spec, node or "")

@@ -90,15 +90,19 @@ def claims_by_volume(workload: Ref, item: JsonObject, known: Sequence[Ref]) -> d
 
 def path_in_claim(workload: Ref, item: JsonObject, claim: Ref, path: str) -> PurePosixPath | None:
     """Convert a container path to a path within a PVC; return None if it is outside the PVC."""
-    volumes, wanted = claims_by_volume(workload, item, [claim]), PurePosixPath(path)
+    volumes, container_path = claims_by_volume(workload, item, [claim]), PurePosixPath(path)
     mounts = [
         mount
         for container in parts(template(item), "spec", "containers")
         for mount in parts(container, "volumeMounts")
-        if mount["name"] in volumes and wanted.is_relative_to(mount["mountPath"])
+        if mount["name"] in volumes and container_path.is_relative_to(mount["mountPath"])
     ]
     mount = max(mounts, key=lambda mount: len(mount["mountPath"]), default=None)
-    return PurePosixPath(mount.get("subPath", ""), wanted.relative_to(mount["mountPath"])) if mount else None
+    return (
+        PurePosixPath(mount.get("subPath", ""), container_path.relative_to(mount["mountPath"]))
+        if mount
+        else None
+    )
 
 
 def build_pod_spec(item: JsonObject, claims: Mapping[str, str], *, initialised: bool = True) -> JsonObject:
@@ -199,7 +203,7 @@ def start(
     container_names = {
         container["name"]: container["name"] for container in (*spec["initContainers"], *spec["containers"])
     }
-    _add_tools(spec, files, tools, dedicated, has_sidecars=_has_sidecars(snapshot))
+    _add_helper_containers(spec, files, tools, dedicated, has_sidecars=_supports_native_sidecars(snapshot))
     spec |= tools.placement if files else pods.placement(source)
     spec["hostAliases"] = [{"ip": other.address, "hostnames": other.names} for other in others if other.names]
     name = site.new_name("copy")
@@ -221,8 +225,8 @@ def start(
             gate('chown -R "$1" "$2"', str(user), get_mount_path(restored))
     # Delay opening the gate: the container then exits, which would interrupt this exec call.
     gate('(sleep 0.3; touch "$1") >/dev/null 2>&1 &', _GATE_OPEN_FILE)
-    hold = 0.0 if "readinessProbe" in main else _STAYS_UP_SECONDS
-    timeouts = Timeouts(site.inventory.timeouts["restored"].within, hold=hold)
+    min_ready_seconds = 0.0 if "readinessProbe" in main else _STAYS_UP_SECONDS
+    timeouts = Timeouts(site.inventory.timeouts["restored"].within, hold=min_ready_seconds)
     _require_started(
         site, workload, name, site.wait_for_pod(name, is_ready, f"the copy of {workload} is ready", timeouts)
     )
@@ -232,7 +236,7 @@ def start(
     return Application(workload, name, main["name"], address, next(iter(ports), 0), names, is_isolated)
 
 
-def _has_sidecars(snapshot: Snapshot) -> bool:
+def _supports_native_sidecars(snapshot: Snapshot) -> bool:
     versions = (
         str(part(node, "status", "nodeInfo").get("kubeletVersion")) for node in snapshot.of("Node").values()
     )
@@ -243,7 +247,7 @@ def _has_sidecars(snapshot: Snapshot) -> bool:
     )
 
 
-def _add_tools(
+def _add_helper_containers(
     spec: JsonObject, files: Sequence[Files], tools: Files, dedicated: Collection[str], *, has_sidecars: bool
 ) -> None:
     """Add an init container that blocks startup until the pod is isolated, and the watchdog, which also reads files."""
@@ -278,8 +282,8 @@ def _add_tools(
     spec["imagePullSecrets"] += tools.tools["imagePullSecrets"]
 
 
-def _require_started(site: Site, workload: Ref, name: str, obstacle: str) -> None:
-    if obstacle:
+def _require_started(site: Site, workload: Ref, name: str, failure_reason: str) -> None:
+    if failure_reason:
         pod = site.pod(name)
         unready_status = broken_container(pod) or next(
             (status for status in list_container_statuses(pod) if not status.get("ready")), None
@@ -288,7 +292,7 @@ def _require_started(site: Site, workload: Ref, name: str, obstacle: str) -> Non
         raise rules.failed(
             workload,
             rules.NOT_STARTING_ON_COPY,
-            f"it does not start on the restored data: {obstacle}",
+            f"it does not start on the restored data: {failure_reason}",
             output,
         )
 
@@ -299,5 +303,5 @@ def list_service_hostnames(
     """Yield the host names of the Services that select pods with these labels."""
     for service, item in snapshot.of("Service", namespace).items():
         if (selector := part(item, "spec", "selector")) and selector.items() <= pod_labels.items():
-            endings = ("", f".{namespace}", f".{namespace}.svc", f".{namespace}.svc.cluster.local")
-            yield from (f"{service.name}{ending}" for ending in endings)
+            suffixes = ("", f".{namespace}", f".{namespace}.svc", f".{namespace}.svc.cluster.local")
+            yield from (f"{service.name}{ending}" for ending in suffixes)

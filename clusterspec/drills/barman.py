@@ -23,8 +23,13 @@ from clusterspec.jsonobjects import JsonObject, part, parts
 BUILT_IN, PLUGIN = "barmanObjectStore", "barman-cloud.cloudnative-pg.io"
 SIDECAR = "plugin-barman-cloud"
 """The container in which the plugin runs barman-cloud."""
-_VERSION = "barmancloud.cnpg.io/v1"
-_IDENTITIES = ("inheritFromIAMRole", "inheritFromAzureAD", "useDefaultAzureCredentials", "gkeEnvironment")
+_API_VERSION = "barmancloud.cnpg.io/v1"
+_WORKLOAD_IDENTITY_KEYS = (
+    "inheritFromIAMRole",
+    "inheritFromAzureAD",
+    "useDefaultAzureCredentials",
+    "gkeEnvironment",
+)
 
 
 def get_plugin_store(site: Site, source: JsonObject, plan: JsonObject, ref: Ref) -> JsonObject:
@@ -42,7 +47,7 @@ def get_plugin_store(site: Site, source: JsonObject, plan: JsonObject, ref: Ref)
     if not (name := _get_plugin_parameters(source).get("barmanObjectName")):
         raise CannotDrill(f"{ref} has no destination: its Cluster names no ObjectStore in spec.plugins")
     store = Ref("ObjectStore", ref.namespace, name)
-    if not (manifest := site.get(store, _VERSION)):
+    if not (manifest := site.get(store, _API_VERSION)):
         raise rules.failed(store, NOT_FOUND, "it does not exist, and the restore needs it")
     return manifest["spec"]
 
@@ -76,7 +81,7 @@ def object_store(
     else:
         raise CannotDrill(f"{ref} has no destination: its Cluster lacks spec.backup.{BUILT_IN}")
     if identity := next(
-        (key for table in _list_credentials(store) for key in _IDENTITIES if table.get(key)), ""
+        (key for table in _list_credentials(store) for key in _WORKLOAD_IDENTITY_KEYS if table.get(key)), ""
     ):
         raise CannotDrill(
             f"{ref} authenticates to its object store with {identity}, which a restored Cluster cannot use"
@@ -161,4 +166,4 @@ def copy_access(site: Site, namespace: str, external: JsonObject, plugin: JsonOb
         "parameters": {"barmanObjectName": name, "serverName": store.pop("serverName")},
     }
     spec = {"configuration": external.pop(BUILT_IN), "instanceSidecarConfiguration": sidecar}
-    site.create({"apiVersion": _VERSION, "kind": "ObjectStore", "metadata": {"name": name}, "spec": spec})
+    site.create({"apiVersion": _API_VERSION, "kind": "ObjectStore", "metadata": {"name": name}, "spec": spec})

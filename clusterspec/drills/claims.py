@@ -21,11 +21,11 @@ from clusterspec.probes.outcomes import CannotObserve
 
 _GIB, _MIB, _KIB = 2**30, 2**20, 2**10
 _STORAGE_CLASS_ADVICE = "set drills.storage_class in the inventory to a suitable StorageClass"
-_STORAGE = "/apis/storage.k8s.io/v1"
-_DEFAULT = "storageclass.kubernetes.io/is-default-class"
+_STORAGE_API_PATH = "/apis/storage.k8s.io/v1"
+_DEFAULT_CLASS_ANNOTATION = "storageclass.kubernetes.io/is-default-class"
 _FOLDER_PARAMETERS = ("pathpattern", "subdir")
 """StorageClass parameters that set a volume's directory in local-path, nfs-subdir and the NFS and SMB drivers."""
-_OWN_FOLDER = re.compile(r"\.PVC\.name\b|\.PVName\b|pvc?\.metadata\.name\b", re.IGNORECASE)
+_PER_VOLUME_PLACEHOLDER = re.compile(r"\.PVC\.name\b|\.PVName\b|pvc?\.metadata\.name\b", re.IGNORECASE)
 _OVERHEAD = 1.25
 """Headroom for file system metadata and for the application's writes."""
 RESERVE_PERCENT = 15
@@ -37,7 +37,7 @@ _ARCHIVES_BY_DEFAULT = re.compile(r"nfs-subdir|nfs-client|fuseim\.pri/ifs")
 _BLOCK_FILE_SYSTEMS = frozenset({"ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs"})
 
 
-def choose_storage_class(site: Site, of_source: str) -> str:
+def choose_storage_class(site: Site, source_class_name: str) -> str:
     """Choose a dynamic StorageClass for a restore: the inventory's, the source PVC's, or the default, in this order.
 
     Raises:
@@ -46,7 +46,7 @@ def choose_storage_class(site: Site, of_source: str) -> str:
     """
     classes = {
         item["metadata"]["name"]: item
-        for item in site.api.list("the StorageClasses", f"{_STORAGE}/storageclasses")
+        for item in site.api.list("the StorageClasses", f"{_STORAGE_API_PATH}/storageclasses")
         if item.get("provisioner") != "kubernetes.io/no-provisioner"
     }
     configured_class = site.inventory.drills.storage_class
@@ -57,13 +57,15 @@ def choose_storage_class(site: Site, of_source: str) -> str:
     defaults = [
         name
         for name, item in classes.items()
-        if part(item, "metadata", "annotations").get(_DEFAULT) == "true"
+        if part(item, "metadata", "annotations").get(_DEFAULT_CLASS_ANNOTATION) == "true"
     ]
-    name = next((name for name in (configured_class, of_source, *defaults) if name and name in classes), None)
+    name = next(
+        (name for name in (configured_class, source_class_name, *defaults) if name and name in classes), None
+    )
     if name is None:
         raise CannotDrill(f"no StorageClass can provision a volume for the restore: {_STORAGE_CLASS_ADVICE}")
     for key, pattern in part(classes[name], "parameters").items():
-        if key.lower() in _FOLDER_PARAMETERS and not _OWN_FOLDER.search(pattern):
+        if key.lower() in _FOLDER_PARAMETERS and not _PER_VOLUME_PLACEHOLDER.search(pattern):
             raise CannotDrill(
                 f"the {key} parameter of StorageClass {name} may give two PVCs the same directory: "
                 f"{_STORAGE_CLASS_ADVICE}"
@@ -88,10 +90,10 @@ def _explain_file_retention(item: JsonObject) -> str:
     As a safeguard for cases not detected here, restore test pods also empty their volumes when they terminate.
     """
     parameters = {key.lower(): (key, str(value).lower()) for key, value in part(item, "parameters").items()}
-    for parameter, deletes in (("ondelete", {"delete"}), ("archiveondelete", {"false", "f", "0"})):
+    for parameter, deleting_values in (("ondelete", {"delete"}), ("archiveondelete", {"false", "f", "0"})):
         key, value = parameters.get(parameter, ("", ""))
         if value:
-            return "" if value in deletes else f"because of its {key}"
+            return "" if value in deleting_values else f"because of its {key}"
     return (
         "because of its provisioner's default"
         if _ARCHIVES_BY_DEFAULT.search(item.get("provisioner", ""))
@@ -108,7 +110,7 @@ def create(site: Site, class_name: str, size_bytes: int, annotations: Mapping[st
     """Create an empty PVC and return its name. Raises Found if the CSI driver reports insufficient capacity."""
     capacities = [
         quantity(item.get("maximumVolumeSize") or item.get("capacity"))
-        for item in site.api.list("the free storage", f"{_STORAGE}/csistoragecapacities")
+        for item in site.api.list("the free storage", f"{_STORAGE_API_PATH}/csistoragecapacities")
         if item.get("storageClassName") == class_name
     ]
     if capacities and max(capacities) < size_bytes:
@@ -140,8 +142,11 @@ def is_dedicated(shell: Shell, folder: str, size_bytes: int) -> bool:
     for line in reversed(shell("cat /proc/self/mountinfo").stdout.splitlines()):
         mount, _, source = (half.split() for half in line.partition(" - "))
         if mount[4:5] == [folder]:
-            is_whole = mount[3] == "/" and source[0] in _BLOCK_FILE_SYSTEMS
-            return is_whole and 0.8 * size_bytes <= measure_disk_space(shell, folder)[0] <= 1.05 * size_bytes
+            is_whole_file_system = mount[3] == "/" and source[0] in _BLOCK_FILE_SYSTEMS
+            return (
+                is_whole_file_system
+                and 0.8 * size_bytes <= measure_disk_space(shell, folder)[0] <= 1.05 * size_bytes
+            )
     return False
 
 

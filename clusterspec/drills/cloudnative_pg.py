@@ -39,9 +39,9 @@ from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube.quantities import quantity
 from clusterspec.probes.outcomes import CannotObserve
 
-_VERSION = "postgresql.cnpg.io/v1"
+_API_VERSION = "postgresql.cnpg.io/v1"
 _CONTAINER = "postgres"
-_USER = 26
+_DEFAULT_POSTGRES_UID = 26
 _INHERITED_FIELDS = (
     *("imageName", "imageCatalogRef", "imagePullPolicy", "postgresUID", "postgresGID"),
     *("seccompProfile", "ephemeralVolumesSizeLimit"),
@@ -56,7 +56,7 @@ _NO_JOBS = {"timescaledb": {"timescaledb.max_background_workers": "0", "timescal
 """Settings that disable background jobs, by preloaded library."""
 _OUTBOUND_LIBRARIES = frozenset({"pg_net"})
 """Libraries that are only preloaded for a worker, which would send the requests queued in the backup."""
-_RULES = (
+_KNOWN_ERRORS = (
     ("no target backup found", rules.BACKUP_MISSING, "its object store has no backup"),
     (
         "no backup found with ID",
@@ -73,7 +73,7 @@ _RULES = (
     ("barman-cloud-backup-list", rules.REPOSITORY_UNREADABLE, "its object store cannot be read"),
 )
 """Maps text in operator and barman-cloud errors to a rule and a message."""
-_NEW_BACKUP = "Find out why the WAL was deleted or not archived. Then take a new backup."
+_MISSING_WAL_ADVICE = "Find out why the WAL was deleted or not archived. Then take a new backup."
 _LOG_LINES = 200
 """A stopping container logs many lines after its last error."""
 
@@ -94,25 +94,30 @@ def restore(site: Site, origin: Origin) -> Copy:
     class_name = claims.choose_storage_class(
         site, part(source, "spec", "storage").get("storageClass") or _get_source_storage_class(origin)
     )
-    used = _used_bytes(site, origin, source)
-    trial = _check_space_and_isolation(site, origin, source, used)
+    used_bytes = _used_bytes(site, origin, source)
+    preflight_pvc = _check_space_and_isolation(site, origin, source, used_bytes)
     name, namespace = site.new_name("copy"), origin.data.ref.namespace
     store = barman.qualify_endpoint(site, namespace, store)
     cluster = build_recovery_cluster(name, source, store, backup, class_name)
-    cluster["spec"]["affinity"]["nodeAffinity"] = part(trial.placement, "affinity", "nodeAffinity")
+    cluster["spec"]["affinity"]["nodeAffinity"] = part(preflight_pvc.placement, "affinity", "nodeAffinity")
     # Create the NetworkPolicies and the owning Job before the Cluster that they constrain.
     site.create(policy(name, recovery_network.api_servers(site)))
     variables = [*parts(source, "spec", "env"), *parts(plugin, "instanceSidecarConfiguration", "env")]
-    to_the_store = recovery_network.build_storage_policy(site, name, store, variables)
-    site.create(to_the_store)
-    job = keeper.create(site, trial, _list_pvc_names(cluster), source["spec"].get("postgresUID", _USER))
+    storage_policy = recovery_network.build_storage_policy(site, name, store, variables)
+    site.create(storage_policy)
+    job = keeper.create(
+        site,
+        preflight_pvc,
+        _list_pvc_names(cluster),
+        source["spec"].get("postgresUID", _DEFAULT_POSTGRES_UID),
+    )
     barman.copy_access(site.owned_by(job), namespace, cluster["spec"]["externalClusters"][0], plugin)
     _copy_references(site.owned_by(job), namespace, cluster["spec"])
     site.owned_by(job).create(cluster)
-    keeper.wait_for(site, job, trial)
-    pod = _wait_for(site, origin, name, "Initialized", "the backup is recovered")
-    site.scratch.delete("NetworkPolicy", to_the_store["metadata"]["name"])
-    _wait_for(site, origin, name, "Ready", "the server on the copy is ready")
+    keeper.wait_for(site, job, preflight_pvc)
+    pod = _wait_for_instance(site, origin, name, "Initialized", "the backup is recovered")
+    site.scratch.delete("NetworkPolicy", storage_policy["metadata"]["name"])
+    _wait_for_instance(site, origin, name, "Ready", "the server on the copy is ready")
     return Copy(
         origin,
         backup.get("stoppedAt", ""),
@@ -123,7 +128,7 @@ def restore(site: Site, origin: Origin) -> Copy:
 
 
 def _list_backups(site: Site, cluster: Ref) -> list[JsonObject]:
-    return site.api.list("the Backups", f"/apis/{_VERSION}/namespaces/{cluster.namespace}/backups")
+    return site.api.list("the Backups", f"/apis/{_API_VERSION}/namespaces/{cluster.namespace}/backups")
 
 
 def _get_source_storage_class(origin: Origin) -> str:
@@ -158,25 +163,30 @@ def _check_space_and_isolation(site: Site, origin: Origin, source: JsonObject, u
 
 def _list_pvc_names(cluster: JsonObject) -> list[str]:
     """Return the PVC names that the operator uses for the first instance (pkg/specs/volumes.go)."""
-    spec, first = cluster["spec"], f"{cluster['metadata']['name']}-1"
-    spaces = (
-        re.sub(r"[_$]", "-", re.sub(r"^_", "1", space["name"])).lower() for space in spec["tablespaces"]
+    spec, instance_name = cluster["spec"], f"{cluster['metadata']['name']}-1"
+    tablespace_names = (
+        re.sub(r"[_$]", "-", re.sub(r"^_", "1", tablespace["name"])).lower()
+        for tablespace in spec["tablespaces"]
     )
-    return [first, *[f"{first}-wal"] * ("walStorage" in spec), *(f"{first}-tbs-{space}" for space in spaces)]
+    return [
+        instance_name,
+        *[f"{instance_name}-wal"] * ("walStorage" in spec),
+        *(f"{instance_name}-tbs-{tablespace}" for tablespace in tablespace_names),
+    ]
 
 
 def _used_bytes(site: Site, origin: Origin, source: JsonObject) -> int:
     """Return the primary's disk usage, falling back to its volume sizes. Backup objects record no size."""
     primary = Place(part(source, "status").get("currentPrimary", ""), _CONTAINER)
-    if used := sizes.measure_disk_usage(
+    if used_bytes := sizes.measure_disk_usage(
         site.for_namespace(origin.data.ref.namespace), primary, 'du -skL "$PGDATA"'
     ):
-        return used
+        return used_bytes
     spec = source["spec"]
     volumes = (
         part(spec, "storage"),
         part(spec, "walStorage"),
-        *(part(space, "storage") for space in parts(spec, "tablespaces")),
+        *(part(tablespace, "storage") for tablespace in parts(spec, "tablespaces")),
     )
     return int(sum(quantity(_get_storage_size(volume)) for volume in volumes if volume))
 
@@ -200,8 +210,8 @@ def build_recovery_cluster(
     spec = copy.deepcopy(source["spec"])
     settings, limits = part(spec, "postgresql"), part(spec, "resources", "limits")
 
-    def storage(of_source: JsonObject) -> JsonObject:
-        return {"size": _get_storage_size(of_source), "storageClass": class_name}
+    def storage(source_storage: JsonObject) -> JsonObject:
+        return {"size": _get_storage_size(source_storage), "storageClass": class_name}
 
     recovery = {"source": "origin", **_get_database_and_owner(source)}
     if backup:
@@ -233,13 +243,14 @@ def build_recovery_cluster(
         "postgresql": _without_workers(settings),
         **{key: storage(spec[key]) for key in ("storage", "walStorage") if key in spec},
         "tablespaces": [
-            {**space, "storage": storage(space["storage"])} for space in parts(spec, "tablespaces")
+            {**tablespace, "storage": storage(tablespace["storage"])}
+            for tablespace in parts(spec, "tablespaces")
         ],
         "bootstrap": {"recovery": recovery},
         "externalClusters": [{"name": "origin", barman.BUILT_IN: copy.deepcopy(store)}],
     }
     metadata = {"name": name, "annotations": _restricting_annotations(source) | _NO_RESTART_ANNOTATION}
-    return {"apiVersion": _VERSION, "kind": "Cluster", "metadata": metadata, "spec": recovery_spec}
+    return {"apiVersion": _API_VERSION, "kind": "Cluster", "metadata": metadata, "spec": recovery_spec}
 
 
 def _without_workers(settings: JsonObject) -> JsonObject:
@@ -277,12 +288,12 @@ def _copy_references(site: Site, namespace: str, spec: JsonObject) -> None:
     reference = part(spec, "imageCatalogRef")
     if reference.get("kind") == "ImageCatalog":
         catalog = Ref("ImageCatalog", namespace, reference["name"])
-        if not (manifest := site.get(catalog, _VERSION)):
+        if not (manifest := site.get(catalog, _API_VERSION)):
             raise rules.failed(catalog, NOT_FOUND, "it does not exist, and the restore needs it")
         reference["name"] = site.new_name("catalog")
         site.create(
             {
-                "apiVersion": _VERSION,
+                "apiVersion": _API_VERSION,
                 "kind": "ImageCatalog",
                 "metadata": {"name": reference["name"]},
                 "spec": manifest["spec"],
@@ -290,7 +301,7 @@ def _copy_references(site: Site, namespace: str, spec: JsonObject) -> None:
         )
 
 
-def _wait_for(site: Site, origin: Origin, name: str, condition: str, expected: str) -> str:
+def _wait_for_instance(site: Site, origin: Origin, name: str, condition: str, expected: str) -> str:
     """Wait until the instance's pod has the given condition, and return the pod's name.
 
     `expected` describes the wait in progress output. Raises the same errors as `restore`.
@@ -302,8 +313,8 @@ def _wait_for(site: Site, origin: Origin, name: str, condition: str, expected: s
             f"/api/v1/namespaces/{site.namespace}/pods",
             labelSelector=f"{CLUSTER_LABEL}={name}",
         )
-        if stopped := watch.find_stop_error(site):
-            raise stopped
+        if watchdog_error := watch.find_stop_error(site):
+            raise watchdog_error
         return find_instance_pod(cluster_pods, condition), failed_container(cluster_pods)
 
     pod, failed = site.wait(poll_pods, any, expected)
@@ -312,9 +323,11 @@ def _wait_for(site: Site, origin: Origin, name: str, condition: str, expected: s
         return pod
     if failed:
         # With the plugin, barman-cloud's output appears only in the sidecar's log.
-        places = dict.fromkeys((Place(failed.pod, barman.SIDECAR), failed))
-        raise classify_failure(origin.backup.plan, "\n".join(site.log(place, _LOG_LINES) for place in places))
-    status = part(site.get(Ref("Cluster", site.namespace, name), _VERSION) or {}, "status")
+        log_containers = dict.fromkeys((Place(failed.pod, barman.SIDECAR), failed))
+        raise classify_failure(
+            origin.backup.plan, "\n".join(site.log(container, _LOG_LINES) for container in log_containers)
+        )
+    status = part(site.get(Ref("Cluster", site.namespace, name), _API_VERSION) or {}, "status")
     phase = f"{status.get('phase', 'the operator has not begun')} {status.get('phaseReason', '')}".strip()
     reason = f'the timeout "restored" expired; the restored Cluster reports: {phase}\n{site.warnings()}'
     raise CannotObserve("the recovery", "the restore test's namespace", reason.strip())
@@ -348,9 +361,9 @@ def failed_container(cluster_pods: list[JsonObject]) -> Place | None:
 def classify_failure(plan: Ref, log: str) -> Exception:
     """Return the finding for the log of a recovery that has failed."""
     errors = "\n".join(dict.fromkeys(_extract_errors(log)))
-    for error_text, rule, message in _RULES:
+    for error_text, rule, message in _KNOWN_ERRORS:
         if error_text in errors:
-            remediation = _NEW_BACKUP if rule is rules.BACKUP_DAMAGED else None
+            remediation = _MISSING_WAL_ADVICE if rule is rules.BACKUP_DAMAGED else None
             return rules.failed(plan, rule, message, errors, remediation=remediation)
     return rules.failed(plan, rules.RESTORE_FAILED, "its recovery fails", errors or log)
 

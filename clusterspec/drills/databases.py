@@ -15,7 +15,7 @@ from clusterspec.findings.ref import Ref
 from clusterspec.probes.vantage import Completed
 
 # The variable names come from the official and Bitnami images. Each has a _FILE variant.
-_SETTING = """
+_READ_SETTING_SCRIPT = """
 setting() {
   for name; do
     eval "value=\\${$name:-} file=\\${${name}_FILE:-}"
@@ -26,7 +26,7 @@ setting() {
 }
 """
 # Connect over TCP: during initialization, the images run a temporary server that only listens on the socket.
-_CLIENTS: Mapping[Engine, str] = {
+_CLIENT_SCRIPTS: Mapping[Engine, str] = {
     "mariadb": """
 if MYSQL_PWD=$(setting MARIADB_ROOT_PASSWORD MYSQL_ROOT_PASSWORD); then user=root
 else MYSQL_PWD=$(setting MARIADB_PASSWORD MYSQL_PASSWORD); user=$(setting MARIADB_USER MYSQL_USER) || user=root
@@ -51,7 +51,7 @@ client() { server -d "$database" -v ON_ERROR_STOP=1 "$@"; }
 """,
 }
 # Recreate the database so that data from the image's init scripts is not mistaken for restored data.
-_LOADERS: Mapping[Engine, str] = {
+_LOAD_SCRIPTS: Mapping[Engine, str] = {
     "mariadb": """
 [ -z "$database" ] || server -e "drop database if exists \\`$database\\`; create database \\`$database\\`" || exit
 $unpack <"$file" | client
@@ -72,7 +72,10 @@ def _run(
     shell: Shell, engine: Engine, database: str, script: str, *arguments: str, stdin: str = ""
 ) -> Completed:
     return shell(
-        f"database=$1; shift\n{_SETTING}{_CLIENTS[engine]}{script}", database, *arguments, stdin=stdin
+        f"database=$1; shift\n{_READ_SETTING_SCRIPT}{_CLIENT_SCRIPTS[engine]}{script}",
+        database,
+        *arguments,
+        stdin=stdin,
     )
 
 
@@ -127,9 +130,7 @@ def load(shell: Shell, plan: Ref, dump: Dump, folder: str) -> None:
         folder: The mount path of the PVC that holds the dump.
 
     """
-    script = (
-        f'unpack=$1 file=$2 archive=$3\ncommand -v "${{1%% *}}" >/dev/null || exit 127{_LOADERS[dump.engine]}'
-    )
+    script = f'unpack=$1 file=$2 archive=$3\ncommand -v "${{1%% *}}" >/dev/null || exit 127{_LOAD_SCRIPTS[dump.engine]}'
     arguments = (dump.unpack, f"{folder}/{dump.file}", "yes" if dump.is_archive else "")
     process = _run(shell, dump.engine, dump.database, script, *arguments)
     if "ARCHIVE ENDS" in process.stderr:

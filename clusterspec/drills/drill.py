@@ -58,9 +58,9 @@ class Drill:
         try:
             yield
         except (Found, CannotObserve, CannotDrill):
-            if stopped := watch.find_stop_error(self.site):
+            if watchdog_error := watch.find_stop_error(self.site):
                 self.is_refuted = True
-                raise stopped from None
+                raise watchdog_error from None
             raise
 
     @property
@@ -90,16 +90,16 @@ class Drill:
             CannotDrill: restore tests support none of the backups.
 
         """
-        refusals: list[str] = []
+        unsupported_reasons: list[str] = []
         for origin in self._origins(name, plan, path):
             try:
                 with self.watched():
                     copy = restorers.restore(self.site, origin)
-            except CannotDrill as refusal:
-                refusals.append(str(refusal))
+            except CannotDrill as error:
+                unsupported_reasons.append(str(error))
             else:
                 return self._register_copy(copy)
-        raise CannotDrill("; ".join(dict.fromkeys(refusals)))
+        raise CannotDrill("; ".join(dict.fromkeys(unsupported_reasons)))
 
     def restore_by(
         self, script: str, name: str, plan: str, path: str, image: str, *, secrets: Sequence[str]
@@ -116,14 +116,14 @@ class Drill:
         Stop the application first. No built-in step calls this method. See `restorers.restore_in_place`.
         """
         snapshot = self._snapshot()
-        stored = _find_data(snapshot, name)
-        return restorers.restore_in_place(self.site, _origins(snapshot, stored, "", "")[0], variables or {})
+        data_set = _find_data(snapshot, name)
+        return restorers.restore_in_place(self.site, _origins(snapshot, data_set, "", "")[0], variables or {})
 
     def _origins(self, name: str, plan: str, path: str) -> list[Origin]:
         snapshot = self._snapshot()
-        stored = _find_data(snapshot, name)
-        self.tried.append(stored.ref)
-        return _origins(snapshot, stored, plan, path)
+        data_set = _find_data(snapshot, name)
+        self.tried.append(data_set.ref)
+        return _origins(snapshot, data_set, plan, path)
 
     def _register_copy(self, copy: Copy) -> Copy:
         self.copies.append(copy)
@@ -145,13 +145,15 @@ class Drill:
         source = part(origin.snapshot.get(origin.data.claims[0]), "spec")
         class_name = claims.choose_storage_class(site, source.get("storageClassName", ""))
         max_bytes = int(quantity(part(source, "resources", "requests").get("storage")))
-        needed = min(int(size) * _DUMP_EXPANSION_FACTOR, max_bytes) or int(size)
+        needed_bytes = min(int(size) * _DUMP_EXPANSION_FACTOR, max_bytes) or int(size)
         if not files.is_dedicated:
-            claims.require_room(shell, files.folder, class_name, needed)
-        empty = claims.create(site, class_name, claims.size_for(needed))
+            claims.require_room(shell, files.folder, class_name, needed_bytes)
+        empty_pvc = claims.create(site, class_name, claims.size_for(needed_bytes))
         if files.is_dedicated:
-            self._dedicated_pvcs.add(empty)
-        application = self._start(self._get_default_workload(), {origin.data.ref: empty}, initialised=True)
+            self._dedicated_pvcs.add(empty_pvc)
+        application = self._start(
+            self._get_default_workload(), {origin.data.ref: empty_pvc}, initialised=True
+        )
         server = site.shell(Place(application.pod, application.container))
         ping = site.wait(
             lambda: databases.ping(server, dump.engine),
@@ -172,9 +174,11 @@ class Drill:
     def _get_default_workload(self) -> Ref:
         origin = self.copy.origin
         if len(origin.applications) != 1:
-            users = join_with_and([*map(str, origin.applications)]) if origin.applications else "no workload"
+            workload_names = (
+                join_with_and([*map(str, origin.applications)]) if origin.applications else "no workload"
+            )
             raise ValueError(
-                f"{origin.data.ref} is mounted by {users}: "
+                f"{origin.data.ref} is mounted by {workload_names}: "
                 'write `When the Deployment "NAMESPACE/NAME" is started on the copy`'
             )
         return origin.applications[0]
@@ -233,27 +237,27 @@ class Drill:
 
 def _find_data(snapshot: Snapshot, name: str) -> Data:
     """Find a database or PVC by "NAMESPACE/NAME". A database takes precedence over a PVC of the same name."""
-    data_sets = sorted(all_data.list_data(snapshot), key=lambda stored: stored.ref not in stored.claims)
-    known = {all_data.format_name(stored.ref): stored for stored in data_sets if stored.claims}
-    if name in known:
-        return known[name]
+    data_sets = sorted(all_data.list_data(snapshot), key=lambda data_set: data_set.ref not in data_set.claims)
+    data_by_name = {all_data.format_name(data_set.ref): data_set for data_set in data_sets if data_set.claims}
+    if name in data_by_name:
+        return data_by_name[name]
     namespace, slash, own_name = name.partition("/")
     if not slash:
         raise ValueError(f'write "NAMESPACE/{name}", as `clusterspec backups` lists it')
     if not snapshot.knows("PersistentVolumeClaim", namespace):
         raise CannotObserve(f"the PVCs in {namespace}", "the workstation", "they could not be listed")
-    suggestions = difflib.get_close_matches(name, known, n=1)
+    suggestions = difflib.get_close_matches(name, data_by_name, n=1)
     message = f"there is no such PVC or database{f'; did you mean {suggestions[0]}?' if suggestions else ''}"
     raise rules.failed(Ref("PersistentVolumeClaim", namespace, own_name), NOT_FOUND, message)
 
 
-def _origins(snapshot: Snapshot, stored: Data, plan: str, path: str) -> list[Origin]:
+def _origins(snapshot: Snapshot, data_set: Data, plan: str, path: str) -> list[Origin]:
     """Return the data's backups, the most recently successful first."""
-    backups = [backup for backup in stored.backups if plan in {"", backup.plan.name}]
-    if not backups and stored.doubt:
-        raise CannotObserve(f"the backups of {stored.ref}", "the workstation", stored.doubt)
+    backups = [backup for backup in data_set.backups if plan in {"", backup.plan.name}]
+    if not backups and data_set.doubt:
+        raise CannotObserve(f"the backups of {data_set.ref}", "the workstation", data_set.doubt)
     if not backups:
         message = f"nothing called {plan} backs it up" if plan else "nothing backs it up"
-        raise rules.failed(stored.ref, rules.NOT_BACKED_UP, message)
+        raise rules.failed(data_set.ref, rules.NOT_BACKED_UP, message)
     backups.sort(key=lambda backup: backup.last_success or "", reverse=True)
-    return [Origin(snapshot, stored, backup, path) for backup in backups]
+    return [Origin(snapshot, data_set, backup, path) for backup in backups]

@@ -16,7 +16,7 @@ from clusterspec.drills.model import CannotDrill, Dump, Engine
 from clusterspec.drills.site import NO_PROGRAM, Shell
 from clusterspec.findings.ref import Ref
 
-_NAME = re.compile(
+_DUMP_FILE_NAME = re.compile(
     r"(?:\.(?:sql|psql|pgsql|dump|dmp|pgdump|backup)|/stdin)(?:\.(?:gz|zst|xz|bz2))?$|\.(?:gz|zst)$"
 )
 _UNPACKERS: Mapping[str, str] = {
@@ -36,11 +36,11 @@ _DUMP_MARKERS: tuple[tuple[Engine, str, str], ...] = (
     ("mariadb", "SET @OLD_NOTE_VERBOSITY=", "SET NOTE_VERBOSITY=@OLD_NOTE_VERBOSITY"),
 )
 """The engine, start marker and end marker of each dump format."""
-_DATABASE = re.compile(r"^-- Host: .* Database: (\S+)$", re.MULTILINE)
-_LIST = 'cd "$1" && find . -type f -exec stat -c "%Y %s %n" {} +'
+_DATABASE_HEADER = re.compile(r"^-- Host: .* Database: (\S+)$", re.MULTILINE)
+_LIST_FILES_SCRIPT = 'cd "$1" && find . -type f -exec stat -c "%Y %s %n" {} +'
 _MAGIC_AND_TIME = 'od -An -tx1 -N2 "$1"; stat -c :%Y "$1"'
-_HEAD = '$1 <"$2" 2>/dev/null | head -c 2000'
-_TAIL = 'command -v "${1%% *}" >/dev/null || exit 127; { $1 <"$2" || echo failed >&2; } | tail -c 400'
+_HEAD_SCRIPT = '$1 <"$2" 2>/dev/null | head -c 2000'
+_TAIL_SCRIPT = 'command -v "${1%% *}" >/dev/null || exit 127; { $1 <"$2" || echo failed >&2; } | tail -c 400'
 
 
 def find_newest_dump(shell: Shell, plan: Ref, folder: str, pattern: str = "") -> tuple[str, int, int]:
@@ -51,14 +51,16 @@ def find_newest_dump(shell: Shell, plan: Ref, folder: str, pattern: str = "") ->
         CannotDrill: no file is named like a dump.
 
     """
-    lines = (line.split(" ", 2) for line in shell(_LIST, folder).stdout.splitlines())
+    lines = (line.split(" ", 2) for line in shell(_LIST_FILES_SCRIPT, folder).stdout.splitlines())
     files = sorted(
         (int(fields[0]), fields[2].removeprefix("."), int(fields[1])) for fields in lines if fields[2:]
     )
     if not files:
         raise rules.failed(plan, rules.BACKUP_MISSING, "there is no file where it stores its dumps")
     dump_files = [
-        file for file in files if (fnmatchcase(file[1], f"*{pattern}") if pattern else _NAME.search(file[1]))
+        file
+        for file in files
+        if (fnmatchcase(file[1], f"*{pattern}") if pattern else _DUMP_FILE_NAME.search(file[1]))
     ]
     if pattern and not dump_files:
         raise rules.failed(plan, rules.BACKUP_MISSING, f"none of its {len(files)} files matches {pattern}")
@@ -78,25 +80,25 @@ def verify_dump(shell: Shell, plan: Ref, folder: str, file: str) -> Dump:
     """
     path = f"{folder}/{file}"
     magic, _, mtime = shell(_MAGIC_AND_TIME, path).stdout.partition(":")
-    unpack, written = _UNPACKERS.get("".join(magic.split()), "cat"), int(mtime.strip() or 0)
-    tail = shell(_TAIL, unpack, path)
+    unpack, modified_at = _UNPACKERS.get("".join(magic.split()), "cat"), int(mtime.strip() or 0)
+    tail = shell(_TAIL_SCRIPT, unpack, path)
     if tail.returncode == NO_PROGRAM:
         raise CannotDrill(f"the image of {plan} has no {unpack.split()[0]} to unpack {file}")
     if tail.stderr.strip():
         raise rules.failed(plan, rules.DUMP_TRUNCATED, f"its dump {file} cannot be fully decompressed")
     if not tail.stdout.strip():
         raise rules.failed(plan, rules.BACKUP_EMPTY, f"its dump {file} is empty")
-    head = shell(_HEAD, unpack, path).stdout
+    head = shell(_HEAD_SCRIPT, unpack, path).stdout
     if head.startswith("PGDMP"):
         # The custom archive format needs no check here, because pg_restore detects truncation.
-        return Dump(file, unpack, "postgresql", is_archive=True, written=written)
+        return Dump(file, unpack, "postgresql", is_archive=True, written=modified_at)
     for engine, beginning, end in _DUMP_MARKERS:
         if beginning in head:
             if end not in tail.stdout:
                 message = f"its dump {file} is truncated: it does not end with “{end}”"
                 raise rules.failed(plan, rules.DUMP_TRUNCATED, message)
-            database = _DATABASE.search(head)
-            return Dump(file, unpack, engine, database[1] if database else "", written=written)
+            database = _DATABASE_HEADER.search(head)
+            return Dump(file, unpack, engine, database[1] if database else "", written=modified_at)
     raise CannotDrill(
         f"{file} is not a MariaDB, MySQL or PostgreSQL dump with a known end marker: {RESTORE_COMMAND_ADVICE}"
     )

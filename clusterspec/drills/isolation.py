@@ -23,7 +23,7 @@ from clusterspec.probes.waiting import Timeouts
 from clusterspec.text import join_with_and
 
 # Every pod has the API server's address in its environment, so no DNS is needed.
-_CONNECT = """
+_CONNECT_SCRIPT = """
 connect() {
   if command -v bash >/dev/null && command -v timeout >/dev/null; then
     timeout 2 bash -c 'exec 3<>"/dev/tcp/$0/$1"' "$1" "$2"
@@ -37,7 +37,7 @@ _CONNECTS = Timeouts(within=10.0)
 _TAKES_EFFECT = Timeouts(within=15.0, hold=1.0)
 """Connections must stay blocked for `hold` seconds, so that one lost packet is not mistaken for an enforced policy."""
 _API_SERVER = "the API server"
-_OTHER_POLICIES = (
+_CNI_POLICY_RESOURCES = (
     ("cilium.io", "v2", "ciliumnetworkpolicies"),
     ("crd.projectcalico.org", "v1", "networkpolicies"),
 )
@@ -78,19 +78,19 @@ def isolate(site: Site, gate: Place, workload: Ref) -> bool:
 
     def list_reachable() -> list[str]:
         with ThreadPoolExecutor() as pool:
-            attempts = pool.map(lambda address: shell(_CONNECT, *address), targets.values())
+            attempts = pool.map(lambda address: shell(_CONNECT_SCRIPT, *address), targets.values())
             return [name for name, process in zip(targets, attempts, strict=True) if not process.returncode]
 
-    before = site.wait(
-        lambda: shell(_CONNECT).returncode,
+    baseline_exit_code = site.wait(
+        lambda: shell(_CONNECT_SCRIPT).returncode,
         lambda code: code in {0, NO_PROGRAM},
         "the copy can connect",
         _CONNECTS,
     )
     _create_policy(site, gate.pod)
-    if before == NO_PROGRAM:
+    if baseline_exit_code == NO_PROGRAM:
         reason = "the backup's image has neither nc nor bash to test the NetworkPolicy"
-    elif before:
+    elif baseline_exit_code:
         reason = "the NetworkPolicy could not be verified because the API server was already unreachable"
     else:
         polls: list[list[str]] = []
@@ -136,23 +136,23 @@ def _list_probe_targets(site: Site, pod: JsonObject) -> dict[str, tuple[str, ...
 
 def _foreign_policies(site: Site, pod: JsonObject) -> list[str]:
     """Return policies that a controller added to the namespace and that may allow the pod's traffic."""
-    place = f"namespaces/{site.namespace}"
+    namespace_path = f"namespaces/{site.namespace}"
     policies = [
         f"the NetworkPolicy {policy['metadata']['name']}"
         for policy in site.api.list(
-            "the restore test's policies", f"/apis/networking.k8s.io/v1/{place}/networkpolicies"
+            "the restore test's policies", f"/apis/networking.k8s.io/v1/{namespace_path}/networkpolicies"
         )
         if pods.ROLE not in labels(policy)
         and _has_allow_rules(part(policy, "spec"))
         and selects(part(policy, "spec", "podSelector"), labels(pod))
     ]
     groups = {group["name"] for group in parts(site.api.get("the API's groups", "/apis") or {}, "groups")}
-    for group, version, plural in _OTHER_POLICIES:
+    for group, version, plural in _CNI_POLICY_RESOURCES:
         if group in groups:
             policies += (
                 f"the policy {policy['metadata']['name']} of {group}"
                 for policy in site.api.list(
-                    "the restore test's policies", f"/apis/{group}/{version}/{place}/{plural}"
+                    "the restore test's policies", f"/apis/{group}/{version}/{namespace_path}/{plural}"
                 )
                 if any(map(_has_allow_rules, (part(policy, "spec"), *parts(policy, "specs"))))
             )

@@ -47,7 +47,7 @@ _GLOBAL_CREDENTIALS = {
     "AWS_SECRET_ACCESS_KEY": "globalsecretaccesskey",
 }
 """Maps restic environment variables to operator options."""
-_ARGUMENTS = "k8up.io/backup-restic-args"
+_RESTIC_ARGS_ANNOTATION = "k8up.io/backup-restic-args"
 _EXCLUSIONS = {
     "exclude": ("RESTIC_EXCLUDE", "--exclude"),
     "iExclude": ("RESTIC_IEXCLUDE", "--iexclude"),
@@ -56,8 +56,8 @@ _EXCLUSIONS = {
     "excludeIfPresent": ("RESTIC_EXCLUDE_IF_PRESENT", "--exclude-if-present"),
 }
 """Maps each K8up option to its environment variable and the equivalent restic option."""
-_KEY = "AWS_ACCESS_KEY_ID"
-_COMMAND, _CONTAINER, _EXTENSION = (
+_ACCESS_KEY_VARIABLE = "AWS_ACCESS_KEY_ID"
+_COMMAND_ANNOTATION, _CONTAINER_ANNOTATION, _EXTENSION_ANNOTATION = (
     f"k8up.io/{name}" for name in ("backupcommand", "backupcommand-container", "file-extension")
 )
 
@@ -126,9 +126,9 @@ class _Operator:
 
 def derive_k8up_access(site: Site, origin: Origin) -> Access:
     """Return the storage access of a Schedule or Backup. Raises CannotDrill if it cannot be derived."""
-    plan, operator = origin.backup.plan, _Operator(site, origin)
+    backup_ref, operator = origin.backup.plan, _Operator(site, origin)
     backup_spec = _get_backup_spec(site, origin)
-    backend, pod = part(backup_spec, "backend"), _pod_config(site, plan, backup_spec)
+    backend, pod = part(backup_spec, "backend"), _pod_config(site, backup_ref, backup_spec)
     configured = next(iter(parts(pod, "containers")), dict[str, object]())
     kind = next((kind for kind in _REPOSITORIES if kind in backend), "s3")
     secrets = {variable: part(backend, kind).get(key) for key, variable in _CREDENTIALS.get(kind, {}).items()}
@@ -137,7 +137,7 @@ def derive_k8up_access(site: Site, origin: Origin) -> Access:
         *({"name": name, "valueFrom": {"secretKeyRef": key}} for name, key in secrets.items() if key),
         {
             "name": "RESTIC_REPOSITORY",
-            "value": _build_repository_url(plan, kind, part(backend, kind), operator),
+            "value": _build_repository_url(backup_ref, kind, part(backend, kind), operator),
         },
     ]
     inherited = {
@@ -159,10 +159,11 @@ def derive_k8up_access(site: Site, origin: Origin) -> Access:
     if (
         kind == "s3"
         and pod.get("serviceAccountName")
-        and not (secrets[_KEY] or _KEY in inherited or container["envFrom"])
+        and not (secrets[_ACCESS_KEY_VARIABLE] or _ACCESS_KEY_VARIABLE in inherited or container["envFrom"])
     ):
         raise CannotDrill(
-            f"{plan} has no access key, and a restore test cannot use its ServiceAccount: {RESTORE_COMMAND_ADVICE}"
+            f"{backup_ref} has no access key, and a restore test cannot use its ServiceAccount: "
+            f"{RESTORE_COMMAND_ADVICE}"
         )
     spec = {"securityContext": part(backup_spec, "podSecurityContext"), **pod}
     spec["volumes"] = [*parts(pod, "volumes"), *parts(backup_spec, "volumes")]
@@ -171,8 +172,14 @@ def derive_k8up_access(site: Site, origin: Origin) -> Access:
     dump = _find_dump_pattern(site, origin)
     folder = "" if dump else f"/data/{origin.data.ref.name}"
     tags = tuple(tag for tags in backup_spec.get("tags", ()) for tag in tags.split(","))
-    call = Call({}, _build_connection_args(plan, backend, operator), plan.namespace, tags, (dump or folder,))
-    return Access(plan.namespace, spec, container, call, folder, confidential=inherited)
+    call = Call(
+        {},
+        _build_connection_args(backup_ref, backend, operator),
+        backup_ref.namespace,
+        tags,
+        (dump or folder,),
+    )
+    return Access(backup_ref.namespace, spec, container, call, folder, confidential=inherited)
 
 
 def _get_backup_spec(site: Site, origin: Origin) -> JsonObject:
@@ -186,13 +193,13 @@ def _get_backup_spec(site: Site, origin: Origin) -> JsonObject:
     return deep_merge(spec, part(spec, "backup"))
 
 
-def _pod_config(site: Site, plan: Ref, backup_spec: JsonObject) -> JsonObject:
+def _pod_config(site: Site, backup_ref: Ref, backup_spec: JsonObject) -> JsonObject:
     name = part(backup_spec, "podConfigRef").get("name")
-    pod_config = site.get(Ref("PodConfig", plan.namespace, name), "k8up.io/v1") if name else None
+    pod_config = site.get(Ref("PodConfig", backup_ref.namespace, name), "k8up.io/v1") if name else None
     return part(pod_config or {}, "spec", "template", "spec")
 
 
-def _build_repository_url(plan: Ref, kind: str, store: JsonObject, operator: _Operator) -> str:
+def _build_repository_url(backup_ref: Ref, kind: str, store: JsonObject, operator: _Operator) -> str:
     scheme, _, address = store.get("url", "").partition("://")
     fields: JsonObject = {
         "path": "/" if kind == "azure" else "",
@@ -205,16 +212,16 @@ def _build_repository_url(plan: Ref, kind: str, store: JsonObject, operator: _Op
         fields["bucket"] = store.get("bucket") or operator.setting("globals3bucket")
         if not (fields["endpoint"] and fields["bucket"]):
             raise CannotDrill(
-                f"neither {plan} nor the operator's global settings name its repository: {RESTORE_COMMAND_ADVICE}"
+                f"neither {backup_ref} nor the operator's global settings name its repository: {RESTORE_COMMAND_ADVICE}"
             )
     return _REPOSITORIES[kind].format(**fields)
 
 
-def _build_connection_args(plan: Ref, backend: JsonObject, operator: _Operator) -> tuple[str, ...]:
+def _build_connection_args(backup_ref: Ref, backend: JsonObject, operator: _Operator) -> tuple[str, ...]:
     tls = part(backend, "tlsOptions")
     if tls.get("clientCert") and tls.get("clientKey"):
         raise CannotDrill(
-            f"{plan} authenticates to its storage with a client certificate: {RESTORE_COMMAND_ADVICE}"
+            f"{backup_ref} authenticates to its storage with a client certificate: {RESTORE_COMMAND_ADVICE}"
         )
     options = [("--option", option) for option in operator.setting("restic-options").split(",") if option]
     options += [("--cacert", tls["caCert"])] if tls.get("caCert") else []
@@ -223,16 +230,20 @@ def _build_connection_args(plan: Ref, backend: JsonObject, operator: _Operator) 
 
 def read_backup_selection(site: Site, origin: Origin) -> tuple[Access, str]:
     """Return the settings that determine a backup's content: restic's exclusions and the dump command."""
-    plan, claim = origin.backup.plan, origin.data.ref
+    backup_ref, pvc = origin.backup.plan, origin.data.ref
     backup_spec = _get_backup_spec(site, origin)
-    pod = _pod_config(site, plan, backup_spec)
+    pod = _pod_config(site, backup_ref, backup_spec)
     variables = {
         env["name"]: env.get("value", "")
         for pod_container in parts(pod, "containers")[:1]
         for env in parts(pod_container, "env")
     }
     try:
-        args = [*map(str, json.loads(part(site.get(claim) or {}, "metadata", "annotations")[_ARGUMENTS]))]
+        args = [
+            *map(
+                str, json.loads(part(site.get(pvc) or {}, "metadata", "annotations")[_RESTIC_ARGS_ANNOTATION])
+            )
+        ]
     except (KeyError, TypeError, ValueError):
         args = []
     exclusions = tuple(
@@ -244,13 +255,11 @@ def read_backup_selection(site: Site, origin: Origin) -> tuple[Access, str]:
     )
     spec = {"volumes": [*parts(pod, "volumes"), *parts(backup_spec, "volumes")]}
     container = {"volumeMounts": parts(backup_spec, "backend", "volumeMounts")}
-    access = Access(plan.namespace, spec, container, Call(exclusions=exclusions), f"/data/{claim.name}")
-    dumped = (
-        (pod for _, pod in _list_dump_pods(site, claim) if _mounts_pvc(pod, claim))
-        if _is_dumped(origin)
-        else ()
+    access = Access(backup_ref.namespace, spec, container, Call(exclusions=exclusions), f"/data/{pvc.name}")
+    dump_pods = (
+        (pod for _, pod in _list_dump_pods(site, pvc) if _mounts_pvc(pod, pvc)) if _is_dumped(origin) else ()
     )
-    return access, " ".join(pod["metadata"]["annotations"][_COMMAND] for pod in dumped)
+    return access, " ".join(pod["metadata"]["annotations"][_COMMAND_ANNOTATION] for pod in dump_pods)
 
 
 def _find_option_values(args: Sequence[str], option: str) -> Iterator[str]:
@@ -264,37 +273,38 @@ def _is_dumped(origin: Origin) -> bool:
     return bool(origin.path) or origin.data.ref not in origin.backup.data
 
 
-def _list_dump_pods(site: Site, claim: Ref) -> list[tuple[str, JsonObject]]:
+def _list_dump_pods(site: Site, pvc: Ref) -> list[tuple[str, JsonObject]]:
     """Return the dump path and the pod for each pod with a backup command in the PVC's namespace."""
-    pods = site.api.list("the pods that K8up dumps", f"/api/v1/namespaces/{claim.namespace}/pods")
+    pods = site.api.list("the pods that K8up dumps", f"/api/v1/namespaces/{pvc.namespace}/pods")
     return [(path, pod) for pod in pods if (path := _path_of_dump(pod))]
 
 
 def _find_dump_pattern(site: Site, origin: Origin) -> str:
     """Return the path pattern of the PVC's dump; "" if the PVC is backed up as files."""
-    claim = origin.data.ref
+    pvc = origin.data.ref
     if origin.path:
-        return f"/{claim.namespace}-*"
-    paths = _list_dump_pods(site, claim) if _is_dumped(origin) else []
-    dump_path = next((path for path, pod in paths if _mounts_pvc(pod, claim)), "")
+        return f"/{pvc.namespace}-*"
+    paths = _list_dump_pods(site, pvc) if _is_dumped(origin) else []
+    dump_path = next((path for path, pod in paths if _mounts_pvc(pod, pvc)), "")
     if len({_first_owner(pod) for path, pod in paths if path == dump_path}) > 1:
         raise CannotDrill(
-            f"{origin.backup.plan} stores the dumps of several pods as {dump_path}: give each its own {_EXTENSION}"
+            f"{origin.backup.plan} stores the dumps of several pods as {dump_path}: give each its own "
+            f"{_EXTENSION_ANNOTATION}"
         )
     return dump_path
 
 
 def _path_of_dump(pod: JsonObject) -> str:
     annotations = part(pod, "metadata", "annotations")
-    if _COMMAND not in annotations or part(pod, "status").get("phase") != "Running":
+    if _COMMAND_ANNOTATION not in annotations or part(pod, "status").get("phase") != "Running":
         return ""
-    container = annotations.get(_CONTAINER) or pod["spec"]["containers"][0]["name"]
-    return f"/{pod['metadata']['namespace']}-{container}{annotations.get(_EXTENSION, '')}"
+    container = annotations.get(_CONTAINER_ANNOTATION) or pod["spec"]["containers"][0]["name"]
+    return f"/{pod['metadata']['namespace']}-{container}{annotations.get(_EXTENSION_ANNOTATION, '')}"
 
 
-def _mounts_pvc(pod: JsonObject, claim: Ref) -> bool:
+def _mounts_pvc(pod: JsonObject, pvc: Ref) -> bool:
     volumes = parts(pod, "spec", "volumes")
-    return any(part(volume, "persistentVolumeClaim").get("claimName") == claim.name for volume in volumes)
+    return any(part(volume, "persistentVolumeClaim").get("claimName") == pvc.name for volume in volumes)
 
 
 def _first_owner(pod: JsonObject) -> str:

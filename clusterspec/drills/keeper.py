@@ -16,30 +16,30 @@ from clusterspec.findings.ref import Ref
 from clusterspec.jsonobjects import JsonObject
 from clusterspec.probes.outcomes import CannotObserve
 
-_VERSION, _CONTAINER = "batch/v1", "watch"
+_API_VERSION, _CONTAINER = "batch/v1", "watch"
 
 
-def create(site: Site, trial: Files, claims: Sequence[str], user: int) -> JsonObject:
+def create(site: Site, preflight_pvc: Files, pvc_names: Sequence[str], user: int) -> JsonObject:
     """Create the Job and return it as stored by the API server. Raises CannotObserve.
 
     Args:
         site: The restore test's access to the cluster and to its temporary namespace.
-        trial: The temporary PVC with which free space was checked. It supplies the image, the node placement, and
+        preflight_pvc: The temporary PVC with which free space was checked. It supplies the image, the node placement, and
             whether volumes of its StorageClass have their own file system.
-        claims: The names of the PVCs that the operator will create.
+        pvc_names: The names of the PVCs that the operator will create.
         user: The UID that owns the files on those PVCs.
 
     """
     name = site.new_name("keeper")
     context = {"runAsUser": user, "allowPrivilegeEscalation": False, "capabilities": {"drop": ["ALL"]}}
-    container = {**trial.tools["containers"][0], "name": _CONTAINER, "securityContext": context}
+    container = {**preflight_pvc.tools["containers"][0], "name": _CONTAINER, "securityContext": context}
     # Do not mount volumes that have their own file system: they cannot fill a shared disk, and some drivers attach
     # them to one pod only.
     volumes = [
-        {"name": f"copy-{number}", "persistentVolumeClaim": {"claimName": claim}}
-        for number, claim in enumerate(() if trial.is_dedicated else claims)
+        {"name": f"copy-{number}", "persistentVolumeClaim": {"claimName": pvc_name}}
+        for number, pvc_name in enumerate(() if preflight_pvc.is_dedicated else pvc_names)
     ]
-    pod = {**trial.tools, **trial.placement, "containers": [container], "volumes": volumes}
+    pod = {**preflight_pvc.tools, **preflight_pvc.placement, "containers": [container], "volumes": volumes}
     watch.add(pod, container, armed=True)
     metadata = exclusions.exclude_from_backups({"labels": pods.build_labels(name, "keeper")})
     spec = {
@@ -48,13 +48,13 @@ def create(site: Site, trial: Files, claims: Sequence[str], user: int) -> JsonOb
         "ttlSecondsAfterFinished": 0,
         "template": {"metadata": metadata, "spec": pods.make_transient(site, pod)},
     }
-    site.create({"apiVersion": _VERSION, "kind": "Job", "metadata": {"name": name}, "spec": spec})
-    if job := site.get(Ref("Job", site.namespace, name), _VERSION):
+    site.create({"apiVersion": _API_VERSION, "kind": "Job", "metadata": {"name": name}, "spec": spec})
+    if job := site.get(Ref("Job", site.namespace, name), _API_VERSION):
         return job
     raise CannotObserve(f"the Job {name}", "the restore test's namespace", "it has just been deleted")
 
 
-def wait_for(site: Site, job: JsonObject, trial: Files) -> None:
+def wait_for(site: Site, job: JsonObject, preflight_pvc: Files) -> None:
     """Wait until the Job's watchdog container runs. Raises CannotObserve on timeout.
 
     The Job's pod cannot start before the operator has created the PVCs that the pod mounts.
@@ -69,4 +69,6 @@ def wait_for(site: Site, job: JsonObject, trial: Files) -> None:
         reason = f"its pod does not start\n{site.warnings()}"
         raise CannotObserve("the disk watchdog", "the restore test's namespace", reason.strip())
     site.scratch.discard_volumes()
-    site.watches.append(Watched(Place(names[0], _CONTAINER), Ref("StorageClass", "", trial.class_name)))
+    site.watches.append(
+        Watched(Place(names[0], _CONTAINER), Ref("StorageClass", "", preflight_pvc.class_name))
+    )

@@ -40,8 +40,8 @@ class Origin:
     @property
     def applications(self) -> list[Ref]:
         """The workloads that mount the data, excluding CronJobs."""
-        users = self.snapshot.derived(Users).workloads.get(self.data.ref, {})
-        return [user for user in users if user.kind != "CronJob"]
+        workloads = self.snapshot.derived(Users).workloads.get(self.data.ref, {})
+        return [workload for workload in workloads if workload.kind != "CronJob"]
 
 
 @dataclass(frozen=True, slots=True)

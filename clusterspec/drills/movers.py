@@ -20,28 +20,33 @@ from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import containers, template
 from clusterspec.jsonobjects import JsonObject, part, parts
 
-_GOOGLE = "GOOGLE_APPLICATION_CREDENTIALS"
+_GOOGLE_CREDENTIALS_VARIABLE = "GOOGLE_APPLICATION_CREDENTIALS"
 
 
 def derive_volsync_access(site: Site, origin: Origin) -> Access:
     """Return the storage access of a ReplicationSource. Raises CannotDrill unless it uses the restic mover."""
-    plan = origin.backup.plan
-    mover = part(site.live(plan, origin.snapshot), "spec", "restic")
+    replication_source = origin.backup.plan
+    mover = part(site.live(replication_source, origin.snapshot), "spec", "restic")
     if not mover:
-        raise CannotDrill(f"{plan} does not use the restic mover: {RESTORE_COMMAND_ADVICE}")
+        raise CannotDrill(f"{replication_source} does not use the restic mover: {RESTORE_COMMAND_ADVICE}")
     secret, custom_ca = mover.get("repository", ""), part(mover, "customCA")
-    files = {
+    volumes_by_path = {
         f"/mnt/{volume['mountPath']}": part(volume, "volumeSource") for volume in parts(mover, "moverVolumes")
     }
     env: list[JsonObject] = []
-    if _GOOGLE in part(site.get(Ref("Secret", plan.namespace, secret)) or {}, "data"):
-        files["/credentials"] = {
-            "secret": {"secretName": secret, "items": [{"key": _GOOGLE, "path": "gcs.json"}]}
+    if _GOOGLE_CREDENTIALS_VARIABLE in part(
+        site.get(Ref("Secret", replication_source.namespace, secret)) or {}, "data"
+    ):
+        volumes_by_path["/credentials"] = {
+            "secret": {
+                "secretName": secret,
+                "items": [{"key": _GOOGLE_CREDENTIALS_VARIABLE, "path": "gcs.json"}],
+            }
         }
-        env.append({"name": _GOOGLE, "value": "/credentials/gcs.json"})
+        env.append({"name": _GOOGLE_CREDENTIALS_VARIABLE, "value": "/credentials/gcs.json"})
     if custom_ca.get("key"):
         items = [{"key": custom_ca["key"], "path": "ca.crt"}]
-        files["/customCA"] = (
+        volumes_by_path["/customCA"] = (
             {"secret": {"secretName": custom_ca["secretName"], "items": items}}
             if custom_ca.get("secretName")
             else {"configMap": {"name": custom_ca.get("configMapName"), "items": items}}
@@ -50,14 +55,20 @@ def derive_volsync_access(site: Site, origin: Origin) -> Access:
         "image": _find_mover_image(site, origin),
         "env": env,
         "envFrom": [{"secretRef": {"name": secret}}],
-        "volumeMounts": [{"name": f"mover-{number}", "mountPath": path} for number, path in enumerate(files)],
+        "volumeMounts": [
+            {"name": f"mover-{number}", "mountPath": path} for number, path in enumerate(volumes_by_path)
+        ],
     }
     spec = {
         "securityContext": part(mover, "moverSecurityContext"),
-        "volumes": [{"name": f"mover-{number}", **source} for number, source in enumerate(files.values())],
+        "volumes": [
+            {"name": f"mover-{number}", **source} for number, source in enumerate(volumes_by_path.values())
+        ],
     }
-    connection = ("--cacert", "/customCA/ca.crt") if "/customCA" in files else ()
-    return Access(plan.namespace, spec, container, Call({}, connection, "volsync", (), (".",)), "/data")
+    connection = ("--cacert", "/customCA/ca.crt") if "/customCA" in volumes_by_path else ()
+    return Access(
+        replication_source.namespace, spec, container, Call({}, connection, "volsync", (), (".",)), "/data"
+    )
 
 
 BY_TOOL = {"VolSync": derive_volsync_access, "K8up": derive_k8up_access}

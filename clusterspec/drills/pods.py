@@ -76,12 +76,12 @@ _HARMLESS_CAPABILITIES = frozenset(
     {"AUDIT_WRITE", "CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID", "KILL", "NET_BIND_SERVICE"}
     | {"SETFCAP", "SETGID", "SETPCAP", "SETUID", "SYS_CHROOT", "IPC_LOCK"}
 )
-_SETTINGS = ("configMap", "secret", "projected", "downwardAPI", "emptyDir")
-_PROJECTED_SETTINGS = ("configMap", "secret", "downwardAPI", "clusterTrustBundle")
+_CONFIG_VOLUME_TYPES = ("configMap", "secret", "projected", "downwardAPI", "emptyDir")
+_SAFE_PROJECTED_SOURCES = ("configMap", "secret", "downwardAPI", "clusterTrustBundle")
 """The projected volume sources to keep. Others, such as serviceAccountToken, may issue a credential."""
 _DEADLINE_FACTOR = 6
 """A pod's deadline as a multiple of the "restored" timeout, in case the run is killed."""
-_EMPTYING_SECONDS = 120
+_GRACE_PERIOD_SECONDS = 120
 """The termination grace period, during which the watchdog empties the volumes."""
 
 
@@ -122,16 +122,16 @@ def restricting_annotations(item: JsonObject, names: Mapping[str, str]) -> dict[
 
     `names` maps the original container names to the container names in the copied pod.
     """
-    kept: dict[str, str] = {}
+    annotations: dict[str, str] = {}
     for key, value in part(item, "metadata", "annotations").items():
         match = _RESTRICTING_ANNOTATION.fullmatch(key)
         if not match or value == "unconfined":
             continue
         if not match["container"]:
-            kept[key] = value
+            annotations[key] = value
         elif match["container"] in names:
-            kept[key.removesuffix(match["container"]) + names[match["container"]]] = value
-    return kept
+            annotations[key.removesuffix(match["container"]) + names[match["container"]]] = value
+    return annotations
 
 
 def security_context(owner: JsonObject) -> JsonObject:
@@ -170,12 +170,12 @@ def sanitize_container(source: JsonObject) -> JsonObject:
 
 def settings_volume(volume: JsonObject) -> JsonObject | None:
     """Copy a configuration or emptyDir volume without issued credentials; return None for other volume types."""
-    if not (sanitized := _pick_keys(volume, _SETTINGS)):
+    if not (sanitized := _pick_keys(volume, _CONFIG_VOLUME_TYPES)):
         return None
     if "projected" in sanitized:
         sources = parts(sanitized, "projected", "sources")
         sanitized["projected"]["sources"] = [
-            allowed for source in sources if (allowed := _pick_keys(source, _PROJECTED_SETTINGS))
+            allowed for source in sources if (allowed := _pick_keys(source, _SAFE_PROJECTED_SOURCES))
         ]
     return {"name": volume["name"], **sanitized}
 
@@ -202,22 +202,25 @@ def on_node(spec: JsonObject, node: str) -> JsonObject:
 
 def pull_secrets(site: Site, namespace: str, spec: JsonObject) -> list[JsonObject]:
     """Return the image pull Secrets of a pod, or else of its ServiceAccount."""
-    account = Ref("ServiceAccount", namespace, spec.get("serviceAccountName") or "default")
-    return parts(spec, "imagePullSecrets") or parts(site.get(account) or {}, "imagePullSecrets")
+    service_account = Ref("ServiceAccount", namespace, spec.get("serviceAccountName") or "default")
+    return parts(spec, "imagePullSecrets") or parts(site.get(service_account) or {}, "imagePullSecrets")
 
 
 def _find_references(spec: JsonObject) -> Iterator[tuple[str, JsonObject, str]]:
     """Yield the kind, reference object and name field of each Secret and ConfigMap reference in a pod."""
-    for kind, word in (("Secret", "secret"), ("ConfigMap", "configMap")):
+    for kind, field_prefix in (("Secret", "secret"), ("ConfigMap", "configMap")):
         for pod_container in (*parts(spec, "initContainers"), *parts(spec, "containers")):
             yield from (
-                (kind, part(env, "valueFrom", f"{word}KeyRef"), "name") for env in parts(pod_container, "env")
+                (kind, part(env, "valueFrom", f"{field_prefix}KeyRef"), "name")
+                for env in parts(pod_container, "env")
             )
-            yield from ((kind, part(env, f"{word}Ref"), "name") for env in parts(pod_container, "envFrom"))
-        for volume in parts(spec, "volumes"):
-            yield kind, part(volume, word), "secretName" if kind == "Secret" else "name"
             yield from (
-                (kind, part(source, word), "name") for source in parts(volume, "projected", "sources")
+                (kind, part(env, f"{field_prefix}Ref"), "name") for env in parts(pod_container, "envFrom")
+            )
+        for volume in parts(spec, "volumes"):
+            yield kind, part(volume, field_prefix), "secretName" if kind == "Secret" else "name"
+            yield from (
+                (kind, part(source, field_prefix), "name") for source in parts(volume, "projected", "sources")
             )
 
 
@@ -231,11 +234,15 @@ def copy_referenced_config(site: Site, namespace: str, source: JsonObject) -> Js
         if reference.get(field):
             references_by_object[kind, reference[field]].append((reference, field))
     for (kind, name), references in references_by_object.items():
-        wanted = [
+        keys_per_reference = [
             [item["key"] for item in parts(reference, "items") or [reference] if "key" in item]
             for reference, _ in references
         ]
-        keys = {key for reference_keys in wanted for key in reference_keys} if all(wanted) else set[str]()
+        keys = (
+            {key for reference_keys in keys_per_reference for key in reference_keys}
+            if all(keys_per_reference)
+            else set[str]()
+        )
         optional = all(reference.get("optional") for reference, _ in references)
         copy_name = site.copy_object(kind, namespace, name, keys, optional=optional)
         for reference, field in references:
@@ -257,7 +264,7 @@ def make_transient(site: Site, spec: Mapping[str, object]) -> JsonObject:
         "automountServiceAccountToken": False,
         "enableServiceLinks": False,
         "restartPolicy": "Never",
-        "terminationGracePeriodSeconds": _EMPTYING_SECONDS,
+        "terminationGracePeriodSeconds": _GRACE_PERIOD_SECONDS,
         "activeDeadlineSeconds": deadline_seconds(site),
     }
 

@@ -24,9 +24,9 @@ from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Completed
 from clusterspec.probes.web import pages
 
-_ABSENT, _EMPTY = 3, 4
+_EXIT_ABSENT, _EXIT_EMPTY = 3, 4
 _CONTAINS_SCRIPT = (
-    f'[ -f "$1" ] || exit {_ABSENT}; [ -s "$1" ] || exit {_EMPTY}; '
+    f'[ -f "$1" ] || exit {_EXIT_ABSENT}; [ -s "$1" ] || exit {_EXIT_EMPTY}; '
     # Match whole words only, except in a binary file, where the bytes next to the text may happen to be letters.
     'case $2 in ""|[!a-zA-Z0-9]*|*[!a-zA-Z0-9]) words= ;; *) words=w ;; esac; '
     r"""[ -n "$words" ] && tr -dc '\0' <"$1" | tr '\0' '\n' | grep -q '^' && words=; """
@@ -34,7 +34,7 @@ _CONTAINS_SCRIPT = (
     r"""[ -z "$2" ] || tr '\0' '\n' <"$1" | grep -qF$words -e "$2" """
 )
 _SHOWN_ROWS = 3
-_COLUMNS = " | "
+_COLUMN_SEPARATOR = " | "
 
 
 @dataclass(frozen=True, slots=True)
@@ -51,8 +51,8 @@ class OnePort(Forwarded):
 
 def _report_wrong_data(drill: Drill, message: str, output: str = "") -> list[Finding]:
     copy, drill.is_refuted = drill.copy, True
-    if stopped := watch.find_stop_error(drill.site):
-        return [*stopped.findings]
+    if watchdog_error := watch.find_stop_error(drill.site):
+        return [*watchdog_error.findings]
     where = f"in the copy of {copy.origin.data.ref} from {copy.name or 'its newest backup'}"
     redacted_message = drill.site.without_secrets(message)
     return [
@@ -76,11 +76,13 @@ def _restored_path(drill: Drill, path: str) -> str:
     `path` is either absolute, as the application sees it, or relative to the PVC root.
     """
     origin, files = drill.copy.origin, _get_restored_files(drill)
-    places = (
-        applications.path_in_claim(user, drill.site.live(user, origin.snapshot), origin.data.ref, path)
-        for user in origin.applications
+    candidate_paths = (
+        applications.path_in_claim(
+            workload, drill.site.live(workload, origin.snapshot), origin.data.ref, path
+        )
+        for workload in origin.applications
     )
-    pvc_path = next(filter(None, places), None) if path.startswith("/") else PurePosixPath(path)
+    pvc_path = next(filter(None, candidate_paths), None) if path.startswith("/") else PurePosixPath(path)
     if pvc_path is None or ".." in pvc_path.parts:
         raise ValueError(f"{path} is not where an application mounts {origin.data.ref}")
     is_backed_up = pvc_path.is_relative_to(files.sub_path)
@@ -94,7 +96,7 @@ def check_file(drill: Drill, path: str, text: str = "") -> list[Finding]:
     )
     if not process.returncode:
         return []
-    state = {_ABSENT: "does not exist", _EMPTY: "is empty"}.get(
+    state = {_EXIT_ABSENT: "does not exist", _EXIT_EMPTY: "is empty"}.get(
         process.returncode, f"does not contain “{text}”"
     )
     return _report_wrong_data(drill, f"the file {path} {state}", process.stderr)
@@ -110,11 +112,11 @@ def check_row(
     process = _query_sqlite(drill, sqlite, statement) if sqlite else _query_server(drill, database, statement)
     if process.returncode:
         return _report_wrong_data(drill, f"the query “{statement}” fails", process.stderr)
-    rows = [line.replace("\t", _COLUMNS) for line in process.stdout.splitlines()]
+    rows = [line.replace("\t", _COLUMN_SEPARATOR) for line in process.stdout.splitlines()]
     # A server may keep responding while the watchdog truncates its files.
-    if not watch.is_untriggered(drill.site) and (stopped := watch.find_stop_error(drill.site)):
+    if not watch.is_untriggered(drill.site) and (watchdog_error := watch.find_stop_error(drill.site)):
         drill.is_refuted = True
-        return [*stopped.findings]
+        return [*watchdog_error.findings]
     if wanted in rows:
         return []
     return _report_wrong_data(
@@ -130,19 +132,19 @@ def _format_rows(rows: Sequence[str]) -> str:
 def _query_sqlite(drill: Drill, path: str, statement: str) -> Completed:
     site, files = drill.site, _get_restored_files(drill)
     process = databases.query_sqlite(site.shell(files.reader), _restored_path(drill, path), statement)
-    for running in drill.applications:
-        if process.returncode == NO_PROGRAM and running.pod == files.reader.pod and path.startswith("/"):
+    for application in drill.applications:
+        if process.returncode == NO_PROGRAM and application.pod == files.reader.pod and path.startswith("/"):
             process = databases.query_sqlite(
-                site.shell(Place(running.pod, running.container)), path, statement
+                site.shell(Place(application.pod, application.container)), path, statement
             )
     if process.returncode == NO_PROGRAM:
         raise CannotDrill("neither the backup's image nor a started application's image has sqlite3")
     return process
 
 
-def started_server(drill: Drill, running: Application) -> Server | None:
+def started_server(drill: Drill, application: Application) -> Server | None:
     """Return the application as a database server once it has replayed its log; None if it is not a server."""
-    shell = drill.site.shell(Place(running.pod, running.container))
+    shell = drill.site.shell(Place(application.pod, application.container))
     if not (engine := databases.detect_engine(shell)):
         return None
     drill.site.wait(
@@ -151,14 +153,14 @@ def started_server(drill: Drill, running: Application) -> Server | None:
         "the server accepts its configured credentials",
         "pod_ready",
     )
-    return Server(running.pod, running.container, engine)
+    return Server(application.pod, application.container, engine)
 
 
 def _find_server(drill: Drill) -> Server:
     if server := next((copy.server for copy in reversed(drill.copies) if copy.server), None):
         return server
-    for running in reversed(drill.applications):
-        if server := started_server(drill, running):
+    for application in reversed(drill.applications):
+        if server := started_server(drill, application):
             return server
     raise ValueError(
         "no MariaDB, MySQL or PostgreSQL server runs on the copy: start its application first, "
@@ -185,13 +187,13 @@ def check_page(drill: Drill, path: str, text: str, port: int = 0) -> list[Findin
         raise ValueError(
             "no application is running: first add the step `When its application is started on the copy`"
         )
-    running, site = drill.applications[-1], drill.site
+    application, site = drill.applications[-1], drill.site
     if not path.startswith(("/", "http://")):
         raise ValueError(f'write the page {path} as "/PATH" or "http://HOST/PATH"')
-    if not (port or running.port):
-        raise ValueError(f'{running.workload} declares no port: write `the page "{path}" on port NUMBER`')
+    if not (port or application.port):
+        raise ValueError(f'{application.workload} declares no port: write `the page "{path}" on port NUMBER`')
     url = f"http://localhost{path}" if path.startswith("/") else path
-    vantage = OnePort(site.api, site.namespace, running.pod, port=port or running.port)
+    vantage = OnePort(site.api, site.namespace, application.pod, port=port or application.port)
     visit = site.wait(
         lambda: pages.visit(vantage, url),
         lambda visit: isinstance(visit, pages.Page) and not visit.dead_end,
@@ -199,17 +201,19 @@ def check_page(drill: Drill, path: str, text: str, port: int = 0) -> list[Findin
         "website_answers",
     )
     if not isinstance(visit, pages.Page):
-        message = f"the restored application does not respond on port {port or running.port}: {visit}"
+        message = f"the restored application does not respond on port {port or application.port}: {visit}"
         drill.is_refuted = True
-        if stopped := watch.find_stop_error(site):
-            return [*stopped.findings]
-        log = site.log(Place(running.pod, running.container))
-        return [rules.finding(running.workload, rules.NOT_STARTING_ON_COPY, message, log)]
+        if watchdog_error := watch.find_stop_error(site):
+            return [*watchdog_error.findings]
+        log = site.log(Place(application.pod, application.container))
+        return [rules.finding(application.workload, rules.NOT_STARTING_ON_COPY, message, log)]
     if not visit.served:
         return _report_wrong_data(drill, f"the page {path} returns HTTP status {visit.response.status}")
-    if barrier := visit.interception.description:
+    if intercepting_page := visit.interception.description:
         # A login shows nothing about the restored data, so the backup is not blamed.
-        raise CannotObserve(f"the page {path}", "the restore test", f"the request ends at {barrier}")
+        raise CannotObserve(
+            f"the page {path}", "the restore test", f"the request ends at {intercepting_page}"
+        )
     return [] if visit.has(text) else _report_wrong_data(drill, f"the page {path} does not contain “{text}”")
 
 

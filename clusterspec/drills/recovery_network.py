@@ -18,7 +18,7 @@ CLUSTER_LABEL = "cnpg.io/cluster"
 _ROLE_LABEL = "cnpg.io/instanceRole"
 """The label that the operator adds to a pod once its server has started."""
 _STATUS_PORT, _HTTP_PORT, _HTTPS_PORT, _DNS_PORT = 8000, 80, 443, 53
-_PROXIES = frozenset({"http_proxy", "https_proxy", "all_proxy"})
+_PROXY_VARIABLES = frozenset({"http_proxy", "https_proxy", "all_proxy"})
 
 
 def api_servers(site: Site) -> list[JsonObject]:
@@ -33,13 +33,13 @@ def policy(name: str, api_servers: list[JsonObject]) -> JsonObject:
     The policy allows traffic with other restored pods, egress to the API server, which the instance manager needs,
     and ingress to the status port, which the operator polls.
     """
-    copies = [{"podSelector": {"matchLabels": {pods.ROLE: "copy"}}}]
+    restored_pods = [{"podSelector": {"matchLabels": {pods.ROLE: "copy"}}}]
     spec = {
         "podSelector": {"matchLabels": {CLUSTER_LABEL: name}},
         "policyTypes": ["Ingress", "Egress"],
-        "ingress": [{"from": copies}, {"ports": [{"port": _STATUS_PORT}]}],
+        "ingress": [{"from": restored_pods}, {"ports": [{"port": _STATUS_PORT}]}],
         "egress": [
-            {"to": copies},
+            {"to": restored_pods},
             *(rule for endpoints in api_servers for rule in _build_endpoint_rules(endpoints)),
         ],
     }
@@ -79,7 +79,7 @@ def build_storage_policy(site: Site, name: str, store: JsonObject, env: Sequence
     urls += [
         variable["value"]
         for variable in env
-        if variable["name"].lower() in _PROXIES and variable.get("value")
+        if variable["name"].lower() in _PROXY_VARIABLES and variable.get("value")
     ]
     services = site.api.list("the Services", "/api/v1/services")
     nodes = site.api.list("the nodes", "/api/v1/nodes")

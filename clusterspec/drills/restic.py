@@ -27,9 +27,9 @@ from clusterspec.text import join_with_and as in_words
 
 _NO_REPOSITORY, _WRONG_PASSWORD = 10, 12
 """Exit statuses of restic, since 0.17 and 0.17.1."""
-_NO_KEY = "wrong password or no key found"
+_WRONG_PASSWORD_MESSAGE = "wrong password or no key found"
 """K8up's image has an older restic, which reports a wrong password only with this message."""
-_SETTINGS = {
+_REQUIRED_SETTINGS = {
     "$RESTIC_REPOSITORY$RESTIC_REPOSITORY_FILE": {"-r", "--repo", "--repository-file"},
     "$RESTIC_PASSWORD$RESTIC_PASSWORD_FILE$RESTIC_PASSWORD_COMMAND": {
         *("-p", "--password-file", "--password-command", "--insecure-no-password")
@@ -42,7 +42,7 @@ If either setting is missing, restic fails for a reason that says nothing about 
 _MISSING_SETTING_EXIT_CODE = 120
 _LISTING_SECONDS = 120
 """Timeout for listings. Without it, restic retries unreachable storage for 15 minutes."""
-_ROOT, _ITSELF = PurePosixPath("/"), PurePosixPath()
+_ROOT, _CURRENT_DIR = PurePosixPath("/"), PurePosixPath()
 
 
 @dataclass(frozen=True, slots=True)
@@ -63,7 +63,7 @@ class ResticSnapshot:
     taken: str
     size_bytes: int
     inside: PurePosixPath = _ROOT
-    below: PurePosixPath = _ITSELF
+    below: PurePosixPath = _CURRENT_DIR
     owner: str = ""
 
 
@@ -92,14 +92,18 @@ class Repository:
             raise CannotDrill(
                 f"{self.plan} determines its repository only at run time: {RESTORE_COMMAND_ADVICE}"
             )
-        known = {name: value for name, value in self._call.variables.items() if UNKNOWN not in value}
-        lines = [f"export {name}={scripts.quote_for_shell(value)}" for name, value in known.items()]
+        static_variables = {
+            name: value for name, value in self._call.variables.items() if UNKNOWN not in value
+        }
+        lines = [
+            f"export {name}={scripts.quote_for_shell(value)}" for name, value in static_variables.items()
+        ]
         connection = " ".join(map(scripts.quote_for_shell, self._call.connection))
         lines += [
             "unset RESTIC_HOST",
             *(
                 f'[ -n "{variables}" ] || exit {_MISSING_SETTING_EXIT_CODE}'
-                for variables, options in _SETTINGS.items()
+                for variables, options in _REQUIRED_SETTINGS.items()
                 if options.isdisjoint(self._call.connection)
             ),
             f"command -v timeout >/dev/null && limit='timeout {limit}'" if limit else "",
@@ -117,7 +121,7 @@ class Repository:
         process = self._run(*arguments, "--json", limit=str(_LISTING_SECONDS))
         if not process.returncode:
             return process.stdout
-        if process.returncode == _WRONG_PASSWORD or _NO_KEY in process.stderr:
+        if process.returncode == _WRONG_PASSWORD or _WRONG_PASSWORD_MESSAGE in process.stderr:
             rule, message = rules.REPOSITORY_PASSWORD_WRONG, "its password does not open its repository"
         elif unknown := sorted(
             name for name, value in self._call.variables.items() if _is_unresolved_setting(name, value)
@@ -171,14 +175,19 @@ class Repository:
         if not self.access.folder:
             return ResticSnapshot(name, taken, size)
         lines = (parse_json_object(line.encode()) or {} for line in self._read("ls", name, "/").splitlines())
-        top = [node for node in lines if node.get("struct_type", node.get("message_type")) == "node"]
-        top = [node for node in top if PurePosixPath(node["path"]).parent == _ROOT]
-        start, folder = _find_tree_root(snapshot["paths"], top, self._call), PurePosixPath(self.access.folder)
-        if folder != start and folder.is_relative_to(start):
-            return ResticSnapshot(name, taken, size, _ROOT / folder.relative_to(start))
-        files = [node for node in top if node["name"] != "lost+found"]
+        top_level_nodes = [
+            node for node in lines if node.get("struct_type", node.get("message_type")) == "node"
+        ]
+        top_level_nodes = [node for node in top_level_nodes if PurePosixPath(node["path"]).parent == _ROOT]
+        tree_root, folder = (
+            _find_tree_root(snapshot["paths"], top_level_nodes, self._call),
+            PurePosixPath(self.access.folder),
+        )
+        if folder != tree_root and folder.is_relative_to(tree_root):
+            return ResticSnapshot(name, taken, size, _ROOT / folder.relative_to(tree_root))
+        files = [node for node in top_level_nodes if node["name"] != "lost+found"]
         owner = f"{files[0].get('uid', 0)}:{files[0].get('gid', 0)}" if files else ""
-        return ResticSnapshot(name, taken, size, _ROOT, start.relative_to(folder), owner)
+        return ResticSnapshot(name, taken, size, _ROOT, tree_root.relative_to(folder), owner)
 
     def _select_snapshots(self, snapshots: Sequence[JsonObject], path: str) -> list[JsonObject]:
         """Select this backup's snapshots, because several backups may share a repository."""
@@ -199,12 +208,12 @@ class Repository:
                 for snapshot_path in snapshot["paths"]
             )
         ]
-        by_its_pods = [
+        from_backup_pods = [
             snapshot
             for snapshot in matching_snapshots
             if snapshot.get("hostname", "").startswith(self.access.usual_host)
         ]
-        return by_its_pods or matching_snapshots
+        return from_backup_pods or matching_snapshots
 
     def _matches_backup_path(self, path: str, literals: Mapping[str, str], requested_pattern: str) -> bool:
         if self.access.folder:
@@ -212,17 +221,17 @@ class Repository:
             return snapshot_path.is_relative_to(folder) or folder.is_relative_to(snapshot_path)
         backup_paths = [scripts.to_glob(word, literals).rstrip("/") for word in self._call.paths] or ["*"]
         patterns = [word if word.startswith("/") else f"*{word.removeprefix('.')}" for word in backup_paths]
-        is_stated = (
+        matches_request = (
             not requested_pattern
             or fnmatchcase(path, f"*{requested_pattern}")
             or not PurePosixPath(path).suffix
         )
-        return is_stated and any(fnmatchcase(path, pattern) for pattern in patterns)
+        return matches_request and any(fnmatchcase(path, pattern) for pattern in patterns)
 
     def restore(self, stored: ResticSnapshot, target: str) -> None:
         """Restore a snapshot with its root at the directory `target`. Raises Found."""
-        only = ("--include", str(stored.inside)) if stored.inside != _ROOT else ()
-        process = self._run("restore", stored.id, "--target", target, *only)
+        include_args = ("--include", str(stored.inside)) if stored.inside != _ROOT else ()
+        process = self._run("restore", stored.id, "--target", target, *include_args)
         if not process.returncode:
             if stored.owner:
                 self.shell('chown "$1" "$2"', stored.owner, target)
@@ -231,15 +240,15 @@ class Repository:
         message = f"its snapshot {stored.id} can be read, but was not written to the new volume"
         raise rules.failed(self.plan, rules.RESTORE_FAILED, message, process.stderr)
 
-    def require_readable(self, stored: ResticSnapshot) -> None:
+    def require_readable(self, snapshot: ResticSnapshot) -> None:
         """Read a whole snapshot without writing, to distinguish repository errors from volume errors. Raises Found."""
         # In restic 0.18.1, `dump` exits with 0 on a damaged directory tree, but `ls` fails.
-        read = self._run("ls", stored.id, output=">/dev/null")
+        read = self._run("ls", snapshot.id, output=">/dev/null")
         if not read.returncode:
-            read = self._run("dump", stored.id, str(stored.inside), output=">/dev/null")
+            read = self._run("dump", snapshot.id, str(snapshot.inside), output=">/dev/null")
         if read.returncode:
             self._read("snapshots")
-            message = f"its newest snapshot, {stored.id} of {stored.taken}, cannot be read completely"
+            message = f"its newest snapshot, {snapshot.id} of {snapshot.taken}, cannot be read completely"
             raise rules.failed(self.plan, rules.BACKUP_DAMAGED, message, read.stderr)
 
 
@@ -249,15 +258,15 @@ def require_source(plan: Ref, access: Access) -> None:
         [scripts.to_glob(path, access.literals) for path in access.call.paths] if access.call else []
     )
     folder = PurePosixPath(access.folder)
-    elsewhere = [
+    paths_outside_pvc = [
         path
         for path in map(PurePosixPath, backup_paths)
         if path.is_absolute() and "*" not in path.parts[:2] and not path.is_relative_to(folder)
         if not folder.is_relative_to(str(path).partition("*")[0])
     ]
-    if access.folder and backup_paths and len(elsewhere) == len(backup_paths):
+    if access.folder and backup_paths and len(paths_outside_pvc) == len(backup_paths):
         raise CannotDrill(
-            f"{plan} stores {elsewhere[0]} instead of the PVC mounted at {folder}: {RESTORE_COMMAND_ADVICE}"
+            f"{plan} stores {paths_outside_pvc[0]} instead of the PVC mounted at {folder}: {RESTORE_COMMAND_ADVICE}"
         )
 
 
@@ -278,7 +287,7 @@ def _extract_messages(stderr: str) -> str:
     )
 
 
-def _find_tree_root(paths: Sequence[str], top: Sequence[JsonObject], call: Call) -> PurePosixPath:
+def _find_tree_root(paths: Sequence[str], top_level_nodes: Sequence[JsonObject], call: Call) -> PurePosixPath:
     """Return the source directory that corresponds to the snapshot's root.
 
     If the backup used relative paths, this is the backup's working directory.
@@ -286,8 +295,8 @@ def _find_tree_root(paths: Sequence[str], top: Sequence[JsonObject], call: Call)
     common = PurePosixPath(os.path.commonpath(paths))
     if {path.rstrip("/") for path in call.paths} == {"."}:
         return common
-    names = {node["name"] for node in top}
-    for start in reversed(common.parents):
-        if names == {common.relative_to(start).parts[0]}:
-            return start
+    names = {node["name"] for node in top_level_nodes}
+    for tree_root in reversed(common.parents):
+        if names == {common.relative_to(tree_root).parts[0]}:
+            return tree_root
     return common

@@ -28,7 +28,7 @@ ACCESSES: Mapping[str, Callable[[Site, Origin], Access]] = {
 """Functions that derive storage access, by backup tool."""
 _NAMESPACE_WIDE_TOOLS = frozenset({"Velero", "K8up"})
 """Tools that back up whole namespaces, and report success even if a run skips a PVC."""
-_REFUSALS: Mapping[str, str] = {
+_UNSUPPORTED_TOOL_REASONS: Mapping[str, str] = {
     "Longhorn": "a Longhorn restore needs a Volume in Longhorn's namespace or a StorageClass for the specific backup, "
     "and a restore test creates neither",
     "VolumeSnapshot": "restoring a VolumeSnapshot into another namespace needs a ReferenceGrant or a "
@@ -68,53 +68,57 @@ def restore(site: Site, origin: Origin) -> Copy:
     """
     tool = origin.backup.tool
     if tool not in RESTORERS:
-        reason = _REFUSALS.get(tool, f"restore tests do not support {tool}")
+        reason = _UNSUPPORTED_TOOL_REASONS.get(tool, f"restore tests do not support {tool}")
         raise CannotDrill(f"{reason}; {RESTORE_COMMAND_ADVICE}")
     if tool in _NAMESPACE_WIDE_TOOLS:
-        _require_claim_in_run(origin)
+        _require_pvc_in_latest_run(origin)
     return RESTORERS[tool](site, origin)
 
 
-def _require_claim_in_run(origin: Origin) -> None:
-    plan, data = origin.backup.plan, origin.data.ref
+def _require_pvc_in_latest_run(origin: Origin) -> None:
+    backup_ref, data = origin.backup.plan, origin.data.ref
     if data not in origin.data.claims:
         raise CannotDrill(
-            f"{plan} has only the files of {data}, and a restore test cannot start a database from them"
+            f"{backup_ref} has only the files of {data}, and a restore test cannot start a database from them"
         )
     # An older backup may be complete, but a real restore would use the newest.
     for omission in origin.backup.left_out:
         if omission.data == data:
             message = f"its newest completed run, {omission.run.name}, lacks {data}: {omission.why}"
-            raise rules.failed(plan, rules.BACKUP_MISSING, message, remediation=omission.remediation)
+            raise rules.failed(backup_ref, rules.BACKUP_MISSING, message, remediation=omission.remediation)
 
 
 def _restore_restic_snapshot(site: Site, origin: Origin, access: Access) -> Copy:
-    plan, workshop = origin.backup.plan, RestorePods(site, origin, access)
-    restic.require_source(plan, access)
-    with workshop.without_claim() as shell:
-        stored = restic.Repository(plan, access, shell).newest(origin.path)
+    backup_ref, restore_pods = origin.backup.plan, RestorePods(site, origin, access)
+    restic.require_source(backup_ref, access)
+    with restore_pods.without_claim() as shell:
+        snapshot = restic.Repository(backup_ref, access, shell).newest(origin.path)
     # Mount the PVC at the data's path in the snapshot, so that restic also restores the root's owner and mode.
-    folder = PurePosixPath(RESTORED, stored.inside.relative_to("/"))
-    files, shell = workshop.with_claim(stored.size_bytes, str(folder), access.sub_path)
-    restic.Repository(plan, access, shell).restore(stored, str(PurePosixPath(RESTORED, stored.below)))
-    workshop.require_data(files, f"its newest snapshot, {stored.id} of {stored.taken},")
-    copy = Copy(origin, stored.taken, f"the snapshot {stored.id}", files)
+    folder = PurePosixPath(RESTORED, snapshot.inside.relative_to("/"))
+    files, shell = restore_pods.with_claim(snapshot.size_bytes, str(folder), access.sub_path)
+    restic.Repository(backup_ref, access, shell).restore(
+        snapshot, str(PurePosixPath(RESTORED, snapshot.below))
+    )
+    restore_pods.require_data(files, f"its newest snapshot, {snapshot.id} of {snapshot.taken},")
+    copy = Copy(origin, snapshot.taken, f"the snapshot {snapshot.id}", files)
     if access.folder:
         return copy
-    file, _, _ = dumps.find_newest_dump(shell, plan, files.folder, origin.path)
-    return replace(copy, dump=dumps.verify_dump(shell, plan, files.folder, file))
+    file, _, _ = dumps.find_newest_dump(shell, backup_ref, files.folder, origin.path)
+    return replace(copy, dump=dumps.verify_dump(shell, backup_ref, files.folder, file))
 
 
 def _restore_dump_file(site: Site, origin: Origin, access: Access) -> Copy:
-    plan, workshop, store = origin.backup.plan, RestorePods(site, origin, access), access.stores[0]
-    with workshop.without_claim() as shell:
-        file, seconds, size = dumps.find_newest_dump(shell, plan, store, origin.path)
-        dump = dumps.verify_dump(shell, plan, store, file)
-    files, shell = workshop.with_claim(size)
+    backup_ref, restore_pods, store = origin.backup.plan, RestorePods(site, origin, access), access.stores[0]
+    with restore_pods.without_claim() as shell:
+        file, mtime, size = dumps.find_newest_dump(shell, backup_ref, store, origin.path)
+        dump = dumps.verify_dump(shell, backup_ref, store, file)
+    files, shell = restore_pods.with_claim(size)
     process = shell('cp "$1" "$2"', f"{store}/{file}", f"{files.folder}/dump")
     if process.returncode:
-        raise rules.failed(plan, rules.RESTORE_FAILED, f"its dump {file} was not copied", process.stderr)
-    taken = datetime.fromtimestamp(seconds, UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
+        raise rules.failed(
+            backup_ref, rules.RESTORE_FAILED, f"its dump {file} was not copied", process.stderr
+        )
+    taken = datetime.fromtimestamp(mtime, UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
     return Copy(origin, taken, f"the file {file}", files, replace(dump, file="dump"))
 
 
@@ -125,19 +129,19 @@ def restore_with_command(
 
     The script runs in the backup's container, or in `image` with variables from `secrets` in the data's namespace.
     """
-    plan, namespace = origin.backup.plan, origin.data.ref.namespace
+    backup_ref, namespace = origin.backup.plan, origin.data.ref.namespace
     if image:
         variables: list[JsonObject] = [{"secretRef": {"name": name}} for name in secrets]
         access = Access(namespace, {}, {"image": image, "envFrom": variables})
     elif origin.backup.tool == "CronJob":
         access = accesses.derive_cron_job_access(site, origin)
     else:
-        raise ValueError(f'{plan} has no container of its own: add `in the image "IMAGE"` to the step')
-    workshop = RestorePods(site, origin, access)
+        raise ValueError(f'{backup_ref} has no container of its own: add `in the image "IMAGE"` to the step')
+    restore_pods = RestorePods(site, origin, access)
     # The restored size is unknown in advance, so assume the size of the source.
-    capacity, used = sizes.get_pvc_capacity(origin), sizes.measure_source_files(site, origin)
-    files, shell = workshop.with_claim(
-        capacity if used is None else used, size_bytes=capacity, is_assumed=used is None
+    capacity, used_bytes = sizes.get_pvc_capacity(origin), sizes.measure_source_files(site, origin)
+    files, shell = restore_pods.with_claim(
+        capacity if used_bytes is None else used_bytes, size_bytes=capacity, is_assumed=used_bytes is None
     )
     process = shell(
         'export TARGET="$1"; script=$(cat); sh -ec "$script" </dev/null 1>&2', files.folder, stdin=script
@@ -148,13 +152,13 @@ def restore_with_command(
             if process.returncode == NO_PROGRAM
             else f"exited with status {process.returncode}"
         )
-        raise rules.failed(plan, rules.RESTORE_FAILED, f"the restore command {outcome}", process.stderr)
-    workshop.require_data(files, "the restore command's target directory")
+        raise rules.failed(backup_ref, rules.RESTORE_FAILED, f"the restore command {outcome}", process.stderr)
+    restore_pods.require_data(files, "the restore command's target directory")
     copy = Copy(origin, files=files)
     if not origin.path:
         return copy
-    file, _, _ = dumps.find_newest_dump(shell, plan, files.folder, origin.path)
-    return replace(copy, dump=dumps.verify_dump(shell, plan, files.folder, file))
+    file, _, _ = dumps.find_newest_dump(shell, backup_ref, files.folder, origin.path)
+    return replace(copy, dump=dumps.verify_dump(shell, backup_ref, files.folder, file))
 
 
 def restore_in_place(site: Site, origin: Origin, variables: Mapping[str, str]) -> Copy:
@@ -163,22 +167,22 @@ def restore_in_place(site: Site, origin: Origin, variables: Mapping[str, str]) -
     `variables` overrides the backup's environment variables, for example to use a previous cluster's repository.
     Raises the same errors as `restore`.
     """
-    plan, tool = origin.backup.plan, origin.backup.tool
+    backup_ref, tool = origin.backup.plan, origin.backup.tool
     access = ACCESSES[tool](site, origin) if tool in ACCESSES else None
     if not (access and access.call and access.folder):
-        raise CannotDrill(f"{plan} does not back up a PVC's files with restic")
+        raise CannotDrill(f"{backup_ref} does not back up a PVC's files with restic")
     access = replace(access, call=replace(access.call, variables={**access.call.variables, **variables}))
-    restic.require_source(plan, access)
+    restic.require_source(backup_ref, access)
     with RestorePods(site, origin, access).without_claim() as shell:
-        stored = restic.Repository(plan, access, shell).newest()
-    folder = str(PurePosixPath(RESTORED, stored.inside.relative_to("/")))
+        snapshot = restic.Repository(backup_ref, access, shell).newest()
+    folder = str(PurePosixPath(RESTORED, snapshot.inside.relative_to("/")))
     with RestorePods(site.for_namespace(origin.data.ref.namespace), origin, access).with_source(
         folder
     ) as shell:
-        reader = restic.Repository(plan, access, shell)
-        reader.require_readable(stored)
-        emptied = shell('find "$1" -mindepth 1 -maxdepth 1 ! -name lost+found -exec rm -rf {} +', folder)
-        if emptied.returncode:
-            raise rules.failed(origin.data.ref, rules.RESTORE_FAILED, "it was not emptied", emptied.stderr)
-        reader.restore(stored, str(PurePosixPath(RESTORED, stored.below)))
-    return Copy(origin, stored.taken, f"the snapshot {stored.id}")
+        repository = restic.Repository(backup_ref, access, shell)
+        repository.require_readable(snapshot)
+        cleanup = shell('find "$1" -mindepth 1 -maxdepth 1 ! -name lost+found -exec rm -rf {} +', folder)
+        if cleanup.returncode:
+            raise rules.failed(origin.data.ref, rules.RESTORE_FAILED, "it was not emptied", cleanup.stderr)
+        repository.restore(snapshot, str(PurePosixPath(RESTORED, snapshot.below)))
+    return Copy(origin, snapshot.taken, f"the snapshot {snapshot.id}")

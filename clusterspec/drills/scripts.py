@@ -15,17 +15,17 @@ _ASSIGNMENT = re.compile(r"([A-Za-z_]\w*)=(.*)", re.DOTALL)
 _VARIABLE = re.compile(r"\$(?:\{(\w+)(?::?[-?][^{}$]*)?\}|(\w+))")
 _READS_A_FILE = re.compile(r"\$\(\s*(?:cat\s+|<\s*)[\"']?(/[\w./-]+)[\"']?\s*\)")
 _SUBSTITUTION = re.compile(r"\$\([^()]*\)|`[^`]*`")
-_FILE = re.compile("\x01([^\x01]*)\x01")
+_FILE_PLACEHOLDER = re.compile("\x01([^\x01]*)\x01")
 """Matches the placeholder that replaces `$(cat FILE)` during parsing: the file's path between two 0x01 bytes."""
 _VARIABLE_OR_FILE = re.compile(r"(\$\{\w+(?::?[-?][^{}$]*)?\}|\$\w+|\x01[^\x01]*\x01)")
 UNKNOWN = "\x00"
 """Placeholder for a value that is only known at run time."""
-_CONNECTION = {
+_CONNECTION_OPTIONS = {
     *("-r", "--repo", "--repository-file", "-p", "--password-file", "--key-hint", "-o", "--option"),
     *("--cacert", "--tls-client-cert", "--password-command"),
 }
 _CONNECTION_FLAGS = {"--insecure-tls", "--insecure-no-password"}
-_OTHER_WITH_VALUE = {
+_OTHER_OPTIONS_WITH_VALUE = {
     *(
         "-H",
         "--host",
@@ -132,7 +132,7 @@ def _parse_call(words: Sequence[str], variables: Mapping[str, str]) -> Call | No
         name, equals, value = word.partition("=")
         if word == "--":
             positional += rest
-        elif name in _CONNECTION | _OTHER_WITH_VALUE:
+        elif name in _CONNECTION_OPTIONS | _OTHER_OPTIONS_WITH_VALUE:
             options.append((name, value if equals else next(rest, "")))
         elif word.startswith("-"):
             options.append((word, ""))
@@ -145,7 +145,7 @@ def _parse_call(words: Sequence[str], variables: Mapping[str, str]) -> Call | No
     return Call(
         dict(variables),
         (
-            *(word for option in options if option[0] in _CONNECTION for word in option),
+            *(word for option in options if option[0] in _CONNECTION_OPTIONS for word in option),
             *(name for name in option_values if name in _CONNECTION_FLAGS),
         ),
         next((option_values[name] for name in ("--host", "-H", "--hostname") if name in option_values), ""),
@@ -168,7 +168,9 @@ def expand_variables(word: str, variables: Mapping[str, str]) -> str:
 
 def to_glob(word: str, variables: Mapping[str, str]) -> str:
     """Return an `fnmatch` pattern for all possible values of a shell word."""
-    return _FILE.sub("*", _VARIABLE.sub("*", expand_variables(word, variables))).replace(UNKNOWN, "*")
+    return _FILE_PLACEHOLDER.sub("*", _VARIABLE.sub("*", expand_variables(word, variables))).replace(
+        UNKNOWN, "*"
+    )
 
 
 def quote_for_shell(word: str) -> str:
@@ -184,6 +186,6 @@ def quote_for_shell(word: str) -> str:
 
 
 def _quote_expansion(piece: str) -> str:
-    if file := _FILE.fullmatch(piece):
+    if file := _FILE_PLACEHOLDER.fullmatch(piece):
         return f'"$(cat {shlex.quote(file[1])})"'
     return '"' + re.sub(r'["`\\]', "", piece) + '"'

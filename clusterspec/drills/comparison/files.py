@@ -34,33 +34,44 @@ def compare(original: Original, copy: Files, reader: Shell, scope: Scope) -> Com
         scope: The files that are allowed to be missing.
 
     """
-    first = trees.list_trees(original, copy, reader, scope)
+    first_trees = trees.list_trees(original, copy, reader, scope)
     result = Comparison("files", original.start.words)
-    original_entries, restored_entries = first.original.entries, first.copy.entries
-    wanted = [path for path, entry in original_entries.items() if entry.is_file or stat.S_ISLNK(entry.mode)]
-    different, unread = _find_differences(first, [path for path in wanted if path in restored_entries])
-    suspects = [path for path in wanted if path not in restored_entries or path in different]
-    result.same = len(wanted) - len(suspects)
+    original_entries, restored_entries = first_trees.original.entries, first_trees.copy.entries
+    expected_paths = [
+        path for path, entry in original_entries.items() if entry.is_file or stat.S_ISLNK(entry.mode)
+    ]
+    different, unread_count = _find_differences(
+        first_trees, [path for path in expected_paths if path in restored_entries]
+    )
+    mismatched_paths = [path for path in expected_paths if path not in restored_entries or path in different]
+    result.same = len(expected_paths) - len(mismatched_paths)
     # List again, because a file may have changed during the first listing or before its checksum was taken.
     second_listing = (
-        trees.list_files(original.shell, original.mounts, str(original)) if suspects else first.original
+        trees.list_files(original.shell, original.mounts, str(original))
+        if mismatched_paths
+        else first_trees.original
     )
-    second = replace(first, original=second_listing)
-    databases = sqlite.find_databases(first.copy, different)
+    second_trees = replace(first_trees, original=second_listing)
+    databases = sqlite.find_databases(first_trees.copy, different)
     by_kind: dict[str, list[str]] = {}
-    for path in suspects:
-        kind = _classify_file(first, path, databases)
-        is_confirmed = path in second_listing.entries and _classify_file(second, path, databases) == kind
+    for path in mismatched_paths:
+        kind = _classify_file(first_trees, path, databases)
+        is_confirmed = (
+            path in second_listing.entries and _classify_file(second_trees, path, databases) == kind
+        )
         by_kind.setdefault(kind if is_confirmed else "later", []).append(path)
     result.later = len(by_kind.pop("later", ()))
     for kind, paths in by_kind.items():
-        message = f"{format_count_with_verb(len(paths), 'file')} {_DESCRIPTIONS[kind]}: {_format_paths(first, paths)}"
+        message = (
+            f"{format_count_with_verb(len(paths), 'file')} {_DESCRIPTIONS[kind]}: "
+            f"{_format_paths(first_trees, paths)}"
+        )
         if kind in {"missing", "different"}:
             result.losses.append((rules.BACKUP_LACKS_FILES, message))
         else:
             (result.doubts if kind in {"excluded", "undated"} else result.notes).append(message)
-    if unread:
-        result.notes.append(f"{format_count_with_verb(unread, 'file')} compared only by size")
+    if unread_count:
+        result.notes.append(f"{format_count_with_verb(unread_count, 'file')} compared only by size")
     if second_listing.unread:
         result.doubts.append(f"{original} may not list {pluralize(second_listing.unread, 'folder')}")
     if all(mount.folder != "/" for mount in original.mounts):
@@ -111,7 +122,7 @@ def _find_differences(tree_pair: Trees, paths: Iterable[str]) -> tuple[set[str],
         if original_entries[path].size != restored_entries[path].size or not restored_entries[path].is_file
     }
     same_size = [path for path in files if path not in different and original_entries[path].size]
-    chosen: list[str] = []
+    paths_to_checksum: list[str] = []
     remaining_bytes = _MAX_CHECKSUM_BYTES
     for path in sorted(
         same_size,
@@ -121,16 +132,16 @@ def _find_differences(tree_pair: Trees, paths: Iterable[str]) -> tuple[set[str],
         ),
     ):
         if original_entries[path].size <= remaining_bytes:
-            chosen.append(path)
+            paths_to_checksum.append(path)
             remaining_bytes -= original_entries[path].size
     original_checksums, restored_checksums = (
-        _compute_checksums(tree_pair.original, chosen),
-        _compute_checksums(tree_pair.copy, chosen),
+        _compute_checksums(tree_pair.original, paths_to_checksum),
+        _compute_checksums(tree_pair.copy, paths_to_checksum),
     )
-    read = original_checksums.keys() & restored_checksums.keys()
-    return different | {path for path in read if original_checksums[path] != restored_checksums[path]}, len(
-        same_size
-    ) - len(read)
+    checksummed_paths = original_checksums.keys() & restored_checksums.keys()
+    return different | {
+        path for path in checksummed_paths if original_checksums[path] != restored_checksums[path]
+    }, len(same_size) - len(checksummed_paths)
 
 
 def _compute_checksums(tree: Tree, paths: Collection[str]) -> dict[str, str]:

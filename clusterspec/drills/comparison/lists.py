@@ -21,7 +21,7 @@ from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.text import first_line, join_with_and
 
 _MAX_PAGES = 200
-_NEXT = re.compile(r'<([^>]+)>\s*;\s*rel="?next')
+_NEXT_PAGE_LINK = re.compile(r'<([^>]+)>\s*;\s*rel="?next')
 
 
 def compare(original: Original, gets: tuple[Get, Get], path: str, name: str, date: str) -> Comparison:
@@ -45,9 +45,11 @@ def compare(original: Original, gets: tuple[Get, Get], path: str, name: str, dat
     if isinstance(restored_items, str):
         result.losses.append((rules.BACKUP_LACKS_ITEMS, f"the page {path} {restored_items}"))
         return result
-    missing = {item: seconds for item, seconds in original_items.items() if item not in restored_items}
-    undated = [item for item, seconds in missing.items() if seconds is None]
-    lost = [item for item, seconds in missing.items() if seconds and seconds < original.start.seconds]
+    missing = {item: created_at for item, created_at in original_items.items() if item not in restored_items}
+    undated = [item for item, created_at in missing.items() if created_at is None]
+    lost = [
+        item for item, created_at in missing.items() if created_at and created_at < original.start.seconds
+    ]
     result.same, result.later = len(original_items) - len(missing), len(missing) - len(lost) - len(undated)
     if lost:
         names = join_with_and([first_line(item, 80) for item in lost])
@@ -82,7 +84,7 @@ def _fetch_items(get: Get, path: str, name: str, date: str) -> dict[str, float |
             }
         except ValueError:
             return "is not JSON"
-        if not (link := _NEXT.search(response.headers.get("link", ""))):
+        if not (link := _NEXT_PAGE_LINK.search(response.headers.get("link", ""))):
             return dates
         next_url = urlsplit(link[1])
         path = f"{next_url.path or urlsplit(path).path}?{next_url.query}"

@@ -91,7 +91,7 @@ def _find_original(site: Site, copy: Copy, preferred: str) -> Original:
 
     # During a rollout, a workload may briefly have no pod.
     candidates = list_candidates()
-    if not any(ready for *_, ready in candidates) and (candidates or _should_run(copy)):
+    if not any(ready for *_, ready in candidates) and (candidates or _has_desired_replicas(copy)):
         candidates = site.wait(
             list_candidates, lambda now: any(ready for *_, ready in now), "the original is ready", "pod_ready"
         )
@@ -105,15 +105,17 @@ def _find_original(site: Site, copy: Copy, preferred: str) -> Original:
     )
     for place, mounts, ready in candidates:
         shell, now = site.for_namespace(namespace).shell(place), int(time.time())
-        if ready and (clock := _read_clock(shell)):
-            return Original(namespace, place.pod, mounts, start.earlier(now - clock), shell)
+        if ready and (container_time := _read_clock(shell)):
+            return Original(namespace, place.pod, mounts, start.earlier(now - container_time), shell)
     reason = "no container that mounts it has a shell and `date`" if candidates else "no pod mounts it"
     raise CannotDrill(f"{data.ref} cannot be compared with its copy: {reason}")
 
 
-def _should_run(copy: Copy) -> bool:
-    users = (part(copy.origin.snapshot.get(user), "spec") for user in copy.origin.applications)
-    return any(spec.get("replicas", 1) for spec in users)
+def _has_desired_replicas(copy: Copy) -> bool:
+    workload_specs = (
+        part(copy.origin.snapshot.get(workload), "spec") for workload in copy.origin.applications
+    )
+    return any(spec.get("replicas", 1) for spec in workload_specs)
 
 
 def _read_clock(shell: Shell) -> int:

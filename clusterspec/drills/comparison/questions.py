@@ -31,28 +31,33 @@ from clusterspec.probes.web import http
 _REQUEST_SECONDS = 60.0
 
 
-def _get_restored_files(drill: Drill, *, is_untouched: bool = False) -> tuple[Files, Shell]:
+def _get_restored_files(drill: Drill, *, require_unmodified: bool = False) -> tuple[Files, Shell]:
     copy = drill.copy
     if copy.files is None or copy.dump:
         raise ValueError(f"the backup of {copy.origin.data.ref} is a database: compare its rows")
-    if is_untouched and _is_started(drill):
+    if require_unmodified and _is_application_started(drill):
         raise ValueError("an application changes its files: compare them before it is started on the copy")
     return copy.files, drill.site.shell(copy.files.reader)
 
 
-def _is_started(drill: Drill) -> bool:
+def _is_application_started(drill: Drill) -> bool:
     restored = drill.copy.files
-    return restored is not None and any(running.pod == restored.reader.pod for running in drill.applications)
+    return restored is not None and any(
+        restored_app.pod == restored.reader.pod for restored_app in drill.applications
+    )
 
 
-def _with_selection(drill: Drill, scope: Scope) -> Scope:
+def _with_backup_exclusions(drill: Drill, scope: Scope) -> Scope:
     return replace(scope, selection=selection.read_exclusions(drill.site, drill.copy))
 
 
 def compare_files(drill: Drill, scope: Scope) -> Comparison:
     """Compare the files of the most recently restored backup with the production files."""
-    copied, scope = _get_restored_files(drill, is_untouched=True), _with_selection(drill, scope)
-    return originals.read(drill, lambda original: of_files.compare(original, *copied, scope))
+    files_and_shell, scope = (
+        _get_restored_files(drill, require_unmodified=True),
+        _with_backup_exclusions(drill, scope),
+    )
+    return originals.read(drill, lambda original: of_files.compare(original, *files_and_shell, scope))
 
 
 def compare_rows(drill: Drill, scope: Scope, database: str = "", sqlite: str = "") -> Comparison:
@@ -61,18 +66,18 @@ def compare_rows(drill: Drill, scope: Scope, database: str = "", sqlite: str = "
     The restored database server is used if there is one, and SQLite files otherwise. `database` selects one database
     on the server, and `sqlite` selects one SQLite file by its path.
     """
-    copy, scope = drill.copy, _with_selection(drill, scope)
+    copy, scope = drill.copy, _with_backup_exclusions(drill, scope)
     server = None if sqlite else copy.server or _started_server(drill)
     if server is None:
         if database:
             raise ValueError(
                 f"no server has the database {database}: start its application on the copy first"
             )
-        copied = _get_restored_files(drill, is_untouched=True)
+        files_and_shell = _get_restored_files(drill, require_unmodified=True)
         return originals.read(
             drill,
             lambda original: of_rows.compare_sqlite_rows(
-                original, trees.list_trees(original, *copied, scope), sqlite
+                original, trees.list_trees(original, *files_and_shell, scope), sqlite
             ),
         )
     if copy.files and drill.applications[-1].pod != server.pod:
@@ -89,7 +94,7 @@ def compare_rows(drill: Drill, scope: Scope, database: str = "", sqlite: str = "
 
 
 def _started_server(drill: Drill) -> Server | None:
-    return questions.started_server(drill, drill.applications[-1]) if _is_started(drill) else None
+    return questions.started_server(drill, drill.applications[-1]) if _is_application_started(drill) else None
 
 
 def _get_last_application(drill: Drill) -> Application:
@@ -104,10 +109,10 @@ def _get_last_application(drill: Drill) -> Application:
 
 def _build_getters(drill: Drill, original: Original, headers: Mapping[str, str]) -> tuple[Get, Get]:
     """Return GET functions for the original and the copy. Both connect through the API server."""
-    site, running = drill.site, _get_last_application(drill)
+    site, restored_app = drill.site, _get_last_application(drill)
 
     def get(namespace: str, pod: str, path: str) -> http.Response:
-        vantage = questions.OnePort(site.api, namespace, pod, port=running.port)
+        vantage = questions.OnePort(site.api, namespace, pod, port=restored_app.port)
         response = site.wait(
             lambda: http.get(vantage, f"http://{pod}{path}", headers=headers, timeout=_REQUEST_SECONDS),
             lambda response: (
@@ -123,7 +128,7 @@ def _build_getters(drill: Drill, original: Original, headers: Mapping[str, str])
     def get_from_copy(path: str) -> http.Response:
         # Credentials that the copy rejects cannot lock a real account.
         with refusals.allow_retries():
-            return get(site.namespace, running.pod, path)
+            return get(site.namespace, restored_app.pod, path)
 
     return lambda path: get(original.namespace, original.pod, path), get_from_copy
 
@@ -133,33 +138,35 @@ def compare_repositories(drill: Drill, scope: Scope, headers: Mapping[str, str])
 
     `headers` are the HTTP headers that authenticate an administrator.
     """
-    running, copied, scope = (
+    restored_app, files_and_shell, scope = (
         _get_last_application(drill),
         _get_restored_files(drill),
-        _with_selection(drill, scope),
+        _with_backup_exclusions(drill, scope),
     )
-    application = drill.site.shell(Place(running.pod, running.container))
+    application = drill.site.shell(Place(restored_app.pod, restored_app.container))
     return originals.read(
         drill,
         lambda original: of_repositories.compare(
             original,
-            trees.list_trees(original, *copied, scope),
+            trees.list_trees(original, *files_and_shell, scope),
             application,
             _build_getters(drill, original, headers),
         ),
-        running.container,
+        restored_app.container,
     )
 
 
 def compare_items(drill: Drill, path: str, name: str, date: str, headers: Mapping[str, str]) -> Comparison:
     """Compare the items listed by an endpoint of the last started application; see `lists.compare`."""
-    running = _get_last_application(drill)
+    restored_app = _get_last_application(drill)
     if not path.startswith("/"):
         raise ValueError(f'write the page {path} as "/PATH"')
-    if running.workload not in drill.copy.origin.applications:
-        raise ValueError(f"{running.workload} does not mount {drill.copy.origin.data.ref}, the last copy")
+    if restored_app.workload not in drill.copy.origin.applications:
+        raise ValueError(
+            f"{restored_app.workload} does not mount {drill.copy.origin.data.ref}, the last copy"
+        )
     return originals.read(
         drill,
         lambda original: lists.compare(original, _build_getters(drill, original, headers), path, name, date),
-        running.container,
+        restored_app.container,
     )

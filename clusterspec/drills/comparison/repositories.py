@@ -28,10 +28,10 @@ from clusterspec.text import join_with_and
 Get = Callable[[str], Response]
 """A function that sends a GET request for a URL path to an application."""
 _REF = r"refs/(?:heads|tags)/[^\s^\x00]+"
-_IN_FILE = re.compile(
+_REF_FILE_LINE = re.compile(
     rf"(/.*\.git)/(?:({_REF}):([0-9a-f]{{40,64}})|packed-refs:([0-9a-f]{{40,64}}) ({_REF}))"
 )
-_ADVERTISED = re.compile(rf"[0-9a-f]{{4}}([0-9a-f]{{64}}|[0-9a-f]{{40}}) ({_REF})(?=[\n\x00])")
+_ADVERTISED_REF = re.compile(rf"[0-9a-f]{{4}}([0-9a-f]{{64}}|[0-9a-f]{{40}}) ({_REF})(?=[\n\x00])")
 _CHECK_OBJECTS_SCRIPT = """
 command -v git >/dev/null || exit 127
 while read -r number objects; do
@@ -39,7 +39,7 @@ while read -r number objects; do
   echo "$objects" | tr ' ' '\\n' | git --git-dir="$folder" rev-list --objects --quiet --stdin || echo "$number"
 done
 """
-_FIRST_FILES = ("HEAD", "config", "description")
+_GIT_INIT_FILES = ("HEAD", "config", "description")
 _BATCH_SIZE = 200
 _REFUSED = {HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN}
 
@@ -64,26 +64,31 @@ def compare(original: Original, tree_pair: Trees, application: Shell, gets: tupl
     ]
     refs = _read_refs(tree_pair.original, folders)
     # List the files again: only timestamps read after the refs can prove that the refs predate the backup.
-    now = replace(tree_pair, original=trees.list_files(original.shell, original.mounts, str(original)))
+    relisted_trees = replace(
+        tree_pair, original=trees.list_files(original.shell, original.mounts, str(original))
+    )
     names_by_kind = defaultdict[str, list[str]](list)
     served: dict[str, Iterable[str]] = {}
     for folder in folders:
         initial_files = (
-            {f"{folder}/{name}" for name in _FIRST_FILES} & entries.keys() & now.original.entries.keys()
+            {f"{folder}/{name}" for name in _GIT_INIT_FILES}
+            & entries.keys()
+            & relisted_trees.original.entries.keys()
         )
-        if not any(tree_pair.predates(file) and now.predates(file) for file in initial_files):
+        if not any(tree_pair.predates(file) and relisted_trees.predates(file) for file in initial_files):
             result.later += 1
             continue
-        old = {
+        expected_refs = {
             ref: commit
             for ref, (commit, file) in refs[folder].items()
-            if now.original.entries.get(file) == entries[file] and now.is_unchanged(file)
+            if relisted_trees.original.entries.get(file) == entries[file]
+            and relisted_trees.is_unchanged(file)
         }
-        kind, message = _check_served_refs(_get_repository_name(tree_pair, folder), old, gets)
+        kind, message = _check_served_refs(_get_repository_name(tree_pair, folder), expected_refs, gets)
         if kind:
             names_by_kind[kind].append(message)
         else:
-            served[folder] = old.values()
+            served[folder] = expected_refs.values()
     broken = _find_broken_repositories(tree_pair, application, served, result)
     result.same = len(served) - len(broken)
     if broken:
@@ -112,17 +117,19 @@ def _get_repository_name(tree_pair: Trees, folder: str) -> str:
 
 def _read_refs(tree: Tree, folders: Iterable[str]) -> Mapping[str, dict[str, tuple[str, str]]]:
     """Return the commit and the file of each branch and tag, by repository."""
-    wanted = set(folders)
+    repository_folders = set(folders)
     files = [
         path
         for path, entry in tree.entries.items()
         if entry.is_file
         and (match := re.match(rf"(.*\.git)/(?:packed-refs$|{_REF}$)", path))
-        and match[1] in wanted
+        and match[1] in repository_folders
     ]
     refs = defaultdict[str, dict[str, tuple[str, str]]](dict)
     for line in tree.run_on_files('grep "" /dev/null "$@" 2>/dev/null', files).splitlines():
-        if (ref_match := _IN_FILE.fullmatch(line)) and (folder := tree.in_claim(ref_match[1])) in wanted:
+        if (ref_match := _REF_FILE_LINE.fullmatch(line)) and (
+            folder := tree.in_claim(ref_match[1])
+        ) in repository_folders:
             if ref_match[2]:
                 refs[folder][ref_match[2]] = ref_match[3], f"{folder}/{ref_match[2]}"
             elif f"{folder}/{ref_match[5]}" not in tree.entries:
@@ -130,14 +137,14 @@ def _read_refs(tree: Tree, folders: Iterable[str]) -> Mapping[str, dict[str, tup
     return refs
 
 
-def _check_served_refs(name: str, old: Mapping[str, str], gets: tuple[Get, Get]) -> tuple[str, str]:
+def _check_served_refs(name: str, expected_refs: Mapping[str, str], gets: tuple[Get, Get]) -> tuple[str, str]:
     """Return a key of `_DESCRIPTIONS` and the repository name. The key is "" if the copy serves all expected refs."""
     path = f"/{quote(name)}.git/info/refs?service=git-upload-pack"
     response = gets[1](path)
     if response.status in _REFUSED:
         return "refused", name
     restored_refs = _parse_advertised_refs(response)
-    if restored_refs is not None and old.items() <= restored_refs.items():
+    if restored_refs is not None and expected_refs.items() <= restored_refs.items():
         return "", name
     original_refs = _parse_advertised_refs(gets[0](path))
     if original_refs is None:
@@ -146,7 +153,7 @@ def _check_served_refs(name: str, old: Mapping[str, str], gets: tuple[Get, Get])
         return "missing", name
     behind = [
         ref.split("/", 2)[2]
-        for ref, commit in old.items()
+        for ref, commit in expected_refs.items()
         if original_refs.get(ref) == commit != restored_refs.get(ref)
     ]
     return ("behind", f"{name} ({join_with_and(behind, 3)})") if behind else ("", name)
@@ -158,7 +165,7 @@ def _parse_advertised_refs(response: Response) -> dict[str, str] | None:
         r".{4}# service=git-upload-pack\n?0000.", response.text
     ):
         return None
-    return {ref: commit for commit, ref in _ADVERTISED.findall(response.text)}
+    return {ref: commit for commit, ref in _ADVERTISED_REF.findall(response.text)}
 
 
 def _find_broken_repositories(
@@ -188,5 +195,5 @@ def _find_broken_repositories(
             "the application's image has no `git`, so the contents of the commits were not checked"
         )
         return []
-    in_both = check_objects(tree_pair.original.shell, broken) or []
-    return [folder for folder in broken if folder not in in_both]
+    broken_in_original = check_objects(tree_pair.original.shell, broken) or []
+    return [folder for folder in broken if folder not in broken_in_original]

@@ -73,27 +73,29 @@ class Comparison:
         full, that finding is returned instead of the data loss.
         """
         copy = drill.copy
-        plan, where = copy.origin.backup.plan, f"the copy of {copy.origin.data.ref}"
+        backup_ref, copy_description = copy.origin.backup.plan, f"the copy of {copy.origin.data.ref}"
         if self.losses:
             drill.is_refuted = True
-            if stopped := watch.find_stop_error(drill.site):
-                return [*stopped.findings]
+            if watchdog_error := watch.find_stop_error(drill.site):
+                return [*watchdog_error.findings]
         elif self.doubts and not self.same:
             raise CannotObserve(
-                f"the {self.noun} of {where}", "the restore test", clean("; ".join(self.doubts))
+                f"the {self.noun} of {copy_description}", "the restore test", clean("; ".join(self.doubts))
             )
         by_rule = defaultdict[Rule, list[str]](list)
         for rule, description in self.losses:
             by_rule[rule].append(description)
-        source = f"in {where} from {copy.name or 'its newest backup'}"
+        source = f"in {copy_description} from {copy.name or 'its newest backup'}"
         evidence = f"the backup began {self.start}"
         findings = [
-            Finding.of(rule, plan, clean(f"{source}, {'; '.join(description)}"), evidence)
+            Finding.of(rule, backup_ref, clean(f"{source}, {'; '.join(description)}"), evidence)
             for rule, description in by_rule.items()
         ]
         if self.doubts:
             findings.append(
-                Finding.of(rules.NOT_COMPARED, plan, clean(f"in {where}, {'; '.join(self.doubts)}"))
+                Finding.of(
+                    rules.NOT_COMPARED, backup_ref, clean(f"in {copy_description}, {'; '.join(self.doubts)}")
+                )
             )
         return findings
 

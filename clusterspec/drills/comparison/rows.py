@@ -21,17 +21,21 @@ from clusterspec.drills.model import Dump
 from clusterspec.text import join_with_and
 
 
-def compare_sqlite_rows(original: Original, both: Trees, file: str = "") -> Comparison:
+def compare_sqlite_rows(original: Original, tree_pair: Trees, file: str = "") -> Comparison:
     """Compare all SQLite files, or one file given by its container path or relative to the PVC root."""
-    result, entries = Comparison("rows", original.start.words), both.original.entries
+    result, entries = Comparison("rows", original.start.words), tree_pair.original.entries
     if file:
-        paths = [both.original.in_claim(file) if file.startswith("/") else str(PurePosixPath("/", file))]
+        paths = [tree_pair.original.in_claim(file) if file.startswith("/") else str(PurePosixPath("/", file))]
         if paths[0] not in entries:
             raise ValueError(f"{original} has no file {file} in this PVC")
     else:
-        files = (path for path, entry in entries.items() if entry.is_file and not both.is_ephemeral(path))
+        files = (
+            path for path, entry in entries.items() if entry.is_file and not tree_pair.is_ephemeral(path)
+        )
         paths = sorted(
-            sqlite.find_databases(both.original, (path for path in files if not both.is_excepted(path)))
+            sqlite.find_databases(
+                tree_pair.original, (path for path in files if not tree_pair.is_excepted(path))
+            )
         )
         if not paths:
             raise ValueError(
@@ -39,7 +43,7 @@ def compare_sqlite_rows(original: Original, both: Trees, file: str = "") -> Comp
                 "start its application first"
             )
     for path in paths:
-        sqlite.compare(both, path, result)
+        sqlite.compare(tree_pair, path, result)
     return result
 
 
@@ -57,11 +61,11 @@ def compare_server_rows(
 
     """
     (original_server, restored_server), start = servers, original.start
-    written = dump.written if dump else 0
-    stale_since = written if 0 < written < start.seconds else 0
+    dump_mtime = dump.written if dump else 0
+    stale_since = dump_mtime if 0 < dump_mtime < start.seconds else 0
     if stale_since and not scope.selection.dumps:
         # Another job created the dump; this backup only uploads it.
-        start, stale_since = starts.estimate_start(written), 0
+        start, stale_since = starts.estimate_start(dump_mtime), 0
     result, excluded = Comparison("rows", start.words), scope.selection.tables
     database_names = original_server.databases()
     if database and database not in database_names:
@@ -81,17 +85,19 @@ def compare_server_rows(
             for key, table in original_server.tables(name, start.seconds, scope.excepted).items()
         }
         hint = "its dump is older than the run that has stored it" if stale_since else ""
-        both = Databases(
+        database_pair = Databases(
             f"the database {name}", original_tables, restored_tables, start.seconds, stale_since, hint=hint
         )
-        tables.compare(both, scope, result)
-    others = [
+        tables.compare(database_pair, scope, result)
+    uncompared_names = [
         name
         for name in database_names
         if name not in pairs and not (database or tables.matches_table(name, scope.excepted))
     ]
-    if others := [name for name in others if original_server.columns(name)]:
-        result.doubts.append(f"these databases of the original are not compared: {join_with_and(others)}")
+    if uncompared_names := [name for name in uncompared_names if original_server.columns(name)]:
+        result.doubts.append(
+            f"these databases of the original are not compared: {join_with_and(uncompared_names)}"
+        )
     return result
 
 
@@ -100,27 +106,34 @@ def _pair_databases(
     restored_server: Server,
     database_names: list[str],
     dump: Dump | None,
-    wanted: str,
+    requested_name: str,
 ) -> Mapping[str, str]:
     """Map each compared database to its name in the copy, or to "" if it is missing."""
-    filled = {
+    tables_by_database = {
         name: columns.keys()
         for name in restored_server.databases()
         if (columns := restored_server.columns(name))
     }
-    if dump and not dump.database and len(filled) <= 1:
+    if dump and not dump.database and len(tables_by_database) <= 1:
         # A dump without a name was loaded into the default database.
-        loaded = next(iter(filled), "")
-        if wanted or not loaded:
-            return dict.fromkeys([wanted] if wanted else database_names, loaded)
-        shared = {name: len(filled[loaded] & original_server.columns(name).keys()) for name in database_names}
-        best = [name for name in database_names if shared[name] == max(shared.values()) > 0]
+        loaded_database = next(iter(tables_by_database), "")
+        if requested_name or not loaded_database:
+            return dict.fromkeys([requested_name] if requested_name else database_names, loaded_database)
+        shared_table_counts = {
+            name: len(tables_by_database[loaded_database] & original_server.columns(name).keys())
+            for name in database_names
+        }
+        best = [
+            name
+            for name in database_names
+            if shared_table_counts[name] == max(shared_table_counts.values()) > 0
+        ]
         if best[1:]:
             raise ValueError(f'the dump may be of {join_with_and(best)}: write `in the database "NAME"`')
-        return dict.fromkeys(best, loaded)
-    database_name = wanted or (dump.database if dump else "")
+        return dict.fromkeys(best, loaded_database)
+    database_name = requested_name or (dump.database if dump else "")
     return {
-        name: name if name in filled else ""
+        name: name if name in tables_by_database else ""
         for name in database_names
-        if name == database_name or (not database_name and name in filled)
+        if name == database_name or (not database_name and name in tables_by_database)
     }

@@ -21,9 +21,9 @@ from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import containers, template
 from clusterspec.jsonobjects import part, parts
 
-_DUMPS = re.compile(r"\b(?:mysqldump|mariadb-dump|pg_dump|pg_dumpall)\b")
-_TABLE = re.compile(r"(?:--(?:ignore|exclude)-table[a-z-]*[= ]|\s-T\s*)[\"']?([\w.*?-]+)")
-_FILE = re.compile(r"(--exclude(?:-from)?)[= ][\"']?([^\s\"']+)")
+_DUMP_COMMAND = re.compile(r"\b(?:mysqldump|mariadb-dump|pg_dump|pg_dumpall)\b")
+_TABLE_EXCLUSION = re.compile(r"(?:--(?:ignore|exclude)-table[a-z-]*[= ]|\s-T\s*)[\"']?([\w.*?-]+)")
+_FILE_EXCLUSION = re.compile(r"(--exclude(?:-from)?)[= ][\"']?([^\s\"']+)")
 """The exclusion options of rsync, tar, rclone and Borg."""
 _ANYTHING = "*"
 
@@ -56,7 +56,7 @@ def read_exclusions(site: Site, copy: Copy) -> Selection:
     access, command = (k8up.read_backup_selection if origin.backup.tool == "K8up" else _read_cron_job)(
         site, origin
     )
-    options = access.call.exclusions if access.call else _FILE.findall(command)
+    options = access.call.exclusions if access.call else _FILE_EXCLUSION.findall(command)
     options = [(name, scripts.to_glob(value, access.literals)) for name, value in options]
     patterns = (
         pvc_pattern
@@ -68,8 +68,8 @@ def read_exclusions(site: Site, copy: Copy) -> Selection:
         (*copy.excluded, *patterns),
         tuple(value.partition(":")[0] for name, value in options if name == "--exclude-if-present"),
         max((_parse_size(value) for name, value in options if name == "--exclude-larger-than"), default=0),
-        tuple(_TABLE.findall(command)),
-        bool(_DUMPS.search(command)),
+        tuple(_TABLE_EXCLUSION.findall(command)),
+        bool(_DUMP_COMMAND.search(command)),
     )
 
 
@@ -108,10 +108,10 @@ def _expand_patterns(site: Site, access: Access, option: str, value: str) -> Ite
     else:
         patterns = [value] * option.endswith("exclude")
     for pattern in patterns:
-        is_any_case = option.startswith("--i") and "[" not in pattern
+        ignores_case = option.startswith("--i") and "[" not in pattern
         yield (
             re.sub(r"[a-zA-Z]", lambda letter: f"[{letter[0].lower()}{letter[0].upper()}]", pattern)
-            if is_any_case
+            if ignores_case
             else pattern
         )
 
@@ -133,11 +133,16 @@ def _to_pvc_patterns(access: Access, pattern: str) -> Iterator[str]:
     """Convert a pattern, which may include parents of the mount path, to patterns within the PVC."""
     if not pattern.startswith("/") or "**" in pattern:
         yield pattern
-    names, folder = [*filter(None, pattern.split("/"))], PurePosixPath(access.folder or "/").parts[1:]
+    pattern_segments, folder = (
+        [*filter(None, pattern.split("/"))],
+        PurePosixPath(access.folder or "/").parts[1:],
+    )
     for first in range(1 if pattern.startswith("/") else len(folder)):
-        above = folder[first:]
-        if all(map(fnmatchcase, above, names)):
-            yield str(PurePosixPath("/", access.sub_path, *names[len(above) :] or [_ANYTHING]))
+        mount_segments = folder[first:]
+        if all(map(fnmatchcase, mount_segments, pattern_segments)):
+            yield str(
+                PurePosixPath("/", access.sub_path, *pattern_segments[len(mount_segments) :] or [_ANYTHING])
+            )
     if pattern.startswith("/") and not access.call:
         # Tools other than restic anchor patterns at the source directory.
-        yield str(PurePosixPath("/", access.sub_path, *names))
+        yield str(PurePosixPath("/", access.sub_path, *pattern_segments))

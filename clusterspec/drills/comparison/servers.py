@@ -29,7 +29,7 @@ from clusterspec.text import first_line
 
 # ruff: noqa: S608 - the interpolated identifiers come from the server's catalog and are quoted
 
-_DATABASE_SECONDS = 600
+_READ_TIMEOUT_SECONDS = 600
 """Tables that have not been read after this time are not compared."""
 _DEFERRED = "deferred"
 """Replaces the row count of a table for which a batch had no time left."""
@@ -156,7 +156,7 @@ class Server(ABC):
     ) -> dict[str, list[list[str]]]:
         """Return the output lines of each table, read in batches of limited duration."""
         lines = defaultdict[str, list[list[str]]](list)
-        pending, deadline = [*columns], time.monotonic() + _DATABASE_SECONDS
+        pending, deadline = [*columns], time.monotonic() + _READ_TIMEOUT_SECONDS
         while pending and time.monotonic() < deadline:
             selects = ";\n".join(
                 self._select(number, name, columns[name]) for number, name in enumerate(pending)
@@ -173,12 +173,12 @@ class Server(ABC):
     def _select(self, number: int, table: str, columns: Sequence[Column]) -> str:
         """Return a query that needs no sort, because not every user or engine can limit temporary files."""
         key = [column for column in columns if column.is_key]
-        dated = tables.date_column(column.name for column in columns) if key else ""
+        date_column_name = tables.date_column(column.name for column in columns) if key else ""
         values = (
             self._checksum(key or columns),
             self._checksum(columns),
             self._as_text(key[0]) if len(key) == 1 and key[0].is_counted else "''",
-            next((self._as_text(column) for column in columns if column.name == dated), "''"),
+            next((self._as_text(column) for column in columns if column.name == date_column_name), "''"),
             self._writer(),
         )
         index_columns = ", ".join(f"t.{self._quote_name(name)}" for name in _list_index_columns(columns))
@@ -287,12 +287,12 @@ from information_schema.tables where table_schema = database()"""
         start: float,
     ) -> dict[str, Table]:
         del writers
-        (_, uptime), (now, keeps_all), *ages = self._query(database, self._AGES)
-        remembers = keeps_all == "1" and int(now) - int(uptime) < start
+        (_, uptime), (now, all_tables_cached), *ages = self._query(database, self._AGES)
+        has_complete_update_times = all_tables_cached == "1" and int(now) - int(uptime) < start
         for name, counter, created, updated, is_innodb in ages:
             if table := by_table.get(_decode_hex(name)):
                 existed, changed = (_parse_int(created) or start) < start, _parse_int(updated)
-                is_known = existed and is_innodb == "1" and (changed is not None or remembers)
+                is_known = existed and is_innodb == "1" and (changed is not None or has_complete_update_times)
                 by_table[_decode_hex(name)] = replace(
                     table,
                     counter=_parse_int(counter) or 0,
@@ -304,8 +304,8 @@ from information_schema.tables where table_schema = database()"""
         return by_table
 
 
-_TABLE = "encode(convert_to(n.nspname || '.' || c.relname, 'UTF8'), 'hex')"
-_OWN_TABLES = """
+_HEX_TABLE_NAME = "encode(convert_to(n.nspname || '.' || c.relname, 'UTF8'), 'hex')"
+_USER_TABLES = """
 from pg_class c join pg_namespace n on n.oid = c.relnamespace {}
 where c.relkind = 'r' and c.relpersistence <> 't' and n.nspname not in ('pg_catalog', 'information_schema')
   and not exists (select from pg_depend where classid = c.tableoid and objid = c.oid and deptype = 'e')"""
@@ -323,30 +323,30 @@ set search_path = pg_catalog; set row_security = off; set lock_timeout = '30s';"
     _DATABASES = """
 select encode(convert_to(datname, 'UTF8'), 'hex') from pg_database where datallowconn and not datistemplate"""
     _COLUMNS = f"""
-select {_TABLE}, encode(convert_to(a.attname, 'UTF8'), 'hex'),
+select {_HEX_TABLE_NAME}, encode(convert_to(a.attname, 'UTF8'), 'hex'),
   encode(convert_to(format_type(a.atttypid, a.atttypmod), 'UTF8'), 'hex'),
   exists (select from pg_index where indrelid = c.oid and indisprimary and a.attnum = any (indkey))::int,
   exists (select from pg_depend d join pg_sequence s on s.seqrelid = d.objid
     where d.refobjid = c.oid and d.refobjsubid = a.attnum and s.seqincrement > 0 and s.seqcache = 1)::int,
   (select k + 1 from pg_index, generate_subscripts(indclass, 1) k
     where indrelid = c.oid and indisprimary and indkey[k] = a.attnum)
-{_OWN_TABLES.format("join pg_attribute a on a.attrelid = c.oid and a.attnum > 0 and not a.attisdropped")}
+{_USER_TABLES.format("join pg_attribute a on a.attrelid = c.oid and a.attnum > 0 and not a.attisdropped")}
 order by c.oid, a.attnum"""
     # Every statement but the first may fail for lack of privileges. The checkpoint must be read before the
     # modification times of the files that the checkpoint wrote.
     _AGES = f"""
-select 'table', {_TABLE}, c.oid, c.xmin, c.relpersistence {_OWN_TABLES.format("")};
-select 'counter', {_TABLE}, pg_sequence_last_value(s.seqrelid)
+select 'table', {_HEX_TABLE_NAME}, c.oid, c.xmin, c.relpersistence {_USER_TABLES.format("")};
+select 'counter', {_HEX_TABLE_NAME}, pg_sequence_last_value(s.seqrelid)
 {
-        _OWN_TABLES.format('''join pg_index i on i.indrelid = c.oid and i.indisprimary
+        _USER_TABLES.format('''join pg_index i on i.indrelid = c.oid and i.indisprimary
 join pg_depend d on d.refobjid = c.oid and d.refobjsubid = i.indkey[0] join pg_sequence s on s.seqrelid = d.objid''')
     };
 select 'checkpoint', next_xid, oldest_active_xid, extract(epoch from checkpoint_time)::bigint
 from pg_control_checkpoint();
 select 'file', {
-        _TABLE
+        _HEX_TABLE_NAME
     }, extract(epoch from (pg_stat_file(pg_relation_filepath(c.oid), true)).modification)::bigint
-{_OWN_TABLES.format("")} and c.relpersistence = 'p' and pg_relation_size(c.oid) < 2^30"""
+{_USER_TABLES.format("")} and c.relpersistence = 'p' and pg_relation_size(c.oid) < 2^30"""
 
     def _quote_name(self, name: str) -> str:
         return '"' + name.replace('"', '""') + '"'
@@ -373,29 +373,29 @@ select 'file', {
         records = defaultdict[str, dict[str, list[str]]](dict)
         for kind, first, *fields in self._query(database, self._AGES, may_fail=True):
             records[kind][first if kind == "checkpoint" else _decode_hex(first)] = fields
-        written = {name: int(seconds) for name, (seconds,) in records["file"].items() if seconds}
-        flushed, horizon = _parse_checkpoint(records["checkpoint"], start)
+        file_mtimes = {name: int(seconds) for name, (seconds,) in records["file"].items() if seconds}
+        flushed_xid, horizon = _parse_checkpoint(records["checkpoint"], start)
 
-        def newest_on_disk(name: str, before: float) -> int:
+        def find_file_horizon(name: str, before: float) -> int:
             """Return one more than the table's highest flushed transaction ID.
 
             The result is 0 unless the table's file was last modified before the Unix timestamp `before`.
             """
-            is_quiet = written.get(name, before) < before
+            is_file_older = file_mtimes.get(name, before) < before
             return (
-                max((writer + 1 for writer in writers[name].values() if writer < flushed), default=0)
-                * is_quiet
+                max((writer + 1 for writer in writers[name].values() if writer < flushed_xid), default=0)
+                * is_file_older
             )
 
         # Rows with a transaction ID below the horizon are known to predate the backup.
         horizon = max(
-            (horizon, *(newest_on_disk(name, start - LONG_TRANSACTION_SECONDS) for name in by_table))
+            (horizon, *(find_file_horizon(name, start - LONG_TRANSACTION_SECONDS) for name in by_table))
         )
         for name, table in by_table.items():
             if name not in records["table"]:
                 continue
-            position, creator, persistence = records["table"][name]
-            table_horizon = max(horizon, newest_on_disk(name, start))
+            position, creator_xid, persistence = records["table"][name]
+            table_horizon = max(horizon, find_file_horizon(name, start))
             by_table[name] = replace(
                 table,
                 rows={
@@ -404,7 +404,7 @@ select 'file', {
                 },
                 counter=_parse_int(records["counter"].get(name, [""])[0]) or 0,
                 position=int(position),
-                existed=int(creator) < table_horizon,
+                existed=int(creator_xid) < table_horizon,
                 # A physical backup never contains the rows of an unlogged table.
                 is_excluded=persistence == "u",
             )
@@ -421,8 +421,8 @@ def _parse_checkpoint(records: Mapping[str, Sequence[str]], start: float) -> tup
         epoch, _, number = next_xid.partition(":")
         # In later epochs, transaction IDs have wrapped around.
         if epoch == "0":
-            flushed = int(oldest_open) or int(number)
-            return flushed, flushed if int(seconds) < start else 0
+            flushed_xid = int(oldest_open) or int(number)
+            return flushed_xid, flushed_xid if int(seconds) < start else 0
     return 0, 0
 
 

@@ -30,7 +30,7 @@ BATCH_HAS_TIME: Mapping[Engine, str] = {
 }
 """An SQL condition that is true until `BATCH_SECONDS` have passed. The server evaluates it once per statement."""
 # Only MariaDB executes /*M! */, and only MySQL executes /*!50708 */.
-_LIMITS: Mapping[Engine, str] = {
+_SET_LIMITS_SQL: Mapping[Engine, str] = {
     "mariadb": """
 set @clusterspec_deadline = unix_timestamp() + {batch_seconds}
   /*M!100102 , max_statement_time = least(if(@@max_statement_time > 0, @@max_statement_time, {seconds}), {seconds}) */
@@ -53,11 +53,11 @@ do $$ begin
   end;
 end $$;""",
 }
-_TAG: Mapping[Engine, str] = {
+_TAG_SESSION_SQL: Mapping[Engine, str] = {
     "mariadb": "do get_lock('{}', 0);",
     "postgresql": "set application_name = '{}';",
 }
-_CANCEL: Mapping[Engine, str] = {
+_CANCEL_SESSION_SQL: Mapping[Engine, str] = {
     "mariadb": "set @session_id = is_used_lock('{}'); kill @session_id",
     "postgresql": "select pg_terminate_backend(pid) from pg_stat_activity where application_name = '{}'",
 }
@@ -71,11 +71,11 @@ def run_limited(
     `settings` is SQL that prepares the session. With `may_fail`, the session continues after a statement fails.
     """
     tag = f"clusterspec-{secrets.token_hex(8)}"
-    limits = _LIMITS[engine].format(
+    limits = _SET_LIMITS_SQL[engine].format(
         seconds=STATEMENT_SECONDS, batch_seconds=BATCH_SECONDS, temp_bytes=_TEMP_BYTES
     )
     # Some Galera versions reject GET_LOCK, which must not fail the catalog queries.
-    tagging = _TAG[engine].format(tag) if may_fail or engine == "postgresql" else ""
+    tagging = _TAG_SESSION_SQL[engine].format(tag) if may_fail or engine == "postgresql" else ""
     query = databases.query_each if may_fail else databases.query
     succeeded = False
     try:
@@ -94,4 +94,4 @@ def run_limited(
 
 def _cancel_session(shell: Shell, engine: Engine, database: str, tag: str) -> None:
     with contextlib.suppress(CannotObserve):
-        databases.query(shell, engine, database, _CANCEL[engine].format(tag))
+        databases.query(shell, engine, database, _CANCEL_SESSION_SQL[engine].format(tag))

@@ -26,10 +26,10 @@ from clusterspec.text import size
 _MAX_BYTES = 256 * 2**20
 _SMALLEST_PAGE = 512
 _ATTEMPTS = 5
-_HAS_HEADER = """
+_FIND_SQLITE_SCRIPT = """
 for file; do [ "$(head -c 15 "$file" 2>/dev/null | tr -d '\\0')" != "SQLite format 3" ] || printf '%s\\0' "$file"; done
 """
-_FETCH = """
+_FETCH_SCRIPT = """
 for program in gzip base64 md5sum; do command -v $program >/dev/null || exit 127; done
 marks() { md5sum <"$1"; head -c 32 "$1-wal" 2>/dev/null | md5sum; }
 pack() { [ ! -e "$1" ] || gzip -1 <"$1" | base64; echo :; }
@@ -40,7 +40,7 @@ head -c 1 "$1-journal" 2>/dev/null | tr -d '\\0' | wc -c; echo :
 stat -c %Y "$1" "$1-wal" 2>/dev/null; true
 """
 """Fetches a database and its WAL. They are consistent unless a checkpoint changed the file or restarted the WAL."""
-_VERSIONS, _WITH_LOG, _WITHOUT_LOG = slice(18, 20), b"\2\2", b"\1\1"
+_FORMAT_VERSION_BYTES, _WAL_MODE, _ROLLBACK_MODE = slice(18, 20), b"\2\2", b"\1\1"
 _LOG_HEADER, _FRAME_HEADER = struct.Struct(">4I8s2I"), struct.Struct(">2I8s2I")
 _LOG_MAGIC = 0x377F0682
 
@@ -69,10 +69,14 @@ class _Fetched:
 
 def find_databases(tree: Tree, paths: Iterable[str]) -> set[str]:
     """Return the paths that are SQLite databases."""
-    sized = (
+    page_aligned_paths = (
         path for path in paths if tree.entries[path].size and not tree.entries[path].size % _SMALLEST_PAGE
     )
-    return set(filter(None, map(tree.in_claim, tree.run_on_files(_HAS_HEADER, sized).split("\0"))))
+    return set(
+        filter(
+            None, map(tree.in_claim, tree.run_on_files(_FIND_SQLITE_SCRIPT, page_aligned_paths).split("\0"))
+        )
+    )
 
 
 def compare(tree_pair: Trees, path: str, result: Comparison) -> None:
@@ -106,13 +110,17 @@ def compare(tree_pair: Trees, path: str, result: Comparison) -> None:
     if max(original_file.times) < tree_pair.start and tree_pair.predates(path):
         original = {key: replace(table, existed=True, is_unchanged=True) for key, table in original.items()}
     # A backup made with `cp` has a new mtime, so use the original's mtime if the contents are equal.
-    written = original_file.times[0] if restored_file.file == original_file.file else restored_file.times[0]
+    last_write_time = (
+        original_file.times[0] if restored_file.file == original_file.file else restored_file.times[0]
+    )
     is_stale = (
-        restored_file.file[_VERSIONS] == _WITH_LOG and restored_file.log is None and written < tree_pair.start
+        restored_file.file[_FORMAT_VERSION_BYTES] == _WAL_MODE
+        and restored_file.log is None
+        and last_write_time < tree_pair.start
     )
     hint = f"the file is older than the backup, and has no {name}-wal beside it" if is_stale else ""
     databases = Databases(
-        name, original, copy, tree_pair.start, written * is_stale, has_one_writer=True, hint=hint
+        name, original, copy, tree_pair.start, last_write_time * is_stale, has_one_writer=True, hint=hint
     )
     tables.compare(databases, tree_pair.scope, result)
 
@@ -128,7 +136,7 @@ def _fetch(tree: Tree, path: str) -> _Fetched:
     ):
         raise _NotComparable(f"it is larger than {size(_MAX_BYTES)}")
     for _ in range(_ATTEMPTS):
-        process = tree.shell(_FETCH, tree.to_container_path(path))
+        process = tree.shell(_FETCH_SCRIPT, tree.to_container_path(path))
         if process.returncode == NO_PROGRAM:
             raise _NotComparable("an image lacks `gzip`, `base64` or `md5sum`")
         if process.returncode:
@@ -154,8 +162,8 @@ def apply_wal(content: bytes, log: bytes) -> bytes:
             if number <= pages:
                 merged[(number - 1) * page_size : number * page_size] = page
         del merged[pages * page_size :]
-    if merged[_VERSIONS] == _WITH_LOG:
-        merged[_VERSIONS] = _WITHOUT_LOG
+    if merged[_FORMAT_VERSION_BYTES] == _WAL_MODE:
+        merged[_FORMAT_VERSION_BYTES] = _ROLLBACK_MODE
     return bytes(merged)
 
 
@@ -200,7 +208,7 @@ def _read_tables(content: bytes) -> dict[str, Table] | None:
             with contextlib.suppress(sqlite3.OperationalError):
                 if database.execute("pragma quick_check(1)").fetchone() != ("ok",):
                     return None
-            defined = database.execute(
+            table_definitions = database.execute(
                 "select name, sql, rowid from sqlite_master where type = 'table' and rootpage"
             ).fetchall()
         except sqlite3.OperationalError as error:
@@ -209,13 +217,13 @@ def _read_tables(content: bytes) -> dict[str, Table] | None:
             ) from None
         except sqlite3.DatabaseError:
             return None
-        has_counters = any(name == "sqlite_sequence" for name, *_ in defined)
+        has_counters = any(name == "sqlite_sequence" for name, *_ in table_definitions)
         counters = dict(database.execute("select name, seq from sqlite_sequence")) if has_counters else {}
         return {
             name: replace(
                 _read_table(database, name, definition), counter=counters.get(name, 0), position=position
             )
-            for name, definition, position in defined
+            for name, definition, position in table_definitions
             if not name.startswith("sqlite_")
         }
 
@@ -227,32 +235,32 @@ def _read_table(database: sqlite3.Connection, name: str, definition: str) -> Tab
     columns = (_checksum(definition.partition("(")[2]), *names)
     key = [
         names.index(column)
-        for column, _, place in sorted(table_info, key=lambda column_info: column_info[2])
-        if place
+        for column, _, key_position in sorted(table_info, key=lambda column_info: column_info[2])
+        if key_position
     ]
-    is_counted = len(key) == 1 and table_info[key[0]][1].lower() == "integer"
+    is_auto_increment = len(key) == 1 and table_info[key[0]][1].lower() == "integer"
     # Without AUTOINCREMENT, IDs are reused and are often assigned by the application.
-    is_counted = is_counted and "autoincrement" in definition.lower()
-    dated = tables.date_column(names) if key else ""
+    is_auto_increment = is_auto_increment and "autoincrement" in definition.lower()
+    date_column_name = tables.date_column(names) if key else ""
     # Infer references from column names such as `user_id`: many applications, such as Gitea, declare no foreign keys.
     references = {
         index: column.removesuffix("_id") for index, column in enumerate(names) if column.endswith("_id")
     }
     order = ", ".join(str(index + 1) for index in key or range(len(names)))
-    selected = f"select {', '.join(map(_quote_identifier, names))} from {_quote_identifier(name)}"  # noqa: S608 - names are quoted
+    select_sql = f"select {', '.join(map(_quote_identifier, names))} from {_quote_identifier(name)}"  # noqa: S608 - names are quoted
     try:
         rows = {
             _checksum([values[index] for index in key] or values): Row(
                 _checksum(values),
-                values[key[0]] if is_counted else None,
-                tables.parse_date(values[names.index(dated)]) if dated else None,
+                values[key[0]] if is_auto_increment else None,
+                tables.parse_date(values[names.index(date_column_name)]) if date_column_name else None,
                 parents=tuple(
                     (parent, values[index])
                     for index, parent in references.items()
                     if isinstance(values[index], int)
                 ),
             )
-            for values in database.execute(f"{selected} order by {order} limit {tables.MAX_COMPARED_ROWS}")
+            for values in database.execute(f"{select_sql} order by {order} limit {tables.MAX_COMPARED_ROWS}")
         }
         (count,) = database.execute(f"select count(*) from {_quote_identifier(name)}").fetchone()  # noqa: S608
     except sqlite3.Error:

@@ -62,9 +62,9 @@ def estimate_start(written: float) -> Start:
 def _list_successful_runs(copy: Copy) -> Iterator[tuple[float, float]]:
     """Yield the start and the end of each run that is known to have succeeded."""
     origin, backup = copy.origin, copy.origin.backup
-    for copied in backup.copied:
-        if copied.data == origin.data.ref and copied.run != backup.plan:
-            yield _parse_timestamp(copied.started), _parse_timestamp(copied.ended)
+    for data_backup in backup.copied:
+        if data_backup.data == origin.data.ref and data_backup.run != backup.plan:
+            yield _parse_timestamp(data_backup.started), _parse_timestamp(data_backup.ended)
     yield from ((_parse_timestamp(run.started), _parse_timestamp(run.ended)) for run in backup.succeeded)
     # Also use the CronJob's status, because the Job may have been deleted.
     scheduled = _parse_timestamp(time_at(origin.snapshot.get(backup.plan), "status.lastScheduleTime"))
@@ -76,20 +76,30 @@ def find_backup_start(copy: Copy) -> Start:
     """Return the start of the backup run from which `copy` was restored. Raises CannotDrill if it is unknown."""
     if copy.began:
         return from_timestamp(_parse_timestamp(copy.began))
-    backup, taken = copy.origin.backup, _parse_timestamp(copy.taken)
+    backup, stored_at = copy.origin.backup, _parse_timestamp(copy.taken)
     runs = sorted(run for run in _list_successful_runs(copy) if run[0])
-    last = runs[-1][0] if runs else 0
-    if not taken:
-        if not (last or backup.last_success):
+    last_run_start = runs[-1][0] if runs else 0
+    if not stored_at:
+        if not (last_run_start or backup.last_success):
             raise CannotDrill(f"no run of {backup.plan} records when the backup started")
-        return from_timestamp(last) if last else estimate_start(_parse_timestamp(backup.last_success))
+        return (
+            from_timestamp(last_run_start)
+            if last_run_start
+            else estimate_start(_parse_timestamp(backup.last_success))
+        )
     # If a Job succeeded without storing anything, expect all the data that it should have stored.
-    if backup.tool == "CronJob" and not copy.origin.path and last > taken + MARGIN_SECONDS:
-        return from_timestamp(last, f" and succeeded, but the newest stored backup is from {copy.taken}")
-    runs += ((_parse_timestamp(run.started), taken) for run in backup.under_way)
-    spanning = [
+    if backup.tool == "CronJob" and not copy.origin.path and last_run_start > stored_at + MARGIN_SECONDS:
+        return from_timestamp(
+            last_run_start, f" and succeeded, but the newest stored backup is from {copy.taken}"
+        )
+    runs += ((_parse_timestamp(run.started), stored_at) for run in backup.under_way)
+    overlapping_run_starts = [
         started
         for started, ended in runs
-        if 0 < started <= taken + MARGIN_SECONDS and taken <= ended + MARGIN_SECONDS
+        if 0 < started <= stored_at + MARGIN_SECONDS and stored_at <= ended + MARGIN_SECONDS
     ]
-    return from_timestamp(min(*spanning, taken)) if spanning else estimate_start(taken)
+    return (
+        from_timestamp(min(*overlapping_run_starts, stored_at))
+        if overlapping_run_starts
+        else estimate_start(stored_at)
+    )

@@ -35,13 +35,13 @@ MAX_COUNTED_ROWS = 1_000_000
 """The maximum number of rows that a database server counts in one table."""
 LONG_TRANSACTION_SECONDS = 3600
 _EPHEMERAL_TABLE = re.compile(r"(?:^|[_.])(?:session|cache|lock|nonce)s?(?:_|$)", re.IGNORECASE)
-_DATES = tuple(
+_DATE_COLUMN_PATTERNS = tuple(
     re.compile(rf"(?:date_?|time_?)?(?:{verbs})(?:_?(?:at|on|unix|ts|time|timestamp|date))?", re.IGNORECASE)
     for verbs in ("created?|creation|inserted|added", "updated?|modified")
 )
 _FIRST_DATE = datetime(1990, 1, 1, tzinfo=UTC).timestamp()
 _LAST_DATE = datetime(2200, 1, 1, tzinfo=UTC).timestamp()
-_WESTMOST_SECONDS = 12 * 3600  # a time without a zone may be as far west as UTC-12
+_MAX_ZONE_OFFSET_SECONDS = 12 * 3600  # a time without a zone may be as far west as UTC-12
 
 
 class Row(NamedTuple):
@@ -120,7 +120,7 @@ class Databases:
 def date_column(columns: Iterable[str]) -> str:
     """Return the column with a row's creation time, or else its modification time; "" if there is neither."""
     names = [*columns]
-    return next((name for pattern in _DATES for name in names if pattern.fullmatch(name)), "")
+    return next((name for pattern in _DATE_COLUMN_PATTERNS for name in names if pattern.fullmatch(name)), "")
 
 
 def parse_date(value: object) -> float | None:
@@ -135,7 +135,7 @@ def parse_date(value: object) -> float | None:
         number = (
             parsed_time.timestamp()
             if parsed_time.tzinfo
-            else parsed_time.replace(tzinfo=UTC).timestamp() + _WESTMOST_SECONDS
+            else parsed_time.replace(tzinfo=UTC).timestamp() + _MAX_ZONE_OFFSET_SECONDS
         )
     scaled = (number / per_second for per_second in (1, 10**3, 10**6, 10**9))
     return next((seconds for seconds in scaled if _FIRST_DATE < seconds < _LAST_DATE), None)
@@ -177,17 +177,19 @@ def compare(databases: Databases, scope: Scope, result: Comparison) -> None:
     for name, table in sorted(
         databases.original.items(), key=lambda named: (-(named[1].count or 0), named[0])
     ):
-        copied = databases.copy.get(name)
+        restored_table = databases.copy.get(name)
         if matches_table(name, scope.excepted):
             names_by_kind.setdefault("excepted", []).append(name)
             continue
-        if (copied and not _are_comparable(table, copied)) or table.count is None:
+        if (restored_table and not _are_comparable(table, restored_table)) or table.count is None:
             names_by_kind.setdefault("unread", []).append(name)
             continue
         verdict = (
-            _compare_rows(databases, table, copied) if copied else _classify_missing_table(databases, table)
+            _compare_rows(databases, table, restored_table)
+            if restored_table
+            else _classify_missing_table(databases, table)
         )
-        if table.is_sample or (copied and copied.is_sample):
+        if table.is_sample or (restored_table and restored_table.is_sample):
             names_by_kind.setdefault("passing" if _EPHEMERAL_TABLE.search(name) else "sampled", []).append(
                 name
             )
@@ -237,11 +239,11 @@ def _describe_verdict(name: str, table: Table, verdict: _Verdict, scope: Scope) 
                 yield kind, f"{count:,} of {row_count} of {name}"
 
 
-def _are_comparable(table: Table, copied: Table) -> bool:
+def _are_comparable(table: Table, restored_table: Table) -> bool:
     return (
-        copied.count is not None
-        and table.key == copied.key
-        and (bool(table.key) or table.columns == copied.columns)
+        restored_table.count is not None
+        and table.key == restored_table.key
+        and (bool(table.key) or table.columns == restored_table.columns)
     )
 
 
@@ -266,30 +268,32 @@ def _classify_missing_table(databases: Databases, table: Table) -> _Verdict:
         if name not in databases.original
     ):
         return _Verdict(later=total)  # it was renamed
-    is_dated = any(_is_dated_before(row, databases.start) for row in rows)
-    has_successor = any(
+    has_old_date = any(_is_dated_before(row, databases.start) for row in rows)
+    has_newer_restored_table = any(
         other.position > table.position
         and name in databases.copy
         and databases.copy[name].columns == other.columns
         for name, other in databases.original.items()
     )
-    if table.existed or (is_dated and (has_successor or not databases.copy or _is_stale(databases, rows))):
+    if table.existed or (
+        has_old_date and (has_newer_restored_table or not databases.copy or _is_stale(databases, rows))
+    ):
         return _Verdict(is_lost=True)
     later = sum(row.date is not None and row.date >= databases.start for row in rows)
     return _Verdict(later=later, undecided=len(rows) - later)
 
 
-def _compare_rows(databases: Databases, table: Table, copied: Table) -> _Verdict:
-    verdict, highest = _Verdict(), _get_highest_id(copied)
-    is_truncated = (copied.count or 0) > len(copied.rows) >= MAX_COMPARED_ROWS
+def _compare_rows(databases: Databases, table: Table, restored_table: Table) -> _Verdict:
+    verdict, highest_restored_id = _Verdict(), _get_highest_id(restored_table)
+    is_truncated = (restored_table.count or 0) > len(restored_table.rows) >= MAX_COMPARED_ROWS
     missing: list[Row] = []
     for key, row in table.rows.items():
-        if (other := copied.rows.get(key)) is None:
-            if not copied.is_sample and (
-                not is_truncated or (row.number is not None and row.number < highest)
+        if (other := restored_table.rows.get(key)) is None:
+            if not restored_table.is_sample and (
+                not is_truncated or (row.number is not None and row.number < highest_restored_id)
             ):
                 missing.append(row)
-        elif other.content == row.content or table.columns != copied.columns:
+        elif other.content == row.content or table.columns != restored_table.columns:
             verdict.same += 1
         elif row.is_old or table.is_unchanged:
             verdict.different += 1
@@ -297,9 +301,9 @@ def _compare_rows(databases: Databases, table: Table, copied: Table) -> _Verdict
             verdict.undecided += 1
         else:
             verdict.later += 1
-    _classify_missing_rows(databases, table, copied, missing, verdict)
+    _classify_missing_rows(databases, table, restored_table, missing, verdict)
     if table.is_unchanged:
-        verdict.lost = max(verdict.lost, (table.count or 0) - (copied.count or 0))
+        verdict.lost = max(verdict.lost, (table.count or 0) - (restored_table.count or 0))
     return verdict
 
 
@@ -308,39 +312,44 @@ def _get_highest_id(table: Table) -> int:
 
 
 def _classify_missing_rows(
-    databases: Databases, table: Table, copied: Table, missing: Sequence[Row], verdict: _Verdict
+    databases: Databases, table: Table, restored_table: Table, missing: Sequence[Row], verdict: _Verdict
 ) -> None:
-    if table.counter < copied.counter:  # the counter was reset, as after TRUNCATE
+    if table.counter < restored_table.counter:  # the counter was reset, as after TRUNCATE
         missing = [row._replace(number=None) for row in missing]
-    highest = _get_highest_id(copied)
-    is_stale, counter = _is_stale(databases, missing), max(copied.counter, highest)
+    highest_restored_id = _get_highest_id(restored_table)
+    is_stale, counter = _is_stale(databases, missing), max(restored_table.counter, highest_restored_id)
     # A server's dump reads its counters after its rows, while further rows are added.
-    committed, settled = (
+    last_committed_id, committed_before = (
         (counter, databases.start)
         if databases.has_one_writer
-        else (highest, databases.start - LONG_TRANSACTION_SECONDS)
+        else (highest_restored_id, databases.start - LONG_TRANSACTION_SECONDS)
     )
     # A schema-only dump has no auto-increment values, so a counter of 0 proves nothing.
-    has_counted = counter > 0 or databases.has_one_writer
+    is_counter_reliable = counter > 0 or databases.has_one_writer
     undecided: list[Row] = []
     for row in missing:
-        is_dated, number = _is_dated_before(row, databases.start), row.number
+        has_old_date, number = _is_dated_before(row, databases.start), row.number
         if row.is_old or table.is_unchanged:
             verdict.lost += 1
-        elif row.date is not None and not is_dated:
+        elif row.date is not None and not has_old_date:
             verdict.later += 1
         elif (
-            (is_dated and is_stale)
-            or (number is not None and number <= committed and _is_dated_before(row, settled))
-            or (number is not None and number <= counter and not copied.count)
-            or (table.seems_unchanged and (not copied.count or (number is not None and number < highest)))
+            (has_old_date and is_stale)
+            or (
+                number is not None and number <= last_committed_id and _is_dated_before(row, committed_before)
+            )
+            or (number is not None and number <= counter and not restored_table.count)
+            or (
+                table.seems_unchanged
+                and (not restored_table.count or (number is not None and number < highest_restored_id))
+            )
         ):
             verdict.lost += 1
         elif (
             number is not None
             and number > counter
-            and has_counted
-            and not (is_dated or databases.stale_since or table.seems_unchanged)
+            and is_counter_reliable
+            and not (has_old_date or databases.stale_since or table.seems_unchanged)
         ):
             verdict.later += 1
         else:

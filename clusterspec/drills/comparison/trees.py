@@ -25,17 +25,17 @@ from clusterspec.drills.site import NO_PROGRAM, Shell
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.text import first_line
 
-_LIST = """
+_LIST_FILES_SCRIPT = """
 command -v find >/dev/null && command -v stat >/dev/null || exit 127
 find -H "$@" -xdev -name lost+found -prune -o -exec stat -c '%Z %Y %s %f %n' {} +
 echo end
 """
 _ENTRY = re.compile(r"(-?\d+) (-?\d+) (\d+) ([0-9a-f]+) (/.*)")
-_GONE_MEANWHILE = re.compile(r"No such file|Stale file handle")
+_FILE_DELETED_ERROR = re.compile(r"No such file|Stale file handle")
 _EPHEMERAL_FOLDERS = ("cache", "caches", ".cache", "tmp", "temp", ".tmp", "sessions", "locks")
 _EPHEMERAL_FILES = ("*.lock", "lock", ".lock", "*.pid", "*.tmp", ".nfs*", "*-wal", "*-shm", "*-journal")
 """Ephemeral files. SQLite WALs and journals are covered by the row comparison."""
-_FIXED_TIMES = 10**9
+_MIN_TRUSTED_MTIME = 10**9
 """Older mtimes (before September 2001) are not trusted: reproducible builds give all files one fixed, early mtime."""
 _CACHE_MARK = "CACHEDIR.TAG"
 
@@ -75,7 +75,7 @@ class Tree:
 
     def in_claim(self, name: str) -> str:
         """Convert a container path to a PVC path; return "" if it is outside the PVC."""
-        return _in_claim(self.mounts, name)
+        return _to_pvc_path(self.mounts, name)
 
     def run_on_files(self, script: str, paths: Iterable[str]) -> str:
         """Run a script with these files as arguments and return its output."""
@@ -83,7 +83,7 @@ class Tree:
         return self.shell('xargs -0 sh -c "$1" sh', script, stdin=names).stdout if names else ""
 
 
-def _in_claim(mounts: Sequence[Mount], name: str) -> str:
+def _to_pvc_path(mounts: Sequence[Mount], name: str) -> str:
     for mount in mounts:
         if _is_below(name, mount.path) and not any(_is_below(name, other) for other in mount.hidden):
             return mount.folder.rstrip("/") + name[len(mount.path) :] or "/"
@@ -99,7 +99,7 @@ def list_files(shell: Shell, mounts: Sequence[Mount], whose: str) -> Tree:
 
     `whose` is the name of the pod to use in error messages.
     """
-    process = shell(_LIST, *(mount.path for mount in mounts))
+    process = shell(_LIST_FILES_SCRIPT, *(mount.path for mount in mounts))
     if process.returncode == NO_PROGRAM:
         raise CannotDrill(f"the image of {whose} lacks `find` or `stat`, so its files cannot be compared")
     named_entries: list[tuple[str, Entry]] = []
@@ -112,8 +112,8 @@ def list_files(shell: Shell, mounts: Sequence[Mount], whose: str) -> Tree:
             named_entries[-1] = (f"{named_entries[-1][0]}\n{line}", named_entries[-1][1])
     if not (named_entries and process.stdout.endswith("\nend\n")):
         raise CannotObserve("the files", whose, first_line(process.stderr) or "their list is not complete")
-    entries = {path: entry for name, entry in named_entries if (path := _in_claim(mounts, name))}
-    errors = [line for line in process.stderr.splitlines() if not _GONE_MEANWHILE.search(line)]
+    entries = {path: entry for name, entry in named_entries if (path := _to_pvc_path(mounts, name))}
+    errors = [line for line in process.stderr.splitlines() if not _FILE_DELETED_ERROR.search(line)]
     return Tree(shell, tuple(mounts), entries, sum(line.startswith(("find:", "stat:")) for line in errors))
 
 
@@ -172,9 +172,9 @@ class Trees:
 
     def is_excluded(self, path: str) -> bool:
         """Whether the backup excludes the path and the scenario allows exclusions."""
-        return not self.scope.is_strict and self._is_left_out(path)
+        return not self.scope.is_strict and self._is_excluded_by_backup(path)
 
-    def _is_left_out(self, path: str) -> bool:
+    def _is_excluded_by_backup(self, path: str) -> bool:
         backup, entries = self.scope.selection, self.original.entries
         return (
             matches_path(path, backup.files)
@@ -188,7 +188,9 @@ class Trees:
 
     def predates(self, path: str) -> bool:
         """Whether the original had something at this path when the backup began."""
-        return all(map(self._was_in_its_folder, (path, *list_parents(path)))) and not self._has_moved(path)
+        return all(
+            map(self._existed_in_parent_at_backup, (path, *list_parents(path)))
+        ) and not self._has_moved(path)
 
     def is_unchanged(self, path: str) -> bool:
         """Whether a file already had its current content when the backup began."""
@@ -197,13 +199,14 @@ class Trees:
             return self.predates(path)
         # `fsGroup` also updates the parent directory's ctime; overwriting the file with `cp -p` does not.
         folder = self.original.entries.get(posixpath.dirname(path), entry)
-        is_touched = folder.ctime >= self.start and self._has_no_new_entries(posixpath.dirname(path))
-        has_its_time = (
-            restored_entry is not None and _FIXED_TIMES < entry.mtime == restored_entry.mtime < self.start
+        is_metadata_change = folder.ctime >= self.start and self._has_no_new_entries(posixpath.dirname(path))
+        has_same_old_mtime = (
+            restored_entry is not None
+            and _MIN_TRUSTED_MTIME < entry.mtime == restored_entry.mtime < self.start
         )
-        return is_touched and has_its_time and self.predates(path)
+        return is_metadata_change and has_same_old_mtime and self.predates(path)
 
-    def _was_in_its_folder(self, path: str) -> bool:
+    def _existed_in_parent_at_backup(self, path: str) -> bool:
         entry = self.original.entries.get(path)
         # Directories above a mounted subPath are not visible.
         if entry is None or entry.ctime < self.start or self._has_no_new_entries(posixpath.dirname(path)):
@@ -211,7 +214,7 @@ class Trees:
         if not entry.is_folder:
             return False
         # A rename updates only the ctime. The copy then has the files under the old name, unless they were excluded.
-        return path in self.copy.entries or (entry.ctime == entry.mtime and not self._leaves_out_folders)
+        return path in self.copy.entries or (entry.ctime == entry.mtime and not self._excludes_folders)
 
     def _has_no_new_entries(self, folder: str) -> bool:
         """Whether a directory has gained no entries since the backup.
@@ -222,13 +225,14 @@ class Trees:
         if entry is None or entry.mtime >= self.start:
             return False
         return entry.ctime < self.start or (
-            entry.mtime > _FIXED_TIMES and (restored_entry is None or restored_entry.mtime == entry.mtime)
+            entry.mtime > _MIN_TRUSTED_MTIME
+            and (restored_entry is None or restored_entry.mtime == entry.mtime)
         )
 
     @cached_property
-    def _leaves_out_folders(self) -> bool:
+    def _excludes_folders(self) -> bool:
         folders = (path for path, entry in self.original.entries.items() if entry.is_folder and path != "/")
-        return any(map(self._is_left_out, folders))
+        return any(map(self._is_excluded_by_backup, folders))
 
     def _has_moved(self, path: str) -> bool:
         entries = self.original.entries
@@ -241,12 +245,12 @@ class Trees:
         entry = entries[path]
         return may_be_renamed and any(
             entry.mtime >= self.start
-            or (other.size == entry.size and (other.mtime == entry.mtime or not self._has_times))
-            for other in self._vanished.get(posixpath.basename(path), ())
+            or (other.size == entry.size and (other.mtime == entry.mtime or not self._preserves_mtimes))
+            for other in self._files_only_in_copy.get(posixpath.basename(path), ())
         )
 
     @cached_property
-    def _has_times(self) -> bool:
+    def _preserves_mtimes(self) -> bool:
         """Whether the restore has kept the mtimes."""
         entries = self.original.entries
         return any(
@@ -255,7 +259,7 @@ class Trees:
         )
 
     @cached_property
-    def _vanished(self) -> Mapping[str, list[Entry]]:
+    def _files_only_in_copy(self) -> Mapping[str, list[Entry]]:
         """The files that exist only in the copy, by base name."""
         entries_by_name: dict[str, list[Entry]] = {}
         for path, entry in self.copy.entries.items():
