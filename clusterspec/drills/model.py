@@ -137,7 +137,7 @@ class Copy:
         origin: The production data and the backup that was restored.
         taken: The time of the backup in ISO 8601; "" if it is unknown.
         name: The backup's name in storage, as shown in messages.
-        began: A time at or before which the backup had not read any data yet; "" if the start must be looked up in
+        began: A time no later than when the backup started to read data; "" if the start must be looked up in
             the backup's runs.
         excluded: The backup's exclusion patterns. A leading "/" anchors a pattern at the PVC root; other patterns
             match at any depth.
