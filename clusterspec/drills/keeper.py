@@ -24,7 +24,7 @@ def create(site: Site, preflight_pvc: Files, pvc_names: Sequence[str], user: int
 
     Args:
         site: The restore test's access to the cluster and to its temporary namespace.
-        preflight_pvc: The temporary PVC with which free space was checked. It supplies the image, the node placement, and
+        preflight_pvc: The temporary PVC from the free space check. It supplies the image, the node placement, and
             whether volumes of its StorageClass have their own file system.
         pvc_names: The names of the PVCs that the operator will create.
         user: The UID that owns the files on those PVCs.

@@ -27,7 +27,7 @@ from clusterspec.text import join_with_and as in_words
 
 _NO_REPOSITORY, _WRONG_PASSWORD = 10, 12
 """Exit statuses of restic, since 0.17 and 0.17.1."""
-_WRONG_PASSWORD_MESSAGE = "wrong password or no key found"
+_NO_KEY_MESSAGE = "wrong password or no key found"
 """K8up's image has an older restic, which reports a wrong password only with this message."""
 _REQUIRED_SETTINGS = {
     "$RESTIC_REPOSITORY$RESTIC_REPOSITORY_FILE": {"-r", "--repo", "--repository-file"},
@@ -121,7 +121,7 @@ class Repository:
         process = self._run(*arguments, "--json", limit=str(_LISTING_SECONDS))
         if not process.returncode:
             return process.stdout
-        if process.returncode == _WRONG_PASSWORD or _WRONG_PASSWORD_MESSAGE in process.stderr:
+        if process.returncode == _WRONG_PASSWORD or _NO_KEY_MESSAGE in process.stderr:
             rule, message = rules.REPOSITORY_PASSWORD_WRONG, "its password does not open its repository"
         elif unknown := sorted(
             name for name, value in self._call.variables.items() if _is_unresolved_setting(name, value)
