@@ -2,6 +2,10 @@
 
 The sources, best first, are the application's login redirect, its settings, and its typical configuration. No user
 signs in, and no secret is sent.
+
+`clusterspec init` drafts an inventory from the results. Each `Fact` proposes a value for one inventory key and says
+where the value was read. The `known` argument holds the cluster's objects and the products detected among them. A
+vantage point (`Vantage`) is the machine from which requests are sent.
 """
 
 from __future__ import annotations
@@ -29,23 +33,29 @@ from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
 
-_SCOPES = ("openid", "email", "profile")
+_DEFAULT_SCOPES = ("openid", "email", "profile")
 """The scopes to suggest if an application's own cannot be discovered."""
 _REALM = re.compile(r"/realms/[^/\s\"']+")
-_TIMEOUT = 5.0
+_TIMEOUT_SECONDS = 5.0
 
 
 ConfiguredValues = Mapping[str, tuple[tuple[str, ...], str]]
-"""The values that an application's settings have for a key of the inventory, and their source."""
-_NOTHING: tuple[tuple[str, ...], str] = ((), "")
+"""Maps an inventory key to the values found in an application's settings, and to where they were read."""
+_NOT_CONFIGURED: tuple[tuple[str, ...], str] = ((), "")
 
 
 @dataclass(frozen=True, slots=True)
 class Login:
     """The start of an application's login flow.
 
-    client_id, login_start, redirect_uri, role: the application's typical values. said: the values in its settings.
-    started: the authorization request that it redirects to, or None if it did not respond.
+    Attributes:
+        client_id: The OIDC client ID that the application typically uses.
+        login_start: The URL at which the application typically starts an SSO login.
+        redirect_uri: The application's typical OIDC callback URL.
+        said: The values that are actually configured in the application's settings.
+        role: The role to request at login, if the application has one.
+        started: The authorization request that the application redirected to, or None if none was observed.
+
     """
 
     client_id: str
@@ -113,15 +123,15 @@ def _inspect_login(known: DiscoveredCluster, name: str, vantage: Vantage) -> Log
     """Return how a login at an application begins; None if nothing shows that it uses an identity provider."""
     application, host = APPLICATIONS[name], known.host(name)
     configured = {key: _read_setting(known, application, key) for key in application.sign_in.settings}
-    source = next(iter(configured.get("source", _NOTHING)[0]), "")
-    if name == "matrix" and not source:
-        source = _find_matrix_provider(known, vantage, host)
-    if "{source}" in application.sign_in.start and not source:
+    auth_source_name = next(iter(configured.get("source", _NOT_CONFIGURED)[0]), "")
+    if name == "matrix" and not auth_source_name:
+        auth_source_name = _find_matrix_provider(known, vantage, host)
+    if "{source}" in application.sign_in.start and not auth_source_name:
         return None
     if not client_secret(known, name) and not any(values for values, _ in configured.values()):
         return None
     start, redirect_uri = (
-        f"https://{host}{path.format(source=source)}"
+        f"https://{host}{path.format(source=auth_source_name)}"
         for path in (application.sign_in.start, application.sign_in.back)
     )
     login = Login(name, start, redirect_uri, configured)
@@ -147,7 +157,7 @@ def _discover_relying_party(
     yield Fact(f"{key}.client_id", name, default_source, guess=True)
     yield Fact(f"{key}.login_start", login.login_start, default_source, assumed=login.started is None)
     yield Fact(f"{key}.redirect_uri", login.redirect_uri, default_source, assumed=True)
-    yield Fact(f"{key}.scopes", list(_SCOPES), default_source, guess=True)
+    yield Fact(f"{key}.scopes", list(_DEFAULT_SCOPES), default_source, guess=True)
     yield Fact(f"{key}.username_claim", application.sign_in.username_claim, default_source, guess=True)
 
 
@@ -166,10 +176,10 @@ def _read_setting(
 def _start_login(
     known: DiscoveredCluster, application: Application, vantage: Vantage, login: Login
 ) -> Start | None:
-    """Return the request to which a login at the application redirects; None if it does not, or does not answer."""
-    for roots in _list_ca_bundles(known):
+    """Start a login and return the authorization request, or None if the application does not redirect."""
+    for ca_bundle in _list_ca_bundles(known):
         try:
-            outcome = application.api.begin(Walker(vantage, roots, timeout=_TIMEOUT), login)
+            outcome = application.api.begin(Walker(vantage, ca_bundle, timeout=_TIMEOUT_SECONDS), login)
         except CannotObserve:
             return None
         if isinstance(outcome, Start):
@@ -178,9 +188,9 @@ def _start_login(
 
 
 def _find_matrix_provider(known: DiscoveredCluster, vantage: Vantage, host: str) -> str:
-    """Return the provider that Synapse offers to its clients, without its prefix; "" if it offers none."""
-    for roots in _list_ca_bundles(known):
-        providers = list_sso_providers(Walker(vantage, roots, timeout=_TIMEOUT), host)
+    """Return the provider that Synapse offers to its clients, without "oidc-"; "" if it offers none."""
+    for ca_bundle in _list_ca_bundles(known):
+        providers = list_sso_providers(Walker(vantage, ca_bundle, timeout=_TIMEOUT_SECONDS), host)
         if isinstance(providers, tuple) and providers:
             return providers[0].removeprefix("oidc-")
     return ""

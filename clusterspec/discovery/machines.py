@@ -1,6 +1,9 @@
 """Discover the node network and gateway, and with talosctl the DNS resolvers and registry mirrors.
 
 The output format follows Talos 1.9: `pkg/machinery/resources/network`, `cmd/talosctl/cmd/talos/output`.
+
+`clusterspec init` drafts an inventory from the results. Each `Fact` proposes a value for one inventory key and says
+where the value was read.
 """
 
 from __future__ import annotations
@@ -19,15 +22,15 @@ from clusterspec.jsonobjects import JsonObject, part, require_object_list
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
 
-_MIRRORS = "/etc/cri/conf.d/hosts"
-_TIMEOUT = 10.0
-_REGISTRY = re.compile(r"^[a-z0-9-]+(\.[a-z0-9-]+)+$")
+_MIRROR_CONFIG_DIR = "/etc/cri/conf.d/hosts"
+_TIMEOUT_SECONDS = 10.0
+_REGISTRY_HOSTNAME = re.compile(r"^[a-z0-9-]+(\.[a-z0-9-]+)+$")
 
 
 def discover_local_network(workstation: Vantage, node: str) -> Iterator[Fact]:
     """Yield the node network and gateway, if this machine shares a network with the address `node`."""
     try:
-        process = workstation.run(["ip", "-4", "-json", "route"], timeout=_TIMEOUT)
+        process = workstation.run(["ip", "-4", "-json", "route"], timeout=_TIMEOUT_SECONDS)
     except CannotObserve:  # not every workstation has iproute2
         return
     routes = [
@@ -65,10 +68,10 @@ def discover_talos_settings(workstation: Vantage, talosconfig: Path, node: str) 
         for spec in specs
     ]
     yield from discover_node_network(routes, node, source)
-    listing = _run_talosctl(workstation, talosconfig, node, "list", _MIRRORS)
+    listing = _run_talosctl(workstation, talosconfig, node, "list", _MIRROR_CONFIG_DIR)
     names = (line.split()[-1] for line in listing.splitlines() if line.split())
-    if registries := sorted(name for name in names if _REGISTRY.match(name)):
-        yield Fact("registry.mirrored", registries, f"{_MIRRORS}, {source}")
+    if registries := sorted(name for name in names if _REGISTRY_HOSTNAME.match(name)):
+        yield Fact("registry.mirrored", registries, f"{_MIRROR_CONFIG_DIR}, {source}")
 
 
 @dataclass(frozen=True, slots=True)
@@ -81,7 +84,7 @@ class Route:
 
 
 def discover_node_network(routes: Iterable[Route], node: str, source: str) -> Iterator[Fact]:
-    """The network of a node, its router and its interface."""
+    """Yield the network, default gateway and interface that a routing table gives for the address `node`."""
     ipv4_routes = tuple(route for route in routes if ":" not in route.target)
     for route in ipv4_routes:
         network = IPv4Network(route.target or "0.0.0.0/0", strict=False)
@@ -118,7 +121,7 @@ def parse_json_stream(text: str) -> list[JsonObject]:
 
 def _run_talosctl(workstation: Vantage, talosconfig: Path, node: str, *arguments: str) -> str:
     command = ("talosctl", f"--talosconfig={talosconfig}", f"--nodes={node}", *arguments)
-    process = workstation.run(command, timeout=_TIMEOUT)
+    process = workstation.run(command, timeout=_TIMEOUT_SECONDS)
     if process.returncode:
         raise CannotObserve(f"the settings of {node}", workstation.name, str(process))
     return process.stdout

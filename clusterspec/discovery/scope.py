@@ -17,10 +17,16 @@ T = TypeVar("T")
 def read_permitted_scope(
     take: Callable[[str], T], api: Api, config: Path, namespace: str, *, otherwise: str = ""
 ) -> tuple[T, list[str]]:
-    """Call `take` for a namespace ("" for all), and return its result with notes for the user.
+    """Read the cluster as far as the user is permitted to, and return the result with notes for the user.
 
-    `take` must list pods first, and raise CannotObserve if that is forbidden. Without cluster-wide access, the scope
-    falls back to the namespace `otherwise`, or else to the namespace of the kubeconfig context.
+    Args:
+        take: Reads the given namespace ("" for all). It must list pods first, and raise CannotObserve if that is
+            forbidden.
+        api: The Kubernetes API client.
+        config: The path of the kubeconfig.
+        namespace: The namespace that the user requested, or "" for all.
+        otherwise: The namespace to fall back to if cluster-wide access is forbidden. It defaults to the namespace of
+            the kubeconfig context.
 
     Raises:
         UserError: there is no such namespace, or the user may not see its pods.
@@ -37,7 +43,7 @@ def read_permitted_scope(
         namespace = otherwise or str(kubeconfig.load_context(config).names.get("namespace") or "default")
         if not otherwise:
             notes.append(f"the user may not list the pods of all namespaces, so only {namespace} is checked")
-    if _is_absent(api, namespace):
+    if _is_namespace_missing(api, namespace):
         raise UserError(f"the cluster has no namespace {namespace}", "`kubectl get namespaces` lists them")
     try:
         return take(namespace), notes
@@ -59,7 +65,7 @@ def find_permitted_scope(api: Api, config: Path, namespace: str) -> tuple[str, l
     return read_permitted_scope(probe_access, api, config, namespace)
 
 
-def _is_absent(api: Api, namespace: str) -> bool:
+def _is_namespace_missing(api: Api, namespace: str) -> bool:
     try:
         return api.get(f"the namespace {namespace}", f"/api/v1/namespaces/{namespace}", optional=True) is None
     except CannotObserve as error:

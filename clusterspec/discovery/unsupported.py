@@ -1,4 +1,8 @@
-"""Detect products that the cluster runs but no inventory table can describe."""
+"""Detect products that the cluster runs but no inventory table can describe.
+
+`clusterspec init` lists these products at the end of the inventory that it drafts. The `known` argument holds the
+cluster's objects and the products detected among them.
+"""
 
 from __future__ import annotations
 
@@ -9,7 +13,7 @@ from clusterspec.discovery import networks
 from clusterspec.discovery.known import DiscoveredCluster
 from clusterspec.discovery.workloads import hosts_of
 
-_ALTERNATIVES: Mapping[str, str] = {
+_UNSUPPORTED_PRODUCTS: Mapping[str, str] = {
     "[metrics] describes only Prometheus": "cortex mimir thanos victoria-metrics vmselect vmsingle",
     "[logs] describes only Loki and VictoriaLogs": "elasticsearch graylog openobserve opensearch",
     "[traces] describes only Jaeger and Tempo": "victoria-traces zipkin",
@@ -22,13 +26,13 @@ _ALTERNATIVES: Mapping[str, str] = {
     "[dns] describes only PowerDNS": "bind9 k8s_gateway knot technitium",
     "[[pools]] describes only MetalLB": "kube-vip-cloud-provider purelb",
 }
-"""Image names or labels of alternatives to supported products, by explanation."""
+"""Maps each explanation to the space-separated image names or label values of the products it applies to."""
 
 
 def describe_unsupported(known: DiscoveredCluster) -> Iterator[str]:
     """Yield a line for each unsupported product, and one for the websites of all other applications."""
     explained = set(known.products.values())
-    for explanation, programs in _ALTERNATIVES.items():
+    for explanation, programs in _UNSUPPORTED_PRODUCTS.items():
         for program in programs.split():
             if matches := [workload for workload in known.workloads if program in workload.names]:
                 explained.update(matches)

@@ -10,7 +10,14 @@ from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube.fields import place
 
 _KINDS = ("Deployment", "StatefulSet", "DaemonSet")
-_LABELS = ("app.kubernetes.io/name", "app.kubernetes.io/component", "app", "component", "k8s-app", "name")
+_IDENTIFYING_LABELS = (
+    "app.kubernetes.io/name",
+    "app.kubernetes.io/component",
+    "app",
+    "component",
+    "k8s-app",
+    "name",
+)
 """Labels whose values say what a workload is."""
 
 
@@ -18,8 +25,12 @@ _LABELS = ("app.kubernetes.io/name", "app.kubernetes.io/component", "app", "comp
 class Workload:
     """A Deployment, StatefulSet or DaemonSet.
 
-    words: the values of the identifying labels. images: names without registry and tag, such as "metallb/speaker".
-    labels: the pod labels. body: the full object.
+    Attributes:
+        words: The values of the labels that identify the application, such as `app.kubernetes.io/name`.
+        images: The image names without registry and tag, such as "metallb/speaker".
+        labels: The labels of the pod template.
+        body: The full Kubernetes object.
+
     """
 
     kind: str
@@ -60,7 +71,7 @@ def services_of(cluster: Cluster, workload: Workload) -> Iterator[JsonObject]:
     """Yield the Services whose selector matches the workload's pods."""
     for service in cluster.snapshot.all("Service", workload.namespace):
         selector = part(service, "spec", "selector")
-        # The label of a single pod of a StatefulSet is not in the template.
+        # A Service that selects one StatefulSet pod does not match, because the pod template lacks per-pod labels.
         if selector and all(workload.labels.get(key) == value for key, value in selector.items()):
             yield service
 
@@ -91,7 +102,7 @@ def _parse_workload(kind: str, manifest: JsonObject) -> Workload:
         kind=kind,
         namespace=namespace,
         name=name,
-        words=frozenset(str(all_labels[key]) for key in _LABELS if all_labels.get(key)),
+        words=frozenset(str(all_labels[key]) for key in _IDENTIFYING_LABELS if all_labels.get(key)),
         images=tuple(_strip_image_name(str(container.get("image", ""))) for container in containers),
         labels=labels,
         body=manifest,

@@ -1,4 +1,9 @@
-"""Derives access to backup storage from the backup tool's pod, without mounting the source PVC."""
+"""Works out how a restore test can reach backup storage, by reading the backup tool's pod template.
+
+The restore pod reuses the tool's image, credentials and storage volumes, but never mounts the source PVC, which holds
+the production data. The `site` argument gives access to the cluster and to the restore test's temporary namespace.
+`origin` identifies the data and its backup; `origin.backup.plan` is the object that defines the backup.
+"""
 
 from __future__ import annotations
 
@@ -32,7 +37,7 @@ class Access:
         usual_host: the hostname prefix of the snapshots if the invocation sets no hostname.
         metadata: the pod's metadata.
         confidential: additional environment variables whose values come from another namespace.
-        init_container: the init container that must be running while an external tool fills the PVC, if any.
+        init_container: the init container that must be running while another tool restores into the PVC, if any.
         claim_annotations: the annotations that the external tool needs on the target PVC.
 
     """
@@ -56,7 +61,7 @@ class Access:
 
     @property
     def stores(self) -> list[str]:
-        """The mount paths of PVCs, network shares and hostPath volumes."""
+        """The mount paths where backups may be stored: PVCs, network shares and hostPath volumes."""
         persistent_volumes = {
             volume["name"] for volume in parts(self.spec, "volumes") if not pods.settings_volume(volume)
         }
@@ -72,7 +77,7 @@ def derive_cron_job_access(site: Site, origin: Origin) -> Access:
     plan = origin.backup.plan
     pod = template(site.live(plan, origin.snapshot))
     spec, metadata = pod["spec"], part(pod, "metadata")
-    sources = {
+    source_volume_names = {
         volume["name"]
         for volume in parts(spec, "volumes")
         if Ref(CLAIM, plan.namespace, part(volume, "persistentVolumeClaim").get("claimName", ""))
@@ -81,15 +86,15 @@ def derive_cron_job_access(site: Site, origin: Origin) -> Access:
     candidates: list[Access] = []
     for container in containers({"spec": spec}):
         mounts = parts(container, "volumeMounts")
-        source = next((mount for mount in mounts if mount["name"] in sources), dict[str, str]())
-        folder, part_of_claim = source.get("mountPath", ""), source.get("subPath", "")
+        source = next((mount for mount in mounts if mount["name"] in source_volume_names), dict[str, str]())
+        folder, sub_path = source.get("mountPath", ""), source.get("subPath", "")
         tool_container = {
             **container,
             "env": [_with_namespace(env, plan.namespace) for env in parts(container, "env")],
             "volumeMounts": [
                 mount
                 for mount in mounts
-                if mount["name"] not in sources
+                if mount["name"] not in source_volume_names
                 and not (folder and mount["mountPath"].startswith(f"{folder}/"))
             ],
         }
@@ -99,9 +104,7 @@ def derive_cron_job_access(site: Site, origin: Origin) -> Access:
         )
         calls = _find_restic_calls(site, plan.namespace, spec, container) or [Call() if is_restic else None]
         candidates += (
-            Access(
-                plan.namespace, spec, tool_container, call, folder, part_of_claim, f"{plan.name}-", metadata
-            )
+            Access(plan.namespace, spec, tool_container, call, folder, sub_path, f"{plan.name}-", metadata)
             for call in calls
         )
     # A CronJob may back up several PVCs with separate restic invocations.
@@ -170,9 +173,9 @@ def _resolve_shared_volume(
     """Return a volume source and node placement that mount an NFS share or host directory without its PVC."""
     spec, description = volume, f"its volume {volume['name']}"
     if name := part(volume, "persistentVolumeClaim").get("claimName"):
-        claim = Ref(CLAIM, access.namespace, name)
-        bound = Ref("PersistentVolume", "", part(site.get(claim) or {}, "spec").get("volumeName", ""))
-        spec, description = part(site.get(bound) or {}, "spec") if bound.name else {}, str(claim)
+        pvc = Ref(CLAIM, access.namespace, name)
+        bound_volume = Ref("PersistentVolume", "", part(site.get(pvc) or {}, "spec").get("volumeName", ""))
+        spec, description = part(site.get(bound_volume) or {}, "spec") if bound_volume.name else {}, str(pvc)
     if share := part(spec, "nfs"):
         return {"nfs": {**share, "readOnly": True}}, {}
     if part(spec, "csi").get("driver") == "nfs.csi.k8s.io":
@@ -192,8 +195,10 @@ def _get_volume_placement(origin: Origin, access: Access, volume: JsonObject) ->
     if terms := part(volume, "nodeAffinity", "required"):
         affinity = {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": terms}}
         return {**pods.placement(access.spec), "affinity": affinity}
-    runs = [origin.snapshot.get(pod) for pod in origin.snapshot.derived(Pods).of.get(origin.backup.plan, ())]
-    node = part(max(runs, key=get_creation_time, default={}), "spec").get("nodeName") or access.spec.get(
+    backup_pods = [
+        origin.snapshot.get(pod) for pod in origin.snapshot.derived(Pods).of.get(origin.backup.plan, ())
+    ]
+    node = part(max(backup_pods, key=get_creation_time, default={}), "spec").get(
         "nodeName"
-    )
+    ) or access.spec.get("nodeName")
     return pods.on_node(access.spec, node or "")

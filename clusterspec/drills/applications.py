@@ -1,4 +1,11 @@
-"""Starts a workload's containers on restored PVCs, without access to production data."""
+"""Starts a copy of a workload on restored PVCs for a restore test, without access to production data.
+
+Two helper containers are added to the pod. The gate is an init container that delays the application until a
+NetworkPolicy has isolated the pod. The reader gives the test a shell on the restored files, and runs the disk
+watchdog, which stops the pod before a disk fills up.
+
+The `site` argument gives access to the cluster and to the restore test's temporary namespace.
+"""
 
 from __future__ import annotations
 
@@ -28,8 +35,15 @@ _MIN_SIDECAR_MINOR_VERSION = 29
 class Application:
     """A workload running on restored data.
 
-    container: the first container that mounts a restored PVC. port: the first declared port, or 0.
-    names: the Service hostnames of the original. is_isolated: the NetworkPolicy was verified to block traffic.
+    Attributes:
+        workload: The production workload that was copied.
+        pod: The name of the pod in the test namespace.
+        container: The first container that mounts a restored PVC.
+        address: The pod's IP address.
+        port: The first declared container port, or 0 if there is none.
+        names: The Service hostnames of the production workload.
+        is_isolated: Whether the NetworkPolicy was verified to block the pod's traffic.
+
     """
 
     workload: Ref
@@ -55,7 +69,7 @@ def get_mount_path(files: Files) -> str:
 
 
 def claims_by_volume(workload: Ref, item: JsonObject, known: Sequence[Ref]) -> dict[str, Ref]:
-    """Map a workload's volume names to the given PVCs."""
+    """Map a workload's volume names to their PVCs, for the PVCs in `known`. `item` is the workload's manifest."""
     volume_claims = {
         volume["name"]: Ref(
             CLAIM, workload.namespace, part(volume, "persistentVolumeClaim").get("claimName", "")
@@ -76,22 +90,31 @@ def claims_by_volume(workload: Ref, item: JsonObject, known: Sequence[Ref]) -> d
 
 def path_in_claim(workload: Ref, item: JsonObject, claim: Ref, path: str) -> PurePosixPath | None:
     """Convert a container path to a path within a PVC; return None if it is outside the PVC."""
-    volumes, wanted = claims_by_volume(workload, item, [claim]), PurePosixPath(path)
+    volumes, container_path = claims_by_volume(workload, item, [claim]), PurePosixPath(path)
     mounts = [
         mount
         for container in parts(template(item), "spec", "containers")
         for mount in parts(container, "volumeMounts")
-        if mount["name"] in volumes and wanted.is_relative_to(mount["mountPath"])
+        if mount["name"] in volumes and container_path.is_relative_to(mount["mountPath"])
     ]
     mount = max(mounts, key=lambda mount: len(mount["mountPath"]), default=None)
-    return PurePosixPath(mount.get("subPath", ""), wanted.relative_to(mount["mountPath"])) if mount else None
+    return (
+        PurePosixPath(mount.get("subPath", ""), container_path.relative_to(mount["mountPath"]))
+        if mount
+        else None
+    )
 
 
 def build_pod_spec(item: JsonObject, claims: Mapping[str, str], *, initialised: bool = True) -> JsonObject:
     """Build the pod spec for a copy of a workload.
 
-    claims: the restored PVCs by volume name. Other data volumes become emptyDirs. Containers that mount no restored
-    PVC, such as tunnels and exporters, only serve the original and are dropped.
+    Containers that mount no restored PVC, such as tunnels and exporters, only serve production and are dropped.
+
+    Args:
+        item: The manifest of the production workload.
+        claims: The names of the restored PVCs, by volume name. Other data volumes become emptyDirs.
+        initialised: Whether to keep the init containers.
+
     """
     source = template(item)["spec"]
 
@@ -152,9 +175,16 @@ def start(
 ) -> Application:
     """Start a copy of a workload, and wait until it is ready.
 
-    claims: the replacement for each PVC. files: restored files to mount at `get_mount_path` as well.
-    tools: provides an image with a shell. others: the copies that the workload may connect to.
-    initialised: whether to run init containers. dedicated: the restored PVCs that have their own file system.
+    Args:
+        site: The restore test's access to the cluster.
+        snapshot: The cluster's objects.
+        workload: The production workload to copy.
+        claims: Maps each production PVC to the name of the PVC that replaces it.
+        files: The restored PVCs to mount additionally at `get_mount_path`.
+        tools: A restored PVC whose restore image has a shell; the helper containers use that image.
+        others: The copies of other workloads that this copy may connect to.
+        initialised: Whether to run the workload's init containers.
+        dedicated: The names of the restored PVCs that have their own file system.
 
     Raises:
         Found: the pod does not become ready.
@@ -173,7 +203,7 @@ def start(
     container_names = {
         container["name"]: container["name"] for container in (*spec["initContainers"], *spec["containers"])
     }
-    _add_tools(spec, files, tools, dedicated, has_sidecars=_has_sidecars(snapshot))
+    _add_helper_containers(spec, files, tools, dedicated, has_sidecars=_supports_native_sidecars(snapshot))
     spec |= tools.placement if files else pods.placement(source)
     spec["hostAliases"] = [{"ip": other.address, "hostnames": other.names} for other in others if other.names]
     name = site.new_name("copy")
@@ -195,8 +225,8 @@ def start(
             gate('chown -R "$1" "$2"', str(user), get_mount_path(restored))
     # Delay opening the gate: the container then exits, which would interrupt this exec call.
     gate('(sleep 0.3; touch "$1") >/dev/null 2>&1 &', _GATE_OPEN_FILE)
-    hold = 0.0 if "readinessProbe" in main else _STAYS_UP_SECONDS
-    timeouts = Timeouts(site.inventory.timeouts["restored"].within, hold=hold)
+    min_ready_seconds = 0.0 if "readinessProbe" in main else _STAYS_UP_SECONDS
+    timeouts = Timeouts(site.inventory.timeouts["restored"].within, hold=min_ready_seconds)
     _require_started(
         site, workload, name, site.wait_for_pod(name, is_ready, f"the copy of {workload} is ready", timeouts)
     )
@@ -206,7 +236,7 @@ def start(
     return Application(workload, name, main["name"], address, next(iter(ports), 0), names, is_isolated)
 
 
-def _has_sidecars(snapshot: Snapshot) -> bool:
+def _supports_native_sidecars(snapshot: Snapshot) -> bool:
     versions = (
         str(part(node, "status", "nodeInfo").get("kubeletVersion")) for node in snapshot.of("Node").values()
     )
@@ -217,7 +247,7 @@ def _has_sidecars(snapshot: Snapshot) -> bool:
     )
 
 
-def _add_tools(
+def _add_helper_containers(
     spec: JsonObject, files: Sequence[Files], tools: Files, dedicated: Collection[str], *, has_sidecars: bool
 ) -> None:
     """Add an init container that blocks startup until the pod is isolated, and the watchdog, which also reads files."""
@@ -252,8 +282,8 @@ def _add_tools(
     spec["imagePullSecrets"] += tools.tools["imagePullSecrets"]
 
 
-def _require_started(site: Site, workload: Ref, name: str, obstacle: str) -> None:
-    if obstacle:
+def _require_started(site: Site, workload: Ref, name: str, failure_reason: str) -> None:
+    if failure_reason:
         pod = site.pod(name)
         unready_status = broken_container(pod) or next(
             (status for status in list_container_statuses(pod) if not status.get("ready")), None
@@ -262,7 +292,7 @@ def _require_started(site: Site, workload: Ref, name: str, obstacle: str) -> Non
         raise rules.failed(
             workload,
             rules.NOT_STARTING_ON_COPY,
-            f"it does not start on the restored data: {obstacle}",
+            f"it does not start on the restored data: {failure_reason}",
             output,
         )
 
@@ -273,5 +303,5 @@ def list_service_hostnames(
     """Yield the host names of the Services that select pods with these labels."""
     for service, item in snapshot.of("Service", namespace).items():
         if (selector := part(item, "spec", "selector")) and selector.items() <= pod_labels.items():
-            endings = ("", f".{namespace}", f".{namespace}.svc", f".{namespace}.svc.cluster.local")
-            yield from (f"{service.name}{ending}" for ending in endings)
+            suffixes = ("", f".{namespace}", f".{namespace}.svc", f".{namespace}.svc.cluster.local")
+            yield from (f"{service.name}{ending}" for ending in suffixes)

@@ -1,6 +1,10 @@
 """Locates CloudNativePG backups, in a built-in `barmanObjectStore` or the Barman Cloud plugin's ObjectStore.
 
 Source: cloudnative-pg/plugin-barman-cloud v0.15.0, internal/cnpgi/operator/{config/config,lifecycle}.go.
+
+Restore tests use this module. In all functions, `source` is the manifest of the production Cluster, `plan` is the
+manifest of its Backup or ScheduledBackup, and `ref` identifies that backup object in messages. The `site` argument
+gives access to the cluster and to the restore test's temporary namespace.
 """
 
 from __future__ import annotations
@@ -19,8 +23,13 @@ from clusterspec.jsonobjects import JsonObject, part, parts
 BUILT_IN, PLUGIN = "barmanObjectStore", "barman-cloud.cloudnative-pg.io"
 SIDECAR = "plugin-barman-cloud"
 """The container in which the plugin runs barman-cloud."""
-_VERSION = "barmancloud.cnpg.io/v1"
-_IDENTITIES = ("inheritFromIAMRole", "inheritFromAzureAD", "useDefaultAzureCredentials", "gkeEnvironment")
+_API_VERSION = "barmancloud.cnpg.io/v1"
+_WORKLOAD_IDENTITY_KEYS = (
+    "inheritFromIAMRole",
+    "inheritFromAzureAD",
+    "useDefaultAzureCredentials",
+    "gkeEnvironment",
+)
 
 
 def get_plugin_store(site: Site, source: JsonObject, plan: JsonObject, ref: Ref) -> JsonObject:
@@ -38,7 +47,7 @@ def get_plugin_store(site: Site, source: JsonObject, plan: JsonObject, ref: Ref)
     if not (name := _get_plugin_parameters(source).get("barmanObjectName")):
         raise CannotDrill(f"{ref} has no destination: its Cluster names no ObjectStore in spec.plugins")
     store = Ref("ObjectStore", ref.namespace, name)
-    if not (manifest := site.get(store, _VERSION)):
+    if not (manifest := site.get(store, _API_VERSION)):
         raise rules.failed(store, NOT_FOUND, "it does not exist, and the restore needs it")
     return manifest["spec"]
 
@@ -56,7 +65,11 @@ def _get_plugin_parameters(source: JsonObject) -> JsonObject:
 def object_store(
     source: JsonObject, plan: JsonObject, ref: Ref, plugin: JsonObject | None = None
 ) -> JsonObject:
-    """Return the destination of a Backup or ScheduledBackup. plugin: see `get_plugin_store`. Raises CannotDrill."""
+    """Return the object store configuration that a Backup or ScheduledBackup writes to.
+
+    `plugin` is the ObjectStore spec from `get_plugin_store`, if the plugin is used. Raises CannotDrill if a restore
+    test cannot read that store.
+    """
     if plugin:
         store, server = part(plugin, "configuration"), _get_plugin_parameters(source).get("serverName")
     elif _get_backup_method(plan) != BUILT_IN:
@@ -68,7 +81,7 @@ def object_store(
     else:
         raise CannotDrill(f"{ref} has no destination: its Cluster lacks spec.backup.{BUILT_IN}")
     if identity := next(
-        (key for table in _list_credentials(store) for key in _IDENTITIES if table.get(key)), ""
+        (key for table in _list_credentials(store) for key in _WORKLOAD_IDENTITY_KEYS if table.get(key)), ""
     ):
         raise CannotDrill(
             f"{ref} authenticates to its object store with {identity}, which a restored Cluster cannot use"
@@ -120,9 +133,17 @@ def find_latest_backup(
 
 
 def copy_access(site: Site, namespace: str, external: JsonObject, plugin: JsonObject) -> None:
-    """Copy the credentials of an `externalClusters` entry and update its references. plugin: see `get_plugin_store`.
+    """Copy the object store credentials into the test namespace, and make `external` refer to the copies.
 
-    The plugin only archives WAL and applies retention for Clusters that list it in `spec.plugins`.
+    With the plugin, an ObjectStore is created too. This cannot alter the backups, because the plugin archives WAL and
+    applies retention only for Clusters that list it in `spec.plugins`.
+
+    Args:
+        site: The restore test's access to the cluster.
+        namespace: The namespace of the production Cluster.
+        external: The `externalClusters` entry of the recovery Cluster, which is modified in place.
+        plugin: The ObjectStore spec from `get_plugin_store`; empty if the plugin is not used.
+
     """
     store = external[BUILT_IN]
     selectors = [
@@ -145,4 +166,4 @@ def copy_access(site: Site, namespace: str, external: JsonObject, plugin: JsonOb
         "parameters": {"barmanObjectName": name, "serverName": store.pop("serverName")},
     }
     spec = {"configuration": external.pop(BUILT_IN), "instanceSidecarConfiguration": sidecar}
-    site.create({"apiVersion": _VERSION, "kind": "ObjectStore", "metadata": {"name": name}, "spec": spec})
+    site.create({"apiVersion": _API_VERSION, "kind": "ObjectStore", "metadata": {"name": name}, "spec": spec})

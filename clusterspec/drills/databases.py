@@ -1,4 +1,7 @@
-"""Runs database clients in the server's container, with credentials from its environment variables."""
+"""Runs database clients in the server's container, with credentials from its environment variables.
+
+Restore tests use these functions to load dumps and to query MariaDB, MySQL, PostgreSQL and SQLite.
+"""
 
 from __future__ import annotations
 
@@ -12,7 +15,7 @@ from clusterspec.findings.ref import Ref
 from clusterspec.probes.vantage import Completed
 
 # The variable names come from the official and Bitnami images. Each has a _FILE variant.
-_SETTING = """
+_READ_SETTING_SCRIPT = """
 setting() {
   for name; do
     eval "value=\\${$name:-} file=\\${${name}_FILE:-}"
@@ -23,7 +26,7 @@ setting() {
 }
 """
 # Connect over TCP: during initialization, the images run a temporary server that only listens on the socket.
-_CLIENTS: Mapping[Engine, str] = {
+_CLIENT_SCRIPTS: Mapping[Engine, str] = {
     "mariadb": """
 if MYSQL_PWD=$(setting MARIADB_ROOT_PASSWORD MYSQL_ROOT_PASSWORD); then user=root
 else MYSQL_PWD=$(setting MARIADB_PASSWORD MYSQL_PASSWORD); user=$(setting MARIADB_USER MYSQL_USER) || user=root
@@ -48,7 +51,7 @@ client() { server -d "$database" -v ON_ERROR_STOP=1 "$@"; }
 """,
 }
 # Recreate the database so that data from the image's init scripts is not mistaken for restored data.
-_LOADERS: Mapping[Engine, str] = {
+_LOAD_SCRIPTS: Mapping[Engine, str] = {
     "mariadb": """
 [ -z "$database" ] || server -e "drop database if exists \\`$database\\`; create database \\`$database\\`" || exit
 $unpack <"$file" | client
@@ -69,7 +72,10 @@ def _run(
     shell: Shell, engine: Engine, database: str, script: str, *arguments: str, stdin: str = ""
 ) -> Completed:
     return shell(
-        f"database=$1; shift\n{_SETTING}{_CLIENTS[engine]}{script}", database, *arguments, stdin=stdin
+        f"database=$1; shift\n{_READ_SETTING_SCRIPT}{_CLIENT_SCRIPTS[engine]}{script}",
+        database,
+        *arguments,
+        stdin=stdin,
     )
 
 
@@ -99,13 +105,13 @@ def query(shell: Shell, engine: Engine, database: str, statement: str) -> Comple
 
 def query_each(shell: Shell, engine: Engine, database: str, statements: str) -> Completed:
     """Run statements like `query`, but continue after a failure."""
-    # A new connection would lack the limits of the session.
+    # Do not reconnect, because a new connection would lose the resource limits that were set for this session.
     option = "--force --skip-reconnect" if engine == "mariadb" else "-v ON_ERROR_STOP=0"
     return _run(shell, engine, database, f"client {option}", stdin=statements)
 
 
 def query_sqlite(shell: Shell, file: str, statement: str) -> Completed:
-    """As `query`. The exit status is `NO_PROGRAM` without a client."""
+    """Run a query on a SQLite file, with output like `query`. Exits with `NO_PROGRAM` if sqlite3 is missing."""
     script = (
         'command -v sqlite3 >/dev/null || exit 127; [ -s "$1" ] || { echo "no such file" >&2; exit 1; }\n'
     )
@@ -115,10 +121,16 @@ def query_sqlite(shell: Shell, file: str, statement: str) -> Completed:
 
 
 def load(shell: Shell, plan: Ref, dump: Dump, folder: str) -> None:
-    """Load a dump into an empty database. folder: the mount path of the dump's PVC. Raises Found."""
-    script = (
-        f'unpack=$1 file=$2 archive=$3\ncommand -v "${{1%% *}}" >/dev/null || exit 127{_LOADERS[dump.engine]}'
-    )
+    """Load a dump into an empty database. Raises Found, with a finding, if loading fails.
+
+    Args:
+        shell: A shell in the database server's container.
+        plan: The object that defines the backup, such as a CronJob. Findings are reported against it.
+        dump: The dump to load.
+        folder: The mount path of the PVC that holds the dump.
+
+    """
+    script = f'unpack=$1 file=$2 archive=$3\ncommand -v "${{1%% *}}" >/dev/null || exit 127{_LOAD_SCRIPTS[dump.engine]}'
     arguments = (dump.unpack, f"{folder}/{dump.file}", "yes" if dump.is_archive else "")
     process = _run(shell, dump.engine, dump.database, script, *arguments)
     if "ARCHIVE ENDS" in process.stderr:

@@ -1,4 +1,7 @@
-"""Statically parses the ``restic backup`` invocations in a container's command and scripts."""
+"""Statically parses the ``restic backup`` invocations in a container's command and scripts.
+
+A restore test uses the result to find the backup's repository and snapshots without running the backup script.
+"""
 
 from __future__ import annotations
 
@@ -12,17 +15,17 @@ _ASSIGNMENT = re.compile(r"([A-Za-z_]\w*)=(.*)", re.DOTALL)
 _VARIABLE = re.compile(r"\$(?:\{(\w+)(?::?[-?][^{}$]*)?\}|(\w+))")
 _READS_A_FILE = re.compile(r"\$\(\s*(?:cat\s+|<\s*)[\"']?(/[\w./-]+)[\"']?\s*\)")
 _SUBSTITUTION = re.compile(r"\$\([^()]*\)|`[^`]*`")
-_FILE = re.compile("\x01([^\x01]*)\x01")
-"""Placeholder for the content of the named file."""
+_FILE_PLACEHOLDER = re.compile("\x01([^\x01]*)\x01")
+"""Matches the placeholder that replaces `$(cat FILE)` during parsing: the file's path between two 0x01 bytes."""
 _VARIABLE_OR_FILE = re.compile(r"(\$\{\w+(?::?[-?][^{}$]*)?\}|\$\w+|\x01[^\x01]*\x01)")
 UNKNOWN = "\x00"
 """Placeholder for a value that is only known at run time."""
-_CONNECTION = {
+_CONNECTION_OPTIONS = {
     *("-r", "--repo", "--repository-file", "-p", "--password-file", "--key-hint", "-o", "--option"),
     *("--cacert", "--tls-client-cert", "--password-command"),
 }
 _CONNECTION_FLAGS = {"--insecure-tls", "--insecure-no-password"}
-_OTHER_WITH_VALUE = {
+_OTHER_OPTIONS_WITH_VALUE = {
     *(
         "-H",
         "--host",
@@ -51,8 +54,12 @@ _OTHER_WITH_VALUE = {
 class Call:
     """A ``restic backup`` invocation. Values may contain environment variable references and `UNKNOWN`.
 
-    variables: the script's earlier assignments. connection: the repository access options.
-    paths: the paths as written, or the file name for stdin. exclusions: pairs of option and value.
+    Attributes:
+        variables: The shell variables that the script assigned before this invocation.
+        connection: The command-line options for accessing the repository, such as `--repo`.
+        paths: The backed-up paths as written in the command, or the file name under which stdin is stored.
+        exclusions: The exclusion options, as (option, value) pairs.
+
     """
 
     variables: Mapping[str, str] = field(default_factory=dict[str, str], repr=False)
@@ -66,9 +73,9 @@ class Call:
 def find_restic_calls(
     command: Sequence[str], scripts: Sequence[str] = (), *, is_restic: bool = False
 ) -> list[Call]:
-    """Return the calls in a container's command and arguments, and in its scripts.
+    """Return the ``restic backup`` invocations in a container's command, arguments and scripts.
 
-    is_restic: the image's entry point is restic, and the command has only its arguments.
+    Set `is_restic` if the image's entrypoint is restic, so that `command` holds only restic's arguments.
     """
     # Kubernetes expands $(NAME) in a command.
     words = [re.sub(r"\$\(([A-Z_][A-Z0-9_]*)\)", r"${\1}", word) for word in command]
@@ -125,7 +132,7 @@ def _parse_call(words: Sequence[str], variables: Mapping[str, str]) -> Call | No
         name, equals, value = word.partition("=")
         if word == "--":
             positional += rest
-        elif name in _CONNECTION | _OTHER_WITH_VALUE:
+        elif name in _CONNECTION_OPTIONS | _OTHER_OPTIONS_WITH_VALUE:
             options.append((name, value if equals else next(rest, "")))
         elif word.startswith("-"):
             options.append((word, ""))
@@ -138,7 +145,7 @@ def _parse_call(words: Sequence[str], variables: Mapping[str, str]) -> Call | No
     return Call(
         dict(variables),
         (
-            *(word for option in options if option[0] in _CONNECTION for word in option),
+            *(word for option in options if option[0] in _CONNECTION_OPTIONS for word in option),
             *(name for name in option_values if name in _CONNECTION_FLAGS),
         ),
         next((option_values[name] for name in ("--host", "-H", "--hostname") if name in option_values), ""),
@@ -161,11 +168,16 @@ def expand_variables(word: str, variables: Mapping[str, str]) -> str:
 
 def to_glob(word: str, variables: Mapping[str, str]) -> str:
     """Return an `fnmatch` pattern for all possible values of a shell word."""
-    return _FILE.sub("*", _VARIABLE.sub("*", expand_variables(word, variables))).replace(UNKNOWN, "*")
+    return _FILE_PLACEHOLDER.sub("*", _VARIABLE.sub("*", expand_variables(word, variables))).replace(
+        UNKNOWN, "*"
+    )
 
 
 def quote_for_shell(word: str) -> str:
-    """Return a word without `UNKNOWN` as shell code that only expands its variables and reads its files."""
+    """Quote a parsed word so that a shell evaluates only its variable references and file placeholders.
+
+    The word must not contain `UNKNOWN`.
+    """
     pieces = _VARIABLE_OR_FILE.split(word)
     return "".join(
         shlex.quote(piece) if number % 2 == 0 else _quote_expansion(piece)
@@ -174,6 +186,6 @@ def quote_for_shell(word: str) -> str:
 
 
 def _quote_expansion(piece: str) -> str:
-    if file := _FILE.fullmatch(piece):
+    if file := _FILE_PLACEHOLDER.fullmatch(piece):
         return f'"$(cat {shlex.quote(file[1])})"'
     return '"' + re.sub(r'["`\\]', "", piece) + '"'

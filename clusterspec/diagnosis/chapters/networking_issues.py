@@ -1,4 +1,9 @@
-"""Known causes of unreachable pods and Services, and of cluster DNS failures."""
+"""Known causes of unreachable pods and Services, and of cluster DNS failures.
+
+Each `KnownIssue` detects one cause in the evidence of a failed scenario: the values that its steps observed
+(`evidence.facts`), and the snapshots taken after the failure. A snapshot's `plan` holds the expected values from the
+inventory. Its `hops` are the next hops of the routes from each node to the pods of the other nodes.
+"""
 
 from __future__ import annotations
 
@@ -36,7 +41,7 @@ def _find_nodes_without_route(snapshot: Observations) -> list[str]:
 
 
 def _are_pods_unreachable_from_api(snapshot: Observations) -> bool:
-    """No control-plane node has a route to the pods of some worker."""
+    """Return whether no control-plane node has a route to the pods of some worker."""
     plan = value_or(snapshot.plan, None)
     if plan is None:
         return False
@@ -51,18 +56,20 @@ def _are_pods_unreachable_from_api(snapshot: Observations) -> bool:
 
 def _list_node_services(evidence: Evidence) -> list[NodeService]:
     """Return the services of the powered-on nodes, from the snapshot and from the scenario's observations."""
-    machines = evidence.snapshot(nodes.Observations)
-    if machines is None:
+    node_snapshot = evidence.snapshot(nodes.Observations)
+    if node_snapshot is None:
         return [*evidence.facts(NodeService)]
     services_by_node = (
-        services for name, services in value_or(machines.programs, {}).items() if name not in machines.off
+        services
+        for name, services in value_or(node_snapshot.programs, {}).items()
+        if name not in node_snapshot.off
     )
-    observed = () if machines.off else evidence.facts(NodeService)
+    observed = () if node_snapshot.off else evidence.facts(NodeService)
     return [*observed, *(service for services in services_by_node for service in services)]
 
 
 def _is_kube_proxy_down(evidence: Evidence) -> bool:
-    """kube-proxy is down on some node."""
+    """Return whether kube-proxy is down on some node."""
     return any(
         service.name == PROXY and service.state is not ServiceState.RUNNING
         for service in _list_node_services(evidence)
@@ -70,12 +77,12 @@ def _is_kube_proxy_down(evidence: Evidence) -> bool:
 
 
 def _is_dns_down(snapshot: Observations) -> bool:
-    """The Deployment of cluster DNS has no ready pod."""
+    """Return whether the Deployment of cluster DNS has no ready pod."""
     return any(workload.name in DNS and workload.ready == 0 for workload in value_or(snapshot.workloads, ()))
 
 
 def _are_speakers_down(snapshot: Observations) -> bool:
-    """No speaker of MetalLB is ready."""
+    """Return whether the MetalLB speaker workload has no ready pod."""
     return any(
         workload.name in SPEAKERS and workload.ready == 0 for workload in value_or(snapshot.workloads, ())
     )

@@ -1,4 +1,10 @@
-"""Known causes of websites that are unreachable from the internet, and of unintended public exposure."""
+"""Known causes of websites that are unreachable from the internet, and of unintended public exposure.
+
+Public traffic arrives at a VPS, whose proxy forwards it to the cluster through a tailnet (a Tailscale VPN).
+
+Each `KnownIssue` detects one cause in the evidence of a failed scenario: the values that its steps observed
+(`evidence.facts`), and the snapshots taken after the failure.
+"""
 
 from __future__ import annotations
 
@@ -37,11 +43,13 @@ _FIRST_ERROR_STATUS, _NOT_FOUND = 400, 404
 
 def _is_tls_terminated_at_vps(evidence: Evidence) -> bool:
     """Return whether the VPS presents its default certificate for a website that works at the ingress VIP."""
-    path, snapshot = evidence.snapshot(Observations), evidence.snapshot(certificates.Observations)
-    if path is None or snapshot is None:
+    path_snapshot, snapshot = evidence.snapshot(Observations), evidence.snapshot(certificates.Observations)
+    if path_snapshot is None or snapshot is None:
         return False
-    unknown = value_or(path.unknown_sni, {})
-    if not isinstance(default_handshake := unknown.get(VPS), Handshake) or is_forwarded_to_ingress(unknown):
+    unknown_sni_handshakes = value_or(path_snapshot.unknown_sni, {})
+    if not isinstance(
+        default_handshake := unknown_sni_handshakes.get(VPS), Handshake
+    ) or is_forwarded_to_ingress(unknown_sni_handshakes):
         return False
     vps_handshakes = (site.at_vps for site in value_or(snapshot.websites, {}).values() if site.authorities)
     return any(
@@ -51,12 +59,12 @@ def _is_tls_terminated_at_vps(evidence: Evidence) -> bool:
 
 
 def _is_http_forwarded(snapshot: Observations) -> bool:
-    """The VPS does not answer plain HTTP itself."""
+    """Return whether the VPS responds to plain HTTP with a status other than its own 404."""
     return isinstance(snapshot.plain_http, Response) and snapshot.plain_http.status != _NOT_FOUND
 
 
 def _is_vip_exposed(snapshot: Observations) -> bool:
-    """A VIP accepts connections from the public internet."""
+    """Return whether a VIP accepts connections from the public internet."""
     return any(isinstance(connection, Connected) for connection in value_or(snapshot.exposed, {}).values())
 
 
@@ -69,15 +77,20 @@ def _lacks_tailnet_route(snapshot: Observations) -> bool:
 
 def _is_tls_broken_at_vps(evidence: Evidence) -> bool:
     """Return whether the VPS accepts connections, but TLS fails there for all websites that work at the VIP."""
-    path, snapshot = evidence.snapshot(Observations), evidence.snapshot(certificates.Observations)
-    if path is None or snapshot is None or is_port_closed(path, PROXY) or _lacks_tailnet_route(path):
+    path_snapshot, snapshot = evidence.snapshot(Observations), evidence.snapshot(certificates.Observations)
+    if (
+        path_snapshot is None
+        or snapshot is None
+        or is_port_closed(path_snapshot, PROXY)
+        or _lacks_tailnet_route(path_snapshot)
+    ):
         return False
     trusted = [site for site in value_or(snapshot.websites, {}).values() if site.authorities]
     return bool(trusted) and all(isinstance(site.at_vps, Reset | TlsFailed | Truncated) for site in trusted)
 
 
 def _is_certificate_expiring(evidence: Evidence) -> bool:
-    """A certificate that the VPS presented for its own websites expires soon."""
+    """Return whether a certificate that the VPS presented for its own websites expires soon."""
     snapshot = evidence.snapshot(certificates.Observations)
     times = [site.at for site in value_or(snapshot.websites, {}).values()] if snapshot else []
     return any(

@@ -1,4 +1,8 @@
-"""Reads production data through a running container, because a restore test never mounts the production PVC."""
+"""Reads production data through a running container, because a restore test never mounts the production PVC.
+
+"The copy" is the data restored from a backup, and "the original" is the production data. A `Drill` is one restore
+test, and a `Place` is a pod and container name.
+"""
 
 from __future__ import annotations
 
@@ -23,7 +27,14 @@ _NO_SHELL = "executable file not found"
 
 @dataclass(frozen=True, slots=True)
 class Mount:
-    """A PVC mount. path: the mount path. folder: the subPath, starting with "/". hidden: nested mount points."""
+    """A PVC's mount in a container.
+
+    Attributes:
+        path: The mount path in the container.
+        folder: The mounted directory of the PVC (the subPath), starting with "/".
+        hidden: Other mount points below `path`, which hide the PVC's files there.
+
+    """
 
     path: str
     folder: str = "/"
@@ -32,7 +43,7 @@ class Mount:
 
 @dataclass(frozen=True, slots=True)
 class Original:
-    """A container with the production data. start: the backup's start time on this container's clock."""
+    """A container with the production data. `start` is the backup's start time on this container's clock."""
 
     namespace: str
     pod: str
@@ -45,9 +56,10 @@ class Original:
 
 
 def read(drill: Drill, compare: Callable[[Original], T], container: str = "") -> T:
-    """Compare the latest copy with its original, retrying once in case the pod was replaced.
+    """Find the production container for the last restored backup, and call `compare` with it.
 
-    container: the name of the preferred container.
+    The call is retried once, in case the pod was replaced. If several containers mount the data, the one named
+    `container` is preferred.
 
     Raises:
         CannotDrill: no running container with a shell has the data.
@@ -79,7 +91,7 @@ def _find_original(site: Site, copy: Copy, preferred: str) -> Original:
 
     # During a rollout, a workload may briefly have no pod.
     candidates = list_candidates()
-    if not any(ready for *_, ready in candidates) and (candidates or _should_run(copy)):
+    if not any(ready for *_, ready in candidates) and (candidates or _has_desired_replicas(copy)):
         candidates = site.wait(
             list_candidates, lambda now: any(ready for *_, ready in now), "the original is ready", "pod_ready"
         )
@@ -93,15 +105,17 @@ def _find_original(site: Site, copy: Copy, preferred: str) -> Original:
     )
     for place, mounts, ready in candidates:
         shell, now = site.for_namespace(namespace).shell(place), int(time.time())
-        if ready and (clock := _read_clock(shell)):
-            return Original(namespace, place.pod, mounts, start.earlier(now - clock), shell)
+        if ready and (container_time := _read_clock(shell)):
+            return Original(namespace, place.pod, mounts, start.earlier(now - container_time), shell)
     reason = "no container that mounts it has a shell and `date`" if candidates else "no pod mounts it"
     raise CannotDrill(f"{data.ref} cannot be compared with its copy: {reason}")
 
 
-def _should_run(copy: Copy) -> bool:
-    users = (part(copy.origin.snapshot.get(user), "spec") for user in copy.origin.applications)
-    return any(spec.get("replicas", 1) for spec in users)
+def _has_desired_replicas(copy: Copy) -> bool:
+    workload_specs = (
+        part(copy.origin.snapshot.get(workload), "spec") for workload in copy.origin.applications
+    )
+    return any(spec.get("replicas", 1) for spec in workload_specs)
 
 
 def _read_clock(shell: Shell) -> int:
@@ -115,7 +129,10 @@ def _read_clock(shell: Shell) -> int:
 
 
 def _is_application_pod(pod: JsonObject) -> bool:
-    """Whether a pod is a live application pod. A backup Job's pod may mount a copy over the real file."""
+    """Return whether a pod is a live application pod.
+
+    Job pods do not count, because a backup Job may mount a temporary copy of a file over the real file.
+    """
     return (
         "deletionTimestamp" not in pod["metadata"]
         and part(pod, "status").get("phase") not in {"Succeeded", "Failed"}

@@ -1,4 +1,7 @@
-"""The scope and result of a comparison. Results contain counts and names, never the data itself."""
+"""The scope and result of comparing restored data (the copy) with production data (the original).
+
+Results contain counts and names, never the data itself. A `Drill` is the restore test that runs the comparison.
+"""
 
 from __future__ import annotations
 
@@ -19,8 +22,11 @@ from clusterspec.text import clean, pluralize
 class Scope:
     """The data that may be absent from the copy.
 
-    excepted: the scenario's exception patterns. is_strict: allow only those exceptions.
-    selection: the backup's configured exclusions.
+    Attributes:
+        excepted: Patterns for the files or tables that the scenario lists as exceptions.
+        is_strict: Whether only those exceptions may be absent, regardless of the backup's own exclusions.
+        selection: The exclusions that are configured in the backup.
+
     """
 
     excepted: tuple[str, ...] = ()
@@ -61,29 +67,35 @@ class Comparison:
         )
 
     def findings(self, drill: Drill) -> list[Finding]:
-        """Convert the result to findings about the backup. Raises CannotObserve if nothing could be verified."""
+        """Convert the result to findings about the backup. Raises CannotObserve if nothing could be verified.
+
+        Data loss marks the restore test as failed (`is_refuted`). If the copy was stopped because a disk was nearly
+        full, that finding is returned instead of the data loss.
+        """
         copy = drill.copy
-        plan, where = copy.origin.backup.plan, f"the copy of {copy.origin.data.ref}"
+        backup_ref, copy_description = copy.origin.backup.plan, f"the copy of {copy.origin.data.ref}"
         if self.losses:
             drill.is_refuted = True
-            if stopped := watch.find_stop_error(drill.site):
-                return [*stopped.findings]
+            if watchdog_error := watch.find_stop_error(drill.site):
+                return [*watchdog_error.findings]
         elif self.doubts and not self.same:
             raise CannotObserve(
-                f"the {self.noun} of {where}", "the restore test", clean("; ".join(self.doubts))
+                f"the {self.noun} of {copy_description}", "the restore test", clean("; ".join(self.doubts))
             )
         by_rule = defaultdict[Rule, list[str]](list)
         for rule, description in self.losses:
             by_rule[rule].append(description)
-        source = f"in {where} from {copy.name or 'its newest backup'}"
+        source = f"in {copy_description} from {copy.name or 'its newest backup'}"
         evidence = f"the backup began {self.start}"
         findings = [
-            Finding.of(rule, plan, clean(f"{source}, {'; '.join(description)}"), evidence)
+            Finding.of(rule, backup_ref, clean(f"{source}, {'; '.join(description)}"), evidence)
             for rule, description in by_rule.items()
         ]
         if self.doubts:
             findings.append(
-                Finding.of(rules.NOT_COMPARED, plan, clean(f"in {where}, {'; '.join(self.doubts)}"))
+                Finding.of(
+                    rules.NOT_COMPARED, backup_ref, clean(f"in {copy_description}, {'; '.join(self.doubts)}")
+                )
             )
         return findings
 

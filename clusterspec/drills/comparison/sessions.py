@@ -1,7 +1,8 @@
-"""Limits the load of a comparison's database session, and cancels the session when the run is interrupted.
+"""Runs SQL with resource limits, so that a restore test's queries cannot overload a production database.
 
-A process that `kubectl exec` starts outlives its client, so the server enforces all limits. They work without
-superuser privileges, except for PostgreSQL's `temp_file_limit`. A stricter setting of the server is kept.
+The session is cancelled if the test run is interrupted. A process that `kubectl exec` starts outlives its client, so
+the database server itself enforces all limits. The limits need no superuser privileges, except for PostgreSQL's
+`temp_file_limit`. If the server already has a stricter limit, that limit is kept.
 """
 
 from __future__ import annotations
@@ -19,7 +20,7 @@ from clusterspec.probes.vantage import Completed
 
 STATEMENT_SECONDS = 30
 BATCH_SECONDS = 10
-"""A session starts no further table after this time, so the queries of a killed run stop by themselves."""
+"""After this time, a session does not start reading another table, so a killed run's queries stop by themselves."""
 _TEMP_BYTES = 64 * 2**20
 _CANCEL_SECONDS = 20
 
@@ -27,9 +28,9 @@ BATCH_HAS_TIME: Mapping[Engine, str] = {
     "mariadb": "unix_timestamp() < @clusterspec_deadline",
     "postgresql": "extract(epoch from now()) < current_setting('clusterspec.deadline')::float8",
 }
-"""An SQL condition that the server evaluates once per statement."""
+"""An SQL condition that is true until `BATCH_SECONDS` have passed. The server evaluates it once per statement."""
 # Only MariaDB executes /*M! */, and only MySQL executes /*!50708 */.
-_LIMITS: Mapping[Engine, str] = {
+_SET_LIMITS_SQL: Mapping[Engine, str] = {
     "mariadb": """
 set @clusterspec_deadline = unix_timestamp() + {batch_seconds}
   /*M!100102 , max_statement_time = least(if(@@max_statement_time > 0, @@max_statement_time, {seconds}), {seconds}) */
@@ -52,11 +53,11 @@ do $$ begin
   end;
 end $$;""",
 }
-_TAG: Mapping[Engine, str] = {
+_TAG_SESSION_SQL: Mapping[Engine, str] = {
     "mariadb": "do get_lock('{}', 0);",
     "postgresql": "set application_name = '{}';",
 }
-_CANCEL: Mapping[Engine, str] = {
+_CANCEL_SESSION_SQL: Mapping[Engine, str] = {
     "mariadb": "set @session_id = is_used_lock('{}'); kill @session_id",
     "postgresql": "select pg_terminate_backend(pid) from pg_stat_activity where application_name = '{}'",
 }
@@ -67,14 +68,14 @@ def run_limited(
 ) -> Completed:
     """Run statements in a new session with limits. Raises CannotObserve.
 
-    settings: SQL that prepares the session. may_fail: continue after a statement fails.
+    `settings` is SQL that prepares the session. With `may_fail`, the session continues after a statement fails.
     """
     tag = f"clusterspec-{secrets.token_hex(8)}"
-    limits = _LIMITS[engine].format(
+    limits = _SET_LIMITS_SQL[engine].format(
         seconds=STATEMENT_SECONDS, batch_seconds=BATCH_SECONDS, temp_bytes=_TEMP_BYTES
     )
     # Some Galera versions reject GET_LOCK, which must not fail the catalog queries.
-    tagging = _TAG[engine].format(tag) if may_fail or engine == "postgresql" else ""
+    tagging = _TAG_SESSION_SQL[engine].format(tag) if may_fail or engine == "postgresql" else ""
     query = databases.query_each if may_fail else databases.query
     succeeded = False
     try:
@@ -93,4 +94,4 @@ def run_limited(
 
 def _cancel_session(shell: Shell, engine: Engine, database: str, tag: str) -> None:
     with contextlib.suppress(CannotObserve):
-        databases.query(shell, engine, database, _CANCEL[engine].format(tag))
+        databases.query(shell, engine, database, _CANCEL_SESSION_SQL[engine].format(tag))
