@@ -1,4 +1,10 @@
-"""Creates objects and runs commands in a restore test's namespace."""
+"""Creates objects and runs commands in a restore test's namespace.
+
+A restore test restores a backup into a temporary namespace to verify that the backup is usable. The `Site`
+class is the test's access to the cluster. A `Place` identifies a container by pod name and container name.
+`Found` reports a failed test, `CannotDrill` means that the backup cannot be tested, and `CannotObserve` means
+that the result is unknown.
+"""
 
 from __future__ import annotations
 
@@ -36,7 +42,7 @@ _TOKEN = "kubernetes.io/service-account-token"  # noqa: S105 - a type of Secrets
 
 
 class Scratch(Protocol):
-    """A scenario's own namespace (`resources.namespaces`)."""
+    """The temporary namespace of one scenario, implemented in `resources.namespaces`."""
 
     namespace: str
 
@@ -44,7 +50,7 @@ class Scratch(Protocol):
         """Create an object in the namespace."""
 
     def create_in(self, namespace: str, document: dict[str, Any]) -> None:
-        """Create an object in another namespace, to be deleted with this one."""
+        """Create an object in another namespace. The object is deleted with the temporary namespace."""
 
     def delete(self, kind: str, name: str) -> None:
         """Delete an object that was created."""
@@ -54,7 +60,7 @@ class Scratch(Protocol):
 
 
 class Shell(Protocol):
-    """Runs a script by `sh`, with arguments, in one container."""
+    """Runs a script with `sh` in one container."""
 
     def __call__(self, script: str, *arguments: str, stdin: str = "") -> Completed:
         """Run the script and return its status and output. Raises CannotObserve."""
@@ -62,11 +68,12 @@ class Shell(Protocol):
 
 
 class Site:
-    """Reads the whole cluster, and changes one namespace.
+    """Cluster access for one restore test: reads any object, and creates objects in one namespace.
 
     Attributes:
-        nodes: the node of each workload's restored PVCs, because volumes may be node-local.
-        watches: the disk watchdog containers that may have stopped a copy (`watch.py`).
+        scratch: The test's temporary namespace, which deletes the created objects afterwards.
+        nodes: For each workload, the node that holds its restored PVCs. Volumes may be node-local.
+        watches: The disk watchdog containers, which stop a restore before it fills a disk (see `watch.py`).
 
     """
 
@@ -80,10 +87,10 @@ class Site:
     ) -> None:
         self.api, self.inventory, self.namespace = api, inventory, scratch.namespace
         self.scratch, self._in_pod, self._progress = scratch, in_pod, progress
-        self._numbers = itertools.count(1)
+        self._name_counter = itertools.count(1)
         self.nodes: dict[Ref, str] = {}
         self.watches: list[Watched] = []
-        self._hidden = set[str]()
+        self._redacted_values = set[str]()
         self._owners: list[JsonObject] = []
 
     def for_namespace(self, namespace: str) -> Site:
@@ -101,7 +108,7 @@ class Site:
 
     def new_name(self, role: str) -> str:
         """Return a name that is unique across namespaces."""
-        return f"{role}-{self.scratch.namespace.removeprefix('clusterspec-')}-{next(self._numbers)}"
+        return f"{role}-{self.scratch.namespace.removeprefix('clusterspec-')}-{next(self._name_counter)}"
 
     def create(self, document: JsonObject) -> None:
         """Create an object that is excluded from backups. Raises CannotObserve."""
@@ -122,7 +129,7 @@ class Site:
         return self.api.get(str(ref), f"{base}{namespace_path}/{plural}/{ref.name}", optional=True)
 
     def live(self, ref: Ref, snapshot: Snapshot) -> JsonObject:
-        """As `get`, for an object of a snapshot. Raises CannotObserve if it is gone."""
+        """Fetch the current manifest of an object in a snapshot. Raises CannotObserve if it was deleted."""
         if manifest := self.get(ref, snapshot.get(ref).get("apiVersion", "v1")):
             return manifest
         raise CannotObserve(str(ref), self.api.vantage.name, "it has just been deleted")
@@ -160,7 +167,7 @@ class Site:
         return object_name
 
     def variables(self, values: Mapping[str, str]) -> list[JsonObject]:
-        """Put confidential values into a Secret; return them as the variables of a container."""
+        """Store confidential values in a new Secret, and return container `env` entries that reference them."""
         if not values:
             return []
         object_name = self.new_name("secret")
@@ -174,11 +181,12 @@ class Site:
         ]
 
     def hide(self, name: str, value: str, key: str) -> None:
-        """Redact a value from command output.
+        """Redact a value from the output of commands in this restore test.
 
-        Only secret-looking keys are redacted everywhere: a username would garble the report.
+        If `key` looks like the name of a secret, the value is also registered under `name` for redaction in all
+        reports. Other values are not, because redacting a username everywhere would garble the report.
         """
-        self._hidden.add(value.strip())
+        self._redacted_values.add(value.strip())
         if _CONFIDENTIAL_KEY.search(key) and value.strip():
             sent.announce(name, value.strip())
 
@@ -191,7 +199,7 @@ class Site:
 
     def without_secrets(self, output: str) -> str:
         """Redact the values of copied Secrets from command output."""
-        for value in sorted(self._hidden, key=len, reverse=True):
+        for value in sorted(self._redacted_values, key=len, reverse=True):
             output = output.replace(value, "[redacted]") if len(value) >= _SHORTEST_HIDDEN else output
         return output
 
@@ -225,7 +233,11 @@ class Site:
         timeouts: str | Timeouts = "restored",
         abort_if: Callable[[T], str | None] = never,
     ) -> T:
-        """Return the observation that meets the condition, or else the last one. Raises CannotObserve."""
+        """Poll `observe` until its result satisfies `until`, and return the last result even on timeout.
+
+        `expected` describes the condition in progress messages. `timeouts` may be the name of a timeout in the
+        inventory. Polling stops early when `abort_if` returns a reason. Raises CannotObserve.
+        """
         if isinstance(timeouts, str):
             timeouts = Timeouts(self.inventory.timeouts[timeouts].within)
         last: list[T] = []
@@ -295,7 +307,7 @@ def is_running(container: str) -> Callable[[JsonObject], bool]:
 
 
 def broken_container(pod: JsonObject) -> JsonObject:
-    """Return the status of the first container that has ended too early, or cannot start; empty if there is none."""
+    """Return the status of the first container that exited unexpectedly or cannot start; empty if none."""
     for status in list_container_statuses(pod):
         terminated = part(status, "state", "terminated")
         is_main = status in parts(pod, "status", "containerStatuses")

@@ -1,4 +1,8 @@
-"""Measures the source data for backups that do not record their size."""
+"""Estimates the disk space that a restore test needs when the backup does not record its size.
+
+The estimate comes from the source PVC, which is the live volume that was backed up. An `Origin` describes that
+PVC and its backup, a `Site` gives access to the cluster, and a `Place` identifies a container in a pod.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""Rotates restore tests across nightly runs: all failing tests run, plus the least recently run others."""
+"""Spreads the restore tests over several nightly runs.
+
+Each nightly run executes all restore tests that failed last time, plus a fixed number of the tests that have
+waited longest. The skipped tests are stored in a file, so that all parallel test workers use the same
+selection.
+"""
 
 from __future__ import annotations
 
@@ -17,10 +22,16 @@ _FAILING_VERDICTS = (Verdict.FAIL.value, Verdict.UNKNOWN.value)
 
 
 def select_tests(drills: Collection[str], known: Iterable[Drilled], number: int) -> list[str]:
-    """Return the scenario IDs for one nightly run.
+    """Return the scenario IDs of the restore tests for one nightly run.
 
-    Failing tests always run; otherwise the next run would pass without a fix. An unsupported test counts as having
-    run, so it does not block the rotation.
+    Failing tests always run; otherwise the next run would pass without a fix. An unsupported test counts as
+    having run, so it does not block the rotation.
+
+    Args:
+        drills: The scenario IDs of all restore tests.
+        known: The latest result of each test that has run before. The `tried` field is the time of that run.
+        number: How many tests to select in addition to the failing tests.
+
     """
     last = {drilled.scenario: drilled for drilled in known}
     failing_ids = sorted(name for name in drills if name in last and last[name].verdict in _FAILING_VERDICTS)
@@ -35,11 +46,15 @@ def _get_state_path(out: Path, inventory: str) -> Path:
 
 
 def read_skipped_tests(out: Path, inventory: str, night: str) -> list[str] | None:
-    """Return the restore tests that a nightly run skips; None until `choose_skipped_tests` has been called."""
+    """Return the restore tests that a nightly run skips, or None if they have not been chosen yet.
+
+    The arguments are the same as for `choose_skipped_tests`.
+    """
     try:
         document = FORMAT.read(_get_state_path(out, inventory), dict)
     except Unreadable:  # the file only matters for one nightly run
         return None
+    # In the file, "night" is the ID of the nightly run, and "resting" lists the skipped tests.
     return document.get("resting") if document.get("night") == night else None
 
 
@@ -48,7 +63,16 @@ def choose_skipped_tests(
 ) -> list[str]:
     """Choose the restore tests that a nightly run skips. The first worker decides for all workers.
 
-    out: the directory of saved runs. inventory: the inventory's file name. Raises OSError.
+    Args:
+        out: The directory of saved runs.
+        inventory: The file name of the inventory.
+        night: The ID of the nightly run.
+        drills: The scenario IDs of all restore tests.
+        number: How many tests to run in addition to the failing tests.
+
+    Raises:
+        OSError: The selection cannot be stored.
+
     """
     file = _get_state_path(out, inventory)
     with locks.exclusive(file.with_suffix(".lock")):

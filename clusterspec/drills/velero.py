@@ -5,6 +5,11 @@ namespace's other PVCs. A PodVolumeRestore only makes the node agent write one K
 
 Sources: vmware-tanzu/velero v1.18.3, pkg/controller/{restore,pod_volume_restore}_controller.go,
 pkg/podvolume/restorer.go and pkg/repository/ensurer.go.
+
+A restore test restores a backup into a temporary namespace to verify that the backup is usable. A `Site` gives
+access to that namespace, an `Origin` describes the source PVC and its backup, and a `Copy` describes the
+restored data. A "run" is one Velero Backup, and the "plan" is the object that configures the runs, usually a
+Schedule.
 """
 
 from __future__ import annotations
@@ -25,7 +30,7 @@ from clusterspec.probes.outcomes import CannotObserve
 _VERSION, _KIND = "velero.io/v1", "PodVolumeRestore"
 _UPLOADS = (("velero.io/v1", "podvolumebackups"), ("velero.io/v2alpha1", "datauploads"))
 _WAIT_CONTAINER = "restore-wait"
-"""The node agent restores only into a pod whose init container of this name runs."""
+"""The name of the init container that must be running before Velero's node agent restores into a pod."""
 _NO_HOST_PATH = {"volumeType": "local"}
 """This PVC annotation makes local-path create a volume that the node agent can access."""
 _FINAL_PHASES = frozenset({"Completed", "Failed", "Canceled"})
@@ -86,7 +91,7 @@ def restore(site: Site, origin: Origin) -> Copy:
 
 
 def _newest_run(origin: Origin) -> tuple[Ref, str]:
-    """Return the run that a user would restore, and when it began."""
+    """Return the newest completed Velero Backup, which a user would restore, and its start time."""
     backup, claim = origin.backup, origin.data.ref
     starts = {run.object: run.started for run in backup.succeeded}
     starts |= {copied.run: copied.started for copied in backup.copied if copied.data == claim}
@@ -115,6 +120,8 @@ def _find_upload(site: Site, origin: Origin, run: Ref) -> JsonObject:
             f"{plan} keeps {claim} as a storage snapshot. Restoring it requires a Velero Restore, "
             "which writes to backup storage and outside the test namespace; a restore test needs snapshotMoveData"
         )
+    # There is one entry per record that this run backed up the PVC: why the record is uncertain, or "" if it is
+    # certain.
     doubts = [copied.doubt for copied in origin.backup.copied if (copied.data, copied.run) == (claim, run)]
     if upload is None and any(doubts):
         raise CannotDrill(max(doubts))
@@ -139,7 +146,10 @@ def _get_backup_name(upload: JsonObject) -> str:
 
 
 def _build_source_fields(site: Site, origin: Origin, run: Ref, upload: JsonObject) -> JsonObject:
-    """Return the fields of a PodVolumeRestore that name a snapshot. The data mover writes the same repositories."""
+    """Return the PodVolumeRestore fields that identify the Kopia snapshot of an upload.
+
+    These fields also work for a DataUpload, because Velero's data mover writes to the same repositories.
+    """
     spec, claim = upload["spec"], origin.data.ref
     uploader = spec.get("datamover", "").removeprefix("velero") or spec.get("uploaderType", "kopia")
     if uploader != "kopia":
@@ -173,6 +183,7 @@ def _build_source_fields(site: Site, origin: Origin, run: Ref, upload: JsonObjec
 
 
 def _require_reachable(site: Site, files: Files) -> None:
+    """Raise CannotDrill if the new PVC is bound to a hostPath volume, which Velero cannot write."""
     claim = site.get(Ref("PersistentVolumeClaim", site.namespace, files.claim)) or {}
     name = part(claim, "spec").get("volumeName")
     if name and "hostPath" in part(site.get(Ref("PersistentVolume", "", name)) or {}, "spec"):

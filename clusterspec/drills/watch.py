@@ -1,7 +1,11 @@
-"""The disk watchdog: a self-contained container that runs next to each restored copy.
+"""The disk watchdog: a self-contained container that keeps a restore test from filling a disk.
 
-The watchdog stops the pod when a disk nears its reserve. It also empties the restored volumes when the pod
-terminates, because some provisioners keep the files of deleted volumes.
+The watchdog runs in each pod that holds restored data, and stops the pod when the free space on a disk nears
+the reserve, which is the space that must stay free. It also empties the restored volumes when the pod
+terminates, because some provisioners keep the files of deleted volumes. The watchdog does neither until it is
+armed.
+
+A `Site` gives access to the restore test's namespace, and a `Place` identifies a container in a pod.
 """
 
 from __future__ import annotations
@@ -21,6 +25,9 @@ VOLUMES = "/clusterspec/watched"
 _STATE, _STATE_FOLDER = "clusterspec-watch", "/clusterspec/watch"
 _NO_SPACE_MESSAGE = re.compile(r"^no room on (\S+): (\d+) KiB free, (\d+) KiB reserved$", re.MULTILINE)
 _STATES = ("state", "lastState")
+# In the script, `alone` kills the container's other processes and makes the volumes writable, `content` lists
+# the restored files, `end` deletes them on SIGTERM, and `stop` gets the pod evicted. `measure` reads a disk's
+# total size (`whole`) and free space (`free`). `floor` is the disk's reserve. All sizes are in KiB.
 SCRIPT = f"""
 armed=$1 state=$2 volumes=$3; shift 3
 [ -z "$armed" ] || : >"$state/armed"
@@ -81,8 +88,13 @@ done
 def add(spec: JsonObject, container: JsonObject, dedicated: Collection[str] = (), *, armed: bool) -> None:
     """Configure a container as the watchdog for a pod's PVCs, its disk-backed emptyDirs and the node's disk.
 
-    dedicated: the PVCs that have their own file system.
-    armed: the PVCs are known to hold only test data. Otherwise the watchdog changes nothing until `arm` is called.
+    Args:
+        spec: The pod spec, which is modified in place.
+        container: The container that runs the watchdog script, which is modified in place.
+        dedicated: The names of the PVCs that have their own file system, and so need no reserve.
+        armed: Whether the PVCs are known to hold only test data. If false, the watchdog changes nothing until
+            `arm` is called.
+
     """
     disks, mounts = ["/", _STATE_FOLDER], [{"name": _STATE, "mountPath": _STATE_FOLDER}]
     for volume in spec["volumes"]:
@@ -99,7 +111,10 @@ def add(spec: JsonObject, container: JsonObject, dedicated: Collection[str] = ()
 
 
 def arm(site: Site, watched: Watched, dedicated: Sequence[str] = ()) -> None:
-    """Activate a watchdog before the first write. dedicated: directories that need no reserve. Raises CannotObserve."""
+    """Activate the watchdog `watched` before any data is restored. Raises CannotObserve.
+
+    `dedicated` lists the mount paths of volumes that have their own file system, and so need no reserve.
+    """
     script = 'cd "$1" && shift && for disk; do : >"dedicated${disk##*/}"; done && : >armed'
     process = site.shell(watched.place)(script, _STATE_FOLDER, *dedicated)
     if process.returncode:
@@ -108,7 +123,7 @@ def arm(site: Site, watched: Watched, dedicated: Sequence[str] = ()) -> None:
 
 
 def hand_over(site: Site, place: Place) -> None:
-    """Delete a pod but keep its files for another pod with its own watchdog."""
+    """Disarm a pod's watchdog and delete the pod, so that the files remain for the next pod and its watchdog."""
     site.shell(place)('rm "$1/armed"', _STATE_FOLDER)
     site.remove_pod(place.pod)
 

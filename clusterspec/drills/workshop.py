@@ -1,4 +1,9 @@
-"""Starts the pods that read backup storage: idle copies of the backup's container, with copied credentials."""
+"""Starts the pods in which a restore test reads backup storage.
+
+A restore test restores a backup into a temporary namespace to verify that the backup is usable. Each pod uses
+the image and a copy of the credentials of the container that made the backup. The pod stays idle, and the test
+executes commands in it.
+"""
 
 from __future__ import annotations
 
@@ -30,7 +35,16 @@ class RestorePods:
     def __init__(
         self, site: Site, origin: Origin, access: Access, placement: JsonObject | None = None
     ) -> None:
-        """placement: the nodes on which the copy may run; by default those of its application."""
+        """Store the settings without starting a pod.
+
+        Args:
+            site: The access to the cluster and to the namespace in which the pods run.
+            origin: The source PVC or database, and its backup.
+            access: The pod configuration that the backup tool uses to reach its storage.
+            placement: The scheduling constraints of the pods. By default, the pods use the constraints of the
+                application that owns the data.
+
+        """
         self._site, self._origin, self._access, self._placement = site, origin, access, placement
         self._user_of_image: int | None = None
 
@@ -42,6 +56,7 @@ class RestorePods:
 
     @cached_property
     def _spec(self) -> JsonObject:
+        """The base spec of the restore pods, derived from the backup tool's pod spec."""
         access, site = self._access, self._site
         site.hide_variables(access.call.variables if access.call else {})
         volumes, required_placement = accesses.adapt_volumes(site, self._origin, access)
@@ -70,7 +85,7 @@ class RestorePods:
             "volumes": volumes,
             "imagePullSecrets": pods.pull_secrets(site, access.namespace, access.spec),
             "hostAliases": parts(access.spec, "hostAliases"),
-            # The store may be a Service that the backup calls by its short name.
+            # The backup storage may be a Service that the backup tool addresses by its short name.
             "dnsConfig": {"searches": [f"{access.namespace}.svc.cluster.local"]},
         }
         spec = pods.copy_referenced_config(site, access.namespace, spec)
@@ -84,12 +99,17 @@ class RestorePods:
 
     @property
     def _context(self) -> JsonObject:
+        """The effective securityContext of the backup tool's container."""
         access = self._access
         return {**part(access.spec, "securityContext"), **part(access.container, "securityContext")}
 
     @property
     def _is_root(self) -> bool:
-        """Whether to restore as root. A non-root user is kept because NFS or SSH storage may accept only that user."""
+        """Whether to restore as root.
+
+        If the backup runs as a non-root user, so does the restore, because NFS or SSH storage may accept only
+        that user.
+        """
         return not self._context.get("runAsUser", self._context.get("runAsNonRoot"))
 
     def _get_restore_uid(self) -> int:
@@ -107,6 +127,11 @@ class RestorePods:
     def _start_pod(
         self, claim: str = "", folder: str = "", sub_path: str = "", *, is_copy: bool = False
     ) -> Place:
+        """Start a restore pod, and return the names of the pod and of its running container.
+
+        If a PVC is given, its `sub_path` is mounted at `folder`. `is_copy` means that the PVC is a temporary
+        one for restored data, so the container also runs the disk watchdog (see `watch.py`).
+        """
         site, spec = self._site, self._spec
         container = {**spec["containers"][0]}
         spec = {**spec, "containers": [container], "volumes": [*spec["volumes"]]}
@@ -118,7 +143,7 @@ class RestorePods:
                 spec["volumes"].append({"name": "clusterspec-tree", "emptyDir": {}})
             container["volumeMounts"] = [*container["volumeMounts"], *mounts]
             if user := self._get_restore_uid():
-                # A new volume belongs to root, and restic sets the mode of each folder on the way to it.
+                # A new volume belongs to root, but restic must be able to set the mode of each parent folder.
                 command = ["sh", "-c", f"chown -R {user} {RESTORED}; true"]
                 owner = {
                     "name": "owner",
@@ -139,7 +164,7 @@ class RestorePods:
         pods.create(site, name, "restorer", spec, annotations)
         runs = is_running(container["name"])
         obstacle = site.wait_for_pod(name, runs, "the restoring pod runs", "volume_mounted")
-        # From here on, deleting the namespace is enough, whoever does it.
+        # After this call, deleting the namespace also deletes the volumes, even if another process does it.
         site.scratch.discard_volumes()
         if not obstacle:
             return Place(name, container["name"])
@@ -184,13 +209,18 @@ class RestorePods:
         *,
         is_assumed: bool = False,
     ) -> tuple[Files, Shell]:
-        """Create a PVC with enough free space, and return it with a shell that mounts it at ``folder``.
+        """Create a PVC with enough free space, and return it with a shell in a pod that mounts the PVC.
 
-        is_assumed: `needed_bytes` is the source PVC's capacity rather than a measured size.
+        Args:
+            needed_bytes: The free space that the restored data needs.
+            folder: The mount path of the PVC.
+            sub_path: The subPath of the mount; "" for the whole PVC.
+            size_bytes: The size to request for the PVC; 0 to derive the size from `needed_bytes`.
+            is_assumed: Whether `needed_bytes` is the source PVC's capacity rather than a measured size.
 
         Raises:
-            Found: there is not enough free space.
-            CannotDrill: no empty volume is available.
+            Found: There is not enough free space, which fails the test.
+            CannotDrill: No empty volume is available, so the backup cannot be tested.
 
         """
         site, origin = self._site, self._origin
@@ -220,7 +250,11 @@ class RestorePods:
         ), shell
 
     def require_data(self, files: Files, what: str) -> None:
-        """Raise Found unless a restored file has content: a tool may report a restore of nothing as a success."""
+        """Fail the test (raise `Found`) unless at least one restored file is not empty.
+
+        A backup tool may report success although it restored nothing. `what` names the backup in the error
+        message.
+        """
         if not self._site.shell(files.reader)(_ANY_FILE.format("-size +0"), files.folder).stdout:
             message = f"{what} has no file with content"
             raise rules.failed(self._origin.backup.plan, rules.BACKUP_EMPTY, message)

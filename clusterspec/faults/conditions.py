@@ -1,7 +1,12 @@
 """Adverse network conditions that a scenario sets up, and that a healthy platform tolerates.
 
-They are injected and journaled like faults, so the next run reverts those of a killed run. They are not in the
-catalogue, because no scenario fails under them.
+Both conditions break path MTU discovery between the cluster's DNS server and the VPS (the public server outside
+the cluster) by dropping ICMP "fragmentation needed" messages.
+
+The conditions are `Fault` objects, so they are recorded on disk before injection, and the next run reverts them
+if this run is killed. They are not in the fault catalogue, because no scenario fails under them. `says` is the
+description, and `Together` applies several changes. `FullSegmentsInvited` makes a host advertise the Ethernet
+MSS.
 """
 
 from __future__ import annotations

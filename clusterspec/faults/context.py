@@ -1,4 +1,8 @@
-"""Build the diagnosis context for a target."""
+"""Build the `Context` through which diagnostic checks query the cluster under test (the target).
+
+A vantage is a host or pod from which commands and network requests are run. A lab is a disposable cluster on
+the local machine; the state of node services is available only for a lab.
+"""
 
 from __future__ import annotations
 
@@ -32,6 +36,7 @@ def build_context(target: Target) -> Context:
 
 
 def _make_node_vantage_lookup(target: Target) -> Callable[[str], Vantage]:
+    """Return a function that maps a node name to a vantage that runs commands through the node's probe pod."""
     once = Once()
 
     def get_vantage(node: str) -> Vantage:
@@ -55,6 +60,7 @@ def _list_node_services(lab: Lab) -> Mapping[str, tuple[NodeService, ...]]:
 
 
 def _to_node_service(state: supervisor.State) -> NodeService:
+    """Convert the process supervisor's state of a service. A service that should run but is down has failed."""
     inactive_state = ServiceState.FAILED if state.wanted else ServiceState.STOPPED
     return NodeService(
         state.name,
@@ -65,6 +71,7 @@ def _to_node_service(state: supervisor.State) -> NodeService:
 
 
 def _make_keycloak_reader(target: Target) -> Callable[[str], Any]:
+    """Return a function that sends a GET request for a path to the Keycloak admin API."""
     # Reuse one Keycloak client, because the client caches its access token.
     get_client = cache(partial(connect_keycloak, target))
     return lambda path: (

@@ -1,7 +1,10 @@
 """The definition of a fault: its effect, the scenarios that must fail, and how it is injected and reverted.
 
-A fault has one of the kinds in `faults.kinds`, and is a constant in `faults.catalogue`.
-`faults.injection` injects and reverts faults, and records each one before it is injected.
+A fault is a deliberate defect in the cluster under test (the target). Fault-injection tests use faults to
+verify that the scenarios fail when they should, and report the correct root cause.
+
+Each fault is a constant in `faults.catalogue`, and uses one of the injection mechanisms ("kinds") in
+`faults.kinds`. `faults.injection` injects and reverts faults, and records each one before it is injected.
 """
 
 from __future__ import annotations
@@ -32,7 +35,10 @@ _ANY_OBJECT = "platform/health"
 
 
 class Kind(Protocol):
-    """One way to break a target. All methods but ``before`` are idempotent."""
+    """A mechanism that breaks a target and restores it. All methods but `before` are idempotent.
+
+    The `memo` argument is the original state, as returned by `before`.
+    """
 
     @property
     def places(self) -> frozenset[str]:
@@ -80,21 +86,27 @@ class Kind(Protocol):
 class Fault:
     """A way to break the target, and the scenario results that are expected from it.
 
-    slug: the fault's name, such as "kubelet_paused".
-    kind: how the fault is injected and reverted.
-    says: a one-sentence description, without an initial capital or a full stop.
-    cause: the expected root cause: a finding reason, or the slug of a known issue (`diagnosis.chapters`).
-    must_fail: the scenarios that must fail, as patterns for `diagnosis.scenario.Name.matches`. No other conformance
-    scenario may fail.
-    may_fail: scenarios that may also fail, depending on chance or on the current leader. A scenario listed here by id
-    need not fail, even if ``must_fail`` lists its whole feature.
-    shows: the symptom to wait for before scenarios run; None if the effect is immediate.
-    alone: the effect is so broad that it would mask any other fault.
-    harmless: the fault only adds one unused object, so a nightly run may inject it into a live cluster.
-    object: the object that the report must name, with placeholders and `*` wildcards, such as "Deployment
-    {services.gitea.namespace}/*". Optional only if the cause is a known issue.
-    watched: monitoring may detect the fault like any outage, so the monitoring scenarios need not be listed.
-    variant: the lab variant that contains the affected object; "" for the default lab.
+    Attributes:
+        slug: The fault's unique name, such as "kubelet_paused".
+        kind: The mechanism that injects and reverts the fault.
+        says: A one-sentence description, without an initial capital or a full stop.
+        cause: The root cause that the report must give: the reason of a finding, or the ID of a known issue in
+            `diagnosis.chapters`.
+        must_fail: The scenarios that must fail, as patterns for `diagnosis.scenario.Name.matches`. Other
+            conformance scenarios must pass, with the exceptions in `must_pass`.
+        may_fail: Scenarios that may also fail, depending on chance or on which replica is the leader. A
+            scenario listed here by ID need not fail, even if `must_fail` lists its whole feature.
+        shows: The symptom to wait for before scenarios run; None if the effect is immediate.
+        alone: Whether the fault must be injected on its own, because its effect would mask any other fault.
+        harmless: Whether the fault only adds one unused object, so that a nightly run may inject it into a live
+            cluster.
+        object: The object that the report must name, with placeholders and `*` wildcards, such as "Deployment
+            {services.gitea.namespace}/*". Optional only if the cause is a known issue.
+        watched: Whether monitoring may detect the fault like any outage. If true, the monitoring scenarios may
+            fail without being listed.
+        variant: The configuration of the local test cluster (the lab) that contains the affected object; "" for
+            the default configuration.
+
     """
 
     slug: str
@@ -129,4 +141,5 @@ class Fault:
 
 
 def _is_id(pattern: str) -> bool:
+    """Return whether a pattern is a single scenario ID rather than a feature path or a wildcard."""
     return not {"/", "*"} & set(pattern.partition("[")[0])

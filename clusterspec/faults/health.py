@@ -1,4 +1,8 @@
-"""Check that a target is healthy, so that a failure can be attributed to the injected fault."""
+"""Check that a target is healthy, so that a failure can be attributed to the injected fault.
+
+The target is the cluster under test; a lab is a disposable cluster that clusterspec runs on the local machine.
+The inventory is the file that describes the expected cluster.
+"""
 
 from __future__ import annotations
 
@@ -63,4 +67,4 @@ def _check_node_services(target: Target) -> list[str]:
 
 
 HEALTHY: Gate[Target] = Gate(find_health_problems, "the target is healthy")
-"""The required state of a target before and after a fault."""
+"""The condition that tests wait for before injecting a fault and after reverting it."""

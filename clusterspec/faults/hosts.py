@@ -1,4 +1,8 @@
-"""Resolve host selectors such as "first worker", "every control-plane node" or "vps"."""
+"""Resolve host selectors such as "first worker", "every control-plane node" or "vps".
+
+Fault definitions use selectors instead of hostnames, so that they work with any cluster under test (the
+target).
+"""
 
 from __future__ import annotations
 
@@ -7,7 +11,10 @@ from clusterspec.provisioning.target import Target
 
 _ORDINALS = ("first", "second", "third")
 OUTSIDE = ("gateway", "vps", "internet", "parent", "workstation")
-"""The hosts of a lab outside the cluster."""
+"""The hosts of the local test environment that are not cluster nodes.
+
+"vps" is the public server in front of the cluster, and "parent" is the name server of the parent DNS zone.
+"""
 
 
 def select(target: Target, selector: str) -> tuple[str, ...]:

@@ -1,4 +1,12 @@
-"""Inject and revert faults. Each fault is journaled first, so that a later run can revert it after a crash."""
+"""Inject and revert faults. Each fault is journaled first, so that a later run can revert it after a crash.
+
+A fault is a deliberate defect in the cluster under test (the target), and its slug is its unique name. The
+journal is a directory with one file per active fault. `memo` is the original state that is needed to revert a
+fault, and `Fault.shows` is the symptom that proves that the fault took effect. A lab is a disposable cluster on
+the local machine.
+
+`method(kind, name, former_name)` looks up a method that a user's class may still define under its former name.
+"""
 
 from __future__ import annotations
 
@@ -47,8 +55,8 @@ class Injected:
 def get_journal_dir(target: Target) -> Path:
     """Return the target's journal directory, which is shared by all runs.
 
-    A lab's journal is stored in layer 00, because faults in that layer survive a rebuild. All other faults disappear
-    with the cluster.
+    A lab's journal is stored with the lab's persistent files, because a fault in those files survives a rebuild
+    of the cluster. All other faults disappear with the cluster.
     """
     lab = target_access.find_lab(target)
     if lab is not None:
@@ -63,7 +71,7 @@ def inject_fault(
 ) -> Generator[Injected]:
     """Inject a fault for the duration of the block. The caller checks the target's health before and after.
 
-    again: how long to retry an injection step while the target is unreachable.
+    `again` sets how long to retry an injection step while the target is unreachable.
 
     Raises:
         CannotInject: the fault cannot be injected here, or had no effect; the target is unchanged.
@@ -98,7 +106,7 @@ def inject_faults(
 
     Faults are injected concurrently, because injection is mostly waiting. Raises the same errors as ``inject_fault``,
     after reverting the other faults.
-    progress: returns the progress reporter for a fault slug.
+    `progress` returns the progress reporter for a fault slug.
     """
     retry_timeouts = _CONCURRENT_RETRY if len(faults) > 1 else _NO_RETRY
     injections = [

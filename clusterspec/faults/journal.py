@@ -1,7 +1,8 @@
 """The fault journal: one small file per injected fault, written before the injection.
 
-The injecting process holds a lock on the file. An unlocked file therefore belongs to a process that has exited, and
-faults of running processes are never touched.
+The journal lets a later test run revert the faults that a killed run left in the cluster. The injecting process
+holds a lock on the file. An unlocked file therefore belongs to a process that has exited, and faults of running
+processes are never touched.
 """
 
 from __future__ import annotations
@@ -27,10 +28,15 @@ _SLUG = re.compile(r"[a-z0-9_]+")
 
 @dataclass(frozen=True, slots=True)
 class Entry:
-    """The record of a fault that is injected or was about to be.
+    """The record of a fault that has been injected, or was about to be injected.
 
-    started: an ISO 8601 timestamp in UTC.
-    identity: the cluster's identity; "" if unknown.
+    Attributes:
+        file: The path of the entry.
+        fault: The name of the fault.
+        memo: The original state that is needed to revert the fault.
+        started: When the entry was written, as an ISO 8601 timestamp in UTC.
+        identity: The unique ID of the affected cluster; "" if unknown.
+
     """
 
     file: Path

@@ -1,4 +1,10 @@
-"""Migrate the fault names and saved state in journals written by earlier releases."""
+"""Migrate the fault names and saved state in journals written by earlier releases.
+
+A journal records each fault that a test injects, with the state needed to revert it (`memo`), so that a later
+run can clean up after a killed run. In the current format, "was" maps each changed object to its original
+state, "held" lists the objects whose reconciliation is suspended, and "parts" holds the states of a composite
+fault. A fault kind is the object that performs the revert.
+"""
 
 from __future__ import annotations
 
@@ -8,6 +14,7 @@ from clusterspec.faults.fault import Kind, SavedState
 from clusterspec.faults.kinds.kubernetes import ObjectAdded, ObjectChanged
 from clusterspec.faults.kinds.together import Together
 
+# Maps former fault names to current names.
 SLUGS: Mapping[str, str] = {"soa_of_nobody": "soa_mname_unknown"}
 
 
@@ -33,6 +40,7 @@ def migrate_saved_state(memo: SavedState) -> tuple[Kind, SavedState] | None:
         case {"path": str(path), "original": original}:
             restore = {key: value for key, value in original.items() if key != "status"}
             saved = {"restore": restore, "original": original}
+            # With `anew`, the object is deleted and recreated instead of patched.
             return ObjectChanged(path, {}, anew=True), {"was": {path: saved}, "held": []}
         case {"path": str(path)} if path.startswith(("/api/", "/apis/")) and "/secrets/" not in path:
             # Secrets are excluded: the legacy format cannot distinguish an added Secret from an overwritten one.

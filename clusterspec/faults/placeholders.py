@@ -1,4 +1,8 @@
-"""Expand placeholders such as "{cluster.domain}" with values from the inventory and the cluster."""
+"""Expand placeholders such as "{cluster.domain}" with values from the inventory and the cluster.
+
+Fault definitions use placeholders, so that they work with any cluster under test (the target). The inventory is
+the file that describes that cluster; `Strict` is its parsed form.
+"""
 
 from __future__ import annotations
 
@@ -40,7 +44,7 @@ def expand_text(target: Target, text: str, *, on: str = "", escaped: bool = Fals
     * "{git url}": the URL of the platform's GitRepository.
     * "{above etcd}": 120% of the etcd database size, in bytes.
 
-    escaped: escape the values for a regular expression.
+    If `escaped` is true, the values are escaped for use in a regular expression.
 
     Raises:
         LookupError: the inventory has no such key.
@@ -193,19 +197,21 @@ def _pick_unrouted_range(inventory: Strict) -> str:
     return f"{end + 9}-{end + 29}"
 
 
+# The placeholders that are computed from the inventory alone. A pool is a MetalLB address pool.
 _DERIVED: Mapping[str, Callable[[Strict], object]] = {
     "spare": lambda inventory: inventory.cluster.node_network[-2],  # an unused address of the node network
-    "prefix": lambda inventory: inventory.cluster.node_network.prefixlen,  # of the node network
+    "prefix": lambda inventory: inventory.cluster.node_network.prefixlen,  # the node network's prefix length
     "tailnet gateway": lambda _inventory: GATEWAY_TAILNET,
     "pool of services": lambda inventory: _find_pool(inventory).name,
     "pool of ingress": lambda inventory: _find_pool(inventory, inventory.vips.ingress).name,
     "pool of dns": lambda inventory: _find_pool(inventory, inventory.vips.dns).name,
     "half of the services": _halve_pool_range,  # the first half of the pool's addresses
     "mirrored registry": lambda inventory: _get_inventory_value(inventory, "registry").mirrored[0],
+    # an image that the registry cache has not stored yet
     "unseen image": lambda inventory: _get_inventory_value(inventory, "registry").unseen[-1],
-    # the address that kubeadm chooses
+    # the ClusterIP that kubeadm gives to the cluster DNS Service
     "cluster dns": lambda inventory: inventory.cluster.service_network[10],
-    # relative to the zone
+    # the test website's hostname, relative to the DNS zone
     "website": lambda inventory: _strip_zone(
         inventory, _get_inventory_value(inventory, "services.test-app.host")
     ),
@@ -213,6 +219,7 @@ _DERIVED: Mapping[str, Callable[[Strict], object]] = {
     "name server": lambda inventory: _strip_zone(
         inventory, _get_inventory_value(inventory, "dns").nameservers[-1]
     ),
+    # the end of a backup CronJob's API path: "NAMESPACE/cronjobs/NAME"
     "etcd snapshots": lambda inventory: "/cronjobs/".join(inventory.backups.job("etcd")),
     "vault snapshots": lambda inventory: "/cronjobs/".join(inventory.backups.job("vault")),
     # the namespaces of Prometheus and of the log store
@@ -224,6 +231,7 @@ _DERIVED: Mapping[str, Callable[[Strict], object]] = {
     "first worker": lambda inventory: inventory.workers[0].name,
     "beyond the route": _pick_unrouted_range,  # unused addresses outside the advertised route
 }
+# The placeholders that depend on the running cluster or on the selected host.
 _TARGET_LOOKUPS: Mapping[str, Callable[[Target, str], str]] = {
     "node": lambda _target, on: on,
     "address": hosts.get_node_address,

@@ -1,8 +1,11 @@
-"""Symptoms to wait for after injecting a fault. Each function returns a gate that detects one symptom.
+"""Symptoms that a fault-injection test waits for, to know that an injected fault has taken effect.
 
-Namespaces, names, hosts and paths may contain placeholders (`faults.placeholders`). The ``on`` arguments are host
-selectors
-(`faults.hosts`).
+Each public function returns a `Gate`: a condition on the cluster under test (the target) that is polled until
+it is true. A vantage is a host or pod from which commands and network requests are run. The VPS is the public
+server in front of the cluster.
+
+Namespaces, names, hosts and paths may contain placeholders such as "{cluster.domain}" (see
+`faults.placeholders`). The `on` arguments are host selectors such as "first worker" (see `faults.hosts`).
 """
 
 from __future__ import annotations
@@ -176,7 +179,7 @@ def detect_ready_pods(kind: str, namespace: str, name: str, number: int) -> Gate
         get_workload = kubernetes.deployment if kind == "Deployment" else kubernetes.daemonset
         workload_namespace, workload_name = expand_text(target, namespace), expand_text(target, name)
         workload = get_workload(api, workload_namespace, workload_name)
-        # Exclude workloads whose names begin with this one's.
+        # Exclude the pods of other workloads whose names have the same prefix.
         name_pattern = re.compile(rf"{re.escape(workload_name)}{_POD_NAME_SUFFIXES[kind]}")
         workload_pods = [
             pod for pod in _list_active_pods(target, namespace) if name_pattern.fullmatch(pod.name)
@@ -197,8 +200,10 @@ def detect_no_pods(service: str, kind: str = "Deployment") -> Gate[Target]:
 def detect_certificate_chain(service: str, by: str) -> Gate[Target]:
     """Detect that a website serves a certificate chain from the given CA at the ingress VIP.
 
-    service: the website's name in the inventory.
-    by: the ACME environment, "production" or "staging"; "" for any other CA.
+    Args:
+        service: The website's name in the inventory.
+        by: The ACME environment that issued the chain, "production" or "staging"; "" for any other CA.
+
     """
 
     def observe(target: Target) -> bool:
@@ -224,7 +229,7 @@ def detect_certificate_chain(service: str, by: str) -> Gate[Target]:
 
 
 def detect_powerdns_setting(key: str, value: str) -> Gate[Target]:
-    """Detect that PowerDNS runs with a setting value. key: one of `probes.nameservers.powerdns.SETTINGS`."""
+    """Detect that PowerDNS runs with a setting value. `key` is in `probes.nameservers.powerdns.SETTINGS`."""
     return _make_gate(
         f"PowerDNS has {key} = {value!r}",
         lambda target: dns.settings(context.build_context(target)).get(key) == value,
@@ -248,7 +253,10 @@ def detect_missing_proxy_exemption() -> Gate[Target]:
 
 
 def detect_dns_server_down(which: str) -> Gate[Target]:
-    """Detect that a DNS server does not answer SOA queries. which: a field of `chapters.dns.Snapshot`."""
+    """Detect that a DNS server does not answer SOA queries.
+
+    `which` selects the server by its field name in `diagnosis.chapters.dns.Snapshot`.
+    """
     return _make_gate(
         f"the {which} does not answer",
         lambda target: serials.soa(dns.soa(context.build_context(target), which)) is None,
@@ -306,8 +314,12 @@ def detect_provider_issuer(host: str) -> Gate[Target]:
 def detect_unsynced_secrets(name: str, *, ready: bool, version: str = "v2") -> Gate[Target]:
     """Detect that a ClusterSecretStore's ExternalSecrets have failed, which happens at their next refresh.
 
-    ready: the store's expected state. A Ready store is the cause only if all its ExternalSecrets have failed.
-    version: the KV secrets engine version that the store reads.
+    Args:
+        name: The name of the ClusterSecretStore.
+        ready: Whether the store is expected to be Ready. A Ready store counts as the cause only if all its
+            ExternalSecrets have failed.
+        version: The version of Vault's KV secrets engine that the store reads.
+
     """
 
     def observe(target: Target) -> bool:
@@ -397,7 +409,10 @@ def detect_rollout(path: str, words: str) -> Gate[Target]:
 
 
 def detect_flux_failure(kind: str, name: str, trouble: str) -> Gate[Target]:
-    """Detect that a Flux source or Kustomization is not Ready for a reason in `probes.gitops.flux_troubles`."""
+    """Detect that a Flux source or Kustomization is not Ready.
+
+    `trouble` is the expected type of failure, one of the constants in `probes.gitops.flux_troubles`.
+    """
     list_resources = flux.kustomizations if kind == "Kustomization" else flux.sources
 
     def observe(target: Target) -> bool:
@@ -425,7 +440,7 @@ def detect_helm_upgrade(name: str, status: str) -> Gate[Target]:
 
 
 def detect_ownership_conflict(key: str) -> Gate[Target]:
-    """Detect that several Kustomizations have applied one object. key: in the format of `flux.object_key`."""
+    """Detect that several Kustomizations have applied the object `key`, as returned by `flux.object_key`."""
 
     def observe(target: Target) -> bool:
         conflicts = ownership.find_shared_objects(flux.kustomizations(target_access.api(target)))

@@ -1,7 +1,8 @@
-"""Give faults access to the target's API and, for a local lab, to its machines.
+"""Give fault-injection code access to the Kubernetes API and the machines of the cluster under test.
 
-An attached lab is recognised by its cluster identity. Before any injection, `provisioning.consent` checks that the
-target may be broken.
+The target is the cluster under test; a lab is a disposable cluster that clusterspec runs on the local machine.
+A lab that another process started is recognised by its unique cluster ID (`Target.identity`). Before any
+injection, `provisioning.consent` checks that the user allows the target to be broken.
 """
 
 from __future__ import annotations
@@ -33,7 +34,7 @@ def find_lab(target: Target) -> Lab | None:
         if os.access(identity, os.R_OK) and identity.read_text() == target.identity:
             try:
                 plan = topology.from_inventory(target.inventory)
-            except (ValueError, LeftOut):  # the inventory describes only the cluster, as a draft does
+            except (ValueError, LeftOut):  # the inventory does not describe the lab's machines
                 return None
             return Lab(folder.name, target.inventory, plan, Artifacts.read(folder / RECORD))
     return None

@@ -1,4 +1,8 @@
-"""Attaches a finding (an object, a rule and advice) to a step's failed assertion or wait."""
+"""Attaches a finding (an object, a rule and advice) to a step's failed assertion or wait.
+
+A plain AssertionError in a Gherkin step does not say which Kubernetes object is at fault. The attached finding
+lets the report name that object. A `Found` error already carries findings, and is left unchanged.
+"""
 
 from __future__ import annotations
 
@@ -16,8 +20,9 @@ _FINDING = "blamed"
 def blaming(rule: Rule, subject: Ref, remediation: str | None = None) -> Generator[None]:
     """Attribute a failed assertion or wait in the block to a rule and an object.
 
-    The failure is traced like any other, and this finding is reported if no deeper cause is confirmed. In nested
-    blocks, the innermost wins. ``remediation`` replaces the rule's advice with advice specific to this object.
+    Root-cause analysis still runs on the failure, and the attached finding is reported only if no deeper cause
+    is confirmed. In nested blocks, the innermost wins. `remediation` replaces the rule's advice with advice
+    specific to this object.
     """
     try:
         yield

@@ -2,6 +2,11 @@
 
 The source files are scanned as text, and a module is imported only when one of its rules is requested. No central
 list is needed, and `clusterspec check` can look up a reason without loading probes or steps.
+
+A rule describes one type of problem, and its "reason" is its CamelCase name, such as "NotFound". A snapshot is
+an in-memory copy of the cluster's objects. A known issue is a specific failure pattern with a kebab-case ID
+(its "slug"), such as "vault-sealed". A repository check examines the files in the Git repository instead of the
+cluster.
 """
 
 from __future__ import annotations
@@ -32,6 +37,7 @@ _TITLE = re.compile(r"[:.](?:\s|$)")
 
 @dataclass(frozen=True, slots=True)
 class _Declaration:
+    """A rule declaration in a source file: the module, the constant's name, the reason and the source text."""
     module: str
     name: str
     reason: str
@@ -91,7 +97,11 @@ def by_topic(packages: Iterable[str] = PACKAGES) -> dict[str, tuple[Rule, ...]]:
 
 @cache
 def rule_of(reason: str) -> Rule | None:
-    """Return the rule with this reason, or else a snapshot rule that lists it in ``own_reasons``."""
+    """Return the rule that is named `reason`, or None if no rule reports that reason.
+
+    A snapshot rule also matches if `reason` is in its `own_reasons`, the reasons that it passes on from
+    Kubernetes or another product.
+    """
     for declaration in _iter_declarations():
         if declaration.reason == reason:
             return declaration.rule()

@@ -1,4 +1,9 @@
-"""A finding describes one problem with one object. Analyzers, probes and steps create findings."""
+"""Defines `Finding`, the description of one problem with one object, which reports show to the user.
+
+Health checks, network probes and Gherkin steps create findings. Root-cause tracing then follows the
+dependencies of a failed object or request to the finding that explains the failure. A "product" is software in
+the cluster, such as Kubernetes itself or Flux.
+"""
 
 from __future__ import annotations
 
@@ -54,24 +59,24 @@ class Finding:
         evidence: quotations from Events, logs or statuses.
         rule: the rule that produced the finding; None for a finding from a user's own step.
         level: the rule's level, unless raised by corroborating evidence or lowered for lack of it.
-        suspect: the problem is real, but nothing shows that it causes the failure.
-        latent: the problem does no harm yet, but will at the next restart, renewal or drain.
+        suspect: whether this is only a possible cause: the problem is real, but not proven to cause the failure.
+        latent: whether the problem does no harm yet, but will at the next restart, renewal or drain.
         since: when the problem began, in ISO 8601; "" if unknown.
-        affects: the hosts that are down because of the problem.
+        affects: the hostnames that are down because of the problem.
         effects: the other objects that fail because of the problem.
         check: the scenario that reports the finding.
         related: other objects involved, such as the pods, or the objects that refer to a missing one.
-        because: objects whose own findings, if they have any, explain this one.
-        needed_by: if not empty, the only referring objects that are harmed.
-        young: the object may still be starting or rolling out; only root-cause tracing considers the finding.
-        aside: the object otherwise works, so this finding explains no other finding.
-        permanent: the problem will not resolve by itself, although other findings of the rule may.
-        outdated: the finding concerns a pod from an earlier pod template.
+        because: the objects to examine next for a root cause. Any findings on those objects explain this finding.
+        needed_by: the dependent objects that the problem harms; empty if it harms all dependent objects.
+        young: whether the object may still be starting or rolling out. If so, only tracing uses the finding.
+        aside: whether this is a side issue of a working object, and so never the cause of another finding.
+        permanent: whether this problem needs manual intervention, even if the rule's problems usually do not.
+        outdated: whether the finding concerns a pod from an earlier pod template.
         path: the dependency chain from the failure to the object, once traced.
         symptom: how the traced request failed.
-        hosts: the only websites concerned, whether or not they are down.
+        hosts: the hostnames of the websites that the finding is limited to, whether or not they are down.
         change: the commit or edit that immediately preceded the problem.
-        slug: the slug of the matching known issue, if any.
+        slug: the ID of the known failure pattern that matches, such as "vault-sealed"; "" if none does.
 
     """
 
@@ -197,7 +202,7 @@ class Finding:
 
 
 class Found(AssertionError):
-    """A step fails because of these findings (verdict `fail`)."""
+    """The assertion error that a step raises to fail its scenario with these findings."""
 
     def __init__(self, findings: Iterable[Finding]) -> None:
         self.findings = tuple(findings)

@@ -1,4 +1,8 @@
-"""The dependency path from a user's request to the object of a finding."""
+"""The dependency path from a user's request to the object of a finding.
+
+When a request to a website fails, the report shows the chain of components that the request depends on, such as
+Ingress, Service and Deployment. The chain leads to the object that has the problem (the finding).
+"""
 
 from __future__ import annotations
 
@@ -15,15 +19,19 @@ AFFECTED = "affected"
 """The link fails because a later link is broken."""
 UNKNOWN = "unknown"
 WORKLOADS = ("Deployment", "StatefulSet", "DaemonSet")
-"""The kinds whose links count their ready pods."""
+"""The Kubernetes kinds for which `Link.ready` holds the number of ready pods."""
 
 
 @dataclass(frozen=True, slots=True)
 class Link:
-    """One link of a path: a network hop or an object.
+    """One element of a dependency path: a Kubernetes object, or a network endpoint that the request passes.
 
-    ``note`` is the reason of the object's finding, or the hop's response. ``ready`` is a workload's number of ready
-    pods.
+    Attributes:
+        subject: The object or endpoint.
+        state: One of `OK`, `BROKEN`, `AFFECTED` and `UNKNOWN`.
+        note: The reason of the object's finding, or the response that the endpoint gave.
+        ready: The number of ready pods, if the subject is a workload.
+
     """
 
     subject: Ref

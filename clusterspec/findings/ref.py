@@ -1,4 +1,4 @@
-"""The object that a finding is about."""
+"""Defines `Ref`, a reference to an object by kind, namespace and name, as used in reported problems."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ _NAMESPACED = re.compile(r"([^\s/]+)/(.+)")  # shop/wiki
 
 def stored_as_text(kind: type, read: Callable[[str], object]) -> Any:
     """Return the pydantic schema for a `str` subclass that is serialized as a plain string."""
-    from pydantic_core import core_schema  # noqa: PLC0415 - slow to load, and only a record needs it
+    from pydantic_core import core_schema  # noqa: PLC0415 - slow to load, and only saved runs need it
 
     from_text = core_schema.no_info_after_validator_function(read, core_schema.str_schema())
     return core_schema.json_or_python_schema(
@@ -30,7 +30,7 @@ def register_yaml_string(string_type: type) -> None:
     def represent(dumper: Any, value: object) -> Any:
         return dumper.represent_data(str(value))
 
-    # Each customized dumper has its own copy of the table.
+    # Each customized dumper has its own copy of `yaml_representers`, so visit all subclasses.
     pending: list[Any] = [SafeRepresenter]
     while pending:
         representer = pending.pop()
@@ -45,10 +45,10 @@ class Ref(str):  # noqa: SLOT000 - dataclass makes them
     Because a Ref is a string, it can be printed and matched against users' patterns. Code should use its fields.
 
     Attributes:
-        kind: such as "Deployment". The API group is appended if a better-known kind has the same name, as in
+        kind: the kind, such as "Deployment". The API group is appended if a better-known kind has that name:
             "Node.longhorn.io". Hostnames and IP addresses have the kind "Host".
-        namespace: "" for a cluster-scoped or external object.
-        name: "" for a singleton.
+        namespace: the object's namespace; "" for a cluster-scoped or external object.
+        name: the object's name; "" if only one object of the kind exists, such as "Alertmanager".
 
     """
 

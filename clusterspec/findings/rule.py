@@ -1,4 +1,8 @@
-"""The `Rule` type. Each rule is declared next to the code that applies it, where `catalogue` finds it."""
+"""The `Rule` type. Each rule is declared next to the code that applies it, where `catalogue` finds it.
+
+A rule describes one type of problem, and a finding is one occurrence of that problem on one object. A "product"
+is software in the cluster, such as Kubernetes itself or Flux.
+"""
 
 from __future__ import annotations
 
@@ -12,9 +16,10 @@ Check = Literal[
     "next-secrets", "renewal", "spreading", "controllers", "administrators", "replicas", "budgets", "rollouts",
     "paused", "in-service", "evictions", "comeback", "admission", "redundancy", "running-backups", "skew", "other",
 ]  # fmt: skip
-"""The scenario that reports a finding.
+"""The name of a group of findings that one Gherkin scenario reports.
 
-"other" marks a state that may be intended, and is reported only as the cause of another failure.
+For example, "claims" covers PVCs, "budgets" covers PodDisruptionBudgets, and "comeback" covers whether evicted pods
+could start again. "other" marks a state that may be intended, and is reported only as the cause of another failure.
 """
 Level = Literal["problem", "warning"]
 """The severity of a finding.
@@ -33,23 +38,31 @@ class Rule:
     """One way in which an object can be wrong. Rules are compared by identity: ``finding.rule is NOT_FOUND``.
 
     Attributes:
-        reason: the rule's CamelCase name. Kubernetes' own reason is used if it identifies the mechanism.
-        summary: what the rule detects, in one sentence.
-        remediation: what to do; "" if the mechanism is not known well enough to advise.
-        failing: a one-sentence example that is reported; "" for a step's rule, which its scenario documents.
-        harmless: a similar one-sentence example that is not reported; "" for a step's rule.
-        check: the scenario that reports the findings, unless a finding names another.
-        level: the severity of the findings, unless corroborating evidence raises it.
-        grace: the number of seconds for which the state may last before it is reported.
-        needs: the resource kinds that the rule must be able to read, and `LOGS` if it reads logs.
-        permanent: the problem does not resolve by itself, so scenarios do not wait for it to clear.
-        symptom: the rule says only that something is not ready; any other finding on the object is more specific.
-        own_reasons: reasons reported by the product itself, which the findings may carry instead of the rule's name.
-        former_reasons: names that earlier releases printed. They still match in users' files and options.
-        idle: the object is inactive and nothing will start it, so scenarios do not wait for it.
-        repeats: Kubernetes keeps retrying; a failure that has lasted a minute is treated as persistent.
-        under_way: the product's reasons that mean only "in progress"; such a finding is a suspect.
-        shallow: the rule says only where a request fails; an object or a known issue may explain why.
+        reason: The rule's CamelCase name. Kubernetes' own reason is used if it identifies the cause.
+        summary: One sentence that says what the rule detects.
+        remediation: The advice for the user; "" if the cause is not known well enough to advise.
+        failing: A one-sentence example that the rule reports. It is "" for a rule that a Gherkin step applies,
+            because the scenario serves as the example.
+        harmless: A similar one-sentence example that the rule does not report; also "" for a step's rule.
+        check: Selects the scenario that reports the findings. An individual finding can override it.
+        level: The severity of the findings, unless corroborating evidence raises it.
+        grace: The number of seconds for which the state may last before it is reported.
+        needs: The resource kinds that the rule must be able to read, and `LOGS` if it reads logs.
+        permanent: Whether the problem needs manual intervention. Scenarios do not wait for such a problem to
+            clear.
+        symptom: Whether the rule says only that something is not ready, so that any other finding on the same
+            object is more specific.
+        own_reasons: Reasons reported by the product itself, which the findings may carry instead of the rule's
+            name.
+        former_reasons: Names that earlier releases printed. They still match in users' files and options.
+        idle: Whether the object is inactive and nothing will start it. Scenarios do not wait for such an
+            object.
+        repeats: Whether Kubernetes keeps retrying the failed operation. Such a failure is treated as persistent
+            once it has lasted a minute.
+        under_way: The product's reasons that mean only "in progress". A finding with such a reason is a
+            possible cause of a failure, not a confirmed cause.
+        shallow: Whether the rule says only where a request fails and not why, so that the search for a root
+            cause continues.
 
     """
 

@@ -1,7 +1,11 @@
-"""Assigns each known issue its rule.
+"""Maps the ID of each known issue to the name of the rule under which the issue is reported.
 
-Saved runs, JSON output and users' files identify a known issue by its slug; reports print the name of its rule. Rules
-are given by name, because many are declared by steps, which neither `diagnosis` nor `reports` may import.
+A known issue is a specific failure pattern that the `diagnosis` package recognises. Its kebab-case ID, such as
+"vault-sealed", is called a slug. A rule is a type of problem with a CamelCase name, such as "VaultNotUnsealed".
+
+Saved runs, JSON output and users' files contain the slug, while reports print the rule name. The tables hold
+rule names instead of `Rule` objects, because many rules are declared in the `steps` package, which neither
+`diagnosis` nor `reports` may import.
 """
 
 from __future__ import annotations
@@ -37,7 +41,10 @@ ALIASES: Mapping[str, str] = {
     "UpgradedWithoutCommit": "helm-release-forced",
     "VaultNotUnsealed": "vault-sealed",
 }
-"""By rule name, the slug that means the same as the rule. It matches every finding of the rule."""
+"""Maps a rule name to the slug that is its synonym.
+
+A user who disables or accepts such a slug does so for every finding of the rule.
+"""
 CASES: Mapping[str, tuple[str, ...]] = {
     "AccessDiffers": (
         "anonymous-api",
@@ -211,7 +218,11 @@ CASES: Mapping[str, tuple[str, ...]] = {
     "versions-are-pinned": ("chart-or-image-gone",),
     "wait-or-health-checks": ("inert-health-checks",),
 }
-"""By rule or repository check, the slugs of its special cases. Each matches only the findings with that slug."""
+"""Maps a rule name to the slugs that are special cases of the rule.
+
+A user who disables or accepts such a slug does so only for that case. The lowercase keys are checks of the files in
+the Git repository.
+"""
 RULE_NAMES: Mapping[str, str] = {
     **{slug: rule_name for rule_name, slug in ALIASES.items()},
     **{slug: rule_name for rule_name, slugs in CASES.items() for slug in slugs},

@@ -1,8 +1,13 @@
 """Run all analyzers on a snapshot and keep one finding per object and reason.
 
-Analyzers are discovered automatically: any module in a subpackage that defines one of two functions.
-``analyze(snapshot)`` yields current failures. ``analyze_further(snapshot, known)`` runs afterwards and receives those
-findings. It yields failures that are still unexplained, and latent problems, which must not be treated as causes.
+A snapshot is an in-memory copy of the cluster's objects, and a finding is one reported problem with one object.
+An analyzer is a function that yields findings. Analyzers are discovered automatically, by name, in the modules
+of the subpackages:
+
+* `analyze(snapshot)` yields current failures.
+* `analyze_further(snapshot, known)` runs afterwards, and receives the findings of the first pass. It yields
+  failures that are still unexplained, and latent problems. A latent problem does no harm yet, so it must not be
+  treated as the cause of a failure.
 """
 
 from __future__ import annotations
@@ -67,22 +72,22 @@ def collect_findings(snapshot: Snapshot) -> Mapping[Ref, list[Finding]]:
 def _rank_finding(finding: Finding) -> tuple[bool, ...]:
     """Return a sort key that puts an object's most certain and most direct findings first."""
     return (
-        finding.suspect,
-        finding.young,
+        finding.suspect,  # only a possible cause
+        finding.young,  # the object may still be starting
         finding.latent,
-        finding.check == "other",
+        finding.check == "other",  # the state may be intended
         finding.level == "warning",
-        finding.outdated,
+        finding.outdated,  # the pod is from an earlier pod template
         # A pod's own status is closer to the root cause than its operator's conditions.
         finding.check == "conditions",
-        finding.rule is not None and finding.rule.symptom,
+        finding.rule is not None and finding.rule.symptom,  # says only that the object is not ready
     )
 
 
 def _merge_findings(earlier: Finding, later: Finding) -> Finding:
     """Merge two findings with the same object and reason into the more severe one."""
     primary, other = sorted((earlier, later), key=_rank_finding)
-    # A second quotation under the same heading, such as "event", only repeats the first.
+    # Skip evidence from a type of source, such as "event", that the primary finding already quotes.
     headings = {quote.source.partition(" ")[0] for quote in primary.evidence}
     further = (quote for quote in other.evidence if quote.source.partition(" ")[0] not in headings)
     concerns_everybody = not (primary.needed_by and other.needed_by)
@@ -96,7 +101,10 @@ def _merge_findings(earlier: Finding, later: Finding) -> Finding:
 
 
 def settled(finding: Finding) -> bool:
-    """Whether a root cause will persist until someone intervenes. Pass the last finding of a cause chain."""
+    """Return whether a problem will persist until someone intervenes, so that waiting is pointless.
+
+    Pass the root cause, which is the last finding in a chain of causes.
+    """
     if finding.young or finding.suspect:
         return False
     by_rule = finding.rule is not None and finding.rule.permanent

@@ -1,10 +1,15 @@
 """The fault catalogue, grouped by category. Run `clusterspec faults list` to see all faults.
 
-Every `Fault` constant in a module of this package is discovered automatically.
+A fault is a deliberate defect that a fault-injection test introduces to verify that the scenarios detect it.
+Every `Fault` constant in a module of this package is discovered automatically. A fault's slug is its unique
+name.
 
-No fault skews a node's clock, because lab nodes share the host's clock. Instead, every fault that makes a node
-unreachable fails the clock comparison, libfaketime shifts the clock in the identity provider's pod, and the known
-issue node-clock-off reads every node's clock.
+No fault skews a node's clock, because the nodes of the local test cluster share the host's clock. Clock checks
+are covered in other ways:
+
+* Every fault that makes a node unreachable fails the scenario that compares the clocks.
+* One fault shifts the clock in the identity provider's pod with libfaketime.
+* The diagnostic check `node-clock-off` reads every node's clock.
 """
 
 from __future__ import annotations

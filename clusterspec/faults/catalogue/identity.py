@@ -1,4 +1,17 @@
-"""SSO faults in the identity provider, its relying parties, and their shared settings."""
+"""SSO faults in the identity provider, its relying parties, and their shared settings.
+
+A fault-injection test applies the change in `kind`, which `says` describes. The scenarios in `must_fail` must
+then fail, and report `cause` on `object`.
+
+* `may_fail` lists other scenarios that are allowed to fail.
+* `shows` is the symptom to wait for before the scenarios run.
+* `alone` prevents other faults from being injected at the same time.
+* `rolls` is the workload that must restart or reload after the change.
+* `made` is the object that a controller generates from the deleted object.
+
+The lab is the disposable test cluster on the local machine. Names in braces are placeholders (see
+`faults.placeholders`).
+"""
 
 from __future__ import annotations
 
@@ -15,7 +28,7 @@ _GITEA_CREDENTIAL = "{credentials.gitea-client.kubernetes_secret.name}"
 _PROVIDER = ("identity/identity_provider", "identity/codes")
 _REACHED, _FOREIGN, _KEYS = "logins-reach-provider", "foreign-redirect-refused", "provider-serves-keys"
 _TEST_ACCOUNT_LOGIN = "test-account-arrives"
-"""Gitea is the only lab application whose login works without JavaScript."""
+"""The scenario that logs in without JavaScript. Among the lab's applications, only Gitea supports that."""
 _OUTSIDERS = "outsider-refused"
 _NEEDS_PROVIDER = (
     *_PROVIDER,
@@ -231,7 +244,7 @@ PROVIDER_CLOCK_OFF = Fault(
         {
             "LD_PRELOAD": "/usr/lib/x86_64-linux-gnu/faketime/libfaketime.so.1",
             "FAKETIME": "+10m",
-            # The monotonic clock stays real: otherwise Java's timeouts never end, or end at once.
+            # The monotonic clock stays real: otherwise Java's timeouts expire either never or immediately.
             "FAKETIME_DONT_FAKE_MONOTONIC": "1",
             "FAKETIME_FORCE_MONOTONIC_FIX": "0",
         },

@@ -1,4 +1,17 @@
-"""DNS faults: the primary server and its zone, zone transfers, the secondary on the VPS, and delegation."""
+"""DNS faults: the primary server and its zone, zone transfers, the secondary on the VPS, and delegation.
+
+A fault-injection test applies the change in `kind`, which `says` describes. The scenarios in `must_fail` must
+then fail, and report `cause` on `object`.
+
+* `may_fail` lists other scenarios that are allowed to fail.
+* `shows` is the symptom to wait for before the scenarios run.
+* `alone` prevents other faults from being injected at the same time.
+* `rolls` is the workload that must restart or reload after the change.
+* `returns` leaves it to another program to restore the DNS record.
+
+The VPS is the public server in front of the cluster. Names in braces are placeholders (see
+`faults.placeholders`).
+"""
 
 from __future__ import annotations
 
@@ -10,6 +23,7 @@ from clusterspec.faults.kinds.together import Together
 
 _POWERDNS = kubernetes.workload_path("powerdns")
 _PROXY_PORT = 5353
+# The IDs of the scenarios that DNS faults affect.
 AXFR = "axfr-complete"
 AXFR_GROWN_ZONE = "axfr-grown-zone"
 AXFR_LARGE_ZONE = "axfr-large-zone"

@@ -1,4 +1,16 @@
-"""Faults in StorageClasses, PersistentVolumeClaims and the Deployments that mount them."""
+"""Faults in StorageClasses, PersistentVolumeClaims and the Deployments that mount them.
+
+A fault-injection test applies the change in `kind`, which `says` describes. The scenarios in `must_fail` must
+then fail, and report `cause` on `object`.
+
+* `may_fail` lists other scenarios that are allowed to fail.
+* `shows` is the symptom to wait for before the scenarios run.
+* `rolls` is the workload that must restart or reload after the change.
+* `then` is a patch to apply once the new workload is running.
+
+The lab is the disposable test cluster on the local machine. Names in braces are placeholders (see
+`faults.placeholders`).
+"""
 
 from __future__ import annotations
 
@@ -20,7 +32,10 @@ def _add_pvc(name: str, **spec: object) -> kubernetes.ObjectAdded:
 
 
 def _add_deployment_with_pvc(name: str, strategy: str, **then: object) -> kubernetes.ObjectAdded:
-    """Add a single-replica Deployment that mounts the PVC of the same name. then: a patch to apply after rollout."""
+    """Add a single-replica Deployment that mounts the PVC of the same name.
+
+    The keyword arguments in `then` form a patch that is applied after the first rollout.
+    """
     labels = {"app": name}
     container = {
         "name": "holder",

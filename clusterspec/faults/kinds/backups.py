@@ -1,6 +1,9 @@
-"""Fault kinds for bad backup runs, stopped schedules and damaged repositories in the lab's backup store.
+"""Fault kinds that cause bad backup runs, stopped backup schedules and damaged backup repositories.
 
-In each kind, `path` is the API path of the backup CronJob.
+A fault kind is a reusable way to break the cluster under test (the target) in a fault-injection test. The base
+class in `faults.kinds.base` calls the protected methods once for each item to change (`place`), and passes the
+state that `_save` recorded before the change (`saved`). Here, the item is the API path of the backup CronJob.
+The backup store is the machine that holds the restic repositories in the local test environment (the lab).
 """
 
 from __future__ import annotations
@@ -40,20 +43,28 @@ cat /dev/zero >"$1/filler" || true
 
 @dataclass(frozen=True, slots=True)
 class OfBackup(FaultKind):
-    """Base class for backup faults. path: the CronJob's API path, with placeholders (`faults.placeholders`)."""
+    """Base class for faults that affect one backup CronJob.
+
+    Attributes:
+        path: The CronJob's API path, which may contain placeholders such as "{cluster.domain}" (see
+            `faults.placeholders`).
+
+    """
 
     path: str
 
     @property
     def places(self) -> frozenset[str]:
-        """The CronJob's path, which also represents its backup repository."""
+        """The resources that no other active fault may change: the CronJob and, with it, its repository."""
         return frozenset({f": {self.path}"})
 
     def _why_not(self, target: Target) -> str | None:
+        """Return why this fault cannot be injected into the target, or None if it can."""
         (path,) = self._where(target)
         return super(OfBackup, self)._why_not(target) if get(target, path) else f"{path} does not exist"
 
     def _where(self, target: Target) -> tuple[str]:
+        """Return the API path of the CronJob to change."""
         return (expand_text(target, self.path),)
 
 
@@ -84,8 +95,10 @@ class LastStartBackdated(OfBackup):
 class BackupRun(OfBackup):
     """Run an extra Job from the CronJob.
 
-    pod: a patch for the Job's pod spec (`faults.kinds.patches`).
-    fails: whether the Job is expected to fail.
+    Attributes:
+        pod: A patch for the Job's pod spec (see `faults.kinds.patches`).
+        fails: Whether the Job is expected to fail.
+
     """
 
     pod: Mapping[str, Any] = field(default_factory=dict[str, Any])
@@ -109,6 +122,7 @@ class BackupRun(OfBackup):
             expected=f"the Job {name} has finished",
             timeouts=_JOB_TIMEOUTS,
         )
+        # `over` is set if the Job has failed.
         if bool(finished_job.over) != self.fails:
             raise LookupError(
                 f"the backup Job was expected to {'fail' if self.fails else 'succeed'}: {finished_job}"
@@ -123,7 +137,11 @@ class BackupRun(OfBackup):
 
 @dataclass(frozen=True, slots=True)
 class TimePassed(FaultKind):
-    """Wait until data written by earlier parts is old enough for a restore test to expect it in the next backup."""
+    """Wait between two steps of a composite fault, without changing anything.
+
+    The wait makes data from the earlier steps old enough for a restore test to expect that data in the next
+    backup.
+    """
 
     def _inject(self, _target: Target, _place: str, _saved: None) -> None:
         # File and Job timestamps have a resolution of one second.
@@ -140,7 +158,7 @@ class TimePassed(FaultKind):
 
 @dataclass(frozen=True, slots=True)
 class RepositoryKept(OfBackup):
-    """Copy the repository before a later part of the fault changes it, and restore the copy on revert."""
+    """Save a copy of the repository before a later step of the fault changes it. The revert restores the copy."""
 
     def _save(self, target: Target, place: str) -> str:
         return _find_repository(target, place)

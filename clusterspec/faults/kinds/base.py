@@ -1,7 +1,14 @@
 """Base classes for fault kinds: save the original state, order the steps, and suspend reconciling controllers.
 
-Each protected method handles one "place": an object's API path, a host name, or "" if the kind changes only one
-thing. Saved values must be JSON, because they are written to the journal as the ``memo``.
+A fault kind is a reusable way to break the cluster under test (the target) in a fault-injection test. A lab is
+a disposable cluster on the local machine.
+
+A subclass lists the items that it changes in `_where`. Each item is called a "place", and is an object's API
+path, a hostname, or "" if the kind changes only one thing. Most other protected methods handle one place.
+
+The `memo` is the state needed to revert the fault. It must be JSON, because it is written to disk before the
+injection. `memo["was"]` maps each place to its original state. `memo["held"]` lists the objects whose
+reconciliation is suspended, so that a controller such as Flux does not undo the fault.
 """
 
 from __future__ import annotations
@@ -27,7 +34,7 @@ class FaultKind(ABC):
 
     @property
     def places(self) -> frozenset[str]:
-        """The resources that could conflict with another fault (`Kind.places`); none by default."""
+        """The resources that no other active fault may change; none by default. This is independent of `_where`."""
         return frozenset()
 
     def available(self, target: Target) -> str | None:
@@ -42,7 +49,7 @@ class FaultKind(ABC):
         return None if target_access.find_lab(target) else target_access.NO_MACHINES
 
     def before(self, target: Target) -> SavedState:
-        """Return the original state of each place and the reconcilers to suspend."""
+        """Return the memo: the original state of each place, and the objects whose reconciliation to suspend."""
         saved = {place: self._save(target, place) for place in self._where(target)}
         if not saved:
             raise LookupError(f"{target.name} has nothing that {self} could change")
@@ -50,14 +57,14 @@ class FaultKind(ABC):
         return {"was": saved, "held": reconcilers}
 
     def inject(self, target: Target, memo: SavedState) -> None:
-        """Suspend the reconcilers, then change each place."""
+        """Suspend reconciliation, then change each place."""
         for reconciler in memo["held"]:
             self._hold_off(target, reconciler)
         for place, saved in memo["was"].items():
             self._inject(target, place, saved)
 
     def revert(self, target: Target, memo: SavedState) -> None:
-        """Restore each place, then resume the reconcilers."""
+        """Restore each place, then resume reconciliation."""
         for place, saved in memo["was"].items():
             self._revert(target, place, saved)
         for reconciler in memo["held"]:
@@ -68,6 +75,7 @@ class FaultKind(ABC):
         return all(self._is_reverted(target, place, saved) for place, saved in memo["was"].items())
 
     def _where(self, _target: Target, /) -> Iterable[str]:
+        """Return the places (API paths, hostnames or similar) that the fault changes."""
         return ("",)
 
     def _save(self, _target: Target, _place: str, /) -> Any:
@@ -87,14 +95,14 @@ class FaultKind(ABC):
         """Return whether a place has its original state."""
 
     def _reconcilers(self, _target: Target, _place: str, /) -> Iterable[Any]:
-        """Return, as JSON, the controllers that would reconcile a place."""
+        """Return JSON identifiers of the objects whose reconciliation would undo the change to a place."""
         return ()
 
     def _hold_off(self, _target: Target, _reconciler: Any, /) -> None:  # noqa: B027 - most have none
-        """Suspend the reconciler; idempotent."""
+        """Suspend the reconciliation of one object returned by `_reconcilers`; idempotent."""
 
     def _release(self, _target: Target, _reconciler: Any, /) -> None:  # noqa: B027 - most have none
-        """Resume the reconciler; idempotent."""
+        """Resume the reconciliation of one object returned by `_reconcilers`; idempotent."""
 
 
 class Change(FaultKind):
@@ -108,7 +116,7 @@ class Change(FaultKind):
 
     @abstractmethod
     def _alter(self, target: Target, place: str, saved: Any, /) -> Any:
-        """Return the changed value."""
+        """Return the faulty value to write, given the original value `saved`."""
 
     @abstractmethod
     def _write(self, target: Target, place: str, value: Any, /) -> None:
@@ -119,6 +127,7 @@ class Change(FaultKind):
         return True
 
     def _same(self, left: Any, right: Any, /) -> bool:
+        """Return whether two values of a place are equivalent."""
         return bool(left == right)
 
     def _save(self, target: Target, place: str, /) -> Any:

@@ -1,4 +1,9 @@
-"""Fault kinds that give a website an expired certificate or a certificate from the wrong CA."""
+"""Fault kinds that give a website an expired certificate or a certificate from the wrong CA.
+
+A fault kind is a reusable way to break the cluster under test (the target) in a fault-injection test. The base
+class in `faults.kinds.base` calls the protected methods once for each item to change (`place`), and passes the
+state that `_save` recorded before the change (`saved`).
+"""
 
 from __future__ import annotations
 
@@ -28,6 +33,7 @@ from clusterspec.provisioning.target import Target
 
 _NO_ACME = "the inventory has no [acme]"
 _HTTPS = 443
+# The issuer name in the untrusted certificates.
 UNTRUSTED = "clusterspec untrusted authority"
 LONG_AGO = "2001-01-01T00:00:00Z"
 """A renewal time that is long overdue."""
@@ -38,13 +44,18 @@ Json = dict[str, Any]
 class OtherAuthority(OfCluster, Change):
     """Switch the issuer to the other ACME environment and reissue one website's certificate.
 
-    The staging roots are also added to the CA bundle ConfigMap that applications use.
-    service: the website's name in the inventory.
+    The issuer changes from production to staging. The staging root certificates are also added to the CA bundle
+    ConfigMap that applications use.
+
+    Attributes:
+        service: The website's name in the inventory.
+
     """
 
     service: str
 
     def _why_not(self, target: Target) -> str | None:
+        """Return why this fault cannot be injected into the target, or None if it can."""
         acme = target.inventory.acme
         if acme is None:
             return _NO_ACME
@@ -52,6 +63,7 @@ class OtherAuthority(OfCluster, Change):
         return None if acme.environment == "production" else "staging is already in use"
 
     def _objects(self, target: Target, _place: str) -> Iterable[str]:
+        """Return the API paths of the objects that this fault modifies: the ClusterIssuer and the CA bundle."""
         return _get_issuer_path(target), _locate_ca_bundle(target)[0]
 
     def _read(self, target: Target, _place: str) -> Json:
@@ -62,6 +74,7 @@ class OtherAuthority(OfCluster, Change):
         return {"directory": cluster_issuer["spec"]["acme"]["server"], "bundle": str(roots)}
 
     def _alter(self, target: Target, _place: str, saved: Json) -> Json:
+        """Return the staging ACME directory URL, and the CA bundle with the staging roots appended."""
         acme = _require_acme(target)
         roots = acme.staging.roots.read_text() if acme.staging.roots else ""
         return {"directory": acme.other.directory, "bundle": saved["bundle"] + roots}
@@ -75,6 +88,7 @@ class OtherAuthority(OfCluster, Change):
         delete_secret(target, secret_path(resource.namespace, resource.secret))
 
     def _settled(self, target: Target, _place: str) -> bool:
+        """Return whether the certificate has been reissued and the website no longer serves a staging certificate."""
         resource = find_certificate(target, self.service)
         return _is_issued(target, resource) and not _is_serving_other_ca(target, resource.names[0])
 
@@ -84,18 +98,24 @@ class UntrustedCertificate(FaultKind):
     """Put an otherwise valid certificate from an untrusted CA into a website's TLS Secret.
 
     cert-manager must be scaled down, or it would replace the certificate immediately.
-    service: the website's name in the inventory.
-    expired: use a self-signed certificate that expired yesterday instead, and mark its renewal as overdue.
+
+    Attributes:
+        service: The website's name in the inventory.
+        expired: Whether to use a self-signed certificate that expired yesterday instead, and mark its renewal
+            as overdue.
+
     """
 
     service: str
     expired: bool = False
 
     def _why_not(self, target: Target) -> str | None:
+        """Return why this fault cannot be injected into the target, or None if it can."""
         find_certificate(target, self.service)
         return None if target.inventory.acme else _NO_ACME
 
     def _where(self, target: Target) -> Iterable[str]:
+        """Return the API path of the TLS Secret to change."""
         resource = find_certificate(target, self.service)
         return (secret_path(resource.namespace, resource.secret),)
 
@@ -156,7 +176,10 @@ def delete_secret(target: Target, path: str) -> None:
 
 
 def make_expiring_signer(authority: str) -> Callable[[Target, Path], None]:
-    """Return a function that reissues a certificate file for three days. authority: a CA in the lab's PKI."""
+    """Return a function that reissues a certificate file so that it expires in three days.
+
+    `authority` is the path of the signing CA, relative to the PKI directory of the local test cluster.
+    """
 
     def sign(target: Target, file: Path) -> None:
         file.write_bytes(_reissue_expiring(target, authority, file.read_bytes()))
@@ -186,7 +209,10 @@ def _reissue_expiring(target: Target, authority: str, pem: bytes) -> bytes:
 
 
 def generate_certificate(names: list[str], *, by: str, days: int) -> tuple[bytes, bytes]:
-    """Return a PEM certificate for the hostnames that expires in ``days``, and its private key."""
+    """Return a PEM certificate for the hostnames, and its private key.
+
+    The certificate expires in `days` days, and has `by` as its issuer name.
+    """
     key, now = ec.generate_private_key(ec.SECP256R1()), datetime.now(tz=UTC)
     begins, ends = now - timedelta(days=91), now + timedelta(days=days)
     return sign_certificate(key, names[0][:64], by=by, begins=begins, ends=ends, names=names)
@@ -201,7 +227,11 @@ def sign_certificate(
     ends: datetime,
     names: list[str] | None = None,
 ) -> tuple[bytes, bytes]:
-    """Return a PEM certificate and its key. The certificate is self-signed, but names ``by`` as its issuer."""
+    """Return a PEM certificate and its key. The certificate is self-signed, but names ``by`` as its issuer.
+
+    `name` is the common name, `names` are the subject alternative names, and `begins` and `ends` limit the
+    validity period.
+    """
     builder = (
         x509.CertificateBuilder()
         .subject_name(x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, name)]))

@@ -1,4 +1,10 @@
-"""Fault kinds that change individual Cilium agents and endpoints."""
+"""Fault kinds that change individual Cilium agents and endpoints.
+
+A fault kind is a reusable way to break the cluster under test (the target) in a fault-injection test. The base
+class in `faults.kinds.base` calls the protected methods once for each item to change (`place`), and passes the
+state that `_save` recorded before the change (`saved`). Names in braces are placeholders for inventory values
+(see `faults.placeholders`).
+"""
 
 from __future__ import annotations
 
@@ -34,7 +40,7 @@ def get_agents(target: Target) -> Agents:
 
 
 def no_agent() -> Gate[Target]:
-    """Return a gate that detects a node without a Cilium agent."""
+    """Return a condition to poll that is true when a node has no Cilium agent."""
     return detect_finding("NoAgent", lambda target: get_agents(target).find_missing_agents())
 
 
@@ -42,7 +48,11 @@ def no_agent() -> Gate[Target]:
 class AgentConfigured(Change):
     """Override a Cilium setting on one node with a CiliumNodeConfig, and restart the node's agent.
 
-    on: a host selector (`faults.hosts`).
+    Attributes:
+        on: A host selector such as "first worker" (see `faults.hosts`).
+        key: The name of the Cilium setting.
+        value: The value to set.
+
     """
 
     on: str
@@ -51,10 +61,11 @@ class AgentConfigured(Change):
 
     @property
     def places(self) -> frozenset[str]:
-        """The Cilium agent on the selected node."""
+        """The resource that no other active fault may change: the Cilium agent on the selected node."""
         return frozenset({f"the agent of Cilium on {self.on}"})
 
     def _why_not(self, target: Target) -> str | None:
+        """Return why this fault cannot be injected into the target, or None if it can."""
         return (
             None
             if self._find_ready_agent(target, hosts.select_one(target, self.on))
@@ -62,6 +73,7 @@ class AgentConfigured(Change):
         )
 
     def _where(self, target: Target) -> Iterable[str]:
+        """Return the name of the node to change."""
         return (hosts.select_one(target, self.on),)
 
     def _find_ready_agent(self, target: Target, node: str) -> kubernetes.Pod | None:
@@ -80,6 +92,7 @@ class AgentConfigured(Change):
         )
 
     def _alter(self, _target: Target, _place: str, _saved: object) -> str:
+        """Return the faulty value of the setting."""
         return self.value
 
     def _write(self, target: Target, place: str, value: object) -> None:
@@ -114,12 +127,17 @@ class AgentConfigured(Change):
 
 @dataclass(frozen=True, slots=True)
 class EndpointRemoved(FaultKind):
-    """Delete a pod's CiliumEndpoint. An earlier part of the fault creates and removes the pod."""
+    """Delete a pod's CiliumEndpoint.
+
+    The revert does nothing: an earlier step of the same fault creates the pod, and reverting that step deletes
+    it.
+    """
 
     namespace: str
     pod: str
 
     def _why_not(self, target: Target) -> str | None:
+        """Return why this fault cannot be injected into the target, or None if it can."""
         return None if get_agents(target).pods() else f"{target.name} has no Cilium"
 
     def _inject(self, target: Target, _place: str, _saved: None) -> None:

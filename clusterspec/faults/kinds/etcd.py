@@ -1,4 +1,9 @@
-"""Fault kinds that change etcd members and alarms with etcdctl."""
+"""Fault kinds that change etcd members and alarms with etcdctl.
+
+A fault kind is a reusable way to break the cluster under test (the target) in a fault-injection test. These
+kinds need a lab, which is a disposable cluster on the local machine. They save no state, so they ignore the
+`_place` and `_saved` arguments that the base class passes.
+"""
 
 from __future__ import annotations
 
@@ -18,6 +23,7 @@ class MemberAdded(FaultKind):
 
     def _inject(self, target: Target, _place: str, _saved: None) -> None:
         if not _list_unstarted_members(target):
+            # The "{spare}" placeholder expands to an unused address in the node network.
             _run_etcdctl(
                 target, "member", "add", "absent", expand_text(target, "--peer-urls=https://{spare}:2380")
             )
@@ -32,7 +38,10 @@ class MemberAdded(FaultKind):
 
 @dataclass(frozen=True, slots=True)
 class AlarmsDisarmed(FaultKind):
-    """Disarm, on revert, the etcd alarms raised by another part of the fault. Injection changes nothing."""
+    """A cleanup step that disarms etcd alarms when a composite fault is reverted.
+
+    Another step of the same fault raises the alarms. Injecting this step changes nothing.
+    """
 
     def _inject(self, target: Target, _place: str, _saved: None) -> None:
         pass

@@ -1,7 +1,9 @@
-"""Fault kinds that change files on lab machines or in layer 00.
+"""Fault kinds that change files in the lab, the disposable test cluster on the local machine.
 
-A backup copy stays next to each file until everything is restored. The journal therefore holds no file content, and a
-revert can safely be interrupted at any point.
+A fault kind is a reusable way to break the cluster under test (the target) in a fault-injection test.
+
+A backup of each changed file stays next to the file until everything is restored. The on-disk record of active
+faults therefore holds no file content, and a revert can safely be interrupted at any point.
 """
 
 from __future__ import annotations
@@ -23,6 +25,8 @@ from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.lab import supervisor
 from clusterspec.provisioning.target import Target
 
+# The file locations other than a lab machine. Layer 00 is the persistent state of the platform, such as the
+# sealed-secrets key pair, which is kept when the cluster is rebuilt.
 LAYER_00, OPERATOR, HYPERVISOR = "layer 00", "the operator's files", "the hypervisor's disks"
 _BACKUP_SUFFIX = ".before-fault"
 _LEADER_ELECTED_COMPONENTS = ("kube-controller-manager", "kube-scheduler")
@@ -34,13 +38,17 @@ Pairs = tuple[tuple[str, str], ...]
 class FileChanged(FaultKind):
     """Edit files on a machine and optionally restart the service that reads them.
 
-    Paths and changes may contain placeholders (`faults.placeholders`).
-    on: a host selector (`faults.hosts`).
-    paths: absolute paths on the machine. Paths after the first are ignored if their directory is missing.
-    changes: pairs of regular expression and replacement.
-    restarts: the service to restart; "" for none.
-    api: the service is an API server. API servers are killed rather than terminated, one at a time. If all were down
-    together, the kubelets would back off and start no pods for up to a minute.
+    Paths and changes may contain placeholders such as "{cluster.domain}" (see `faults.placeholders`).
+
+    Attributes:
+        on: A host selector such as "first worker" (see `faults.hosts`).
+        paths: Absolute paths on the machine. Paths after the first are ignored if their directory is missing.
+        changes: Pairs of a regular expression and its replacement.
+        restarts: The name of the service to restart; "" for none.
+        api: Whether the service is a Kubernetes API server. API servers are killed rather than terminated, one
+            at a time. If all were down together, the kubelets would back off and start no pods for up to a
+            minute.
+
     """
 
     on: str
@@ -51,13 +59,15 @@ class FileChanged(FaultKind):
 
     @property
     def places(self) -> frozenset[str]:
-        """The paths of the edited files."""
+        """The resources that no other active fault may change: the edited files."""
         return frozenset(f"{self.on}: {path}" for path in self.paths)
 
     def _where(self, target: Target) -> Iterable[str]:
+        """Return the names of the hosts whose files are edited."""
         return hosts.select(target, self.on)
 
     def _save(self, target: Target, host: str) -> str:
+        """Check that every pattern matches, and return the service name that the other methods get as `program`."""
         file = self._resolve_files(target, host)[0]
         text = file.read_text()
         for pattern, _ in self._expand_changes(target, host):
@@ -90,7 +100,7 @@ class FileChanged(FaultKind):
 
 
 def change_command_line(on: str, program: str, *changes: tuple[str, str], api: bool = False) -> FileChanged:
-    """Return a fault kind that changes a service's arguments in both its boot definition and its live copy."""
+    """Return a fault kind that edits a service's arguments in its boot-time and its active s6 run script."""
     paths = tuple(f"/{place}/{program}/run" for place in ("etc/s6", "run/service"))
     return FileChanged(on, paths, changes, restarts=program, api=api)
 
@@ -99,10 +109,13 @@ def change_command_line(on: str, program: str, *changes: tuple[str, str], api: b
 class FileMade(FaultKind):
     """Replace a file, or create a file that should not exist.
 
-    on: a host selector (`faults.hosts`), `LAYER_00`, `OPERATOR` or `HYPERVISOR`.
-    path: relative to the root directory of ``on``.
-    make: writes the given file; the content may differ each time.
-    restarts: the service to restart on the host; "" for none.
+    Attributes:
+        on: The location of the file: a host selector (see `faults.hosts`), `LAYER_00`, `OPERATOR` or
+            `HYPERVISOR`.
+        path: The file's path, relative to the root directory of that location.
+        make: A function that writes the file. The content may differ on each call.
+        restarts: The name of the service to restart on the host; "" for none.
+
     """
 
     on: str
@@ -116,18 +129,21 @@ class FileMade(FaultKind):
         return self.on == LAYER_00
 
     def _why_not(self, target: Target) -> str | None:
+        """Return why this fault cannot be injected into the target, or None if it can."""
         if (lab := target_access.find_lab(target)) is None:
             return target_access.NO_MACHINES
         is_missing = self.on == LAYER_00 and not (lab.persistent / self.path).exists()
         return f"{LAYER_00} has no {self.path}" if is_missing else None
 
     def _where(self, target: Target) -> Iterable[str]:
+        """Return the path of the file on the local machine."""
         lab = target_access.lab(target)
         roots = {LAYER_00: lab.persistent, OPERATOR: lab.state, HYPERVISOR: lab.workspace / "disks"}
         root = roots.get(self.on) or lab.root(hosts.select_one(target, self.on))
         return (str(root / self.path),)
 
     def _save(self, _target: Target, file: str) -> bool:
+        """Return whether the file exists before the fault. The other methods get the result as `existed`."""
         return Path(file).exists()
 
     def _inject(self, target: Target, file: str, existed: object) -> None:
@@ -176,7 +192,7 @@ def back_up_file(file: Path) -> None:
 
 
 def change(file: Path, how: Callable[[str], str]) -> None:
-    """Back up a file and write the transformed text; idempotent."""
+    """Back up a file, and replace its text with the result of calling `how` on the original text; idempotent."""
     back_up_file(file)
     temporary_file = file.with_name(f"{file.name}.changed")
     shutil.copy2(_get_backup_path(file), temporary_file)
@@ -214,7 +230,8 @@ def _restart(target: Target, host: str, program: str, *, api: bool = False) -> N
         supervisor.send_command(root, program, "-k" if api else "-r")
         target_access.await_restart(target, host, program)
         if (host, program) == ("parent", "pdns"):
-            # For some seconds the public resolver would answer from the delegation in its cache.
+            # The parent DNS zone changed. Clear the public resolver's cache, which holds the old delegation for some
+            # seconds.
             _restart(target, "internet", "pdns-recursor")
         if api:
             _await_api(target, host)

@@ -1,4 +1,9 @@
-"""Fault kinds that push a branch of Flux manifests, or a commit, to the platform's Git repository."""
+"""Fault kinds that push a branch of Flux manifests, or a commit, to the platform's Git repository.
+
+A fault kind is a reusable way to break the cluster under test (the target) in a fault-injection test. The base
+class in `faults.kinds.base` calls the protected methods once for each item to change (`place`), and passes the
+state that `_save` recorded before the change (`saved`).
+"""
 
 from __future__ import annotations
 
@@ -24,8 +29,13 @@ _APPLY_TIMEOUTS = Timeouts(within=90.0, every=1.0)
 class BranchPushed(FaultKind):
     """Push an additional branch.
 
-    files: the content by path, with placeholders (`faults.placeholders`).
-    after: a gate to wait for before overwriting a commit pushed by an earlier part of the fault.
+    Attributes:
+        branch: The name of the branch.
+        files: The content of each file by path. The content may contain placeholders such as "{cluster.domain}"
+            (see `faults.placeholders`).
+        after: A condition to wait for before pushing. Use it when this push overwrites a commit from an earlier
+            step of the same fault.
+
     """
 
     branch: str
@@ -34,10 +44,11 @@ class BranchPushed(FaultKind):
 
     @property
     def places(self) -> frozenset[str]:
-        """The pushed branch."""
+        """The resource that no other active fault may change: the pushed branch."""
         return frozenset({f"branch {self.branch}"})
 
     def _why_not(self, target: Target) -> str | None:
+        """Return why this fault cannot be injected into the target, or None if it can."""
         gitops = target.inventory.gitops
         if gitops is None or not gitops.writable:
             return "the inventory does not allow pushes (gitops.writable)"
@@ -72,13 +83,21 @@ class BranchPushed(FaultKind):
 
 @dataclass(frozen=True, slots=True)
 class TextCommitted(Change):
-    """Commit a text replacement to the lab's branch. A second commit restores the file on revert."""
+    """Commit a text replacement to the branch that Flux applies. A second commit restores the file on revert.
+
+    Attributes:
+        path: The file's path in the repository.
+        text: The text to replace.
+        by: The replacement text.
+
+    """
 
     path: str
     text: str
     by: str
 
     def _where(self, target: Target) -> Iterable[str]:
+        """Return the path of the file to change."""
         return (expand_text(target, self.path),)
 
     def _read(self, target: Target, place: str) -> str:
@@ -86,6 +105,7 @@ class TextCommitted(Change):
             return git_repository.read(*branch, place)[place]
 
     def _alter(self, _target: Target, _place: str, saved: str) -> str:
+        """Return the file's content with the replacement applied."""
         return saved.replace(self.text, self.by)
 
     def _write(self, target: Target, place: str, value: str) -> None:
@@ -95,6 +115,7 @@ class TextCommitted(Change):
 
 @contextmanager
 def _open_branch(target: Target) -> Generator[tuple[Vantage, git.Remote, str]]:
+    """Yield the host on which to run Git, the remote, and the name of the branch that Flux applies."""
     with ExitStack() as stack:
         remote = git_repository.remote(target.inventory, target_access.api(target), stack, pushes=True)
         yield target.vantages["workstation"], remote, expand_text(target, "{gitops.branch}")

@@ -1,4 +1,9 @@
-"""A fault kind that changes a record at the DNS provider of the `gateway` lab variant."""
+"""A fault kind that changes a record at the external DNS provider of the local test environment.
+
+A fault kind is a reusable way to break the cluster under test (the target) in a fault-injection test. The
+provider exists only in the environment's `gateway` variant. The base class `Change` saves the result of
+`_read`, writes the result of `_alter`, and writes the saved value back on revert.
+"""
 
 from __future__ import annotations
 
@@ -18,7 +23,15 @@ _TSIG_SECRET_PATH = kubernetes.secret_path(hosted_zone.KEY_NAMESPACE, hosted_zon
 
 @dataclass(frozen=True, slots=True)
 class RecordChanged(Change):
-    """Create or replace a DNS record with a signed dynamic update, as cert-manager does for challenges."""
+    """Create or replace a DNS record with a signed dynamic update, as cert-manager does for challenges.
+
+    Attributes:
+        zone: The DNS zone.
+        label: The record name, relative to the zone.
+        type: The record type, such as "AAAA".
+        content: The new record data.
+
+    """
 
     zone: str
     label: str
@@ -32,10 +45,11 @@ class RecordChanged(Change):
 
     @property
     def places(self) -> frozenset[str]:
-        """The changed DNS record."""
+        """The resource that no other active fault may change: the DNS record."""
         return frozenset({f"{self.type} of {self.name}"})
 
     def _why_not(self, target: Target) -> str | None:
+        """Return why this fault cannot be injected into the target, or None if it can."""
         return None if kubernetes.get(target, _TSIG_SECRET_PATH) else f"{_TSIG_SECRET_PATH} does not exist"
 
     def _read(self, target: Target, _place: str) -> list[str]:

@@ -1,6 +1,10 @@
 """Fault kinds that misconfigure the identity provider's realm, clients, claims and login flow.
 
 Changes go through the Keycloak admin API at its public hostname. Other providers are not supported.
+
+A fault kind is a reusable way to break the cluster under test (the target) in a fault-injection test. The base
+class `Change` saves the result of `_read`, writes the result of `_alter`, and writes the saved value back on
+revert. A `party` is the inventory name of an OIDC relying party, which is an application that uses SSO.
 """
 
 from __future__ import annotations
@@ -29,24 +33,26 @@ KEYCLOAK = "keycloak"
 class ProviderChanged(Change):
     """Change a setting in the Keycloak realm.
 
-    settings: a JSON merge patch for Keycloak's representation of the resource.
-    of: the resource to change, one of:
+    `settings` is a JSON merge patch for Keycloak's representation of a resource. `of` selects that resource:
 
     * "realm": the realm itself.
     * "client PARTY": the client of a relying party in the inventory.
-    * "mapper SCOPE NAME": a protocol mapper, which adds claims about users.
+    * "mapper SCOPE NAME": a protocol mapper, which adds OIDC claims about users.
     * "step NAME": a step of the login flow. A subflow is named by its alias.
-    * "secret PARTY": a client secret. It is the value from Vault if ``is_kept`` is true, and random otherwise.
+    * "secret PARTY": a client secret. Its only setting is "is_kept": true sets the secret that is stored in
+      Vault, and false sets a random secret.
     """
 
     of: str
     settings: Mapping[str, Any]
 
     def _why_not(self, target: Target) -> str | None:
+        """Return why this fault cannot be injected into the target, or None if it can."""
         resource_type, *name = self.of.split()
         return explain_unavailable(target, name[0] if resource_type in {"client", "secret"} else "")
 
     def _read(self, target: Target, _place: str) -> JsonObject:
+        """Return the current values of the settings that the fault changes."""
         return invert_patch(self._fetch_resource(connect_keycloak(target), target), self.settings)
 
     def _alter(self, _target: Target, _place: str, _saved: JsonObject) -> JsonObject:

@@ -1,4 +1,8 @@
-"""A fault kind that truncates zone transfers with a proxy in front of the primary DNS server."""
+"""A fault kind that truncates zone transfers with a proxy in front of the primary DNS server.
+
+A fault kind is a reusable way to break the cluster under test (the target) in a fault-injection test. The proxy
+runs on the gateway host of the lab, the disposable test environment on the local machine.
+"""
 
 from __future__ import annotations
 
@@ -24,14 +28,17 @@ _HOST = "gateway"
 class ProxyStarted(FaultKind):
     """Start a gateway proxy for the DNS VIP that forwards only the first message of each response.
 
-    port: the port to listen on, at the gateway's tailnet address.
-    linger: the seconds to wait before closing a truncated connection.
+    Attributes:
+        port: The port to listen on, at the gateway's address in the Tailscale network.
+        linger: The number of seconds to wait before closing a truncated connection.
+
     """
 
     port: int
     linger: float
 
     def _save(self, target: Target, _place: str) -> str:
+        """Return the DNS VIP, which the base class passes to `_inject` as the proxy's upstream server."""
         return str(target.inventory.vips.dns)
 
     def _inject(self, target: Target, _place: str, saved: str) -> None:

@@ -1,6 +1,11 @@
 """Fault kinds that change, add or delete Kubernetes objects.
 
-Each change is a JSON merge patch. The journal stores both the patch and its inverse.
+A fault kind is a reusable way to break the cluster under test (the target) in a fault-injection test. The base
+class in `faults.kinds.base` calls the protected methods once for each item to change (`place`), and passes the
+state that `_save` recorded before the change (`saved`). Here, `place` is the API path of an object.
+
+Each change is a JSON merge patch. Both the patch and its inverse are saved to disk before the change. Paths,
+patches and manifests may contain placeholders such as "{cluster.domain}" (see `faults.placeholders`).
 """
 
 from __future__ import annotations
@@ -49,11 +54,11 @@ class OfCluster(FaultKind):
     __slots__ = ()
 
     def _objects(self, _target: Target, place: str, /) -> Iterable[str]:
-        """Return the paths of the objects that change with a place."""
+        """Return the API paths of all objects that the fault modifies; by default only the object at `place`."""
         return (place,)
 
     def _reconcilers(self, target: Target, place: str) -> Iterable[str]:
-        """Return the paths of the affected objects that Flux manages."""
+        """Return the API paths of the modified objects that Flux manages, and would therefore change back."""
         objects_by_path = {path: get(target, path) or {} for path in self._objects(target, place)}
         return [
             path
@@ -62,22 +67,27 @@ class OfCluster(FaultKind):
         ]
 
     def _hold_off(self, target: Target, reconciler: str) -> None:
+        """Disable Flux reconciliation for one object."""
         send(target, "PATCH", reconciler, _build_reconcile_patch("disabled"))
 
     def _release(self, target: Target, reconciler: str) -> None:
+        """Enable Flux reconciliation for one object again."""
         send(target, "PATCH", reconciler, _build_reconcile_patch(None), fine=(NOT_FOUND,))
 
 
 @dataclass(frozen=True, slots=True)
 class ObjectChanged(OfCluster):
-    """Patch an object. Paths and the patch may contain placeholders (`faults.placeholders`).
+    """Patch an existing object.
 
-    path: the object's API path, or a collection path followed by "/*" for all objects that the patch would change.
-    patch: a JSON merge patch (None removes a key) with the extensions in `faults.kinds.patches`.
-    on: the host selector (`faults.hosts`) for the "{node}" placeholder.
-    rolls: the path of a Deployment to restart after the change; "" for none.
-    anew: delete and recreate the object, because it is immutable.
-    settles: wait until the changed workload has rolled out.
+    Attributes:
+        path: The object's API path, or a collection path followed by "/*" for all objects that the patch would
+            change.
+        patch: A JSON merge patch (None removes a key) with the extensions in `faults.kinds.patches`.
+        on: The host selector (see `faults.hosts`) that gives the "{node}" placeholder its value.
+        rolls: The API path of a Deployment to restart after the change; "" for none.
+        anew: Whether to delete and recreate the object, because it is immutable.
+        settles: Whether to wait until the changed workload has rolled out.
+
     """
 
     path: str
@@ -89,16 +99,18 @@ class ObjectChanged(OfCluster):
 
     @property
     def places(self) -> frozenset[str]:
-        """The paths of the object and of the restarted Deployment."""
+        """The resources that no other active fault may change: the object and the restarted Deployment."""
         return frozenset(f"{self.on}: {path}" for path in (self.path, self.rolls) if path)
 
     def _why_not(self, target: Target) -> str | None:
+        """Return why this fault cannot be injected into the target, or None if it can."""
         paths = self._where(target)
         if not paths:
             return f"{self.path} would not change"
         return next((f"{place} does not exist" for place in paths if get(target, place) is None), None)
 
     def _where(self, target: Target) -> Sequence[str]:
+        """Return the API paths of the objects to patch."""
         path = expand_text(target, self.path, on=hosts.select_one(target, self.on) if self.on else "")
         if not path.endswith(_WILDCARD_SUFFIX):
             return (path,)
@@ -145,18 +157,22 @@ class ObjectChanged(OfCluster):
         return is_restored and (not self.rolls or is_settled(target, expand_text(target, self.rolls)))
 
     def _roll(self, target: Target, why: str | None) -> None:
+        """Restart the Deployment in `rolls`, if any. `why` is the value of the restart annotation (see `restart`)."""
         if self.rolls:
             restart(target, expand_text(target, self.rolls), why)
 
 
 @dataclass(frozen=True, slots=True)
 class ObjectAdded(FaultKind):
-    """Create an object. The path, manifest and patch may contain placeholders (`faults.placeholders`).
+    """Create an object.
 
-    collection: the API path without the object's name.
-    then: a merge patch to apply once the workload is running.
-    by: the field manager; "" for clusterspec's default.
-    new_kind: an earlier part of the fault creates the object's CRD.
+    Attributes:
+        collection: The API path without the object's name.
+        manifest: The object to create.
+        then: A merge patch to apply once the new workload is running.
+        by: The name of the field manager; "" for clusterspec's default.
+        new_kind: Whether an earlier step of the same fault creates the object's CRD.
+
     """
 
     collection: str
@@ -166,10 +182,12 @@ class ObjectAdded(FaultKind):
     new_kind: bool = False
 
     def _why_not(self, target: Target) -> str | None:
+        """Return why this fault cannot be injected into the target, or None if it can."""
         (path,) = self._where(target)
         return f"{path} exists already" if not self.new_kind and get(target, path) is not None else None
 
     def _where(self, target: Target) -> Iterable[str]:
+        """Return the API path of the object to create."""
         return (f"{expand_text(target, self.collection)}/{quote(self.manifest['metadata']['name'])}",)
 
     def _save(self, target: Target, _place: str) -> None:
@@ -209,15 +227,17 @@ class ObjectAdded(FaultKind):
 
 @dataclass(frozen=True, slots=True)
 class ExistingObject(OfCluster):
-    """Base class for changes to one existing object. path: its API path, with placeholders (`faults.placeholders`)."""
+    """Base class for changes to one existing object, whose API path is `path`."""
 
     path: str
 
     def _why_not(self, target: Target) -> str | None:
+        """Return why this fault cannot be injected into the target, or None if it can."""
         (path,) = self._where(target)
         return None if get(target, path) is not None else f"{path} does not exist"
 
     def _where(self, target: Target) -> Iterable[str]:
+        """Return the API path of the object to change."""
         return (expand_text(target, self.path),)
 
 
@@ -225,10 +245,11 @@ class ExistingObject(OfCluster):
 class ObjectRemoved(ExistingObject):
     """Delete an object and the object generated from it, then restart a Deployment.
 
-    All fields are API paths and may contain placeholders (`faults.placeholders`).
-    path: the source object, which must not contain secrets.
-    made: the object that a controller generates from the source.
-    rolls: the Deployment to restart.
+    Attributes:
+        path: The API path of the source object. The object is saved to disk, so it must not contain secrets.
+        made: The API path of the object that a controller generates from the source object.
+        rolls: The API path of the Deployment to restart.
+
     """
 
     made: str
@@ -290,7 +311,9 @@ def set_environment(path: str, variables: Mapping[str, str]) -> ObjectChanged:
 class DeletionRequested(FaultKind):
     """Delete an object that is in use, so that it stays Terminating until it is released.
 
-    path: the API path, with placeholders (`faults.placeholders`), of an object that another part of the fault created.
+    Attributes:
+        path: The API path of an object that another step of the same fault created.
+
     """
 
     path: str
@@ -342,7 +365,7 @@ def get(target: Target, path: str) -> Json | None:
 def send(target: Target, method: str, path: str, body: Json | None, *, fine: tuple[int, ...] = ()) -> None:
     """Send a write request. Raises CannotObserve if the API is unreachable, OSError if it rejects the request.
 
-    fine: HTTP error statuses to ignore.
+    `fine` lists the HTTP error statuses to ignore.
     """
     content_type = _MERGE_PATCH_TYPE if method == "PATCH" else "application/json"
     reply = target_access.api(target).request(
@@ -363,7 +386,7 @@ def strip_generated_metadata(manifest: Json) -> Json:
 
 
 def restart(target: Target, path: str, why: str | None) -> None:
-    """Restart a Deployment by annotating its pod template; None removes the annotation."""
+    """Restart a Deployment by setting a pod template annotation to `why`. None removes the annotation."""
     patch = {"spec": {"template": {"metadata": {"annotations": {_RESTART_ANNOTATION: why}}}}}
     send(target, "PATCH", path, patch)
 
@@ -376,7 +399,7 @@ def secret_path(namespace: str, name: str) -> str:
 def collection_path(service: str, collection: str) -> str:
     """Return the API path, with placeholders, of a collection in an inventory service's namespace.
 
-    collection: the API version and resource, such as "apps/v1 deployments" or "v1 secrets".
+    `collection` is the API version and resource, such as "apps/v1 deployments" or "v1 secrets".
     """
     group, _, name = collection.partition(" ")
     root = f"/apis/{group}" if "/" in group else f"/api/{group}"

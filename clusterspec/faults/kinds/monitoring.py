@@ -1,4 +1,9 @@
-"""Fault kinds for Prometheus and Alertmanager, and symptoms that are detected through monitoring."""
+"""Fault kinds for Prometheus and Alertmanager, and symptoms that are detected through monitoring.
+
+A fault kind is a reusable way to break the cluster under test (the target) in a fault-injection test. After
+injecting a fault, the test waits for its symptom. Each `detect_*` function returns such a symptom as a `Gate`,
+a condition that is polled until it is true.
+"""
 
 from __future__ import annotations
 
@@ -30,7 +35,11 @@ _AUTHOR = "clusterspec"
 
 @dataclass(frozen=True, slots=True)
 class Reconfigured(ObjectChanged):
-    """Change a ConfigMap that a program reloads at runtime. The pods of `rolls` are not restarted."""
+    """Change a ConfigMap that a program reloads at runtime.
+
+    The inherited field `rolls` is the API path of the workload that mounts the ConfigMap. Unlike the base
+    class, this class does not restart the workload's pods.
+    """
 
     def _roll(self, target: Target, why: str | None) -> None:
         """Annotate the pods, so that the kubelet refreshes their volumes now rather than within minutes."""
@@ -44,7 +53,14 @@ class Reconfigured(ObjectChanged):
 
 @dataclass(frozen=True, slots=True)
 class Silenced(FaultKind):
-    """Create an Alertmanager silence that lasts ``days``. matchers: a regular expression for each label."""
+    """Create an Alertmanager silence.
+
+    Attributes:
+        matchers: For each alert label, the regular expression that its value must match.
+        days: The duration of the silence.
+        comment: The silence's comment, which also identifies the silence on revert.
+
+    """
 
     matchers: Mapping[str, str]
     days: int
@@ -105,7 +121,7 @@ def detect_firing_alert(alert: str) -> Gate[Target]:
 
 
 def detect_finding(reason: str, check: Callable[[Target], Iterable[Finding]]) -> Gate[Target]:
-    """Return a gate that opens when a check reports a finding with the given reason."""
+    """Return a condition that is true when a check reports a finding with the given reason."""
     return Gate(
         lambda target: servers.findings(lambda: check(target)),
         f"a {reason} finding is reported",
@@ -116,7 +132,7 @@ def detect_finding(reason: str, check: Callable[[Target], Iterable[Finding]]) ->
 
 
 def detect_open_node_port(namespace: str, name: str) -> Gate[Target]:
-    """Return a gate that opens when a Service's NodePort accepts connections on the first node."""
+    """Return a condition that is true when a Service's NodePort accepts connections on the first node."""
 
     def observe(target: Target) -> object:
         service = get(target, expand_text(target, f"/api/v1/namespaces/{namespace}/services/{name}")) or {}

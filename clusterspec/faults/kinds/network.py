@@ -1,6 +1,10 @@
 """A fault kind that changes addresses, routes, firewall rules and sysctls in a lab host's network namespace.
 
 Powering off the host removes the namespace and the fault, which leaves nothing to revert.
+
+A fault kind is a reusable way to break the cluster under test (the target) in a fault-injection test. The lab
+is the disposable test environment on the local machine. The base class `Change` saves the result of `_read`,
+writes the result of `_alter`, and writes the saved value back on revert.
 """
 
 from __future__ import annotations
@@ -24,18 +28,19 @@ _PRIORITY = "99"
 class NetworkChanged(Change):
     """Change one network setting on a host.
 
-    on: a host selector (`faults.hosts`).
-    what: the type of setting and its arguments, with placeholders (`faults.placeholders`).
-    value: the new value, which depends on the type:
+    `on` is a host selector such as "first worker" (see `faults.hosts`). `what` names the setting, and may
+    contain placeholders such as "{cluster.domain}" (see `faults.placeholders`). The meaning of `value` depends
+    on the form of `what`:
 
-    "address ADDRESS/PREFIX dev INTERFACE": True, an interface has this additional address.
-    "unreachable NETWORK": True, the host has no route to it. This is a routing rule, because a routing daemon would
-        restore a deleted route at once.
-    "direct ADDRESS": True, a routing rule keeps it in the main table, before Tailscale's.
-    "iptables TABLE CHAIN …": True, this rule exists, as arguments of iptables.
-    "route NETWORK": None, the route is deleted; or its next hop, "via ADDRESS".
-    "mtu INTERFACE": an int, in bytes.
-    "sysctl KEY": a string, which may equal the current value.
+    * "address ADDRESS/PREFIX dev INTERFACE": True adds the address to the interface.
+    * "unreachable NETWORK": True makes the network unreachable from the host. This uses a routing rule, because
+      a routing daemon would restore a deleted route at once.
+    * "direct ADDRESS": True adds a rule that looks up the address in the main routing table before Tailscale's
+      table.
+    * "iptables TABLE CHAIN …": True inserts the iptables rule with these arguments.
+    * "route NETWORK": None deletes the route, and "via ADDRESS" sets its next hop.
+    * "mtu INTERFACE": an integer sets the MTU in bytes.
+    * "sysctl KEY": a string sets the sysctl. The string may equal the current value.
     """
 
     on: str
@@ -44,10 +49,14 @@ class NetworkChanged(Change):
 
     @property
     def places(self) -> frozenset[str]:
-        """The changed route, if any. Changes on different hosts conflict too, since they affect the same path."""
+        """The resource that no other active fault may change: the route, if this fault changes one.
+
+        Changes to the same route on different hosts conflict too, since they affect the same network path.
+        """
         return frozenset({self.what}) if self.what.startswith("route ") else frozenset()
 
     def _where(self, target: Target) -> Iterable[str]:
+        """Return one "HOST SETTING" string per selected host. The base class passes each to the methods below."""
         # Expand placeholders once, here, so that reverting works without the Kubernetes API.
         setting = expand_text(target, self.what)
         return [f"{host} {setting}" for host in hosts.select(target, self.on)]

@@ -1,4 +1,8 @@
-"""JSON merge patches (RFC 7396): apply and reverse them, with an extension for elements of lists."""
+"""JSON merge patches (RFC 7396): apply and reverse them, with an extension for elements of lists.
+
+Fault-injection tests use these patches to change objects in the cluster under test (the target). A plain merge
+patch can only replace a list or a string as a whole; `EACH`, `Also` and `TextReplaced` edit the existing value.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +24,9 @@ EACH = "*"
 class TextReplaced:
     """A patch value that replaces all matches in a string, or in each string of a list. No match is not an error.
 
-    pairs: (regular expression, replacement).
+    Attributes:
+        pairs: Pairs of a regular expression and its replacement.
+
     """
 
     pairs: Pairs

@@ -1,4 +1,8 @@
-"""Fault kinds that stop, pause or add services on a node, or power off machines."""
+"""Fault kinds that stop, pause or add services on a node, or power off machines.
+
+A fault kind is a reusable way to break the cluster under test (the target) in a fault-injection test. A lab is
+a disposable cluster on the local machine, whose services run under the s6 supervisor.
+"""
 
 from __future__ import annotations
 
@@ -20,9 +24,8 @@ from clusterspec.provisioning.target import Power, Processes, Target
 class ProgramInterrupted(FaultKind):
     """Stop, pause or crash a service on a machine.
 
-    program: the service name, with placeholders (`faults.placeholders`).
-    on: a host selector (`faults.hosts`).
-    by: the type of interruption, one of:
+    `program` is the service name, which may contain placeholders (see `faults.placeholders`). `on` is a host
+    selector such as "first worker" (see `faults.hosts`). `by` is the type of interruption:
 
     * "stop": terminate the service and keep it down.
     * "kill": like "stop", but skip the graceful shutdown, which takes an API server a minute.
@@ -35,6 +38,7 @@ class ProgramInterrupted(FaultKind):
     by: Literal["stop", "kill", "pause", "crash"] = "stop"
 
     def _why_not(self, target: Target) -> str | None:
+        """Return why this fault cannot be injected into the target, or None if it can."""
         if self.by == "crash":
             return super(ProgramInterrupted, self)._why_not(target)
         return (
@@ -44,9 +48,11 @@ class ProgramInterrupted(FaultKind):
         )
 
     def _where(self, target: Target) -> Iterable[str]:
+        """Return the names of the hosts on which the service is interrupted."""
         return hosts.select(target, self.on)
 
     def _save(self, target: Target, _place: str) -> str:
+        """Return the expanded service name, which the base class passes to the methods below."""
         return expand_text(target, self.program)
 
     def _inject(self, target: Target, place: str, saved: str) -> None:
@@ -76,13 +82,21 @@ class ProgramInterrupted(FaultKind):
 
 @dataclass(frozen=True, slots=True)
 class ProgramAdded(FaultKind):
-    """Run an additional service on a lab machine. script: the service's /bin/sh script."""
+    """Run an additional service on a lab machine.
+
+    Attributes:
+        program: The name of the new service.
+        on: A host selector such as "first worker" (see `faults.hosts`).
+        script: The /bin/sh script that the service runs.
+
+    """
 
     program: str
     on: str
     script: str
 
     def _where(self, target: Target) -> Iterable[str]:
+        """Return the names of the hosts that get the service."""
         return hosts.select(target, self.on)
 
     def _inject(self, target: Target, place: str, _saved: None) -> None:
@@ -104,6 +118,7 @@ class ProgramAdded(FaultKind):
         return not any(folder.exists() for folder in self._get_service_dirs(target, place))
 
     def _get_service_dirs(self, target: Target, place: str) -> tuple[Path, Path, Path]:
+        """Return the service's boot-time directory, its active directory, and the name used during removal."""
         root = target_access.lab(target).root(place)
         services = root / "run/service"
         return root / "etc/s6" / self.program, services / self.program, services / f".{self.program}"
@@ -113,12 +128,15 @@ class ProgramAdded(FaultKind):
 class PoweredOff(Change):
     """Power off machines. Machines that were already off stay off after the revert.
 
-    on: a host selector (`faults.hosts`).
+    Attributes:
+        on: A host selector such as "first worker" (see `faults.hosts`).
+
     """
 
     on: str
 
     def _why_not(self, target: Target) -> str | None:
+        """Return why this fault cannot be injected into the target, or None if it can."""
         return (
             None
             if target_access.power(target)
@@ -126,12 +144,14 @@ class PoweredOff(Change):
         )
 
     def _where(self, target: Target) -> Iterable[str]:
+        """Return the names of the selected machines that are powered on."""
         return [name for name in hosts.select(target, self.on) if self._read(target, name)]
 
     def _read(self, target: Target, place: str) -> bool:
         return _require_power_control(target).is_on(place)
 
     def _alter(self, _target: Target, _place: str, _saved: object) -> bool:
+        """Return the power state during the fault: off."""
         return False
 
     def _write(self, target: Target, place: str, value: object) -> None:

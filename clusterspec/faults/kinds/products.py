@@ -1,4 +1,9 @@
-"""Fault kinds that add resources to Vault, the identity provider or Gitea through their APIs."""
+"""Fault kinds that add resources to Vault, the identity provider or Gitea through their APIs.
+
+A fault kind is a reusable way to break the cluster under test (the target) in a fault-injection test. The base
+class in `faults.kinds.base` calls the protected methods once for each item to change (`place`), and passes the
+state that `_save` recorded before the change (`saved`).
+"""
 
 from __future__ import annotations
 
@@ -32,7 +37,7 @@ _KEY_PROVIDER_TYPE = "org.keycloak.keys.KeyProvider"
 
 @dataclass(frozen=True, slots=True)
 class AddedToVault(FaultKind):
-    """Add a role or a policy to Vault. path: the API path relative to /v1/."""
+    """Add a role or a policy to Vault by posting `body` to `path`, an API path relative to /v1/."""
 
     path: str
     body: Mapping[str, Any]
@@ -61,6 +66,7 @@ class VaultPolicyExtended(Change):
         return response["data"]["policy"]
 
     def _alter(self, _target: Target, _place: str, saved: str) -> str:
+        """Return the original policy text with the rule appended."""
         return f"{saved}\n{self.rule}\n"
 
     def _write(self, target: Target, _place: str, value: str) -> None:
@@ -71,12 +77,19 @@ class VaultPolicyExtended(Change):
 
 @dataclass(frozen=True, slots=True)
 class TokenStored(FaultKind):
-    """Store a Vault token without permissions in a Secret. secrets: the API path of the Secret collection."""
+    """Store a Vault token without permissions in a Secret.
+
+    Attributes:
+        secrets: The API path of the Secret collection in which the Secret is created.
+        ttl: The token's lifetime, as a Vault duration.
+
+    """
 
     secrets: str
     ttl: str
 
     def _where(self, target: Target) -> tuple[str]:
+        """Return the API path of the Secret to create."""
         return (f"{expand_text(target, self.secrets)}/{NAME}",)
 
     def _inject(self, target: Target, place: str, _saved: None) -> None:
@@ -112,6 +125,7 @@ class ProviderKeyAdded(FaultKind):
     days: int
 
     def _why_not(self, target: Target) -> str | None:
+        """Return why this fault cannot be injected into the target, or None if it can."""
         return identity.explain_unavailable(target)
 
     def _inject(self, target: Target, place: str, _saved: None) -> None:
@@ -146,7 +160,13 @@ class ProviderKeyAdded(FaultKind):
 class AddedToGitea(FaultKind):
     """Create a resource in Gitea.
 
-    collection, path: API paths relative to /api/v1, where ADMINISTRATOR stands for the admin's username.
+    Both paths are relative to /api/v1, and the word ADMINISTRATOR in a path stands for the admin's username.
+
+    Attributes:
+        collection: The API path to which the new resource is posted.
+        body: The JSON body of that request.
+        path: The API path at which the created resource is read and deleted.
+
     """
 
     collection: str

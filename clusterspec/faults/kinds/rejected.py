@@ -1,4 +1,8 @@
-"""Clean up pods that a kubelet rejected during a fault, which would otherwise be reported for an hour."""
+"""A fault for fault-injection tests that makes a kubelet reject pods with a forbidden sysctl.
+
+Reverting the fault also deletes the rejected pods, because health checks would otherwise report them for an
+hour.
+"""
 
 from __future__ import annotations
 
@@ -19,4 +23,5 @@ class SysctlRefused(FileChanged):
         for pod in parts(get(target, "/api/v1/pods") or {}, "items"):
             if part(pod, "status").get("reason") == "SysctlForbidden":
                 path = "/api/v1/namespaces/{namespace}/pods/{name}".format_map(pod["metadata"])
+                # `fine` lists the HTTP error statuses to ignore.
                 send(target, "DELETE", path, None, fine=(404,))

@@ -1,4 +1,9 @@
-"""Sample objects for faults. They are created in the external-dns namespace, where no scenario counts pods."""
+"""Helpers that define sample Kubernetes objects for fault-injection tests.
+
+Each helper returns a fault kind: an action that creates the object when the fault is injected, and deletes it
+on revert. The objects go into the external-dns namespace, because no scenario counts the pods there. Names in
+braces are placeholders (see `faults.placeholders`); "{image}" is the image of clusterspec's probe pods.
+"""
 
 from __future__ import annotations
 
@@ -34,7 +39,7 @@ def add_object(
 def add_custom_resource(
     version: str, kind: str, name: str, **more: Any
 ) -> tuple[kubernetes.ObjectAdded, ...]:
-    """Return fault kinds that add a CRD and a custom resource whose controller the lab does not run."""
+    """Return fault kinds that add a CRD and a custom resource whose controller the test cluster does not run."""
     group, _, version_name = version.partition("/")
     plural = f"{kind.lower()}s"
     open_schema = {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}
@@ -55,7 +60,7 @@ def add_custom_resource(
 
 
 def add_leap_day_cron_job(name: str, container: dict[str, Any], **pod: Any) -> kubernetes.ObjectAdded:
-    """Return a fault kind that adds a CronJob scheduled only for 29 February."""
+    """Return a fault kind that adds a CronJob that almost never runs: only on 29 February."""
     spec = {"restartPolicy": "Never", "containers": [{**IDLE_CONTAINER, **container}], **pod}
     return add_object(
         "batch/v1",

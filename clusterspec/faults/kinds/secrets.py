@@ -1,6 +1,9 @@
-"""Fault kinds that seal Vault, overwrite a Secret value, or add a sealing key.
+"""Fault kinds that seal Vault, overwrite a Secret value, or add a sealed-secrets key pair.
 
-The journal stores only API paths, never secret values.
+A fault kind is a reusable way to break the cluster under test (the target) in a fault-injection test. The base
+class in `faults.kinds.base` calls the protected methods once for each item to change (`place`), and passes the
+state that `_save` recorded before the change (`saved`). The saved state is written to disk, so it contains only
+API paths, never secret values.
 """
 
 from __future__ import annotations
@@ -85,9 +88,13 @@ class SecretOverwritten(ExistingObject):
     """Replace a value in a Secret, and keep the original under another key of the same Secret.
 
     Any controller that would restore the value must be suspended.
-    path: the Secret's API path, with placeholders (`faults.placeholders`).
-    key: the data key; "" for the first key.
-    by: a function that returns the new value, or None to remove the key.
+
+    Attributes:
+        path: The Secret's API path, which may contain placeholders such as "{cluster.domain}" (see
+            `faults.placeholders`).
+        key: The data key to change; "" for the first key in alphabetical order.
+        by: A function that returns the new value. If `by` is None, the key is removed.
+
     """
 
     key: str = ""
@@ -126,15 +133,20 @@ class UnsealKeyOverwritten(SecretOverwritten):
 class SealingKeyAdded(FaultKind):
     """Give the sealed-secrets controller a newly generated key pair.
 
-    instead: also hide the existing key pairs from the controller by renaming their Secrets.
+    Attributes:
+        instead: Whether the new key pair replaces the existing key pairs. Their Secrets are then renamed and
+            unlabelled, so that the controller does not find them.
+
     """
 
     instead: bool
 
     def _where(self, target: Target) -> Iterable[str]:
+        """Return the API path of the sealed-secrets controller's Deployment."""
         return (expand_text(target, workload_path("sealed-secrets")),)
 
     def _why_not(self, target: Target) -> str | None:
+        """Return why this fault cannot be injected into the target, or None if it can."""
         self.before(target)
         return None
 
@@ -237,7 +249,7 @@ def trigger_secret_sync(target: Target) -> list[str]:
 
 
 def _list_unsynced_paths(target: Target) -> list[str]:
-    """Return the paths of the stores that are not Ready, then of the ExternalSecrets that could not read them.
+    """Return the paths of the unready ClusterSecretStores, followed by the unready ExternalSecrets.
 
     Generator-only ExternalSecrets are excluded, because each refresh would generate another value.
     """

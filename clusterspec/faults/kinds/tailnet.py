@@ -1,7 +1,15 @@
-"""Fault kinds that change a tailnet.
+"""Fault kinds that change a tailnet (a Tailscale network) and its Headscale control server.
 
-Kinds that use only the VPS client or the control server's API or service also work outside a lab. In addition to the
-selectors in `faults.hosts`, hosts can be `SERVING`, `STANDBYS` or `STANDBY` (the last standby router).
+A fault kind is a reusable way to break the cluster under test (the target) in a fault-injection test. The base
+class in `faults.kinds.base` calls the protected methods once for each item to change (`place`), and passes the
+state that `_save` recorded before the change (`saved`).
+
+The VPS is the public server that reaches the cluster through Tailscale subnet routers. In addition to the
+selectors in `faults.hosts`, the `on` field accepts `SERVING` (the router that the VPS currently uses),
+`STANDBYS` (all other routers) and `STANDBY` (the last of the other routers).
+
+Most kinds need a lab, which is a disposable cluster on the local machine. Kinds that use only the VPS's
+Tailscale client, or the control server's API or service, also work on other clusters.
 """
 
 from __future__ import annotations
@@ -44,7 +52,7 @@ _FLAGS = {"RouteAll": "--accept-routes", "AdvertiseRoutes": "--advertise-routes"
 
 @contextlib.contextmanager
 def open_survey(target: Target) -> Generator[Survey]:
-    """Yield a `Survey` for querying the target's tailnet."""
+    """Yield a `Survey`: clients for the control server and the VPS, and the expected tailnet configuration."""
     with contextlib.ExitStack() as stack:
         yield tailnet.survey(
             target.inventory,
@@ -54,7 +62,7 @@ def open_survey(target: Target) -> Generator[Survey]:
 
 
 def detect_tailnet_finding(check: Callable[[Survey], Findings], reason: str) -> Gate[Target]:
-    """Return a gate that opens when a tailnet check reports a finding with the given reason."""
+    """Return a condition that is true when a tailnet check reports a finding with the given reason."""
 
     def list_reasons(target: Target) -> list[str]:
         with open_survey(target) as survey:
@@ -88,11 +96,13 @@ class _InTailnet(FaultKind):
     on: str
 
     def _why_not(self, target: Target, /) -> str | None:
+        """Return why this fault cannot be injected into the target, or None if it can."""
         return explain_first_unmet(target.inventory, _REQUIRED_INVENTORY_KEYS) or (
             None if target_access.find_lab(target) else target_access.NO_MACHINES
         )
 
     def _where(self, target: Target, /) -> Iterable[str]:
+        """Return the names of the hosts that `on` selects."""
         if self.on not in {SERVING, STANDBY, STANDBYS}:
             return hosts.select(target, self.on)
         with open_survey(target) as survey:
@@ -119,6 +129,7 @@ class PreferenceSet(_InTailnet, Change):
     value: bool | str
 
     def _why_not(self, target: Target) -> str | None:
+        """Return why this fault cannot be injected into the target, or None if it can."""
         if self.on == "vps":
             return explain_first_unmet(target.inventory, _REQUIRED_INVENTORY_KEYS) or None
         return super(PreferenceSet, self)._why_not(target)
@@ -128,6 +139,7 @@ class PreferenceSet(_InTailnet, Change):
         return value if isinstance(value, bool) else ",".join(value or ())
 
     def _alter(self, _target: Target, _place: str, _saved: object) -> Any:
+        """Return the faulty value of the preference."""
         return self.value
 
     def _write(self, target: Target, place: str, value: Any) -> None:
@@ -144,6 +156,7 @@ class ApprovalWithdrawn(_InTailnet, Change):
     """Withdraw approval of the advertised route from the selected routers. Other routes stay approved."""
 
     def _why_not(self, target: Target) -> str | None:
+        """Return why this fault cannot be injected into the target, or None if it can."""
         return (
             explain_first_unmet(target.inventory, (*_REQUIRED_INVENTORY_KEYS, f"credentials.{API_KEY}"))
             or None
@@ -162,6 +175,7 @@ class ApprovalWithdrawn(_InTailnet, Change):
         )
 
     def _alter(self, target: Target, _place: str, saved: Any) -> Any:
+        """Return the approved routes without the cluster's advertised route."""
         return [route for route in saved if route != str(target.inventory.routes.advertised)]
 
     def _write(self, target: Target, place: str, value: Any) -> None:
@@ -174,6 +188,7 @@ class ControlStopped(FaultKind):
     """Stop the control server on the VPS."""
 
     def _why_not(self, target: Target) -> str | None:
+        """Return why this fault cannot be injected into the target, or None if it can."""
         return (
             explain_first_unmet(target.inventory, (*_REQUIRED_INVENTORY_KEYS, "tailnet.service", "vps"))
             or None
@@ -294,6 +309,7 @@ class FullSegmentsInvited(_InTailnet, Change):
         )
 
     def _alter(self, _target: Target, _place: str, _saved: object) -> bool:
+        """Return True, which means that the route with the Ethernet MSS exists during the fault."""
         return True
 
     def _write(self, target: Target, place: str, value: Any) -> None:
@@ -302,12 +318,18 @@ class FullSegmentsInvited(_InTailnet, Change):
             target_access.run_in_netns(target, place, "ip", "route", *arguments)
 
     def _build_route_arguments(self, target: Target) -> tuple[str, ...]:
+        # Table 52 is Tailscale's routing table.
         return (f"{target.inventory.vips.dns}/32", "dev", clients.INTERFACE, "table", "52")
 
 
 @dataclass(frozen=True, slots=True)
 class Certificate:
-    """A `files.FileMade` callback that reissues the control server's certificate to expire after ``valid``."""
+    """A `files.FileMade` callback that reissues the control server's TLS certificate.
+
+    Attributes:
+        valid: The time until the new certificate expires; negative for an expired certificate.
+
+    """
 
     valid: timedelta
 

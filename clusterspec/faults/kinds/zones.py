@@ -1,4 +1,13 @@
-"""Fault kinds that change a zone's records, metadata or kind with the PowerDNS command-line tools."""
+"""Fault kinds that change a zone's records, metadata or kind with the PowerDNS command-line tools.
+
+A fault kind is a reusable way to break the cluster under test (the target) in a fault-injection test. The base
+class in `faults.kinds.base` calls the protected methods once for each item to change (`place`), and passes the
+state that `_save` recorded before the change (`saved`).
+
+The primary DNS server runs in the cluster, and the secondary runs on the VPS, a public server outside the
+cluster. The `at` argument selects one of the two: `CLUSTER` or `VPS`. A vantage is a host or pod from which
+commands and network requests are run.
+"""
 
 from __future__ import annotations
 
@@ -33,18 +42,22 @@ _SOA_LOCK = threading.Lock()
 class ZoneChanged(Change):
     """Change a property of the cluster's DNS zone. Record changes also increase the serial.
 
-    The property, values and changes may contain placeholders (`faults.placeholders`).
-    what: the property to change, one of:
+    The property, values and changes may contain placeholders such as "{cluster.domain}" (see
+    `faults.placeholders`). The property is one of:
 
     * "NAME TYPE": an RRset on the primary. NAME is relative to the zone, or "@" for the apex.
     * `KIND`: the zone kind, which is "primary", "secondary" or "native" (never transferred).
     * A zone metadata key on the primary that grants a permission.
 
-    values: the new values; empty to delete the property.
-    changes: instead of ``values``, pairs of regular expression and replacement to apply to the existing values.
-    server: `CLUSTER` or `VPS`; applies to the zone kind.
-    restarts: a service on the VPS to restart after the revert, to reset its counters.
-    returns: the revert writes nothing, because another program must restore the original.
+    Attributes:
+        what: The property to change.
+        values: The new values; empty to delete the property.
+        changes: Pairs of a regular expression and its replacement to apply to the existing values, instead of
+            `values`.
+        server: The server whose zone kind is changed: `CLUSTER` or `VPS`.
+        restarts: A service on the VPS to restart after the revert, to reset its counters.
+        returns: Whether another program must restore the original value. If true, the revert writes nothing.
+
     """
 
     what: str
@@ -55,9 +68,11 @@ class ZoneChanged(Change):
     returns: bool = False
 
     def _why_not(self, target: Target) -> str | None:
+        """Return why this fault cannot be injected into the target, or None if it can."""
         return None if target.inventory.dns else NO_DNS_MESSAGE
 
     def _where(self, target: Target) -> Iterable[str]:
+        """Return the zone property to change, with its placeholders expanded."""
         return (expand_text(target, self.what),)
 
     def _read(self, target: Target, at: str) -> Json:
@@ -73,6 +88,7 @@ class ZoneChanged(Change):
         return {"values": [value.strip() for line in lines for value in line.split(",") if value.strip()]}
 
     def _alter(self, target: Target, _place: str, saved: Json) -> Json:
+        """Return the faulty values of the property, given the original values."""
         values = saved["values"] if self.changes else [expand_text(target, value) for value in self.values]
         for pattern, replacement in self.changes:
             expanded_pattern, expanded_replacement = (
@@ -111,11 +127,13 @@ class ZoneChanged(Change):
             processes.start("vps", program)
 
     def _settled(self, target: Target, _place: str) -> bool:
+        """Return whether the restored value is in effect."""
         return self.server == CLUSTER or is_secondary_in_sync(
             target
         )  # a secondary must also have the current serial
 
     def _same(self, one: Json, other: Json) -> bool:
+        """Return whether two states of the property have the same values, ignoring the SOA serial."""
         values = (one["values"], other["values"])
         left, right = (
             (map(_strip_serial, soa_values) for soa_values in values) if _is_soa(self.what) else values
@@ -154,6 +172,7 @@ class RefreshChanged(Change):
     seconds: int
 
     def _where(self, target: Target) -> Iterable[str]:
+        """Return the name of the zone to change."""
         return (expand_text(target, self.zone),)
 
     def _read(self, target: Target, place: str) -> str:
@@ -161,6 +180,7 @@ class RefreshChanged(Change):
         return soa.split()[3]
 
     def _alter(self, _target: Target, _place: str, _saved: str) -> str:
+        """Return the faulty refresh interval in seconds."""
         return str(self.seconds)
 
     def _write(self, target: Target, place: str, value: str) -> None:
@@ -223,7 +243,7 @@ def is_secondary_in_sync(target: Target) -> bool:
 
 
 def query_serial(target: Target, which: str) -> int:
-    """Return the serial of "primary" or "VPS"."""
+    """Query the zone's SOA serial from one server. `which` is "primary" or "VPS"."""
     inventory = target.inventory
     vantage_name, server = (
         ("workstation", inventory.vips.dns)

@@ -1,4 +1,9 @@
-"""Find excessive RBAC permissions of anonymous users, ServiceAccount groups and pods."""
+"""Find excessive RBAC permissions of anonymous users, ServiceAccount groups and pods.
+
+A snapshot is an in-memory copy of the cluster's objects, and a finding is one reported problem with one object.
+In each `Rule`, `failing` is an example that is reported, `harmless` is a similar example that is not, and
+`check` selects the scenario that reports the findings.
+"""
 
 from __future__ import annotations
 
@@ -101,13 +106,16 @@ _RULES_SHOWN = 10
 
 
 def analyze_further(snapshot: Snapshot, _known: Sequence[Finding]) -> Iterator[Finding]:
-    """Yield the RBAC findings that are always checked. The remaining RBAC rules run only in a scenario."""
+    """Yield the RBAC findings that are part of every analysis. `health.analysis` calls this hook by name.
+
+    `find_cluster_admin_pods` is not included, because it runs only when a scenario requests it.
+    """
     yield from find_broad_grants(snapshot)
 
 
 def find_broad_grants(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield findings for bindings that allow anonymous access or give all ServiceAccounts harmful access."""
-    # Only the first finding per binding is kept, so problems must come first.
+    # Only the first finding per binding is kept, so the level "problem" must come before "warning".
     return iter(sorted(_check_bindings(snapshot), key=lambda finding: finding.level != "problem"))
 
 
@@ -130,6 +138,7 @@ def _check_bindings(snapshot: Snapshot) -> Iterator[Finding]:
                     *(Evidence(f"rule of {role}", rule_text(rule)) for rule in excess[1:_RULES_SHOWN]),
                     remediation="" if shipped else None,
                     level="problem" if harmful and not shipped else "warning",
+                    # The binding breaks nothing yet (`latent`), and causes no other finding (`aside`).
                     latent=True,
                     aside=True,
                 )
@@ -215,7 +224,7 @@ def _is_distribution_default(binding: JsonObject, subject: JsonObject, harmful: 
 def find_cluster_admin_pods(snapshot: Snapshot, trusted: Collection[str] | None = None) -> Iterator[Finding]:
     """Yield findings for bindings that give a pod cluster-admin permissions.
 
-    trusted: the exempt namespaces; by default kube-system and the Flux namespace.
+    `trusted` lists the exempt namespaces; by default kube-system and the Flux namespace.
     """
     if trusted is None:
         flux_controllers = (

@@ -1,4 +1,8 @@
-"""Compare a request that the API server denied with the cluster's current RBAC rules."""
+"""Compare a request that the API server denied with the cluster's current RBAC rules.
+
+A "forbidden" error in a pod's log may be outdated, because the permission may have been granted since. The RBAC
+objects are read from a snapshot, an in-memory copy of the cluster's objects.
+"""
 
 from __future__ import annotations
 
@@ -13,6 +17,7 @@ from clusterspec.jsonobjects import JsonObject, table, tables
 FORBIDDEN = re.compile(r'User \\*"system:serviceaccount:([\w-]+):([\w.-]+)\\*" cannot .*')
 """The API server's error for a request that a ServiceAccount may not make."""
 # pods "web" is forbidden: User "…" cannot get resource "pods/log" in API group "" in the namespace "shop"
+# The regex groups `home` and `account` are the namespace and the name of the ServiceAccount.
 _REQUEST = re.compile(
     r'(?:"(?P<name>[^"\s]+)" is forbidden: )?User "system:serviceaccount:(?P<home>[\w-]+):(?P<account>[\w.-]+)" '
     r'cannot (?P<verb>\w+) resource "(?P<resource>[^"]+)" in API group "(?P<group>[^"]*)"'
@@ -21,7 +26,11 @@ _REQUEST = re.compile(
 
 
 def verify_denial(snapshot: Snapshot, line: str) -> Literal["confirmed", "granted", "unknown"]:
-    """Return whether the current RBAC rules confirm the denial in a log line or now grant the request."""
+    """Return whether the current RBAC rules confirm the denial in a log line or now grant the request.
+
+    The result is "unknown" if the line cannot be parsed, or if the snapshot lacks the RBAC kinds needed to
+    confirm the denial.
+    """
     request = _REQUEST.search(line.replace("\\", ""))
     if not request:
         return "unknown"

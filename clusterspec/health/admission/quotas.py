@@ -1,4 +1,9 @@
-"""Find ResourceQuotas that may have prevented an object's creation. The rejection is not recorded."""
+"""Find ResourceQuotas that may be the reason why an object is missing.
+
+Kubernetes keeps no record of a create request that a quota rejected, so a quota can only be named as a possible
+cause (a "suspect"). A snapshot is an in-memory copy of the cluster's objects, and a finding is one reported
+problem with one object.
+"""
 
 from __future__ import annotations
 
@@ -15,7 +20,10 @@ from clusterspec.kube.quantities import quantity
 
 
 def add_suspected_quota(snapshot: Snapshot, absent: Finding) -> Finding:
-    """Add the first ResourceQuota that may be responsible to a finding about a missing object."""
+    """Return the finding `absent`, which reports a missing object, with a note on a quota that may block it.
+
+    Only the first such ResourceQuota is mentioned. If there is none, the finding is returned unchanged.
+    """
     for quota, usage in _find_suspected_quotas(snapshot, absent.object):
         return replace(
             absent,
@@ -26,7 +34,11 @@ def add_suspected_quota(snapshot: Snapshot, absent: Finding) -> Finding:
 
 
 def find_quota_reports(snapshot: Snapshot, quota: Ref, known: Iterable[Finding]) -> Iterator[Ref]:
-    """Yield the objects whose findings already report a full quota: the quota, or objects that it blocks."""
+    """Yield the objects whose findings in `known` already tell the user that `quota` is exhausted.
+
+    Such an object is either the quota itself, or a missing object that the quota may block and whose finding
+    names no other cause (`Finding.because`).
+    """
     for finding in known:
         is_confirmed = finding.level == "problem" and not (finding.suspect or finding.latent)
         if finding.rule is QUOTA_EXCEEDED and finding.object == quota:
@@ -50,7 +62,8 @@ def _find_suspected_quotas(snapshot: Snapshot, absent: Ref) -> Iterator[tuple[Re
     for ref, quota in snapshot.of("ResourceQuota", absent.namespace).items():
         used = part(quota, "status", "used")
         for resource, limit in part(quota, "status", "hard").items():
-            # services.loadbalancers, count/deployments.apps, fast.storageclass.storage.k8s.io/requests.storage
+            # Example keys: services.loadbalancers, count/deployments.apps,
+            # fast.storageclass.storage.k8s.io/requests.storage
             counted = resource.rpartition("/")[2]
             is_storage = absent.kind == "PersistentVolumeClaim" and counted == "requests.storage"
             is_count = counted.partition(".")[0] in plurals

@@ -1,4 +1,10 @@
-"""Explain why the API server rejects a workload's pods: quotas, Pod Security, policies or webhooks."""
+"""Explain why the API server rejects a workload's pods: quotas, Pod Security, policies or webhooks.
+
+A snapshot is an in-memory copy of the cluster's objects, and a finding is one reported problem with one object.
+A finding's `because` lists the objects that may be its root cause, and `needed_by` lists the objects that it
+harms. In each `Rule`, `failing` is an example that is reported, `harmless` is a similar example that is not,
+and `check` selects the scenario that reports the findings.
+"""
 
 from __future__ import annotations
 
@@ -79,6 +85,7 @@ def check_pod_admission(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
     if refusal is None:
         return
     failure, evidence, since = refusal
+    # `Pods.top` returns the top-level owner, such as the Deployment of a ReplicaSet.
     message, workload = to_single_line(failure.get("message")), snapshot.derived(Pods).top(ref)
     rule, sources = _classify_rejection(message, ref.namespace)
     needs = (
@@ -116,6 +123,7 @@ def _find_rejections(snapshot: Snapshot, ref: Ref) -> Iterator[tuple[JsonObject,
 
 
 def _classify_rejection(message: str, namespace: str) -> tuple[Rule, list[Ref]]:
+    """Return the rule that matches a rejection message, and the ResourceQuota or Namespace responsible, if any."""
     if quota := _UNSTATED_RESOURCES.search(message):
         return QUOTA_NEEDS_RESOURCES, [Ref("ResourceQuota", namespace, quota[1])]
     if "violates PodSecurity" in message:
@@ -126,7 +134,10 @@ def _classify_rejection(message: str, namespace: str) -> tuple[Rule, list[Ref]]:
 def find_rejecting_objects(
     snapshot: Snapshot, victim: Ref, message: str, evidence: Evidence
 ) -> Iterator[Finding]:
-    """Yield findings for the exhausted quota or unreachable webhook named in an error message."""
+    """Yield findings for the exhausted quota or unreachable webhook named in an error message.
+
+    `victim` is the object that the API server rejected, or whose pods it rejected.
+    """
     for quota in messages.find_blamed_objects(snapshot, message, victim.namespace):
         if quota.kind == "ResourceQuota" and "exceeded quota" in message:
             yield Finding.of(

@@ -1,4 +1,9 @@
-"""Find admission webhooks that block pod creation, including the creation of their own pods."""
+"""Find admission webhooks that block pod creation, including the creation of their own pods.
+
+A snapshot is an in-memory copy of the cluster's objects, and a finding is one reported problem with one object.
+In each `Rule`, `failing` is an example that is reported, `harmless` is a similar example that is not, and
+`check` selects the scenario that reports the findings.
+"""
 
 from __future__ import annotations
 
@@ -42,7 +47,10 @@ _POD_CREATION_RULE = {
 
 
 def analyze_further(snapshot: Snapshot, _known: Sequence[Finding]) -> Iterator[Finding]:
-    """Yield the webhook findings that are always checked. The remaining rule runs only in a scenario."""
+    """Yield the webhook findings that are part of every analysis. `health.analysis` calls this hook by name.
+
+    `find_webhooks_blocking_drain` is not included, because it runs only when a scenario requests it.
+    """
     yield from find_self_blocking_webhooks(snapshot)
 
 
@@ -59,6 +67,7 @@ def find_self_blocking_webhooks(snapshot: Snapshot) -> Iterator[Finding]:
                         Evidence("its pods", join_with_and([pod.name for pod in webhook_pods])),
                         remediation=f"Exclude namespace {webhook_pods[0].namespace} in the webhook's "
                         "namespaceSelector.",
+                        # The webhook breaks nothing yet (`latent`), and causes no other finding (`aside`).
                         latent=True,
                         aside=True,
                     )
@@ -142,6 +151,7 @@ def _stops_new_pods(webhook: JsonObject) -> bool:
 
 
 def _find_own_intercepted_pods(snapshot: Snapshot, webhook: JsonObject) -> list[Ref]:
+    """Return the pods that serve a webhook and that also match the webhook's own selectors."""
     service = _get_service_ref(webhook)
     selector = part(snapshot.get(service), "spec", "selector")
     namespace, namespace_selector = (

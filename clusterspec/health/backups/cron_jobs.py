@@ -1,6 +1,11 @@
 """Detects CronJobs that back up a mounted PVC or dump a database.
 
 The API does not show what a script does, so a CronJob is only a presumed backup unless it is annotated as one.
+
+A snapshot is an in-memory copy of the cluster's objects. `data` refers to the PVCs, databases or inline volumes
+(such as hostPath or NFS volumes in a pod spec) that are backed up. A `Copied` record is evidence that one Job
+backed up such data; its `doubt` field says why the evidence is uncertain. `Backup.guess` is the message that
+asks the user to confirm a presumed backup, and `Backup.plan` is the CronJob.
 """
 
 from __future__ import annotations
@@ -145,7 +150,12 @@ def _resolve_annotation(snapshot: Snapshot, ref: Ref, declaration: str) -> list[
 
 
 def _collect_evidence(snapshot: Snapshot, ref: Ref, data: Ref) -> Iterator[Copied]:
-    """Yield evidence from completed Jobs that mounted the data or used the CronJob's current hosts."""
+    """Yield a record for each completed Job of a CronJob that backed up `data`.
+
+    If the CronJob mounts the data, a Job counts only if it mounted the data too. Otherwise, a Job counts if it
+    refers to the same hostnames as the CronJob does now. A success that is newer than all remaining Jobs is
+    taken from the CronJob's status.
+    """
     item, newest = snapshot.get(ref), ""
     is_mounted = _mounts_data(ref, item, data)
     own_jobs = snapshot.derived(Pods).owned.get(ref, ())
@@ -178,7 +188,7 @@ def _mounts_data(cron_job: Ref, job: JsonObject, data: Ref) -> bool:
 
 
 def _describe_coverage(snapshot: Snapshot, cron_job: Ref, job: Ref, data: Ref) -> tuple[str, str]:
-    """Return `Copied.part` and `Copied.doubt` for a Job that mounts the data."""
+    """Return which part of the data a Job backs up ("" for all), and why that is uncertain ("" if certain)."""
     if data.kind == INLINE_VOLUME:
         return inline_copies.describe_coverage(snapshot, cron_job, job, data)
     return _describe_mounted_part(snapshot, snapshot.get(job), data), ""
@@ -222,7 +232,7 @@ def _describe_mounted_part(snapshot: Snapshot, job: JsonObject, claim: Ref) -> s
 
 
 def named_hosts(item: JsonObject) -> set[str]:
-    """Return the hosts in the commands and the variables of a workload."""
+    """Return the hostnames in the commands, arguments and environment variables of a workload's manifest."""
     texts = (
         text
         for container in containers(template(item))
@@ -278,7 +288,10 @@ def _sources_and_destinations(
 
 
 def _find_dumped_data(snapshot: Snapshot, ref: Ref, item: JsonObject) -> list[Ref]:
-    """Return the volumes of the database that a CronJob connects to. Other servers may be destinations."""
+    """Return the volumes of the database that a CronJob connects to.
+
+    Other servers that the CronJob connects to are ignored, because they may be backup destinations.
+    """
     users, images = snapshot.derived(Users), _images(item)
     if any("etcd" in name for name in (ref.name, *images)) and not _servers_with(
         snapshot, ref.namespace, images
