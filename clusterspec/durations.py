@@ -22,15 +22,19 @@ _GO_UNITS = ("ms", "s", "m", "h")
 _USER_UNITS = (*_GO_UNITS, "d", "w")
 """The units that users may write. "M" is excluded because a user may mean minutes by it."""
 # In "15d or 512MiB", the M does not mean months.
-_PART = re.compile(rf"([0-9]{{1,64}}(?:\.[0-9]{{1,64}})?|\.[0-9]{{1,64}})(?!Mi?B)({'|'.join(UNITS)})")
-_WHOLE = re.compile(rf"(?:{_PART.pattern}){{1,{len(_USER_UNITS)}}}")
+_NUMBER_WITH_UNIT = re.compile(
+    rf"([0-9]{{1,64}}(?:\.[0-9]{{1,64}})?|\.[0-9]{{1,64}})(?!Mi?B)({'|'.join(UNITS)})"
+)
+_FULL_DURATION = re.compile(rf"(?:{_NUMBER_WITH_UNIT.pattern}){{1,{len(_USER_UNITS)}}}")
 
 
 def parse(duration: object, units: Collection[str] = _USER_UNITS) -> float | None:
     """Parse a duration into seconds. Return None unless the whole value is a duration in these units."""
-    if not isinstance(duration, str) or not _WHOLE.fullmatch(duration):
+    if not isinstance(duration, str) or not _FULL_DURATION.fullmatch(duration):
         return None
-    return seconds(duration) if all(unit in units for _, unit in _PART.findall(duration)) else None
+    return (
+        seconds(duration) if all(unit in units for _, unit in _NUMBER_WITH_UNIT.findall(duration)) else None
+    )
 
 
 def parse_go(duration: object) -> float | None:
@@ -40,7 +44,9 @@ def parse_go(duration: object) -> float | None:
 
 def seconds(text: object) -> float:
     """Return the duration found anywhere in a text, in seconds, or 0 if there is none."""
-    return float(sum(Decimal(number) * UNITS[unit] for number, unit in _PART.findall(str(text or ""))))
+    return float(
+        sum(Decimal(number) * UNITS[unit] for number, unit in _NUMBER_WITH_UNIT.findall(str(text or "")))
+    )
 
 
 def duration(text: object) -> timedelta:

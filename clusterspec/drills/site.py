@@ -34,11 +34,11 @@ T = TypeVar("T")
 NO_PROGRAM = 125
 """The exit status of a script that calls a missing program."""
 _CONFIDENTIAL_KEY = re.compile(r"pass|pwd|secret|token|key|credential", re.IGNORECASE)
-_SHORTEST_HIDDEN, _SHORTEST_LITERAL = 4, 8
-_NEVER_STARTS = frozenset(
+_MIN_REDACTED_LENGTH, _MIN_LITERAL_SECRET_LENGTH = 4, 8
+_FATAL_WAITING_REASONS = frozenset(
     {"ImagePullBackOff", "InvalidImageName", "ErrImageNeverPull", "CreateContainerConfigError"}
 )
-_TOKEN = "kubernetes.io/service-account-token"  # noqa: S105 - a type of Secrets
+_SERVICE_ACCOUNT_TOKEN_TYPE = "kubernetes.io/service-account-token"  # noqa: S105 - a type of Secrets
 
 
 class Scratch(Protocol):
@@ -150,7 +150,7 @@ class Site:
             if optional:
                 return object_name
             raise rules.failed(source, NOT_FOUND, "it does not exist, and the restore needs it")
-        if manifest.get("type") == _TOKEN:
+        if manifest.get("type") == _SERVICE_ACCOUNT_TOKEN_TYPE:
             raise CannotDrill(
                 f"{source} is a ServiceAccount token, which a restored application must not have"
             )
@@ -194,32 +194,36 @@ class Site:
         """Redact the values of variables whose names suggest a secret."""
         for name, value in variables.items():
             # A path or a reference only says where the secret is.
-            if _CONFIDENTIAL_KEY.search(name) and len(value) >= _SHORTEST_LITERAL and value[0] not in "/$":
+            if (
+                _CONFIDENTIAL_KEY.search(name)
+                and len(value) >= _MIN_LITERAL_SECRET_LENGTH
+                and value[0] not in "/$"
+            ):
                 self.hide(name, value, name)
 
     def without_secrets(self, output: str) -> str:
         """Redact the values of copied Secrets from command output."""
         for value in sorted(self._redacted_values, key=len, reverse=True):
-            output = output.replace(value, "[redacted]") if len(value) >= _SHORTEST_HIDDEN else output
+            output = output.replace(value, "[redacted]") if len(value) >= _MIN_REDACTED_LENGTH else output
         return output
 
     def shell(self, place: Place) -> Shell:
         """Return a shell in a container. Scripts are limited by the "restored" timeout."""
-        vantage = self._in_pod(self.namespace, place.pod, place.container)
+        container_runner = self._in_pod(self.namespace, place.pod, place.container)
 
         def run(script: str, *arguments: str, stdin: str = "") -> Completed:
             # Remap 126 and 127, which would otherwise look like a failure to start the shell.
-            guarded = (
+            wrapped_script = (
                 f"({script}\n); status=$?; case $status in 126|127) exit {NO_PROGRAM};; esac; exit $status"
             )
             seconds = self.inventory.timeouts["restored"].within
             try:
-                process = vantage.run(
-                    ("sh", "-c", guarded, "sh", *arguments), timeout=seconds, stdin=stdin.encode()
+                process = container_runner.run(
+                    ("sh", "-c", wrapped_script, "sh", *arguments), timeout=seconds, stdin=stdin.encode()
                 )
             except CannotObserve as error:
                 raise CannotObserve(
-                    "the restore", vantage.name, self.without_secrets(error.because)
+                    "the restore", container_runner.name, self.without_secrets(error.because)
                 ) from None
             return replace(process, argv=("sh",), stderr=self.without_secrets(process.stderr))
 
@@ -240,18 +244,18 @@ class Site:
         """
         if isinstance(timeouts, str):
             timeouts = Timeouts(self.inventory.timeouts[timeouts].within)
-        last: list[T] = []
+        last_result: list[T] = []
 
         def poll() -> T:
-            last[:] = [observe()]
-            return last[0]
+            last_result[:] = [observe()]
+            return last_result[0]
 
         try:
             return eventually(
                 poll, until, expected=expected, timeouts=timeouts, abort_if=abort_if, progress=self._progress
             )
         except NeverHappened:
-            return last[0]
+            return last_result[0]
 
     def pod(self, name: str) -> JsonObject:
         """Return a pod in the namespace; empty if it does not exist."""
@@ -312,7 +316,7 @@ def broken_container(pod: JsonObject) -> JsonObject:
         terminated = part(status, "state", "terminated")
         is_main = status in parts(pod, "status", "containerStatuses")
         if (terminated and (is_main or terminated.get("exitCode"))) or (
-            part(status, "state", "waiting").get("reason") in _NEVER_STARTS
+            part(status, "state", "waiting").get("reason") in _FATAL_WAITING_REASONS
         ):
             return status
     return {}

@@ -14,32 +14,32 @@ from clusterspec.kube.quantities import quantity
 from clusterspec.probes.outcomes import CannotObserve
 
 _KIB = 2**10
-_DU = 'limit=; command -v timeout >/dev/null && limit="timeout 60"; $limit du -skx "$1"'
+_DISK_USAGE_SCRIPT = 'limit=; command -v timeout >/dev/null && limit="timeout 60"; $limit du -skx "$1"'
 
 
 def get_pvc_capacity(origin: Origin) -> int:
     """Return the capacity of the source PVC in bytes."""
-    claim = origin.snapshot.get(origin.data.claims[0])
-    size = part(claim, "spec", "resources", "requests") or part(claim, "status", "capacity")
+    pvc = origin.snapshot.get(origin.data.claims[0])
+    size = part(pvc, "spec", "resources", "requests") or part(pvc, "status", "capacity")
     return int(quantity(size.get("storage")))
 
 
 def measure_source_files(site: Site, origin: Origin) -> int | None:
     """Return the source's disk usage in bytes, measured in a pod that mounts the whole PVC; None if unavailable."""
-    claim = origin.data.claims[0]
-    for pod in origin.snapshot.derived(Users).pods.get(claim, ())[:1]:
+    pvc = origin.data.claims[0]
+    for pod in origin.snapshot.derived(Users).pods.get(pvc, ())[:1]:
         spec = part(origin.snapshot.get(pod), "spec")
         volumes = {
             volume["name"]
             for volume in parts(spec, "volumes")
-            if part(volume, "persistentVolumeClaim").get("claimName") == claim.name
+            if part(volume, "persistentVolumeClaim").get("claimName") == pvc.name
         }
         for container in parts(spec, "containers"):
             for mount in parts(container, "volumeMounts"):
                 if mount["name"] in volumes and not (mount.get("subPath") or mount.get("subPathExpr")):
                     place = Place(pod.name, container["name"])
                     return measure_disk_usage(
-                        site.for_namespace(pod.namespace), place, _DU, mount["mountPath"]
+                        site.for_namespace(pod.namespace), place, _DISK_USAGE_SCRIPT, mount["mountPath"]
                     )
     return None
 

@@ -33,12 +33,15 @@ def select_tests(drills: Collection[str], known: Iterable[Drilled], number: int)
         number: How many tests to select in addition to the failing tests.
 
     """
-    last = {drilled.scenario: drilled for drilled in known}
-    failing_ids = sorted(name for name in drills if name in last and last[name].verdict in _FAILING_VERDICTS)
-    waiting = sorted(
-        set(drills) - set(failing_ids), key=lambda name: (last[name].tried if name in last else "", name)
+    last_results = {test_result.scenario: test_result for test_result in known}
+    failing_ids = sorted(
+        name for name in drills if name in last_results and last_results[name].verdict in _FAILING_VERDICTS
     )
-    return [*failing_ids, *waiting[:number]]
+    oldest_first = sorted(
+        set(drills) - set(failing_ids),
+        key=lambda name: (last_results[name].tried if name in last_results else "", name),
+    )
+    return [*failing_ids, *oldest_first[:number]]
 
 
 def _get_state_path(out: Path, inventory: str) -> Path:

@@ -28,14 +28,14 @@ from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.outcomes import CannotObserve
 
 _VERSION, _KIND = "velero.io/v1", "PodVolumeRestore"
-_UPLOADS = (("velero.io/v1", "podvolumebackups"), ("velero.io/v2alpha1", "datauploads"))
+_UPLOAD_RESOURCES = (("velero.io/v1", "podvolumebackups"), ("velero.io/v2alpha1", "datauploads"))
 _WAIT_CONTAINER = "restore-wait"
 """The name of the init container that must be running before Velero's node agent restores into a pod."""
-_NO_HOST_PATH = {"volumeType": "local"}
+_LOCAL_VOLUME_ANNOTATION = {"volumeType": "local"}
 """This PVC annotation makes local-path create a volume that the node agent can access."""
 _FINAL_PHASES = frozenset({"Completed", "Failed", "Canceled"})
-_CHECKED_AGAIN = "re-establish on BSL change"
-_RULES = (
+_REPOSITORY_RECONNECT_MESSAGE = "re-establish on BSL change"
+_KNOWN_ERRORS = (
     (
         "invalid repository password",
         rules.REPOSITORY_PASSWORD_WRONG,
@@ -50,7 +50,7 @@ _RULES = (
     ("error to initialize data path", rules.REPOSITORY_UNREADABLE, "its repository cannot be opened"),
 )
 """Maps text in Velero and Kopia errors to a rule and a message."""
-_NEW_BACKUP = (
+_DAMAGED_BACKUP_ADVICE = (
     "Find out what modified the bucket. Test the next backup too, because it may reference the lost data."
 )
 
@@ -64,37 +64,47 @@ def restore(site: Site, origin: Origin) -> Copy:
         CannotObserve: the node agent does not start or finish in time.
 
     """
-    plan, claim = origin.backup.plan, origin.data.ref
-    run, began = _newest_run(origin)
+    plan, pvc = origin.backup.plan, origin.data.ref
+    run, run_start_time = _find_newest_run(origin)
     upload = _find_upload(site, origin, run)
     source = _build_source_fields(site, origin, run, upload)
     status = part(upload, "status")
     access = Access(
-        claim.namespace,
+        pvc.namespace,
         {},
         {"image": site.inventory.drills.image},
         init_container=_WAIT_CONTAINER,
-        claim_annotations=_NO_HOST_PATH,
+        claim_annotations=_LOCAL_VOLUME_ANNOTATION,
     )
-    workshop, size = RestorePods(site, origin, access), part(status, "progress").get("totalBytes")
-    files, shell = workshop.with_claim(size or sizes.get_pvc_capacity(origin), is_assumed=not size)
-    _require_reachable(site, files)
-    _download(site, plan, run.namespace, source, files)
+    restore_pods, size = RestorePods(site, origin, access), part(status, "progress").get("totalBytes")
+    files, shell = restore_pods.with_claim(size or sizes.get_pvc_capacity(origin), is_assumed=not size)
+    _reject_host_path_volume(site, files)
+    _run_pod_volume_restore(site, plan, run.namespace, source, files)
     shell('rm -rf "$1/.velero"', files.folder)
-    workshop.require_data(files, f"the upload of {run}")
-    taken = status.get("startTimestamp", began)
-    copy = Copy(origin, taken, f"the run {run.name}" if run != plan else "the upload", files, began=began)
+    restore_pods.require_data(files, f"the upload of {run}")
+    upload_start_time = status.get("startTimestamp", run_start_time)
+    restored_data = Copy(
+        origin,
+        upload_start_time,
+        f"the run {run.name}" if run != plan else "the upload",
+        files,
+        began=run_start_time,
+    )
     if not origin.path:
-        return copy
+        return restored_data
     file, _, _ = dumps.find_newest_dump(shell, plan, files.folder, origin.path)
-    return replace(copy, dump=dumps.verify_dump(shell, plan, files.folder, file))
+    return replace(restored_data, dump=dumps.verify_dump(shell, plan, files.folder, file))
 
 
-def _newest_run(origin: Origin) -> tuple[Ref, str]:
+def _find_newest_run(origin: Origin) -> tuple[Ref, str]:
     """Return the newest completed Velero Backup, which a user would restore, and its start time."""
-    backup, claim = origin.backup, origin.data.ref
+    backup, pvc = origin.backup, origin.data.ref
     starts = {run.object: run.started for run in backup.succeeded}
-    starts |= {copied.run: copied.started for copied in backup.copied if copied.data == claim}
+    starts |= {
+        backup_record.run: backup_record.started
+        for backup_record in backup.copied
+        if backup_record.data == pvc
+    }
     if not starts:
         raise rules.failed(backup.plan, rules.BACKUP_MISSING, "it has no completed run")
     return max(starts.items(), key=lambda pair: pair[1])
@@ -102,13 +112,16 @@ def _newest_run(origin: Origin) -> tuple[Ref, str]:
 
 def _find_upload(site: Site, origin: Origin, run: Ref) -> JsonObject:
     """Return the PodVolumeBackup or DataUpload of the PVC in a run."""
-    plan, claim = origin.backup.plan, origin.data.ref
-    selector = f"velero.io/pvc-uid={uid_of(origin.snapshot.get(claim))}"
-    served = parts(site.api.get("Velero's versions", "/apis/velero.io", optional=True) or {}, "versions")
+    plan, pvc = origin.backup.plan, origin.data.ref
+    selector = f"velero.io/pvc-uid={uid_of(origin.snapshot.get(pvc))}"
+    served_versions = parts(
+        site.api.get("Velero's versions", "/apis/velero.io", optional=True) or {}, "versions"
+    )
     uploads = (
         upload
-        for version, plural in _UPLOADS
-        if version == _VERSION or any(api_version["groupVersion"] == version for api_version in served)
+        for version, plural in _UPLOAD_RESOURCES
+        if version == _VERSION
+        or any(api_version["groupVersion"] == version for api_version in served_versions)
         for upload in site.api.list(
             "Velero's uploads", f"/apis/{version}/namespaces/{run.namespace}/{plural}", labelSelector=selector
         )
@@ -117,25 +130,31 @@ def _find_upload(site: Site, origin: Origin, run: Ref) -> JsonObject:
     upload = next(uploads, None)
     if upload is None and origin.backup.is_snapshot:
         raise CannotDrill(
-            f"{plan} keeps {claim} as a storage snapshot. Restoring it requires a Velero Restore, "
+            f"{plan} keeps {pvc} as a storage snapshot. Restoring it requires a Velero Restore, "
             "which writes to backup storage and outside the test namespace; a restore test needs snapshotMoveData"
         )
     # There is one entry per record that this run backed up the PVC: why the record is uncertain, or "" if it is
     # certain.
-    doubts = [copied.doubt for copied in origin.backup.copied if (copied.data, copied.run) == (claim, run)]
-    if upload is None and any(doubts):
-        raise CannotDrill(max(doubts))
+    uncertainties = [
+        backup_record.doubt
+        for backup_record in origin.backup.copied
+        if (backup_record.data, backup_record.run) == (pvc, run)
+    ]
+    if upload is None and any(uncertainties):
+        raise CannotDrill(max(uncertainties))
     if upload is None:
-        message = f"its newest completed run, {run.name}, has no upload of {claim}"
+        message = f"its newest completed run, {run.name}, has no upload of {pvc}"
         raise rules.failed(plan, rules.BACKUP_MISSING, message)
     if not part(upload, "status").get("snapshotID"):
-        raise rules.failed(plan, rules.BACKUP_EMPTY, f"{run} has found {claim} empty, and has stored nothing")
+        raise rules.failed(plan, rules.BACKUP_EMPTY, f"{run} has found {pvc} empty, and has stored nothing")
     # A Restore needs Kubernetes objects as well as files. `backup.copied` only lists runs that have them.
-    if not doubts:
-        message = f"{run} has the files of {claim}, but lacks the PVC or the location that a Restore needs"
+    if not uncertainties:
+        message = f"{run} has the files of {pvc}, but lacks the PVC or the location that a Restore needs"
         raise rules.failed(plan, rules.BACKUP_MISSING, message)
-    if all(doubts):
-        raise CannotDrill(f"a restore test restores only the files, so it cannot verify this: {doubts[0]}")
+    if all(uncertainties):
+        raise CannotDrill(
+            f"a restore test restores only the files, so it cannot verify this: {uncertainties[0]}"
+        )
     return upload
 
 
@@ -150,42 +169,42 @@ def _build_source_fields(site: Site, origin: Origin, run: Ref, upload: JsonObjec
 
     These fields also work for a DataUpload, because Velero's data mover writes to the same repositories.
     """
-    spec, claim = upload["spec"], origin.data.ref
+    spec, pvc = upload["spec"], origin.data.ref
     uploader = spec.get("datamover", "").removeprefix("velero") or spec.get("uploaderType", "kopia")
     if uploader != "kopia":
         raise CannotDrill(
             f"{run} was uploaded with {uploader or 'restic'} instead of Kopia: {RESTORE_COMMAND_ADVICE}"
         )
-    if part(origin.snapshot.get(claim), "spec").get("volumeMode") == "Block":
-        raise CannotDrill(f"{claim} is a block volume, and a restore test reads only files")
+    if part(origin.snapshot.get(pvc), "spec").get("volumeMode") == "Block":
+        raise CannotDrill(f"{pvc} is a block volume, and a restore test reads only files")
     location = spec["backupStorageLocation"]
     path = f"/apis/{_VERSION}/namespaces/{run.namespace}/backuprepositories"
-    wanted = {
-        "volumeNamespace": claim.namespace,
+    expected_spec = {
+        "volumeNamespace": pvc.namespace,
         "backupStorageLocation": location,
         "repositoryType": "kopia",
     }
     if not any(
-        wanted.items() <= repository["spec"].items()
+        expected_spec.items() <= repository["spec"].items()
         for repository in site.api.list("Velero's repositories", path)
     ):
         raise CannotDrill(
-            f"Velero has no BackupRepository for {claim.namespace} in {location}. For a restore it would create "
+            f"Velero has no BackupRepository for {pvc.namespace} in {location}. For a restore it would create "
             "one, and that may write to the store; its next backup creates it too"
         )
     return {
         "backupStorageLocation": location,
-        "sourceNamespace": claim.namespace,
+        "sourceNamespace": pvc.namespace,
         "snapshotID": upload["status"]["snapshotID"],
         "uploaderType": "kopia",
         "repoIdentifier": "",
     }
 
 
-def _require_reachable(site: Site, files: Files) -> None:
+def _reject_host_path_volume(site: Site, files: Files) -> None:
     """Raise CannotDrill if the new PVC is bound to a hostPath volume, which Velero cannot write."""
-    claim = site.get(Ref("PersistentVolumeClaim", site.namespace, files.claim)) or {}
-    name = part(claim, "spec").get("volumeName")
+    pvc = site.get(Ref("PersistentVolumeClaim", site.namespace, files.claim)) or {}
+    name = part(pvc, "spec").get("volumeName")
     if name and "hostPath" in part(site.get(Ref("PersistentVolume", "", name)) or {}, "spec"):
         raise CannotDrill(
             f"the StorageClass {files.class_name} makes hostPath volumes, which Velero cannot write: "
@@ -193,7 +212,7 @@ def _require_reachable(site: Site, files: Files) -> None:
         )
 
 
-def _download(site: Site, plan: Ref, namespace: str, source: JsonObject, files: Files) -> None:
+def _run_pod_volume_restore(site: Site, plan: Ref, namespace: str, source: JsonObject, files: Files) -> None:
     """Run a PodVolumeRestore. The test namespace owns it, so cleanup after a killed run deletes and cancels it."""
     pod, ref = site.pod(files.reader.pod), Ref(_KIND, namespace, site.new_name("clusterspec"))
     volume = next(
@@ -209,8 +228,8 @@ def _download(site: Site, plan: Ref, namespace: str, source: JsonObject, files: 
     )
 
     def poll_status() -> JsonObject:
-        if stopped := watch.find_stop_error(site):
-            raise stopped
+        if watchdog_error := watch.find_stop_error(site):
+            raise watchdog_error
         return part(site.get(ref, _VERSION) or {}, "status")
 
     try:
@@ -219,7 +238,9 @@ def _download(site: Site, plan: Ref, namespace: str, source: JsonObject, files: 
             reason = f"no Velero node agent on {pod['spec'].get('nodeName')} has accepted it"
             raise CannotObserve("the restore", "the restore test's namespace", reason)
         status = site.wait(
-            poll_status, lambda seen: seen.get("phase") in _FINAL_PHASES, "Velero has restored the files"
+            poll_status,
+            lambda current_status: current_status.get("phase") in _FINAL_PHASES,
+            "Velero has restored the files",
         )
     finally:
         site.scratch.delete(_KIND, ref.name)
@@ -234,12 +255,16 @@ def _is_accepted(status: JsonObject) -> bool:
 def classify_failure(plan: Ref, status: JsonObject) -> Exception:
     """Convert the status of an incomplete PodVolumeRestore to an exception."""
     phase, status_message = status.get("phase"), status.get("message", "")
-    if phase != "Failed" or status_message.startswith("error to expose") or _CHECKED_AGAIN in status_message:
+    if (
+        phase != "Failed"
+        or status_message.startswith("error to expose")
+        or _REPOSITORY_RECONNECT_MESSAGE in status_message
+    ):
         return CannotObserve("the restore", "Velero's node agent", f"it is {phase}. {status_message}".strip())
     # The root cause is at the end of a long error chain.
     chain = status_message.replace(": ", ":\n")
-    for error_text, rule, message in _RULES:
+    for error_text, rule, message in _KNOWN_ERRORS:
         if error_text in status_message:
-            remediation = _NEW_BACKUP if rule is rules.BACKUP_DAMAGED else None
+            remediation = _DAMAGED_BACKUP_ADVICE if rule is rules.BACKUP_DAMAGED else None
             return rules.failed(plan, rule, message, chain, remediation=remediation)
     return rules.failed(plan, rules.RESTORE_FAILED, "Velero has not restored its newest upload", chain)

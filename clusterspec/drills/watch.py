@@ -22,9 +22,9 @@ from clusterspec.probes.outcomes import CannotObserve
 
 VOLUMES = "/clusterspec/watched"
 """The directory under which the watchdog mounts each volume by name."""
-_STATE, _STATE_FOLDER = "clusterspec-watch", "/clusterspec/watch"
+_STATE_VOLUME, _STATE_FOLDER = "clusterspec-watch", "/clusterspec/watch"
 _NO_SPACE_MESSAGE = re.compile(r"^no room on (\S+): (\d+) KiB free, (\d+) KiB reserved$", re.MULTILINE)
-_STATES = ("state", "lastState")
+_CONTAINER_STATE_KEYS = ("state", "lastState")
 # In the script, `alone` kills the container's other processes and makes the volumes writable, `content` lists
 # the restored files, `end` deletes them on SIGTERM, and `stop` gets the pod evicted. `measure` reads a disk's
 # total size (`whole`) and free space (`free`). `floor` is the disk's reserve. All sizes are in KiB.
@@ -96,18 +96,21 @@ def add(spec: JsonObject, container: JsonObject, dedicated: Collection[str] = ()
             `arm` is called.
 
     """
-    disks, mounts = ["/", _STATE_FOLDER], [{"name": _STATE, "mountPath": _STATE_FOLDER}]
+    disks, mounts = ["/", _STATE_FOLDER], [{"name": _STATE_VOLUME, "mountPath": _STATE_FOLDER}]
     for volume in spec["volumes"]:
-        claim, folder = part(volume, "persistentVolumeClaim").get("claimName"), f"{VOLUMES}/{volume['name']}"
-        if claim or ("emptyDir" in volume and not part(volume, "emptyDir").get("medium")):
+        pvc_name, folder = (
+            part(volume, "persistentVolumeClaim").get("claimName"),
+            f"{VOLUMES}/{volume['name']}",
+        )
+        if pvc_name or ("emptyDir" in volume and not part(volume, "emptyDir").get("medium")):
             mounts.append({"name": volume["name"], "mountPath": folder})
-        if claim and claim not in dedicated:
+        if pvc_name and pvc_name not in dedicated:
             disks.append(folder)
     # Kubernetes unescapes "$$" in a command to "$".
     script = SCRIPT.replace("$", "$$")
     container["command"] = ["sh", "-c", script, "sh", "armed" * armed, _STATE_FOLDER, VOLUMES, *disks]
     container["volumeMounts"] = [*container.get("volumeMounts", ()), *mounts]
-    spec["volumes"] = [*spec["volumes"], {"name": _STATE, "emptyDir": {"sizeLimit": "256Ki"}}]
+    spec["volumes"] = [*spec["volumes"], {"name": _STATE_VOLUME, "emptyDir": {"sizeLimit": "256Ki"}}]
 
 
 def arm(site: Site, watched: Watched, dedicated: Sequence[str] = ()) -> None:
@@ -148,14 +151,14 @@ def find_stop_error(site: Site) -> Found | None:
         termination_messages = (
             part(status, state, "terminated").get("message", "")
             for status in container_statuses
-            for state in _STATES
+            for state in _CONTAINER_STATE_KEYS
         )
         if match := _NO_SPACE_MESSAGE.search("\n".join((log, *termination_messages))):
             disk = "its disk" if match[1].startswith(VOLUMES) else "the node's own disk"
             message = f"the copy was stopped, because {disk} came near the reserve of {int(match[3]) / 2**10:,.0f} MiB"
             return rules.failed(watched.storage_class, rules.NO_ROOM_FOR_RESTORE, message)
         # The termination message may be lost with the container, but only the watchdog overfills this volume.
-        if _STATE in part(pod, "status").get("message", ""):
+        if _STATE_VOLUME in part(pod, "status").get("message", ""):
             message = "the copy was stopped, because a disk came near its reserve"
             return rules.failed(watched.storage_class, rules.NO_ROOM_FOR_RESTORE, message)
     return None

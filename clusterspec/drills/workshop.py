@@ -23,10 +23,10 @@ from clusterspec.probes.outcomes import CannotObserve
 
 RESTORED = "/clusterspec/restored"
 _CONTAINER = "restorer"
-_CLAIM = "clusterspec-claim"
-_WHOLE_CLAIM = f"{watch.VOLUMES}/{_CLAIM}"
+_PVC_VOLUME_NAME = "clusterspec-claim"
+_PVC_ROOT_PATH = f"{watch.VOLUMES}/{_PVC_VOLUME_NAME}"
 _USER_FIELDS = ("runAsUser", "runAsGroup", "runAsNonRoot", "fsGroup", "supplementalGroups")
-_ANY_FILE = 'cd "$1" && find . -type f {} ! -path "./lost+found/*" | head -n 1'
+_FIND_FIRST_FILE_SCRIPT = 'cd "$1" && find . -type f {} ! -path "./lost+found/*" | head -n 1'
 
 
 class RestorePods:
@@ -51,8 +51,8 @@ class RestorePods:
     @cached_property
     def _application(self) -> JsonObject:
         """The pod spec of the application that will use the restored PVC."""
-        users, snapshot = self._origin.applications, self._origin.snapshot
-        return part(template(self._site.live(users[0], snapshot)), "spec") if users else {}
+        workloads, snapshot = self._origin.applications, self._origin.snapshot
+        return part(template(self._site.live(workloads[0], snapshot)), "spec") if workloads else {}
 
     @cached_property
     def _spec(self) -> JsonObject:
@@ -60,26 +60,30 @@ class RestorePods:
         access, site = self._access, self._site
         site.hide_variables(access.call.variables if access.call else {})
         volumes, required_placement = accesses.adapt_volumes(site, self._origin, access)
-        empty = {volume["name"] for volume in volumes if "emptyDir" in volume}
+        empty_dir_names = {volume["name"] for volume in volumes if "emptyDir" in volume}
         mounts = [
-            mount | {"readOnly": mount["name"] not in empty or mount.get("readOnly", False)}
+            mount | {"readOnly": mount["name"] not in empty_dir_names or mount.get("readOnly", False)}
             for mount in parts(pods.sanitize_container(access.container), "volumeMounts")
         ]
         if all(mount["mountPath"] != "/tmp" for mount in mounts):  # noqa: S108 - in the pod
             volumes.append({"name": "clusterspec-tmp", "emptyDir": {}})
             mounts.append({"name": "clusterspec-tmp", "mountPath": "/tmp"})  # noqa: S108
-        original, confined = pods.sanitize_container(access.container), pods.confinement(access.spec)
+        original, security_settings = pods.sanitize_container(access.container), pods.confinement(access.spec)
         copied_fields = ("image", "imagePullPolicy", "env", "envFrom", "resources", "securityContext")
         container = {key: original[key] for key in copied_fields if key in original}
         container |= {"name": _CONTAINER, "command": pods.IDLE, "volumeMounts": mounts}
         container["securityContext"]["allowPrivilegeEscalation"] = False
         if self._is_root:
             container["securityContext"] |= pods.AS_ROOT
-            context = confined["securityContext"]
-            confined["securityContext"] = {key: context[key] for key in context if key not in _USER_FIELDS}
-        node = next((site.nodes[user] for user in self._origin.applications if user in site.nodes), "")
+            context = security_settings["securityContext"]
+            security_settings["securityContext"] = {
+                key: context[key] for key in context if key not in _USER_FIELDS
+            }
+        node = next(
+            (site.nodes[workload] for workload in self._origin.applications if workload in site.nodes), ""
+        )
         spec = {
-            **confined,
+            **security_settings,
             **(required_placement or self._placement or pods.on_node(self._application, node)),
             "containers": [container],
             "volumes": volumes,
@@ -125,7 +129,7 @@ class RestorePods:
         return self._user_of_image
 
     def _start_pod(
-        self, claim: str = "", folder: str = "", sub_path: str = "", *, is_copy: bool = False
+        self, pvc_name: str = "", folder: str = "", sub_path: str = "", *, is_copy: bool = False
     ) -> Place:
         """Start a restore pod, and return the names of the pod and of its running container.
 
@@ -135,23 +139,25 @@ class RestorePods:
         site, spec = self._site, self._spec
         container = {**spec["containers"][0]}
         spec = {**spec, "containers": [container], "volumes": [*spec["volumes"]]}
-        if claim:
-            mounts = [{"name": _CLAIM, "mountPath": folder, "subPath": sub_path}]
-            spec["volumes"].append({"name": _CLAIM, "persistentVolumeClaim": {"claimName": claim}})
+        if pvc_name:
+            mounts = [{"name": _PVC_VOLUME_NAME, "mountPath": folder, "subPath": sub_path}]
+            spec["volumes"].append(
+                {"name": _PVC_VOLUME_NAME, "persistentVolumeClaim": {"claimName": pvc_name}}
+            )
             if folder != RESTORED:
                 mounts.insert(0, {"name": "clusterspec-tree", "mountPath": RESTORED})
                 spec["volumes"].append({"name": "clusterspec-tree", "emptyDir": {}})
             container["volumeMounts"] = [*container["volumeMounts"], *mounts]
-            if user := self._get_restore_uid():
+            if uid := self._get_restore_uid():
                 # A new volume belongs to root, but restic must be able to set the mode of each parent folder.
-                command = ["sh", "-c", f"chown -R {user} {RESTORED}; true"]
-                owner = {
+                command = ["sh", "-c", f"chown -R {uid} {RESTORED}; true"]
+                chown_container = {
                     "name": "owner",
                     "command": command,
                     "volumeMounts": mounts,
                     "securityContext": pods.AS_ROOT,
                 }
-                spec["initContainers"] = [{**self._image, **owner}]
+                spec["initContainers"] = [{**self._image, **chown_container}]
         if is_copy:
             watch.add(spec, container, armed=False)
         if self._access.init_container:
@@ -162,26 +168,28 @@ class RestorePods:
         name, renamed = site.new_name("restorer"), {self._access.container.get("name", ""): _CONTAINER}
         annotations = pods.restricting_annotations({"metadata": self._access.metadata}, renamed)
         pods.create(site, name, "restorer", spec, annotations)
-        runs = is_running(container["name"])
-        obstacle = site.wait_for_pod(name, runs, "the restoring pod runs", "volume_mounted")
+        is_container_running = is_running(container["name"])
+        startup_problem = site.wait_for_pod(
+            name, is_container_running, "the restoring pod runs", "volume_mounted"
+        )
         # After this call, deleting the namespace also deletes the volumes, even if another process does it.
         site.scratch.discard_volumes()
-        if not obstacle:
+        if not startup_problem:
             return Place(name, container["name"])
         if any(
             status["name"] == container["name"] and part(status, "state", "terminated")
             for status in list_container_statuses(site.pod(name))
         ):
-            raise CannotDrill(f"no shell runs in the image {container['image']}: {obstacle}")
-        reason = f"the pod for the restore does not start: {obstacle}"
+            raise CannotDrill(f"no shell runs in the image {container['image']}: {startup_problem}")
+        reason = f"the pod for the restore does not start: {startup_problem}"
         if (
-            claim
-            and part(site.get(Ref("PersistentVolumeClaim", site.namespace, claim)) or {}, "status").get(
+            pvc_name
+            and part(site.get(Ref("PersistentVolumeClaim", site.namespace, pvc_name)) or {}, "status").get(
                 "phase"
             )
             != "Bound"
         ):
-            reason = f"the PVC for the restore is not bound: {obstacle}"
+            reason = f"the PVC for the restore is not bound: {startup_problem}"
         raise CannotObserve(
             "the backup", "the restore test's namespace", f"{reason}\n{site.warnings()}".strip()
         )
@@ -227,26 +235,38 @@ class RestorePods:
         source = part(origin.snapshot.get(origin.data.claims[0]), "spec")
         class_name = claims.choose_storage_class(site, source.get("storageClassName", ""))
         size_bytes = size_bytes or claims.size_for(needed_bytes)
-        claim = claims.create(site, class_name, size_bytes, self._access.claim_annotations)
-        place = self._start_pod(claim, folder, sub_path, is_copy=True)
+        pvc_name = claims.create(site, class_name, size_bytes, self._access.claim_annotations)
+        place = self._start_pod(pvc_name, folder, sub_path, is_copy=True)
         shell = site.shell(place)
-        if (files := shell(_ANY_FILE.format(""), _WHOLE_CLAIM)).stdout:
+        if (files := shell(_FIND_FIRST_FILE_SCRIPT.format(""), _PVC_ROOT_PATH)).stdout:
             raise CannotDrill(f"a new volume of the StorageClass {class_name} has files already")
         if files.returncode or "not found" in files.stderr:
             raise CannotDrill(
                 f"the image {self._image['image']} cannot list a volume: {files.stderr.strip()}"
             )
-        dedicated = claims.is_dedicated(shell, _WHOLE_CLAIM, size_bytes)
+        has_own_file_system = claims.is_dedicated(shell, _PVC_ROOT_PATH, size_bytes)
         note = "; that is the size of the source PVC, whose files were not measured" * is_assumed
-        if not (dedicated and is_assumed):
-            claims.require_room(shell, folder, class_name, needed_bytes, dedicated=dedicated, note=note)
-        watch.arm(site, Watched(place, Ref("StorageClass", "", class_name)), [_WHOLE_CLAIM] * dedicated)
-        tools = {"containers": [self._image], "imagePullSecrets": self._spec["imagePullSecrets"]}
+        if not (has_own_file_system and is_assumed):
+            claims.require_room(
+                shell, folder, class_name, needed_bytes, dedicated=has_own_file_system, note=note
+            )
+        watch.arm(
+            site, Watched(place, Ref("StorageClass", "", class_name)), [_PVC_ROOT_PATH] * has_own_file_system
+        )
+        helper_pod_spec = {"containers": [self._image], "imagePullSecrets": self._spec["imagePullSecrets"]}
         node = str(part(site.pod(place.pod), "spec").get("nodeName", ""))
         site.nodes |= dict.fromkeys(origin.applications, node)
         placement = pods.on_node(self._spec, node)
         return Files(
-            claim, place, folder, tools, placement, sub_path, self._get_restore_uid(), class_name, dedicated
+            pvc_name,
+            place,
+            folder,
+            helper_pod_spec,
+            placement,
+            sub_path,
+            self._get_restore_uid(),
+            class_name,
+            has_own_file_system,
         ), shell
 
     def require_data(self, files: Files, what: str) -> None:
@@ -255,6 +275,8 @@ class RestorePods:
         A backup tool may report success although it restored nothing. `what` names the backup in the error
         message.
         """
-        if not self._site.shell(files.reader)(_ANY_FILE.format("-size +0"), files.folder).stdout:
+        if not self._site.shell(files.reader)(
+            _FIND_FIRST_FILE_SCRIPT.format("-size +0"), files.folder
+        ).stdout:
             message = f"{what} has no file with content"
             raise rules.failed(self._origin.backup.plan, rules.BACKUP_EMPTY, message)

@@ -37,14 +37,14 @@ def build_context(target: Target) -> Context:
 
 def _make_node_vantage_lookup(target: Target) -> Callable[[str], Vantage]:
     """Return a function that maps a node name to a vantage that runs commands through the node's probe pod."""
-    once = Once()
+    compute_once = Once()
 
     def get_vantage(node: str) -> Vantage:
         probe = target.inventory.probe
         if probe is None:
             raise LookupError("the inventory has no [probe]")
         api = target_access.api(target, timeout=API_SECONDS)
-        pods = once("the probe's pods", lambda: vantages.probe_pods(api, probe))
+        pods = compute_once("the probe's pods", lambda: vantages.probe_pods(api, probe))
         if node not in pods:
             raise LookupError(f"no probe pod is ready on {node}")
         return vantages.on_node(target, node, pods[node])

@@ -19,18 +19,18 @@ from clusterspec.provisioning.target import Target
 
 SavedState = Mapping[str, Any]
 """JSON state that is sufficient for any process to revert a fault. Never contains a secret."""
-_ANY_POD = "workloads-available"
+_WORKLOAD_SCENARIO = "workloads-available"
 """The scenario that fails whenever any pod fails, and reports the pod's own reason. Faults need not list it."""
-_ANY_PORT = "services-have-listeners"
+_LISTENER_SCENARIO = "services-have-listeners"
 """The scenario that detects any changed port and needs the probe pod on every node."""
-_ANY_CHANGE = "risks/*"
+_RISK_SCENARIOS = "risks/*"
 """The scenarios that check every setting and everything that a restart depends on."""
-_ANY_WEBSITE = "networking/websites"
+_WEBSITE_FEATURE = "networking/websites"
 """The feature that fails on any website outage and reports the root cause."""
 _MONITORING_FEATURES = tuple(
     f"observability/{feature}" for feature in ("alerts", "grafana", "logs", "metrics", "strangers", "traces")
 )
-_ANY_OBJECT = "platform/health"
+_HEALTH_FEATURE = "platform/health"
 """The feature that fails when any other object is unhealthy, even an unused one."""
 
 
@@ -130,12 +130,16 @@ class Fault:
 
     def must_pass(self, scenario: Name) -> bool:
         """Return whether this scenario must pass."""
-        general_patterns = () if self.harmless else (_ANY_POD, _ANY_PORT, _ANY_CHANGE, _ANY_WEBSITE)
+        general_patterns = (
+            ()
+            if self.harmless
+            else (_WORKLOAD_SCENARIO, _LISTENER_SCENARIO, _RISK_SCENARIOS, _WEBSITE_FEATURE)
+        )
         monitoring_patterns = _MONITORING_FEATURES if self.watched and not self.harmless else ()
         return not any(
             map(
                 scenario.matches,
-                (*self.must_fail, *self.may_fail, *general_patterns, *monitoring_patterns, _ANY_OBJECT),
+                (*self.must_fail, *self.may_fail, *general_patterns, *monitoring_patterns, _HEALTH_FEATURE),
             )
         )
 

@@ -26,7 +26,7 @@ from clusterspec.provisioning.target import Target
 
 _PLACEHOLDER = re.compile(r"\{([a-z][\w. -]*)\}")
 _WORKLOAD = re.compile(r"services\.(.+)\.workload")
-_PODS_OF, _NAME_OF = "pods of ", "name of "
+_POD_CIDR_PREFIX, _NODE_NAME_PREFIX = "pods of ", "name of "
 
 
 def expand_text(target: Target, text: str, *, on: str = "", escaped: bool = False) -> str:
@@ -74,16 +74,16 @@ def expand_json(target: Target, value: Any, *, on: str = "") -> Any:
     return value
 
 
-def _resolve_placeholder(target: Target, name: str, on: str) -> str:
+def _resolve_placeholder(target: Target, name: str, host: str) -> str:
     inventory = target.inventory
     if name in _DERIVED:
         return str(_DERIVED[name](inventory))
     if name in _TARGET_LOOKUPS:
-        return _TARGET_LOOKUPS[name](target, on)
-    if name.startswith(_NAME_OF):
-        return hosts.select_one(target, name.removeprefix(_NAME_OF))
-    if name.startswith(_PODS_OF):
-        return _get_pod_cidr(target, hosts.select_one(target, name.removeprefix(_PODS_OF)))
+        return _TARGET_LOOKUPS[name](target, host)
+    if name.startswith(_NODE_NAME_PREFIX):
+        return hosts.select_one(target, name.removeprefix(_NODE_NAME_PREFIX))
+    if name.startswith(_POD_CIDR_PREFIX):
+        return _get_pod_cidr(target, hosts.select_one(target, name.removeprefix(_POD_CIDR_PREFIX)))
     if service := _WORKLOAD.fullmatch(name):
         return _get_inventory_value(inventory, f"services.{service[1]}").workload or service[1]
     return str(_get_inventory_value(inventory, name))

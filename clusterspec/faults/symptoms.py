@@ -40,7 +40,7 @@ from clusterspec.probes.workloads import restarts, rollouts
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.target import Target
 
-_DNS, _HTTPS = 53, 443
+_DNS_PORT, _HTTPS_PORT = 53, 443
 _POD_NAME_SUFFIXES = {"Deployment": "-[a-z0-9]+-[a-z0-9]{5}", "DaemonSet": "-[a-z0-9]{5}"}
 """The pattern of the pod name suffix for each workload kind."""
 
@@ -71,8 +71,8 @@ def detect_missing_node_metrics(on: str) -> Gate[Target]:
     """Detect that the Metrics API omits a node. The API serves stale values until its next scrape."""
 
     def observe(target: Target) -> bool:
-        measured = {metrics.name for metrics in kubernetes.node_metrics(target_access.api(target))}
-        return measured.isdisjoint(hosts.select(target, on))
+        nodes_with_metrics = {metrics.name for metrics in kubernetes.node_metrics(target_access.api(target))}
+        return nodes_with_metrics.isdisjoint(hosts.select(target, on))
 
     return _make_gate(f"the Metrics API does not list the {on}", observe)
 
@@ -212,7 +212,7 @@ def detect_certificate_chain(service: str, by: str) -> Gate[Target]:
             return False
         workstation, vip = target.vantages["workstation"], str(target.inventory.vips.ingress)
         attempts = {
-            environment: tls.handshake(workstation, vip, _HTTPS, host, roots)
+            environment: tls.handshake(workstation, vip, _HTTPS_PORT, host, roots)
             for environment, roots in (("production", acme.production.roots), ("staging", acme.staging.roots))
         }
         handshakes = {
@@ -272,7 +272,9 @@ def dns_vip_unreachable() -> Gate[Target]:
         # Each connection refreshes the ARP entry for the VIP, so without a flush the entry would never expire.
         for host in ("workstation", "gateway") if target_access.find_lab(target) else ():
             target_access.run_in_netns(target, host, "ip", "neighbour", "flush", "to", vip)
-        return not any(isinstance(tcp.connect(vantage, vip, _DNS, 2.0), Connected) for vantage in vantages)
+        return not any(
+            isinstance(tcp.connect(vantage, vip, _DNS_PORT, 2.0), Connected) for vantage in vantages
+        )
 
     return _make_gate("the DNS VIP is unreachable", observe)
 

@@ -13,7 +13,7 @@ from clusterspec.findings.finding import Finding, Found
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 
-_FINDING = "blamed"
+_FINDING_ATTRIBUTE = "blamed"
 
 
 @contextmanager
@@ -29,10 +29,10 @@ def blaming(rule: Rule, subject: Ref, remediation: str | None = None) -> Generat
     except AssertionError as failure:
         if not isinstance(failure, Found) and get_attached_finding(failure) is None:
             message = str(failure).partition("\n")[0]
-            setattr(failure, _FINDING, Finding.of(rule, subject, message, remediation=remediation))
+            setattr(failure, _FINDING_ATTRIBUTE, Finding.of(rule, subject, message, remediation=remediation))
         raise
 
 
 def get_attached_finding(failure: BaseException) -> Finding | None:
     """Return the finding that `blaming` attached to a failure."""
-    return getattr(failure, _FINDING, None)
+    return getattr(failure, _FINDING_ATTRIBUTE, None)

@@ -32,12 +32,13 @@ PACKAGES = (
 )
 """All packages that may declare rules, in the order of the manual."""
 _DECLARATION = re.compile(r'^([A-Z][A-Z0-9_]*) = Rule\(\s*"(\w+)".*\n(?: .*\n)*', re.MULTILINE)
-_TITLE = re.compile(r"[:.](?:\s|$)")
+_TITLE_END = re.compile(r"[:.](?:\s|$)")
 
 
 @dataclass(frozen=True, slots=True)
 class _Declaration:
     """A rule declaration in a source file: the module, the constant's name, the reason and the source text."""
+
     module: str
     name: str
     reason: str
@@ -90,7 +91,7 @@ def by_topic(packages: Iterable[str] = PACKAGES) -> dict[str, tuple[Rule, ...]]:
     topics: dict[str, tuple[Rule, ...]] = {}
     for declaration in _iter_declarations(packages):
         folder = importlib.import_module(declaration.module.rpartition(".")[0])
-        title = _TITLE.split(folder.__doc__ or folder.__name__)[0]
+        title = _TITLE_END.split(folder.__doc__ or folder.__name__)[0]
         topics[title] = (*topics.get(title, ()), declaration.rule())
     return topics
 

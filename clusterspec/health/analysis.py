@@ -47,24 +47,26 @@ def collect_findings(snapshot: Snapshot) -> Mapping[Ref, list[Finding]]:
 
     Includes findings within their grace period and findings that no scenario reports.
     """
-    first = [finding for analyze in discover_analyzers("analyze") for finding in analyze(snapshot)]
-    further = [
-        finding for analyze in discover_analyzers("analyze_further") for finding in analyze(snapshot, first)
+    first_pass = [finding for analyze in discover_analyzers("analyze") for finding in analyze(snapshot)]
+    second_pass = [
+        finding
+        for analyze in discover_analyzers("analyze_further")
+        for finding in analyze(snapshot, first_pass)
     ]
     merged: dict[Finding, Finding] = {}
-    for finding in (*first, *further):
+    for finding in (*first_pass, *second_pass):
         if not snapshot.expectations.is_disabled(finding.reason, finding.rule):
             merged[finding] = _merge_findings(merged[finding], finding) if finding in merged else finding
     findings_by_object = defaultdict[Ref, list[Finding]](list)
     for finding in sorted(
         merged.values(), key=lambda finding: (finding.object, _rank_finding(finding), finding.reason)
     ):
-        from_operator = (
+        operator_errors = (
             controllers.find_errors_about(snapshot, finding.object) if finding.check == "conditions" else ()
         )
         annotated = add_suspected_quota(snapshot, finding) if finding.rule is NOT_FOUND else finding
         findings_by_object[finding.object].append(
-            replace(annotated, evidence=(*finding.evidence, *from_operator))
+            replace(annotated, evidence=(*finding.evidence, *operator_errors))
         )
     return dict(findings_by_object)
 
@@ -88,15 +90,17 @@ def _merge_findings(earlier: Finding, later: Finding) -> Finding:
     """Merge two findings with the same object and reason into the more severe one."""
     primary, other = sorted((earlier, later), key=_rank_finding)
     # Skip evidence from a type of source, such as "event", that the primary finding already quotes.
-    headings = {quote.source.partition(" ")[0] for quote in primary.evidence}
-    further = (quote for quote in other.evidence if quote.source.partition(" ")[0] not in headings)
-    concerns_everybody = not (primary.needed_by and other.needed_by)
+    source_types = {quote.source.partition(" ")[0] for quote in primary.evidence}
+    extra_evidence = (quote for quote in other.evidence if quote.source.partition(" ")[0] not in source_types)
+    harms_all_dependents = not (primary.needed_by and other.needed_by)
     return replace(
         primary,
-        evidence=(*primary.evidence, *further)[:_MAX_EVIDENCE],
+        evidence=(*primary.evidence, *extra_evidence)[:_MAX_EVIDENCE],
         related=tuple(dict.fromkeys((*primary.related, *other.related))),
         because=tuple(dict.fromkeys((*primary.because, *other.because))),
-        needed_by=() if concerns_everybody else tuple(dict.fromkeys((*primary.needed_by, *other.needed_by))),
+        needed_by=()
+        if harms_all_dependents
+        else tuple(dict.fromkeys((*primary.needed_by, *other.needed_by))),
     )
 
 
@@ -107,5 +111,5 @@ def settled(finding: Finding) -> bool:
     """
     if finding.young or finding.suspect:
         return False
-    by_rule = finding.rule is not None and finding.rule.permanent
-    return by_rule or (finding.permanent and not finding.latent)
+    is_rule_permanent = finding.rule is not None and finding.rule.permanent
+    return is_rule_permanent or (finding.permanent and not finding.latent)

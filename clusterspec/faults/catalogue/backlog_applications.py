@@ -76,7 +76,7 @@ def _edit_drive_backup(pattern: str, replacement: str) -> ObjectChanged:
     return ObjectChanged(path, {"spec": {"jobTemplate": {"spec": {"template": {"spec": pod}}}}})
 
 
-_RESTARTED = symptoms.detect_rollout(
+_ROLLOUT_FINISHED = symptoms.detect_rollout(
     _get_deployment_path("media", "qbittorrent"), "clusterspec/restarted-for"
 )
 SYNCTHING_VOLUME_REMOVED = Fault(
@@ -100,7 +100,7 @@ TUNNEL_NAMES_LEAKED = Fault(
     cause="TunnelBypassed",
     object="Pod media/qbittorrent-*",
     must_fail=("planned-torrents-by-vpn",),
-    shows=_RESTARTED,
+    shows=_ROLLOUT_FINISHED,
     variant=_VARIANT,
 )
 TUNNEL_BYPASSED = Fault(
@@ -112,7 +112,7 @@ TUNNEL_BYPASSED = Fault(
     cause="TunnelBypassed",
     object="Pod media/qbittorrent-*",
     must_fail=("planned-torrents-by-vpn",),
-    shows=_RESTARTED,
+    shows=_ROLLOUT_FINISHED,
     variant=_VARIANT,
 )
 ACTIVITYWATCH_LOGIN_REMOVED = Fault(

@@ -19,7 +19,7 @@ from clusterspec.faults.kinds import files, git, network, zones
 from clusterspec.faults.kinds.kubernetes import ObjectChanged
 
 _VPS = "Host {vantages.vps.address}"
-_SOURCES = "/apis/source.toolkit.fluxcd.io/v1/namespaces/{gitops.namespace}/gitrepositories"
+_GIT_REPOSITORIES_PATH = "/apis/source.toolkit.fluxcd.io/v1/namespaces/{gitops.namespace}/gitrepositories"
 
 VPS_API_CLOSED = Fault(
     slug="vps_api_closed",
@@ -81,7 +81,7 @@ WEBSITE_STAYS_ON_VPS = Fault(
 )
 WEBSITE_SOURCE_SUSPENDED = Fault(
     slug="website_source_suspended",
-    kind=ObjectChanged(f"{_SOURCES}/website-pages", {"spec": {"suspend": True}}),
+    kind=ObjectChanged(f"{_GIT_REPOSITORIES_PATH}/website-pages", {"spec": {"suspend": True}}),
     says="Flux does not fetch the pages of the website",
     cause="UnexpectedAnswer",
     object="Host {dns.parent}",

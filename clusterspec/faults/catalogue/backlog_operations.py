@@ -24,12 +24,18 @@ from clusterspec.provisioning.target import Target
 
 _VARIANT = "backlog"
 _DEPLOYMENTS = "/apis/apps/v1/namespaces/ledger/deployments"
-_NOT_RELOADED = {"metadata": {"annotations": {"reloader.stakater.com/auto": None}}}
-_ROTATES, _ANNOTATED = "planned-password-rotates", "vault-users-ask-for-restart"
-_CACHED, _OFFLINE = "planned-proxy-project", "planned-pulls-without-upstream"
-_QUAY = "/etc/containerd/certs.d/quay.example/hosts.toml"
-_DISTRUSTED = (("mirror.pem", "upstream.pem"),)
-_ORPHAN = "pvc-00000000-0000-0000-0000-000000000000_of_an_earlier_cluster"
+_DISABLE_RELOADER_PATCH = {"metadata": {"annotations": {"reloader.stakater.com/auto": None}}}
+_PASSWORD_ROTATES_SCENARIO, _VAULT_USERS_ASK_FOR_RESTART_SCENARIO = (
+    "planned-password-rotates",
+    "vault-users-ask-for-restart",
+)
+_PROXY_PROJECT_SCENARIO, _PULLS_WITHOUT_UPSTREAM_SCENARIO = (
+    "planned-proxy-project",
+    "planned-pulls-without-upstream",
+)
+_QUAY_MIRROR_CONFIG = "/etc/containerd/certs.d/quay.example/hosts.toml"
+_WRONG_CA_REPLACEMENT = (("mirror.pem", "upstream.pem"),)
+_ORPHANED_VOLUME_NAME = "pvc-00000000-0000-0000-0000-000000000000_of_an_earlier_cluster"
 
 
 def _edit_checkout_file(path: str, text: str, replacement: str) -> files.FileMade:
@@ -48,22 +54,22 @@ def _make_text_replacer(text: str, replacement: str) -> Callable[[Target, Path],
 
 DATABASE_KEEPS_PASSWORD = Fault(
     slug="database_keeps_password",
-    kind=kubernetes.ObjectChanged(f"{_DEPLOYMENTS}/database", _NOT_RELOADED),
+    kind=kubernetes.ObjectChanged(f"{_DEPLOYMENTS}/database", _DISABLE_RELOADER_PATCH),
     says="a database is not restarted when its password changes, and so keeps the old one",
     cause="PasswordNotRotated",
     object="Secret ledger/database",
-    must_fail=(_ROTATES,),
-    may_fail=(_ANNOTATED,),
+    must_fail=(_PASSWORD_ROTATES_SCENARIO,),
+    may_fail=(_VAULT_USERS_ASK_FOR_RESTART_SCENARIO,),
     variant=_VARIANT,
 )
 APPLICATION_KEEPS_PASSWORD = Fault(
     slug="application_keeps_password",
-    kind=kubernetes.ObjectChanged(f"{_DEPLOYMENTS}/ledger", _NOT_RELOADED),
+    kind=kubernetes.ObjectChanged(f"{_DEPLOYMENTS}/ledger", _DISABLE_RELOADER_PATCH),
     says="an application is not restarted when the password of its database changes",
     cause="ServiceNotAnswering",
     object="Service ledger/ledger",
-    must_fail=(_ROTATES,),
-    may_fail=(_ANNOTATED,),
+    must_fail=(_PASSWORD_ROTATES_SCENARIO,),
+    may_fail=(_VAULT_USERS_ASK_FOR_RESTART_SCENARIO,),
     variant=_VARIANT,
 )
 SECRET_NOT_FROM_VAULT = Fault(
@@ -116,21 +122,21 @@ SECRET_REFRESHED_YEARLY = Fault(
 )
 ONE_CACHE_SKIPPED = Fault(
     slug="one_cache_skipped",
-    kind=files.FileChanged(on="first worker", paths=(_QUAY,), changes=_DISTRUSTED),
+    kind=files.FileChanged(on="first worker", paths=(_QUAY_MIRROR_CONFIG,), changes=_WRONG_CA_REPLACEMENT),
     says="the first worker does not trust the cache's certificate for one registry, and bypasses the cache",
     cause="ImageNotCached",
     object="Registry quay.example",
-    must_fail=(_CACHED,),
-    may_fail=(_OFFLINE,),
+    must_fail=(_PROXY_PROJECT_SCENARIO,),
+    may_fail=(_PULLS_WITHOUT_UPSTREAM_SCENARIO,),
     variant=_VARIANT,
 )
 ONE_CACHE_DISTRUSTED = Fault(
     slug="one_cache_distrusted",
-    kind=files.FileChanged(on="second worker", paths=(_QUAY,), changes=_DISTRUSTED),
+    kind=files.FileChanged(on="second worker", paths=(_QUAY_MIRROR_CONFIG,), changes=_WRONG_CA_REPLACEMENT),
     says="the second worker does not trust the cache's certificate for one registry, and so needs the upstream",
     cause="ImagePullBackOff",
     object="Pod */second-*",
-    must_fail=(_OFFLINE,),
+    must_fail=(_PULLS_WITHOUT_UPSTREAM_SCENARIO,),
     variant=_VARIANT,
 )
 UPSTREAM_REGISTRIES_DOWN = Fault(
@@ -139,8 +145,8 @@ UPSTREAM_REGISTRIES_DOWN = Fault(
     says="all public registries refuse connections",
     cause="ImagePullBackOff",
     object="Pod */first-*",
-    must_fail=(_CACHED,),
-    may_fail=(_OFFLINE, "new-image-through-cache", "pulls-without-cache"),
+    must_fail=(_PROXY_PROJECT_SCENARIO,),
+    may_fail=(_PULLS_WITHOUT_UPSTREAM_SCENARIO, "new-image-through-cache", "pulls-without-cache"),
     variant=_VARIANT,
 )
 SHARED_VOLUMES_UNSHARED = Fault(
@@ -166,10 +172,10 @@ SANDBOX_IS_RUNC = Fault(
 )
 VOLUME_ORPHANED = Fault(
     slug="volume_orphaned",
-    kind=files.FileMade(files.HYPERVISOR, _ORPHAN, lambda _, file: file.touch()),
+    kind=files.FileMade(files.HYPERVISOR, _ORPHANED_VOLUME_NAME, lambda _, file: file.touch()),
     says="the hypervisor has a volume left over from an earlier cluster",
     cause="VolumeOrphaned",
-    object=f"Volume {_ORPHAN}",
+    object=f"Volume {_ORPHANED_VOLUME_NAME}",
     must_fail=("planned-no-orphaned-volume",),
     variant=_VARIANT,
 )

@@ -21,10 +21,10 @@ from clusterspec.faults.kinds.together import Together
 
 _CERT_MANAGER_API = "/apis/cert-manager.io/v1"
 _CERTIFICATES_PATH = kubernetes.collection_path("test-app", "cert-manager.io/v1 certificates")
-_CHAIN = "website-chain-of-environment"
-_ISSUED = "certificates-issued"
-_WEBSITES_REACHABLE = "websites-answer-visitor"
-_TESTSSL = "testssl-clean"
+_WEBSITE_CHAIN_OF_ENVIRONMENT_SCENARIO = "website-chain-of-environment"
+_CERTIFICATES_ISSUED_SCENARIO = "certificates-issued"
+_WEBSITES_ANSWER_VISITOR_SCENARIO = "websites-answer-visitor"
+_TESTSSL_CLEAN_SCENARIO = "testssl-clean"
 
 STAGING_IN_PRODUCTION = Fault(
     slug="staging_in_production",
@@ -33,12 +33,12 @@ STAGING_IN_PRODUCTION = Fault(
     cause="profile-mixed",
     object="ClusterIssuer {acme.issuer}",
     must_fail=(
-        _CHAIN,
+        _WEBSITE_CHAIN_OF_ENVIRONMENT_SCENARIO,
         "staging-never-as-production",
         "staging-root-trusted-inside-only",
         "issuer-asks-environment",
         NEW_WEBSITE,
-        _WEBSITES_REACHABLE,
+        _WEBSITES_ANSWER_VISITOR_SCENARIO,
     ),
     may_fail=DNS_DEPENDENT_FEATURES,
     shows=symptoms.detect_certificate_chain("test-app", by="staging"),
@@ -57,8 +57,8 @@ CERTIFICATE_EXPIRED = Fault(
     must_fail=(
         "certificate-names-website",
         "renewal-before-expiry",
-        _TESTSSL,
-        _WEBSITES_REACHABLE,
+        _TESTSSL_CLEAN_SCENARIO,
+        _WEBSITES_ANSWER_VISITOR_SCENARIO,
     ),
     may_fail=(*DNS_DEPENDENT_FEATURES, "workloads-have-pods"),
     shows=symptoms.detect_certificate_chain("test-app", by=""),
@@ -76,7 +76,12 @@ TLS_SECRET_MISSING = Fault(
     says="the Ingress of a website names a TLS Secret that does not exist",
     cause="tls-secret-missing",
     object="Secret {services.test-app.namespace}/does-not-exist",
-    must_fail=(_CHAIN, "certificate-names-website", _WEBSITES_REACHABLE, "hosts-have-certificates"),
+    must_fail=(
+        _WEBSITE_CHAIN_OF_ENVIRONMENT_SCENARIO,
+        "certificate-names-website",
+        _WEBSITES_ANSWER_VISITOR_SCENARIO,
+        "hosts-have-certificates",
+    ),
     may_fail=DNS_DEPENDENT_FEATURES,
 )
 ISSUER_UNKNOWN = Fault(
@@ -97,7 +102,7 @@ ISSUER_UNKNOWN = Fault(
     says="a Certificate names an issuer that does not exist",
     cause="issuer-missing",
     object="ClusterIssuer clusterspec-absent",
-    must_fail=(_ISSUED,),
+    must_fail=(_CERTIFICATES_ISSUED_SCENARIO,),
     may_fail=("renewal-before-expiry", "renewals-possible"),
     harmless=True,
 )
@@ -121,7 +126,7 @@ PROVEN_BY_HTTP = Fault(
     says="an issuer has an HTTP-01 solver, whose port the VPS does not forward",
     cause="http01-unreachable",
     object="ClusterIssuer letsencrypt-http",
-    must_fail=("dns01-only", _ISSUED),
+    must_fail=("dns01-only", _CERTIFICATES_ISSUED_SCENARIO),
 )
 DNS01_RECORD_LATE = Fault(
     slug="dns01_record_late",

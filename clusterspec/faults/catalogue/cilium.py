@@ -25,7 +25,7 @@ _NODE_AFFINITY = {
         "nodeSelectorTerms": [{"matchExpressions": [_NOT_LAST_WORKER]}]
     }
 }
-_WITH_NEW_PODS = (
+_POD_CREATING_SCENARIOS = (
     "networking/*",
     "nodes/*",
     "storage/*",
@@ -68,7 +68,7 @@ CILIUM_AGENT_MISSING = Fault(
     cause="NoAgent",
     object="Node {name of last worker}",
     must_fail=("cilium-agents-healthy", "cilium-replaces-kube-proxy"),
-    may_fail=_WITH_NEW_PODS,
+    may_fail=_POD_CREATING_SCENARIOS,
     shows=cilium.no_agent(),
     alone=True,
     variant="cilium",
@@ -132,7 +132,7 @@ CILIUM_ROUTE_MISSING = Fault(
     object="Node {name of first control-plane node}",
     must_fail=("nodes-reach-each-other",),
     # If that node holds the API VIP, the active API server cannot reach webhooks on the first worker.
-    may_fail=(*_WITH_NEW_PODS, "observability/metrics_server"),
+    may_fail=(*_POD_CREATING_SCENARIOS, "observability/metrics_server"),
     variant="cilium",
 )
 KUBE_PROXY_NOT_REPLACED = Fault(
@@ -143,7 +143,7 @@ KUBE_PROXY_NOT_REPLACED = Fault(
     object="Node {name of first control-plane node}",
     must_fail=("cilium-replaces-kube-proxy",),
     # The affected node may be announcing a MetalLB address.
-    may_fail=(*_WITH_NEW_PODS, "identity/*"),
+    may_fail=(*_POD_CREATING_SCENARIOS, "identity/*"),
     variant="cilium",
 )
 POLICIES_NOT_ENFORCED = Fault(

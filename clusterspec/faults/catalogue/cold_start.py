@@ -18,7 +18,7 @@ from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import files, kubernetes, secrets
 from clusterspec.faults.kinds.together import Together
 
-_COLD_START, _WITHOUT_INTERNET = "cold-start", "cold-start-without-internet"
+_COLD_START_SCENARIO, _COLD_START_WITHOUT_INTERNET_SCENARIO = "cold-start", "cold-start-without-internet"
 _RESTART_PATCH = {"spec": {"template": {"metadata": {"annotations": {"clusterspec/resolvers": "before"}}}}}
 _ALWAYS_PULL_CONTAINER: dict[str, Any] = {
     "name": "pulls",
@@ -42,8 +42,8 @@ CACHE_NEEDS_ITSELF = Fault(
     says="the registry cache pulls an image at each start, and the mirror of every node has no fallback",
     cause="mirror-without-fallback",
     object="Node {name of first control-plane node}",
-    must_fail=("mirrors-have-fallback", "pulls-without-cache", _COLD_START),
-    may_fail=(_WITHOUT_INTERNET, "bootstrap/second_run"),
+    must_fail=("mirrors-have-fallback", "pulls-without-cache", _COLD_START_SCENARIO),
+    may_fail=(_COLD_START_WITHOUT_INTERNET_SCENARIO, "bootstrap/second_run"),
 )
 RESOLVER_IN_CLUSTER = Fault(
     slug="resolver_in_cluster",
@@ -61,11 +61,11 @@ RESOLVER_IN_CLUSTER = Fault(
     says="every node uses the cluster DNS as its only resolver",
     cause="resolver-in-cluster",
     object="Resolver {cluster dns}",
-    must_fail=("node-resolvers-outside", _COLD_START),
+    must_fail=("node-resolvers-outside", _COLD_START_SCENARIO),
     may_fail=(
         "nodes-resolve-public-names",
         "pods-resolve-by-primary",
-        _WITHOUT_INTERNET,
+        _COLD_START_WITHOUT_INTERNET_SCENARIO,
         "bootstrap/second_run",
     ),
 )
@@ -79,6 +79,6 @@ UNSEAL_KEY_ONLY_IN_VAULT = Fault(
     says="Vault's unseal key is no longer in its Secret: only the running servers have it",
     cause="unseal-key-missing",
     object="Pod {services.vault.namespace}/*",
-    must_fail=(_COLD_START, _WITHOUT_INTERNET),
+    must_fail=(_COLD_START_SCENARIO, _COLD_START_WITHOUT_INTERNET_SCENARIO),
     may_fail=("secrets/vault_resilience", "vault-restore", "nodes/high_availability", "bootstrap/*"),
 )

@@ -21,8 +21,8 @@ from clusterspec.probes.cluster.etcd import ETCD_PORT
 
 _RBAC = "/apis/rbac.authorization.k8s.io/v1"
 _EXPIRING_CA = certificates.generate_certificate(["front-proxy-ca"], by="front-proxy-ca", days=3)[0].decode()
-_SERVICES = "node-services-run"
-_NEEDS_THE_API = (
+_NODE_SERVICES_RUN_SCENARIO = "node-services-run"
+_SCENARIOS_NEEDING_API = (
     "decisions/*",
     "networking/cni",
     "networking/metallb",
@@ -33,7 +33,7 @@ _NEEDS_THE_API = (
     "observability/*",
     "storage-class-default",
 )
-_NEEDS_NEW_PODS = (
+_SCENARIOS_NEEDING_NEW_PODS = (
     "networking/cni",
     "reserved-address-on-request",
     "services-pool-auto-assigned",
@@ -52,7 +52,7 @@ ETCD_MEMBER_STOPPED = Fault(
         "etcd-members-healthy",
         "etcd-client-certificate",
         "cluster-certificates-valid[etcd]",
-        _SERVICES,
+        _NODE_SERVICES_RUN_SCENARIO,
         # With one more node off, etcd loses its quorum; the third node's member is down already.
         "control-plane-node-lost[first]",
         "control-plane-node-lost[second]",
@@ -70,7 +70,7 @@ QUORUM_LOST = Fault(
     cause="etcd-quorum-lost",
     object="EtcdMember {name of second control-plane node}",
     # The remaining member still lists all three members, which matches the inventory.
-    must_fail=(*_NEEDS_THE_API, "etcd-client-certificate", "nodes/high_availability"),
+    must_fail=(*_SCENARIOS_NEEDING_API, "etcd-client-certificate", "nodes/high_availability"),
     may_fail=("vps-route-over-tailnet", "storage/restore"),
     shows=symptoms.API_SILENT,
     alone=True,
@@ -86,7 +86,7 @@ API_SERVER_STOPPED = Fault(
         "anonymous-request-refused[the API at every control-plane node, the cluster's secrets]",
         "anonymous-request-refused[the API at every control-plane node, its own health]",
         "cluster-certificates-valid[the API servers]",
-        _SERVICES,
+        _NODE_SERVICES_RUN_SCENARIO,
     ),
     # A leader on that node loses its API server, and another node takes over.
     may_fail=("component-has-leader",),
@@ -100,7 +100,7 @@ API_VIP_UNHELD = Fault(
     cause="api-vip-unheld",
     object="VIP {vips.api}",
     must_fail=(
-        *_NEEDS_THE_API,
+        *_SCENARIOS_NEEDING_API,
         "vps-route-over-tailnet",
         "nodes/high_availability",
     ),
@@ -121,7 +121,11 @@ SCHEDULERS_STOPPED = Fault(
     says="no scheduler runs",
     cause="leaderless-scheduler",
     object="Lease kube-system/kube-scheduler",
-    must_fail=("component-has-leader[kube-scheduler]", _SERVICES, *_NEEDS_NEW_PODS),
+    must_fail=(
+        "component-has-leader[kube-scheduler]",
+        _NODE_SERVICES_RUN_SCENARIO,
+        *_SCENARIOS_NEEDING_NEW_PODS,
+    ),
     may_fail=("storage/restore",),
     alone=True,
 )
@@ -132,7 +136,11 @@ CONTROLLER_MANAGERS_STOPPED = Fault(
     cause="leaderless-controller-manager",
     object="Lease kube-system/kube-controller-manager",
     # A new namespace gets no default service account, without which no pod is created.
-    must_fail=("component-has-leader[kube-controller-manager]", _SERVICES, *_NEEDS_NEW_PODS),
+    must_fail=(
+        "component-has-leader[kube-controller-manager]",
+        _NODE_SERVICES_RUN_SCENARIO,
+        *_SCENARIOS_NEEDING_NEW_PODS,
+    ),
     may_fail=("storage/restore",),
     alone=True,
 )

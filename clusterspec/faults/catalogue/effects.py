@@ -32,18 +32,18 @@ from clusterspec.probes.observability.history import Past
 from clusterspec.probes.observability.servers import Backend
 from clusterspec.provisioning.target import Target
 
-_APPS, _CORE = "/apis/apps/v1/namespaces", "/api/v1/namespaces"
+_APPS_API, _CORE_API = "/apis/apps/v1/namespaces", "/api/v1/namespaces"
 _ALERTMANAGER = Ref("Alertmanager", "", "")
-_SECOND_RUN = "bootstrap/second_run"
+_BOOTSTRAP_RERUN_FEATURE = "bootstrap/second_run"
 _WHOLE_DAY = "{ times: [{ start_time: '00:00', end_time: '24:00' }] }"
 _EVERY_SECOND = "group_interval: 1s, repeat_interval: 1s"
 
 
 def _edit_config(program: str, *changes: tuple[str, str]) -> Reconfigured:
     return Reconfigured(
-        f"{_CORE}/{{of metrics}}/configmaps/{program}",
+        f"{_CORE_API}/{{of metrics}}/configmaps/{program}",
         {"data": {f"{program}.yaml": TextReplaced(changes)}},
-        rolls=f"{_APPS}/{{of metrics}}/deployments/{program}",
+        rolls=f"{_APPS_API}/{{of metrics}}/deployments/{program}",
     )
 
 
@@ -89,7 +89,7 @@ NODE_METRICS_DROPPED = Fault(
     cause="SeriesDropped",
     object="ScrapeJob node-exporter",
     must_fail=("node-series-stored",),
-    may_fail=(_SECOND_RUN, "series-steady"),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE, "series-steady"),
     shows=detect_finding("SeriesDropped", _find_missing_node_series),
     watched=False,
 )
@@ -102,7 +102,7 @@ ALERT_METRIC_DROPPED = Fault(
     cause="SeriesDropped",
     object="ScrapeJob alertmanager",
     must_fail=("rules-have-series",),
-    may_fail=(_SECOND_RUN,),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE,),
     shows=detect_finding(
         "SeriesDropped", lambda target: series.find_unreadable_series(monitoring.prometheus(target))
     ),
@@ -115,7 +115,7 @@ SCRAPE_JOB_REMOVED = Fault(
     cause="FlowStopped",
     object="Pod {of logs}/*",
     must_fail=("series-steady",),
-    may_fail=(_SECOND_RUN,),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE,),
     shows=monitoring.detect_firing_alert("TargetsAbsent"),
     watched=False,
 )
@@ -133,7 +133,7 @@ CRITICAL_ALERTS_MUTED = Fault(
     cause="Muted",
     object="Receiver owner",
     must_fail=("alerts-routed",),
-    may_fail=(_SECOND_RUN,),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE,),
     shows=detect_finding("Muted", _find_unsent_alerts),
     watched=False,
 )
@@ -150,7 +150,7 @@ CRITICAL_ALERTS_DROPPED = Fault(
     cause="AlertDropped",
     object="Service {metrics.service}",
     must_fail=("alerts-routed",),
-    may_fail=(_SECOND_RUN,),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE,),
     shows=detect_finding("AlertDropped", _find_unsent_alerts),
     watched=False,
 )
@@ -167,7 +167,7 @@ WARNINGS_INHIBITED = Fault(
     cause="Inhibited",
     object="Alert {alerts.watchdog}",
     must_fail=("warnings-sent",),
-    may_fail=(_SECOND_RUN,),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE,),
     shows=detect_finding(
         "Inhibited",
         lambda target: dispatch.find_muted_warnings(
@@ -187,7 +187,7 @@ OWNER_RECEIVER_MOVED = Fault(
     cause="NotDelivered",
     object="Service {alerts.service}",
     must_fail=("notifications-delivered",),
-    may_fail=(_SECOND_RUN, "notifications-steady"),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE, "notifications-steady"),
     shows=detect_finding(
         "NotDelivered",
         lambda target: notifications.find_failing_integrations(
@@ -213,7 +213,7 @@ NOTIFICATIONS_REPEATED = Fault(
     cause="FlowRunsAway",
     object="Service {alerts.service}",
     must_fail=("notifications-steady",),
-    may_fail=(_SECOND_RUN,),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE,),
     shows=detect_finding(
         "FlowRunsAway",
         lambda target: flows.check_notifications(
@@ -230,9 +230,11 @@ LOG_FLOODED = Fault(
     slug="log_flooded",
     kind=Together(
         (
-            ObjectAdded(_CORE, {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "talkative"}}),
             ObjectAdded(
-                f"{_APPS}/talkative/deployments",
+                _CORE_API, {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "talkative"}}
+            ),
+            ObjectAdded(
+                f"{_APPS_API}/talkative/deployments",
                 kubernetes.build_deployment("floods", _NOISY_CONTAINER, replicas=1),
             ),
         )
@@ -241,7 +243,7 @@ LOG_FLOODED = Fault(
     cause="FlowRunsAway",
     object="Namespace talkative",
     must_fail=("lines-steady",),
-    may_fail=(_SECOND_RUN, "gitops/ownership", "logs-have-room"),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE, "gitops/ownership", "logs-have-room"),
     shows=detect_finding("FlowRunsAway", _check_log_rates),
     watched=False,
 )

@@ -24,22 +24,26 @@ from clusterspec.faults.kinds.products import VaultPolicyExtended
 from clusterspec.faults.kinds.together import Together
 from clusterspec.faults.kinds.zones import ZoneChanged
 
-_SECOND_RUN = "bootstrap/second_run"
-_REFUSES_HASH = "--entrypoints.websecure.http.encodedcharacters.allowencodedhash=false"
-_NGINX = "nginx.ingress.kubernetes.io"
+_BOOTSTRAP_RERUN_FEATURE = "bootstrap/second_run"
+_REJECT_ENCODED_HASH_FLAG = "--entrypoints.websecure.http.encodedcharacters.allowencodedhash=false"
+_NGINX_ANNOTATION_PREFIX = "nginx.ingress.kubernetes.io"
 
 ENCODED_HASH_REFUSED = Fault(
     slug="encoded_hash_refused",
     kind=ObjectChanged(
         kubernetes.workload_path("ingress"),
-        {"spec": {"template": {"spec": {"containers": {EACH: {"args": Also((_REFUSES_HASH,))}}}}}},
+        {
+            "spec": {
+                "template": {"spec": {"containers": {EACH: {"args": Also((_REJECT_ENCODED_HASH_FLAG,))}}}}
+            }
+        },
         settles=True,
     ),
     says="the ingress controller rejects %23 in paths, which every Matrix room alias contains",
     cause="RequestRefused",
     object="Application *",
     must_fail=("room-message-and-file", "repository-served"),
-    may_fail=(_SECOND_RUN,),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE,),
 )
 CHAT_UPLOADS_LIMITED = Fault(
     slug="chat_uploads_limited",
@@ -47,7 +51,10 @@ CHAT_UPLOADS_LIMITED = Fault(
         kubernetes.collection_path("matrix", "networking.k8s.io/v1 ingresses/*"),
         {
             "metadata": {
-                "annotations": {f"{_NGINX}/proxy-body-size": "1m", f"{_NGINX}/proxy-request-buffering": "on"}
+                "annotations": {
+                    f"{_NGINX_ANNOTATION_PREFIX}/proxy-body-size": "1m",
+                    f"{_NGINX_ANNOTATION_PREFIX}/proxy-request-buffering": "on",
+                }
             }
         },
     ),
@@ -55,7 +62,7 @@ CHAT_UPLOADS_LIMITED = Fault(
     cause="RequestRefused",
     object="Application matrix",
     must_fail=("room-message-and-file",),
-    may_fail=(_SECOND_RUN,),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE,),
 )
 SECRETS_OPEN_TO_USERS = Fault(
     slug="secrets_open_to_users",

@@ -39,7 +39,7 @@ _DOMAIN = "orchard.example.net"
 _GATEWAY_API, _TRAEFIK = "gateway.networking.k8s.io/v1", "traefik.io/v1alpha1"
 _RESOLVER = "203.0.113.10"
 _FORMER_ADDRESS = "2001:db8:113::99"
-_SIGN_IN = ("identity/any_provider", "identity/any_account")
+_LOGIN_FEATURES = ("identity/any_provider", "identity/any_account")
 
 
 def _build_api_path(version: str, plural: str, namespace: str, name: str = "") -> str:
@@ -117,7 +117,7 @@ IPV6_RECORD_OUTDATED = Fault(
     cause="NoConnection",
     object=f"Address {_FORMER_ADDRESS}",
     must_fail=("hosts-answer",),
-    may_fail=_SIGN_IN,
+    may_fail=_LOGIN_FEATURES,
     shows=_detect_aaaa_record(f"public.{_DOMAIN}", _FORMER_ADDRESS),
     variant="gateway",
 )
@@ -181,7 +181,7 @@ ROUTE_TO_ABSENT_PORT = Fault(
     cause="ServicePortNotFound",
     object="HTTPRoute members/photos",
     must_fail=("hosts-answer",),
-    may_fail=_SIGN_IN,
+    may_fail=_LOGIN_FEATURES,
     shows=_detect_status_change(HTTPStatus.FOUND, "photos"),
     variant="gateway",
 )
@@ -253,7 +253,7 @@ LOGIN_PROXY_SKIPS_ALL = Fault(
     cause="LoginNotAsked",
     object="Middleware members/login",
     must_fail=("protected-paths-ask-for-login",),
-    may_fail=_SIGN_IN,
+    may_fail=_LOGIN_FEATURES,
     shows=_detect_status_change(HTTPStatus.FOUND, "notes"),
     variant="gateway",
 )
@@ -277,7 +277,7 @@ LOGIN_PROXY_SCALED_DOWN = Fault(
     cause="ScaledToZero",
     object="Deployment members/doorman",
     must_fail=("hosts-answer",),
-    may_fail=_SIGN_IN,
+    may_fail=_LOGIN_FEATURES,
     shows=_detect_status_change(HTTPStatus.FOUND, "notes"),
     variant="gateway",
 )
@@ -290,7 +290,7 @@ CALLBACK_NOT_REGISTERED = Fault(
     cause="LoginRejected",
     object="Client photos",
     must_fail=("logins-reach-provider",),
-    may_fail=_SIGN_IN,
+    may_fail=_LOGIN_FEATURES,
     variant="gateway",
 )
 LOGIN_PROXY_SECRET_WRONG = Fault(

@@ -25,20 +25,24 @@ from clusterspec.probes.gitops import flux_troubles as troubles
 from clusterspec.probes.gitops import git
 
 _NAMESPACE_PATH = "namespaces/{gitops.namespace}"
-_SOURCES = f"/apis/source.toolkit.fluxcd.io/v1/{_NAMESPACE_PATH}/gitrepositories"
+_GIT_REPOSITORIES_PATH = f"/apis/source.toolkit.fluxcd.io/v1/{_NAMESPACE_PATH}/gitrepositories"
 _KUSTOMIZATIONS = f"/apis/kustomize.toolkit.fluxcd.io/v1/{_NAMESPACE_PATH}/kustomizations"
 _DEPLOY_KEY_SECRET = f"/api/v1/{_NAMESPACE_PATH}/secrets/{{gitops.source}}"
-_READY = "flux-ready[{}]".format
-_SOURCES_READY, _APPLIED, _LATEST = _READY("source"), _READY("Kustomization"), "latest-commit-applied"
+_format_ready_scenario = "flux-ready[{}]".format
+_SOURCES_READY_SCENARIO, _KUSTOMIZATIONS_READY_SCENARIO, _LATEST_COMMIT_APPLIED_SCENARIO = (
+    _format_ready_scenario("source"),
+    _format_ready_scenario("Kustomization"),
+    "latest-commit-applied",
+)
 _TEST_COMMIT_FEATURES = ("gitops/commits", "gitops/mistakes")
 """Features whose scenarios have Flux apply test manifests."""
-_SECOND_RUN = "bootstrap/second_run"
+_BOOTSTRAP_RERUN_FEATURE = "bootstrap/second_run"
 
 
 def _add_source(name: str, **spec: Any) -> ObjectAdded:
     type_meta = {"apiVersion": "source.toolkit.fluxcd.io/v1", "kind": "GitRepository"}
     return ObjectAdded(
-        _SOURCES, {**type_meta, "metadata": {"name": name}, "spec": {"interval": "1h", **spec}}
+        _GIT_REPOSITORIES_PATH, {**type_meta, "metadata": {"name": name}, "spec": {"interval": "1h", **spec}}
     )
 
 
@@ -102,7 +106,7 @@ GIT_SERVER_UNKNOWN = Fault(
     says="a GitRepository names a server that does not exist",
     cause="git-server-unreachable",
     object="GitRepository {gitops.namespace}/of-nowhere",
-    must_fail=(_SOURCES_READY,),
+    must_fail=(_SOURCES_READY_SCENARIO,),
     shows=symptoms.detect_flux_failure("GitRepository", "of-nowhere", troubles.UNREACHABLE),
     harmless=True,
 )
@@ -112,9 +116,14 @@ DEPLOY_KEY_REVOKED = Fault(
     says="the Git server rejects Flux's deploy key",
     cause="git-login-refused",
     object="GitRepository {gitops.namespace}/{gitops.source}",
-    must_fail=(_SOURCES_READY,),
+    must_fail=(_SOURCES_READY_SCENARIO,),
     # clusterspec may use the same deploy key.
-    may_fail=(_LATEST, _APPLIED, *_TEST_COMMIT_FEATURES, _SECOND_RUN),
+    may_fail=(
+        _LATEST_COMMIT_APPLIED_SCENARIO,
+        _KUSTOMIZATIONS_READY_SCENARIO,
+        *_TEST_COMMIT_FEATURES,
+        _BOOTSTRAP_RERUN_FEATURE,
+    ),
     shows=symptoms.detect_flux_failure("GitRepository", "{gitops.source}", troubles.REFUSED),
 )
 GIT_HOST_KEY_CHANGED = Fault(
@@ -123,18 +132,25 @@ GIT_HOST_KEY_CHANGED = Fault(
     says="Flux does not know the host key of the Git server",
     cause="git-host-key-changed",
     object="GitRepository {gitops.namespace}/{gitops.source}",
-    must_fail=(_SOURCES_READY,),
-    may_fail=(_LATEST, _APPLIED, *_TEST_COMMIT_FEATURES, _SECOND_RUN),
+    must_fail=(_SOURCES_READY_SCENARIO,),
+    may_fail=(
+        _LATEST_COMMIT_APPLIED_SCENARIO,
+        _KUSTOMIZATIONS_READY_SCENARIO,
+        *_TEST_COMMIT_FEATURES,
+        _BOOTSTRAP_RERUN_FEATURE,
+    ),
     shows=symptoms.detect_flux_failure("GitRepository", "{gitops.source}", troubles.HOST_KEY),
 )
 BRANCH_WRONG = Fault(
     slug="branch_wrong",
-    kind=ObjectChanged(f"{_SOURCES}/{{gitops.source}}", {"spec": {"ref": {"branch": "clusterspec-unknown"}}}),
+    kind=ObjectChanged(
+        f"{_GIT_REPOSITORIES_PATH}/{{gitops.source}}", {"spec": {"ref": {"branch": "clusterspec-unknown"}}}
+    ),
     says="the platform's source names a branch that does not exist",
     cause="git-branch-wrong",
     object="GitRepository {gitops.namespace}/{gitops.source}",
-    must_fail=(_SOURCES_READY, _LATEST),
-    may_fail=("history-kept", _SECOND_RUN),
+    must_fail=(_SOURCES_READY_SCENARIO, _LATEST_COMMIT_APPLIED_SCENARIO),
+    may_fail=("history-kept", _BOOTSTRAP_RERUN_FEATURE),
     shows=symptoms.detect_flux_failure("GitRepository", "{gitops.source}", troubles.NO_BRANCH),
 )
 KUSTOMIZATION_PATH_MISSING = Fault(
@@ -143,7 +159,7 @@ KUSTOMIZATION_PATH_MISSING = Fault(
     says="a Kustomization names a path that the repository does not have",
     cause="kustomization-path-missing",
     object="Kustomization {gitops.namespace}/of-nothing",
-    must_fail=(_APPLIED, _LATEST),
+    must_fail=(_KUSTOMIZATIONS_READY_SCENARIO, _LATEST_COMMIT_APPLIED_SCENARIO),
     shows=symptoms.detect_flux_failure("Kustomization", "of-nothing", troubles.NO_PATH),
     harmless=True,
 )
@@ -153,7 +169,7 @@ DEPENDENCY_MISSPELT = Fault(
     says="a Kustomization depends on one that does not exist",
     cause="dep-name-typo",
     object="Kustomization {gitops.namespace}/clusterspec-unknown",
-    must_fail=(_APPLIED, _LATEST),
+    must_fail=(_KUSTOMIZATIONS_READY_SCENARIO, _LATEST_COMMIT_APPLIED_SCENARIO),
     shows=symptoms.detect_flux_failure("Kustomization", "misspelt", troubles.NO_DEPENDENCY),
     harmless=True,
 )
@@ -168,7 +184,7 @@ DEPENDENCY_ENDLESS = Fault(
     says="two Kustomizations depend on each other",
     cause="dependson-cycle",
     object="Kustomization {gitops.namespace}/*-of-two",
-    must_fail=(_APPLIED, _LATEST),
+    must_fail=(_KUSTOMIZATIONS_READY_SCENARIO, _LATEST_COMMIT_APPLIED_SCENARIO),
     may_fail=("dependencies-acyclic",),
     shows=symptoms.detect_flux_failure("Kustomization", "second-of-two", troubles.DEPENDENCY),
 )
@@ -183,7 +199,7 @@ KUSTOMIZATION_SUSPENDED = Fault(
     says="a Kustomization is suspended, and another one depends on it",
     cause="kustomization-suspended",
     object="Kustomization {gitops.namespace}/forgotten",
-    must_fail=(_APPLIED, _LATEST),
+    must_fail=(_KUSTOMIZATIONS_READY_SCENARIO, _LATEST_COMMIT_APPLIED_SCENARIO),
     shows=symptoms.detect_flux_failure("Kustomization", "after-forgotten", troubles.DEPENDENCY),
 )
 _SHORT_TIMEOUT_NAME = "clusterspec-hasty"
@@ -229,20 +245,20 @@ spec:
     says="a Kustomization's timeout is shorter than its pod's startup time",
     cause="timeout-race",
     object="Kustomization {gitops.namespace}/clusterspec-hasty",
-    must_fail=(_APPLIED,),
-    may_fail=("workloads-have-pods", _SECOND_RUN),
+    must_fail=(_KUSTOMIZATIONS_READY_SCENARIO,),
+    may_fail=("workloads-have-pods", _BOOTSTRAP_RERUN_FEATURE),
     shows=symptoms.both(
         symptoms.detect_flux_failure("Kustomization", _SHORT_TIMEOUT_NAME, troubles.UNHEALTHY),
         symptoms.detect_ready_pods("Deployment", "{gitops.namespace}", _SHORT_TIMEOUT_NAME, 1),
     ),
 )
-_SHARED = "clusterspec-shared"
+_SHARED_OBJECT_NAME = "clusterspec-shared"
 OWNERS_FIGHTING = Fault(
     slug="owners_fighting",
     kind=Together(
         (
             BranchPushed(
-                _SHARED,
+                _SHARED_OBJECT_NAME,
                 {
                     "map.yaml": """
 apiVersion: v1
@@ -251,17 +267,17 @@ metadata: {name: clusterspec-shared, namespace: "{gitops.namespace}"}
 """
                 },
             ),
-            _add_branch_source(_SHARED),
-            _add_kustomization("owner-one", _SHARED, path="./", prune=True),
-            _add_kustomization("owner-two", _SHARED, path="./", prune=True),
+            _add_branch_source(_SHARED_OBJECT_NAME),
+            _add_kustomization("owner-one", _SHARED_OBJECT_NAME, path="./", prune=True),
+            _add_kustomization("owner-two", _SHARED_OBJECT_NAME, path="./", prune=True),
         )
     ),
     says="two Kustomizations apply the same ConfigMap",
     cause="duplicate-owner-war",
     object="ConfigMap {gitops.namespace}/clusterspec-shared",
     must_fail=("single-owner",),
-    may_fail=(_SECOND_RUN,),
-    shows=symptoms.detect_ownership_conflict(f"ConfigMap {{gitops.namespace}}/{_SHARED}"),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE,),
+    shows=symptoms.detect_ownership_conflict(f"ConfigMap {{gitops.namespace}}/{_SHARED_OBJECT_NAME}"),
 )
 _ENDLESS_JOB = """
 apiVersion: batch/v1
@@ -278,7 +294,7 @@ RELEASE_PENDING = Fault(
     says="a HelmRelease is stuck in pending-upgrade: it waits for a Job that never gets a pod",
     cause="helm-release-pending",
     object="HelmRelease {gitops.namespace}/clusterspec-pending",
-    must_fail=(_READY("HelmRelease"),),
+    must_fail=(_format_ready_scenario("HelmRelease"),),
     shows=symptoms.detect_helm_upgrade("clusterspec-pending", "pending-upgrade"),
 )
 RELEASE_FORCED = Fault(
@@ -310,7 +326,7 @@ KUSTOMIZE_CONTROLLER_ABSENT = Fault(
         "mistake-reported[Kustomization, *]",
         "mistake-alerts",
     ),
-    may_fail=("push-reported", _SECOND_RUN, "workloads-have-pods"),
+    may_fail=("push-reported", _BOOTSTRAP_RERUN_FEATURE, "workloads-have-pods"),
 )
 SOURCE_CONTROLLER_ABSENT = Fault(
     slug="source_controller_absent",
@@ -319,7 +335,13 @@ SOURCE_CONTROLLER_ABSENT = Fault(
     cause="flux-down",
     object="Deployment {gitops.namespace}/source-controller",
     must_fail=("flux-running", "fetched-manifests-available", "gitops/commits", "mistake-reported"),
-    may_fail=("mistake-alerts", _APPLIED, _LATEST, _SECOND_RUN, "workloads-have-pods"),
+    may_fail=(
+        "mistake-alerts",
+        _KUSTOMIZATIONS_READY_SCENARIO,
+        _LATEST_COMMIT_APPLIED_SCENARIO,
+        _BOOTSTRAP_RERUN_FEATURE,
+        "workloads-have-pods",
+    ),
 )
 NOTIFICATION_CONTROLLER_ABSENT = Fault(
     slug="notification_controller_absent",
@@ -330,7 +352,7 @@ NOTIFICATION_CONTROLLER_ABSENT = Fault(
     must_fail=("flux-running", "push-reported", "mistake-alerts"),
     # The Flux Receiver is also checked as a website.
     may_fail=(
-        _SECOND_RUN,
+        _BOOTSTRAP_RERUN_FEATURE,
         "workloads-have-pods",
         "networking/public_path",
         "networking/vps_proxy_resilience",
@@ -347,7 +369,14 @@ ARTIFACTS_UNAVAILABLE = Fault(
     object="Service {gitops.namespace}/source-controller",
     must_fail=("fetched-manifests-available",),
     # After a minute, controllers that log errors about this Service are reported as unhealthy too.
-    may_fail=(_APPLIED, _LATEST, *_TEST_COMMIT_FEATURES, "gitops/drift", "flux-running", _SECOND_RUN),
+    may_fail=(
+        _KUSTOMIZATIONS_READY_SCENARIO,
+        _LATEST_COMMIT_APPLIED_SCENARIO,
+        *_TEST_COMMIT_FEATURES,
+        "gitops/drift",
+        "flux-running",
+        _BOOTSTRAP_RERUN_FEATURE,
+    ),
 )
 ALERT_UNDELIVERED = Fault(
     slug="alert_undelivered",
@@ -381,7 +410,7 @@ ALERT_UNDELIVERED = Fault(
     cause="alert-undelivered",
     object="Alert {gitops.namespace}/unheard",
     must_fail=("alerts-delivered",),
-    may_fail=(_APPLIED, _LATEST),
+    may_fail=(_KUSTOMIZATIONS_READY_SCENARIO, _LATEST_COMMIT_APPLIED_SCENARIO),
     shows=symptoms.detect_undelivered_alert("unheard"),
 )
 OBJECT_BESIDE_GIT = Fault(
@@ -409,5 +438,5 @@ OBJECT_EDITED = Fault(
     cause="object-edited",
     object="Kustomization.kustomize.toolkit.fluxcd.io {gitops.namespace}/metrics-server",
     must_fail=("no-edit-beside-git",),
-    may_fail=(_SECOND_RUN,),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE,),
 )

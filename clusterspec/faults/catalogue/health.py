@@ -19,7 +19,7 @@ from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import kubernetes
 from clusterspec.faults.kinds.together import Together
 
-_SECOND_RUN = ("bootstrap/second_run",)
+_BOOTSTRAP_RERUN_FEATURE = ("bootstrap/second_run",)
 _NAMESPACE = "{services.test-app.namespace}"
 _RBAC = "rbac.authorization.k8s.io"
 
@@ -40,7 +40,7 @@ SELECTOR_MISSPELT = Fault(
     cause="SelectorMatchesNoPod",
     object=f"Service {_NAMESPACE}/misspelt",
     must_fail=("services-have-endpoints",),
-    may_fail=_SECOND_RUN,
+    may_fail=_BOOTSTRAP_RERUN_FEATURE,
 )
 BOUND_ROLE_ABSENT = Fault(
     slug="bound_role_absent",
@@ -54,7 +54,7 @@ BOUND_ROLE_ABSENT = Fault(
     cause="NotFound",
     object=f"Role {_NAMESPACE}/absent",
     must_fail=("references-resolve",),
-    may_fail=_SECOND_RUN,
+    may_fail=_BOOTSTRAP_RERUN_FEATURE,
 )
 JOB_OVERDUE = Fault(
     slug="job_overdue",
@@ -78,7 +78,7 @@ JOB_OVERDUE = Fault(
     cause="JobFailed",
     object=f"Job {_NAMESPACE}/overdue",
     must_fail=("jobs-succeeded",),
-    may_fail=_SECOND_RUN,
+    may_fail=_BOOTSTRAP_RERUN_FEATURE,
 )
 FLOW_SCHEMA_DANGLING = Fault(
     slug="flow_schema_dangling",
@@ -95,7 +95,7 @@ FLOW_SCHEMA_DANGLING = Fault(
     cause="NotFound",
     object="FlowSchema dangling",
     must_fail=("objects-ready",),
-    may_fail=_SECOND_RUN,
+    may_fail=_BOOTSTRAP_RERUN_FEATURE,
 )
 _IDLE_CONTAINER = {"name": "app", "imagePullPolicy": "IfNotPresent", "command": ["sleep", "infinity"]}
 
@@ -123,7 +123,7 @@ PROBE_KILLS = Fault(
     object=f"Deployment {_NAMESPACE}/probed",
     shows=symptoms.detect_waiting_container(_NAMESPACE, "CrashLoopBackOff"),
     must_fail=("workloads-available",),
-    may_fail=_SECOND_RUN,
+    may_fail=_BOOTSTRAP_RERUN_FEATURE,
 )
 VOLUME_DELETED_IN_USE = Fault(
     slug="volume_deleted_in_use",
@@ -169,7 +169,7 @@ VOLUME_DELETED_IN_USE = Fault(
     cause="StuckTerminating",
     object="PersistentVolume deleted",
     must_fail=("nothing-terminating",),
-    may_fail=(*_SECOND_RUN, "storage/volumes"),
+    may_fail=(*_BOOTSTRAP_RERUN_FEATURE, "storage/volumes"),
 )
 LISTENS_ON_LOOPBACK = Fault(
     slug="listens_on_loopback",
@@ -190,5 +190,5 @@ LISTENS_ON_LOOPBACK = Fault(
     cause="ListensOnLoopback",
     object=f"Service {_NAMESPACE}/inward",
     must_fail=("services-have-listeners",),
-    may_fail=_SECOND_RUN,
+    may_fail=_BOOTSTRAP_RERUN_FEATURE,
 )

@@ -25,26 +25,30 @@ _KEYCLOAK = kubernetes.workload_path("identity")
 _GITEA = kubernetes.workload_path("gitea")
 _INTERNAL_HOSTNAME = "identity.{services.identity.namespace}.svc.cluster.local"
 _GITEA_CREDENTIAL = "{credentials.gitea-client.kubernetes_secret.name}"
-_PROVIDER = ("identity/identity_provider", "identity/codes")
-_REACHED, _FOREIGN, _KEYS = "logins-reach-provider", "foreign-redirect-refused", "provider-serves-keys"
-_TEST_ACCOUNT_LOGIN = "test-account-arrives"
+_PROVIDER_FEATURES = ("identity/identity_provider", "identity/codes")
+_LOGINS_REACH_PROVIDER_SCENARIO, _FOREIGN_REDIRECT_REFUSED_SCENARIO, _PROVIDER_SERVES_KEYS_SCENARIO = (
+    "logins-reach-provider",
+    "foreign-redirect-refused",
+    "provider-serves-keys",
+)
+_TEST_ACCOUNT_ARRIVES_SCENARIO = "test-account-arrives"
 """The scenario that logs in without JavaScript. Among the lab's applications, only Gitea supports that."""
-_OUTSIDERS = "outsider-refused"
-_NEEDS_PROVIDER = (
-    *_PROVIDER,
+_OUTSIDER_REFUSED_SCENARIO = "outsider-refused"
+_SCENARIOS_NEEDING_PROVIDER = (
+    *_PROVIDER_FEATURES,
     "login-leads-to-provider",
     "identity/refusals",
     "identity/forgeries",
-    _REACHED,
-    _FOREIGN,
-    _KEYS,
+    _LOGINS_REACH_PROVIDER_SCENARIO,
+    _FOREIGN_REDIRECT_REFUSED_SCENARIO,
+    _PROVIDER_SERVES_KEYS_SCENARIO,
 )
-_SIGNED_IN = ("identity/single_sign_on", "matrix-login-token", _TEST_ACCOUNT_LOGIN)
-_BY_GROUP = ("sso-admin", "sso-promoted", "sso-demoted")
+_SCENARIOS_NEEDING_LOGIN = ("identity/single_sign_on", "matrix-login-token", _TEST_ACCOUNT_ARRIVES_SCENARIO)
+_ADMIN_GROUP_SCENARIOS = ("sso-admin", "sso-promoted", "sso-demoted")
 """Scenarios in which group membership grants admin permissions."""
-_WEBSITES_REACHABLE = "websites-answer-visitor"
-_OTHER_CLIENT_CODE = "forgery-refused[*, a code of another client, *]"
-_NEEDS_VAULT = "dependencies-acyclic"
+_WEBSITES_ANSWER_VISITOR_SCENARIO = "websites-answer-visitor"
+_OTHER_CLIENT_CODE_SCENARIO = "forgery-refused[*, a code of another client, *]"
+_DEPENDENCIES_ACYCLIC_SCENARIO = "dependencies-acyclic"
 
 
 def _list_login_scenarios(party: str) -> tuple[str, ...]:
@@ -78,11 +82,11 @@ IDENTITY_PROVIDER_503 = Fault(
     says="the identity provider has no pods, and its URL returns HTTP 503",
     cause="authentik-503",
     object="Deployment {services.identity.namespace}/{services.identity.workload}",
-    must_fail=(*_NEEDS_PROVIDER, *_SIGNED_IN),
+    must_fail=(*_SCENARIOS_NEEDING_PROVIDER, *_SCENARIOS_NEEDING_LOGIN),
     may_fail=(
         "login-requests-unique",
         "forged-identity-refused",
-        _WEBSITES_REACHABLE,
+        _WEBSITES_ANSWER_VISITOR_SCENARIO,
         "networking/vps_proxy_resilience",
         "workloads-have-pods",
     ),
@@ -96,7 +100,7 @@ CLIENT_SECRET_DIFFERS = Fault(
     object="Client gitea",
     must_fail=(
         "identity/single_sign_on[Gitea]",
-        _TEST_ACCOUNT_LOGIN,
+        _TEST_ACCOUNT_ARRIVES_SCENARIO,
         "code-needs-client-secret[Gitea]",
         # The login fails before the code or the token is checked.
         "forgery-refused[Gitea, an expired code, the code]",
@@ -113,13 +117,13 @@ REDIRECT_URI_MISSING = Fault(
     object="Client gitea",
     must_fail=(
         "login-leads-to-provider[Gitea]",
-        _REACHED,
-        _FOREIGN,
-        _TEST_ACCOUNT_LOGIN,
+        _LOGINS_REACH_PROVIDER_SCENARIO,
+        _FOREIGN_REDIRECT_REFUSED_SCENARIO,
+        _TEST_ACCOUNT_ARRIVES_SCENARIO,
         *_list_login_scenarios("Gitea"),
         *_list_client_scenarios("Gitea"),
     ),
-    may_fail=(_OTHER_CLIENT_CODE,),
+    may_fail=(_OTHER_CLIENT_CODE_SCENARIO,),
 )
 REDIRECT_URI_OPEN = Fault(
     slug="redirect_uri_open",
@@ -127,7 +131,11 @@ REDIRECT_URI_OPEN = Fault(
     says="the identity provider accepts any redirect URI for Gitea",
     cause="redirect-uri-open",
     object="Client gitea",
-    must_fail=("redirect-uri-exact[Gitea]", _FOREIGN, _TEST_ACCOUNT_LOGIN),
+    must_fail=(
+        "redirect-uri-exact[Gitea]",
+        _FOREIGN_REDIRECT_REFUSED_SCENARIO,
+        _TEST_ACCOUNT_ARRIVES_SCENARIO,
+    ),
 )
 CLIENT_PUBLIC = Fault(
     slug="client_public",
@@ -152,7 +160,7 @@ GROUPS_CLAIM_ABSENT = Fault(
     says="the identity provider issues no groups claim",
     cause="groups-claim-absent",
     object="IdentityProvider {services.identity.host}",
-    must_fail=_BY_GROUP,
+    must_fail=_ADMIN_GROUP_SCENARIOS,
     # Vault may refuse logins without this claim.
     may_fail=(
         "identity/single_sign_on[Vault]",
@@ -160,7 +168,7 @@ GROUPS_CLAIM_ABSENT = Fault(
         "redirect-uri-exact[Vault]",
         "forgery-refused[Vault, *]",
         "foreign-audience-refused[Vault]",
-        _OTHER_CLIENT_CODE,
+        _OTHER_CLIENT_CODE_SCENARIO,
     ),
 )
 ISSUER_INTERNAL = Fault(
@@ -169,15 +177,15 @@ ISSUER_INTERNAL = Fault(
     says="the identity provider advertises an issuer URL that resolves only inside the cluster",
     cause="oidc-internal-authorize-url",
     object="IdentityProvider {services.identity.host}",
-    must_fail=(*_PROVIDER, _KEYS),
+    must_fail=(*_PROVIDER_FEATURES, _PROVIDER_SERVES_KEYS_SCENARIO),
     # Clients that cached the discovery document still have the public URLs; the login pages have the internal ones.
     may_fail=(
         "identity/any_provider",
         "identity/login_start",
         "identity/refusals",
         "identity/forgeries",
-        *_SIGNED_IN,
-        _WEBSITES_REACHABLE,
+        *_SCENARIOS_NEEDING_LOGIN,
+        _WEBSITES_ANSWER_VISITOR_SCENARIO,
     ),
     shows=symptoms.detect_provider_issuer(_INTERNAL_HOSTNAME),
 )
@@ -200,11 +208,11 @@ GITEA_BEFORE_ITS_SECRET = Fault(
     ),
     may_fail=(
         "gitea-restore",
-        _WEBSITES_REACHABLE,
-        _NEEDS_VAULT,
+        _WEBSITES_ANSWER_VISITOR_SCENARIO,
+        _DEPENDENCIES_ACYCLIC_SCENARIO,
         "identity/any_provider",
-        _TEST_ACCOUNT_LOGIN,
-        _OTHER_CLIENT_CODE,
+        _TEST_ACCOUNT_ARRIVES_SCENARIO,
+        _OTHER_CLIENT_CODE_SCENARIO,
         "code-needs-client-secret[Gitea]",
         "redirect-uri-exact[Gitea]",
         "forgery-refused[Gitea, *]",
@@ -229,8 +237,8 @@ SYNAPSE_ROUTE_404 = Fault(
         "identity/matrix_client",
     ),
     may_fail=(
-        _WEBSITES_REACHABLE,
-        _OTHER_CLIENT_CODE,
+        _WEBSITES_ANSWER_VISITOR_SCENARIO,
+        _OTHER_CLIENT_CODE_SCENARIO,
         "code-needs-client-secret[Matrix]",
         "redirect-uri-exact[Matrix]",
         "forgery-refused[Matrix, *]",
@@ -254,7 +262,7 @@ PROVIDER_CLOCK_OFF = Fault(
     object="IdentityProvider {services.identity.host}",
     must_fail=("provider-clock",),
     # Each application decides whether it accepts a token from the future.
-    may_fail=(*_SIGNED_IN, "identity/forgeries"),
+    may_fail=(*_SCENARIOS_NEEDING_LOGIN, "identity/forgeries"),
     shows=symptoms.detect_rollout(_KEYCLOAK, "FAKETIME"),
 )
 PROVIDER_CERTIFICATE_UNTRUSTED = Fault(
@@ -269,8 +277,8 @@ PROVIDER_CERTIFICATE_UNTRUSTED = Fault(
     cause="provider-certificate-untrusted",
     object="Certificate of {services.identity.host}",
     must_fail=(
-        *_NEEDS_PROVIDER,
-        *_SIGNED_IN,
+        *_SCENARIOS_NEEDING_PROVIDER,
+        *_SCENARIOS_NEEDING_LOGIN,
         "website-chain-of-environment",
     ),
     may_fail=(
@@ -315,7 +323,7 @@ OUTSIDERS_LET_IN = Fault(
     says="users outside the allowed group may sign in",
     cause="nonexistent-group",
     object="IdentityProvider {services.identity.host}",
-    must_fail=(_OUTSIDERS,),
+    must_fail=(_OUTSIDER_REFUSED_SCENARIO,),
 )
 ADMIN_GROUP_FORGOTTEN = Fault(
     slug="admin_group_forgotten",
@@ -331,6 +339,6 @@ ADMIN_GROUP_FORGOTTEN = Fault(
     says="Gitea has an empty group as its admin group",
     cause="admin-group-forgotten",
     object="Application gitea",
-    must_fail=tuple(f"{scenario}[Gitea]" for scenario in _BY_GROUP),
+    must_fail=tuple(f"{scenario}[Gitea]" for scenario in _ADMIN_GROUP_SCENARIOS),
     shows=symptoms.detect_rollout(_GITEA, "clusterspec/restarted-for"),
 )

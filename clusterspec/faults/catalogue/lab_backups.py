@@ -22,7 +22,7 @@ _GITEA = f"{kubernetes.collection_path('gitea', 'batch/v1 cronjobs')}/gitea-back
 _POWERDNS = f"{kubernetes.collection_path('powerdns', 'batch/v1 cronjobs')}/powerdns-backup"
 _GITEA_CRON_JOB = "CronJob {services.gitea.namespace}/gitea-backup"
 _POWERDNS_CRON_JOB = "CronJob {services.powerdns.namespace}/powerdns-backup"
-_SECOND_RUN = "bootstrap/second_run"
+_BOOTSTRAP_RERUN_FEATURE = "bootstrap/second_run"
 
 BACKUP_SCHEDULE_STOPPED = Fault(
     slug="backup_schedule_stopped",
@@ -36,7 +36,7 @@ BACKUP_SCHEDULE_STOPPED = Fault(
     cause="ScheduleMissed",
     object=_GITEA_CRON_JOB,
     must_fail=("backups-work",),
-    may_fail=(_SECOND_RUN,),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE,),
 )
 _WITHOUT_DATA = {
     "initContainers": None,
@@ -52,22 +52,26 @@ BACKUP_OF_EMPTY_FOLDER = Fault(
     cause="BackupEmpty",
     object=_GITEA_CRON_JOB,
     must_fail=("gitea-restore",),
-    may_fail=(_SECOND_RUN,),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE,),
 )
-_CHANGE_KEY = "cat /proc/sys/kernel/random/uuid >/tmp/new && restic key passwd --new-password-file=/tmp/new"
+_CHANGE_PASSWORD_COMMAND = (
+    "cat /proc/sys/kernel/random/uuid >/tmp/new && restic key passwd --new-password-file=/tmp/new"
+)
 REPOSITORY_PASSWORD_CHANGED = Fault(
     slug="repository_password_changed",
     kind=Together(
         (
             backups.RepositoryKept(_GITEA),
-            backups.BackupRun(_GITEA, {"containers": {EACH: {"command": ["/bin/sh", "-c", _CHANGE_KEY]}}}),
+            backups.BackupRun(
+                _GITEA, {"containers": {EACH: {"command": ["/bin/sh", "-c", _CHANGE_PASSWORD_COMMAND]}}}
+            ),
         )
     ),
     says="the password of the Gitea backup repository does not match its Secret",
     cause="RepositoryPasswordWrong",
     object=_GITEA_CRON_JOB,
     must_fail=("gitea-restore",),
-    may_fail=(_SECOND_RUN,),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE,),
 )
 BACKUP_PACK_DAMAGED = Fault(
     slug="backup_pack_damaged",
@@ -90,7 +94,7 @@ DUMP_CUT_SHORT = Fault(
     cause="DumpTruncated",
     object=_POWERDNS_CRON_JOB,
     must_fail=("powerdns-restore",),
-    may_fail=(_SECOND_RUN,),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE,),
 )
 _NEW_PVC = {
     "apiVersion": "v1",
@@ -122,7 +126,7 @@ CLAIM_REPLACED_UNDER_BACKUP = Fault(
     cause="BackupSourceReplaced",
     object=_GITEA_CRON_JOB,
     must_fail=("backups-work",),
-    may_fail=(_SECOND_RUN, "gitea-restore"),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE, "gitea-restore"),
 )
 BACKUP_STORE_FULL = Fault(
     slug="backup_store_full",
@@ -131,5 +135,5 @@ BACKUP_STORE_FULL = Fault(
     cause="JobFailed",
     object=_POWERDNS_CRON_JOB,
     must_fail=("backups-work",),
-    may_fail=(_SECOND_RUN,),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE,),
 )

@@ -22,10 +22,10 @@ from clusterspec.faults.kinds.together import Together
 
 _POOLS = kubernetes.collection_path("metallb", "metallb.io/v1beta1 ipaddresspools")
 _SERVICES_POOL = f"{_POOLS}/{{pool of services}}"
-_AUTO_ASSIGNED = "services-pool-auto-assigned"
-_RESERVED = "reserved-address-on-request"
-_ADDRESS_FAILOVER = "address-moves"
-_POOL_EXHAUSTED = "pool-exhausted"
+_SERVICES_POOL_AUTO_ASSIGNED_SCENARIO = "services-pool-auto-assigned"
+_RESERVED_ADDRESS_ON_REQUEST_SCENARIO = "reserved-address-on-request"
+_ADDRESS_MOVES_SCENARIO = "address-moves"
+_POOL_EXHAUSTED_SCENARIO = "pool-exhausted"
 
 
 def _set_auto_assign(pool: str, *, enabled: bool) -> kubernetes.ObjectChanged:
@@ -38,7 +38,7 @@ POOL_CHANGED = Fault(
     says="the shared address pool has lost half of its addresses",
     cause="address-pool-drift",
     object="IPAddressPool {services.metallb.namespace}/{pool of services}",
-    must_fail=("pools-as-planned", _POOL_EXHAUSTED),
+    must_fail=("pools-as-planned", _POOL_EXHAUSTED_SCENARIO),
 )
 POOL_OUTGROWN = Fault(
     slug="pool_outgrown",
@@ -49,10 +49,10 @@ POOL_OUTGROWN = Fault(
     must_fail=(
         "pools-as-planned",
         "route-covers-vips",
-        _POOL_EXHAUSTED,
+        _POOL_EXHAUSTED_SCENARIO,
     ),
     # The assigned address may be one that the VPS does not reach.
-    may_fail=(_AUTO_ASSIGNED, _RESERVED),
+    may_fail=(_SERVICES_POOL_AUTO_ASSIGNED_SCENARIO, _RESERVED_ADDRESS_ON_REQUEST_SCENARIO),
 )
 RESERVED_POOLS_GIVEN_AWAY = Fault(
     slug="reserved_pools_given_away",
@@ -66,8 +66,13 @@ RESERVED_POOLS_GIVEN_AWAY = Fault(
     says="the reserved pools assign their addresses automatically, and the shared one only on request",
     cause="reserved-pool-open",
     object="IPAddressPool {services.metallb.namespace}/{pool of dns}",
-    must_fail=("pool-assignment", _AUTO_ASSIGNED, _RESERVED, _POOL_EXHAUSTED),
-    may_fail=(_ADDRESS_FAILOVER,),
+    must_fail=(
+        "pool-assignment",
+        _SERVICES_POOL_AUTO_ASSIGNED_SCENARIO,
+        _RESERVED_ADDRESS_ON_REQUEST_SCENARIO,
+        _POOL_EXHAUSTED_SCENARIO,
+    ),
+    may_fail=(_ADDRESS_MOVES_SCENARIO,),
 )
 ANNOUNCED_ON_NO_CARD = Fault(
     slug="announced_on_no_card",
@@ -78,7 +83,7 @@ ANNOUNCED_ON_NO_CARD = Fault(
     says="MetalLB announces its addresses on a pod interface instead of the node interface",
     cause="metallb-announces-lxc",
     object="L2Advertisement {services.metallb.namespace}/*",
-    must_fail=(_AUTO_ASSIGNED, _ADDRESS_FAILOVER),
+    must_fail=(_SERVICES_POOL_AUTO_ASSIGNED_SCENARIO, _ADDRESS_MOVES_SCENARIO),
     may_fail=PUBLIC_HOST_FEATURES,
 )
 SPEAKER_ABSENT = Fault(
@@ -90,7 +95,7 @@ SPEAKER_ABSENT = Fault(
     says="MetalLB has no speaker, so no node announces load balancer addresses",
     cause="announcement-stopped",
     object="DaemonSet {services.metallb.namespace}/{services.metallb.workload}",
-    must_fail=(_AUTO_ASSIGNED, _ADDRESS_FAILOVER),
+    must_fail=(_SERVICES_POOL_AUTO_ASSIGNED_SCENARIO, _ADDRESS_MOVES_SCENARIO),
     may_fail=PUBLIC_HOST_FEATURES,
     shows=symptoms.detect_no_pods("metallb", "DaemonSet"),
 )

@@ -35,9 +35,11 @@ NO_NOTIFY = "no-notify-reaches-vps"
 ZONEMASTER = "zonemaster-clean"
 NEW_WEBSITE = "new-website-public"
 BY_PRIMARY = "pods-resolve-by-primary"
-_ORPHAN = '"heritage=external-dns,external-dns/owner=%s,external-dns/resource=ingress/nowhere/gone"'
-_WEB = ("networking/ingress", "networking/public_path", "networking/vps_proxy")
-DNS_DEPENDENT_FEATURES = ("dns/*", "certificates/*", *_WEB, "bootstrap/*")
+_ORPHANED_OWNER_RECORD = (
+    '"heritage=external-dns,external-dns/owner=%s,external-dns/resource=ingress/nowhere/gone"'
+)
+_WEBSITE_FEATURES = ("networking/ingress", "networking/public_path", "networking/vps_proxy")
+DNS_DEPENDENT_FEATURES = ("dns/*", "certificates/*", *_WEBSITE_FEATURES, "bootstrap/*")
 """Features with scenarios that need DNS, for instance for a website."""
 VAULT_UI = "vault-page-public"
 PUBLIC_HOST_FEATURES = (
@@ -360,7 +362,7 @@ EXTERNAL_DNS_ABSENT = Fault(
     kind=Together(
         (
             kubernetes.scale_to_zero("external-dns"),
-            zones.ZoneChanged("a-gone TXT", (_ORPHAN % "{dns.owner_id}",)),
+            zones.ZoneChanged("a-gone TXT", (_ORPHANED_OWNER_RECORD % "{dns.owner_id}",)),
             zones.ZoneChanged("{website} A", returns=True),
         )
     ),
@@ -382,7 +384,7 @@ EXTERNAL_DNS_ABSENT = Fault(
 )
 OWNER_ID_CHANGED = Fault(
     slug="owner_id_changed",
-    kind=zones.ZoneChanged("a-gone TXT", (_ORPHAN % "an-earlier-id",)),
+    kind=zones.ZoneChanged("a-gone TXT", (_ORPHANED_OWNER_RECORD % "an-earlier-id",)),
     says="an ownership TXT record has an old external-dns owner ID, so external-dns never deletes it",
     cause="external-dns-owner-changed",
     object="Zone {cluster.domain}",

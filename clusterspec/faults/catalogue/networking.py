@@ -21,14 +21,14 @@ from clusterspec.faults.kinds import kubernetes, network
 from clusterspec.faults.kinds.patches import TextReplaced
 from clusterspec.faults.kinds.together import Together
 
-_POD_TO_SERVICE = "pod-to-service"
-_LOAD_BALANCED = (
+_POD_TO_SERVICE_SCENARIO = "pod-to-service"
+_LOAD_BALANCED_SCENARIOS = (
     "cluster-dns",
     "services-pool-auto-assigned",
 )
 """Scenarios whose requests go to a random pod, which may be unreachable."""
 
-_ADVERTISED = "route {routes.advertised}"
+_ADVERTISED_ROUTE = "route {routes.advertised}"
 
 
 def _block_pod_route(source: str, destination: str) -> network.NetworkChanged:
@@ -44,9 +44,9 @@ POD_ROUTE_MISSING = Fault(
     must_fail=(
         "pod-to-pod[a pod on the first worker, second worker]",
         "pod-to-pod[the first worker, second worker]",
-        _POD_TO_SERVICE,
+        _POD_TO_SERVICE_SCENARIO,
     ),
-    may_fail=(*_LOAD_BALANCED, "storage/restore"),
+    may_fail=(*_LOAD_BALANCED_SCENARIOS, "storage/restore"),
 )
 CONTROLLER_WITHOUT_POD_ROUTES = Fault(
     slug="controller_without_pod_routes",
@@ -65,12 +65,12 @@ CONTROLLER_WITHOUT_POD_ROUTES = Fault(
         "pod-to-pod[a pod on the first control-plane node, second worker]",
         "pod-to-pod[a pod on the first control-plane node, second control-plane node]",
         "pod-to-pod[the first control-plane node, first worker]",
-        _POD_TO_SERVICE,
+        _POD_TO_SERVICE_SCENARIO,
     ),
     # The API VIP may be on the first control-plane node, whose API server then reaches no pods.
     may_fail=(
         "storage/restore",
-        *_LOAD_BALANCED,
+        *_LOAD_BALANCED_SCENARIOS,
         "pod-to-pod[the API server, second worker]",
         "networking/metallb",
         "observability/metrics_server",
@@ -85,8 +85,8 @@ PODS_OF_A_NODE_ISOLATED = Fault(
     says="pods on the first worker cannot reach each other",
     cause="pods-filtered",
     object="PodNetwork {cluster.pod_network}",
-    must_fail=("pod-to-pod[a pod on the first worker, first worker]", _POD_TO_SERVICE),
-    may_fail=(*_LOAD_BALANCED, "storage/restore"),
+    must_fail=("pod-to-pod[a pod on the first worker, first worker]", _POD_TO_SERVICE_SCENARIO),
+    may_fail=(*_LOAD_BALANCED_SCENARIOS, "storage/restore"),
 )
 PODS_CLOSED_TO_THE_API = Fault(
     slug="pods_closed_to_the_api",
@@ -103,9 +103,14 @@ PODS_CLOSED_TO_THE_API = Fault(
     must_fail=(
         "pod-to-pod[the API server, second worker]",
         "pod-to-pod[a pod on the first control-plane node, second worker]",
-        _POD_TO_SERVICE,
+        _POD_TO_SERVICE_SCENARIO,
     ),
-    may_fail=(*_LOAD_BALANCED, "networking/metallb", "observability/metrics_server", "storage/restore"),
+    may_fail=(
+        *_LOAD_BALANCED_SCENARIOS,
+        "networking/metallb",
+        "observability/metrics_server",
+        "storage/restore",
+    ),
 )
 COREDNS_ABSENT = Fault(
     slug="coredns_absent",
@@ -137,7 +142,7 @@ METRICS_SERVER_ABSENT = Fault(
 )
 ADVERTISED_ROUTE_MISSING = Fault(
     slug="advertised_route_missing",
-    kind=network.NetworkChanged("vps", _ADVERTISED, value=None),
+    kind=network.NetworkChanged("vps", _ADVERTISED_ROUTE, value=None),
     says="the VPS has lost the route that the control-plane nodes advertise",
     cause="tailscale-bad-cidr",
     object="Tunnel vps",
@@ -169,7 +174,7 @@ OPEN_TO_THE_WORLD = Fault(
     slug="open_to_the_world",
     kind=Together(
         (
-            network.NetworkChanged("internet", _ADVERTISED, value="via {vantages.vps.address}"),
+            network.NetworkChanged("internet", _ADVERTISED_ROUTE, value="via {vantages.vps.address}"),
             network.NetworkChanged("vps", "sysctl net.ipv4.ip_forward", value="1"),
             network.NetworkChanged("vps", "iptables nat POSTROUTING -o tailnet0 -j MASQUERADE"),
         )

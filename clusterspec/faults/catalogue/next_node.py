@@ -19,7 +19,7 @@ from clusterspec.faults.kinds import kubernetes, samples
 from clusterspec.faults.kinds.samples import SAMPLE_NAMESPACE
 from clusterspec.faults.kinds.together import Together
 
-_SECOND_RUN = ("bootstrap/second_run",)
+_BOOTSTRAP_RERUN_FEATURE = ("bootstrap/second_run",)
 
 
 def _add_outdated_deployment(name: str, pod: dict[str, object]) -> kubernetes.ObjectAdded:
@@ -39,7 +39,7 @@ RUNNING_POD_LACKS_CONFIG = Fault(
     cause="NotFound",
     object=f"ConfigMap {SAMPLE_NAMESPACE}/deleted",
     must_fail=("moved-pods-start",),
-    may_fail=(*_SECOND_RUN, "rollouts-finished"),
+    may_fail=(*_BOOTSTRAP_RERUN_FEATURE, "rollouts-finished"),
 )
 RUNNING_IMAGE_WITHDRAWN = Fault(
     slug="running_image_withdrawn",
@@ -51,7 +51,7 @@ RUNNING_IMAGE_WITHDRAWN = Fault(
     cause="ImageNotFound",
     object=f"Deployment {SAMPLE_NAMESPACE}/lacks-next-image",
     must_fail=("moved-images-pullable",),
-    may_fail=(*_SECOND_RUN, "rollouts-finished"),
+    may_fail=(*_BOOTSTRAP_RERUN_FEATURE, "rollouts-finished"),
 )
 VOLUME_DEGRADED = Fault(
     slug="volume_degraded",
@@ -67,7 +67,7 @@ VOLUME_DEGRADED = Fault(
     cause="StorageDegraded",
     object=f"Volume {SAMPLE_NAMESPACE}/degraded",
     must_fail=("storage-not-degraded",),
-    may_fail=(*_SECOND_RUN, "custom-resources-ready"),
+    may_fail=(*_BOOTSTRAP_RERUN_FEATURE, "custom-resources-ready"),
 )
 BACKUP_RUNNING = Fault(
     slug="backup_running",
@@ -99,7 +99,7 @@ API_SERVER_BEHIND = Fault(
     cause="VersionSkew",
     object="Node *",
     must_fail=("versions-compatible",),
-    may_fail=_SECOND_RUN,
+    may_fail=_BOOTSTRAP_RERUN_FEATURE,
 )
 WEBHOOK_WITHOUT_POD = Fault(
     slug="webhook_without_pod",
@@ -133,5 +133,5 @@ WEBHOOK_WITHOUT_POD = Fault(
     cause="NotFound",
     object=f"Service {SAMPLE_NAMESPACE}/uninstalled",
     must_fail=("moved-pods-admitted",),
-    may_fail=(*_SECOND_RUN, "next-pods-admitted"),
+    may_fail=(*_BOOTSTRAP_RERUN_FEATURE, "next-pods-admitted"),
 )

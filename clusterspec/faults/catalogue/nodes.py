@@ -24,12 +24,12 @@ from clusterspec.faults.kinds.together import Together
 from clusterspec.provisioning.target import Target
 
 _NODE = "/api/v1/nodes/{node}"
-_CONDITIONS = "nodes-without-pressure"
+_NODES_WITHOUT_PRESSURE_SCENARIO = "nodes-without-pressure"
 _KUBELET_CONFIG = "/etc/kubernetes/kubelet.yaml"
 _SOFT_EVICTION = """evictionSoft: {nodefs.available: 99%}
 evictionSoftGracePeriod: {nodefs.available: 10h}
 evictionHard:"""
-_LOST_NODE = (
+_SCENARIOS_NEEDING_SECOND_WORKER = (
     "cluster-certificates-valid[the kubelets]",
     "kubelet-read-only-port",
     "nodes-resolve-public-names",
@@ -51,7 +51,7 @@ _LOST_NODE = (
 """Scenarios that need the kubelet of the second worker."""
 
 # Renews the node's lease, and does nothing else that a kubelet does.
-_HEARTBEAT = """
+_LEASE_RENEWAL_SCRIPT = """
 while :; do
   kubectl --kubeconfig=/etc/kubernetes/kubelet.conf patch lease "$(hostname)" --namespace=kube-node-lease \
     --type=merge --patch="{\\"spec\\":{\\"renewTime\\":\\"$(date -u +%Y-%m-%dT%H:%M:%S.%6NZ)\\"}}"
@@ -81,10 +81,10 @@ WORKER_POWERED_OFF = Fault(
     object="Node {name of second worker}",
     must_fail=(
         "nodes-ready",
-        _CONDITIONS,
+        _NODES_WITHOUT_PRESSURE_SCENARIO,
         "nodes-have-roles",  # a NotReady node is tainted
         "units-converge-without-help",
-        *_LOST_NODE,
+        *_SCENARIOS_NEEDING_SECOND_WORKER,
     ),
     may_fail=("storage/restore",),
     shows=symptoms.not_ready("second worker"),
@@ -98,9 +98,9 @@ KUBELET_PAUSED = Fault(
     object="Node {name of second worker}",
     must_fail=(
         "nodes-ready",
-        _CONDITIONS,
+        _NODES_WITHOUT_PRESSURE_SCENARIO,
         "nodes-have-roles",
-        *_LOST_NODE,
+        *_SCENARIOS_NEEDING_SECOND_WORKER,
     ),
     may_fail=("storage/restore",),
     shows=symptoms.not_ready("second worker"),
@@ -110,14 +110,14 @@ KUBELET_UNDEAD = Fault(
     slug="kubelet_undead",
     kind=Together(
         (
-            process.ProgramAdded("heartbeat", on="second worker", script=_HEARTBEAT),
+            process.ProgramAdded("heartbeat", on="second worker", script=_LEASE_RENEWAL_SCRIPT),
             process.ProgramInterrupted("kubelet", on="second worker"),
         )
     ),
     says="the kubelet of the second worker is down, but its lease is renewed: the node stays Ready",
     cause="zombie-kubelet",
     object="Node {name of second worker}",
-    must_fail=_LOST_NODE,
+    must_fail=_SCENARIOS_NEEDING_SECOND_WORKER,
     may_fail=("storage/restore",),
     shows=symptoms.detect_missing_node_metrics("second worker"),
     alone=True,
@@ -281,7 +281,7 @@ NODE_UNDER_PRESSURE = Fault(
     says="the second worker reports DiskPressure",
     cause="node-under-pressure",
     object="Node {name of second worker}",
-    must_fail=(_CONDITIONS, "nodes-have-roles", "ready-node-starts-pods"),
+    must_fail=(_NODES_WITHOUT_PRESSURE_SCENARIO, "nodes-have-roles", "ready-node-starts-pods"),
     may_fail=(
         "nodes/*",
         "networking/*",

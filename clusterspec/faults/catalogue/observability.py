@@ -34,12 +34,12 @@ from clusterspec.inventory import Planned
 from clusterspec.probes.observability import alertmanager, prometheus, retention
 from clusterspec.provisioning.target import Target
 
-_APPS, _CORE = "/apis/apps/v1/namespaces", "/api/v1/namespaces"
-_PROMETHEUS = f"{_APPS}/{{of metrics}}/deployments/prometheus"
-_ALERTMANAGER = f"{_APPS}/{{of metrics}}/deployments/alertmanager"
-_LOGS = f"{_APPS}/{{of logs}}/deployments/logs"
-_COLLECTOR = f"{_APPS}/{{of logs}}/daemonsets/log-collector"
-_SECOND_RUN = "bootstrap/second_run"
+_APPS_API, _CORE_API = "/apis/apps/v1/namespaces", "/api/v1/namespaces"
+_PROMETHEUS = f"{_APPS_API}/{{of metrics}}/deployments/prometheus"
+_ALERTMANAGER = f"{_APPS_API}/{{of metrics}}/deployments/alertmanager"
+_LOGS = f"{_APPS_API}/{{of logs}}/deployments/logs"
+_COLLECTOR = f"{_APPS_API}/{{of logs}}/daemonsets/log-collector"
+_BOOTSTRAP_RERUN_FEATURE = "bootstrap/second_run"
 _LOG_DELIVERY_SCENARIOS = ("lines-found", "long-lines-found", "burst-found")
 _NAME_LABEL = "app.kubernetes.io/name"
 
@@ -54,13 +54,15 @@ def _replace_text(*pairs: tuple[str, str]) -> TextReplaced:
 
 
 def _edit_config(name: str, file: str, text: TextReplaced | str, workload: str) -> Reconfigured:
-    return Reconfigured(f"{_CORE}/{{of metrics}}/configmaps/{name}", {"data": {file: text}}, rolls=workload)
+    return Reconfigured(
+        f"{_CORE_API}/{{of metrics}}/configmaps/{name}", {"data": {file: text}}, rolls=workload
+    )
 
 
 def _expose_node_port(namespace: str, name: str, port: int) -> ObjectAdded:
     spec = {"type": "NodePort", "selector": {_NAME_LABEL: name}, "ports": [{"port": port}]}
     service = {"apiVersion": "v1", "kind": "Service", "metadata": {"name": f"published-{name}"}, "spec": spec}
-    return ObjectAdded(f"{_CORE}/{namespace}/services", service)
+    return ObjectAdded(f"{_CORE_API}/{namespace}/services", service)
 
 
 def _check_metrics_capacity(target: Target) -> Iterator[Finding]:
@@ -88,7 +90,7 @@ PROMETHEUS_ABSENT = Fault(
         "notifications-steady",
         "no-critical-alert",
     ),
-    may_fail=(_SECOND_RUN, "workloads-have-pods", "observability/strangers"),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE, "workloads-have-pods", "observability/strangers"),
     shows=detect_finding(
         "NoReadyPod", lambda target: prometheus.find_down_targets(monitoring.prometheus(target))
     ),
@@ -97,13 +99,13 @@ PROMETHEUS_ABSENT = Fault(
 TARGET_DOWN = Fault(
     slug="target_down",
     kind=_change_arguments(
-        f"{_APPS}/{{of metrics}}/daemonsets/node-exporter", _replace_text((":9100", ":9101"))
+        f"{_APPS_API}/{{of metrics}}/daemonsets/node-exporter", _replace_text((":9100", ":9101"))
     ),
     says="node-exporter listens on a different port than Prometheus scrapes",
     cause="TargetDown",
     object="Target node-exporter/*",
     must_fail=("targets-up", "nodes-exported", "node-series-stored"),
-    may_fail=(_SECOND_RUN,),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE,),
     shows=detect_firing_alert("TargetDown"),
     watched=False,
 )
@@ -119,7 +121,7 @@ SCRAPE_SELECTOR_MISSPELT = Fault(
     cause="SelectsNothing",
     object="ScrapeJob logs",
     must_fail=("monitors-select",),
-    may_fail=(_SECOND_RUN, "series-steady"),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE, "series-steady"),
     shows=detect_firing_alert("TargetsAbsent"),
     watched=False,
 )
@@ -132,7 +134,7 @@ RULE_BROKEN = Fault(
     cause="RuleFailed",
     object="Rule added/added",
     must_fail=("rules-evaluate",),
-    may_fail=(_SECOND_RUN,),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE,),
     shows=detect_firing_alert("PrometheusRuleFailures"),
     watched=False,
 )
@@ -143,7 +145,7 @@ PROMETHEUS_MISCONFIGURED = Fault(
     cause="ConfigurationRejected",
     object="Service {metrics.service}",
     must_fail=("prometheus-reloaded",),
-    may_fail=(_SECOND_RUN, "no-critical-alert"),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE, "no-critical-alert"),
     shows=detect_firing_alert("PrometheusBadConfig"),
     watched=False,
 )
@@ -154,7 +156,7 @@ METRICS_RETENTION_SHORT = Fault(
     cause="RetentionShort",
     object="Service {metrics.service}",
     must_fail=("metrics-kept",),
-    may_fail=(_SECOND_RUN,),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE,),
     watched=False,
 )
 METRICS_LIMIT_SMALL = Fault(
@@ -164,7 +166,7 @@ METRICS_LIMIT_SMALL = Fault(
     cause="NoRoom",
     object="Service {metrics.service}",
     must_fail=("metrics-have-room",),
-    may_fail=(_SECOND_RUN, "metrics-kept"),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE, "metrics-kept"),
     shows=detect_finding("NoRoom", _check_metrics_capacity),
     watched=False,
 )
@@ -177,7 +179,7 @@ ALERTMANAGER_UNKNOWN = Fault(
     cause="NotSent",
     object="Service {metrics.service}",
     must_fail=("watchdog-fires", "alert-arrives"),
-    may_fail=(_SECOND_RUN,),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE,),
     shows=detect_finding(
         "NotSent",
         lambda target: alertmanager.check_alert_path(
@@ -195,7 +197,7 @@ ALERTMANAGER_MISCONFIGURED = Fault(
     cause="ConfigurationRejected",
     object="Service {alerts.service}",
     must_fail=("alertmanager-reloaded",),
-    may_fail=(_SECOND_RUN, "no-critical-alert"),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE, "no-critical-alert"),
     shows=detect_firing_alert("AlertmanagerFailedReload"),
     watched=False,
 )
@@ -211,7 +213,7 @@ ROUTE_MISSING = Fault(
     cause="AlertNotRouted",
     object="Receiver *",
     must_fail=("alerts-routed", "alert-arrives"),
-    may_fail=(_SECOND_RUN,),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE,),
     shows=detect_finding(
         "AlertNotRouted",
         lambda target: alertmanager.find_unrouted(
@@ -227,7 +229,7 @@ RECEIVER_STOPPED = Fault(
     cause="NotDelivered",
     object="Receiver {alerts.test_receiver}",
     must_fail=("alert-arrives",),
-    may_fail=(_SECOND_RUN, "notifications-delivered"),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE, "notifications-delivered"),
     watched=False,
 )
 SILENCE_FORGOTTEN = Fault(
@@ -247,7 +249,7 @@ LOG_STORE_FULL = Fault(
     cause="StoreFull",
     object="* {logs.service}*",
     must_fail=("logs-have-room", "no-critical-alert", *_LOG_DELIVERY_SCENARIOS),
-    may_fail=(_SECOND_RUN, "namespaces-logged", "pods-logged"),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE, "namespaces-logged", "pods-logged"),
     shows=detect_firing_alert("StoreFull"),
     watched=False,
 )
@@ -258,7 +260,7 @@ LOGS_RETENTION_SHORT = Fault(
     cause="RetentionShort",
     object="Service {logs.service}",
     must_fail=("logs-kept",),
-    may_fail=(_SECOND_RUN,),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE,),
     watched=False,
 )
 _NOT_FIRST_WORKER = {
@@ -278,7 +280,7 @@ COLLECTOR_MISSING = Fault(
     cause="CollectorDown",
     object="DaemonSet {logs.collector}",
     must_fail=_LOG_DELIVERY_SCENARIOS,
-    may_fail=(_SECOND_RUN, "namespaces-logged", "pods-logged"),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE, "namespaces-logged", "pods-logged"),
     shows=detect_firing_alert("CollectorMissing"),
     watched=False,
 )
@@ -289,7 +291,13 @@ LOGS_RATE_LIMITED = Fault(
     cause="RateLimited",
     object="DaemonSet {logs.collector}",
     must_fail=("burst-found",),
-    may_fail=(_SECOND_RUN, "lines-found", "long-lines-found", "namespaces-logged", "pods-logged"),
+    may_fail=(
+        _BOOTSTRAP_RERUN_FEATURE,
+        "lines-found",
+        "long-lines-found",
+        "namespaces-logged",
+        "pods-logged",
+    ),
     shows=detect_firing_alert("LogsRateLimited"),
     watched=False,
 )
@@ -304,9 +312,11 @@ NAMESPACE_NOT_COLLECTED = Fault(
             _change_arguments(
                 _COLLECTOR, Also(("-kubernetesCollector.excludeFilter=kubernetes.pod_namespace:=unlogged",))
             ),
-            ObjectAdded(_CORE, {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "unlogged"}}),
             ObjectAdded(
-                f"{_APPS}/unlogged/deployments",
+                _CORE_API, {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "unlogged"}}
+            ),
+            ObjectAdded(
+                f"{_APPS_API}/unlogged/deployments",
                 kubernetes.build_deployment("prints", _LOGGING_CONTAINER, replicas=1),
             ),
         )
@@ -315,8 +325,8 @@ NAMESPACE_NOT_COLLECTED = Fault(
     cause="NotCollected",
     object="Namespace unlogged",
     must_fail=("namespaces-logged", "pods-logged"),
-    may_fail=(_SECOND_RUN, "gitops/ownership"),
-    shows=symptoms.detect_rollout(f"{_APPS}/unlogged/deployments/prints", "started"),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE, "gitops/ownership"),
+    shows=symptoms.detect_rollout(f"{_APPS_API}/unlogged/deployments/prints", "started"),
     watched=False,
 )
 STORES_PUBLISHED = Fault(
@@ -339,14 +349,14 @@ STORES_PUBLISHED = Fault(
 OTLP_PORT_CLOSED = Fault(
     slug="otlp_port_closed",
     kind=ObjectChanged(
-        f"{_CORE}/{{of metrics}}/services/jaeger",
+        f"{_CORE_API}/{{of metrics}}/services/jaeger",
         {"spec": {"ports": Also(({"name": "otlp-http", "port": 4318, "targetPort": 4319},))}},
     ),
     says="the OTLP Service points to a port on which nothing listens",
     cause="OtlpClosed",
     object="Service {of metrics}/jaeger",
     must_fail=("span-found",),
-    may_fail=(_SECOND_RUN,),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE,),
     watched=False,
     variant="monitoring",
 )

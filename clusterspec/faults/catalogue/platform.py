@@ -20,11 +20,11 @@ from clusterspec.faults.kinds import files, kubernetes
 from clusterspec.faults.kinds.patches import EACH, TextReplaced
 from clusterspec.faults.kinds.together import Together
 
-_HOSTS = "/etc/containerd/certs.d/{mirrored registry}/hosts.toml"
-_PULL_THROUGH_CACHE = "new-image-through-cache"
-_FALLBACK = "mirrors-have-fallback"
+_MIRROR_CONFIG_PATH = "/etc/containerd/certs.d/{mirrored registry}/hosts.toml"
+_NEW_IMAGE_THROUGH_CACHE_SCENARIO = "new-image-through-cache"
+_MIRRORS_HAVE_FALLBACK_SCENARIO = "mirrors-have-fallback"
 _SUSPENDED: dict[str, Any] = {"spec": {"suspend": True}}
-_SNAPSHOTS = tuple(f"/apis/batch/v1/namespaces/{{{store} snapshots}}" for store in ("etcd", "vault"))
+_SNAPSHOT_CRON_JOBS = tuple(f"/apis/batch/v1/namespaces/{{{store} snapshots}}" for store in ("etcd", "vault"))
 _WRITE_EMPTY_FILE = TextReplaced(((r'mv "\$name\.new" "\$name"', 'rm "$name.new"; : >"$name"'),))
 _EMPTY_SNAPSHOT_PATCH = {"containers": {EACH: {"command": _WRITE_EMPTY_FILE, "args": _WRITE_EMPTY_FILE}}}
 
@@ -32,7 +32,7 @@ _EMPTY_SNAPSHOT_PATCH = {"containers": {EACH: {"command": _WRITE_EMPTY_FILE, "ar
 def remove_mirror_fallback(on: str) -> files.FileChanged:
     """Return a fault kind that makes the selected nodes fall back to the cache instead of the upstream registry."""
     change = (r'(?ms)^server = "[^"]*"$(.*?\[host\."([^"]+)"\])', r'server = "\2"\1')
-    return files.FileChanged(on=on, paths=(_HOSTS,), changes=(change,))
+    return files.FileChanged(on=on, paths=(_MIRROR_CONFIG_PATH,), changes=(change,))
 
 
 REGISTRY_DOWN = Fault(
@@ -41,7 +41,7 @@ REGISTRY_DOWN = Fault(
     says="the registry cache has no pod",
     cause="registry-down",
     object="Deployment {services.registry.namespace}/{services.registry.workload}",
-    must_fail=(_PULL_THROUGH_CACHE,),
+    must_fail=(_NEW_IMAGE_THROUGH_CACHE_SCENARIO,),
     may_fail=(
         "image-pushed-and-pulled",
         "websites-answer-visitor",
@@ -55,11 +55,13 @@ REGISTRY_DOWN = Fault(
 )
 REGISTRY_MIRROR_SKIPPED = Fault(
     slug="registry_mirror_skipped",
-    kind=files.FileChanged(on="first worker", paths=(_HOSTS,), changes=((r"(?s)\[host\..*", ""),)),
+    kind=files.FileChanged(
+        on="first worker", paths=(_MIRROR_CONFIG_PATH,), changes=((r"(?s)\[host\..*", ""),)
+    ),
     says="the first worker pulls from the upstream registry, not from the cache",
     cause="mirror-skipped",
     object="Node {name of first worker}",
-    must_fail=(_PULL_THROUGH_CACHE, _FALLBACK),
+    must_fail=(_NEW_IMAGE_THROUGH_CACHE_SCENARIO, _MIRRORS_HAVE_FALLBACK_SCENARIO),
 )
 MIRROR_WITHOUT_UPSTREAM = Fault(
     slug="mirror_without_upstream",
@@ -67,12 +69,12 @@ MIRROR_WITHOUT_UPSTREAM = Fault(
     says="the second worker's mirror falls back to the cache itself",
     cause="mirror-without-fallback",
     object="Node {name of second worker}",
-    must_fail=(_FALLBACK, "pulls-without-cache"),
+    must_fail=(_MIRRORS_HAVE_FALLBACK_SCENARIO, "pulls-without-cache"),
 )
 BACKUPS_OVERDUE = Fault(
     slug="backups_overdue",
     # Backdating the last success would not work, because the CronJob controller restores it immediately.
-    kind=Together(tuple(kubernetes.ObjectChanged(job, _SUSPENDED) for job in _SNAPSHOTS)),
+    kind=Together(tuple(kubernetes.ObjectChanged(job, _SUSPENDED) for job in _SNAPSHOT_CRON_JOBS)),
     says="the CronJobs that take snapshots are suspended",
     cause="backup-overdue",
     object="CronJob of etcd",
@@ -86,7 +88,7 @@ SNAPSHOTS_EMPTY = Fault(
             kubernetes.ObjectChanged(
                 job, {"spec": {"jobTemplate": {"spec": {"template": {"spec": _EMPTY_SNAPSHOT_PATCH}}}}}
             )
-            for job in _SNAPSHOTS
+            for job in _SNAPSHOT_CRON_JOBS
         )
     ),
     says="the snapshots are empty files",
@@ -135,7 +137,10 @@ _IN_HALF_A_YEAR = f"0 0 1 {(datetime.now(UTC).month + 5) % 12 + 1} *"
 BACKUPS_RARE = Fault(
     slug="backups_rare",
     kind=Together(
-        tuple(kubernetes.ObjectChanged(job, {"spec": {"schedule": _IN_HALF_A_YEAR}}) for job in _SNAPSHOTS)
+        tuple(
+            kubernetes.ObjectChanged(job, {"spec": {"schedule": _IN_HALF_A_YEAR}})
+            for job in _SNAPSHOT_CRON_JOBS
+        )
     ),
     says="the CronJobs take a snapshot once a year",
     cause="backup-schedule-rare",

@@ -23,14 +23,14 @@ from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import certificates, files, kubernetes, process
 from clusterspec.faults.kinds.patches import EACH, TextReplaced
 
-_WEBSITES_REACHABLE = "websites-answer-visitor"
-_SAME_CERTIFICATE = "vps-same-certificate"
-_OWN_SITES = "vps-own-sites"
-_LOGIN = "login-where-planned"
+_WEBSITES_ANSWER_VISITOR_SCENARIO = "websites-answer-visitor"
+_VPS_SAME_CERTIFICATE_SCENARIO = "vps-same-certificate"
+_VPS_OWN_SITES_SCENARIO = "vps-own-sites"
+_LOGIN_WHERE_PLANNED_SCENARIO = "login-where-planned"
 _INGRESSES = kubernetes.collection_path("test-app", "networking.k8s.io/v1 ingresses/*")
 
 
-_NGINX = "nginx.ingress.kubernetes.io"
+_NGINX_ANNOTATION_PREFIX = "nginx.ingress.kubernetes.io"
 
 
 def add_test_ingress(name: str, host: str, path: str = "/", **annotations: str) -> kubernetes.ObjectAdded:
@@ -61,7 +61,10 @@ def _edit_proxy_config(*changes: tuple[str, str]) -> files.FileChanged:
 def _limit_body_size(service: str, size: str) -> kubernetes.ObjectChanged:
     """Return a fault kind that limits the request body size on a service's Ingresses."""
     # Traefik, the lab's ingress controller, has a limit only where it buffers requests, as nginx does by default.
-    annotations = {f"{_NGINX}/proxy-body-size": size, f"{_NGINX}/proxy-request-buffering": "on"}
+    annotations = {
+        f"{_NGINX_ANNOTATION_PREFIX}/proxy-body-size": size,
+        f"{_NGINX_ANNOTATION_PREFIX}/proxy-request-buffering": "on",
+    }
     ingresses = kubernetes.collection_path(service, "networking.k8s.io/v1 ingresses/*")
     return kubernetes.ObjectChanged(ingresses, {"metadata": {"annotations": annotations}})
 
@@ -72,7 +75,7 @@ SNI_TERMINATED_AT_VPS = Fault(
     says="the VPS terminates TLS for the cluster's websites",
     cause="sni-terminated-at-vps",
     object="VPS {vantages.vps.address}",
-    must_fail=(_SAME_CERTIFICATE, _WEBSITES_REACHABLE, NEW_WEBSITE, VAULT_UI),
+    must_fail=(_VPS_SAME_CERTIFICATE_SCENARIO, _WEBSITES_ANSWER_VISITOR_SCENARIO, NEW_WEBSITE, VAULT_UI),
     may_fail=PUBLIC_HOST_FEATURES,
 )
 UNKNOWN_NAMES_PASSED_ON = Fault(
@@ -81,7 +84,7 @@ UNKNOWN_NAMES_PASSED_ON = Fault(
     says="the VPS forwards unknown hostnames to the cluster",
     cause="unknown-sni-leaks",
     object="VPS {vantages.vps.address}",
-    must_fail=("vps-answers-itself", _OWN_SITES),
+    must_fail=("vps-answers-itself", _VPS_OWN_SITES_SCENARIO),
     shows=symptoms.detect_unknown_sni_forwarded(),
 )
 VPS_PROXY_STOPPED = Fault(
@@ -91,9 +94,9 @@ VPS_PROXY_STOPPED = Fault(
     cause="vps-proxy-down",
     object="VPS {vantages.vps.address}",
     must_fail=(
-        _WEBSITES_REACHABLE,
-        _SAME_CERTIFICATE,
-        _OWN_SITES,
+        _WEBSITES_ANSWER_VISITOR_SCENARIO,
+        _VPS_SAME_CERTIFICATE_SCENARIO,
+        _VPS_OWN_SITES_SCENARIO,
         "vps-http-not-forwarded",
         NEW_WEBSITE,
         "networking/vps_proxy_resilience",
@@ -124,8 +127,8 @@ INGRESS_ABSENT = Fault(
         "ingress-answers-at-vip",
         "ingress-unknown-host",
         "ingress-http-redirect",
-        _WEBSITES_REACHABLE,
-        _SAME_CERTIFICATE,
+        _WEBSITES_ANSWER_VISITOR_SCENARIO,
+        _VPS_SAME_CERTIFICATE_SCENARIO,
         NEW_WEBSITE,
     ),
     may_fail=(*PUBLIC_HOST_FEATURES, "workloads-have-pods"),
@@ -148,7 +151,7 @@ WEBSITE_WITHOUT_TLS = Fault(
     says="the Ingress of the test website has no TLS",
     cause="ingress-without-tls",
     object="Ingress {services.test-app.namespace}/*",
-    must_fail=("ingress-for-every-website", "ingress-unknown-host", _WEBSITES_REACHABLE),
+    must_fail=("ingress-for-every-website", "ingress-unknown-host", _WEBSITES_ANSWER_VISITOR_SCENARIO),
     # cert-manager deletes the website's Certificate.
     may_fail=(*DNS_DEPENDENT_FEATURES, "networking/vps_proxy_resilience"),
     shows=symptoms.detect_certificate_chain("test-app", by=""),
@@ -168,14 +171,20 @@ WEBSITE_WITHOUT_ROOT = Fault(
     says='the Ingress of the test website does not have the path "/"',
     cause="ingress-without-root",
     object="Ingress {services.test-app.namespace}/*",
-    must_fail=(_WEBSITES_REACHABLE,),
+    must_fail=(_WEBSITES_ANSWER_VISITOR_SCENARIO,),
     may_fail=("bootstrap/*", "networking/vps_proxy_resilience"),
 )
 CLIENTS_FILTERED = Fault(
     slug="clients_filtered",
     kind=kubernetes.ObjectChanged(
         _INGRESSES,
-        {"metadata": {"annotations": {f"{_NGINX}/whitelist-source-range": "{cluster.node_network}"}}},
+        {
+            "metadata": {
+                "annotations": {
+                    f"{_NGINX_ANNOTATION_PREFIX}/whitelist-source-range": "{cluster.node_network}"
+                }
+            }
+        },
     ),
     says="an Ingress allows only the node network, but all traffic through the VPS appears to come from there",
     cause="client-addresses-hidden",
@@ -233,11 +242,13 @@ UNPLANNED_HOST_PUBLIC = Fault(
 )
 LOGIN_MISSING = Fault(
     slug="login_missing",
-    kind=kubernetes.ObjectChanged(_INGRESSES, {"metadata": {"annotations": {f"{_NGINX}/auth-url": None}}}),
+    kind=kubernetes.ObjectChanged(
+        _INGRESSES, {"metadata": {"annotations": {f"{_NGINX_ANNOTATION_PREFIX}/auth-url": None}}}
+    ),
     says="an Ingress has lost its forward authentication",
     cause="login-missing",
     object="Ingress of {services.test-app.host}",
-    must_fail=(_LOGIN,),
+    must_fail=(_LOGIN_WHERE_PLANNED_SCENARIO,),
     may_fail=("bootstrap/second_run",),
     shows=symptoms.detect_unprotected_path("{services.test-app.host}", "{login path}"),
 )
@@ -247,7 +258,7 @@ PUBLIC_PATH_TOO_WIDE = Fault(
     says="an Ingress without forward authentication has a path below one that needs a login",
     cause="public-path-too-wide",
     object="Ingress of {services.test-app.host}",
-    must_fail=(_LOGIN,),
+    must_fail=(_LOGIN_WHERE_PLANNED_SCENARIO,),
     may_fail=("bootstrap/second_run",),
     shows=symptoms.detect_unprotected_path("{services.test-app.host}", "{login path}/reports"),
 )
@@ -266,7 +277,12 @@ PROXY_HEADER_SENT = Fault(
     says="the VPS sends a PROXY header, which the ingress controller does not expect",
     cause="proxy-header-unexpected",
     object="VPS {vantages.vps.address}",
-    must_fail=(_WEBSITES_REACHABLE, _SAME_CERTIFICATE, _OWN_SITES, NEW_WEBSITE),
+    must_fail=(
+        _WEBSITES_ANSWER_VISITOR_SCENARIO,
+        _VPS_SAME_CERTIFICATE_SCENARIO,
+        _VPS_OWN_SITES_SCENARIO,
+        NEW_WEBSITE,
+    ),
     may_fail=(*PUBLIC_HOST_FEATURES, "networking/vps_proxy_resilience"),
 )
 VPS_CERTIFICATE_ENDING = Fault(

@@ -19,14 +19,14 @@ from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import kubernetes, samples, secrets, zones
 from clusterspec.faults.kinds.samples import IDLE_CONTAINER, SAMPLE_NAMESPACE
 
-_SECOND_RUN = ("bootstrap/second_run",)
+_BOOTSTRAP_RERUN_FEATURE = ("bootstrap/second_run",)
 _ISSUANCE_SCENARIOS = (
     "wildcard-certificate-issued",
     "due-certificate-renewed",
     "new-website-public",
     "removed-website-gone",
 )
-_DATABASE = secrets.SecretOverwritten(
+_OVERWRITE_DATABASE_SECRET = secrets.SecretOverwritten(
     kubernetes.collection_path("powerdns", "v1 secrets/mariadb"), "MARIADB_PASSWORD"
 )
 
@@ -38,7 +38,7 @@ NEXT_POD_LACKS_CONFIG = Fault(
     cause="NotFound",
     object=f"ConfigMap {SAMPLE_NAMESPACE}/absent",
     must_fail=("next-pods-have-objects",),
-    may_fail=_SECOND_RUN,
+    may_fail=_BOOTSTRAP_RERUN_FEATURE,
 )
 NEXT_POD_LACKS_KEY = Fault(
     slug="next_pod_lacks_key",
@@ -54,7 +54,7 @@ NEXT_POD_LACKS_KEY = Fault(
     cause="KeyNotFound",
     object=f"Secret {SAMPLE_NAMESPACE}/powerdns-api-key",
     must_fail=("next-pods-have-secrets",),
-    may_fail=_SECOND_RUN,
+    may_fail=_BOOTSTRAP_RERUN_FEATURE,
 )
 NEXT_POD_LACKS_NODE = Fault(
     slug="next_pod_lacks_node",
@@ -63,7 +63,7 @@ NEXT_POD_LACKS_NODE = Fault(
     cause="NextPodUnschedulable",
     object=f"CronJob {SAMPLE_NAMESPACE}/lacks-node",
     must_fail=("next-pods-schedulable",),
-    may_fail=_SECOND_RUN,
+    may_fail=_BOOTSTRAP_RERUN_FEATURE,
 )
 IMAGE_WITHDRAWN = Fault(
     slug="image_withdrawn",
@@ -72,7 +72,7 @@ IMAGE_WITHDRAWN = Fault(
     cause="ImageNotFound",
     object=f"CronJob {SAMPLE_NAMESPACE}/lacks-image",
     must_fail=("images-pullable",),
-    may_fail=_SECOND_RUN,
+    may_fail=_BOOTSTRAP_RERUN_FEATURE,
 )
 WEBHOOK_IN_OWN_WAY = Fault(
     slug="webhook_in_own_way",
@@ -108,7 +108,7 @@ WEBHOOK_IN_OWN_WAY = Fault(
     cause="WebhookBlocksItself",
     object="ValidatingWebhookConfiguration in-own-way",
     must_fail=("webhooks-restartable",),
-    may_fail=(*_SECOND_RUN, "next-pods-admitted"),
+    may_fail=(*_BOOTSTRAP_RERUN_FEATURE, "next-pods-admitted"),
 )
 REPLICAS_HUDDLED = Fault(
     slug="replicas_huddled",
@@ -130,7 +130,7 @@ REPLICAS_HUDDLED = Fault(
     cause="AllOnOneNode",
     object=f"Deployment {SAMPLE_NAMESPACE}/huddled",
     must_fail=("one-node-dispensable",),
-    may_fail=_SECOND_RUN,
+    may_fail=_BOOTSTRAP_RERUN_FEATURE,
     shows=symptoms.detect_ready_pods("Deployment", SAMPLE_NAMESPACE, "huddled", 2),
 )
 POD_MADE_BY_HAND = Fault(
@@ -142,7 +142,7 @@ POD_MADE_BY_HAND = Fault(
     cause="NoController",
     object=f"Pod {SAMPLE_NAMESPACE}/by-hand",
     must_fail=("pods-have-controllers",),
-    may_fail=_SECOND_RUN,
+    may_fail=_BOOTSTRAP_RERUN_FEATURE,
 )
 SECRET_CHANGED_AFTER_START = Fault(
     slug="secret_changed_after_start",
@@ -151,16 +151,16 @@ SECRET_CHANGED_AFTER_START = Fault(
     cause="ChangedSinceStart",
     object=f"Secret {SAMPLE_NAMESPACE}/powerdns-api-key",
     must_fail=("next-start-reads-same",),
-    may_fail=_SECOND_RUN,
+    may_fail=_BOOTSTRAP_RERUN_FEATURE,
 )
 DATABASE_PASSWORD_REPLACED = Fault(
     slug="database_password_replaced",
-    kind=_DATABASE,
+    kind=_OVERWRITE_DATABASE_SECRET,
     says="a database rejects the password that is stored in its Secret",
     cause="PasswordRejected",
     object="Secret {services.powerdns.namespace}/mariadb",
     must_fail=("database-passwords-valid",),
-    may_fail=_SECOND_RUN,
+    may_fail=_BOOTSTRAP_RERUN_FEATURE,
 )
 UNSEAL_KEY_REPLACED = Fault(
     slug="unseal_key_replaced",
@@ -171,7 +171,7 @@ UNSEAL_KEY_REPLACED = Fault(
     cause="UnsealKeyWrong",
     object="Secret {services.vault.namespace}/{vault.unseal_keys}",
     must_fail=("unseal-keys-valid",),
-    may_fail=_SECOND_RUN,
+    may_fail=_BOOTSTRAP_RERUN_FEATURE,
 )
 SOLVER_KEY_REPLACED = Fault(
     slug="solver_key_replaced",
@@ -183,7 +183,7 @@ SOLVER_KEY_REPLACED = Fault(
     cause="SolverRefused",
     object="ClusterIssuer {acme.issuer}",
     must_fail=("renewals-possible",),
-    may_fail=(*_SECOND_RUN, *_ISSUANCE_SCENARIOS),
+    may_fail=(*_BOOTSTRAP_RERUN_FEATURE, *_ISSUANCE_SCENARIOS),
 )
 CAA_FOR_ANOTHER = Fault(
     slug="caa_for_another",

@@ -26,7 +26,7 @@ from clusterspec.probes.web.http import Response
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.target import Target
 
-_SECOND_RUN = ("bootstrap/second_run",)
+_BOOTSTRAP_RERUN_FEATURE = ("bootstrap/second_run",)
 
 
 def _is_serving_metrics(target: Target) -> bool:
@@ -72,7 +72,7 @@ VOLUME_FILLED = Fault(
     cause="VolumeNearlyFull",
     object=f"PersistentVolumeClaim {SAMPLE_NAMESPACE}/filled",
     must_fail=("space-left",),
-    may_fail=(*_SECOND_RUN, "storage/volumes"),
+    may_fail=(*_BOOTSTRAP_RERUN_FEATURE, "storage/volumes"),
     shows=symptoms.detect_ready_pods("Deployment", SAMPLE_NAMESPACE, "filled", 1),
 )
 QUOTA_USED_UP = Fault(
@@ -82,7 +82,7 @@ QUOTA_USED_UP = Fault(
     cause="QuotaNearlyFull",
     object=f"ResourceQuota {SAMPLE_NAMESPACE}/used-up",
     must_fail=("quotas-left",),
-    may_fail=_SECOND_RUN,
+    may_fail=_BOOTSTRAP_RERUN_FEATURE,
 )
 CONFIG_MAP_SWOLLEN = Fault(
     slug="config_map_swollen",
@@ -91,7 +91,7 @@ CONFIG_MAP_SWOLLEN = Fault(
     cause="ObjectNearlyTooLarge",
     object=f"ConfigMap {SAMPLE_NAMESPACE}/swollen",
     must_fail=("addresses-left",),
-    may_fail=_SECOND_RUN,
+    may_fail=_BOOTSTRAP_RERUN_FEATURE,
 )
 ETCD_QUOTA_NEAR = Fault(
     slug="etcd_quota_near",
@@ -109,7 +109,7 @@ ETCD_QUOTA_NEAR = Fault(
     cause="EtcdNearlyFull",
     object="etcd member *",
     must_fail=("etcd-space-left",),
-    may_fail=_SECOND_RUN,
+    may_fail=_BOOTSTRAP_RERUN_FEATURE,
     shows=Gate(
         lambda target: etcd.has_low_quota(target, "third control-plane node"),
         "the member runs with the lower quota",
@@ -129,7 +129,7 @@ STORED_CERTIFICATE_ENDING = Fault(
     cause="ExpiresSoon",
     object=f"ConfigMap {SAMPLE_NAMESPACE}/ending",
     must_fail=("stored-credentials-last",),
-    may_fail=_SECOND_RUN,
+    may_fail=_BOOTSTRAP_RERUN_FEATURE,
 )
 VAULT_TOKEN_ENDING = Fault(
     slug="vault_token_ending",
@@ -138,7 +138,7 @@ VAULT_TOKEN_ENDING = Fault(
     cause="ExpiresSoon",
     object=f"Secret {SAMPLE_NAMESPACE}/{NAME}",
     must_fail=("vault-tokens-last",),
-    may_fail=_SECOND_RUN,
+    may_fail=_BOOTSTRAP_RERUN_FEATURE,
 )
 PROVIDER_KEY_ENDING = Fault(
     slug="provider_key_ending",
@@ -200,7 +200,7 @@ METRICS_PUBLISHED = Fault(
     cause="InternalsPublic",
     object="Host {services.test-app.host}",
     must_fail=("internals-not-public",),
-    may_fail=(*_SECOND_RUN, "networking/ingress", "only-planned-hosts-public"),
+    may_fail=(*_BOOTSTRAP_RERUN_FEATURE, "networking/ingress", "only-planned-hosts-public"),
     shows=Gate(_is_serving_metrics, "the website serves metrics", bool),
 )
 ROLE_GRANTED_TO_ALL = Fault(
@@ -212,7 +212,7 @@ ROLE_GRANTED_TO_ALL = Fault(
     cause="GrantedToEveryAccount",
     object=f"RoleBinding {SAMPLE_NAMESPACE}/for-all",
     must_fail=("nothing-granted-to-all",),
-    may_fail=_SECOND_RUN,
+    may_fail=_BOOTSTRAP_RERUN_FEATURE,
 )
 POD_MADE_ADMINISTRATOR = Fault(
     slug="pod_made_administrator",
@@ -226,7 +226,7 @@ POD_MADE_ADMINISTRATOR = Fault(
     cause="PodAdministersCluster",
     object="ClusterRoleBinding too-much",
     must_fail=("no-pod-administers",),
-    may_fail=_SECOND_RUN,
+    may_fail=_BOOTSTRAP_RERUN_FEATURE,
 )
 VAULT_ROLE_UNBOUND = Fault(
     slug="vault_role_unbound",
@@ -281,7 +281,7 @@ BINDING_ADDED_BY_HAND = Fault(
     cause="SettingAdded",
     object=f"RoleBinding {SAMPLE_NAMESPACE}/by-hand",
     must_fail=("rbac-as-accepted",),
-    may_fail=_SECOND_RUN,
+    may_fail=_BOOTSTRAP_RERUN_FEATURE,
 )
 BACKUP_JOB_DELETED = Fault(
     slug="backup_job_deleted",
@@ -298,5 +298,11 @@ BACKUP_JOB_DELETED = Fault(
     cause="Deleted",
     object="CronJob {services.vault.namespace}/*",
     must_fail=("nothing-lost",),
-    may_fail=(*_SECOND_RUN, "platform/backups", "platform/restore_drill", "gitops/*", "objects-ready"),
+    may_fail=(
+        *_BOOTSTRAP_RERUN_FEATURE,
+        "platform/backups",
+        "platform/restore_drill",
+        "gitops/*",
+        "objects-ready",
+    ),
 )

@@ -24,10 +24,10 @@ from clusterspec.faults.kinds.together import Together
 _CONTROLLER = kubernetes.workload_path("sealed-secrets")
 _EXTERNAL_SECRETS = kubernetes.collection_path("gitea", "external-secrets.io/v1beta1 externalsecrets")
 _DEPLOYMENTS = kubernetes.collection_path("gitea", "apps/v1 deployments")
-_VAULT_CHANGE = "vault-change-reaches-pods"
-_STORES = "secret-stores-ready"
-_SYNCED = "external-secrets-synced"
-_SECOND_RUN = "bootstrap/second_run"
+_VAULT_CHANGE_REACHES_PODS_SCENARIO = "vault-change-reaches-pods"
+_SECRET_STORES_READY_SCENARIO = "secret-stores-ready"
+_EXTERNAL_SECRETS_SYNCED_SCENARIO = "external-secrets-synced"
+_BOOTSTRAP_RERUN_FEATURE = "bootstrap/second_run"
 
 
 def _add_external_secret(name: str, **spec: Any) -> kubernetes.ObjectAdded:
@@ -49,7 +49,14 @@ VAULT_SERVER_SEALED = Fault(
     cause="vault-sealed",
     object="Pod {services.vault.namespace}/*",
     must_fail=("vault-unsealed", "secrets/vault_resilience"),
-    may_fail=("secrets/vault", _STORES, _SYNCED, _VAULT_CHANGE, "identity/*", _SECOND_RUN),
+    may_fail=(
+        "secrets/vault",
+        _SECRET_STORES_READY_SCENARIO,
+        _EXTERNAL_SECRETS_SYNCED_SCENARIO,
+        _VAULT_CHANGE_REACHES_PODS_SCENARIO,
+        "identity/*",
+        _BOOTSTRAP_RERUN_FEATURE,
+    ),
 )
 VAULT_SEALED = Fault(
     slug="vault_sealed",
@@ -60,18 +67,18 @@ VAULT_SEALED = Fault(
     must_fail=(
         "secrets/vault",
         "secrets/vault_resilience",
-        _STORES,
-        _SYNCED,
+        _SECRET_STORES_READY_SCENARIO,
+        _EXTERNAL_SECRETS_SYNCED_SCENARIO,
         "cluster-has-vault-value",
         "missing-vault-secret-not-invented",
-        _VAULT_CHANGE,
+        _VAULT_CHANGE_REACHES_PODS_SCENARIO,
         "identity/single_sign_on[Vault]",
         "login-leads-to-provider[Vault]",
         "login-requests-unique[Vault]",
         "vault-restore",
     ),
     # The third server stays Ready as a standby, and serves the static pages of the UI.
-    may_fail=(VAULT_UI, "identity/*", "networking/public_path", "certificates/*", _SECOND_RUN),
+    may_fail=(VAULT_UI, "identity/*", "networking/public_path", "certificates/*", _BOOTSTRAP_RERUN_FEATURE),
     shows=symptoms.detect_unsynced_secrets("{secret store}", ready=False),
 )
 STORE_UNAUTHENTICATED = Fault(
@@ -84,13 +91,13 @@ STORE_UNAUTHENTICATED = Fault(
     cause="store-unauthenticated",
     object="ClusterSecretStore *",
     must_fail=(
-        _STORES,
-        _SYNCED,
+        _SECRET_STORES_READY_SCENARIO,
+        _EXTERNAL_SECRETS_SYNCED_SCENARIO,
         "missing-vault-secret-not-invented",
         "vault-auth-method[kubernetes]",
-        _VAULT_CHANGE,
+        _VAULT_CHANGE_REACHES_PODS_SCENARIO,
     ),
-    may_fail=(_SECOND_RUN,),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE,),
     shows=symptoms.detect_unsynced_secrets("{secret store}", ready=False),
 )
 STORE_OF_KV_VERSION_1 = Fault(
@@ -102,8 +109,8 @@ STORE_OF_KV_VERSION_1 = Fault(
     says="the secret store reads Vault's secrets engine as KV version 1",
     cause="store-kv-version",
     object="ClusterSecretStore *",
-    must_fail=(_SYNCED, _VAULT_CHANGE),
-    may_fail=("secrets/external_secrets", _SECOND_RUN),
+    must_fail=(_EXTERNAL_SECRETS_SYNCED_SCENARIO, _VAULT_CHANGE_REACHES_PODS_SCENARIO),
+    may_fail=("secrets/external_secrets", _BOOTSTRAP_RERUN_FEATURE),
     shows=symptoms.detect_unsynced_secrets("{secret store}", ready=True, version="v1"),
 )
 SECRET_NOT_IN_VAULT = Fault(
@@ -117,7 +124,7 @@ SECRET_NOT_IN_VAULT = Fault(
     says="an ExternalSecret refers to a path that Vault does not have",
     cause="secret-not-synced",
     object="ExternalSecret {services.gitea.namespace}/of-nothing",
-    must_fail=(_SYNCED,),
+    must_fail=(_EXTERNAL_SECRETS_SYNCED_SCENARIO,),
     harmless=True,
 )
 EXTERNAL_SECRETS_ABSENT = Fault(
@@ -136,10 +143,10 @@ EXTERNAL_SECRETS_ABSENT = Fault(
     must_fail=(
         "cluster-has-vault-value",
         "missing-vault-secret-not-invented",
-        _VAULT_CHANGE,
+        _VAULT_CHANGE_REACHES_PODS_SCENARIO,
     ),
     # A refresh is overdue after two minutes.
-    may_fail=(_SYNCED, _SECOND_RUN, "workloads-have-pods"),
+    may_fail=(_EXTERNAL_SECRETS_SYNCED_SCENARIO, _BOOTSTRAP_RERUN_FEATURE, "workloads-have-pods"),
     shows=symptoms.detect_no_pods("external-secrets"),
 )
 GENERATOR_ROTATES = Fault(
@@ -204,7 +211,7 @@ GENERATOR_ROTATES = Fault(
         "generated-secrets-stable",
         "no-outdated-generated-secret",
     ),
-    may_fail=("platform/dependencies", "decisions/*", _SECOND_RUN),
+    may_fail=("platform/dependencies", "decisions/*", _BOOTSTRAP_RERUN_FEATURE),
     shows=symptoms.detect_regenerated_secret("{services.gitea.namespace}", "regenerated", seconds=15),
 )
 RESTARTER_ABSENT = Fault(
@@ -215,10 +222,10 @@ RESTARTER_ABSENT = Fault(
     object="Deployment {services.reloader.namespace}/{services.reloader.workload}",
     must_fail=(
         "pods-replaced-on-secret-change",
-        _VAULT_CHANGE,
+        _VAULT_CHANGE_REACHES_PODS_SCENARIO,
         "unchanged-pods-left-alone",
     ),
-    may_fail=(_SECOND_RUN, "workloads-have-pods"),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE, "workloads-have-pods"),
     shows=symptoms.detect_no_pods("reloader"),
 )
 RESTART_NOT_ASKED = Fault(
@@ -231,7 +238,7 @@ RESTART_NOT_ASKED = Fault(
     cause="secret-change-unheard",
     object="Deployment {services.gitea.namespace}/{services.gitea.workload}",
     must_fail=("vault-users-ask-for-restart",),
-    may_fail=(_SECOND_RUN,),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE,),
 )
 SEALING_KEY_RENEWED = Fault(
     slug="sealing_key_renewed",
@@ -240,7 +247,7 @@ SEALING_KEY_RENEWED = Fault(
     cause="sealing-key-renewed",
     object="SealingKey of {services.sealed-secrets.namespace}/{services.sealed-secrets.workload}",
     must_fail=("controller-serves-layer-00-certificate",),
-    may_fail=(_SECOND_RUN,),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE,),
 )
 CLUSTER_SEALING_KEY_REPLACED = Fault(
     slug="cluster_sealing_key_replaced",
@@ -253,7 +260,7 @@ CLUSTER_SEALING_KEY_REPLACED = Fault(
         "controller-serves-layer-00-certificate",
         "sealed-with-layer-00-opens",
     ),
-    may_fail=("secrets/sealed_secrets", _SECOND_RUN),
+    may_fail=("secrets/sealed_secrets", _BOOTSTRAP_RERUN_FEATURE),
     # The controller reads its key pairs only when it starts.
     shows=symptoms.detect_rollout(_CONTROLLER, secrets.ADDED_KEY_NAME),
 )
@@ -287,7 +294,7 @@ SEALED_SECRETS_ABSENT = Fault(
         "sealed-for-other-key-refused",
         "sealed-for-other-name-refused",
     ),
-    may_fail=(_SECOND_RUN, "workloads-have-pods"),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE, "workloads-have-pods"),
     shows=symptoms.detect_no_pods("sealed-secrets"),
 )
 SECRET_IN_THE_CLEAR = Fault(
@@ -340,7 +347,7 @@ SECRET_NEVER_REFRESHED = Fault(
     cause="secret-never-refreshed",
     object="ExternalSecret {services.gitea.namespace}/copied-once",
     must_fail=("external-secrets-refreshed",),
-    may_fail=(_SECOND_RUN,),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE,),
 )
 SEALED_VALUE_CHANGED = Fault(
     slug="sealed_value_changed",
@@ -349,5 +356,5 @@ SEALED_VALUE_CHANGED = Fault(
     cause="sealed-value-changed",
     object="Secret *",
     must_fail=("sealed-values-kept", "sealed-secrets-open"),
-    may_fail=(_SECOND_RUN,),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE,),
 )

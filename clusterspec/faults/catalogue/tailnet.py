@@ -32,24 +32,24 @@ from clusterspec.probes.tailnet.survey import Survey
 _VARIANT = "tailnet"
 _ROUTERS = "every control-plane node"
 _ANY_NODE, _VPS = "Tailnet node *", "Tailnet node vps"
-_APPROVED, _SERVED = "tailnet-route-approved", "tailnet-route-served"
-_ACCEPTED, _FORWARDS = "tailnet-route-accepted", "tailnet-route-forwards"
-_CONNECTED, _DIRECT = "tailnet-nodes-connected", "tailnet-paths-direct"
-_KEYS, _CERTIFICATE = "tailnet-keys-valid", "tailnet-certificate-valid"
-_NEEDS_CONTROL_API = (
+_ROUTE_APPROVED_SCENARIO, _ROUTE_SERVED_SCENARIO = "tailnet-route-approved", "tailnet-route-served"
+_ROUTE_ACCEPTED_SCENARIO, _ROUTE_FORWARDS_SCENARIO = "tailnet-route-accepted", "tailnet-route-forwards"
+_NODES_CONNECTED_SCENARIO, _PATHS_DIRECT_SCENARIO = "tailnet-nodes-connected", "tailnet-paths-direct"
+_KEYS_VALID_SCENARIO, _CERTIFICATE_VALID_SCENARIO = "tailnet-keys-valid", "tailnet-certificate-valid"
+_SCENARIOS_NEEDING_CONTROL_API = (
     "tailnet-one-node-per-machine",
-    _CONNECTED,
-    _APPROVED,
-    _SERVED,
-    _DIRECT,
-    _KEYS,
-    _CERTIFICATE,
+    _NODES_CONNECTED_SCENARIO,
+    _ROUTE_APPROVED_SCENARIO,
+    _ROUTE_SERVED_SCENARIO,
+    _PATHS_DIRECT_SCENARIO,
+    _KEYS_VALID_SCENARIO,
+    _CERTIFICATE_VALID_SCENARIO,
 )
-_NEEDS_TUNNEL = (*PUBLIC_HOST_FEATURES, "networking/*")
+_FEATURES_NEEDING_TUNNEL = (*PUBLIC_HOST_FEATURES, "networking/*")
 """Features that may fail when the VPS cannot reach the VIPs."""
 _MTU_PROBING_OFF = {"sysctls": [{"name": "net.ipv4.tcp_mtu_probing", "value": "0"}]}
 """Disables MTU probing explicitly, because Cilium 1.20 enables it in pods by default."""
-_TLS = "etc/headscale/tls.crt"
+_HEADSCALE_CERTIFICATE_PATH = "etc/headscale/tls.crt"
 
 ROUTES_NOT_ACCEPTED = Fault(
     slug="routes_not_accepted",
@@ -57,8 +57,8 @@ ROUTES_NOT_ACCEPTED = Fault(
     says="the Tailscale client on the VPS does not accept routes",
     cause="RoutesNotAccepted",
     object=_VPS,
-    must_fail=(_ACCEPTED, _FORWARDS),
-    may_fail=_NEEDS_TUNNEL,
+    must_fail=(_ROUTE_ACCEPTED_SCENARIO, _ROUTE_FORWARDS_SCENARIO),
+    may_fail=_FEATURES_NEEDING_TUNNEL,
     alone=True,
     variant=_VARIANT,
 )
@@ -68,7 +68,7 @@ ROUTE_NOT_ADVERTISED = Fault(
     says="a standby router advertises no route",
     cause="RouteNotAdvertised",
     object=_ANY_NODE,
-    must_fail=(_APPROVED,),
+    must_fail=(_ROUTE_APPROVED_SCENARIO,),
     shows=detect_tailnet_finding(Survey.routers, "RouteNotAdvertised"),
     variant=_VARIANT,
 )
@@ -79,7 +79,7 @@ ROUTE_NOT_APPROVED = Fault(
     says="the route of the serving router is no longer approved",
     cause="RouteNotApproved",
     object=_ANY_NODE,
-    must_fail=(_APPROVED,),
+    must_fail=(_ROUTE_APPROVED_SCENARIO,),
     variant=_VARIANT,
 )
 STANDBYS_NOT_APPROVED = Fault(
@@ -88,7 +88,7 @@ STANDBYS_NOT_APPROVED = Fault(
     says="only the route of the serving router is approved",
     cause="RouteNotApproved",
     object=_ANY_NODE,
-    must_fail=(_APPROVED, "tailnet-route-handed-over"),
+    must_fail=(_ROUTE_APPROVED_SCENARIO, "tailnet-route-handed-over"),
     may_fail=("tailnet-router-lost",),
     variant=_VARIANT,
 )
@@ -99,8 +99,8 @@ ROUTER_KEY_EXPIRED = Fault(
     says="the key of the serving router has expired",
     cause="KeyExpired",
     object=_ANY_NODE,
-    must_fail=(_KEYS,),
-    may_fail=_NEEDS_TUNNEL,
+    must_fail=(_KEYS_VALID_SCENARIO,),
+    may_fail=_FEATURES_NEEDING_TUNNEL,
     alone=True,
     variant=_VARIANT,
 )
@@ -110,7 +110,7 @@ ROUTER_KEY_ENDING = Fault(
     says="the key of a standby router expires in five days",
     cause="KeyExpiresSoon",
     object=_ANY_NODE,
-    must_fail=(_KEYS,),
+    must_fail=(_KEYS_VALID_SCENARIO,),
     variant=_VARIANT,
 )
 # headscale 2743
@@ -130,8 +130,8 @@ ROUTERS_STOPPED = Fault(
     says="tailscaled is down on every control-plane node",
     cause="RouteNotServed",
     object="Tailnet route {routes.advertised}",
-    must_fail=(_SERVED,),
-    may_fail=_NEEDS_TUNNEL,
+    must_fail=(_ROUTE_SERVED_SCENARIO,),
+    may_fail=_FEATURES_NEEDING_TUNNEL,
     shows=detect_tailnet_finding(Survey.holder, "RouteNotServed"),
     alone=True,
     variant=_VARIANT,
@@ -142,29 +142,33 @@ CONTROL_SERVER_STOPPED = Fault(
     says="the control server of the tailnet is stopped",
     cause="ControlUnreachable",
     object=CONTROL,
-    must_fail=_NEEDS_CONTROL_API,
+    must_fail=_SCENARIOS_NEEDING_CONTROL_API,
     may_fail=("networking/tailnet_resilience",),
     variant=_VARIANT,
 )
 CONTROL_CERTIFICATE_ENDING = Fault(
     slug="control_certificate_ending",
-    kind=files.FileMade("vps", _TLS, tailnet.Certificate(timedelta(days=5)), restarts="headscale"),
+    kind=files.FileMade(
+        "vps", _HEADSCALE_CERTIFICATE_PATH, tailnet.Certificate(timedelta(days=5)), restarts="headscale"
+    ),
     says="the certificate of the control server expires in five days",
     cause="CertificateExpiresSoon",
     object=CONTROL,
-    must_fail=(_CERTIFICATE,),
+    must_fail=(_CERTIFICATE_VALID_SCENARIO,),
     variant=_VARIANT,
 )
 # tailscale 16785
 CONTROL_CERTIFICATE_EXPIRED = Fault(
     slug="control_certificate_expired",
-    kind=files.FileMade("vps", _TLS, tailnet.Certificate(timedelta(minutes=-1)), restarts="headscale"),
+    kind=files.FileMade(
+        "vps", _HEADSCALE_CERTIFICATE_PATH, tailnet.Certificate(timedelta(minutes=-1)), restarts="headscale"
+    ),
     says="the certificate of the control server has expired",
     cause="CertificateNotTrusted",
     object=CONTROL,
-    must_fail=_NEEDS_CONTROL_API,
+    must_fail=_SCENARIOS_NEEDING_CONTROL_API,
     # Clients still connect, but not to the relay: if the restart moves the route, the VPS finds no path to it.
-    may_fail=_NEEDS_TUNNEL,
+    may_fail=_FEATURES_NEEDING_TUNNEL,
     alone=True,
     variant=_VARIANT,
 )
@@ -177,8 +181,8 @@ CONTROL_KEY_REPLACED = Fault(
     says="the control server has a new key, and the clients still use the old one",
     cause="NoNodeConnected",
     object=CONTROL,
-    must_fail=(_CONNECTED,),
-    may_fail=(_SERVED, "networking/tailnet_resilience"),
+    must_fail=(_NODES_CONNECTED_SCENARIO,),
+    may_fail=(_ROUTE_SERVED_SCENARIO, "networking/tailnet_resilience"),
     shows=detect_tailnet_finding(Survey.connections, "NoNodeConnected"),
     variant=_VARIANT,
 )
@@ -193,8 +197,8 @@ POLICY_WITHOUT_ROUTE = Fault(
     says="the tailnet policy grants the VPS access to a different network than the advertised one",
     cause="RouteNotReceived",
     object=_VPS,
-    must_fail=(_ACCEPTED, _FORWARDS),
-    may_fail=_NEEDS_TUNNEL,
+    must_fail=(_ROUTE_ACCEPTED_SCENARIO, _ROUTE_FORWARDS_SCENARIO),
+    may_fail=_FEATURES_NEEDING_TUNNEL,
     shows=detect_tailnet_finding(Survey.acceptance, "RouteNotReceived"),
     alone=True,
     variant=_VARIANT,
@@ -224,8 +228,8 @@ FORWARDING_REJECTED = Fault(
     says="a firewall rule ahead of Tailscale's rules rejects traffic that the routers should forward",
     cause="RouterNotForwarding",
     object=_ANY_NODE,
-    must_fail=(_FORWARDS,),
-    may_fail=_NEEDS_TUNNEL,
+    must_fail=(_ROUTE_FORWARDS_SCENARIO,),
+    may_fail=_FEATURES_NEEDING_TUNNEL,
     alone=True,
     variant=_VARIANT,
 )
@@ -237,7 +241,7 @@ TUNNEL_RELAYED = Fault(
     says="a firewall drops the tunnel's UDP, so that all traffic goes through the relay",
     cause="Relayed",
     object=_VPS,
-    must_fail=(_DIRECT, "tailnet-control-lost"),
+    must_fail=(_PATHS_DIRECT_SCENARIO, "tailnet-control-lost"),
     shows=detect_tailnet_finding(Survey.paths, "Relayed"),
     variant=_VARIANT,
 )

@@ -23,7 +23,7 @@ from clusterspec.faults.kinds.together import Together
 _REPOSITORY_NAME = "a-users-work"
 _GITEA_CRON_JOB = "CronJob {services.gitea.namespace}/gitea-backup"
 _POWERDNS_CRON_JOB = "CronJob {services.powerdns.namespace}/powerdns-backup"
-_SECOND_RUN = "bootstrap/second_run"
+_BOOTSTRAP_RERUN_FEATURE = "bootstrap/second_run"
 
 
 def _patch_command(containers: str, pattern: str, replacement: str) -> Mapping[str, Any]:
@@ -64,7 +64,7 @@ EXCLUSION_TOO_WIDE = Fault(
     cause="BackupLacksFiles",
     object=_GITEA_CRON_JOB,
     must_fail=("gitea-restore",),
-    may_fail=(_SECOND_RUN,),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE,),
 )
 SQLITE_WITHOUT_LOG = Fault(
     slug="sqlite_without_log",
@@ -75,7 +75,7 @@ SQLITE_WITHOUT_LOG = Fault(
     cause="BackupLacksRows",
     object=_GITEA_CRON_JOB,
     must_fail=("gitea-restore",),
-    may_fail=(_SECOND_RUN,),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE,),
 )
 DUMP_WITHOUT_ROWS = Fault(
     slug="dump_without_rows",
@@ -84,7 +84,7 @@ DUMP_WITHOUT_ROWS = Fault(
     cause="BackupLacksRows",
     object=_POWERDNS_CRON_JOB,
     must_fail=("powerdns-restore",),
-    may_fail=(_SECOND_RUN,),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE,),
 )
 DUMP_WITHOUT_TABLE = Fault(
     slug="dump_without_table",
@@ -93,7 +93,7 @@ DUMP_WITHOUT_TABLE = Fault(
     cause="BackupLacksRows",
     object=_POWERDNS_CRON_JOB,
     must_fail=("powerdns-restore",),
-    may_fail=(_SECOND_RUN,),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE,),
 )
 DATABASE_FOLDER_EXCLUDED = Fault(
     slug="database_folder_excluded",
@@ -104,5 +104,5 @@ DATABASE_FOLDER_EXCLUDED = Fault(
     cause="BackupLacksFiles",
     object="CronJob {services.identity.namespace}/identity-backup",
     must_fail=("identity-provider-restore",),
-    may_fail=(_SECOND_RUN,),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE,),
 )

@@ -19,10 +19,10 @@ from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import kubernetes
 from clusterspec.faults.kinds.patches import EACH, Also
 
-_NGINX = "nginx.ingress.kubernetes.io"
+_NGINX_ANNOTATION_PREFIX = "nginx.ingress.kubernetes.io"
 _HOST = "{services.test-app.host}"
-_SECOND_RUN = "bootstrap/second_run"
-_REFUSES_SLASH = "--entrypoints.websecure.http.encodedcharacters.allowencodedslash=false"
+_BOOTSTRAP_RERUN_FEATURE = "bootstrap/second_run"
+_REJECT_ENCODED_SLASH_FLAG = "--entrypoints.websecure.http.encodedcharacters.allowencodedslash=false"
 _WITHOUT_UPGRADE = {"type": "RequestHeaderModifier", "requestHeaderModifier": {"remove": ["Upgrade"]}}
 
 
@@ -42,7 +42,9 @@ HOST_WITHOUT_RECORD = Fault(
 )
 BACKEND_ASKED_BY_TLS = Fault(
     slug="backend_asked_by_tls",
-    kind=add_test_ingress("archive", _HOST, "/archive", **{f"{_NGINX}/backend-protocol": "HTTPS"}),
+    kind=add_test_ingress(
+        "archive", _HOST, "/archive", **{f"{_NGINX_ANNOTATION_PREFIX}/backend-protocol": "HTTPS"}
+    ),
     says="an Ingress connects with TLS to a pod that serves plain HTTP",
     cause="ErrorAnswer",
     object="Ingress {services.test-app.namespace}/archive",
@@ -53,26 +55,34 @@ ENCODED_SLASH_REFUSED = Fault(
     slug="encoded_slash_refused",
     kind=kubernetes.ObjectChanged(
         kubernetes.workload_path("ingress"),
-        {"spec": {"template": {"spec": {"containers": {EACH: {"args": Also((_REFUSES_SLASH,))}}}}}},
+        {
+            "spec": {
+                "template": {"spec": {"containers": {EACH: {"args": Also((_REJECT_ENCODED_SLASH_FLAG,))}}}}
+            }
+        },
         settles=True,
     ),
     says="the ingress controller refuses %2F in a path",
     cause="EncodedPathRefused",
     object="Deployment {services.ingress.namespace}/{services.ingress.workload}",
     must_fail=("proxy-passes-encoded-paths",),
-    may_fail=(_SECOND_RUN, "identity/*", "platform/*"),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE, "identity/*", "platform/*"),
 )
 PHOTOS_REFUSED = Fault(
     slug="photos_refused",
     # Traefik, the lab's ingress controller, has a limit only where it buffers requests.
     kind=_annotate_ingresses(
-        "vault", {f"{_NGINX}/proxy-body-size": "1m", f"{_NGINX}/proxy-request-buffering": "on"}
+        "vault",
+        {
+            f"{_NGINX_ANNOTATION_PREFIX}/proxy-body-size": "1m",
+            f"{_NGINX_ANNOTATION_PREFIX}/proxy-request-buffering": "on",
+        },
     ),
     says="an Ingress limits requests to 1 MB for a website that has no upload size in the inventory",
     cause="UploadRefused",
     object="Ingress {services.vault.namespace}/*",
     must_fail=("proxy-passes-uploads",),
-    may_fail=(_SECOND_RUN,),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE,),
 )
 LOGIN_CHECK_ADMITS_ALL = Fault(
     slug="login_check_admits_all",
@@ -80,7 +90,9 @@ LOGIN_CHECK_ADMITS_ALL = Fault(
         "staff",
         _HOST,
         "/index.html",
-        **{f"{_NGINX}/auth-url": "http://{website service}.{services.test-app.namespace}.svc.cluster.local/"},
+        **{
+            f"{_NGINX_ANNOTATION_PREFIX}/auth-url": "http://{website service}.{services.test-app.namespace}.svc.cluster.local/"
+        },
     ),
     says="an Ingress uses an auth URL that returns HTTP 200 for every request",
     cause="LoginNotAsked",
@@ -91,13 +103,13 @@ LOGIN_CHECK_ADMITS_ALL = Fault(
 PRIVATE_LIST_ADMITS_INTERNET = Fault(
     slug="private_list_admits_internet",
     kind=_annotate_ingresses(
-        "flux-receiver", {f"{_NGINX}/whitelist-source-range": "10.0.0.0/8,100.64.0.0/10"}
+        "flux-receiver", {f"{_NGINX_ANNOTATION_PREFIX}/whitelist-source-range": "10.0.0.0/8,100.64.0.0/10"}
     ),
     says="a website allows only private addresses, but all traffic through the VPS appears to come from one",
     cause="InternalHostPublic",
     object="Ingress {services.flux-receiver.namespace}/*",
     must_fail=("internal-hosts-not-public",),
-    may_fail=(_SECOND_RUN, "ingress-without-address-filter"),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE, "ingress-without-address-filter"),
 )
 UPGRADE_HEADER_REMOVED = Fault(
     slug="upgrade_header_removed",

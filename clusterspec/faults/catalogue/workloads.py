@@ -25,8 +25,8 @@ from clusterspec.faults.kinds.certificates import generate_certificate
 _EXPIRING_CA = b64encode(
     generate_certificate(["absent.clusterspec.invalid"], by="an authority", days=3)[0]
 ).decode()
-_SECOND_RUN = "bootstrap/second_run"
-_ADMITTED = "next-pods-admitted"
+_BOOTSTRAP_RERUN_FEATURE = "bootstrap/second_run"
+_NEXT_PODS_ADMITTED_SCENARIO = "next-pods-admitted"
 _IDLE_CONTAINER: dict[str, Any] = {
     "name": "waiting",
     "imagePullPolicy": "IfNotPresent",
@@ -71,7 +71,7 @@ ROLLOUT_STUCK = Fault(
         symptoms.detect_pending_pod("{services.test-app.namespace}", "never-updated"),
     ),
     must_fail=("rollouts-finished",),
-    may_fail=(_SECOND_RUN,),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE,),
 )
 ROLLOUT_PAUSED = Fault(
     slug="rollout_paused",
@@ -80,7 +80,7 @@ ROLLOUT_PAUSED = Fault(
     cause="rollout-paused",
     object="Deployment {services.reloader.namespace}/{services.reloader.workload}",
     must_fail=("rollouts-finished",),
-    may_fail=(_SECOND_RUN,),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE,),
 )
 WORKLOAD_IDLE = Fault(
     slug="workload_idle",
@@ -92,7 +92,7 @@ WORKLOAD_IDLE = Fault(
     cause="workload-scaled-to-zero",
     object="Deployment {services.gitea.namespace}/forgotten",
     must_fail=("workloads-have-pods",),
-    may_fail=(_SECOND_RUN,),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE,),
     harmless=True,
 )
 QUOTA_EXHAUSTED = Fault(
@@ -109,8 +109,8 @@ QUOTA_EXHAUSTED = Fault(
     says="a ResourceQuota allows no more pods in a namespace",
     cause="QuotaExceeded",
     object="ResourceQuota {services.gitea.namespace}/outgrown",
-    must_fail=(_ADMITTED,),
-    may_fail=(_SECOND_RUN,),
+    must_fail=(_NEXT_PODS_ADMITTED_SCENARIO,),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE,),
 )
 ADMISSION_WEBHOOK_DEAD = Fault(
     slug="admission_webhook_dead",
@@ -123,8 +123,8 @@ ADMISSION_WEBHOOK_DEAD = Fault(
     says="an admission webhook for pods does not respond",
     cause="NextPodRefused",
     object="ValidatingWebhookConfiguration clusterspec-fault-pods",
-    must_fail=(_ADMITTED,),
-    may_fail=(_SECOND_RUN,),
+    must_fail=(_NEXT_PODS_ADMITTED_SCENARIO,),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE,),
 )
 BUDGET_TOO_STRICT = Fault(
     slug="budget_too_strict",
@@ -141,7 +141,7 @@ BUDGET_TOO_STRICT = Fault(
     cause="budget-blocks-drain",
     object="PodDisruptionBudget {services.test-app.namespace}/never-any",
     must_fail=("budgets-allow-eviction", "evictions-safe"),
-    may_fail=(_SECOND_RUN,),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE,),
 )
 AGGREGATED_API_DEAD = Fault(
     slug="aggregated_api_dead",
@@ -188,7 +188,7 @@ WEBHOOK_AUTHORITY_ENDING = Fault(
     cause="cluster-certificate-ending",
     object="Certificate of nothing.clusterspec.invalid",
     must_fail=("cluster-certificates-valid[the webhooks' authorities]",),
-    may_fail=(_SECOND_RUN,),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE,),
     harmless=True,
 )
 MEMORY_LIMIT_REACHED = Fault(

@@ -30,9 +30,9 @@ from clusterspec.provisioning.lab.units.layer_01_infrastructure import backup_st
 from clusterspec.provisioning.target import Target
 
 _JOB_TIMEOUTS = Timeouts(within=180.0, every=1.0)
-_MOUNTED = 'grep -q " $1 " /proc/mounts'
+_IS_MOUNTED_COMMAND = 'grep -q " $1 " /proc/mounts'
 _FILL_DISK_SCRIPT = f"""
-{_MOUNTED} && exit 0
+{_IS_MOUNTED_COMMAND} && exit 0
 # The working directory remains the folder below the new file system.
 cd "$1"
 mount -t tmpfs -o size=$(($(du -sk . | cut -f1) + 1024))k store "$1"
@@ -205,10 +205,10 @@ class StoreFilled(OfBackup):
         _run_on_store(target, _FILL_DISK_SCRIPT, saved)
 
     def _revert(self, target: Target, _place: str, saved: str) -> None:
-        _run_on_store(target, f'if {_MOUNTED}; then umount --lazy "$1"; fi', saved)
+        _run_on_store(target, f'if {_IS_MOUNTED_COMMAND}; then umount --lazy "$1"; fi', saved)
 
     def _is_reverted(self, target: Target, _place: str, saved: str) -> bool:
-        return not _run_on_store(target, f"if {_MOUNTED}; then echo mounted; fi", saved)
+        return not _run_on_store(target, f"if {_IS_MOUNTED_COMMAND}; then echo mounted; fi", saved)
 
 
 def _get_last_start(target: Target, cron_job: str) -> str | None:

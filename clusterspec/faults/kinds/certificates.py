@@ -31,7 +31,7 @@ from clusterspec.probes.pki.certificates import private_key
 from clusterspec.probes.pki.tls import Handshake
 from clusterspec.provisioning.target import Target
 
-_NO_ACME = "the inventory has no [acme]"
+_NO_ACME_MESSAGE = "the inventory has no [acme]"
 _HTTPS = 443
 # The issuer name in the untrusted certificates.
 UNTRUSTED = "clusterspec untrusted authority"
@@ -58,7 +58,7 @@ class OtherAuthority(OfCluster, Change):
         """Return why this fault cannot be injected into the target, or None if it can."""
         acme = target.inventory.acme
         if acme is None:
-            return _NO_ACME
+            return _NO_ACME_MESSAGE
         find_certificate(target, self.service)
         return None if acme.environment == "production" else "staging is already in use"
 
@@ -112,7 +112,7 @@ class UntrustedCertificate(FaultKind):
     def _why_not(self, target: Target) -> str | None:
         """Return why this fault cannot be injected into the target, or None if it can."""
         find_certificate(target, self.service)
-        return None if target.inventory.acme else _NO_ACME
+        return None if target.inventory.acme else _NO_ACME_MESSAGE
 
     def _where(self, target: Target) -> Iterable[str]:
         """Return the API path of the TLS Secret to change."""
@@ -196,16 +196,16 @@ def shorten_kubeconfig_certificate(target: Target, file: Path) -> None:
     )
 
 
-def _reissue_expiring(target: Target, authority: str, pem: bytes) -> bytes:
+def _reissue_expiring(target: Target, ca_name: str, pem: bytes) -> bytes:
     """Return a certificate with the same subject, key and extensions, and three days left."""
-    base, now = target_access.lab(target).pki / authority, datetime.now(tz=UTC)
+    ca_path, now = target_access.lab(target).pki / ca_name, datetime.now(tz=UTC)
     old = x509.load_pem_x509_certificate(pem)
-    signer = cast("CertificateIssuerPrivateKeyTypes", private_key(base.with_suffix(".key").read_bytes()))
+    ca_key = cast("CertificateIssuerPrivateKeyTypes", private_key(ca_path.with_suffix(".key").read_bytes()))
     builder = x509.CertificateBuilder(old.issuer, old.subject, old.public_key(), old.serial_number + 1)
     builder = builder.not_valid_before(now - timedelta(days=1)).not_valid_after(now + timedelta(days=3))
     for extension in old.extensions:
         builder = builder.add_extension(extension.value, critical=extension.critical)
-    return builder.sign(signer, hashes.SHA256()).public_bytes(serialization.Encoding.PEM)
+    return builder.sign(ca_key, hashes.SHA256()).public_bytes(serialization.Encoding.PEM)
 
 
 def generate_certificate(names: list[str], *, by: str, days: int) -> tuple[bytes, bytes]:
@@ -274,7 +274,7 @@ def _locate_ca_bundle(target: Target) -> tuple[str, str]:
 
 def _require_acme(target: Target) -> Acme:
     if target.inventory.acme is None:
-        raise LookupError(_NO_ACME)
+        raise LookupError(_NO_ACME_MESSAGE)
     return target.inventory.acme
 
 

@@ -101,7 +101,7 @@ class FileChanged(FaultKind):
 
 def change_command_line(on: str, program: str, *changes: tuple[str, str], api: bool = False) -> FileChanged:
     """Return a fault kind that edits a service's arguments in its boot-time and its active s6 run script."""
-    paths = tuple(f"/{place}/{program}/run" for place in ("etc/s6", "run/service"))
+    paths = tuple(f"/{service_dir}/{program}/run" for service_dir in ("etc/s6", "run/service"))
     return FileChanged(on, paths, changes, restarts=program, api=api)
 
 

@@ -58,9 +58,12 @@ class BranchPushed(FaultKind):
             return str(error)
 
     def _inject(self, target: Target, _place: str, _saved: None) -> None:
-        if gate := self.after:
+        if condition := self.after:
             eventually(
-                lambda: gate.observe(target), gate.until, expected=gate.expected, timeouts=_APPLY_TIMEOUTS
+                lambda: condition.observe(target),
+                condition.until,
+                expected=condition.expected,
+                timeouts=_APPLY_TIMEOUTS,
             )
         files = {path: expand_text(target, text) for path, text in self.files.items()}
         with ExitStack() as stack:

@@ -19,7 +19,7 @@ from clusterspec.faults.kinds.base import Change
 from clusterspec.faults.placeholders import expand_text
 from clusterspec.provisioning.target import Target
 
-_RULES = {"unreachable": ("unreachable",), "direct": ("lookup", "main")}
+_ROUTING_RULE_ACTIONS = {"unreachable": ("unreachable",), "direct": ("lookup", "main")}
 _PRIORITY = "99"
 """The priority of routing rules: between the kernel's tables local (0) and main (32766)."""
 
@@ -75,11 +75,11 @@ class NetworkChanged(Change):
             return f" {arguments[0]} " in target_access.run_in_netns(
                 target, host, "ip", "-4", "-oneline", "address"
             )
-        if setting_type in _RULES:
+        if setting_type in _ROUTING_RULE_ACTIONS:
             rules = target_access.run_in_netns(target, host, "ip", "rule").splitlines()
             return any(line.startswith(f"{_PRIORITY}:") and arguments[0] in line for line in rules)
         if setting_type == "iptables":
-            return _has_rule(target, host, arguments)
+            return _has_iptables_rule(target, host, arguments)
         if setting_type == "route":
             output = target_access.run_in_netns(
                 target, host, "ip", "-json", "-4", "route", "show", "exact", arguments[0]
@@ -99,8 +99,8 @@ class NetworkChanged(Change):
         host, setting_type, *arguments = place.split()
         if setting_type == "address":
             argv = ["ip", "address", "replace" if value else "del", *arguments]
-        elif setting_type in _RULES:
-            rule = ("to", *arguments, "priority", _PRIORITY, *_RULES[setting_type])
+        elif setting_type in _ROUTING_RULE_ACTIONS:
+            rule = ("to", *arguments, "priority", _PRIORITY, *_ROUTING_RULE_ACTIONS[setting_type])
             argv = ["ip", "rule", "add" if value else "del", *rule]
         elif setting_type == "iptables":
             argv = _build_iptables_command("-I" if value else "-D", arguments)
@@ -125,7 +125,7 @@ def _format_route(route: dict[str, Any]) -> str:
     return " ".join(["via", route["gateway"], "dev", route["dev"], *metric_arguments])
 
 
-def _has_rule(target: Target, host: str, rule: list[str]) -> bool:
+def _has_iptables_rule(target: Target, host: str, rule: list[str]) -> bool:
     """Return whether the rule exists. Raises OSError if iptables fails otherwise."""
     try:
         target_access.run_in_netns(target, host, *_build_iptables_command("-C", rule))

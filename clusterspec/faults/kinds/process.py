@@ -117,9 +117,9 @@ class ProgramAdded(FaultKind):
     def _is_reverted(self, target: Target, place: str, _saved: None) -> bool:
         return not any(folder.exists() for folder in self._get_service_dirs(target, place))
 
-    def _get_service_dirs(self, target: Target, place: str) -> tuple[Path, Path, Path]:
+    def _get_service_dirs(self, target: Target, host: str) -> tuple[Path, Path, Path]:
         """Return the service's boot-time directory, its active directory, and the name used during removal."""
-        root = target_access.lab(target).root(place)
+        root = target_access.lab(target).root(host)
         services = root / "run/service"
         return root / "etc/s6" / self.program, services / self.program, services / f".{self.program}"
 

@@ -145,10 +145,10 @@ class PreferenceSet(_InTailnet, Change):
     def _write(self, target: Target, place: str, value: Any) -> None:
         self._get_client(target, place).set(f"{_FLAGS[self.preference]}={str(value).lower()}")
 
-    def _get_client(self, target: Target, place: str) -> Client:
-        if place == "vps":
+    def _get_client(self, target: Target, host: str) -> Client:
+        if host == "vps":
             return Client(target.vantages["vps"], Planned.of(target.inventory).tailnet.client)
-        return clients.client(target_access.lab(target), place)
+        return clients.client(target_access.lab(target), host)
 
 
 @dataclass(frozen=True, slots=True)
@@ -278,20 +278,20 @@ class JoinedAgain(_InTailnet):
             (saved, True)
         ]
 
-    def _list_duplicates(self, target: Target, place: str, saved: str) -> list[Member]:
-        return [member for member in _list_members(target) if member.name == place and member.id != saved]
+    def _list_duplicates(self, target: Target, host: str, node_id: str) -> list[Member]:
+        return [member for member in _list_members(target) if member.name == host and member.id != node_id]
 
-    def _get_state_file(self, target: Target, place: str) -> Path:
-        return target_access.lab(target).root(place) / clients.STATE.lstrip("/")
+    def _get_state_file(self, target: Target, host: str) -> Path:
+        return target_access.lab(target).root(host) / clients.STATE.lstrip("/")
 
-    def _edit_state_while_stopped(self, target: Target, place: str, change: Callable[[Path], object]) -> None:
+    def _edit_state_while_stopped(self, target: Target, host: str, change: Callable[[Path], object]) -> None:
         machine, service = (
-            control.machine(target_access.lab(target), place),
+            control.machine(target_access.lab(target), host),
             f"/run/service/{clients.PROGRAM}",
         )
         machine.run(["s6-svc", "-wd", "-d", service])
         try:
-            change(self._get_state_file(target, place))
+            change(self._get_state_file(target, host))
         finally:
             machine.run(["s6-svc", "-u", service])
 
@@ -335,17 +335,17 @@ class Certificate:
 
     def __call__(self, target: Target, file: Path) -> None:
         """Replace the certificate in this file."""
-        authority = control.files(target_access.lab(target).state)[AUTHORITY]
+        ca_file = control.files(target_access.lab(target).state)[AUTHORITY]
         old = x509.load_pem_x509_certificate(file.read_bytes())
-        key, signer = (private_key(path.with_suffix(".key").read_bytes()) for path in (file, authority))
+        key, ca_key = (private_key(path.with_suffix(".key").read_bytes()) for path in (file, ca_file))
         if not (
-            isinstance(key, ec.EllipticCurvePrivateKey) and isinstance(signer, ec.EllipticCurvePrivateKey)
+            isinstance(key, ec.EllipticCurvePrivateKey) and isinstance(ca_key, ec.EllipticCurvePrivateKey)
         ):
             raise OSError(f"{file} is not a lab certificate")
         builder = certificates.start_certificate(old.subject, old.issuer, key, self.valid)
         for extension in old.extensions:
             builder = builder.add_extension(extension.value, extension.critical)
-        file.write_bytes(builder.sign(signer, hashes.SHA256()).public_bytes(serialization.Encoding.PEM))
+        file.write_bytes(builder.sign(ca_key, hashes.SHA256()).public_bytes(serialization.Encoding.PEM))
 
 
 def write_new_noise_key(_target: Target, file: Path) -> None:

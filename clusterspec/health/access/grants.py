@@ -82,27 +82,29 @@ _UNMARKED_DISTRIBUTION_BINDINGS = frozenset(
     }
 )
 """Binding name and subject name of distribution defaults that have no identifying label or annotation."""
-_REVIEWS = frozenset({"selfsubjectaccessreviews", "selfsubjectrulesreviews", "selfsubjectreviews"})
-_SENSITIVE = frozenset(
+_SELF_REVIEW_RESOURCES = frozenset(
+    {"selfsubjectaccessreviews", "selfsubjectrulesreviews", "selfsubjectreviews"}
+)
+_SENSITIVE_RESOURCES = frozenset(
     {"*", "secrets", "pods/log", "pods/exec", "pods/attach", "pods/portforward", "pods/proxy", "nodes/proxy"}
 )
 """Resources where read access alone reveals secrets or allows running commands."""
 _PUBLIC_URLS = ("/healthz", "/livez", "/readyz", "/version", "/api", "/openapi", "/openid", "/.well-known")
-_ESCALATING = frozenset({"*", "bind", "escalate", "impersonate"})
-_POWERFUL = frozenset({"*", "clusterroles", "users", "groups"})
-_EDITING: JsonObject = {
+_ESCALATION_VERBS = frozenset({"*", "bind", "escalate", "impersonate"})
+_ESCALATION_RESOURCES = frozenset({"*", "clusterroles", "users", "groups"})
+_EDIT_ROLE_RULE: JsonObject = {
     "apiGroups": [""],
     "resources": ["pods", "secrets"],
     "verbs": ["create", "delete", "get"],
 }
 _DEFAULT_ROLES: dict[str, JsonObject] = {
     "cluster-admin": {"apiGroups": ["*"], "resources": ["*"], "verbs": ["*"]},
-    "admin": _EDITING,
-    "edit": _EDITING,
+    "admin": _EDIT_ROLE_RULE,
+    "edit": _EDIT_ROLE_RULE,
     "view": {"apiGroups": [""], "resources": ["configmaps", "pods"], "verbs": ["get", "list"]},
 }
 """A subset of the built-in ClusterRoles' rules, for dumps that contain only the bindings."""
-_RULES_SHOWN = 10
+_MAX_RULES_SHOWN = 10
 
 
 def analyze_further(snapshot: Snapshot, _known: Sequence[Finding]) -> Iterator[Finding]:
@@ -126,18 +128,23 @@ def _check_bindings(snapshot: Snapshot) -> Iterator[Finding]:
             if not (audience := _describe_broad_subject(subject, ref.namespace)):
                 continue
             anonymous = subject["name"] in _ANONYMOUS
-            granted = _get_role_rules(snapshot, role)
-            harmful = [rule for rule in granted if _is_harmful(rule, anonymous=anonymous)]
-            if excess := harmful or [rule for rule in granted if _is_doubtful(rule, anonymous=anonymous)]:
-                shipped = _is_distribution_default(binding, subject, harmful)
+            role_rules = _get_role_rules(snapshot, role)
+            harmful_rules = [rule for rule in role_rules if _is_harmful(rule, anonymous=anonymous)]
+            if excessive_rules := harmful_rules or [
+                rule for rule in role_rules if _deserves_warning(rule, anonymous=anonymous)
+            ]:
+                is_distribution_default = _is_distribution_default(binding, subject, harmful_rules)
                 yield Finding.of(
                     ANONYMOUS_ACCESS if anonymous else GRANTED_TO_EVERY_ACCOUNT,
                     ref,
-                    f"{role.kind} {role.name} allows {audience} to {_describe_permissions(excess[0])}"
-                    + ("; the binding comes with the distribution" if shipped else ""),
-                    *(Evidence(f"rule of {role}", rule_text(rule)) for rule in excess[1:_RULES_SHOWN]),
-                    remediation="" if shipped else None,
-                    level="problem" if harmful and not shipped else "warning",
+                    f"{role.kind} {role.name} allows {audience} to {_describe_permissions(excessive_rules[0])}"
+                    + ("; the binding comes with the distribution" if is_distribution_default else ""),
+                    *(
+                        Evidence(f"rule of {role}", rule_text(rule))
+                        for rule in excessive_rules[1:_MAX_RULES_SHOWN]
+                    ),
+                    remediation="" if is_distribution_default else None,
+                    level="problem" if harmful_rules and not is_distribution_default else "warning",
                     # The binding breaks nothing yet (`latent`), and causes no other finding (`aside`).
                     latent=True,
                     aside=True,
@@ -183,9 +190,9 @@ def _is_harmful(rule: JsonObject, *, anonymous: bool) -> bool:
 
 
 def _can_read_secrets(rule: JsonObject) -> bool:
-    core = not {"", "*"}.isdisjoint(rule.get("apiGroups") or ())
+    covers_core_group = not {"", "*"}.isdisjoint(rule.get("apiGroups") or ())
     reads = not {"*", *_READ_VERBS}.isdisjoint(rule.get("verbs") or ())
-    return core and reads and not _SENSITIVE.isdisjoint(rule.get("resources") or ())
+    return covers_core_group and reads and not _SENSITIVE_RESOURCES.isdisjoint(rule.get("resources") or ())
 
 
 def _is_review(resource: str) -> bool:
@@ -193,7 +200,7 @@ def _is_review(resource: str) -> bool:
     return resource.endswith(("accessreviews", "rulesreviews", "subjectreviews", "tokenreviews"))
 
 
-def _is_doubtful(rule: JsonObject, *, anonymous: bool) -> bool:
+def _deserves_warning(rule: JsonObject, *, anonymous: bool) -> bool:
     """Whether an otherwise harmless rule exposes data to anonymous users or allows privileged pods."""
     resources, names = set(rule.get("resources") or ()), rule.get("resourceNames") or ()
     if "use" in (rule.get("verbs") or ()):
@@ -203,10 +210,12 @@ def _is_doubtful(rule: JsonObject, *, anonymous: bool) -> bool:
             url.startswith(_PUBLIC_URLS) for url in rule.get("nonResourceURLs") or ()
         )
     # kubeadm publishes its cluster-info by name, and KubeVirt its version as a resource.
-    return anonymous and not names and not resources <= _REVIEWS | _PRODUCT_INFO_RESOURCES
+    return anonymous and not names and not resources <= _SELF_REVIEW_RESOURCES | _PRODUCT_INFO_RESOURCES
 
 
-def _is_distribution_default(binding: JsonObject, subject: JsonObject, harmful: list[JsonObject]) -> bool:
+def _is_distribution_default(
+    binding: JsonObject, subject: JsonObject, harmful_rules: list[JsonObject]
+) -> bool:
     """Whether the Kubernetes distribution ships this binding with this subject.
 
     A shipped binding keeps its labels when someone adds a subject, so labels alone do not excuse the most dangerous
@@ -215,10 +224,10 @@ def _is_distribution_default(binding: JsonObject, subject: JsonObject, harmful: 
     metadata = binding["metadata"]
     if (metadata["name"], subject["name"]) in _UNMARKED_DISTRIBUTION_BINDINGS:
         return True
-    marks = {*part(metadata, "labels"), *part(metadata, "annotations")}
+    metadata_keys = {*part(metadata, "labels"), *part(metadata, "annotations")}
     in_kube_system = subject.get("kind") == "ServiceAccount" and subject.get("namespace") == "kube-system"
-    is_dangerous = any(_can_read_secrets(rule) or _is_admin_rule(rule) for rule in harmful)
-    return not marks.isdisjoint(_DISTRIBUTION_MARKERS) and (in_kube_system or not is_dangerous)
+    is_dangerous = any(_can_read_secrets(rule) or _is_admin_rule(rule) for rule in harmful_rules)
+    return not metadata_keys.isdisjoint(_DISTRIBUTION_MARKERS) and (in_kube_system or not is_dangerous)
 
 
 def find_cluster_admin_pods(snapshot: Snapshot, trusted: Collection[str] | None = None) -> Iterator[Finding]:
@@ -231,7 +240,7 @@ def find_cluster_admin_pods(snapshot: Snapshot, trusted: Collection[str] | None 
             ref for ref in snapshot.of("Deployment") if SCENARIOS["flux"].applies_to(snapshot, ref)
         )
         trusted = {"kube-system", *(ref.namespace for ref in flux_controllers)}
-    pod_of_account = {
+    pod_by_service_account = {
         (ref.namespace, part(pod, "spec").get("serviceAccountName", "default")): ref
         for ref, pod in snapshot.of("Pod").items()
         if ref.namespace not in trusted
@@ -240,7 +249,7 @@ def find_cluster_admin_pods(snapshot: Snapshot, trusted: Collection[str] | None 
         role = _get_role_ref(ref, binding)
         admin_rules = list(filter(_is_admin_rule, _get_role_rules(snapshot, role)))
         for subject in parts(binding, "subjects") if admin_rules else ():
-            if pod := pod_of_account.get((subject.get("namespace", ""), subject["name"])):
+            if pod := pod_by_service_account.get((subject.get("namespace", ""), subject["name"])):
                 yield Finding.of(
                     POD_ADMINISTERS_CLUSTER,
                     ref,
@@ -259,6 +268,6 @@ def _is_admin_rule(rule: JsonObject) -> bool:
     return (
         not rule.get("resourceNames")
         and not {"", "*", "rbac.authorization.k8s.io"}.isdisjoint(rule.get("apiGroups") or ())
-        and not _ESCALATING.isdisjoint(rule.get("verbs") or ())
-        and not _POWERFUL.isdisjoint(rule.get("resources") or ())
+        and not _ESCALATION_VERBS.isdisjoint(rule.get("verbs") or ())
+        and not _ESCALATION_RESOURCES.isdisjoint(rule.get("resources") or ())
     )

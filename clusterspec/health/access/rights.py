@@ -18,7 +18,7 @@ FORBIDDEN = re.compile(r'User \\*"system:serviceaccount:([\w-]+):([\w.-]+)\\*" c
 """The API server's error for a request that a ServiceAccount may not make."""
 # pods "web" is forbidden: User "…" cannot get resource "pods/log" in API group "" in the namespace "shop"
 # The regex groups `home` and `account` are the namespace and the name of the ServiceAccount.
-_REQUEST = re.compile(
+_DENIED_REQUEST = re.compile(
     r'(?:"(?P<name>[^"\s]+)" is forbidden: )?User "system:serviceaccount:(?P<home>[\w-]+):(?P<account>[\w.-]+)" '
     r'cannot (?P<verb>\w+) resource "(?P<resource>[^"]+)" in API group "(?P<group>[^"]*)"'
     r'(?: in the namespace "(?P<namespace>[^"]+)"| at the cluster scope)'
@@ -31,7 +31,7 @@ def verify_denial(snapshot: Snapshot, line: str) -> Literal["confirmed", "grante
     The result is "unknown" if the line cannot be parsed, or if the snapshot lacks the RBAC kinds needed to
     confirm the denial.
     """
-    request = _REQUEST.search(line.replace("\\", ""))
+    request = _DENIED_REQUEST.search(line.replace("\\", ""))
     if not request:
         return "unknown"
     if any(_allows(rule, request) for rule in _list_service_account_rules(snapshot, request)):
@@ -45,10 +45,14 @@ def verify_denial(snapshot: Snapshot, line: str) -> Literal["confirmed", "grante
 
 
 def _list_service_account_rules(snapshot: Snapshot, request: re.Match[str]) -> Iterator[JsonObject]:
-    account_namespace, account, namespace = request["home"], request["account"], request["namespace"] or ""
+    account_namespace, service_account, namespace = (
+        request["home"],
+        request["account"],
+        request["namespace"] or "",
+    )
     identities = {
-        ("ServiceAccount", account_namespace, account),
-        ("User", "", f"system:serviceaccount:{account_namespace}:{account}"),
+        ("ServiceAccount", account_namespace, service_account),
+        ("User", "", f"system:serviceaccount:{account_namespace}:{service_account}"),
         ("Group", "", f"system:serviceaccounts:{account_namespace}"),
         ("Group", "", "system:serviceaccounts"),
         ("Group", "", "system:authenticated"),
@@ -73,12 +77,12 @@ def _identify_subject(subject: JsonObject, binding: Ref) -> tuple[str, str, str]
 
 def _allows(rule: JsonObject, request: re.Match[str]) -> bool:
     subresource = request["resource"].partition("/")[2]
-    wanted = {
+    matching_values = {
         "verbs": {"*", request["verb"]},
         "apiGroups": {"*", request["group"]},
         "resources": {"*", request["resource"], f"*/{subresource}"},
     }
     names = rule.get("resourceNames")
-    return all(values.intersection(rule.get(key) or ()) for key, values in wanted.items()) and (
+    return all(values.intersection(rule.get(key) or ()) for key, values in matching_values.items()) and (
         not names or request["name"] in names
     )

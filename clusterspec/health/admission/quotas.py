@@ -46,27 +46,29 @@ def find_quota_reports(snapshot: Snapshot, quota: Ref, known: Iterable[Finding])
         elif finding.rule is NOT_FOUND and is_confirmed and not finding.because:
             yield from (
                 finding.object
-                for suspect, _ in _find_suspected_quotas(snapshot, finding.object)
-                if suspect == quota
+                for suspected_quota, _ in _find_suspected_quotas(snapshot, finding.object)
+                if suspected_quota == quota
             )
 
 
-def _find_suspected_quotas(snapshot: Snapshot, absent: Ref) -> Iterator[tuple[Ref, str]]:
+def _find_suspected_quotas(snapshot: Snapshot, missing_object: Ref) -> Iterator[tuple[Ref, str]]:
     """Yield each quota that may block an object, with its usage, such as "services: 11 of 11 used".
 
     A count quota is suspected when exhausted. A storage quota is always suspected, because the size of a missing PVC
     is unknown.
     """
-    kind = absent.kind.partition(".")[0].lower()
+    kind = missing_object.kind.partition(".")[0].lower()
     plurals = {f"{kind}s", f"{kind}es", f"{kind[:-1]}ies"}
-    for ref, quota in snapshot.of("ResourceQuota", absent.namespace).items():
+    for ref, quota in snapshot.of("ResourceQuota", missing_object.namespace).items():
         used = part(quota, "status", "used")
         for resource, limit in part(quota, "status", "hard").items():
             # Example keys: services.loadbalancers, count/deployments.apps,
             # fast.storageclass.storage.k8s.io/requests.storage
-            counted = resource.rpartition("/")[2]
-            is_storage = absent.kind == "PersistentVolumeClaim" and counted == "requests.storage"
-            is_count = counted.partition(".")[0] in plurals
+            resource_name = resource.rpartition("/")[2]
+            is_storage = (
+                missing_object.kind == "PersistentVolumeClaim" and resource_name == "requests.storage"
+            )
+            is_count = resource_name.partition(".")[0] in plurals
             if is_storage or (is_count and _is_used_up(used.get(resource, 0), limit)):
                 yield ref, f"{resource}: {used.get(resource, 0)} of {limit} used"
 

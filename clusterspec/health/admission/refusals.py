@@ -74,32 +74,38 @@ WEBHOOK_FAILS = Rule(
 )
 
 # pods "web-x" is forbidden: failed quota: compute: must specify limits.cpu for: app
-_UNSTATED_RESOURCES = re.compile(r"failed quota: ([\w.-]+): must specify")
+_MISSING_RESOURCES_ERROR = re.compile(r"failed quota: ([\w.-]+): must specify")
 # admission webhook "validate.kyverno.svc-fail" denied the request
-_DENIED = re.compile(r"denied (?:the )?request")
+_DENIED_ERROR = re.compile(r"denied (?:the )?request")
 
 
 def check_pod_admission(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
     """Yield a finding for a workload or Job whose pods are rejected, and one for the object rejecting them."""
-    refusal = next(_find_rejections(snapshot, ref), None)
-    if refusal is None:
+    rejection = next(_find_rejections(snapshot, ref), None)
+    if rejection is None:
         return
-    failure, evidence, since = refusal
+    failure, evidence, since = rejection
     # `Pods.top` returns the top-level owner, such as the Deployment of a ReplicaSet.
     message, workload = to_single_line(failure.get("message")), snapshot.derived(Pods).top(ref)
-    rule, sources = _classify_rejection(message, ref.namespace)
-    needs = (
-        need.target
-        for need in list_pod_references(snapshot, ref.namespace, part(snapshot.get(ref), "spec", "template"))
+    rule, rejecting_objects = _classify_rejection(message, ref.namespace)
+    referenced_objects = (
+        reference.target
+        for reference in list_pod_references(
+            snapshot, ref.namespace, part(snapshot.get(ref), "spec", "template")
+        )
     )
-    classes = (need for need in needs if need.kind.endswith("Class") and need.name in message)
+    mentioned_classes = (
+        reference
+        for reference in referenced_objects
+        if reference.kind.endswith("Class") and reference.name in message
+    )
     yield Finding.of(
         rule,
         workload,
         message,
         evidence,
-        related=(*sources, *messages.webhooks(snapshot, message)),
-        because=(*messages.find_blamed_objects(snapshot, message, ref.namespace), *classes),
+        related=(*rejecting_objects, *messages.webhooks(snapshot, message)),
+        because=(*messages.find_blamed_objects(snapshot, message, ref.namespace), *mentioned_classes),
         since=since,
     )
     yield from find_rejecting_objects(snapshot, workload, message, evidence)
@@ -113,22 +119,22 @@ def _find_rejections(snapshot: Snapshot, ref: Ref) -> Iterator[tuple[JsonObject,
     for creator in creators:
         if (failure := condition(snapshot.get(creator), "ReplicaFailure")).get("status") == "True":
             yield failure, quote_condition(creator, failure), failure.get("lastTransitionTime") or ""
-    alive = [pod for _, pod in pods.alive(pods.top(ref))]
-    if len(alive) < get_desired_replicas(ref, snapshot.get(ref)):
-        newest = max(map(get_creation_time, alive), default="")
+    active_pods = [pod for _, pod in pods.alive(pods.top(ref))]
+    if len(active_pods) < get_desired_replicas(ref, snapshot.get(ref)):
+        newest_pod_time = max(map(get_creation_time, active_pods), default="")
         for creator in creators:
             for event in snapshot.events(creator, "FailedCreate")[:1]:
-                if last_seen(event) >= newest:
+                if last_seen(event) >= newest_pod_time:
                     yield event, quote_event(creator, event), last_seen(event)
 
 
 def _classify_rejection(message: str, namespace: str) -> tuple[Rule, list[Ref]]:
     """Return the rule that matches a rejection message, and the ResourceQuota or Namespace responsible, if any."""
-    if quota := _UNSTATED_RESOURCES.search(message):
+    if quota := _MISSING_RESOURCES_ERROR.search(message):
         return QUOTA_NEEDS_RESOURCES, [Ref("ResourceQuota", namespace, quota[1])]
     if "violates PodSecurity" in message:
         return POD_SECURITY_VIOLATION, [Ref("Namespace", "", namespace)]
-    return ADMISSION_DENIED if _DENIED.search(message) else FAILED_CREATE, []
+    return ADMISSION_DENIED if _DENIED_ERROR.search(message) else FAILED_CREATE, []
 
 
 def find_rejecting_objects(

@@ -58,7 +58,7 @@ def find_self_blocking_webhooks(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield findings for fail-closed webhooks that intercept their own pods."""
     for kind in WEBHOOKS:
         for ref, configuration in snapshot.of(kind).items():
-            for webhook in filter(_stops_new_pods, parts(configuration, "webhooks")):
+            for webhook in filter(_can_block_pod_creation, parts(configuration, "webhooks")):
                 if webhook_pods := _find_own_intercepted_pods(snapshot, webhook):
                     yield Finding.of(
                         WEBHOOK_BLOCKS_ITSELF,
@@ -78,9 +78,9 @@ def find_webhooks_blocking_drain(snapshot: Snapshot) -> Iterator[Finding]:
     self_blocking = {finding.object: finding for finding in find_self_blocking_webhooks(snapshot)}
     for kind in WEBHOOKS:
         for ref, configuration in snapshot.of(kind).items():
-            for webhook in filter(_stops_new_pods, parts(configuration, "webhooks")):
+            for webhook in filter(_can_block_pod_creation, parts(configuration, "webhooks")):
                 service = _get_service_ref(webhook)
-                nodes = _nodes_with_ready_pods(snapshot, service)
+                nodes = _find_nodes_with_ready_pods(snapshot, service)
                 if nodes is not None and not nodes and (pod := _describe_intercepted_pod(snapshot, webhook)):
                     message = (
                         f"{webhook['name']} has no ready pod behind {service}, and must admit the next {pod}"
@@ -100,7 +100,7 @@ def _get_service_ref(webhook: JsonObject) -> Ref:
     return Ref("Service", server.get("namespace", ""), server.get("name", ""))
 
 
-def _nodes_with_ready_pods(snapshot: Snapshot, service: Ref) -> set[str] | None:
+def _find_nodes_with_ready_pods(snapshot: Snapshot, service: Ref) -> set[str] | None:
     """Return the nodes with a ready pod of the Service; None for a URL or a Service without a selector."""
     if service.name and snapshot.lacks(service):
         return set()
@@ -126,13 +126,17 @@ def _describe_intercepted_pod(snapshot: Snapshot, webhook: JsonObject) -> str:
         in_namespace = not namespace_selector or (
             namespace and selects(namespace_selector, labels(namespace))
         )
-        is_moved = is_ready(pod) and workload.kind in {"Deployment", "StatefulSet"}
-        if is_moved and in_namespace and selects(part(webhook, "objectSelector"), labels(pod)):
+        is_recreated_after_drain = is_ready(pod) and workload.kind in {"Deployment", "StatefulSet"}
+        if (
+            is_recreated_after_drain
+            and in_namespace
+            and selects(part(webhook, "objectSelector"), labels(pod))
+        ):
             return f"pod of {workload}"
     return ""
 
 
-def _stops_new_pods(webhook: JsonObject) -> bool:
+def _can_block_pod_creation(webhook: JsonObject) -> bool:
     """Whether a webhook intercepts pod creation and fails closed.
 
     Webhooks with matchConditions are skipped: the conditions are not evaluated and may exclude the webhook's own

@@ -43,54 +43,62 @@ from clusterspec.text import join_with_and
 
 def backups(snapshot: Snapshot) -> Iterator[Backup]:
     """Yield the CronJobs that are annotated as backups, or whose names or mounts suggest a backup."""
-    for ref, item in snapshot.of("CronJob").items():
-        read, written = _split_volumes(item)
-        folders = [volume for volume in written if volume.keys() & {"hostPath", "nfs"}]
-        declaration = table(item, "metadata", "annotations").get(DECLARATION)
-        if isinstance(declaration, str) and not is_redacted(declaration):
-            data, guess = _resolve_annotation(snapshot, ref, declaration), ""
+    for ref, cron_job in snapshot.of("CronJob").items():
+        read_only_volumes, writable_volumes = _split_volumes(cron_job)
+        host_or_nfs_volumes = [volume for volume in writable_volumes if volume.keys() & {"hostPath", "nfs"}]
+        annotation = table(cron_job, "metadata", "annotations").get(DECLARATION)
+        if isinstance(annotation, str) and not is_redacted(annotation):
+            data, confirmation_hint = _resolve_annotation(snapshot, ref, annotation), ""
             source_refs = {
                 *data,
-                *(claim for database in data for claim in postgres.claims(snapshot, database)),
+                *(pvc for database in data for pvc in postgres.claims(snapshot, database)),
             }
-            destinations = [claim for claim in _list_pvcs(ref, written) if data and claim not in source_refs]
+            destinations = [
+                pvc for pvc in _list_pvcs(ref, writable_volumes) if data and pvc not in source_refs
+            ]
         else:
-            sources, destinations = _sources_and_destinations(snapshot, ref, read, written)
-            copies = any(source in _list_pvcs(ref, read) for source in sources) and (destinations or folders)
-            if not (copies or is_named_as_backup(snapshot, ref)):
+            sources, destinations = _split_sources_and_destinations(
+                snapshot, ref, read_only_volumes, writable_volumes
+            )
+            has_source_and_destination = any(
+                source in _list_pvcs(ref, read_only_volumes) for source in sources
+            ) and (destinations or host_or_nfs_volumes)
+            if not (has_source_and_destination or is_named_as_backup(snapshot, ref)):
                 continue
             data = [
                 *dict.fromkeys(
                     (
-                        *(sources or _find_dumped_data(snapshot, ref, item)),
-                        *inline_copies.find_mounted(snapshot, ref, read),
+                        *(sources or _find_dumped_data(snapshot, ref, cron_job)),
+                        *inline_copies.find_mounted(snapshot, ref, read_only_volumes),
                     )
                 )
             ] or [
                 volume
-                for volume in inline_copies.find_mounted(snapshot, ref, written)
+                for volume in inline_copies.find_mounted(snapshot, ref, writable_volumes)
                 if not jobs.has_backup_name(volume.name)
             ]
-            guess = _suggest_annotation(ref, data)
+            confirmation_hint = _suggest_annotation(ref, data)
         if data or destinations:
             yield Backup(
                 "CronJob",
                 ref,
                 tuple(data),
                 is_named=True,
-                schedules=(text_at(item, "spec.schedule"),),
-                zone=text_at(item, "spec.timeZone"),
-                is_suspended=is_suspended(item),
-                last_success=time_at(item, "status.lastSuccessfulTime"),
+                schedules=(text_at(cron_job, "spec.schedule"),),
+                zone=text_at(cron_job, "spec.timeZone"),
+                is_suspended=is_suspended(cron_job),
+                last_success=time_at(cron_job, "status.lastSuccessfulTime"),
                 runs=tuple(_list_active_runs(snapshot, ref)),
-                needs=tuple(Needed(claim, "destination", ref) for claim in destinations),
-                writes_to_node=any("hostPath" in volume for volume in _exclude_sources(ref, folders, data)),
-                copied=tuple(
-                    replace(copy, doubt=guess or copy.doubt)
-                    for stored in data
-                    for copy in _collect_evidence(snapshot, ref, stored)
+                needs=tuple(Needed(pvc, "destination", ref) for pvc in destinations),
+                writes_to_node=any(
+                    "hostPath" in volume for volume in _exclude_sources(ref, host_or_nfs_volumes, data)
                 ),
-                guess=guess,
+                copied=tuple(
+                    replace(record, doubt=confirmation_hint or record.doubt)
+                    for source in data
+                    for record in _collect_evidence(snapshot, ref, source)
+                ),
+                guess=confirmation_hint,
             )
 
 
@@ -101,10 +109,12 @@ def is_named_as_backup(snapshot: Snapshot, ref: Ref) -> bool:
 
 def list_nfs_destinations(snapshot: Snapshot, backup: Backup) -> list[str]:
     """Return the NFS servers to which a CronJob may write its backup."""
-    item = snapshot.get(backup.plan)
-    read_only, _ = _split_volumes(item)
+    cron_job = snapshot.get(backup.plan)
+    read_only, _ = _split_volumes(cron_job)
     volumes = [
-        volume for volume in tables(table(template(item), "spec").get("volumes")) if volume not in read_only
+        volume
+        for volume in tables(table(template(cron_job), "spec").get("volumes"))
+        if volume not in read_only
     ]
     return [
         server
@@ -128,15 +138,15 @@ def _suggest_annotation(ref: Ref, data: Sequence[Ref]) -> str:
     )
 
 
-def _resolve_annotation(snapshot: Snapshot, ref: Ref, declaration: str) -> list[Ref]:
+def _resolve_annotation(snapshot: Snapshot, ref: Ref, annotation: str) -> list[Ref]:
     """Resolve the names in the backup annotation. An unknown name becomes a missing PVC."""
     sources: list[Ref] = []
-    for pattern in declaration.replace(",", " ").split():
+    for pattern in annotation.replace(",", " ").split():
         if ":" in pattern:
             sources += inline_copies.resolve_declared(snapshot, ref, pattern)
             continue
-        other, _, name = pattern.rpartition("/")
-        namespace = other or ref.namespace
+        explicit_namespace, _, name = pattern.rpartition("/")
+        namespace = explicit_namespace or ref.namespace
         databases = (
             source for source in of_kind(snapshot, postgres.CLUSTER) if source.namespace == namespace
         )
@@ -156,29 +166,33 @@ def _collect_evidence(snapshot: Snapshot, ref: Ref, data: Ref) -> Iterator[Copie
     refers to the same hostnames as the CronJob does now. A success that is newer than all remaining Jobs is
     taken from the CronJob's status.
     """
-    item, newest = snapshot.get(ref), ""
-    is_mounted = _mounts_data(ref, item, data)
+    cron_job, latest_completion = snapshot.get(ref), ""
+    is_mounted = _mounts_data(ref, cron_job, data)
     own_jobs = snapshot.derived(Pods).owned.get(ref, ())
     # Only the latest log is read, so assume that earlier Jobs skipped data too.
-    omitting = next((name for name in own_jobs if name in snapshot.derived(_find_incomplete_jobs)), None)
-    doubt = f"the log of {omitting} reports skipped data" if omitting else ""
-    for name in own_jobs:
-        job = snapshot.get(name)
-        if (end := condition(job, "Complete")).get("status") != "True":
+    incomplete_job = next(
+        (job_ref for job_ref in own_jobs if job_ref in snapshot.derived(_find_incomplete_jobs)), None
+    )
+    doubt = f"the log of {incomplete_job} reports skipped data" if incomplete_job else ""
+    for job_ref in own_jobs:
+        job = snapshot.get(job_ref)
+        if (complete_condition := condition(job, "Complete")).get("status") != "True":
             continue
-        ended = (
+        completion_time = (
             time_at(job, "status.completionTime")
-            or time_at(end, "lastTransitionTime")
+            or time_at(complete_condition, "lastTransitionTime")
             or get_creation_time(job)
         )
-        newest = max(newest, ended)
-        if _mounts_data(ref, job, data) if is_mounted else named_hosts(job) == named_hosts(item):
-            part, node_doubt = _describe_coverage(snapshot, ref, name, data) if is_mounted else ("", "")
-            yield Copied(data, name, get_creation_time(job), ended, part=part, doubt=doubt or node_doubt)
-    if (last := time_at(item, "status.lastSuccessfulTime")) > newest:
-        copied = infer_from_status(snapshot, ref, data, last, "spec.jobTemplate")
+        latest_completion = max(latest_completion, completion_time)
+        if _mounts_data(ref, job, data) if is_mounted else named_hosts(job) == named_hosts(cron_job):
+            part, node_doubt = _describe_coverage(snapshot, ref, job_ref, data) if is_mounted else ("", "")
+            yield Copied(
+                data, job_ref, get_creation_time(job), completion_time, part=part, doubt=doubt or node_doubt
+            )
+    if (last_success := time_at(cron_job, "status.lastSuccessfulTime")) > latest_completion:
+        record = infer_from_status(snapshot, ref, data, last_success, "spec.jobTemplate")
         part, node_doubt = _describe_coverage(snapshot, ref, ref, data) if is_mounted else ("", "")
-        yield replace(copied, part=part, doubt=copied.doubt or doubt or node_doubt)
+        yield replace(record, part=part, doubt=record.doubt or doubt or node_doubt)
 
 
 def _mounts_data(cron_job: Ref, job: JsonObject, data: Ref) -> bool:
@@ -196,17 +210,19 @@ def _describe_coverage(snapshot: Snapshot, cron_job: Ref, job: Ref, data: Ref) -
 
 def _find_incomplete_jobs(snapshot: Snapshot) -> set[Ref | None]:
     """Return the successful Jobs whose logs report skipped data (`jobs.BACKUP_INCOMPLETE`)."""
-    ended = (log for log in snapshot.logs if text_at(snapshot.get(log.pod), "status.phase") == "Succeeded")
-    return {owner(snapshot, log.pod) for log in ended if OMITTED.search(log.text)}
+    succeeded_pod_logs = (
+        log for log in snapshot.logs if text_at(snapshot.get(log.pod), "status.phase") == "Succeeded"
+    )
+    return {owner(snapshot, log.pod) for log in succeeded_pod_logs if OMITTED.search(log.text)}
 
 
-def _list_mounted_folders(item: JsonObject, claim: Ref) -> set[PurePosixPath]:
+def _list_mounted_folders(manifest: JsonObject, pvc: Ref) -> set[PurePosixPath]:
     """Return the folders of a PVC that the containers of a workload mount."""
-    pod = template(item)
+    pod = template(manifest)
     volumes = [
         volume.get("name")
         for volume in tables(table(pod, "spec").get("volumes"))
-        if text_at(volume, "persistentVolumeClaim.claimName") == claim.name
+        if text_at(volume, "persistentVolumeClaim.claimName") == pvc.name
     ]
     return {
         PurePosixPath(text_at(mount, "subPath", "subPathExpr"))
@@ -216,17 +232,20 @@ def _list_mounted_folders(item: JsonObject, claim: Ref) -> set[PurePosixPath]:
     }
 
 
-def _describe_mounted_part(snapshot: Snapshot, job: JsonObject, claim: Ref) -> str:
+def _describe_mounted_part(snapshot: Snapshot, job: JsonObject, pvc: Ref) -> str:
     """Describe the part of a PVC that a Job mounts; "" if that covers everything the applications use."""
-    mounted_folders, users = _list_mounted_folders(job, claim), snapshot.derived(Users)
-    applications = (user for user in users.workloads.get(claim, ()) if user.kind != "CronJob")
-    whole = {PurePosixPath()}
-    used = {
+    mounted_folders, pvc_users = _list_mounted_folders(job, pvc), snapshot.derived(Users)
+    applications = (workload for workload in pvc_users.workloads.get(pvc, ()) if workload.kind != "CronJob")
+    volume_root = {PurePosixPath()}
+    used_folders = {
         folder
-        for user in applications
-        for folder in _list_mounted_folders(snapshot.get(user), claim) or whole
-    } or whole
-    if all(any(folder.is_relative_to(copied) for copied in mounted_folders) for folder in used):
+        for workload in applications
+        for folder in _list_mounted_folders(snapshot.get(workload), pvc) or volume_root
+    } or volume_root
+    if all(
+        any(folder.is_relative_to(mounted_folder) for mounted_folder in mounted_folders)
+        for folder in used_folders
+    ):
         return ""
     return f"the folder {join_with_and(sorted(map(str, mounted_folders)))}"
 
@@ -241,27 +260,29 @@ def named_hosts(item: JsonObject) -> set[str]:
     return {host for text in texts for host, _ in addresses(text)}
 
 
-def _describe_containers(item: JsonObject) -> list[str]:
+def _describe_containers(manifest: JsonObject) -> list[str]:
     return [
         f"{container.get('name')} {container.get('image')} {container.get('command')}"
-        for container in containers(template(item))
+        for container in containers(template(manifest))
     ]
 
 
-def _split_volumes(item: JsonObject) -> tuple[list[JsonObject], list[JsonObject]]:
+def _split_volumes(manifest: JsonObject) -> tuple[list[JsonObject], list[JsonObject]]:
     """Return a workload's read-only volumes and its writable volumes."""
     mounts = [
-        mount for container in containers(template(item)) for mount in tables(container.get("volumeMounts"))
+        mount
+        for container in containers(template(manifest))
+        for mount in tables(container.get("volumeMounts"))
     ]
-    read: list[JsonObject] = []
-    written: list[JsonObject] = []
-    for volume in tables(table(template(item), "spec").get("volumes")):
+    read_only_volumes: list[JsonObject] = []
+    writable_volumes: list[JsonObject] = []
+    for volume in tables(table(template(manifest), "spec").get("volumes")):
         if volume_mounts := [mount for mount in mounts if mount.get("name") == volume.get("name")]:
             only_read = inline_volumes.is_read_only(volume) or all(
                 mount.get("readOnly") for mount in volume_mounts
             )
-            (read if only_read else written).append(volume)
-    return read, written
+            (read_only_volumes if only_read else writable_volumes).append(volume)
+    return read_only_volumes, writable_volumes
 
 
 def _list_pvcs(ref: Ref, volumes: Sequence[JsonObject]) -> list[Ref]:
@@ -269,50 +290,53 @@ def _list_pvcs(ref: Ref, volumes: Sequence[JsonObject]) -> list[Ref]:
     return [Ref(CLAIM, ref.namespace, name) for name in names if name]
 
 
-def _sources_and_destinations(
-    snapshot: Snapshot, ref: Ref, read: Sequence[JsonObject], written: Sequence[JsonObject]
+def _split_sources_and_destinations(
+    snapshot: Snapshot,
+    ref: Ref,
+    read_only_volumes: Sequence[JsonObject],
+    writable_volumes: Sequence[JsonObject],
 ) -> tuple[list[Ref], list[Ref]]:
     """Split a CronJob's PVCs into backup sources and destinations.
 
     A writable PVC is a source only if an application also mounts it and its name does not suggest a backup.
     """
-    users = snapshot.derived(Users).workloads
-    writable = _list_pvcs(ref, written)
-    sources = _list_pvcs(ref, read) or [
-        claim
-        for claim in writable
-        if any(user.kind != "CronJob" for user in users.get(claim, ()))
-        and not jobs.has_backup_name(claim.name)
+    pvc_users = snapshot.derived(Users).workloads
+    writable = _list_pvcs(ref, writable_volumes)
+    sources = _list_pvcs(ref, read_only_volumes) or [
+        pvc
+        for pvc in writable
+        if any(workload.kind != "CronJob" for workload in pvc_users.get(pvc, ()))
+        and not jobs.has_backup_name(pvc.name)
     ]
-    return sources, [claim for claim in writable if claim not in sources]
+    return sources, [pvc for pvc in writable if pvc not in sources]
 
 
-def _find_dumped_data(snapshot: Snapshot, ref: Ref, item: JsonObject) -> list[Ref]:
+def _find_dumped_data(snapshot: Snapshot, ref: Ref, cron_job: JsonObject) -> list[Ref]:
     """Return the volumes of the database that a CronJob connects to.
 
     Other servers that the CronJob connects to are ignored, because they may be backup destinations.
     """
-    users, images = snapshot.derived(Users), _images(item)
-    if any("etcd" in name for name in (ref.name, *images)) and not _servers_with(
+    pvc_users, images = snapshot.derived(Users), _get_image_names(cron_job)
+    if any("etcd" in name for name in (ref.name, *images)) and not _find_workloads_with_images(
         snapshot, ref.namespace, images
     ):
         return [ETCD]
-    called = [
+    called_servers = [
         server
         for server in find_called_workloads(snapshot, ref)
-        if keeps_a_database(snapshot.get(server)) or images & _images(snapshot.get(server))
+        if keeps_a_database(snapshot.get(server)) or images & _get_image_names(snapshot.get(server))
     ]
     # The host may be in a Secret. A dump is usually made with the server's own image.
     same_image_servers = [
         server
-        for server in _servers_with(snapshot, ref.namespace, images)
+        for server in _find_workloads_with_images(snapshot, ref.namespace, images)
         if keeps_a_database(snapshot.get(server))
     ]
-    servers = called or (same_image_servers if len(same_image_servers) == 1 else [])
+    servers = called_servers or (same_image_servers if len(same_image_servers) == 1 else [])
     return [
         volume
         for server in servers
-        for volume in users.claims(server) or inline_volumes.find_written_by(snapshot, server)
+        for volume in pvc_users.claims(server) or inline_volumes.find_written_by(snapshot, server)
     ]
 
 
@@ -331,14 +355,14 @@ def find_service_backends(snapshot: Snapshot, service: Ref) -> list[Ref]:
     return [*dict.fromkeys(map(pods.top, pods.labelled(service.namespace, selector)))] if selector else []
 
 
-def _servers_with(snapshot: Snapshot, namespace: str, images: set[str]) -> list[Ref]:
+def _find_workloads_with_images(snapshot: Snapshot, namespace: str, images: set[str]) -> list[Ref]:
     workloads = {**snapshot.of("Deployment", namespace), **snapshot.of("StatefulSet", namespace)}
-    return [ref for ref, item in workloads.items() if images & _images(item)]
+    return [ref for ref, manifest in workloads.items() if images & _get_image_names(manifest)]
 
 
-def _images(item: JsonObject) -> set[str]:
+def _get_image_names(manifest: JsonObject) -> set[str]:
     """Return short image names such as "postgres". Skip init containers, whose images are often generic."""
-    main = tables(table(template(item), "spec").get("containers"))
+    main = tables(table(template(manifest), "spec").get("containers"))
     return {
         str(container.get("image")).partition("@")[0].rpartition("/")[2].partition(":")[0]
         for container in main
