@@ -24,8 +24,8 @@ could start again. "other" marks a state that may be intended, and is reported o
 Level = Literal["problem", "warning"]
 """The severity of a finding.
 
-A problem is a failure that the objects or an observation confirm, and is red. A warning is based only on a log or a
-heuristic, and is red only with ``--strict``.
+A problem is confirmed by cluster objects or by an observation, and fails the run. A warning is based only on a log or
+a heuristic, and fails the run only with ``--strict``.
 """
 DESCRIBE = "`kubectl describe`"
 """A placeholder in a remediation. Each finding expands it to the full command for its object."""

@@ -73,7 +73,7 @@ class AgentConfigured(Change):
         )
 
     def _where(self, target: Target) -> Iterable[str]:
-        """Return the name of the node to change."""
+        """Return the name of the node to change, which the methods below receive as `place`."""
         return (hosts.select_one(target, self.on),)
 
     def _find_ready_agent(self, target: Target, node: str) -> kubernetes.Pod | None:

@@ -38,7 +38,7 @@ class ProxyStarted(FaultKind):
     linger: float
 
     def _save(self, target: Target, _place: str) -> str:
-        """Return the DNS VIP, which the base class passes to `_inject` as the proxy's upstream server."""
+        """Return the DNS VIP, the proxy's upstream server. The base class passes it to `_inject` as `saved`."""
         return str(target.inventory.vips.dns)
 
     def _inject(self, target: Target, _place: str, saved: str) -> None:

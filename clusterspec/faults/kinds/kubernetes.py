@@ -67,11 +67,11 @@ class OfCluster(FaultKind):
         ]
 
     def _hold_off(self, target: Target, reconciler: str) -> None:
-        """Disable Flux reconciliation for one object."""
+        """Disable Flux reconciliation for the object at the API path `reconciler`."""
         send(target, "PATCH", reconciler, _build_reconcile_patch("disabled"))
 
     def _release(self, target: Target, reconciler: str) -> None:
-        """Enable Flux reconciliation for one object again."""
+        """Enable Flux reconciliation for the object at the API path `reconciler` again."""
         send(target, "PATCH", reconciler, _build_reconcile_patch(None), fine=(NOT_FOUND,))
 
 

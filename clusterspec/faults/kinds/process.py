@@ -2,6 +2,8 @@
 
 A fault kind is a reusable way to break the cluster under test (the target) in a fault-injection test. A lab is
 a disposable cluster on the local machine, whose services run under the s6 supervisor.
+
+The base class calls the protected methods once per selected host, and passes the hostname as `place`.
 """
 
 from __future__ import annotations
@@ -52,7 +54,7 @@ class ProgramInterrupted(FaultKind):
         return hosts.select(target, self.on)
 
     def _save(self, target: Target, _place: str) -> str:
-        """Return the expanded service name, which the base class passes to the methods below."""
+        """Return the expanded service name, which the base class passes to the methods below as `saved`."""
         return expand_text(target, self.program)
 
     def _inject(self, target: Target, place: str, saved: str) -> None:

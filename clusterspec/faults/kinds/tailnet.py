@@ -102,7 +102,7 @@ class _InTailnet(FaultKind):
         )
 
     def _where(self, target: Target, /) -> Iterable[str]:
-        """Return the names of the hosts that `on` selects."""
+        """Return the names of the hosts that `on` selects. The other methods receive each name as `place`."""
         if self.on not in {SERVING, STANDBY, STANDBYS}:
             return hosts.select(target, self.on)
         with open_survey(target) as survey:
@@ -220,7 +220,7 @@ class ControlStopped(FaultKind):
 
 @dataclass(frozen=True, slots=True)
 class KeyEnds(_InTailnet):
-    """Make a node key expire in ``days``; 0 expires the key immediately."""
+    """Make a node key expire in ``days``; 0 expires the key immediately. The saved state is the node's ID."""
 
     days: int
 
@@ -255,7 +255,7 @@ def _set_expiry(target: Target, node: str, expiry: str | None) -> None:
 
 @dataclass(frozen=True, slots=True)
 class JoinedAgain(_InTailnet):
-    """Erase a machine's Tailscale state, as a rebuild does, and join it as a new node."""
+    """Erase a machine's Tailscale state, as a rebuild does, and join it as a new node. Saves the old node ID."""
 
     def _save(self, target: Target, place: str) -> str:
         return _find_member(target, place).id

@@ -75,7 +75,7 @@ class ZoneChanged(Change):
         """Return the zone property to change, with its placeholders expanded."""
         return (expand_text(target, self.what),)
 
-    def _read(self, target: Target, at: str) -> Json:
+    def _read(self, target: Target, at: str) -> Json:  # here, `at` is the zone property
         zone = target.inventory.cluster.domain
         if rrset := _parse_rrset(at):
             return _read_rrset(target, zone, *rrset)
