@@ -54,7 +54,7 @@ BACKUP_OF_EMPTY_FOLDER = Fault(
     must_fail=("gitea-restore",),
     may_fail=(_BOOTSTRAP_RERUN_FEATURE,),
 )
-_CHANGE_PASSWORD_COMMAND = (
+_CHANGE_RESTIC_KEY_COMMAND = (
     "cat /proc/sys/kernel/random/uuid >/tmp/new && restic key passwd --new-password-file=/tmp/new"
 )
 REPOSITORY_PASSWORD_CHANGED = Fault(
@@ -63,7 +63,7 @@ REPOSITORY_PASSWORD_CHANGED = Fault(
         (
             backups.RepositoryKept(_GITEA),
             backups.BackupRun(
-                _GITEA, {"containers": {EACH: {"command": ["/bin/sh", "-c", _CHANGE_PASSWORD_COMMAND]}}}
+                _GITEA, {"containers": {EACH: {"command": ["/bin/sh", "-c", _CHANGE_RESTIC_KEY_COMMAND]}}}
             ),
         )
     ),

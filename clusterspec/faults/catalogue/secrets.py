@@ -25,7 +25,7 @@ _CONTROLLER = kubernetes.workload_path("sealed-secrets")
 _EXTERNAL_SECRETS = kubernetes.collection_path("gitea", "external-secrets.io/v1beta1 externalsecrets")
 _DEPLOYMENTS = kubernetes.collection_path("gitea", "apps/v1 deployments")
 _VAULT_CHANGE_REACHES_PODS_SCENARIO = "vault-change-reaches-pods"
-_SECRET_STORES_READY_SCENARIO = "secret-stores-ready"
+_STORES_READY_SCENARIO = "secret-stores-ready"
 _EXTERNAL_SECRETS_SYNCED_SCENARIO = "external-secrets-synced"
 _BOOTSTRAP_RERUN_FEATURE = "bootstrap/second_run"
 
@@ -51,7 +51,7 @@ VAULT_SERVER_SEALED = Fault(
     must_fail=("vault-unsealed", "secrets/vault_resilience"),
     may_fail=(
         "secrets/vault",
-        _SECRET_STORES_READY_SCENARIO,
+        _STORES_READY_SCENARIO,
         _EXTERNAL_SECRETS_SYNCED_SCENARIO,
         _VAULT_CHANGE_REACHES_PODS_SCENARIO,
         "identity/*",
@@ -67,7 +67,7 @@ VAULT_SEALED = Fault(
     must_fail=(
         "secrets/vault",
         "secrets/vault_resilience",
-        _SECRET_STORES_READY_SCENARIO,
+        _STORES_READY_SCENARIO,
         _EXTERNAL_SECRETS_SYNCED_SCENARIO,
         "cluster-has-vault-value",
         "missing-vault-secret-not-invented",
@@ -91,7 +91,7 @@ STORE_UNAUTHENTICATED = Fault(
     cause="store-unauthenticated",
     object="ClusterSecretStore *",
     must_fail=(
-        _SECRET_STORES_READY_SCENARIO,
+        _STORES_READY_SCENARIO,
         _EXTERNAL_SECRETS_SYNCED_SCENARIO,
         "missing-vault-secret-not-invented",
         "vault-auth-method[kubernetes]",

@@ -19,7 +19,7 @@ from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import kubernetes
 from clusterspec.faults.kinds.patches import EACH, Also
 
-_NGINX_ANNOTATION_PREFIX = "nginx.ingress.kubernetes.io"
+_NGINX_PREFIX = "nginx.ingress.kubernetes.io"
 _HOST = "{services.test-app.host}"
 _BOOTSTRAP_RERUN_FEATURE = "bootstrap/second_run"
 _REJECT_ENCODED_SLASH_FLAG = "--entrypoints.websecure.http.encodedcharacters.allowencodedslash=false"
@@ -42,9 +42,7 @@ HOST_WITHOUT_RECORD = Fault(
 )
 BACKEND_ASKED_BY_TLS = Fault(
     slug="backend_asked_by_tls",
-    kind=add_test_ingress(
-        "archive", _HOST, "/archive", **{f"{_NGINX_ANNOTATION_PREFIX}/backend-protocol": "HTTPS"}
-    ),
+    kind=add_test_ingress("archive", _HOST, "/archive", **{f"{_NGINX_PREFIX}/backend-protocol": "HTTPS"}),
     says="an Ingress connects with TLS to a pod that serves plain HTTP",
     cause="ErrorAnswer",
     object="Ingress {services.test-app.namespace}/archive",
@@ -74,8 +72,8 @@ PHOTOS_REFUSED = Fault(
     kind=_annotate_ingresses(
         "vault",
         {
-            f"{_NGINX_ANNOTATION_PREFIX}/proxy-body-size": "1m",
-            f"{_NGINX_ANNOTATION_PREFIX}/proxy-request-buffering": "on",
+            f"{_NGINX_PREFIX}/proxy-body-size": "1m",
+            f"{_NGINX_PREFIX}/proxy-request-buffering": "on",
         },
     ),
     says="an Ingress limits requests to 1 MB for a website that has no upload size in the inventory",
@@ -91,7 +89,7 @@ LOGIN_CHECK_ADMITS_ALL = Fault(
         _HOST,
         "/index.html",
         **{
-            f"{_NGINX_ANNOTATION_PREFIX}/auth-url": "http://{website service}.{services.test-app.namespace}.svc.cluster.local/"
+            f"{_NGINX_PREFIX}/auth-url": "http://{website service}.{services.test-app.namespace}.svc.cluster.local/"
         },
     ),
     says="an Ingress uses an auth URL that returns HTTP 200 for every request",
@@ -103,7 +101,7 @@ LOGIN_CHECK_ADMITS_ALL = Fault(
 PRIVATE_LIST_ADMITS_INTERNET = Fault(
     slug="private_list_admits_internet",
     kind=_annotate_ingresses(
-        "flux-receiver", {f"{_NGINX_ANNOTATION_PREFIX}/whitelist-source-range": "10.0.0.0/8,100.64.0.0/10"}
+        "flux-receiver", {f"{_NGINX_PREFIX}/whitelist-source-range": "10.0.0.0/8,100.64.0.0/10"}
     ),
     says="a website allows only private addresses, but all traffic through the VPS appears to come from one",
     cause="InternalHostPublic",
