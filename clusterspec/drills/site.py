@@ -1,4 +1,10 @@
-"""Creates objects and runs commands in a restore test's namespace."""
+"""Creates objects and runs commands in a restore test's namespace.
+
+A restore test restores a backup into a temporary namespace to verify that the backup is usable. The `Site`
+class is the test's access to the cluster. A `Place` identifies a container by pod name and container name.
+`Found` reports a failed test, `CannotDrill` means that the backup cannot be tested, and `CannotObserve` means
+that the result is unknown.
+"""
 
 from __future__ import annotations
 
@@ -28,15 +34,15 @@ T = TypeVar("T")
 NO_PROGRAM = 125
 """The exit status of a script that calls a missing program."""
 _CONFIDENTIAL_KEY = re.compile(r"pass|pwd|secret|token|key|credential", re.IGNORECASE)
-_SHORTEST_HIDDEN, _SHORTEST_LITERAL = 4, 8
-_NEVER_STARTS = frozenset(
+_MIN_REDACTED_LENGTH, _MIN_LITERAL_SECRET_LENGTH = 4, 8
+_FATAL_WAITING_REASONS = frozenset(
     {"ImagePullBackOff", "InvalidImageName", "ErrImageNeverPull", "CreateContainerConfigError"}
 )
-_TOKEN = "kubernetes.io/service-account-token"  # noqa: S105 - a type of Secrets
+_SERVICE_ACCOUNT_TOKEN_TYPE = "kubernetes.io/service-account-token"  # noqa: S105 - a type of Secrets
 
 
 class Scratch(Protocol):
-    """A scenario's own namespace (`resources.namespaces`)."""
+    """The temporary namespace of one scenario, implemented in `resources.namespaces`."""
 
     namespace: str
 
@@ -44,7 +50,7 @@ class Scratch(Protocol):
         """Create an object in the namespace."""
 
     def create_in(self, namespace: str, document: dict[str, Any]) -> None:
-        """Create an object in another namespace, to be deleted with this one."""
+        """Create an object in another namespace. The object is deleted with the temporary namespace."""
 
     def delete(self, kind: str, name: str) -> None:
         """Delete an object that was created."""
@@ -54,7 +60,7 @@ class Scratch(Protocol):
 
 
 class Shell(Protocol):
-    """Runs a script by `sh`, with arguments, in one container."""
+    """Runs a script with `sh` in one container."""
 
     def __call__(self, script: str, *arguments: str, stdin: str = "") -> Completed:
         """Run the script and return its status and output. Raises CannotObserve."""
@@ -62,11 +68,12 @@ class Shell(Protocol):
 
 
 class Site:
-    """Reads the whole cluster, and changes one namespace.
+    """Cluster access for one restore test: reads any object, and creates objects in one namespace.
 
     Attributes:
-        nodes: the node of each workload's restored PVCs, because volumes may be node-local.
-        watches: the disk watchdog containers that may have stopped a copy (`watch.py`).
+        scratch: The test's temporary namespace, which deletes the created objects afterwards.
+        nodes: For each workload, the node that holds its restored PVCs. Volumes may be node-local.
+        watches: The disk watchdog containers, which stop a restore before it fills a disk (see `watch.py`).
 
     """
 
@@ -80,10 +87,10 @@ class Site:
     ) -> None:
         self.api, self.inventory, self.namespace = api, inventory, scratch.namespace
         self.scratch, self._in_pod, self._progress = scratch, in_pod, progress
-        self._numbers = itertools.count(1)
+        self._name_counter = itertools.count(1)
         self.nodes: dict[Ref, str] = {}
         self.watches: list[Watched] = []
-        self._hidden = set[str]()
+        self._redacted_values = set[str]()
         self._owners: list[JsonObject] = []
 
     def for_namespace(self, namespace: str) -> Site:
@@ -101,7 +108,7 @@ class Site:
 
     def new_name(self, role: str) -> str:
         """Return a name that is unique across namespaces."""
-        return f"{role}-{self.scratch.namespace.removeprefix('clusterspec-')}-{next(self._numbers)}"
+        return f"{role}-{self.scratch.namespace.removeprefix('clusterspec-')}-{next(self._name_counter)}"
 
     def create(self, document: JsonObject) -> None:
         """Create an object that is excluded from backups. Raises CannotObserve."""
@@ -122,7 +129,7 @@ class Site:
         return self.api.get(str(ref), f"{base}{namespace_path}/{plural}/{ref.name}", optional=True)
 
     def live(self, ref: Ref, snapshot: Snapshot) -> JsonObject:
-        """As `get`, for an object of a snapshot. Raises CannotObserve if it is gone."""
+        """Fetch the current manifest of an object in a snapshot. Raises CannotObserve if it was deleted."""
         if manifest := self.get(ref, snapshot.get(ref).get("apiVersion", "v1")):
             return manifest
         raise CannotObserve(str(ref), self.api.vantage.name, "it has just been deleted")
@@ -143,7 +150,7 @@ class Site:
             if optional:
                 return object_name
             raise rules.failed(source, NOT_FOUND, "it does not exist, and the restore needs it")
-        if manifest.get("type") == _TOKEN:
+        if manifest.get("type") == _SERVICE_ACCOUNT_TOKEN_TYPE:
             raise CannotDrill(
                 f"{source} is a ServiceAccount token, which a restored application must not have"
             )
@@ -160,7 +167,7 @@ class Site:
         return object_name
 
     def variables(self, values: Mapping[str, str]) -> list[JsonObject]:
-        """Put confidential values into a Secret; return them as the variables of a container."""
+        """Store confidential values in a new Secret, and return container `env` entries that reference them."""
         if not values:
             return []
         object_name = self.new_name("secret")
@@ -174,11 +181,12 @@ class Site:
         ]
 
     def hide(self, name: str, value: str, key: str) -> None:
-        """Redact a value from command output.
+        """Redact a value from the output of commands in this restore test.
 
-        Only secret-looking keys are redacted everywhere: a username would garble the report.
+        If `key` looks like the name of a secret, the value is also registered under `name` for redaction in all
+        reports. Other values are not, because redacting a username everywhere would garble the report.
         """
-        self._hidden.add(value.strip())
+        self._redacted_values.add(value.strip())
         if _CONFIDENTIAL_KEY.search(key) and value.strip():
             sent.announce(name, value.strip())
 
@@ -186,32 +194,36 @@ class Site:
         """Redact the values of variables whose names suggest a secret."""
         for name, value in variables.items():
             # A path or a reference only says where the secret is.
-            if _CONFIDENTIAL_KEY.search(name) and len(value) >= _SHORTEST_LITERAL and value[0] not in "/$":
+            if (
+                _CONFIDENTIAL_KEY.search(name)
+                and len(value) >= _MIN_LITERAL_SECRET_LENGTH
+                and value[0] not in "/$"
+            ):
                 self.hide(name, value, name)
 
     def without_secrets(self, output: str) -> str:
         """Redact the values of copied Secrets from command output."""
-        for value in sorted(self._hidden, key=len, reverse=True):
-            output = output.replace(value, "[redacted]") if len(value) >= _SHORTEST_HIDDEN else output
+        for value in sorted(self._redacted_values, key=len, reverse=True):
+            output = output.replace(value, "[redacted]") if len(value) >= _MIN_REDACTED_LENGTH else output
         return output
 
     def shell(self, place: Place) -> Shell:
         """Return a shell in a container. Scripts are limited by the "restored" timeout."""
-        vantage = self._in_pod(self.namespace, place.pod, place.container)
+        container_runner = self._in_pod(self.namespace, place.pod, place.container)
 
         def run(script: str, *arguments: str, stdin: str = "") -> Completed:
             # Remap 126 and 127, which would otherwise look like a failure to start the shell.
-            guarded = (
+            wrapped_script = (
                 f"({script}\n); status=$?; case $status in 126|127) exit {NO_PROGRAM};; esac; exit $status"
             )
             seconds = self.inventory.timeouts["restored"].within
             try:
-                process = vantage.run(
-                    ("sh", "-c", guarded, "sh", *arguments), timeout=seconds, stdin=stdin.encode()
+                process = container_runner.run(
+                    ("sh", "-c", wrapped_script, "sh", *arguments), timeout=seconds, stdin=stdin.encode()
                 )
             except CannotObserve as error:
                 raise CannotObserve(
-                    "the restore", vantage.name, self.without_secrets(error.because)
+                    "the restore", container_runner.name, self.without_secrets(error.because)
                 ) from None
             return replace(process, argv=("sh",), stderr=self.without_secrets(process.stderr))
 
@@ -225,21 +237,25 @@ class Site:
         timeouts: str | Timeouts = "restored",
         abort_if: Callable[[T], str | None] = never,
     ) -> T:
-        """Return the observation that meets the condition, or else the last one. Raises CannotObserve."""
+        """Poll `observe` until its result satisfies `until`, and return the last result even on timeout.
+
+        `expected` describes the condition in progress messages. `timeouts` may be the name of a timeout in the
+        inventory. Polling stops early when `abort_if` returns a reason. Raises CannotObserve.
+        """
         if isinstance(timeouts, str):
             timeouts = Timeouts(self.inventory.timeouts[timeouts].within)
-        last: list[T] = []
+        last_result: list[T] = []
 
         def poll() -> T:
-            last[:] = [observe()]
-            return last[0]
+            last_result[:] = [observe()]
+            return last_result[0]
 
         try:
             return eventually(
                 poll, until, expected=expected, timeouts=timeouts, abort_if=abort_if, progress=self._progress
             )
         except NeverHappened:
-            return last[0]
+            return last_result[0]
 
     def pod(self, name: str) -> JsonObject:
         """Return a pod in the namespace; empty if it does not exist."""
@@ -295,12 +311,12 @@ def is_running(container: str) -> Callable[[JsonObject], bool]:
 
 
 def broken_container(pod: JsonObject) -> JsonObject:
-    """Return the status of the first container that has ended too early, or cannot start; empty if there is none."""
+    """Return the status of the first container that exited unexpectedly or cannot start; empty if none."""
     for status in list_container_statuses(pod):
         terminated = part(status, "state", "terminated")
         is_main = status in parts(pod, "status", "containerStatuses")
         if (terminated and (is_main or terminated.get("exitCode"))) or (
-            part(status, "state", "waiting").get("reason") in _NEVER_STARTS
+            part(status, "state", "waiting").get("reason") in _FATAL_WAITING_REASONS
         ):
             return status
     return {}

@@ -1,4 +1,9 @@
-"""Starts the pods that read backup storage: idle copies of the backup's container, with copied credentials."""
+"""Starts the pods in which a restore test reads backup storage.
+
+A restore test restores a backup into a temporary namespace to verify that the backup is usable. Each pod uses
+the image and a copy of the credentials of the container that made the backup. The pod stays idle, and the test
+executes commands in it.
+"""
 
 from __future__ import annotations
 
@@ -18,10 +23,10 @@ from clusterspec.probes.outcomes import CannotObserve
 
 RESTORED = "/clusterspec/restored"
 _CONTAINER = "restorer"
-_CLAIM = "clusterspec-claim"
-_WHOLE_CLAIM = f"{watch.VOLUMES}/{_CLAIM}"
+_PVC_VOLUME_NAME = "clusterspec-claim"
+_PVC_ROOT_PATH = f"{watch.VOLUMES}/{_PVC_VOLUME_NAME}"
 _USER_FIELDS = ("runAsUser", "runAsGroup", "runAsNonRoot", "fsGroup", "supplementalGroups")
-_ANY_FILE = 'cd "$1" && find . -type f {} ! -path "./lost+found/*" | head -n 1'
+_FIND_FIRST_FILE_SCRIPT = 'cd "$1" && find . -type f {} ! -path "./lost+found/*" | head -n 1'
 
 
 class RestorePods:
@@ -30,47 +35,61 @@ class RestorePods:
     def __init__(
         self, site: Site, origin: Origin, access: Access, placement: JsonObject | None = None
     ) -> None:
-        """placement: the nodes on which the copy may run; by default those of its application."""
+        """Store the settings without starting a pod.
+
+        Args:
+            site: The access to the cluster and to the namespace in which the pods run.
+            origin: The source PVC or database, and its backup.
+            access: The pod configuration that the backup tool uses to reach its storage.
+            placement: The scheduling constraints of the pods. By default, the pods use the constraints of the
+                application that owns the data.
+
+        """
         self._site, self._origin, self._access, self._placement = site, origin, access, placement
         self._user_of_image: int | None = None
 
     @cached_property
     def _application(self) -> JsonObject:
         """The pod spec of the application that will use the restored PVC."""
-        users, snapshot = self._origin.applications, self._origin.snapshot
-        return part(template(self._site.live(users[0], snapshot)), "spec") if users else {}
+        workloads, snapshot = self._origin.applications, self._origin.snapshot
+        return part(template(self._site.live(workloads[0], snapshot)), "spec") if workloads else {}
 
     @cached_property
     def _spec(self) -> JsonObject:
+        """The base spec of the restore pods, derived from the backup tool's pod spec."""
         access, site = self._access, self._site
         site.hide_variables(access.call.variables if access.call else {})
         volumes, required_placement = accesses.adapt_volumes(site, self._origin, access)
-        empty = {volume["name"] for volume in volumes if "emptyDir" in volume}
+        empty_dir_names = {volume["name"] for volume in volumes if "emptyDir" in volume}
         mounts = [
-            mount | {"readOnly": mount["name"] not in empty or mount.get("readOnly", False)}
+            mount | {"readOnly": mount["name"] not in empty_dir_names or mount.get("readOnly", False)}
             for mount in parts(pods.sanitize_container(access.container), "volumeMounts")
         ]
         if all(mount["mountPath"] != "/tmp" for mount in mounts):  # noqa: S108 - in the pod
             volumes.append({"name": "clusterspec-tmp", "emptyDir": {}})
             mounts.append({"name": "clusterspec-tmp", "mountPath": "/tmp"})  # noqa: S108
-        original, confined = pods.sanitize_container(access.container), pods.confinement(access.spec)
+        original, security_settings = pods.sanitize_container(access.container), pods.confinement(access.spec)
         copied_fields = ("image", "imagePullPolicy", "env", "envFrom", "resources", "securityContext")
         container = {key: original[key] for key in copied_fields if key in original}
         container |= {"name": _CONTAINER, "command": pods.IDLE, "volumeMounts": mounts}
         container["securityContext"]["allowPrivilegeEscalation"] = False
         if self._is_root:
             container["securityContext"] |= pods.AS_ROOT
-            context = confined["securityContext"]
-            confined["securityContext"] = {key: context[key] for key in context if key not in _USER_FIELDS}
-        node = next((site.nodes[user] for user in self._origin.applications if user in site.nodes), "")
+            context = security_settings["securityContext"]
+            security_settings["securityContext"] = {
+                key: context[key] for key in context if key not in _USER_FIELDS
+            }
+        node = next(
+            (site.nodes[workload] for workload in self._origin.applications if workload in site.nodes), ""
+        )
         spec = {
-            **confined,
+            **security_settings,
             **(required_placement or self._placement or pods.on_node(self._application, node)),
             "containers": [container],
             "volumes": volumes,
             "imagePullSecrets": pods.pull_secrets(site, access.namespace, access.spec),
             "hostAliases": parts(access.spec, "hostAliases"),
-            # The store may be a Service that the backup calls by its short name.
+            # The backup storage may be a Service that the backup tool addresses by its short name.
             "dnsConfig": {"searches": [f"{access.namespace}.svc.cluster.local"]},
         }
         spec = pods.copy_referenced_config(site, access.namespace, spec)
@@ -84,12 +103,17 @@ class RestorePods:
 
     @property
     def _context(self) -> JsonObject:
+        """The effective securityContext of the backup tool's container."""
         access = self._access
         return {**part(access.spec, "securityContext"), **part(access.container, "securityContext")}
 
     @property
     def _is_root(self) -> bool:
-        """Whether to restore as root. A non-root user is kept because NFS or SSH storage may accept only that user."""
+        """Whether to restore as root.
+
+        If the backup runs as a non-root user, so does the restore, because NFS or SSH storage may accept only
+        that user.
+        """
         return not self._context.get("runAsUser", self._context.get("runAsNonRoot"))
 
     def _get_restore_uid(self) -> int:
@@ -105,28 +129,35 @@ class RestorePods:
         return self._user_of_image
 
     def _start_pod(
-        self, claim: str = "", folder: str = "", sub_path: str = "", *, is_copy: bool = False
+        self, pvc_name: str = "", folder: str = "", sub_path: str = "", *, is_copy: bool = False
     ) -> Place:
+        """Start a restore pod, and return the names of the pod and of its running container.
+
+        If a PVC is given, its `sub_path` is mounted at `folder`. `is_copy` means that the PVC is a temporary
+        one for restored data, so the container also runs the disk watchdog (see `watch.py`).
+        """
         site, spec = self._site, self._spec
         container = {**spec["containers"][0]}
         spec = {**spec, "containers": [container], "volumes": [*spec["volumes"]]}
-        if claim:
-            mounts = [{"name": _CLAIM, "mountPath": folder, "subPath": sub_path}]
-            spec["volumes"].append({"name": _CLAIM, "persistentVolumeClaim": {"claimName": claim}})
+        if pvc_name:
+            mounts = [{"name": _PVC_VOLUME_NAME, "mountPath": folder, "subPath": sub_path}]
+            spec["volumes"].append(
+                {"name": _PVC_VOLUME_NAME, "persistentVolumeClaim": {"claimName": pvc_name}}
+            )
             if folder != RESTORED:
                 mounts.insert(0, {"name": "clusterspec-tree", "mountPath": RESTORED})
                 spec["volumes"].append({"name": "clusterspec-tree", "emptyDir": {}})
             container["volumeMounts"] = [*container["volumeMounts"], *mounts]
-            if user := self._get_restore_uid():
-                # A new volume belongs to root, and restic sets the mode of each folder on the way to it.
-                command = ["sh", "-c", f"chown -R {user} {RESTORED}; true"]
-                owner = {
+            if uid := self._get_restore_uid():
+                # A new volume belongs to root, but restic must be able to set the mode of each parent folder.
+                command = ["sh", "-c", f"chown -R {uid} {RESTORED}; true"]
+                chown_container = {
                     "name": "owner",
                     "command": command,
                     "volumeMounts": mounts,
                     "securityContext": pods.AS_ROOT,
                 }
-                spec["initContainers"] = [{**self._image, **owner}]
+                spec["initContainers"] = [{**self._image, **chown_container}]
         if is_copy:
             watch.add(spec, container, armed=False)
         if self._access.init_container:
@@ -137,26 +168,28 @@ class RestorePods:
         name, renamed = site.new_name("restorer"), {self._access.container.get("name", ""): _CONTAINER}
         annotations = pods.restricting_annotations({"metadata": self._access.metadata}, renamed)
         pods.create(site, name, "restorer", spec, annotations)
-        runs = is_running(container["name"])
-        obstacle = site.wait_for_pod(name, runs, "the restoring pod runs", "volume_mounted")
-        # From here on, deleting the namespace is enough, whoever does it.
+        is_container_running = is_running(container["name"])
+        startup_problem = site.wait_for_pod(
+            name, is_container_running, "the restoring pod runs", "volume_mounted"
+        )
+        # After this call, deleting the namespace also deletes the volumes, even if another process does it.
         site.scratch.discard_volumes()
-        if not obstacle:
+        if not startup_problem:
             return Place(name, container["name"])
         if any(
             status["name"] == container["name"] and part(status, "state", "terminated")
             for status in list_container_statuses(site.pod(name))
         ):
-            raise CannotDrill(f"no shell runs in the image {container['image']}: {obstacle}")
-        reason = f"the pod for the restore does not start: {obstacle}"
+            raise CannotDrill(f"no shell runs in the image {container['image']}: {startup_problem}")
+        reason = f"the pod for the restore does not start: {startup_problem}"
         if (
-            claim
-            and part(site.get(Ref("PersistentVolumeClaim", site.namespace, claim)) or {}, "status").get(
+            pvc_name
+            and part(site.get(Ref("PersistentVolumeClaim", site.namespace, pvc_name)) or {}, "status").get(
                 "phase"
             )
             != "Bound"
         ):
-            reason = f"the PVC for the restore is not bound: {obstacle}"
+            reason = f"the PVC for the restore is not bound: {startup_problem}"
         raise CannotObserve(
             "the backup", "the restore test's namespace", f"{reason}\n{site.warnings()}".strip()
         )
@@ -184,43 +217,66 @@ class RestorePods:
         *,
         is_assumed: bool = False,
     ) -> tuple[Files, Shell]:
-        """Create a PVC with enough free space, and return it with a shell that mounts it at ``folder``.
+        """Create a PVC with enough free space, and return it with a shell in a pod that mounts the PVC.
 
-        is_assumed: `needed_bytes` is the source PVC's capacity rather than a measured size.
+        Args:
+            needed_bytes: The free space that the restored data needs.
+            folder: The mount path of the PVC.
+            sub_path: The subPath of the mount; "" for the whole PVC.
+            size_bytes: The size to request for the PVC; 0 to derive the size from `needed_bytes`.
+            is_assumed: Whether `needed_bytes` is the source PVC's capacity rather than a measured size.
 
         Raises:
-            Found: there is not enough free space.
-            CannotDrill: no empty volume is available.
+            Found: There is not enough free space, which fails the test.
+            CannotDrill: No empty volume is available, so the backup cannot be tested.
 
         """
         site, origin = self._site, self._origin
         source = part(origin.snapshot.get(origin.data.claims[0]), "spec")
         class_name = claims.choose_storage_class(site, source.get("storageClassName", ""))
         size_bytes = size_bytes or claims.size_for(needed_bytes)
-        claim = claims.create(site, class_name, size_bytes, self._access.claim_annotations)
-        place = self._start_pod(claim, folder, sub_path, is_copy=True)
+        pvc_name = claims.create(site, class_name, size_bytes, self._access.claim_annotations)
+        place = self._start_pod(pvc_name, folder, sub_path, is_copy=True)
         shell = site.shell(place)
-        if (files := shell(_ANY_FILE.format(""), _WHOLE_CLAIM)).stdout:
+        if (files := shell(_FIND_FIRST_FILE_SCRIPT.format(""), _PVC_ROOT_PATH)).stdout:
             raise CannotDrill(f"a new volume of the StorageClass {class_name} has files already")
         if files.returncode or "not found" in files.stderr:
             raise CannotDrill(
                 f"the image {self._image['image']} cannot list a volume: {files.stderr.strip()}"
             )
-        dedicated = claims.is_dedicated(shell, _WHOLE_CLAIM, size_bytes)
+        has_own_file_system = claims.is_dedicated(shell, _PVC_ROOT_PATH, size_bytes)
         note = "; that is the size of the source PVC, whose files were not measured" * is_assumed
-        if not (dedicated and is_assumed):
-            claims.require_room(shell, folder, class_name, needed_bytes, dedicated=dedicated, note=note)
-        watch.arm(site, Watched(place, Ref("StorageClass", "", class_name)), [_WHOLE_CLAIM] * dedicated)
-        tools = {"containers": [self._image], "imagePullSecrets": self._spec["imagePullSecrets"]}
+        if not (has_own_file_system and is_assumed):
+            claims.require_room(
+                shell, folder, class_name, needed_bytes, dedicated=has_own_file_system, note=note
+            )
+        watch.arm(
+            site, Watched(place, Ref("StorageClass", "", class_name)), [_PVC_ROOT_PATH] * has_own_file_system
+        )
+        helper_pod_spec = {"containers": [self._image], "imagePullSecrets": self._spec["imagePullSecrets"]}
         node = str(part(site.pod(place.pod), "spec").get("nodeName", ""))
         site.nodes |= dict.fromkeys(origin.applications, node)
         placement = pods.on_node(self._spec, node)
         return Files(
-            claim, place, folder, tools, placement, sub_path, self._get_restore_uid(), class_name, dedicated
+            pvc_name,
+            place,
+            folder,
+            helper_pod_spec,
+            placement,
+            sub_path,
+            self._get_restore_uid(),
+            class_name,
+            has_own_file_system,
         ), shell
 
     def require_data(self, files: Files, what: str) -> None:
-        """Raise Found unless a restored file has content: a tool may report a restore of nothing as a success."""
-        if not self._site.shell(files.reader)(_ANY_FILE.format("-size +0"), files.folder).stdout:
+        """Fail the test (raise `Found`) unless at least one restored file is not empty.
+
+        A backup tool may report success although it restored nothing. `what` names the backup in the error
+        message.
+        """
+        if not self._site.shell(files.reader)(
+            _FIND_FIRST_FILE_SCRIPT.format("-size +0"), files.folder
+        ).stdout:
             message = f"{what} has no file with content"
             raise rules.failed(self._origin.backup.plan, rules.BACKUP_EMPTY, message)

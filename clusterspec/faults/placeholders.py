@@ -1,4 +1,8 @@
-"""Expand placeholders such as "{cluster.domain}" with values from the inventory and the cluster."""
+"""Expand placeholders such as "{cluster.domain}" with values from the inventory and the cluster.
+
+Fault definitions use placeholders, so that they work with any cluster under test (the target). The inventory is
+the file that describes that cluster; `Strict` is its parsed form.
+"""
 
 from __future__ import annotations
 
@@ -22,7 +26,7 @@ from clusterspec.provisioning.target import Target
 
 _PLACEHOLDER = re.compile(r"\{([a-z][\w. -]*)\}")
 _WORKLOAD = re.compile(r"services\.(.+)\.workload")
-_PODS_OF, _NAME_OF = "pods of ", "name of "
+_POD_CIDR_PREFIX, _NODE_NAME_PREFIX = "pods of ", "name of "
 
 
 def expand_text(target: Target, text: str, *, on: str = "", escaped: bool = False) -> str:
@@ -40,7 +44,7 @@ def expand_text(target: Target, text: str, *, on: str = "", escaped: bool = Fals
     * "{git url}": the URL of the platform's GitRepository.
     * "{above etcd}": 120% of the etcd database size, in bytes.
 
-    escaped: escape the values for a regular expression.
+    If `escaped` is true, the values are escaped for use in a regular expression.
 
     Raises:
         LookupError: the inventory has no such key.
@@ -70,16 +74,16 @@ def expand_json(target: Target, value: Any, *, on: str = "") -> Any:
     return value
 
 
-def _resolve_placeholder(target: Target, name: str, on: str) -> str:
+def _resolve_placeholder(target: Target, name: str, host: str) -> str:
     inventory = target.inventory
     if name in _DERIVED:
         return str(_DERIVED[name](inventory))
     if name in _TARGET_LOOKUPS:
-        return _TARGET_LOOKUPS[name](target, on)
-    if name.startswith(_NAME_OF):
-        return hosts.select_one(target, name.removeprefix(_NAME_OF))
-    if name.startswith(_PODS_OF):
-        return _get_pod_cidr(target, hosts.select_one(target, name.removeprefix(_PODS_OF)))
+        return _TARGET_LOOKUPS[name](target, host)
+    if name.startswith(_NODE_NAME_PREFIX):
+        return hosts.select_one(target, name.removeprefix(_NODE_NAME_PREFIX))
+    if name.startswith(_POD_CIDR_PREFIX):
+        return _get_pod_cidr(target, hosts.select_one(target, name.removeprefix(_POD_CIDR_PREFIX)))
     if service := _WORKLOAD.fullmatch(name):
         return _get_inventory_value(inventory, f"services.{service[1]}").workload or service[1]
     return str(_get_inventory_value(inventory, name))
@@ -193,19 +197,21 @@ def _pick_unrouted_range(inventory: Strict) -> str:
     return f"{end + 9}-{end + 29}"
 
 
+# The placeholders that are computed from the inventory alone. A pool is a MetalLB address pool.
 _DERIVED: Mapping[str, Callable[[Strict], object]] = {
     "spare": lambda inventory: inventory.cluster.node_network[-2],  # an unused address of the node network
-    "prefix": lambda inventory: inventory.cluster.node_network.prefixlen,  # of the node network
+    "prefix": lambda inventory: inventory.cluster.node_network.prefixlen,  # the node network's prefix length
     "tailnet gateway": lambda _inventory: GATEWAY_TAILNET,
     "pool of services": lambda inventory: _find_pool(inventory).name,
     "pool of ingress": lambda inventory: _find_pool(inventory, inventory.vips.ingress).name,
     "pool of dns": lambda inventory: _find_pool(inventory, inventory.vips.dns).name,
     "half of the services": _halve_pool_range,  # the first half of the pool's addresses
     "mirrored registry": lambda inventory: _get_inventory_value(inventory, "registry").mirrored[0],
+    # an image that the registry cache has not stored yet
     "unseen image": lambda inventory: _get_inventory_value(inventory, "registry").unseen[-1],
-    # the address that kubeadm chooses
+    # the ClusterIP that kubeadm gives to the cluster DNS Service
     "cluster dns": lambda inventory: inventory.cluster.service_network[10],
-    # relative to the zone
+    # the test website's hostname, relative to the DNS zone
     "website": lambda inventory: _strip_zone(
         inventory, _get_inventory_value(inventory, "services.test-app.host")
     ),
@@ -213,6 +219,7 @@ _DERIVED: Mapping[str, Callable[[Strict], object]] = {
     "name server": lambda inventory: _strip_zone(
         inventory, _get_inventory_value(inventory, "dns").nameservers[-1]
     ),
+    # the end of a backup CronJob's API path: "NAMESPACE/cronjobs/NAME"
     "etcd snapshots": lambda inventory: "/cronjobs/".join(inventory.backups.job("etcd")),
     "vault snapshots": lambda inventory: "/cronjobs/".join(inventory.backups.job("vault")),
     # the namespaces of Prometheus and of the log store
@@ -224,6 +231,7 @@ _DERIVED: Mapping[str, Callable[[Strict], object]] = {
     "first worker": lambda inventory: inventory.workers[0].name,
     "beyond the route": _pick_unrouted_range,  # unused addresses outside the advertised route
 }
+# The placeholders that depend on the running cluster or on the selected host.
 _TARGET_LOOKUPS: Mapping[str, Callable[[Target, str], str]] = {
     "node": lambda _target, on: on,
     "address": hosts.get_node_address,

@@ -2,6 +2,11 @@
 
 The source files are scanned as text, and a module is imported only when one of its rules is requested. No central
 list is needed, and `clusterspec check` can look up a reason without loading probes or steps.
+
+A rule describes one type of problem, and its "reason" is its CamelCase name, such as "NotFound". A snapshot is
+an in-memory copy of the cluster's objects. A known issue is a specific failure pattern with a kebab-case ID
+(its "slug"), such as "vault-sealed". A repository check examines the files in the Git repository instead of the
+cluster.
 """
 
 from __future__ import annotations
@@ -27,11 +32,13 @@ PACKAGES = (
 )
 """All packages that may declare rules, in the order of the manual."""
 _DECLARATION = re.compile(r'^([A-Z][A-Z0-9_]*) = Rule\(\s*"(\w+)".*\n(?: .*\n)*', re.MULTILINE)
-_TITLE = re.compile(r"[:.](?:\s|$)")
+_TITLE_END = re.compile(r"[:.](?:\s|$)")
 
 
 @dataclass(frozen=True, slots=True)
 class _Declaration:
+    """A rule declaration in a source file: the module, the constant's name, the reason and the source text."""
+
     module: str
     name: str
     reason: str
@@ -84,14 +91,18 @@ def by_topic(packages: Iterable[str] = PACKAGES) -> dict[str, tuple[Rule, ...]]:
     topics: dict[str, tuple[Rule, ...]] = {}
     for declaration in _iter_declarations(packages):
         folder = importlib.import_module(declaration.module.rpartition(".")[0])
-        title = _TITLE.split(folder.__doc__ or folder.__name__)[0]
+        title = _TITLE_END.split(folder.__doc__ or folder.__name__)[0]
         topics[title] = (*topics.get(title, ()), declaration.rule())
     return topics
 
 
 @cache
 def rule_of(reason: str) -> Rule | None:
-    """Return the rule with this reason, or else a snapshot rule that lists it in ``own_reasons``."""
+    """Return the rule that is named `reason`, or None if no rule reports that reason.
+
+    A snapshot rule also matches if `reason` is in its `own_reasons`, the reasons that it passes on from
+    Kubernetes or another product.
+    """
     for declaration in _iter_declarations():
         if declaration.reason == reason:
             return declaration.rule()

@@ -1,4 +1,15 @@
-"""DNS, website and tracing faults in the `backlog` lab variant."""
+"""DNS, website and tracing faults in the `backlog` lab variant.
+
+A fault-injection test applies the change in `kind`, which `says` describes. The scenarios in `must_fail` must
+then fail, and report `cause` on `object`.
+
+* `may_fail` lists other scenarios that are allowed to fail.
+* "{of metrics}" and "{of logs}" are the namespaces of Prometheus and of the log store.
+
+The lab is the disposable test cluster on the local machine. Its `backlog` variant also runs features that are
+only planned for the real platform. The VPS is the public server in front of the cluster. Names in braces are
+placeholders (see `faults.placeholders`).
+"""
 
 from __future__ import annotations
 
@@ -8,7 +19,7 @@ from clusterspec.faults.kinds import files, git, network, zones
 from clusterspec.faults.kinds.kubernetes import ObjectChanged
 
 _VPS = "Host {vantages.vps.address}"
-_SOURCES = "/apis/source.toolkit.fluxcd.io/v1/namespaces/{gitops.namespace}/gitrepositories"
+_GIT_REPOSITORIES_PATH = "/apis/source.toolkit.fluxcd.io/v1/namespaces/{gitops.namespace}/gitrepositories"
 
 VPS_API_CLOSED = Fault(
     slug="vps_api_closed",
@@ -70,7 +81,7 @@ WEBSITE_STAYS_ON_VPS = Fault(
 )
 WEBSITE_SOURCE_SUSPENDED = Fault(
     slug="website_source_suspended",
-    kind=ObjectChanged(f"{_SOURCES}/website-pages", {"spec": {"suspend": True}}),
+    kind=ObjectChanged(f"{_GIT_REPOSITORIES_PATH}/website-pages", {"spec": {"suspend": True}}),
     says="Flux does not fetch the pages of the website",
     cause="UnexpectedAnswer",
     object="Host {dns.parent}",

@@ -1,4 +1,16 @@
-"""Cilium faults, for the `cilium` lab variant."""
+"""Cilium faults, for the `cilium` lab variant.
+
+A fault-injection test applies the change in `kind`, which `says` describes. The scenarios in `must_fail` must
+then fail, and report `cause` on `object`.
+
+* `may_fail` lists other scenarios that are allowed to fail.
+* `shows` is the symptom to wait for before the scenarios run.
+* `alone` prevents other faults from being injected at the same time.
+* `settles` waits for the changed workload to roll out.
+
+The lab is the disposable test cluster on the local machine. Names in braces are placeholders (see
+`faults.placeholders`).
+"""
 
 from __future__ import annotations
 
@@ -13,7 +25,7 @@ _NODE_AFFINITY = {
         "nodeSelectorTerms": [{"matchExpressions": [_NOT_LAST_WORKER]}]
     }
 }
-_WITH_NEW_PODS = (
+_POD_CREATING_SCENARIOS = (
     "networking/*",
     "nodes/*",
     "storage/*",
@@ -56,7 +68,7 @@ CILIUM_AGENT_MISSING = Fault(
     cause="NoAgent",
     object="Node {name of last worker}",
     must_fail=("cilium-agents-healthy", "cilium-replaces-kube-proxy"),
-    may_fail=_WITH_NEW_PODS,
+    may_fail=_POD_CREATING_SCENARIOS,
     shows=cilium.no_agent(),
     alone=True,
     variant="cilium",
@@ -120,7 +132,7 @@ CILIUM_ROUTE_MISSING = Fault(
     object="Node {name of first control-plane node}",
     must_fail=("nodes-reach-each-other",),
     # If that node holds the API VIP, the active API server cannot reach webhooks on the first worker.
-    may_fail=(*_WITH_NEW_PODS, "observability/metrics_server"),
+    may_fail=(*_POD_CREATING_SCENARIOS, "observability/metrics_server"),
     variant="cilium",
 )
 KUBE_PROXY_NOT_REPLACED = Fault(
@@ -131,7 +143,7 @@ KUBE_PROXY_NOT_REPLACED = Fault(
     object="Node {name of first control-plane node}",
     must_fail=("cilium-replaces-kube-proxy",),
     # The affected node may be announcing a MetalLB address.
-    may_fail=(*_WITH_NEW_PODS, "identity/*"),
+    may_fail=(*_POD_CREATING_SCENARIOS, "identity/*"),
     variant="cilium",
 )
 POLICIES_NOT_ENFORCED = Fault(

@@ -1,4 +1,13 @@
-"""Faults that do not affect a running platform but prevent it from starting after a power outage."""
+"""Faults that do not affect a running platform but prevent it from starting after a power outage.
+
+A fault-injection test applies the change in `kind`, which `says` describes. The scenarios in `must_fail` must
+then fail, and report `cause` on `object`.
+
+* `may_fail` lists other scenarios that are allowed to fail.
+* `settles` waits for the changed workload to roll out.
+
+Names in braces are placeholders (see `faults.placeholders`).
+"""
 
 from __future__ import annotations
 
@@ -9,7 +18,7 @@ from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import files, kubernetes, secrets
 from clusterspec.faults.kinds.together import Together
 
-_COLD_START, _WITHOUT_INTERNET = "cold-start", "cold-start-without-internet"
+_COLD_START_SCENARIO, _COLD_START_WITHOUT_INTERNET_SCENARIO = "cold-start", "cold-start-without-internet"
 _RESTART_PATCH = {"spec": {"template": {"metadata": {"annotations": {"clusterspec/resolvers": "before"}}}}}
 _ALWAYS_PULL_CONTAINER: dict[str, Any] = {
     "name": "pulls",
@@ -33,8 +42,8 @@ CACHE_NEEDS_ITSELF = Fault(
     says="the registry cache pulls an image at each start, and the mirror of every node has no fallback",
     cause="mirror-without-fallback",
     object="Node {name of first control-plane node}",
-    must_fail=("mirrors-have-fallback", "pulls-without-cache", _COLD_START),
-    may_fail=(_WITHOUT_INTERNET, "bootstrap/second_run"),
+    must_fail=("mirrors-have-fallback", "pulls-without-cache", _COLD_START_SCENARIO),
+    may_fail=(_COLD_START_WITHOUT_INTERNET_SCENARIO, "bootstrap/second_run"),
 )
 RESOLVER_IN_CLUSTER = Fault(
     slug="resolver_in_cluster",
@@ -52,11 +61,11 @@ RESOLVER_IN_CLUSTER = Fault(
     says="every node uses the cluster DNS as its only resolver",
     cause="resolver-in-cluster",
     object="Resolver {cluster dns}",
-    must_fail=("node-resolvers-outside", _COLD_START),
+    must_fail=("node-resolvers-outside", _COLD_START_SCENARIO),
     may_fail=(
         "nodes-resolve-public-names",
         "pods-resolve-by-primary",
-        _WITHOUT_INTERNET,
+        _COLD_START_WITHOUT_INTERNET_SCENARIO,
         "bootstrap/second_run",
     ),
 )
@@ -70,6 +79,6 @@ UNSEAL_KEY_ONLY_IN_VAULT = Fault(
     says="Vault's unseal key is no longer in its Secret: only the running servers have it",
     cause="unseal-key-missing",
     object="Pod {services.vault.namespace}/*",
-    must_fail=(_COLD_START, _WITHOUT_INTERNET),
+    must_fail=(_COLD_START_SCENARIO, _COLD_START_WITHOUT_INTERNET_SCENARIO),
     may_fail=("secrets/vault_resilience", "vault-restore", "nodes/high_availability", "bootstrap/*"),
 )

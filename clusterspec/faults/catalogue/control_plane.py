@@ -1,4 +1,14 @@
-"""Control plane faults: etcd, API servers, the API VIP, leader election, authentication and authorization."""
+"""Control plane faults: etcd, API servers, the API VIP, leader election, authentication and authorization.
+
+A fault-injection test applies the change in `kind`, which `says` describes. The scenarios in `must_fail` must
+then fail, and report `cause` on `object`.
+
+* `may_fail` lists other scenarios that are allowed to fail.
+* `shows` is the symptom to wait for before the scenarios run.
+* `alone` prevents other faults from being injected at the same time.
+
+Names in braces are placeholders (see `faults.placeholders`).
+"""
 
 from __future__ import annotations
 
@@ -11,8 +21,8 @@ from clusterspec.probes.cluster.etcd import ETCD_PORT
 
 _RBAC = "/apis/rbac.authorization.k8s.io/v1"
 _EXPIRING_CA = certificates.generate_certificate(["front-proxy-ca"], by="front-proxy-ca", days=3)[0].decode()
-_SERVICES = "node-services-run"
-_NEEDS_THE_API = (
+_NODE_SERVICES_RUN_SCENARIO = "node-services-run"
+_SCENARIOS_NEEDING_API = (
     "decisions/*",
     "networking/cni",
     "networking/metallb",
@@ -23,7 +33,7 @@ _NEEDS_THE_API = (
     "observability/*",
     "storage-class-default",
 )
-_NEEDS_NEW_PODS = (
+_SCENARIOS_NEEDING_NEW_PODS = (
     "networking/cni",
     "reserved-address-on-request",
     "services-pool-auto-assigned",
@@ -42,7 +52,7 @@ ETCD_MEMBER_STOPPED = Fault(
         "etcd-members-healthy",
         "etcd-client-certificate",
         "cluster-certificates-valid[etcd]",
-        _SERVICES,
+        _NODE_SERVICES_RUN_SCENARIO,
         # With one more node off, etcd loses its quorum; the third node's member is down already.
         "control-plane-node-lost[first]",
         "control-plane-node-lost[second]",
@@ -60,7 +70,7 @@ QUORUM_LOST = Fault(
     cause="etcd-quorum-lost",
     object="EtcdMember {name of second control-plane node}",
     # The remaining member still lists all three members, which matches the inventory.
-    must_fail=(*_NEEDS_THE_API, "etcd-client-certificate", "nodes/high_availability"),
+    must_fail=(*_SCENARIOS_NEEDING_API, "etcd-client-certificate", "nodes/high_availability"),
     may_fail=("vps-route-over-tailnet", "storage/restore"),
     shows=symptoms.API_SILENT,
     alone=True,
@@ -76,7 +86,7 @@ API_SERVER_STOPPED = Fault(
         "anonymous-request-refused[the API at every control-plane node, the cluster's secrets]",
         "anonymous-request-refused[the API at every control-plane node, its own health]",
         "cluster-certificates-valid[the API servers]",
-        _SERVICES,
+        _NODE_SERVICES_RUN_SCENARIO,
     ),
     # A leader on that node loses its API server, and another node takes over.
     may_fail=("component-has-leader",),
@@ -90,7 +100,7 @@ API_VIP_UNHELD = Fault(
     cause="api-vip-unheld",
     object="VIP {vips.api}",
     must_fail=(
-        *_NEEDS_THE_API,
+        *_SCENARIOS_NEEDING_API,
         "vps-route-over-tailnet",
         "nodes/high_availability",
     ),
@@ -111,7 +121,11 @@ SCHEDULERS_STOPPED = Fault(
     says="no scheduler runs",
     cause="leaderless-scheduler",
     object="Lease kube-system/kube-scheduler",
-    must_fail=("component-has-leader[kube-scheduler]", _SERVICES, *_NEEDS_NEW_PODS),
+    must_fail=(
+        "component-has-leader[kube-scheduler]",
+        _NODE_SERVICES_RUN_SCENARIO,
+        *_SCENARIOS_NEEDING_NEW_PODS,
+    ),
     may_fail=("storage/restore",),
     alone=True,
 )
@@ -122,7 +136,11 @@ CONTROLLER_MANAGERS_STOPPED = Fault(
     cause="leaderless-controller-manager",
     object="Lease kube-system/kube-controller-manager",
     # A new namespace gets no default service account, without which no pod is created.
-    must_fail=("component-has-leader[kube-controller-manager]", _SERVICES, *_NEEDS_NEW_PODS),
+    must_fail=(
+        "component-has-leader[kube-controller-manager]",
+        _NODE_SERVICES_RUN_SCENARIO,
+        *_SCENARIOS_NEEDING_NEW_PODS,
+    ),
     may_fail=("storage/restore",),
     alone=True,
 )

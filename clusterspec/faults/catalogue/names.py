@@ -1,4 +1,17 @@
-"""DNS faults: the primary server and its zone, zone transfers, the secondary on the VPS, and delegation."""
+"""DNS faults: the primary server and its zone, zone transfers, the secondary on the VPS, and delegation.
+
+A fault-injection test applies the change in `kind`, which `says` describes. The scenarios in `must_fail` must
+then fail, and report `cause` on `object`.
+
+* `may_fail` lists other scenarios that are allowed to fail.
+* `shows` is the symptom to wait for before the scenarios run.
+* `alone` prevents other faults from being injected at the same time.
+* `rolls` is the workload that must restart or reload after the change.
+* `returns` leaves it to another program to restore the DNS record.
+
+The VPS is the public server in front of the cluster. Names in braces are placeholders (see
+`faults.placeholders`).
+"""
 
 from __future__ import annotations
 
@@ -10,6 +23,7 @@ from clusterspec.faults.kinds.together import Together
 
 _POWERDNS = kubernetes.workload_path("powerdns")
 _PROXY_PORT = 5353
+# The IDs of the scenarios that DNS faults affect.
 AXFR = "axfr-complete"
 AXFR_GROWN_ZONE = "axfr-grown-zone"
 AXFR_LARGE_ZONE = "axfr-large-zone"
@@ -21,9 +35,11 @@ NO_NOTIFY = "no-notify-reaches-vps"
 ZONEMASTER = "zonemaster-clean"
 NEW_WEBSITE = "new-website-public"
 BY_PRIMARY = "pods-resolve-by-primary"
-_ORPHAN = '"heritage=external-dns,external-dns/owner=%s,external-dns/resource=ingress/nowhere/gone"'
-_WEB = ("networking/ingress", "networking/public_path", "networking/vps_proxy")
-DNS_DEPENDENT_FEATURES = ("dns/*", "certificates/*", *_WEB, "bootstrap/*")
+_ORPHANED_OWNER_RECORD = (
+    '"heritage=external-dns,external-dns/owner=%s,external-dns/resource=ingress/nowhere/gone"'
+)
+_WEBSITE_FEATURES = ("networking/ingress", "networking/public_path", "networking/vps_proxy")
+DNS_DEPENDENT_FEATURES = ("dns/*", "certificates/*", *_WEBSITE_FEATURES, "bootstrap/*")
 """Features with scenarios that need DNS, for instance for a website."""
 VAULT_UI = "vault-page-public"
 PUBLIC_HOST_FEATURES = (
@@ -346,7 +362,7 @@ EXTERNAL_DNS_ABSENT = Fault(
     kind=Together(
         (
             kubernetes.scale_to_zero("external-dns"),
-            zones.ZoneChanged("a-gone TXT", (_ORPHAN % "{dns.owner_id}",)),
+            zones.ZoneChanged("a-gone TXT", (_ORPHANED_OWNER_RECORD % "{dns.owner_id}",)),
             zones.ZoneChanged("{website} A", returns=True),
         )
     ),
@@ -368,7 +384,7 @@ EXTERNAL_DNS_ABSENT = Fault(
 )
 OWNER_ID_CHANGED = Fault(
     slug="owner_id_changed",
-    kind=zones.ZoneChanged("a-gone TXT", (_ORPHAN % "an-earlier-id",)),
+    kind=zones.ZoneChanged("a-gone TXT", (_ORPHANED_OWNER_RECORD % "an-earlier-id",)),
     says="an ownership TXT record has an old external-dns owner ID, so external-dns never deletes it",
     cause="external-dns-owner-changed",
     object="Zone {cluster.domain}",

@@ -1,6 +1,10 @@
 """A fault kind that changes addresses, routes, firewall rules and sysctls in a lab host's network namespace.
 
 Powering off the host removes the namespace and the fault, which leaves nothing to revert.
+
+A fault kind is a reusable way to break the cluster under test (the target) in a fault-injection test. The lab
+is the disposable test environment on the local machine. The base class `Change` saves the result of `_read`,
+writes the result of `_alter`, and writes the saved value back on revert.
 """
 
 from __future__ import annotations
@@ -15,7 +19,7 @@ from clusterspec.faults.kinds.base import Change
 from clusterspec.faults.placeholders import expand_text
 from clusterspec.provisioning.target import Target
 
-_RULES = {"unreachable": ("unreachable",), "direct": ("lookup", "main")}
+_ROUTING_RULE_ACTIONS = {"unreachable": ("unreachable",), "direct": ("lookup", "main")}
 _PRIORITY = "99"
 """The priority of routing rules: between the kernel's tables local (0) and main (32766)."""
 
@@ -24,18 +28,19 @@ _PRIORITY = "99"
 class NetworkChanged(Change):
     """Change one network setting on a host.
 
-    on: a host selector (`faults.hosts`).
-    what: the type of setting and its arguments, with placeholders (`faults.placeholders`).
-    value: the new value, which depends on the type:
+    `on` is a host selector such as "first worker" (see `faults.hosts`). `what` names the setting, and may
+    contain placeholders such as "{cluster.domain}" (see `faults.placeholders`). The meaning of `value` depends
+    on the form of `what`:
 
-    "address ADDRESS/PREFIX dev INTERFACE": True, an interface has this additional address.
-    "unreachable NETWORK": True, the host has no route to it. This is a routing rule, because a routing daemon would
-        restore a deleted route at once.
-    "direct ADDRESS": True, a routing rule keeps it in the main table, before Tailscale's.
-    "iptables TABLE CHAIN …": True, this rule exists, as arguments of iptables.
-    "route NETWORK": None, the route is deleted; or its next hop, "via ADDRESS".
-    "mtu INTERFACE": an int, in bytes.
-    "sysctl KEY": a string, which may equal the current value.
+    * "address ADDRESS/PREFIX dev INTERFACE": True adds the address to the interface.
+    * "unreachable NETWORK": True makes the network unreachable from the host. This uses a routing rule, because
+      a routing daemon would restore a deleted route at once.
+    * "direct ADDRESS": True adds a rule that looks up the address in the main routing table before Tailscale's
+      table.
+    * "iptables TABLE CHAIN …": True inserts the iptables rule with these arguments.
+    * "route NETWORK": None deletes the route, and "via ADDRESS" sets its next hop.
+    * "mtu INTERFACE": an integer sets the MTU in bytes.
+    * "sysctl KEY": a string sets the sysctl. The string may equal the current value.
     """
 
     on: str
@@ -44,10 +49,14 @@ class NetworkChanged(Change):
 
     @property
     def places(self) -> frozenset[str]:
-        """The changed route, if any. Changes on different hosts conflict too, since they affect the same path."""
+        """The resource that no other active fault may change: the route, if this fault changes one.
+
+        Changes to the same route on different hosts conflict too, since they affect the same network path.
+        """
         return frozenset({self.what}) if self.what.startswith("route ") else frozenset()
 
     def _where(self, target: Target) -> Iterable[str]:
+        """Return one "HOST SETTING" string per selected host. The base class passes each string as `place`."""
         # Expand placeholders once, here, so that reverting works without the Kubernetes API.
         setting = expand_text(target, self.what)
         return [f"{host} {setting}" for host in hosts.select(target, self.on)]
@@ -66,11 +75,11 @@ class NetworkChanged(Change):
             return f" {arguments[0]} " in target_access.run_in_netns(
                 target, host, "ip", "-4", "-oneline", "address"
             )
-        if setting_type in _RULES:
+        if setting_type in _ROUTING_RULE_ACTIONS:
             rules = target_access.run_in_netns(target, host, "ip", "rule").splitlines()
             return any(line.startswith(f"{_PRIORITY}:") and arguments[0] in line for line in rules)
         if setting_type == "iptables":
-            return _has_rule(target, host, arguments)
+            return _has_iptables_rule(target, host, arguments)
         if setting_type == "route":
             output = target_access.run_in_netns(
                 target, host, "ip", "-json", "-4", "route", "show", "exact", arguments[0]
@@ -90,8 +99,8 @@ class NetworkChanged(Change):
         host, setting_type, *arguments = place.split()
         if setting_type == "address":
             argv = ["ip", "address", "replace" if value else "del", *arguments]
-        elif setting_type in _RULES:
-            rule = ("to", *arguments, "priority", _PRIORITY, *_RULES[setting_type])
+        elif setting_type in _ROUTING_RULE_ACTIONS:
+            rule = ("to", *arguments, "priority", _PRIORITY, *_ROUTING_RULE_ACTIONS[setting_type])
             argv = ["ip", "rule", "add" if value else "del", *rule]
         elif setting_type == "iptables":
             argv = _build_iptables_command("-I" if value else "-D", arguments)
@@ -116,7 +125,7 @@ def _format_route(route: dict[str, Any]) -> str:
     return " ".join(["via", route["gateway"], "dev", route["dev"], *metric_arguments])
 
 
-def _has_rule(target: Target, host: str, rule: list[str]) -> bool:
+def _has_iptables_rule(target: Target, host: str, rule: list[str]) -> bool:
     """Return whether the rule exists. Raises OSError if iptables fails otherwise."""
     try:
         target_access.run_in_netns(target, host, *_build_iptables_command("-C", rule))

@@ -1,4 +1,8 @@
-"""Compare a request that the API server denied with the cluster's current RBAC rules."""
+"""Compare a request that the API server denied with the cluster's current RBAC rules.
+
+A "forbidden" error in a pod's log may be outdated, because the permission may have been granted since. The RBAC
+objects are read from a snapshot, an in-memory copy of the cluster's objects.
+"""
 
 from __future__ import annotations
 
@@ -13,7 +17,8 @@ from clusterspec.jsonobjects import JsonObject, table, tables
 FORBIDDEN = re.compile(r'User \\*"system:serviceaccount:([\w-]+):([\w.-]+)\\*" cannot .*')
 """The API server's error for a request that a ServiceAccount may not make."""
 # pods "web" is forbidden: User "…" cannot get resource "pods/log" in API group "" in the namespace "shop"
-_REQUEST = re.compile(
+# The regex groups `home` and `account` are the namespace and the name of the ServiceAccount.
+_DENIED_REQUEST = re.compile(
     r'(?:"(?P<name>[^"\s]+)" is forbidden: )?User "system:serviceaccount:(?P<home>[\w-]+):(?P<account>[\w.-]+)" '
     r'cannot (?P<verb>\w+) resource "(?P<resource>[^"]+)" in API group "(?P<group>[^"]*)"'
     r'(?: in the namespace "(?P<namespace>[^"]+)"| at the cluster scope)'
@@ -21,8 +26,12 @@ _REQUEST = re.compile(
 
 
 def verify_denial(snapshot: Snapshot, line: str) -> Literal["confirmed", "granted", "unknown"]:
-    """Return whether the current RBAC rules confirm the denial in a log line or now grant the request."""
-    request = _REQUEST.search(line.replace("\\", ""))
+    """Return whether the current RBAC rules confirm the denial in a log line or now grant the request.
+
+    The result is "unknown" if the line cannot be parsed, or if the snapshot lacks the RBAC kinds needed to
+    confirm the denial.
+    """
+    request = _DENIED_REQUEST.search(line.replace("\\", ""))
     if not request:
         return "unknown"
     if any(_allows(rule, request) for rule in _list_service_account_rules(snapshot, request)):
@@ -36,10 +45,14 @@ def verify_denial(snapshot: Snapshot, line: str) -> Literal["confirmed", "grante
 
 
 def _list_service_account_rules(snapshot: Snapshot, request: re.Match[str]) -> Iterator[JsonObject]:
-    account_namespace, account, namespace = request["home"], request["account"], request["namespace"] or ""
+    account_namespace, service_account, namespace = (
+        request["home"],
+        request["account"],
+        request["namespace"] or "",
+    )
     identities = {
-        ("ServiceAccount", account_namespace, account),
-        ("User", "", f"system:serviceaccount:{account_namespace}:{account}"),
+        ("ServiceAccount", account_namespace, service_account),
+        ("User", "", f"system:serviceaccount:{account_namespace}:{service_account}"),
         ("Group", "", f"system:serviceaccounts:{account_namespace}"),
         ("Group", "", "system:serviceaccounts"),
         ("Group", "", "system:authenticated"),
@@ -64,12 +77,12 @@ def _identify_subject(subject: JsonObject, binding: Ref) -> tuple[str, str, str]
 
 def _allows(rule: JsonObject, request: re.Match[str]) -> bool:
     subresource = request["resource"].partition("/")[2]
-    wanted = {
+    matching_values = {
         "verbs": {"*", request["verb"]},
         "apiGroups": {"*", request["group"]},
         "resources": {"*", request["resource"], f"*/{subresource}"},
     }
     names = rule.get("resourceNames")
-    return all(values.intersection(rule.get(key) or ()) for key, values in wanted.items()) and (
+    return all(values.intersection(rule.get(key) or ()) for key, values in matching_values.items()) and (
         not names or request["name"] in names
     )

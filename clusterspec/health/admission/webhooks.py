@@ -1,4 +1,9 @@
-"""Find admission webhooks that block pod creation, including the creation of their own pods."""
+"""Find admission webhooks that block pod creation, including the creation of their own pods.
+
+A snapshot is an in-memory copy of the cluster's objects, and a finding is one reported problem with one object.
+In each `Rule`, `failing` is an example that is reported, `harmless` is a similar example that is not, and
+`check` selects the scenario that reports the findings.
+"""
 
 from __future__ import annotations
 
@@ -42,7 +47,10 @@ _POD_CREATION_RULE = {
 
 
 def analyze_further(snapshot: Snapshot, _known: Sequence[Finding]) -> Iterator[Finding]:
-    """Yield the webhook findings that are always checked. The remaining rule runs only in a scenario."""
+    """Yield the webhook findings that are part of every analysis. `health.analysis` calls this hook by name.
+
+    `find_webhooks_blocking_drain` is not included, because it runs only when a scenario requests it.
+    """
     yield from find_self_blocking_webhooks(snapshot)
 
 
@@ -50,7 +58,7 @@ def find_self_blocking_webhooks(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield findings for fail-closed webhooks that intercept their own pods."""
     for kind in WEBHOOKS:
         for ref, configuration in snapshot.of(kind).items():
-            for webhook in filter(_stops_new_pods, parts(configuration, "webhooks")):
+            for webhook in filter(_can_block_pod_creation, parts(configuration, "webhooks")):
                 if webhook_pods := _find_own_intercepted_pods(snapshot, webhook):
                     yield Finding.of(
                         WEBHOOK_BLOCKS_ITSELF,
@@ -59,6 +67,7 @@ def find_self_blocking_webhooks(snapshot: Snapshot) -> Iterator[Finding]:
                         Evidence("its pods", join_with_and([pod.name for pod in webhook_pods])),
                         remediation=f"Exclude namespace {webhook_pods[0].namespace} in the webhook's "
                         "namespaceSelector.",
+                        # The webhook breaks nothing yet (`latent`), and causes no other finding (`aside`).
                         latent=True,
                         aside=True,
                     )
@@ -69,9 +78,9 @@ def find_webhooks_blocking_drain(snapshot: Snapshot) -> Iterator[Finding]:
     self_blocking = {finding.object: finding for finding in find_self_blocking_webhooks(snapshot)}
     for kind in WEBHOOKS:
         for ref, configuration in snapshot.of(kind).items():
-            for webhook in filter(_stops_new_pods, parts(configuration, "webhooks")):
+            for webhook in filter(_can_block_pod_creation, parts(configuration, "webhooks")):
                 service = _get_service_ref(webhook)
-                nodes = _nodes_with_ready_pods(snapshot, service)
+                nodes = _find_nodes_with_ready_pods(snapshot, service)
                 if nodes is not None and not nodes and (pod := _describe_intercepted_pod(snapshot, webhook)):
                     message = (
                         f"{webhook['name']} has no ready pod behind {service}, and must admit the next {pod}"
@@ -91,7 +100,7 @@ def _get_service_ref(webhook: JsonObject) -> Ref:
     return Ref("Service", server.get("namespace", ""), server.get("name", ""))
 
 
-def _nodes_with_ready_pods(snapshot: Snapshot, service: Ref) -> set[str] | None:
+def _find_nodes_with_ready_pods(snapshot: Snapshot, service: Ref) -> set[str] | None:
     """Return the nodes with a ready pod of the Service; None for a URL or a Service without a selector."""
     if service.name and snapshot.lacks(service):
         return set()
@@ -117,13 +126,17 @@ def _describe_intercepted_pod(snapshot: Snapshot, webhook: JsonObject) -> str:
         in_namespace = not namespace_selector or (
             namespace and selects(namespace_selector, labels(namespace))
         )
-        is_moved = is_ready(pod) and workload.kind in {"Deployment", "StatefulSet"}
-        if is_moved and in_namespace and selects(part(webhook, "objectSelector"), labels(pod)):
+        is_recreated_after_drain = is_ready(pod) and workload.kind in {"Deployment", "StatefulSet"}
+        if (
+            is_recreated_after_drain
+            and in_namespace
+            and selects(part(webhook, "objectSelector"), labels(pod))
+        ):
             return f"pod of {workload}"
     return ""
 
 
-def _stops_new_pods(webhook: JsonObject) -> bool:
+def _can_block_pod_creation(webhook: JsonObject) -> bool:
     """Whether a webhook intercepts pod creation and fails closed.
 
     Webhooks with matchConditions are skipped: the conditions are not evaluated and may exclude the webhook's own
@@ -142,6 +155,7 @@ def _stops_new_pods(webhook: JsonObject) -> bool:
 
 
 def _find_own_intercepted_pods(snapshot: Snapshot, webhook: JsonObject) -> list[Ref]:
+    """Return the pods that serve a webhook and that also match the webhook's own selectors."""
     service = _get_service_ref(webhook)
     selector = part(snapshot.get(service), "spec", "selector")
     namespace, namespace_selector = (
