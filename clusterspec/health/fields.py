@@ -1,4 +1,8 @@
-"""Accessors for the Kubernetes object fields that several analyzers read."""
+"""Accessors for the Kubernetes object fields that several analyzers read.
+
+`table` and `part` return the mapping at a path of keys; `tables` and `parts` return a list of mappings. All four
+return an empty value for a missing field.
+"""
 
 from __future__ import annotations
 
@@ -18,6 +22,7 @@ from clusterspec.text import shorten_around_error
 
 WORKLOADS = ("Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "ReplicationController")
 SCRATCH = re.compile(r"clusterspec-[0-9a-f]{8}-")
+"""Matches the name prefix of the temporary objects that test scenarios create."""
 _MANAGED_BY = "app.kubernetes.io/managed-by"
 _MAX_MESSAGE_LENGTH = 600
 _MAX_OWNER_DEPTH = 8
@@ -116,7 +121,7 @@ class Pods:
 
     def __init__(self, snapshot: Snapshot) -> None:
         self._snapshot = snapshot
-        self._tops: dict[Ref, Ref] = {}
+        self._workload_cache: dict[Ref, Ref] = {}
         self._owners = {ref: owner(snapshot, ref) for ref in snapshot.objects}
         self.workload: dict[Ref, Ref] = {}
         self.of = defaultdict[Ref, list[Ref]](list)
@@ -135,11 +140,11 @@ class Pods:
 
     def top(self, ref: Ref) -> Ref:
         """Return the workload that owns a pod, ReplicaSet or Job. Any other object is returned unchanged."""
-        if ref not in self._tops:
-            self._tops[ref] = self._find_top(ref)
-        return self._tops[ref]
+        if ref not in self._workload_cache:
+            self._workload_cache[ref] = self._find_workload(ref)
+        return self._workload_cache[ref]
 
-    def _find_top(self, ref: Ref) -> Ref:
+    def _find_workload(self, ref: Ref) -> Ref:
         snapshot, owner_ref = self._snapshot, self._owners.get(ref)
         if owner_ref is None or owner_ref.kind == "Node" or ref.kind not in {"Pod", "ReplicaSet", "Job"}:
             return ref

@@ -1,6 +1,8 @@
-"""The PVCs, databases and inline volumes of a snapshot, each with its backups and their copies.
+"""Lists the PVCs, databases and inline volumes in a cluster snapshot, each with its backups.
 
-A configured backup is not enough. Data counts as backed up only with unexpired evidence for that exact PVC.
+A plan is the object that configures a backup, such as a Velero Schedule. A plan alone is not enough: data counts as
+backed up only with unexpired evidence (a `Copied` record) that a run included that exact PVC. Evidence with a `doubt`
+is uncertain, and the doubt is the explanation shown to the user.
 """
 
 from __future__ import annotations
@@ -32,9 +34,10 @@ class Data:
         objects_only: the backups that contain only the Kubernetes object.
         destination_of: the backup plans that write to this volume.
         doubt: why a backup may exist that the snapshot does not show; otherwise "".
-        copies: each plan's newest unexpired backup; complete backups take precedence.
+        copies: for each plan, the evidence of its newest unexpired backup. Complete backups take precedence.
         expired: when a backup of the data last expired; "" if none did.
-        guess: how to confirm that a CronJob that reads or writes the data is a backup.
+        guess: if a CronJob only appears to be a backup of this data or to this volume, advice on how to confirm it;
+            otherwise "".
 
     """
 
@@ -74,7 +77,7 @@ def _collect_data(snapshot: Snapshot) -> list[Data]:
         if ref not in database_pvcs and _is_persistent(snapshot, ref)
     }
     index = snapshot.derived(_Index)
-    if ETCD in index.set_to_copy:
+    if ETCD in index.configured_backups:
         stored[ETCD] = ()
     backup_plans = {backup.plan for backup in plans.backups(snapshot)}
     for ref, usage in inline_volumes.find_all(snapshot).items():
@@ -92,13 +95,13 @@ class _Index:
     """For each PVC and database: its configured backups, completed backups, and plans writing to it."""
 
     def __init__(self, snapshot: Snapshot) -> None:
-        self.set_to_copy = defaultdict[Ref, list[Backup]](list)
+        self.configured_backups = defaultdict[Ref, list[Backup]](list)
         self.copied = defaultdict[Ref, list[tuple[Backup, Copied]]](list)
         self.written = defaultdict[Ref, dict[Ref, str]](dict)
-        """Each plan with its `Backup.guess`."""
+        """For each destination, the plans that write to it, mapped to their `Backup.guess` advice."""
         for backup in plans.backups(snapshot):
             for ref in backup.data:
-                self.set_to_copy[ref].append(backup)
+                self.configured_backups[ref].append(backup)
             for copied in backup.copied:
                 if _is_of_present_data(snapshot, copied):
                     self.copied[copied.data].append((backup, copied))
@@ -121,10 +124,10 @@ def _is_of_present_data(snapshot: Snapshot, copied: Copied) -> bool:
 
 def _build_data(snapshot: Snapshot, index: _Index, ref: Ref, claims: tuple[Ref, ...]) -> Data:
     parts = dict.fromkeys((*claims, ref))
-    set_to_copy = [
-        backup for part in parts for backup in index.set_to_copy.get(part, ()) if not backup.is_unreadable
+    configured_backups = [
+        backup for part in parts for backup in index.configured_backups.get(part, ()) if not backup.is_unreadable
     ]
-    backups = {backup.plan: backup for backup in set_to_copy if not backup.only_objects}
+    backups = {backup.plan: backup for backup in configured_backups if not backup.only_objects}
     evidence = [
         (backup, _flag_database_files(ref, copied))
         for part in parts
@@ -139,7 +142,7 @@ def _build_data(snapshot: Snapshot, index: _Index, ref: Ref, claims: tuple[Ref, 
             expired = max(expired, copied.expires)
             continue
         copies[backup.plan] = copied
-        # A plan that is no longer set to copy it makes no further copy.
+        # A plan that no longer selects this data is treated as a one-off backup.
         backups.setdefault(backup.plan, replace(backup, schedules=(), is_one_run=True, is_suspended=False))
     doubts = [*_list_doubts(snapshot, ref, claims)]
     if not any(copied.is_whole for copied in copies.values()):
@@ -157,7 +160,7 @@ def _build_data(snapshot: Snapshot, index: _Index, ref: Ref, claims: tuple[Ref, 
         ref,
         claims,
         tuple(backups.values()),
-        tuple({backup.plan: backup for backup in set_to_copy if backup.only_objects}.values()),
+        tuple({backup.plan: backup for backup in configured_backups if backup.only_objects}.values()),
         tuple(plan for plan, guess in written.items() if not guess),
         next(iter(doubts), ""),
         copies,
@@ -220,7 +223,7 @@ def _shows_a_tool(snapshot: Snapshot) -> bool:
 
 
 def last_copy(snapshot: Snapshot, data: Data, backup: Backup) -> str | None:  # noqa: ARG001
-    """Return the time of the last copy that a backup has of this data; "" if it has none, None if that is not known."""
+    """Return when `backup` last backed up `data`; "" if it never has, None if that is unknown."""
     if copied := data.copies.get(backup.plan):
         return None if copied.doubt else copied.ended
     return None if backup.last_success is None else ""

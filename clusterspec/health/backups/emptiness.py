@@ -2,6 +2,8 @@
 
 The evidence is a size measured by a backup, or the absence of any restore. Kubelet statistics do not help: they omit
 hostPath volumes, and report the whole file system for a directory.
+
+Throughout this module, `claim` is the recreated PVC and `former` is the PersistentVolume that it used before.
 """
 
 from __future__ import annotations
@@ -30,7 +32,14 @@ _LOCATION_FIELDS = ("spec.hostPath.path", "spec.local.path", "spec.nfs.path", "s
 
 
 class _Look(NamedTuple):
-    """A volume size measured by a backup. `total_bytes` is None if the tool does not report it."""
+    """A volume size measured by a backup.
+
+    Attributes:
+        at: the time of the measurement.
+        by: the backup object that reported the size.
+        total_bytes: the size; None if the tool does not report it.
+
+    """
 
     at: str
     by: Ref

@@ -29,7 +29,7 @@ _SYSTEM_PATH = re.compile(
     """,
     re.VERBOSE,
 )
-"""Includes the directories of storage systems, whose data is listed by PVC."""
+"""Paths without application data. Storage system directories match too: their data is listed per PVC."""
 _AGENT_STATE_PATH = re.compile(r"/(?:etc|opt|usr|var(?!/(?:mnt|srv|www|home)\b))/.*")
 _CONTROL_PLANE_COMPONENTS = frozenset({"etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"})
 _STORAGE_DAEMON_LABELS = frozenset({"rook_cluster", "longhorn.io/component"})

@@ -1,4 +1,7 @@
-"""Finds the inline volumes that a CronJob or Velero's node agent has backed up."""
+"""Finds the inline volumes that a CronJob or Velero's node agent has backed up.
+
+An inline volume is persistent storage that a pod declares without a PVC, such as a hostPath or an NFS share.
+"""
 
 from __future__ import annotations
 
@@ -18,7 +21,10 @@ from clusterspec.text import join_with_and
 
 
 def resolve_declared(snapshot: Snapshot, cron_job: Ref, pattern: str) -> list[Ref]:
-    """Return the volumes that match "[NAMESPACE/]TYPE:SOURCE", or else a nonexistent volume of that name."""
+    """Return the volumes that a "[NAMESPACE/]TYPE:SOURCE" pattern in a CronJob's annotation matches.
+
+    If nothing matches, return a reference with that name so that the caller can report the missing volume.
+    """
     prefix, _, source = pattern.partition(":")
     namespace, _, source_type = prefix.rpartition("/")
     declared = Ref(INLINE_VOLUME, namespace or cron_job.namespace, f"{source_type}:{source}")
@@ -26,7 +32,7 @@ def resolve_declared(snapshot: Snapshot, cron_job: Ref, pattern: str) -> list[Re
 
 
 def find_mounted(snapshot: Snapshot, cron_job: Ref, volumes: Sequence[JsonObject]) -> list[Ref]:
-    """Return the applications' inline volumes that a CronJob reaches through these volumes of its own."""
+    """Return the applications' inline volumes that lie within the CronJob's `volumes`."""
     return [
         ref
         for ref, usage in inline_volumes.find_all(snapshot).items()
@@ -54,7 +60,11 @@ def list_visible_parts(cron_job: Ref, job: JsonObject, data: Ref) -> list[Ref]:
 
 
 def describe_coverage(snapshot: Snapshot, cron_job: Ref, job: Ref, data: Ref) -> tuple[str, str]:
-    """Return `Copied.part` and `Copied.doubt` for a Job, or the CronJob itself, that mounts an inline volume."""
+    """Describe how completely a Job, or the CronJob itself, backs up the inline volume `data`.
+
+    The first string names the part that is covered ("" for all of it). The second string says why the backup is
+    uncertain ("" if it is certain).
+    """
     visible = list_visible_parts(cron_job, snapshot.get(job), data)
     part = ""
     if not any(contains(ref, data) for ref in visible):

@@ -140,7 +140,7 @@ def find_written_by(snapshot: Snapshot, workload: Ref) -> list[Ref]:
 
 
 def is_absent(snapshot: Snapshot, ref: Ref) -> bool:
-    """Like `Snapshot.lacks`, but also for an inline volume."""
+    """Whether an API object or an inline volume is known not to exist."""
     if ref.kind != INLINE_VOLUME:
         return snapshot.lacks(ref)
     return snapshot.knows("Pod", ref.namespace) and ref not in find_all(snapshot)

@@ -1,6 +1,10 @@
 """Determines which PVCs K8up has backed up (operator/backupcontroller/executor.go, v2.13.1).
 
 A Backup also succeeds with "nothing to backup". Only its Jobs' volumes or its Snapshots show what it contains.
+
+A run is one K8up Backup object, and evidence is a `Copied` record that a run included a PVC. The record's `doubt`
+says why it is uncertain, and its `part` describes a partial backup. The `snapshot` parameter holds the cluster's
+API objects and is unrelated to K8up's Snapshot kind.
 """
 
 from __future__ import annotations
@@ -108,6 +112,7 @@ def _jobs_of(snapshot: Snapshot, run: Run) -> list[JsonObject]:
 
 
 def _with_evidence(snapshot: Snapshot, backup: Backup) -> Backup:
+    """Add the evidence of all successful runs, and the PVCs that the last successful run skipped."""
     if not backup.succeeded:
         return backup
     last = backup.succeeded[-1]
@@ -194,7 +199,10 @@ def _add_snapshot_evidence(snapshot: Snapshot, backup: Backup) -> Backup:
 
 
 def find_incomplete_backups(snapshot: Snapshot, every: Iterable[Backup]) -> Iterator[Finding]:
-    """Report runs with read errors. These are warnings, because a file deleted mid-run also counts."""
+    """Report runs with read errors. `every` holds the backups of all tools.
+
+    These are warnings, because a file that is deleted during the run also counts as a read error.
+    """
     for run in (run for backup in every if backup.tool == "K8up" for run in backup.succeeded):
         for claim, reason, log in _list_read_errors(snapshot, run):
             yield Finding.of(
@@ -251,11 +259,12 @@ def _sources(snapshot: Snapshot, run: Run, job: JsonObject) -> list[str]:
 
 
 def _stores_in_its_pod(snapshot: Snapshot, run: Run) -> bool:
+    """Whether the repository is a directory in the backup pod, and is therefore lost with that pod."""
     jobs, spec = _jobs_of(snapshot, run), table(snapshot.get(run.object), "spec")
     if "local" not in table(spec, "backend"):
         return False
     if not jobs:
-        # Its Snapshots outlast the repository.
+        # Snapshot objects remain after such a repository is lost, so check the Backup's volumes instead.
         return not (spec.get("podConfigRef") or texts_at(spec, "volumes.persistentVolumeClaim.claimName"))
     return not any(
         volume.keys() & {"persistentVolumeClaim", "hostPath", "nfs", "csi"}
@@ -271,7 +280,7 @@ def _read_job_evidence(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
         part = _FILTERED if any(map(K8UP_FILTER.match, settings)) else ""
         for name in _sources(snapshot, run, job):
             copy = run.copy_of(Ref(CLAIM, run.object.namespace, name))
-            # A run may wait for its turn.
+            # A run may be queued, so its Job can start later than the run.
             yield replace(copy, started=max(run.started, get_creation_time(job)), part=part)
 
 

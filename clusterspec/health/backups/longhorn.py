@@ -1,4 +1,7 @@
-"""Longhorn's recurring jobs, which select volumes by their labels: app/recurringjob/volume.go."""
+"""Determines which PVCs Longhorn's RecurringJobs back up, and where their replicas are.
+
+A RecurringJob selects volumes by label (app/recurringjob/volume.go in Longhorn).
+"""
 
 from __future__ import annotations
 
@@ -108,6 +111,7 @@ def _selects(job: Ref, job_item: JsonObject, volume: JsonObject) -> bool:
 
 
 def _assign_to_job(snapshot: Snapshot, job: Ref, volume_backup: Backup) -> Backup:
+    """Make the RecurringJob the backup's `plan`, and the Longhorn Volume its `subject`."""
     return replace(
         volume_backup,
         plan=job,

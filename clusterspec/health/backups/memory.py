@@ -1,4 +1,8 @@
-"""Records which data had a backup, in one state file per cluster, to detect deleted backup plans."""
+"""Records which data had a backup, in one state file per cluster, to detect deleted backup plans.
+
+A plan is the object that configures a backup, such as a Velero Schedule. The file maps each PVC or database to its
+plan.
+"""
 
 from __future__ import annotations
 
@@ -50,7 +54,7 @@ def recall(snapshot: Snapshot, out: Path, forget: Collection[str] = ()) -> Snaps
     }
     if before is not None and current != before:
         gitignore.create_ignored_folder(out)
-        # The run itself reports a folder that cannot be written.
+        # An unwritable directory is reported later, when the run's results are saved.
         with suppress(OSError):
             FORMAT.write(file, {"backups": current})
     return recalled

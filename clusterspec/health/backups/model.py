@@ -1,4 +1,8 @@
-"""Tool-independent data classes for backups and their runs."""
+"""Tool-independent data classes for backups and their runs.
+
+A plan is the object that configures a backup, such as a Velero Schedule or a CronJob. A run is one execution of a
+plan.
+"""
 
 from __future__ import annotations
 
@@ -87,7 +91,7 @@ class Copied:
 
 @dataclass(frozen=True, slots=True)
 class LeftOut:
-    """A PVC that is missing from the last completed run although it should be included."""
+    """A PVC (`data`) that the last completed run should have included but skipped, with the reason (`why`)."""
 
     data: Ref
     run: Ref
@@ -97,7 +101,15 @@ class LeftOut:
 
 @dataclass(frozen=True, slots=True)
 class Needed:
-    """A backup dependency. `what` is "destination" or "credential"; `by` is the referring object."""
+    """An object that a backup depends on.
+
+    Attributes:
+        target: the required object.
+        what: the role of the target, "destination" or "credential".
+        by: the object that refers to the target.
+        is_absent: whether the target is known not to exist.
+
+    """
 
     target: Ref
     what: str
@@ -133,9 +145,11 @@ class Backup:
         helpers: related objects, such as schedules.
         copied: the evidence from all runs, including data that is no longer selected.
         left_out: the PVCs missing from the last completed run.
-        guess: how to confirm a backup that is only inferred from its name or mounts.
+        guess: for a CronJob that only looks like a backup by its name or mounts, advice on how to confirm that it
+            is one; otherwise "".
         retention_seconds: the age at which a backup is deleted, even the last one; 0 for never.
-        last_start: the last start of a schedule whose run objects expire with their backups.
+        last_start: when the schedule last started a run. Set for tools that delete run objects when their backups
+            expire.
         method: the backup method, if the tool has several independent ones.
 
     """

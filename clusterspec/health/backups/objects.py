@@ -1,4 +1,8 @@
-"""Reads the resources of backup tools using the field paths in ``tools.toml``."""
+"""Reads the resources of backup tools using the field paths in ``tools.toml``.
+
+A plan is the object that configures a backup, such as a Velero Schedule. A run is one execution of a plan. Evidence
+is a `Copied` record that a run included a PVC or database; its `doubt` says why it is uncertain.
+"""
 
 from __future__ import annotations
 
@@ -21,7 +25,7 @@ _REDACTED = "[redacted"
 
 
 def of_kind(snapshot: Snapshot, kind: GroupKind) -> Mapping[Ref, JsonObject]:
-    """Return the objects of a kind of ``tools.toml``, without those that are being deleted."""
+    """Return the objects of a kind that ``tools.toml`` describes, except those being deleted."""
     return snapshot.derived(_index_by_kind).get(kind, {})
 
 
@@ -42,12 +46,12 @@ def resolve_ref(snapshot: Snapshot, kind: GroupKind, namespace: str, name: str) 
 
 
 def text_at(item: JsonObject, *paths: str) -> str:
-    """Return the first text at these paths; "" if there is none."""
+    """Return the first non-empty string at these dotted field paths; "" if there is none."""
     return next(iter(texts_at(item, *paths)), "")
 
 
 def texts_at(item: JsonObject, *paths: str) -> list[str]:
-    """Return the texts at these paths."""
+    """Return all non-empty strings at these dotted field paths."""
     values = (value for path in paths for value in descriptions.values_at(item, path))
     return [value for value in values if isinstance(value, str) and value]
 
@@ -59,7 +63,7 @@ def time_at(item: JsonObject, *paths: str) -> str:
 
 
 def is_redacted(text: str) -> bool:
-    """Whether a value was removed, as from a snapshot of an earlier release."""
+    """Whether a value was redacted. Snapshots saved by earlier releases redact more fields."""
     return text.startswith(_REDACTED)
 
 
@@ -106,7 +110,7 @@ def last_success(runs: Iterable[Run]) -> str:
 
 
 def uid_of(item: JsonObject) -> str:
-    """Return the uid of an object; "" if a file has none."""
+    """Return the UID of an object; "" if the object comes from a dump that omits UIDs."""
     return str(table(item, "metadata").get("uid") or "")
 
 
@@ -117,7 +121,10 @@ def last_write(item: JsonObject, field: str) -> str:
 
 
 def infer_from_status(snapshot: Snapshot, plan: Ref, data: Ref, last: str, field: str) -> Copied:
-    """Return evidence from a plan's last success time; uncertain if its source `field` changed since."""
+    """Return evidence that `plan` backed up `data` at `last`, the time of its last success.
+
+    The evidence is uncertain if `field`, in which the plan names its source, was written after that time.
+    """
     is_changed = last_write(snapshot.get(plan), field) > last
     doubt = (
         f"{plan} was changed after its last run, which may have backed up different data; check again after "
@@ -127,7 +134,7 @@ def infer_from_status(snapshot: Snapshot, plan: Ref, data: Ref, last: str, field
 
 
 def check_password_change(snapshot: Snapshot, secret: Ref, key: str, copied: Copied) -> str:
-    """Return why today's password of a repository may not open a copy; "" if nothing shows that."""
+    """Return a warning if the repository password was written after a backup finished; otherwise ""."""
     item = snapshot.get(secret)
     written = max(
         get_creation_time(item), *(last_write(item, f"{field}.{key}") for field in ("data", "stringData"))

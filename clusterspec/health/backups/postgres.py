@@ -43,7 +43,10 @@ def claims(snapshot: Snapshot, cluster: Ref) -> list[Ref]:
 
 
 def backups(snapshot: Snapshot) -> Iterator[Backup]:
-    """Yield the schedules, each with all runs of its database and method; then the runs that have no schedule."""
+    """Yield each ScheduledBackup, then each Backup that has no schedule.
+
+    A ScheduledBackup is credited with all Backups that have the same database and backup method.
+    """
     runs = defaultdict[tuple[Ref, str], list[Ref]](list)
     for ref, item in of_kind(snapshot, _BACKUP).items():
         runs[_cluster_and_method(snapshot, ref, item)].append(ref)
@@ -75,7 +78,11 @@ def backups(snapshot: Snapshot) -> Iterator[Backup]:
 def _collect_evidence(
     snapshot: Snapshot, backup: Backup, cluster: Ref, method: str, reported_success: str = ""
 ) -> Iterator[Copied]:
-    """Yield a database's backup evidence. `reported_success` comes from its status and outlives Backups."""
+    """Yield a record for each successful backup of a database.
+
+    `reported_success` is the last success time in the status of the Cluster or its ObjectStore. That time remains
+    after the Backup objects are deleted.
+    """
     copies = [*_read_run_evidence(snapshot, backup, cluster, method)]
     # Prefer Backup objects. A store's timestamp may belong to an earlier database with the same name.
     if reported_success > last_success(backup.runs):
@@ -122,9 +129,10 @@ def _explain_missing_wal(snapshot: Snapshot, cluster: Ref, copy: Copied) -> str:
 
 
 def _newest_in_store(snapshot: Snapshot, cluster: Ref) -> str | None:
-    """Return the last backup that the plugin has found in its store; None if it does not say.
+    """Return the time of the newest backup in the database's ObjectStore; None if it is not reported.
 
-    It lists the store after each backup, and at intervals: internal/cnpgi/instance/recovery_window.go.
+    The Barman Cloud plugin lists the store after each backup and at intervals
+    (internal/cnpgi/instance/recovery_window.go).
     """
     item = snapshot.get(cluster)
     store = resolve_ref(
@@ -132,7 +140,7 @@ def _newest_in_store(snapshot: Snapshot, cluster: Ref) -> str | None:
     )
     windows = table(snapshot.get(store), "status", "serverRecoveryWindow")
     server = text_at(item, "spec.plugins.parameters.serverName") or cluster.name
-    # The snapshot of an earlier release lacks the name of the server.
+    # Cluster snapshots saved by earlier clusterspec releases do not contain `serverName`.
     return time_at(table(windows, server), "lastSuccessfulBackupTime") if server in windows else None
 
 

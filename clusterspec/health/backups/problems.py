@@ -1,4 +1,12 @@
-"""Finds backup problems that the backup objects do not report in their own status."""
+"""Finds backup problems that the backup objects do not report in their own status.
+
+A plan is the object that configures a backup, such as a Velero Schedule. A dataset is a PVC, database or inline
+volume. Its `doubt` says why its backup status is uncertain, and its `guess` is advice for confirming that a CronJob
+is really a backup.
+
+The general rules are the health checks that apply to all objects. A `latent` finding causes no outage yet, and a
+`young` finding is still within its grace period.
+"""
 
 from __future__ import annotations
 
@@ -288,7 +296,7 @@ def _check_stuck_runs(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
                 BACKUP_HANGS,
                 run.object,
                 f"a run of {backup.plan} has been in progress since {run.started}{comparison}",
-                # A first copy may take days.
+                # The first backup may take days.
                 level="problem" if backup.last_success else "warning",
                 because=snapshot.derived(Pods).owned.get(run.object, ()),
                 latent=True,

@@ -21,10 +21,10 @@ class Drilled:
     """The result of a restore test. Times are in UTC, as Kubernetes writes them.
 
     Attributes:
-        scenario: its id.
-        cluster: the UID of kube-system.
+        scenario: the id of the restore test's scenario.
+        cluster: the UID of the kube-system namespace, which identifies the cluster.
         data: the PVCs and databases that it restores, each like "PersistentVolumeClaim wiki/data".
-        tried: when it last ran.
+        tried: the time of the last run.
         verdict: the verdict of the last run.
         passed: when it last passed for this cluster and data; "" if it never has.
         seconds: the duration of the last pass.
@@ -41,7 +41,7 @@ class Drilled:
 
 
 def _build_path(out: Path, inventory: str, scenario: str) -> Path:
-    # Rows of an outline may differ only in what a slug leaves out.
+    # Examples of a Scenario Outline may have the same slug, so a hash keeps the file names distinct.
     digest = hashlib.sha256(scenario.encode()).hexdigest()[:8]
     return out / _FOLDER / text.slug(inventory) / f"{text.slug(scenario)[:80]}-{digest}.json"
 
@@ -62,7 +62,10 @@ def load_results(out: Path, inventory: str = "") -> Iterator[Drilled]:
 
 
 def save_result(out: Path, inventory: str, now: Drilled) -> None:
-    """Save a restore test result. A run that did not pass keeps the previous pass. Raises OSError."""
+    """Save the result `now` in the output directory `out`. Raises OSError.
+
+    If the test did not pass, the time and duration of its previous pass for the same cluster and data are kept.
+    """
     file = _build_path(out, inventory, now.scenario)
     try:
         before = _read(file)

@@ -20,8 +20,8 @@ from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, table, tables
 
 DECLARATION = "clusterspec/backs-up-to"
-"""The annotation that declares a plan's destination URL when the real setting is in a Secret."""
-# RESTIC_REPOSITORY, BORG_REPO, S3_ENDPOINT; not the address of a heartbeat
+"""The annotation that declares a backup's destination URL when the real setting is in a Secret."""
+# Matches variables such as RESTIC_REPOSITORY, BORG_REPO and S3_ENDPOINT, but not monitoring URLs.
 _NAMES_A_STORE = re.compile(r"(?i)repo(?!rt)|destination|(?:s3|aws|minio|store).*(?:endpoint|url|host)")
 
 
@@ -55,7 +55,7 @@ class Store:
 
 
 def locate_store(snapshot: Snapshot, backup: Backup, copied: Copied | None = None) -> Store:
-    """Return the destination of a completed backup, or of the next run if `copied` is None."""
+    """Return the destination of the completed run that `copied` records, or else of the next run."""
     if copied and copied.store:
         holders = [copied.store, *(need.target for need in needs_of(snapshot, copied.store))]
     elif backup.is_snapshot:
@@ -150,7 +150,7 @@ def _resolve_host(snapshot: Snapshot, host: str, namespace: str) -> list[Ref]:
     if owners := _find_host_owners(snapshot, host.lower().rstrip(".")):
         return [target for host_owner in owners for target in _follow_external_name(snapshot, host_owner)]
     service = resolve_service(snapshot, host, namespace)
-    # One word may as well be the name of a bucket.
+    # A name without dots may be a bucket, so it counts only if such a Service exists.
     if service is None or ("." not in host and service not in snapshot.objects):
         return []
     return _follow_external_name(snapshot, service)
@@ -165,7 +165,10 @@ def _follow_external_name(snapshot: Snapshot, ref: Ref) -> list[Ref]:
 
 
 def _find_host_owners(snapshot: Snapshot, host: str) -> list[Ref]:
-    """Return the nodes and Services of an address, and the Services of a route's name; else any object that has it."""
+    """Return the nodes and Services that have this address, and the backends of routes with this hostname.
+
+    If there are none, return the first other object that has the address, such as a pod.
+    """
     owners = own_addresses.owners(snapshot).get(host, ())
     matching_routes = [
         ref for ref in owners if ref.kind in ROUTES and host in own_addresses.names(snapshot.get(ref))
@@ -182,6 +185,7 @@ def _find_host_owners(snapshot: Snapshot, host: str) -> list[Ref]:
 
 
 def _claims_behind(snapshot: Snapshot, service: Ref) -> list[Ref]:
+    """Return the PVCs on which the server behind a Service stores its data."""
     parent = owner(snapshot, service)
     # The server of a ReplicationDestination runs only during a sync.
     owner_dependencies = (need.target for need in needs_of(snapshot, parent)) if parent else ()

@@ -1,4 +1,8 @@
-"""The table of `clusterspec backups` and of the report: a row for each PVC, database and inline volume."""
+"""The table of `clusterspec backups` and of the report: a row for each PVC, database and inline volume.
+
+A dataset is the PVC, database or inline volume of one row. A plan is the object that configures a backup, such as a
+Velero Schedule.
+"""
 
 from __future__ import annotations
 
@@ -31,20 +35,21 @@ State = Literal[
     "backed up", "failing", "not yet", "suspended", "only once", "in part", "no backup",
     "holds copies", "lost", "unknown",
 ]  # fmt: skip
+"""A row's status. "not yet": scheduled, but no run has included the data. "holds copies": a backup destination."""
 Where = Literal["same volume", "same storage", "same node", "this cluster", "elsewhere", ""]
 _LOST = (CLAIM_LOST, CLAIM_MADE_ANEW, VOLUME_DATA_GONE)
 
 
 @dataclass(frozen=True, slots=True)
 class Copy:
-    """One backup of a row.
+    """The summary of one backup of a dataset, as shown in the table.
 
     Attributes:
-        last_success: "" if there is none, None if unknown.
+        last_success: the time of the last successful backup; "" if there is none, None if unknown.
         beside: the failure domain shared with the source, such as "the same node, worker-1"; "" if none is known.
         where: the location of the backup; "" if unknown.
         part: the content of a partial backup.
-        tried: support for this tool is tested against the running product.
+        tried: whether clusterspec's support for this backup tool is tested against the real tool.
 
     """
 
@@ -167,7 +172,7 @@ def _build_row(snapshot: Snapshot, stored: Data) -> Row:
         tuple(f"{user.kind} {user.name}" for user in users if user not in copiers),
         text_at(item, "status.capacity.storage", "spec.resources.requests.storage", "spec.storage.size"),
         _count_replicas(snapshot, stored),
-        _derive_state(stored, copies, problems, is_begun=_has_manual_first_run(snapshot, stored)),
+        _derive_state(stored, copies, problems, has_manual_first_run=_has_manual_first_run(snapshot, stored)),
         copies,
         tuple(f"{finding.object}: {finding.reason}" for finding in own_findings),
         (*([_describe_inline_volume(stored.ref, usage)] if usage else []), *_list_notes(stored), *failed),
@@ -228,9 +233,9 @@ def _has_manual_first_run(snapshot: Snapshot, stored: Data) -> bool:
 
 
 def _derive_state(
-    stored: Data, copies: Sequence[Copy], problems: Sequence[Finding], *, is_begun: bool
+    stored: Data, copies: Sequence[Copy], problems: Sequence[Finding], *, has_manual_first_run: bool
 ) -> State:
-    # A database has its data on each of its instances.
+    # Every instance of a database has all the data, so the data is lost only if all PVCs are lost.
     if stored.claims and {finding.object for finding in problems if finding.rule in _LOST}.issuperset(
         stored.claims
     ):
@@ -240,7 +245,7 @@ def _derive_state(
     active = [copy for copy in copies if copy.schedule and not copy.suspended]
     whole = [copy for copy in copies if copy.last_success and not copy.part]
     states: dict[State, object] = {
-        "backed up": is_begun or any(copy in active for copy in whole),
+        "backed up": has_manual_first_run or any(copy in active for copy in whole),
         "unknown": stored.guess
         or any(copy.last_success is None for copy in active)
         or (stored.doubt and not active),

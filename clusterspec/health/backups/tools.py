@@ -1,4 +1,8 @@
-"""Loads ``tools.toml``, and preserves backup-related values when a snapshot is scrubbed."""
+"""Loads ``tools.toml``, which describes the custom resources of each supported backup tool.
+
+Cluster snapshots are scrubbed: values that could be secret are redacted. This module also preserves the names that
+the backup checks need, by reading them before scrubbing and writing them back afterwards.
+"""
 
 from __future__ import annotations
 
@@ -36,7 +40,15 @@ GroupKind = tuple[str, str]
 
 @dataclass(frozen=True, slots=True)
 class Need:
-    """One of the ``needs`` of a kind."""
+    """A field in which a backup object refers to an object that it depends on.
+
+    Attributes:
+        path: the dotted path of the field that holds the dependency's name.
+        what: the dependency's role, "destination" or "credential".
+        group: the dependency's API group.
+        kind: the dependency's kind.
+
+    """
 
     path: str
     what: str
@@ -46,7 +58,21 @@ class Need:
 
 @dataclass(frozen=True, slots=True)
 class Kind:
-    """One ``[[kind]]``. The head of ``tools.toml`` explains the keys."""
+    """One ``[[kind]]`` entry. The comment at the top of ``tools.toml`` documents all keys.
+
+    Attributes:
+        source: the upstream reference on which the entry is based.
+        schedule: the field path of the cron expression.
+        last_success: the field path of the last success time.
+        kept: the field paths whose values survive scrubbing.
+        succeeded: the patterns, by field path, that identify a successful run; likewise `failed` and `running`.
+        started: the field paths of a run's start time; likewise `ended`.
+        plan_label: the label in which a run names the schedule or volume that it belongs to.
+        needs: the references to destinations and credentials.
+        address: the field paths of the destination's address.
+        in_a_cloud: the patterns, by field path, that identify cloud storage when no address is set.
+
+    """
 
     tool: str
     source: str
@@ -112,6 +138,7 @@ def kept_values(item: JsonObject) -> list[tuple[tuple[str | int, ...], object]]:
 def _names_at(
     node: object, keys: Sequence[str], location: tuple[str | int, ...]
 ) -> list[tuple[tuple[str | int, ...], object]]:
+    """Return the (path, value) pairs at `keys` whose values are plain names, words or timestamps."""
     members = cast("list[Any]", node) if isinstance(node, list) else None
     if not keys:
         texts = [cast("object", node)] if members is None else members

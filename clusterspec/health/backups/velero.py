@@ -1,7 +1,10 @@
 """Determines which PVCs Velero has backed up, and why others were skipped.
 
-Velero completes a backup that has only the objects, so only an upload shows that it has the files:
-pkg/podvolume/backupper.go and pkg/backup/actions/csi/pvc_action.go, v1.18.3.
+Velero reports a Backup as completed even if it contains only Kubernetes objects. Only an upload (a PodVolumeBackup or
+DataUpload) shows that a volume's files are included. See pkg/podvolume/backupper.go and
+pkg/backup/actions/csi/pvc_action.go in Velero v1.18.3.
+A run is one Velero Backup object. Evidence is a `Copied` record that a run included a volume; its `doubt` says why it
+is uncertain. The `snapshot` parameter holds the cluster's API objects and is not a volume snapshot.
 """
 
 from __future__ import annotations
@@ -51,7 +54,7 @@ Method = Literal["files", "snapshot", "objects", "unknown"]
 
 
 def backups(snapshot: Snapshot) -> Iterator[Backup]:
-    """Yield the schedules, then the backups that have none; each once for every method that it uses."""
+    """Yield the Schedules, then the Backups without a Schedule, once for each backup method used."""
     runs = dict(by_plan(snapshot, _BACKUP))
     for ref, item in of_kind(snapshot, (_GROUP, "Schedule")).items():
         backup = backup_of(snapshot, ref, (), _BACKUP, runs.pop((ref.namespace, ref.name), ()))
@@ -92,12 +95,13 @@ def _retention_seconds(snapshot: Snapshot, backup: Backup, spec: JsonObject) -> 
         return ttl
     for run in backup.succeeded[-1:]:
         if expires := time_at(snapshot.get(run.object), "status.expiration"):
-            # The two times are taken one after the other, and cut to seconds.
+            # Add a second: Velero records the start and the expiry separately and truncates both to seconds.
             return round(snapshot.age(run.started) - snapshot.age(expires)) + 1
     return 0
 
 
 def _split_by_method(snapshot: Snapshot, backup: Backup, spec: JsonObject) -> Iterator[Backup]:
+    """Yield one `Backup` per method, each with the PVCs that are backed up by that method."""
     last = next(reversed(backup.succeeded), None)
     copied = [copy for run in backup.succeeded for copy in _read_upload_evidence(snapshot, run)]
     copied += (copy for run in backup.runs for copy in _read_partial_run_evidence(snapshot, run))
@@ -163,7 +167,7 @@ def _expects_data_mover(snapshot: Snapshot, settings: JsonObject, run: Run, clai
 def _determine_method(snapshot: Snapshot, spec: JsonObject, claim: Ref, last: JsonObject) -> Method:
     """Return a PVC's backup method. `last` is the last successful run, which did not upload the PVC."""
     took_none = bool(last) and not any(table(last, "status").get(count) for count in _SNAPSHOT_COUNTS)
-    # The rules of a policy are in a ConfigMap, of which a snapshot has no values.
+    # A resource policy's rules are in a ConfigMap, whose values the cluster snapshot omits.
     wants_files = None if spec.get("resourcePolicy") else selection.asks_for_files(snapshot, spec, claim)
     if wants_files is None:
         return "unknown"
@@ -215,9 +219,10 @@ def _read_upload_evidence(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
 
 
 def uploaded_bytes(upload: JsonObject) -> int | None:
-    """Return the size of a completed upload; None if it does not say.
+    """Return the size of a completed upload in bytes; None if the size is not reported.
 
-    Only restic calls a volume empty. Kopia takes a snapshot of it, and its size of 0 is left out of the progress.
+    Only restic explicitly reports an empty volume. Kopia snapshots the volume and omits the size of 0 from
+    `status.progress`.
     """
     status = table(upload, "status")
     is_blank = (

@@ -1,4 +1,8 @@
-"""Find nearly full quotas, nodes, address pools and ConfigMaps. The run history tracks their growth."""
+"""Find nearly full quotas, nodes, address pools and ConfigMaps. The run history tracks their growth.
+
+A `Level` is the measured usage of one resource. `without_ours` removes clusterspec's own test objects before
+counting.
+"""
 
 from __future__ import annotations
 
@@ -21,7 +25,8 @@ from clusterspec.probes.capacity.levels import Level
 def analyze_further(snapshot: Snapshot, known: Sequence[Finding] = ()) -> Iterator[Finding]:
     """Yield one finding per object and reason, listing every nearly exhausted resource.
 
-    known: the current findings. A quota that one of them mentions is grouped under that finding.
+    `known` holds the findings of the other checks. A quota that one of them mentions is grouped under that finding.
+    The new findings describe no outage yet (`latent`) and are never the root cause of a failure (`aside`).
     """
     full = defaultdict[tuple[Ref, Rule], list[Level]](list)
     for level in (*measure_quota_usage(snapshot), *measure_address_usage(snapshot)):
@@ -51,7 +56,7 @@ def measure_address_usage(
 ) -> Iterator[Level]:
     """Yield the usage of nodes, address pools and ConfigMaps.
 
-    pods, services: the pod and Service CIDRs, if configured.
+    `pods` and `services` are the pod and Service CIDRs, if configured.
     """
     objects, ranges = snapshot.derived(without_ours), _get_pod_cidrs(snapshot)
     yield from counts.measure_nodes(objects, ranges)

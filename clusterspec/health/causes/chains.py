@@ -1,4 +1,9 @@
-"""Follows `Finding.because` from a finding to the findings that explain it."""
+"""Follows `Finding.because` from a finding to the findings that explain it.
+
+This is part of root cause analysis. `because` lists the objects whose problems may have caused a finding. These
+flags of a finding affect the search: `suspect` (a possible but unconfirmed cause), `young` (within its grace
+period), `latent` (causes no outage yet) and `aside` (never explains another failure).
+"""
 
 from __future__ import annotations
 
@@ -28,7 +33,7 @@ _MAX_BRANCHES = 8
 
 
 def findings_at(snapshot: Snapshot, ref: Ref, user: Ref | None) -> list[Finding]:
-    """Return an object's findings that affect `user`, or all its findings if `user` is None."""
+    """Return the findings of `ref` that affect the dependent object `user`; all of them if `user` is None."""
     return [
         finding
         for finding in snapshot.derived(collect_findings).get(ref, ())
@@ -37,7 +42,7 @@ def findings_at(snapshot: Snapshot, ref: Ref, user: Ref | None) -> list[Finding]
 
 
 def chains_from(snapshot: Snapshot, chain: Chain) -> list[Chain]:
-    """Return the chain continued to each of its deepest findings."""
+    """Extend a chain until no further explanation is found, and return one chain per root cause."""
     last = chain[-1]
     candidates = [
         finding
@@ -53,7 +58,7 @@ def chains_from(snapshot: Snapshot, chain: Chain) -> list[Chain]:
     }
     if by_root:
         return list(by_root.values())[:_MAX_BRANCHES]
-    # A Service without endpoints explains nothing if it only leads back to where the chain has been.
+    # A Service without endpoints is no root cause if its own cause is already in the chain.
     leads_back = any(finding.object in last.because for finding in chain[:-1])
     return [] if last.rule is NO_READY_ENDPOINTS and leads_back else [chain]
 
@@ -64,7 +69,7 @@ def _rank_uncertainty(finding: Finding) -> int:
 
 
 def _find_explanations(snapshot: Snapshot, effect: Finding, ref: Ref) -> Iterator[Finding]:
-    """Yield the findings of an object, or behind a host, that can explain another finding."""
+    """Yield the findings of `ref` that can explain `effect`. For a host, search its routes' dependencies."""
     if ref.kind == "Host":
         for route in routes(snapshot, ref.name):
             for edge in edges(snapshot, route, Request.of(ref, "http")):
@@ -82,7 +87,7 @@ def _find_explanations(snapshot: Snapshot, effect: Finding, ref: Ref) -> Iterato
     for finding in findings_at(snapshot, ref, None if same_object else effect.object):
         if (same_object and finding.check != "workloads") or not _can_explain(finding, effect):
             continue
-        # A message that names an optional reference confirms it.
+        # A missing optional Secret or ConfigMap is a confirmed cause once an error message names it.
         yield replace(finding, suspect=False) if finding.rule in {NOT_FOUND, KEY_NOT_FOUND} else finding
 
 

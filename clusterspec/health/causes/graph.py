@@ -1,4 +1,8 @@
-"""The dependency graph: from a host through its route and Service to the pods and what they use."""
+"""The dependency graph: from a host through its route and Service to the pods and what they use.
+
+Root cause analysis searches this graph. A route is an Ingress or a similar object, such as an HTTPRoute. Hostnames
+and IP addresses are represented by references of the pseudo-kind "Host".
+"""
 
 from __future__ import annotations
 
@@ -28,7 +32,15 @@ _HOSTNAME_ANNOTATION = "external-dns.alpha.kubernetes.io/hostname"
 
 @dataclass(frozen=True, slots=True)
 class Request:
-    """The failure to trace. `host` and `path` are "" if the start is an object or they are unknown."""
+    """The failure to trace.
+
+    Attributes:
+        start: the object or host that failed.
+        symptom: how a host failed, such as "dns" or "tls"; "" if unknown.
+        host: the requested hostname or IP address; "" if `start` is an object.
+        path: the requested URL path; "" if unknown.
+
+    """
 
     start: Ref
     symptom: Symptom = ""
@@ -50,7 +62,14 @@ class Request:
 
 @dataclass(frozen=True, slots=True)
 class Edge:
-    """A dependency. `firm` means that the request fails if the target fails. `port` is a Service port."""
+    """A dependency of one object on another.
+
+    Attributes:
+        target: the object that is depended on.
+        firm: whether this is a hard dependency, so that the request fails if the target fails.
+        port: the port number or name if the target is a Service; 0 if none is given.
+
+    """
 
     target: Ref
     firm: bool

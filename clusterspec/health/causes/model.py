@@ -13,7 +13,16 @@ Certainty = Literal["cause", "suspect", "unknown"]
 
 @dataclass(frozen=True, slots=True)
 class Change:
-    """A change to an object. at: ISO 8601. by: its field manager. revision: the commit, if GitOps applied it."""
+    """A change to an object.
+
+    Attributes:
+        object: the changed object.
+        at: the time of the change, in ISO 8601.
+        what: a description, such as "created".
+        by: the field manager that made the change.
+        revision: the Git commit, if a GitOps controller applied the change.
+
+    """
 
     object: Ref
     at: str
@@ -31,14 +40,16 @@ class Cause:
     """The root cause of a failure.
 
     Attributes:
-        start: what failed.
-        certainty: "cause": the finding breaks this path. "suspect": it may. "unknown": there is no finding.
-        finding: the deepest finding on the path.
-        path: from the start to the finding's object; without a finding, the healthy path to the pods.
-        symptoms: the findings on the path above it, which it explains.
-        others: further causes that lie behind the same start.
-        apart: all other findings of the snapshot.
-        change: the last change on the path before it broke.
+        start: the object or host whose failure was analyzed.
+        certainty: "cause" if the finding makes `start` fail, "suspect" if it might, and "unknown" if there is no
+            finding.
+        finding: the finding identified as the root cause.
+        path: the chain of dependencies from `start` to the finding's object. Without a finding, the chain from
+            `start` to its healthy workload.
+        symptoms: the findings along `path` that result from the root cause.
+        others: additional root causes of the same failure.
+        apart: the cluster's findings that are unrelated to this failure.
+        change: the last change to an object on `path` before the failure.
 
     """
 

@@ -15,7 +15,10 @@ from clusterspec.health.snapshot import Snapshot
 
 
 def websites(snapshot: Snapshot) -> Mapping[str, tuple[Cause, ...]]:
-    """Return each host of an Ingress or a route with the causes that break it, or else with its healthy path."""
+    """Map each hostname of an Ingress or other route to the root causes of its outage.
+
+    A healthy host has a single `Cause` without a finding, which holds the dependency path to its workload.
+    """
     names = {
         host
         for kind in ROUTES
@@ -38,7 +41,7 @@ def hosts_down(snapshot: Snapshot) -> Mapping[Finding, tuple[str, ...]]:
 
 
 def _has_working_backend(snapshot: Snapshot, host: str, causes: Sequence[Cause]) -> bool:
-    """Whether only some paths of the host fail: every cause lies behind a backend, and another backend has none."""
+    """Whether the host is only partly down: all causes are specific to backends, and one backend is unaffected."""
     request = Request.of(host)
     backends = {
         edge.target

@@ -2,6 +2,12 @@
 
 The walk follows every dependency of a healthy object. Once it reaches a finding, it follows only `Finding.because`:
 an outdated Secret, for example, does not explain a failed probe.
+
+A path is a chain of dependencies that begins at the failing object or host (the start). A dependency is hard
+(`firm`) if its failure makes the start fail, and soft otherwise. A suspect is a possible but unconfirmed cause.
+
+A finding is `young` within its grace period, `latent` if it causes no outage yet, and `aside` if it never explains
+another failure. Findings of the check "other" may be intended and are not reported on their own.
 """
 
 from __future__ import annotations
@@ -46,7 +52,7 @@ def findings(snapshot: Snapshot, *, scratch: bool = False) -> tuple[Finding, ...
 
 
 def within_grace(snapshot: Snapshot) -> tuple[Finding, ...]:
-    """Return the findings that do not count yet, because they may be a start or a rollout."""
+    """Return the findings within their grace period, which may be due to a normal startup or rollout."""
     findings = snapshot.derived(_list_reportable)
     return tuple(finding for finding in findings if finding.young and not _is_scratch(snapshot, finding))
 
@@ -91,7 +97,7 @@ def _is_scratch(snapshot: Snapshot, finding: Finding) -> bool:
 
 
 def explain(snapshot: Snapshot, finding: Finding) -> Cause:
-    """Return the cause of a finding, which may be the finding itself; `Cause.apart` is empty."""
+    """Return the root cause of a finding, which may be the finding itself. Unrelated findings are not listed."""
     chains = chains_from(snapshot, (finding,))
     first, *others = (_build_cause(snapshot, (finding.object,), chain, firm=True) for chain in chains)
     return replace(first, others=tuple(others))
@@ -118,12 +124,13 @@ def trace(snapshot: Snapshot, start: Ref | str, symptom: Symptom = "") -> Cause:
     """Return why something fails.
 
     Args:
-        snapshot: taken while it failed.
-        start: an object; as text also a host, an address, a name in the cluster's DNS, or a URL.
+        snapshot: the cluster's objects at the time of the failure.
+        start: the failing object, or a string with an object reference, hostname, IP address, in-cluster DNS name
+            or URL.
         symptom: how a host failed, which rules out parts of its path.
 
     Raises:
-        ValueError: the text is none of these.
+        ValueError: `start` is a string in none of these forms.
 
     """
     request = Request.of(start, symptom)
@@ -166,7 +173,10 @@ def _problems(snapshot: Snapshot) -> set[Finding]:
 
 
 def _search(snapshot: Snapshot, request: Request) -> tuple[list[Cause], Path]:
-    """Return the causes and suspects behind a start, the nearest first, and the first firm path to a workload."""
+    """Search the dependencies breadth-first.
+
+    Return the causes and suspects, nearest first, and the first path of hard dependencies that reaches a workload.
+    """
     candidates: list[Cause] = []
     healthy_path: Path = ()
     queue = deque[tuple[Path, int]]([((request.start,), 0)])
@@ -216,7 +226,7 @@ def _causes_at(
 
 
 def _breaks(snapshot: Snapshot, finding: Finding, path: Path, request: Request) -> bool:
-    """Whether a finding at the end of a firm path makes its start fail."""
+    """Whether a finding at the end of a path of hard dependencies makes the start fail."""
     if finding.suspect or finding.aside:
         return False
     if len(path) == 1:

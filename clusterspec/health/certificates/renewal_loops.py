@@ -55,7 +55,14 @@ _MIN_LIFETIME_FRACTION = 0.05
 
 @dataclass(frozen=True, slots=True)
 class _Term:
-    """Seconds from the current certificate's notBefore to its expiry, to its renewal and to now."""
+    """The validity period of the current certificate.
+
+    Attributes:
+        lifetime: seconds from notBefore to notAfter.
+        due: seconds from notBefore to the scheduled renewal.
+        age: seconds from notBefore to now.
+
+    """
 
     lifetime: float
     due: float

@@ -1,4 +1,8 @@
-"""Find certificates in use that have expired, do not match their host, or will fail despite being Ready."""
+"""Find certificates in use that have expired, do not match their host, or will fail despite being Ready.
+
+Cluster snapshots contain no Secret values. Instead, the public fields of a Secret's certificate (names, dates and
+key IDs) are stored in a synthetic `status` of the Secret.
+"""
 
 from __future__ import annotations
 
@@ -77,6 +81,7 @@ STALE_CERTIFICATE = Rule(
 
 _MONTH_SECONDS = 30 * 86400
 Uses = Sequence[tuple[Ref, Reference]]
+"""The objects that use a Secret, each with its reference to the Secret."""
 
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
@@ -101,7 +106,7 @@ def _get_reference_targets(snapshot: Snapshot, ref: Ref, role: Role) -> list[Ref
 
 
 def _check_used_certificate(snapshot: Snapshot, secret: Ref, uses: Uses) -> Iterator[Finding]:
-    """Yield the most severe problem of a Secret's certificate. The scrubber stores its fields in `status`."""
+    """Yield the most severe problem of a Secret's certificate."""
     item = snapshot.get(secret)
     certificate = table(item, "status")
     names: list[str] = certificate.get("dnsNames") or []
