@@ -19,8 +19,8 @@ from clusterspec.health.fields import get_creation_time, is_scratch, owner
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.text import join_with_and
 
-_RECEIVER = ("volsync.backube", "ReplicationDestination")
-_TOOLS_OF_ONE_NAMESPACE = ("VolSync",)
+_REPLICATION_DESTINATION = ("volsync.backube", "ReplicationDestination")
+_NAMESPACE_SCOPED_TOOLS = ("VolSync",)
 
 
 @dataclass(frozen=True, slots=True)
@@ -69,24 +69,24 @@ def list_data(snapshot: Snapshot) -> Sequence[Data]:
 
 
 def _collect_data(snapshot: Snapshot) -> list[Data]:
-    stored = {ref: tuple(postgres.claims(snapshot, ref)) for ref in of_kind(snapshot, postgres.CLUSTER)}
-    database_pvcs = {claim for claims in stored.values() for claim in claims}
-    stored |= {
+    pvcs_by_data = {ref: tuple(postgres.claims(snapshot, ref)) for ref in of_kind(snapshot, postgres.CLUSTER)}
+    database_pvcs = {pvc for pvcs in pvcs_by_data.values() for pvc in pvcs}
+    pvcs_by_data |= {
         ref: (ref,)
         for ref in snapshot.of(CLAIM)
         if ref not in database_pvcs and _is_persistent(snapshot, ref)
     }
     index = snapshot.derived(_Index)
     if ETCD in index.configured_backups:
-        stored[ETCD] = ()
+        pvcs_by_data[ETCD] = ()
     backup_plans = {backup.plan for backup in plans.backups(snapshot)}
     for ref, usage in inline_volumes.find_all(snapshot).items():
         # The destination of a backup appears in the row of its source.
         if not all(cron_jobs.is_named_as_backup(snapshot, writer) for writer in usage.writers - backup_plans):
-            stored[ref] = ()
+            pvcs_by_data[ref] = ()
     return [
-        _build_data(snapshot, index, ref, claims)
-        for ref, claims in sorted(stored.items(), key=lambda pair: (pair[0].namespace, pair[0].name))
+        _build_data(snapshot, index, ref, pvcs)
+        for ref, pvcs in sorted(pvcs_by_data.items(), key=lambda pair: (pair[0].namespace, pair[0].name))
         if snapshot.namespace in {"", ref.namespace} and not is_scratch(snapshot, ref)
     ]
 
@@ -103,16 +103,16 @@ class _Index:
             for ref in backup.data:
                 self.configured_backups[ref].append(backup)
             for copied in backup.copied:
-                if _is_of_present_data(snapshot, copied):
+                if _matches_current_pvc(snapshot, copied):
                     self.copied[copied.data].append((backup, copied))
             for need in backup.needs:
                 self.written[need.target][backup.plan] = backup.guess
-        for receiver in of_kind(snapshot, _RECEIVER):
+        for receiver in of_kind(snapshot, _REPLICATION_DESTINATION):
             for need in needs_of(snapshot, receiver):
                 self.written[need.target][receiver] = ""
 
 
-def _is_of_present_data(snapshot: Snapshot, copied: Copied) -> bool:
+def _matches_current_pvc(snapshot: Snapshot, copied: Copied) -> bool:
     """Whether the evidence is for the current PVC rather than an earlier one with the same name."""
     item = snapshot.get(copied.data)
     return (
@@ -122,16 +122,19 @@ def _is_of_present_data(snapshot: Snapshot, copied: Copied) -> bool:
     )
 
 
-def _build_data(snapshot: Snapshot, index: _Index, ref: Ref, claims: tuple[Ref, ...]) -> Data:
-    parts = dict.fromkeys((*claims, ref))
+def _build_data(snapshot: Snapshot, index: _Index, ref: Ref, pvcs: tuple[Ref, ...]) -> Data:
+    member_refs = dict.fromkeys((*pvcs, ref))
     configured_backups = [
-        backup for part in parts for backup in index.configured_backups.get(part, ()) if not backup.is_unreadable
+        backup
+        for member_ref in member_refs
+        for backup in index.configured_backups.get(member_ref, ())
+        if not backup.is_unreadable
     ]
     backups = {backup.plan: backup for backup in configured_backups if not backup.only_objects}
     evidence = [
         (backup, _flag_database_files(ref, copied))
-        for part in parts
-        for backup, copied in index.copied.get(part, ())
+        for member_ref in member_refs
+        for backup, copied in index.copied.get(member_ref, ())
     ]
     copies: dict[Ref, Copied] = {}
     expired = ""
@@ -144,7 +147,7 @@ def _build_data(snapshot: Snapshot, index: _Index, ref: Ref, claims: tuple[Ref, 
         copies[backup.plan] = copied
         # A plan that no longer selects this data is treated as a one-off backup.
         backups.setdefault(backup.plan, replace(backup, schedules=(), is_one_run=True, is_suspended=False))
-    doubts = [*_list_doubts(snapshot, ref, claims)]
+    doubts = [*_list_doubts(snapshot, ref, pvcs)]
     if not any(copied.is_whole for copied in copies.values()):
         doubts += (
             copied.doubt for plan, copied in copies.items() if copied.doubt and not backups[plan].guess
@@ -154,14 +157,14 @@ def _build_data(snapshot: Snapshot, index: _Index, ref: Ref, claims: tuple[Ref, 
             for plan, backup in backups.items()
             if backup.last_success is None
         )
-    written = index.written.get(ref, {})
-    guesses = (*(backup.guess for backup in backups.values()), *written.values())
+    advice_by_writer = index.written.get(ref, {})
+    guesses = (*(backup.guess for backup in backups.values()), *advice_by_writer.values())
     return Data(
         ref,
-        claims,
+        pvcs,
         tuple(backups.values()),
         tuple({backup.plan: backup for backup in configured_backups if backup.only_objects}.values()),
-        tuple(plan for plan, guess in written.items() if not guess),
+        tuple(plan for plan, guess in advice_by_writer.items() if not guess),
         next(iter(doubts), ""),
         copies,
         expired,
@@ -182,18 +185,20 @@ def _flag_database_files(ref: Ref, copied: Copied) -> Copied:
     )
 
 
-def _is_persistent(snapshot: Snapshot, claim: Ref) -> bool:
-    parent = owner(snapshot, claim)
-    return not is_made_by_a_tool(snapshot, claim) and not (parent and parent.kind == "Pod")
+def _is_persistent(snapshot: Snapshot, pvc: Ref) -> bool:
+    parent = owner(snapshot, pvc)
+    return not is_made_by_a_tool(snapshot, pvc) and not (parent and parent.kind == "Pod")
 
 
-def _list_doubts(snapshot: Snapshot, ref: Ref, claims: Sequence[Ref]) -> Iterator[str]:
+def _list_doubts(snapshot: Snapshot, ref: Ref, pvcs: Sequence[Ref]) -> Iterator[str]:
     for backup in snapshot.derived(_list_unreadable_backups):
         if backup.data or ref.kind == INLINE_VOLUME:
-            may_have_it = not {ref, *claims}.isdisjoint(backup.data)
+            may_include_data = not {ref, *pvcs}.isdisjoint(backup.data)
         else:
-            may_have_it = backup.tool not in _TOOLS_OF_ONE_NAMESPACE or backup.plan.namespace == ref.namespace
-        if may_have_it:
+            may_include_data = (
+                backup.tool not in _NAMESPACE_SCOPED_TOOLS or backup.plan.namespace == ref.namespace
+            )
+        if may_include_data:
             yield f"it is unknown whether {backup.plan} backs it up"
     yield from snapshot.derived(_explain_missing_plans)
 
@@ -204,7 +209,11 @@ def _list_unreadable_backups(snapshot: Snapshot) -> list[Backup]:
 
 def _explain_missing_plans(snapshot: Snapshot) -> list[str]:
     """Return why the snapshot may lack the plans of a tool."""
-    required_kinds = {"CronJob", "Pod", *(kind for _, kind in tools.kinds().keys() - {_RECEIVER})}
+    required_kinds = {
+        "CronJob",
+        "Pod",
+        *(kind for _, kind in tools.kinds().keys() - {_REPLICATION_DESTINATION}),
+    }
     if unread := sorted(required_kinds & snapshot.unread.keys()):
         return [f"{join_with_and(unread)} could not be listed"]
     if snapshot.namespace and not snapshot.knows("Pod"):
@@ -212,11 +221,13 @@ def _explain_missing_plans(snapshot: Snapshot) -> list[str]:
             f"only the namespace {snapshot.namespace} was read, but Velero and Longhorn use their own namespaces"
         ]
     return (
-        [] if _shows_a_tool(snapshot) else ["the file contains no CronJobs and no resources of a backup tool"]
+        []
+        if _has_backup_kinds(snapshot)
+        else ["the file contains no CronJobs and no resources of a backup tool"]
     )
 
 
-def _shows_a_tool(snapshot: Snapshot) -> bool:
+def _has_backup_kinds(snapshot: Snapshot) -> bool:
     """Whether any backup-related kind was listed. A dump only has the kinds that its author selected."""
     kinds = {"CronJob", *(kind for _, kind in tools.kinds())}
     return any(kind.partition(".")[0] in kinds for kind in snapshot.complete)

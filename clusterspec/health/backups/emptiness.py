@@ -26,7 +26,7 @@ _SHRUNK_FACTOR = 100
 
 Applications write some files at startup. A database restored from a dump also shrinks, but by less.
 """
-_TOGETHER_SECONDS = 60
+_SAME_DEPLOYMENT_SECONDS = 60
 """A pod created this soon after its volume was deployed with it, leaving no time for a restore."""
 _LOCATION_FIELDS = ("spec.hostPath.path", "spec.local.path", "spec.nfs.path", "spec.csi.volumeHandle")
 
@@ -73,9 +73,9 @@ def evidence(snapshot: Snapshot, claim: Ref, former: JsonObject) -> str:
 
 def is_same_place(volume: JsonObject, former: JsonObject) -> bool:
     """Whether two PVs use the same directory, as when a provisioner names it after the PVC."""
-    places = [(text_at(pv, *_LOCATION_FIELDS), text_at(pv, "spec.nfs.server")) for pv in (volume, former)]
+    locations = [(text_at(pv, *_LOCATION_FIELDS), text_at(pv, "spec.nfs.server")) for pv in (volume, former)]
     nodes = [table(pv, "spec").get("nodeAffinity") for pv in (volume, former)]
-    return bool(places[0][0]) and places[0] == places[1] and nodes[0] == nodes[1]
+    return bool(locations[0][0]) and locations[0] == locations[1] and nodes[0] == nodes[1]
 
 
 def restores_nothing(snapshot: Snapshot, claim: Ref) -> bool:
@@ -98,13 +98,13 @@ def _explain_never_restored(snapshot: Snapshot, claim: Ref, former: JsonObject) 
 
     A restore needs its own pod or an application restart. Both leave a pod that is newer than the volume.
     """
-    if not _began_empty(snapshot, claim, former) or has_a_source(snapshot.get(claim)):
+    if not _was_provisioned_empty(snapshot, claim, former) or has_a_source(snapshot.get(claim)):
         return ""
     since = get_creation_time(snapshot.get(volume_of(snapshot, claim)))
     pods = _list_writers(snapshot, claim, "Pod")
-    are_the_first = all(
+    are_original_pods = all(
         is_alive(pod)
-        and snapshot.age(since) - snapshot.age(get_creation_time(pod)) <= _TOGETHER_SECONDS
+        and snapshot.age(since) - snapshot.age(get_creation_time(pod)) <= _SAME_DEPLOYMENT_SECONDS
         and not _list_mounts(pod, claim, "initContainers")
         for pod in pods
     )
@@ -113,13 +113,17 @@ def _explain_never_restored(snapshot: Snapshot, claim: Ref, former: JsonObject) 
         for job in _list_writers(snapshot, claim, "Job")
         if get_creation_time(job) >= get_creation_time(snapshot.get(claim))
     ]
-    receivers = of_kind(snapshot, ("volsync.backube", "ReplicationDestination"))
-    if not (pods and are_the_first) or jobs or any(ref.namespace == claim.namespace for ref in receivers):
+    replication_destinations = of_kind(snapshot, ("volsync.backube", "ReplicationDestination"))
+    if (
+        not (pods and are_original_pods)
+        or jobs
+        or any(ref.namespace == claim.namespace for ref in replication_destinations)
+    ):
         return ""
     return "the new volume was provisioned empty, and only its application has mounted it since"
 
 
-def _began_empty(snapshot: Snapshot, claim: Ref, former: JsonObject) -> bool:
+def _was_provisioned_empty(snapshot: Snapshot, claim: Ref, former: JsonObject) -> bool:
     """Whether an identical volume was newly provisioned. A new class or size suggests a migration."""
     ref = volume_of(snapshot, claim)
     volume = snapshot.get(ref)
@@ -127,11 +131,11 @@ def _began_empty(snapshot: Snapshot, claim: Ref, former: JsonObject) -> bool:
     is_provisioned = "pv.kubernetes.io/provisioned-by" in annotations or ref.name.startswith("pvc-")
     # A driver that names the directory after the PVC reuses the previous directory.
     may_be_reused = claim.name in text_at(volume, "spec.csi.volumeHandle").replace(ref.name, "")
-    is_alike = all(
+    has_same_class_and_size = all(
         text_at(volume, path) == text_at(former, path)
         for path in ("spec.storageClassName", "spec.capacity.storage")
     )
-    return is_provisioned and is_alike and not may_be_reused
+    return is_provisioned and has_same_class_and_size and not may_be_reused
 
 
 def _list_writers(snapshot: Snapshot, claim: Ref, kind: str) -> list[JsonObject]:
@@ -175,7 +179,7 @@ def _read_velero_sizes(snapshot: Snapshot, uid: str) -> Iterator[_Look]:
 def _read_volsync_sizes(snapshot: Snapshot, claim: Ref) -> Iterator[_Look]:
     for ref, item in of_kind(snapshot, ("volsync.backube", "ReplicationSource")).items():
         at = time_at(item, "status.lastSyncTime")
-        is_its_own = (ref.namespace, text_at(item, "spec.sourcePVC")) == (claim.namespace, claim.name)
-        if is_its_own and at > get_creation_time(snapshot.get(claim)):
+        backs_up_pvc = (ref.namespace, text_at(item, "spec.sourcePVC")) == (claim.namespace, claim.name)
+        if backs_up_pvc and at > get_creation_time(snapshot.get(claim)):
             is_empty = "Directory is empty" in text_at(item, "status.latestMoverStatus.logs")
             yield _Look(at, ref, 0 if is_empty else None)

@@ -97,15 +97,15 @@ def find_uploaded(snapshot: Snapshot, upload: JsonObject) -> list[Ref]:
         *controllers,
         Ref("Deployment", namespace, name.rsplit("-", 2)[0]),
     )
-    holder = next((ref for ref in candidates if ref in snapshot.objects), None)
-    if holder is None:
+    pod_or_controller = next((ref for ref in candidates if ref in snapshot.objects), None)
+    if pod_or_controller is None:
         return []
     # Older snapshots lack spec.volume. The kubelet's directory has the volume's name too.
     directory = text_at(upload, "status.path").removesuffix("/mount").rpartition("/")[2]
     return [
         ref
-        for volume in tables(table(template(snapshot.get(holder)), "spec").get("volumes"))
+        for volume in tables(table(template(snapshot.get(pod_or_controller)), "spec").get("volumes"))
         if volume.get("name") in {text_at(upload, "spec.volume"), directory} and "hostPath" not in volume
         for ref in inline_volumes.find_all(snapshot)
-        if contains(identify(snapshot.derived(Pods).top(holder), volume), ref)
+        if contains(identify(snapshot.derived(Pods).top(pod_or_controller), volume), ref)
     ]

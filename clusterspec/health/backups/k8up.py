@@ -41,7 +41,7 @@ from clusterspec.text import pluralize
 
 _GROUP = "k8up.io"
 _BACKUP = (_GROUP, "Backup")
-_BACKUP_ANNOTATION, _ARGUMENTS, _COMMAND = (
+_BACKUP_ANNOTATION, _RESTIC_ARGS_ANNOTATION, _COMMAND_ANNOTATION = (
     "k8up.io/backup",
     "k8up.io/backup-restic-args",
     "k8up.io/backupcommand",
@@ -60,8 +60,8 @@ def backups(snapshot: Snapshot) -> Iterator[Backup]:
             data = _select_pvcs(snapshot, ref.namespace, spec)
             schedule_runs = runs.pop((ref.namespace, ref.name), ())
             backup = _with_evidence(snapshot, backup_of(snapshot, ref, data, _BACKUP, schedule_runs))
-            history = spec.get("successfulJobsHistoryLimit", spec.get("keepJobs"))
-            yield _add_snapshot_evidence(snapshot, backup) if history == 0 else backup
+            history_limit = spec.get("successfulJobsHistoryLimit", spec.get("keepJobs"))
+            yield _add_snapshot_evidence(snapshot, backup) if history_limit == 0 else backup
     for ref in (ref for refs in runs.values() for ref in refs):
         data = _select_pvcs(snapshot, ref.namespace, table(snapshot.get(ref), "spec"))
         yield _with_evidence(snapshot, backup_of(snapshot, ref, data, runs=[ref]))
@@ -74,17 +74,17 @@ def _annotations(item: JsonObject) -> JsonObject:
 def _select_pvcs(snapshot: Snapshot, namespace: str, spec: JsonObject) -> Iterator[Ref]:
     """Yield the PVCs that K8up's ``listAndFilterPVCs`` selects."""
     selectors = tables(spec.get("labelSelectors")) or [{}]
-    for ref, claim in snapshot.of(CLAIM, namespace).items():
-        annotation = _annotations(claim).get(_BACKUP_ANNOTATION)
+    for ref, pvc in snapshot.of(CLAIM, namespace).items():
+        annotation = _annotations(pvc).get(_BACKUP_ANNOTATION)
         if annotation is None:
-            modes = values_at(claim, "spec.accessModes")
+            modes = values_at(pvc, "spec.accessModes")
             is_wanted = not snapshot.derived(_needs_annotation) and (
                 not modes or "ReadWriteOnce" in modes or "ReadWriteMany" in modes
             )
         else:
             is_wanted = annotation in _GO_TRUE
-        is_bound = table(claim, "status").get("phase") == "Bound"
-        if is_wanted and is_bound and any(selects(selector, labels(claim)) for selector in selectors):
+        is_bound = table(pvc, "status").get("phase") == "Bound"
+        if is_wanted and is_bound and any(selects(selector, labels(pvc)) for selector in selectors):
             yield ref
 
 
@@ -115,62 +115,66 @@ def _with_evidence(snapshot: Snapshot, backup: Backup) -> Backup:
     """Add the evidence of all successful runs, and the PVCs that the last successful run skipped."""
     if not backup.succeeded:
         return backup
-    last = backup.succeeded[-1]
-    copied = [
-        replace(copy, store=run.object)
+    last_run = backup.succeeded[-1]
+    evidence = [
+        replace(record, store=run.object)
         for run in backup.succeeded
-        if not _stores_in_its_pod(snapshot, run)
-        for copy in [*_read_job_evidence(snapshot, run)] or _find_snapshot_evidence(snapshot, run)
+        if not _has_ephemeral_repository(snapshot, run)
+        for record in [*_read_job_evidence(snapshot, run)] or _find_snapshot_evidence(snapshot, run)
     ]
     # Only the latest logs are read, so assume that earlier runs had the same errors.
     doubts = {
-        claim: f"{run.object} succeeded, but {reason}"
+        pvc: f"{run.object} succeeded, but {reason}"
         for run in backup.succeeded
-        for claim, reason, _ in _list_read_errors(snapshot, run)
+        for pvc, reason, _ in _list_read_errors(snapshot, run)
     }
-    copied = [
-        replace(copy, doubt=doubts.get(copy.data) or _check_password(snapshot, copy.run, copy))
-        for copy in copied
+    evidence = [
+        replace(record, doubt=doubts.get(record.data) or _check_password(snapshot, record.run, record))
+        for record in evidence
     ]
-    in_last = {copy.data for copy in copied if copy.run == last.object}
+    pvcs_in_last_run = {record.data for record in evidence if record.run == last_run.object}
     missing_pvcs = [
-        claim
-        for claim in _select_pvcs(snapshot, last.object.namespace, table(snapshot.get(last.object), "spec"))
-        if claim in backup.data
-        and claim not in in_last
-        and get_creation_time(snapshot.get(claim)) <= last.started
+        pvc
+        for pvc in _select_pvcs(
+            snapshot, last_run.object.namespace, table(snapshot.get(last_run.object), "spec")
+        )
+        if pvc in backup.data
+        and pvc not in pvcs_in_last_run
+        and get_creation_time(snapshot.get(pvc)) <= last_run.started
     ]
-    message = text_at(snapshot.get(last.object), "status.conditions[Completed].message")
+    message = text_at(snapshot.get(last_run.object), "status.conditions[Completed].message")
     left_out: list[LeftOut] = []
-    if _stores_in_its_pod(snapshot, last):
+    if _has_ephemeral_repository(snapshot, last_run):
         reason = "its backend is a directory inside the backup pod, which is deleted with the pod"
         left_out += (
-            LeftOut(claim, last.object, reason, "Mount a persistent volume at the backend's path.")
-            for claim in missing_pvcs
+            LeftOut(pvc, last_run.object, reason, "Mount a persistent volume at the backend's path.")
+            for pvc in missing_pvcs
         )
-    elif _jobs_of(snapshot, last) or "nothing to backup" in message:
+    elif _jobs_of(snapshot, last_run) or "nothing to backup" in message:
         remediation = (
-            f"Check the K8up operator's log. K8up skips a PVC whose {_ARGUMENTS} annotation is not valid "
+            f"Check the K8up operator's log. K8up skips a PVC whose {_RESTIC_ARGS_ANNOTATION} annotation is not valid "
             "JSON."
         )
         left_out += (
-            LeftOut(claim, last.object, "none of its Jobs mounts it", remediation)
-            for claim in missing_pvcs
-            if _was_annotated_before(snapshot.get(claim), last)
+            LeftOut(pvc, last_run.object, "none of its Jobs mounts it", remediation)
+            for pvc in missing_pvcs
+            if _was_annotated_before(snapshot.get(pvc), last_run)
         )
     else:
-        doubt = f"no Job or Snapshot shows whether {last.object} includes it"
-        copied += (replace(last.copy_of(claim), doubt=doubt) for claim in missing_pvcs)
-    return replace(backup, copied=(*copied, *_read_dump_evidence(snapshot, last)), left_out=tuple(left_out))
+        doubt = f"no Job or Snapshot shows whether {last_run.object} includes it"
+        evidence += (replace(last_run.copy_of(pvc), doubt=doubt) for pvc in missing_pvcs)
+    return replace(
+        backup, copied=(*evidence, *_read_dump_evidence(snapshot, last_run)), left_out=tuple(left_out)
+    )
 
 
-def _check_password(snapshot: Snapshot, plan: Ref, copy: Copied) -> str:
+def _check_password(snapshot: Snapshot, plan: Ref, record: Copied) -> str:
     """Return a warning if the repository password of a Backup or Schedule may have changed."""
     name, key = (
         text_at(snapshot.get(plan), *(f"{backend}.repoPasswordSecretRef.{field}" for backend in _BACKENDS))
         for field in ("name", "key")
     )
-    return check_password_change(snapshot, Ref("Secret", plan.namespace, name), key, copy)
+    return check_password_change(snapshot, Ref("Secret", plan.namespace, name), key, record)
 
 
 def _add_snapshot_evidence(snapshot: Snapshot, backup: Backup) -> Backup:
@@ -178,24 +182,31 @@ def _add_snapshot_evidence(snapshot: Snapshot, backup: Backup) -> Backup:
     schedule, namespace = snapshot.get(backup.plan), backup.plan.namespace
     if not snapshot.knows("Snapshot", namespace):
         return replace(backup, last_success=backup.last_success or None)
-    present = runs_of(snapshot, (ref for ref in of_kind(snapshot, _BACKUP) if ref.namespace == namespace))
+    existing_runs = runs_of(
+        snapshot, (ref for ref in of_kind(snapshot, _BACKUP) if ref.namespace == namespace)
+    )
     is_local = any(values_at(schedule, f"{backend}.local") for backend in _BACKENDS)
-    copied: list[Copied] = []
+    evidence: list[Copied] = []
     for ref, item in snapshot.derived(_index_snapshots).get(namespace, {}).items():
         date = time_at(item, "spec.date")
         if date >= get_creation_time(schedule) and not any(
-            run.started <= date <= (run.ended or date) for run in present
+            run.started <= date <= (run.ended or date) for run in existing_runs
         ):
-            for copy in _read_snapshot_evidence(snapshot, Run(ref, "succeeded", date, date), item):
-                local = (
+            for record in _read_snapshot_evidence(snapshot, Run(ref, "succeeded", date, date), item):
+                local_backend_warning = (
                     f"{backup.plan} writes to a local directory, and no Job shows whether that directory is "
                     "persistent"
                 )
-                copied.append(
-                    replace(copy, doubt=local if is_local else _check_password(snapshot, backup.plan, copy))
+                evidence.append(
+                    replace(
+                        record,
+                        doubt=local_backend_warning
+                        if is_local
+                        else _check_password(snapshot, backup.plan, record),
+                    )
                 )
-    last = max((backup.last_success or "", *(copy.ended for copy in copied)))
-    return replace(backup, copied=(*backup.copied, *copied), last_success=last)
+    last_success_time = max((backup.last_success or "", *(record.ended for record in evidence)))
+    return replace(backup, copied=(*backup.copied, *evidence), last_success=last_success_time)
 
 
 def find_incomplete_backups(snapshot: Snapshot, every: Iterable[Backup]) -> Iterator[Finding]:
@@ -204,10 +215,10 @@ def find_incomplete_backups(snapshot: Snapshot, every: Iterable[Backup]) -> Iter
     These are warnings, because a file that is deleted during the run also counts as a read error.
     """
     for run in (run for backup in every if backup.tool == "K8up" for run in backup.succeeded):
-        for claim, reason, log in _list_read_errors(snapshot, run):
+        for pvc, reason, log in _list_read_errors(snapshot, run):
             yield Finding.of(
                 BACKUP_INCOMPLETE,
-                claim,
+                pvc,
                 f"{run.object} succeeded, but {reason}",
                 of_log(log.pod, log.container, log.text),
                 remediation=f"Check which files were skipped: `{log.pod.kubectl('logs')}`",
@@ -223,7 +234,7 @@ def _list_read_errors(snapshot: Snapshot, run: Run) -> Iterator[tuple[Ref, str, 
         for name, count in k8up_logs.errors(log.text).items():
             subject = f"PVC {name}" if name else "one of its PVCs"
             reason = f"its log reports {pluralize(count, 'error')} while reading the files of {subject}"
-            for source in _sources(snapshot, run, snapshot.get(job)) if job else ():
+            for source in _list_source_pvcs(snapshot, run, snapshot.get(job)) if job else ():
                 if name in {"", source}:
                     yield Ref(CLAIM, run.object.namespace, source), reason, log
 
@@ -237,17 +248,17 @@ def _index_logs(snapshot: Snapshot) -> dict[Ref, list[Log]]:
     return logs_by_backup
 
 
-def _was_annotated_before(claim: JsonObject, run: Run) -> bool:
+def _was_annotated_before(pvc: JsonObject, run: Run) -> bool:
     """Whether a PVC was bound and annotated before the run. Removing an annotation leaves no timestamp."""
-    writes = [last_write(claim, field) for field in ("metadata.annotations", "spec.volumeName")]
+    writes = [last_write(pvc, field) for field in ("metadata.annotations", "spec.volumeName")]
     return (
-        _annotations(claim).get(_BACKUP_ANNOTATION) in _GO_TRUE
+        _annotations(pvc).get(_BACKUP_ANNOTATION) in _GO_TRUE
         and bool(writes[0])
         and max(writes) < run.started
     )
 
 
-def _sources(snapshot: Snapshot, run: Run, job: JsonObject) -> list[str]:
+def _list_source_pvcs(snapshot: Snapshot, run: Run, job: JsonObject) -> list[str]:
     """Return the PVCs that a Job backs up: volumes named after their PVC and not added by the Backup."""
     added = texts_at(snapshot.get(run.object), "spec.volumes.name")
     return [
@@ -258,7 +269,7 @@ def _sources(snapshot: Snapshot, run: Run, job: JsonObject) -> list[str]:
     ]
 
 
-def _stores_in_its_pod(snapshot: Snapshot, run: Run) -> bool:
+def _has_ephemeral_repository(snapshot: Snapshot, run: Run) -> bool:
     """Whether the repository is a directory in the backup pod, and is therefore lost with that pod."""
     jobs, spec = _jobs_of(snapshot, run), table(snapshot.get(run.object), "spec")
     if "local" not in table(spec, "backend"):
@@ -268,7 +279,7 @@ def _stores_in_its_pod(snapshot: Snapshot, run: Run) -> bool:
         return not (spec.get("podConfigRef") or texts_at(spec, "volumes.persistentVolumeClaim.claimName"))
     return not any(
         volume.keys() & {"persistentVolumeClaim", "hostPath", "nfs", "csi"}
-        and volume.get("name") not in _sources(snapshot, run, job)
+        and volume.get("name") not in _list_source_pvcs(snapshot, run, job)
         for job in jobs
         for volume in tables(table(template(job), "spec").get("volumes"))
     )
@@ -278,10 +289,10 @@ def _read_job_evidence(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
     for job in _jobs_of(snapshot, run):
         settings = texts_at(template(job), "spec.containers.args", "spec.containers.env.name")
         part = _FILTERED if any(map(K8UP_FILTER.match, settings)) else ""
-        for name in _sources(snapshot, run, job):
-            copy = run.copy_of(Ref(CLAIM, run.object.namespace, name))
+        for name in _list_source_pvcs(snapshot, run, job):
+            record = run.copy_of(Ref(CLAIM, run.object.namespace, name))
             # A run may be queued, so its Job can start later than the run.
-            yield replace(copy, started=max(run.started, get_creation_time(job)), part=part)
+            yield replace(record, started=max(run.started, get_creation_time(job)), part=part)
 
 
 def _find_snapshot_evidence(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
@@ -293,9 +304,9 @@ def _find_snapshot_evidence(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
 
 def _read_snapshot_evidence(snapshot: Snapshot, run: Run, item: JsonObject) -> Iterator[Copied]:
     for path in texts_at(item, "spec.paths"):
-        claim = Ref(CLAIM, run.object.namespace, path.removeprefix("/data/"))
-        part = _FILTERED if _ARGUMENTS in _annotations(snapshot.get(claim)) else ""
-        yield replace(run.copy_of(claim), part=part)
+        pvc = Ref(CLAIM, run.object.namespace, path.removeprefix("/data/"))
+        part = _FILTERED if _RESTIC_ARGS_ANNOTATION in _annotations(snapshot.get(pvc)) else ""
+        yield replace(run.copy_of(pvc), part=part)
 
 
 def _index_snapshots(snapshot: Snapshot) -> dict[str, dict[Ref, JsonObject]]:
@@ -310,15 +321,16 @@ def _read_dump_evidence(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
     if not any(str(job["metadata"]["name"]).endswith("-prebackup") for job in _jobs_of(snapshot, run)):
         return
     namespace = run.object.namespace
-    pods_by_volume = {
-        claim: snapshot.derived(Users).pods.get(claim, []) for claim in snapshot.of(CLAIM, namespace)
-    }
+    pods_by_volume = {pvc: snapshot.derived(Users).pods.get(pvc, []) for pvc in snapshot.of(CLAIM, namespace)}
     for volume, usage in inline_volumes.find_all(snapshot).items():
         if volume.namespace == namespace:
             pods_by_volume[volume] = [
                 pod for writer in usage.writers for pod, _ in snapshot.derived(Pods).alive(writer)
             ]
     for volume, pods in pods_by_volume.items():
-        if any(_COMMAND in _annotations(snapshot.get(pod)) for pod in pods):
-            doubt = f"{run.object} stored the output of the pod's {_COMMAND}; only a restore can verify its content"
+        if any(_COMMAND_ANNOTATION in _annotations(snapshot.get(pod)) for pod in pods):
+            doubt = (
+                f"{run.object} stored the output of the pod's {_COMMAND_ANNOTATION}; only a restore can "
+                "verify its content"
+            )
             yield replace(run.copy_of(volume), doubt=doubt)

@@ -130,13 +130,13 @@ def _collect_evidence(snapshot: Snapshot, volume_backup: Backup) -> tuple[Copied
     return (Copied(claim, volume_backup.plan, last, last, uid_of(snapshot.get(claim))),) if last else ()
 
 
-def _is_unused_since(volume: JsonObject, last_copy: str) -> bool:
+def _is_unused_since(volume: JsonObject, last_backup_time: str) -> bool:
     """Whether a volume is detached and unused since its last backup.
 
     Jobs skip detached volumes, even ones that are used daily (app/recurringjob/util.go).
     """
     last_use = time_at(volume, "status.kubernetesStatus.lastPodRefAt")
-    return text_at(volume, "status.state") == "detached" and last_use <= last_copy
+    return text_at(volume, "status.state") == "detached" and last_use <= last_backup_time
 
 
 def _with_target(snapshot: Snapshot, job: Ref, backup: Backup) -> Backup:

@@ -29,35 +29,35 @@ def recall(snapshot: Snapshot, out: Path, forget: Collection[str] = ()) -> Snaps
 
     `out` is the directory of saved runs. `forget` holds "namespace/name" patterns that no longer need a backup.
     """
-    identity = table(snapshot.get(Ref("Namespace", "", "kube-system")), "metadata").get("uid")
-    if not identity:
+    cluster_uid = table(snapshot.get(Ref("Namespace", "", "kube-system")), "metadata").get("uid")
+    if not cluster_uid:
         return snapshot
-    file = out / FOLDER / f"{text.slug(str(identity))}.json"
-    before = _read(file)
-    former = {
+    file = out / FOLDER / f"{text.slug(str(cluster_uid))}.json"
+    saved_plans = _read(file)
+    previous_plans = {
         name: plan
-        for name, plan in (before or {}).items()
+        for name, plan in (saved_plans or {}).items()
         if not inline_volumes.is_absent(snapshot, Ref.parse(name))
         and not any(fnmatchcase(data.format_name(Ref.parse(name)), pattern) for pattern in forget)
     }
-    drills = tuple(
-        restore_test for restore_test in restores.load_results(out) if restore_test.cluster == identity
+    restore_tests = tuple(
+        restore_test for restore_test in restores.load_results(out) if restore_test.cluster == cluster_uid
     )
-    recalled = snapshot.with_expectations(
-        replace(snapshot.expectations, former_backups=former, drills=drills)
+    updated_snapshot = snapshot.with_expectations(
+        replace(snapshot.expectations, former_backups=previous_plans, drills=restore_tests)
     )
-    current = former | {
-        str(stored.ref): str(backup.plan)
-        for stored in data.list_data(recalled)
-        for backup in reversed(stored.plans)
-        if data.last_copy(recalled, stored, backup)
+    current_plans = previous_plans | {
+        str(dataset.ref): str(backup.plan)
+        for dataset in data.list_data(updated_snapshot)
+        for backup in reversed(dataset.plans)
+        if data.last_copy(updated_snapshot, dataset, backup)
     }
-    if before is not None and current != before:
+    if saved_plans is not None and current_plans != saved_plans:
         gitignore.create_ignored_folder(out)
         # An unwritable directory is reported later, when the run's results are saved.
         with suppress(OSError):
-            FORMAT.write(file, {"backups": current})
-    return recalled
+            FORMAT.write(file, {"backups": current_plans})
+    return updated_snapshot
 
 
 def _read(file: Path) -> dict[str, str] | None:

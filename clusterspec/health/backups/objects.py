@@ -208,23 +208,25 @@ class Users:
     def __init__(self, snapshot: Snapshot) -> None:
         self.pods = defaultdict[Ref, list[Ref]](list)
         self.workloads = defaultdict[Ref, dict[Ref, None]](dict)
-        top = snapshot.derived(Pods).top
+        find_workload = snapshot.derived(Pods).top
         for kind in ("Deployment", "StatefulSet", "DaemonSet", "CronJob", "Pod"):
             for ref, item in snapshot.of(kind).items():
                 if kind == "Pod" and not is_alive(item):
                     continue
-                for claim in (
+                for pvc in (
                     *claims_of(ref.namespace, table(template(item), "spec")),
                     *_list_template_pvcs(snapshot, ref),
                 ):
                     if kind == "Pod":
-                        self.pods[claim].append(ref)
-                    if top(ref).kind != "Job" and not is_made_by_a_tool(snapshot, top(ref)):
-                        self.workloads[claim][top(ref)] = None
+                        self.pods[pvc].append(ref)
+                    if find_workload(ref).kind != "Job" and not is_made_by_a_tool(
+                        snapshot, find_workload(ref)
+                    ):
+                        self.workloads[pvc][find_workload(ref)] = None
 
     def claims(self, workload: Ref) -> list[Ref]:
         """Return the PVCs that a workload mounts."""
-        return [claim for claim, users in self.workloads.items() if workload in users]
+        return [pvc for pvc, users in self.workloads.items() if workload in users]
 
 
 def _list_template_pvcs(snapshot: Snapshot, ref: Ref) -> Iterator[Ref]:
@@ -233,7 +235,7 @@ def _list_template_pvcs(snapshot: Snapshot, ref: Ref) -> Iterator[Ref]:
         prefix = f"{table(claim_template, 'metadata').get('name')}-{ref.name}-"
         claims = snapshot.of(CLAIM, ref.namespace)
         yield from (
-            claim for claim in claims if claim.name.startswith(prefix) and claim.name[len(prefix) :].isdigit()
+            pvc for pvc in claims if pvc.name.startswith(prefix) and pvc.name[len(prefix) :].isdigit()
         )
 
 

@@ -73,26 +73,26 @@ def _read_volsync(snapshot: Snapshot) -> Iterator[Backup]:
         backup = replace(backup_of(snapshot, ref, data, runs=[ref]), is_named=True)
         # Without any trigger, one sync follows the other.
         schedules = backup.schedules if texts_at(item, "spec.trigger.*") else (CONTINUOUSLY,)
-        copied = tuple(_read_status_evidence(snapshot, backup, "spec.sourcePVC"))
+        evidence = tuple(_read_status_evidence(snapshot, backup, "spec.sourcePVC"))
         if OMITTED.search(text_at(item, "status.latestMoverStatus.logs")):
             doubt = f"the status of {ref} reports that the last run skipped data"
-            copied = tuple(replace(copy, doubt=doubt) for copy in copied)
+            evidence = tuple(replace(record, doubt=doubt) for record in evidence)
         yield replace(
             backup,
             schedules=schedules,
             is_unreadable=is_redacted(name),
-            copied=copied,
+            copied=evidence,
         )
 
 
 def _read_status_evidence(snapshot: Snapshot, backup: Backup, field: str) -> Iterator[Copied]:
     """Yield evidence from a plan's status. It is certain only if the plan names exactly one PVC."""
-    for claim in backup.data if backup.last_success else ():
-        copied = infer_from_status(snapshot, backup.plan, claim, backup.last_success or "", field)
+    for pvc in backup.data if backup.last_success else ():
+        evidence = infer_from_status(snapshot, backup.plan, pvc, backup.last_success or "", field)
         if len(backup.data) > 1 or not backup.is_named:
             doubt = f"{backup.plan} does not report which PVCs its last run included; use a separate plan for this PVC"
-            copied = replace(copied, doubt=doubt)
-        yield copied
+            evidence = replace(evidence, doubt=doubt)
+        yield evidence
 
 
 def _read_kopiur(snapshot: Snapshot) -> Iterator[Backup]:
@@ -102,7 +102,7 @@ def _read_kopiur(snapshot: Snapshot) -> Iterator[Backup]:
     schedules = of_kind(snapshot, (_KOPIUR, "SnapshotSchedule"))
     for ref, policy in of_kind(snapshot, (_KOPIUR, "SnapshotPolicy")).items():
         sources = tables(table(policy, "spec").get("sources"))
-        data = [claim for source in sources for claim in _kopiur_claims(snapshot, ref, source)]
+        data = [pvc for source in sources for pvc in _select_kopiur_pvcs(snapshot, ref, source)]
         backup = backup_of(snapshot, ref, data, (_KOPIUR, "Snapshot"), runs[ref.namespace, ref.name])
         backup = replace(backup, is_named=not any("pvcSelector" in source for source in sources))
         policy_schedules = {
@@ -151,15 +151,15 @@ def _triggers_policy(schedule: Ref, item: JsonObject, policy: Ref, policy_item: 
     return _policy_named_by(schedule, item) == (policy.namespace, policy.name)
 
 
-def _kopiur_claims(snapshot: Snapshot, policy: Ref, source: JsonObject) -> list[Ref]:
+def _select_kopiur_pvcs(snapshot: Snapshot, policy: Ref, source: JsonObject) -> list[Ref]:
     if name := text_at(source, "pvc.name"):
         return [Ref(CLAIM, policy.namespace, name)]
     namespaces = texts_at(source, "pvcSelector.namespaceSelector.matchNames") or [policy.namespace]
     return [
         ref
         for namespace in (namespaces if "pvcSelector" in source else ())
-        for ref, claim in snapshot.of(CLAIM, namespace).items()
-        if selects(table(source, "pvcSelector", "labelSelector"), labels(claim))
+        for ref, pvc in snapshot.of(CLAIM, namespace).items()
+        if selects(table(source, "pvcSelector", "labelSelector"), labels(pvc))
     ]
 
 
@@ -168,8 +168,8 @@ def _read_volume_snapshots(snapshot: Snapshot) -> Iterator[Backup]:
         name = text_at(item, "spec.source.persistentVolumeClaimName")
         is_part_of_another = is_made_by_a_tool(snapshot, ref) or "velero.io/backup-name" in labels(item)
         if name and not is_part_of_another:
-            claim = Ref(CLAIM, ref.namespace, name)
-            backup = backup_of(snapshot, ref, [claim], runs=[ref])
+            pvc = Ref(CLAIM, ref.namespace, name)
+            backup = backup_of(snapshot, ref, [pvc], runs=[ref])
             yield replace(
-                backup, is_snapshot=True, copied=tuple(run.copy_of(claim) for run in backup.succeeded)
+                backup, is_snapshot=True, copied=tuple(run.copy_of(pvc) for run in backup.succeeded)
             )

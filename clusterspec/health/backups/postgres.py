@@ -37,9 +37,7 @@ _SKIPS_WAL = "cnpg.io/skipWalArchiving"
 def claims(snapshot: Snapshot, cluster: Ref) -> list[Ref]:
     """Return the PVCs of a database's instances."""
     in_namespace = snapshot.of(CLAIM, cluster.namespace)
-    return [
-        ref for ref, claim in in_namespace.items() if labels(claim).get("cnpg.io/cluster") == cluster.name
-    ]
+    return [ref for ref, pvc in in_namespace.items() if labels(pvc).get("cnpg.io/cluster") == cluster.name]
 
 
 def backups(snapshot: Snapshot) -> Iterator[Backup]:
@@ -71,8 +69,8 @@ def backups(snapshot: Snapshot) -> Iterator[Backup]:
     for (cluster, method), refs in runs.items():
         for ref in refs if (cluster, method) not in scheduled else ():
             backup = backup_of(snapshot, ref, [cluster], runs=[ref])
-            copied = tuple(_collect_evidence(snapshot, backup, cluster, method))
-            yield replace(backup, method=method, is_snapshot=method == "volumeSnapshot", copied=copied)
+            evidence = tuple(_collect_evidence(snapshot, backup, cluster, method))
+            yield replace(backup, method=method, is_snapshot=method == "volumeSnapshot", copied=evidence)
 
 
 def _collect_evidence(
@@ -83,15 +81,15 @@ def _collect_evidence(
     `reported_success` is the last success time in the status of the Cluster or its ObjectStore. That time remains
     after the Backup objects are deleted.
     """
-    copies = [*_read_run_evidence(snapshot, backup, cluster, method)]
+    records = [*_read_run_evidence(snapshot, backup, cluster, method)]
     # Prefer Backup objects. A store's timestamp may belong to an earlier database with the same name.
     if reported_success > last_success(backup.runs):
-        copies.append(Copied(cluster, cluster, reported_success, reported_success))
-    for copy in copies:
+        records.append(Copied(cluster, cluster, reported_success, reported_success))
+    for record in records:
         yield (
-            copy
+            record
             if method == "volumeSnapshot"
-            else replace(copy, doubt=_explain_missing_wal(snapshot, cluster, copy))
+            else replace(record, doubt=_explain_missing_wal(snapshot, cluster, record))
         )
 
 
@@ -115,7 +113,7 @@ def _read_run_evidence(snapshot: Snapshot, backup: Backup, cluster: Ref, method:
             )
 
 
-def _explain_missing_wal(snapshot: Snapshot, cluster: Ref, copy: Copied) -> str:
+def _explain_missing_wal(snapshot: Snapshot, cluster: Ref, record: Copied) -> str:
     """Explain why a base backup may be missing the WAL written while it ran; "" if it is not."""
     item = snapshot.get(cluster)
     if table(item, "metadata", "annotations").get(_SKIPS_WAL) == "enabled":
@@ -123,7 +121,7 @@ def _explain_missing_wal(snapshot: Snapshot, cluster: Ref, copy: Copied) -> str:
             f"{cluster} has the annotation {_SKIPS_WAL}, and a base backup cannot be restored without its WAL"
         )
     since = time_at(condition(item, "ContinuousArchiving"), "lastTransitionTime")
-    if _is_archiving_broken(snapshot, cluster) and since and since < copy.ended:
+    if _is_archiving_broken(snapshot, cluster) and since and since < record.ended:
         return f"{cluster} has archived no WAL since {since}, and a later base backup cannot be restored without it"
     return ""
 

@@ -135,10 +135,10 @@ def analyze_further(snapshot: Snapshot, others: Sequence[Finding]) -> Iterator[F
     for backup in plans.backups(snapshot):
         for omission in backup.left_out if backup.schedules and not backup.is_suspended else ():
             left_out[omission.data].append((backup, omission))
-    for stored in data.list_data(snapshot):
-        yield from (_report_skipped_pvc(stored, *pair) for pair in left_out.get(stored.ref, ()))
-        yield from _check_replaced_source(snapshot, stored)
-        yield from [*_check_removed_backup(snapshot, stored)] or _check_required_age(snapshot, stored)
+    for dataset in data.list_data(snapshot):
+        yield from (_report_skipped_pvc(dataset, *pair) for pair in left_out.get(dataset.ref, ()))
+        yield from _check_replaced_source(snapshot, dataset)
+        yield from [*_check_removed_backup(snapshot, dataset)] or _check_required_age(snapshot, dataset)
     yield from _check_unmatched_patterns(snapshot)
     yield from k8up.find_incomplete_backups(snapshot, plans.backups(snapshot))
 
@@ -216,17 +216,17 @@ def _check_retention(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
         )
 
 
-def _report_skipped_pvc(stored: Data, backup: Backup, left_out: LeftOut) -> Finding:
-    has_another = any(
+def _report_skipped_pvc(dataset: Data, backup: Backup, left_out: LeftOut) -> Finding:
+    has_other_backup = any(
         other.plan != backup.plan and other.schedules and not other.is_suspended
-        for other, _ in stored.whole_copies
+        for other, _ in dataset.whole_copies
     )
     return Finding.of(
         CLAIM_LEFT_OUT,
-        stored.ref,
+        dataset.ref,
         f"{left_out.run} completed without backing up this PVC's files: {left_out.why}",
         remediation=left_out.remediation,
-        level="warning" if has_another else "problem",
+        level="warning" if has_other_backup else "problem",
         latent=True,
     )
 
@@ -282,16 +282,18 @@ def _check_overdue(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
 
 def hangs(snapshot: Snapshot, backup: Backup, run: Run) -> bool:
     """Whether a run that is under way takes far too long."""
-    usual = backup.usual_seconds
-    limit_seconds = max(BACKUP_HANGS.grace, _HANGS_FACTOR * usual) if usual else _DEFAULT_LIMIT_SECONDS
+    usual_seconds = backup.usual_seconds
+    limit_seconds = (
+        max(BACKUP_HANGS.grace, _HANGS_FACTOR * usual_seconds) if usual_seconds else _DEFAULT_LIMIT_SECONDS
+    )
     return snapshot.age(run.started) > limit_seconds
 
 
 def _check_stuck_runs(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
-    usual = backup.usual_seconds
+    usual_seconds = backup.usual_seconds
     for run in backup.under_way:
         if hangs(snapshot, backup, run):
-            comparison = f"; earlier ones took {duration(usual)}" if usual else ""
+            comparison = f"; earlier ones took {duration(usual_seconds)}" if usual_seconds else ""
             yield Finding.of(
                 BACKUP_HANGS,
                 run.object,
@@ -304,24 +306,24 @@ def _check_stuck_runs(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
             )
 
 
-def _check_replaced_source(snapshot: Snapshot, stored: Data) -> Iterator[Finding]:
+def _check_replaced_source(snapshot: Snapshot, dataset: Data) -> Iterator[Finding]:
     """Report a backup of an old PVC whose application has moved to a PVC without a backup."""
     users = snapshot.derived(Users).workloads
-    own_plans = [backup.plan for backup in stored.plans if not backup.is_suspended]
-    if stored.ref.kind != CLAIM or not own_plans or users.get(stored.ref, {}).keys() - own_plans:
+    own_plans = [backup.plan for backup in dataset.plans if not backup.is_suspended]
+    if dataset.ref.kind != CLAIM or not own_plans or users.get(dataset.ref, {}).keys() - own_plans:
         return
     for successor in data.list_data(snapshot):
-        if successor.ref.namespace != stored.ref.namespace or successor.plans or successor.doubt:
+        if successor.ref.namespace != dataset.ref.namespace or successor.plans or successor.doubt:
             continue
         for workload in users.get(successor.ref, ()):
-            if _has_replaced_pvc(snapshot, workload, stored.ref, successor.ref, own_plans[0]):
+            if _has_replaced_pvc(snapshot, workload, dataset.ref, successor.ref, own_plans[0]):
                 yield Finding.of(
                     BACKUP_SOURCE_REPLACED,
                     own_plans[0],
-                    f"it backs up {stored.ref}, which nothing mounts; "
+                    f"it backs up {dataset.ref}, which nothing mounts; "
                     f"{workload} now uses {successor.ref}, which has no backup",
                     remediation=f"Back up {successor.ref} instead.",
-                    related=(stored.ref, successor.ref, workload),
+                    related=(dataset.ref, successor.ref, workload),
                     latent=True,
                     since=get_creation_time(snapshot.get(successor.ref)),
                 )
@@ -333,85 +335,89 @@ def _has_replaced_pvc(snapshot: Snapshot, workload: Ref, old: Ref, new: Ref, pla
         return False
     revisions = map(snapshot.get, snapshot.derived(Pods).owned.get(workload, ()))
     earlier = [claims_of(workload.namespace, table(template(revision), "spec")) for revision in revisions]
-    if with_old := [claims for claims in earlier if old in claims]:
-        return not any(new in claims for claims in with_old)
+    if with_old := [pvcs for pvcs in earlier if old in pvcs]:
+        return not any(new in pvcs for pvcs in with_old)
     workload_labels, pvc_labels = labels(snapshot.get(workload)), labels(snapshot.get(old))
-    is_its_own = workload.name in {old.name, plan.name} or any(
+    belongs_to_workload = workload.name in {old.name, plan.name} or any(
         key in workload_labels and workload_labels[key] == pvc_labels.get(key) for key in _APPLICATION_LABELS
     )
-    return is_its_own and get_creation_time(snapshot.get(new)) > get_creation_time(snapshot.get(old))
+    return belongs_to_workload and get_creation_time(snapshot.get(new)) > get_creation_time(snapshot.get(old))
 
 
-def _check_removed_backup(snapshot: Snapshot, stored: Data) -> Iterator[Finding]:
-    former = snapshot.expectations.former_backups.get(str(stored.ref))
-    if former and not stored.plans and not stored.doubt:
+def _check_removed_backup(snapshot: Snapshot, dataset: Data) -> Iterator[Finding]:
+    former = snapshot.expectations.former_backups.get(str(dataset.ref))
+    if former and not dataset.plans and not dataset.doubt:
         yield Finding.of(
             BACKUP_REMOVED,
-            stored.ref,
+            dataset.ref,
             f"its scheduled backup by {former} was removed, and no other schedule covers it",
             remediation="Recreate the backup schedule. If no backup is needed, run "
-            f"`clusterspec backups --forget {data.format_name(stored.ref)}`",
+            f"`clusterspec backups --forget {data.format_name(dataset.ref)}`",
             latent=True,
         )
 
 
-def _check_required_age(snapshot: Snapshot, stored: Data) -> Iterator[Finding]:
-    promises = snapshot.expectations.promised_backups
+def _check_required_age(snapshot: Snapshot, dataset: Data) -> Iterator[Finding]:
+    max_age_by_pattern = snapshot.expectations.promised_backups
     ages = [
-        seconds for pattern, seconds in promises.items() if fnmatchcase(data.format_name(stored.ref), pattern)
+        seconds
+        for pattern, seconds in max_age_by_pattern.items()
+        if fnmatchcase(data.format_name(dataset.ref), pattern)
     ]
-    if not ages or (stored.destination_of and not stored.backups):
+    if not ages or (dataset.destination_of and not dataset.backups):
         return
     limit_seconds = min(ages)
-    newest = max((copied.ended for _, copied in stored.whole_copies), default="")
+    newest = max((evidence.ended for _, evidence in dataset.whole_copies), default="")
     if snapshot.age(newest) <= limit_seconds:
         return
-    if _may_meet_age_limit(snapshot, stored, limit_seconds):
+    if _may_meet_age_limit(snapshot, dataset, limit_seconds):
         # An uncertain CronJob backup already has its own warning.
-        if any(copied.doubt and plan.kind != "CronJob" for plan, copied in stored.copies.items()):
-            message = f"the required backup may not be restorable: {stored.doubt}"
+        if any(evidence.doubt and plan.kind != "CronJob" for plan, evidence in dataset.copies.items()):
+            message = f"the required backup may not be restorable: {dataset.doubt}"
             yield Finding.of(
-                BACKUP_PROMISE_BROKEN, stored.ref, message, remediation="", level="warning", latent=True
+                BACKUP_PROMISE_BROKEN, dataset.ref, message, remediation="", level="warning", latent=True
             )
         return
-    parts = [copied.part for copied in stored.copies.values() if copied.part]
+    parts = [evidence.part for evidence in dataset.copies.values() if evidence.part]
     if newest:
         state = f"its last backup is from {newest}"
-    elif stored.guess:
+    elif dataset.guess:
         state = "nothing shows that it has a backup"
     else:
         state = f"its backup contains only {parts[0]}" if parts else "it has no backup"
-    if stored.guess and not newest:
-        remediation = sentence(stored.guess)
-    elif stored.plans:
+    if dataset.guess and not newest:
+        remediation = sentence(dataset.guess)
+    elif dataset.plans:
         remediation = (
-            f"Find out why the backup is missing or outdated: `{stored.plans[0].plan.kubectl('describe')}`"
+            f"Find out why the backup is missing or outdated: `{dataset.plans[0].plan.kubectl('describe')}`"
         )
     else:
         remediation = None
     yield Finding.of(
         BACKUP_PROMISE_BROKEN,
-        stored.ref,
+        dataset.ref,
         f"{state}; `cluster.promised_backups` requires one that is at most {limit_seconds / 3600:g} h old",
         remediation=remediation,
-        because=(ref for backup in stored.plans for ref in backup.objects),
+        because=(ref for backup in dataset.plans for ref in backup.objects),
         latent=True,
-        young=bool(stored.plans)
-        and snapshot.age(get_creation_time(snapshot.get(stored.ref))) < limit_seconds,
+        young=bool(dataset.plans)
+        and snapshot.age(get_creation_time(snapshot.get(dataset.ref))) < limit_seconds,
     )
 
 
-def _may_meet_age_limit(snapshot: Snapshot, stored: Data, limit_seconds: float) -> bool:
+def _may_meet_age_limit(snapshot: Snapshot, dataset: Data, limit_seconds: float) -> bool:
     """Whether an unconfirmed backup could meet the age limit. Guessed and outdated backups cannot."""
-    unsure = [copied for copied in stored.copies.values() if stored.doubt and copied.doubt == stored.doubt]
-    if unsure:
-        return any(snapshot.age(copied.ended) <= limit_seconds for copied in unsure)
-    return bool(stored.doubt)
+    uncertain_evidence = [
+        evidence for evidence in dataset.copies.values() if dataset.doubt and evidence.doubt == dataset.doubt
+    ]
+    if uncertain_evidence:
+        return any(snapshot.age(evidence.ended) <= limit_seconds for evidence in uncertain_evidence)
+    return bool(dataset.doubt)
 
 
 def _check_unmatched_patterns(snapshot: Snapshot) -> Iterator[Finding]:
     """Report `promised_backups` patterns that match nothing, since a typo would otherwise always pass."""
-    data_names = [data.format_name(stored.ref) for stored in data.list_data(snapshot)]
+    data_names = [data.format_name(dataset.ref) for dataset in data.list_data(snapshot)]
     for pattern in snapshot.expectations.promised_backups if not snapshot.namespace else ():
         namespace, _, name = pattern.partition("/") if ":" in pattern else pattern.rpartition("/")
         if snapshot.knows(CLAIM, namespace) and not any(

@@ -68,11 +68,15 @@ def save_result(out: Path, inventory: str, now: Drilled) -> None:
     """
     file = _build_path(out, inventory, now.scenario)
     try:
-        before = _read(file)
+        previous_result = _read(file)
     except Newer:
         return
     document = codec.to_json(now)
-    is_the_same = before and now.cluster in {"", before.cluster} and set(now.data) <= set(before.data)
-    if before and is_the_same and not now.passed:
-        document = {**codec.to_json(before), "tried": now.tried, "verdict": now.verdict}
+    has_same_target = (
+        previous_result
+        and now.cluster in {"", previous_result.cluster}
+        and set(now.data) <= set(previous_result.data)
+    )
+    if previous_result and has_same_target and not now.passed:
+        document = {**codec.to_json(previous_result), "tried": now.tried, "verdict": now.verdict}
     FORMAT.write(file, {"drill": document})

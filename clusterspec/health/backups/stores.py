@@ -22,7 +22,9 @@ from clusterspec.jsonobjects import JsonObject, table, tables
 DECLARATION = "clusterspec/backs-up-to"
 """The annotation that declares a backup's destination URL when the real setting is in a Secret."""
 # Matches variables such as RESTIC_REPOSITORY, BORG_REPO and S3_ENDPOINT, but not monitoring URLs.
-_NAMES_A_STORE = re.compile(r"(?i)repo(?!rt)|destination|(?:s3|aws|minio|store).*(?:endpoint|url|host)")
+_DESTINATION_VARIABLE = re.compile(
+    r"(?i)repo(?!rt)|destination|(?:s3|aws|minio|store).*(?:endpoint|url|host)"
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -57,32 +59,34 @@ class Store:
 def locate_store(snapshot: Snapshot, backup: Backup, copied: Copied | None = None) -> Store:
     """Return the destination of the completed run that `copied` records, or else of the next run."""
     if copied and copied.store:
-        holders = [copied.store, *(need.target for need in needs_of(snapshot, copied.store))]
+        config_objects = [copied.store, *(need.target for need in needs_of(snapshot, copied.store))]
     elif backup.is_snapshot:
         return Store(is_snapshot=True)
     else:
         databases = [ref for ref in backup.data if ref.kind != CLAIM and backup.plan.kind != "CronJob"]
         needs = (*backup.needs, *(need for ref in databases for need in needs_of(snapshot, ref)))
-        holders = [backup.plan, *databases, *(need.target for need in needs)]
+        config_objects = [backup.plan, *databases, *(need.target for need in needs)]
     declared = _hosts_in(table(snapshot.get(backup.plan), "metadata", "annotations").get(DECLARATION))
     hosts = [
-        (*host, ref.namespace) for ref in holders for host in _list_destination_hosts(snapshot, ref, backup)
+        (*host, ref.namespace)
+        for ref in config_objects
+        for host in _list_destination_hosts(snapshot, ref, backup)
     ]
     hosts += ((*host, backup.plan.namespace) for host in declared)
     targets = [*dict.fromkeys(target for host in hosts for target in _resolve_endpoint(snapshot, *host))]
     services = [target for target in targets if target.kind != "Node"]
-    claims = (
-        *(ref for ref in holders if ref.kind == CLAIM),
-        *(claim for service in services for claim in _claims_behind(snapshot, service)),
+    pvcs = (
+        *(ref for ref in config_objects if ref.kind == CLAIM),
+        *(pvc for service in services for pvc in _list_server_pvcs(snapshot, service)),
     )
     is_external = any("." in host and not host.startswith("127.") for host, _, _ in hosts)
     return Store(
-        is_on_node=backup.writes_to_node and not claims,
-        claims=tuple(dict.fromkeys(claims)),
+        is_on_node=backup.writes_to_node and not pvcs,
+        claims=tuple(dict.fromkeys(pvcs)),
         nodes=tuple(target for target in targets if target.kind == "Node"),
         services=tuple(services),
-        is_elsewhere=not (targets or claims or backup.writes_to_node)
-        and (is_external or any(_is_in_a_cloud(snapshot.get(ref)) for ref in holders)),
+        is_elsewhere=not (targets or pvcs or backup.writes_to_node)
+        and (is_external or any(_is_in_a_cloud(snapshot.get(ref)) for ref in config_objects)),
         hosts=tuple(dict.fromkeys(host for host, _, _ in hosts)),
     )
 
@@ -101,23 +105,23 @@ def _list_destination_hosts(snapshot: Snapshot, ref: Ref, backup: Backup) -> Ite
         yield from ((server, 0) for server in list_nfs_destinations(snapshot, backup))
         for container in containers(template(item)):
             for variable in tables(container.get("env")):
-                if _NAMES_A_STORE.search(str(variable.get("name"))):
+                if _DESTINATION_VARIABLE.search(str(variable.get("name"))):
                     yield from _hosts_in(variable.get("value"))
         # Any in-cluster server that the CronJob calls but does not dump may be the destination.
         for host in named_hosts(item):
             for service in _resolve_host(snapshot, host, ref.namespace):
-                claims = _claims_behind(snapshot, service)
+                pvcs = _list_server_pvcs(snapshot, service)
                 if (
-                    claims
-                    and set(claims).isdisjoint(backup.data)
-                    and not _belongs_to_source(snapshot, claims, backup)
+                    pvcs
+                    and set(pvcs).isdisjoint(backup.data)
+                    and not _belongs_to_source(snapshot, pvcs, backup)
                 ):
                     yield host, 0
 
 
-def _belongs_to_source(snapshot: Snapshot, claims: list[Ref], backup: Backup) -> bool:
+def _belongs_to_source(snapshot: Snapshot, pvcs: list[Ref], backup: Backup) -> bool:
     """Whether the PVCs belong to an operator-managed database that the backup dumps."""
-    return any(owner(snapshot, claim) in backup.data for claim in claims)
+    return any(owner(snapshot, pvc) in backup.data for pvc in pvcs)
 
 
 def _is_in_a_cloud(item: JsonObject) -> bool:
@@ -136,13 +140,15 @@ def _resolve_endpoint(snapshot: Snapshot, host: str, port: int, namespace: str) 
     """Return the objects behind a host and port, resolving NodePorts and shared Service addresses."""
     targets = _resolve_host(snapshot, host, namespace)
     is_node = any(target.kind == "Node" for target in targets)
-    at_port = [
+    services_on_port = [
         service
         for service in (snapshot.of("Service") if is_node else targets)
         for entry in tables(table(snapshot.get(service), "spec").get("ports"))
         if (service in targets and entry.get("port") == port) or (is_node and entry.get("nodePort") == port)
     ]
-    return at_port or ([target for target in targets if target.kind == "Node"] if is_node else targets)
+    return services_on_port or (
+        [target for target in targets if target.kind == "Node"] if is_node else targets
+    )
 
 
 def _resolve_host(snapshot: Snapshot, host: str, namespace: str) -> list[Ref]:
@@ -184,14 +190,14 @@ def _find_host_owners(snapshot: Snapshot, host: str) -> list[Ref]:
     ] or [*owners[:1]]
 
 
-def _claims_behind(snapshot: Snapshot, service: Ref) -> list[Ref]:
+def _list_server_pvcs(snapshot: Snapshot, service: Ref) -> list[Ref]:
     """Return the PVCs on which the server behind a Service stores its data."""
     parent = owner(snapshot, service)
     # The server of a ReplicationDestination runs only during a sync.
     owner_dependencies = (need.target for need in needs_of(snapshot, parent)) if parent else ()
     mounted = (
-        claim
+        pvc
         for server in find_service_backends(snapshot, service)
-        for claim in snapshot.derived(Users).claims(server)
+        for pvc in snapshot.derived(Users).claims(server)
     )
     return [*(ref for ref in owner_dependencies if ref.kind == CLAIM), *mounted]

@@ -37,7 +37,7 @@ State = Literal[
 ]  # fmt: skip
 """A row's status. "not yet": scheduled, but no run has included the data. "holds copies": a backup destination."""
 Where = Literal["same volume", "same storage", "same node", "this cluster", "elsewhere", ""]
-_LOST = (CLAIM_LOST, CLAIM_MADE_ANEW, VOLUME_DATA_GONE)
+_DATA_LOSS_RULES = (CLAIM_LOST, CLAIM_MADE_ANEW, VOLUME_DATA_GONE)
 
 
 @dataclass(frozen=True, slots=True)
@@ -101,7 +101,7 @@ class Row:
 
 def rows(snapshot: Snapshot) -> list[Row]:
     """Return the rows, by namespace and name."""
-    return [_build_row(snapshot, stored) for stored in data.list_data(snapshot)]
+    return [_build_row(snapshot, dataset) for dataset in data.list_data(snapshot)]
 
 
 def overviews(snapshot: Snapshot, check: Check) -> list[Observation]:
@@ -120,37 +120,37 @@ def summary(table_rows: Sequence[Row]) -> str:
     return ", ".join(f"{count} {state}" for state, count in states.most_common()) or "no PVC or database"
 
 
-def _build_row(snapshot: Snapshot, stored: Data) -> Row:
-    item = snapshot.get(stored.ref)
-    copies = tuple(
-        _summarize_backup(snapshot, stored, backup) for backup in _select_displayed_backups(stored)
+def _build_row(snapshot: Snapshot, dataset: Data) -> Row:
+    item = snapshot.get(dataset.ref)
+    summaries = tuple(
+        _summarize_backup(snapshot, dataset, backup) for backup in _select_displayed_backups(dataset)
     )
-    involved = {ref for backup in stored.backups if not backup.is_one_run for ref in backup.objects}
+    involved = {ref for backup in dataset.backups if not backup.is_one_run for ref in backup.objects}
     own_findings = [
         finding
-        for finding in snapshot.derived(_findings)
-        if (finding.check == "backups" and stored.ref in {finding.object, *finding.related})
-        or (finding.rule in _LOST and finding.object in stored.claims)
+        for finding in snapshot.derived(_list_backup_findings)
+        if (finding.check == "backups" and dataset.ref in {finding.object, *finding.related})
+        or (finding.rule in _DATA_LOSS_RULES and finding.object in dataset.claims)
         or not involved.isdisjoint((finding.object, *finding.needed_by))
         or (finding.check == "backups" and not involved.isdisjoint(finding.related))
     ]
     # If a failed run backed up this data completely, its failure concerns other data.
     unrelated_failures = {
         run.object
-        for backup, copied in stored.whole_copies
+        for backup, evidence in dataset.whole_copies
         for run in backup.runs
-        if run.state == "failed" and run.object == copied.run
+        if run.state == "failed" and run.object == evidence.run
     }
     problems = [
         finding
         for finding in own_findings
         if finding.level == "problem" and finding.object not in unrelated_failures
     ]
-    usage = inline_volumes.find_all(snapshot).get(stored.ref)
-    users = sorted(usage.writers) if usage else snapshot.derived(Users).workloads.get(stored.ref, {})
-    copiers = {*stored.destination_of, *(backup.plan for backup in stored.backups)}
+    usage = inline_volumes.find_all(snapshot).get(dataset.ref)
+    users = sorted(usage.writers) if usage else snapshot.derived(Users).workloads.get(dataset.ref, {})
+    backup_plans = {*dataset.destination_of, *(backup.plan for backup in dataset.backups)}
     restore_tests = [
-        restore_test for restore_test in snapshot.expectations.drills if str(stored.ref) in restore_test.data
+        restore_test for restore_test in snapshot.expectations.drills if str(dataset.ref) in restore_test.data
     ]
     # Ignore restore tests of an earlier PVC with the same name.
     passed = [
@@ -166,16 +166,18 @@ def _build_row(snapshot: Snapshot, stored: Data) -> Row:
         and restore_test.tried >= (last_pass.passed if last_pass else "")
     )
     return Row(
-        stored.ref.kind,
-        stored.ref.namespace,
-        stored.ref.name,
-        tuple(f"{user.kind} {user.name}" for user in users if user not in copiers),
+        dataset.ref.kind,
+        dataset.ref.namespace,
+        dataset.ref.name,
+        tuple(f"{user.kind} {user.name}" for user in users if user not in backup_plans),
         text_at(item, "status.capacity.storage", "spec.resources.requests.storage", "spec.storage.size"),
-        _count_replicas(snapshot, stored),
-        _derive_state(stored, copies, problems, has_manual_first_run=_has_manual_first_run(snapshot, stored)),
-        copies,
+        _count_replicas(snapshot, dataset),
+        _derive_state(
+            dataset, summaries, problems, has_manual_first_run=_has_manual_first_run(snapshot, dataset)
+        ),
+        summaries,
         tuple(f"{finding.object}: {finding.reason}" for finding in own_findings),
-        (*([_describe_inline_volume(stored.ref, usage)] if usage else []), *_list_notes(stored), *failed),
+        (*([_describe_inline_volume(dataset.ref, usage)] if usage else []), *_list_notes(dataset), *failed),
         Restore(last_pass.passed, last_pass.seconds, last_pass.scenario) if last_pass else None,
     )
 
@@ -186,99 +188,107 @@ def _describe_inline_volume(ref: Ref, usage: inline_volumes.Usage) -> str:
     return f"not a PVC; stored on {join_with_and(sorted(usage.nodes)) if usage.nodes else 'the node where its pod ran'}"
 
 
-def _findings(snapshot: Snapshot) -> list[Finding]:
+def _list_backup_findings(snapshot: Snapshot) -> list[Finding]:
     return of_scenario(snapshot, "backups")
 
 
-def _select_displayed_backups(stored: Data) -> list[Backup]:
+def _select_displayed_backups(dataset: Data) -> list[Backup]:
     """Return the backup plans, plus the best one-off backup of each tool."""
-    single = [
-        (backup, stored.copies[backup.plan])
-        for backup in stored.backups
-        if backup.is_one_run and backup.plan in stored.copies
+    one_off = [
+        (backup, dataset.copies[backup.plan])
+        for backup in dataset.backups
+        if backup.is_one_run and backup.plan in dataset.copies
     ]
     best = {
         backup.tool: backup
-        for backup, _ in sorted(single, key=lambda pair: (pair[1].is_whole, pair[1].ended))
+        for backup, _ in sorted(one_off, key=lambda pair: (pair[1].is_whole, pair[1].ended))
     }
-    return [*(backup for backup in stored.backups if not backup.is_one_run), *best.values()]
+    return [*(backup for backup in dataset.backups if not backup.is_one_run), *best.values()]
 
 
-def _summarize_backup(snapshot: Snapshot, stored: Data, backup: Backup) -> Copy:
-    copied = stored.copies.get(backup.plan)
-    where, node = _classify_location(snapshot, stored, stores.locate_store(snapshot, backup, copied))
+def _summarize_backup(snapshot: Snapshot, dataset: Data, backup: Backup) -> Copy:
+    evidence = dataset.copies.get(backup.plan)
+    where, node = _classify_location(snapshot, dataset, stores.locate_store(snapshot, backup, evidence))
     return Copy(
         backup.tool,
         str(backup.plan),
         ", ".join(backup.schedules),
-        data.last_copy(snapshot, stored, backup),
+        data.last_copy(snapshot, dataset, backup),
         backup.is_suspended,
         f"the {where}{node and f', {node}'}" if where.startswith("same") else "",
         where,
-        copied.part if copied else "",
+        evidence.part if evidence else "",
         tools.is_tried(backup.tool, backup.method),
     )
 
 
-def _has_manual_first_run(snapshot: Snapshot, stored: Data) -> bool:
+def _has_manual_first_run(snapshot: Snapshot, dataset: Data) -> bool:
     """Whether the first backup of a new schedule was triggered manually."""
     return any(
-        plan.tool == single.tool
-        and single.is_one_run
-        and copied.started >= get_creation_time(snapshot.get(plan.plan))
-        for plan in stored.plans
+        plan.tool == one_off.tool
+        and one_off.is_one_run
+        and evidence.started >= get_creation_time(snapshot.get(plan.plan))
+        for plan in dataset.plans
         if not (plan.runs or plan.last_success or plan.is_suspended)
-        for single, copied in stored.whole_copies
+        for one_off, evidence in dataset.whole_copies
     )
 
 
 def _derive_state(
-    stored: Data, copies: Sequence[Copy], problems: Sequence[Finding], *, has_manual_first_run: bool
+    dataset: Data, summaries: Sequence[Copy], problems: Sequence[Finding], *, has_manual_first_run: bool
 ) -> State:
     # Every instance of a database has all the data, so the data is lost only if all PVCs are lost.
-    if stored.claims and {finding.object for finding in problems if finding.rule in _LOST}.issuperset(
-        stored.claims
-    ):
+    if dataset.claims and {
+        finding.object for finding in problems if finding.rule in _DATA_LOSS_RULES
+    }.issuperset(dataset.claims):
         return "lost"
-    if problems and copies:
+    if problems and summaries:
         return "failing"
-    active = [copy for copy in copies if copy.schedule and not copy.suspended]
-    whole = [copy for copy in copies if copy.last_success and not copy.part]
+    active = [
+        backup_summary
+        for backup_summary in summaries
+        if backup_summary.schedule and not backup_summary.suspended
+    ]
+    complete = [
+        backup_summary
+        for backup_summary in summaries
+        if backup_summary.last_success and not backup_summary.part
+    ]
     states: dict[State, object] = {
-        "backed up": has_manual_first_run or any(copy in active for copy in whole),
-        "unknown": stored.guess
-        or any(copy.last_success is None for copy in active)
-        or (stored.doubt and not active),
-        "in part": any(copy.part for copy in active),
+        "backed up": has_manual_first_run or any(backup_summary in active for backup_summary in complete),
+        "unknown": dataset.guess
+        or any(backup_summary.last_success is None for backup_summary in active)
+        or (dataset.doubt and not active),
+        "in part": any(backup_summary.part for backup_summary in active),
         "not yet": active,
-        "suspended": any(copy.suspended for copy in copies),
-        "only once": whole,
-        "holds copies": stored.destination_of,
+        "suspended": any(backup_summary.suspended for backup_summary in summaries),
+        "only once": complete,
+        "holds copies": dataset.destination_of,
     }
-    first: State | None = next((state for state, holds in states.items() if holds), None)
-    return first or ("in part" if any(copy.part for copy in copies) else "no backup")
+    first: State | None = next((state for state, applies in states.items() if applies), None)
+    return first or ("in part" if any(backup_summary.part for backup_summary in summaries) else "no backup")
 
 
-def _list_notes(stored: Data) -> Iterator[str]:
-    if stored.destination_of:
-        yield f"it stores the backups of {join_with_and([*map(str, stored.destination_of)])}"
-    if any(backup.schedules for backup, _ in stored.whole_copies):
+def _list_notes(dataset: Data) -> Iterator[str]:
+    if dataset.destination_of:
+        yield f"it stores the backups of {join_with_and([*map(str, dataset.destination_of)])}"
+    if any(backup.schedules for backup, _ in dataset.whole_copies):
         return
-    yield from filter(None, (stored.guess, stored.doubt))
-    if stored.expired and not stored.copies:
-        yield f"its last backup expired at {stored.expired}"
-    for backup in stored.plans:
-        if backup.last_success and backup.plan not in stored.copies and not stored.expired:
+    yield from filter(None, (dataset.guess, dataset.doubt))
+    if dataset.expired and not dataset.copies:
+        yield f"its last backup expired at {dataset.expired}"
+    for backup in dataset.plans:
+        if backup.last_success and backup.plan not in dataset.copies and not dataset.expired:
             yield f"no run of {backup.plan} has backed it up"
-    if stored.objects_only and not stored.plans:
-        yield f"Velero's {stored.objects_only[0].plan} contains the PVC object, but not its files"
+    if dataset.objects_only and not dataset.plans:
+        yield f"Velero's {dataset.objects_only[0].plan} contains the PVC object, but not its files"
 
 
-def _only_node(snapshot: Snapshot, claims: Sequence[Ref]) -> str:
+def _find_single_storage_node(snapshot: Snapshot, pvcs: Sequence[Ref]) -> str:
     """Return the one node that has all these PVCs on its own disks; "" if there is none."""
     nodes = set[str]()
-    for claim in claims:
-        volume = volume_of(snapshot, claim)
+    for pvc in pvcs:
+        volume = volume_of(snapshot, pvc)
         spec = table(snapshot.get(volume), "spec")
         if not spec.get("nodeAffinity") and "hostPath" not in spec:
             return ""
@@ -286,28 +296,36 @@ def _only_node(snapshot: Snapshot, claims: Sequence[Ref]) -> str:
     return nodes.pop() if len(nodes) == 1 else ""
 
 
-def _classify_location(snapshot: Snapshot, stored: Data, store: stores.Store) -> tuple[Where, str]:
+def _classify_location(snapshot: Snapshot, dataset: Data, store: stores.Store) -> tuple[Where, str]:
     """Return the backup's location relative to its source, and the node name for "same node"."""
     if store.is_snapshot:
         return "same storage", ""
-    if store.claims and set(store.claims) <= set(stored.claims):
+    if store.claims and set(store.claims) <= set(dataset.claims):
         return "same volume", ""
-    usage = inline_volumes.find_all(snapshot).get(stored.ref)
-    node = min(usage.nodes) if usage and len(usage.nodes) == 1 else _only_node(snapshot, stored.claims)
+    usage = inline_volumes.find_all(snapshot).get(dataset.ref)
+    node = (
+        min(usage.nodes)
+        if usage and len(usage.nodes) == 1
+        else _find_single_storage_node(snapshot, dataset.claims)
+    )
     if node and (
         store.is_on_node
-        or node in {_only_node(snapshot, store.claims), *(store_node.name for store_node in store.nodes)}
+        or node
+        in {
+            _find_single_storage_node(snapshot, store.claims),
+            *(store_node.name for store_node in store.nodes),
+        }
     ):
         return "same node", node
     return "this cluster" if store.is_in_cluster else "elsewhere" if store.is_elsewhere else "", ""
 
 
-def _count_replicas(snapshot: Snapshot, stored: Data) -> int | None:
-    if stored.ref.kind != CLAIM:
-        counts = values_at(snapshot.get(stored.ref), "spec.instances")
-    elif volume := longhorn.volumes(snapshot).get(stored.ref):
+def _count_replicas(snapshot: Snapshot, dataset: Data) -> int | None:
+    if dataset.ref.kind != CLAIM:
+        counts = values_at(snapshot.get(dataset.ref), "spec.instances")
+    elif volume := longhorn.volumes(snapshot).get(dataset.ref):
         counts = values_at(snapshot.get(volume), "spec.numberOfReplicas")
-    elif text_at(snapshot.get(volume_of(snapshot, stored.ref)), "spec.csi.driver").endswith(
+    elif text_at(snapshot.get(volume_of(snapshot, dataset.ref)), "spec.csi.driver").endswith(
         "rbd.csi.ceph.com"
     ):
         # A snapshot does not say in which pool a volume is, so all pools must agree.
@@ -315,7 +333,7 @@ def _count_replicas(snapshot: Snapshot, stored: Data) -> int | None:
             table(pool, "spec", "replicated").get("size") for pool in snapshot.of("CephBlockPool").values()
         ]
     else:
-        counts = [1] if _only_node(snapshot, stored.claims) else []
+        counts = [1] if _find_single_storage_node(snapshot, dataset.claims) else []
     return (
         counts[0]
         if counts and isinstance(counts[0], int) and counts.count(counts[0]) == len(counts)

@@ -102,40 +102,44 @@ def _retention_seconds(snapshot: Snapshot, backup: Backup, spec: JsonObject) -> 
 
 def _split_by_method(snapshot: Snapshot, backup: Backup, spec: JsonObject) -> Iterator[Backup]:
     """Yield one `Backup` per method, each with the PVCs that are backed up by that method."""
-    last = next(reversed(backup.succeeded), None)
-    copied = [copy for run in backup.succeeded for copy in _read_upload_evidence(snapshot, run)]
-    copied += (copy for run in backup.runs for copy in _read_partial_run_evidence(snapshot, run))
-    in_last = {copy.data for copy in copied if last is None or copy.started >= last.started}
-    ever_uploaded = {copy.data for copy in copied}
-    last_backup = snapshot.get(last.object) if last else {}
+    last_run = next(reversed(backup.succeeded), None)
+    evidence = [record for run in backup.succeeded for record in _read_upload_evidence(snapshot, run)]
+    evidence += (record for run in backup.runs for record in _read_partial_run_evidence(snapshot, run))
+    in_last_run = {
+        record.data for record in evidence if last_run is None or record.started >= last_run.started
+    }
+    ever_uploaded = {record.data for record in evidence}
+    last_backup = snapshot.get(last_run.object) if last_run else {}
     # The server has written its own defaults into the spec of the run.
     settings = {
         key: value for key, value in table(last_backup, "spec").items() if key in _SERVER_DEFAULT_FIELDS
     } | spec
-    claims = defaultdict[Method, list[Ref]](list)
+    pvcs_by_method = defaultdict[Method, list[Ref]](list)
     left_out: list[LeftOut] = []
-    for claim in snapshot.of(CLAIM):
-        is_selected = selection.is_selected(snapshot, spec, claim)
+    for pvc in snapshot.of(CLAIM):
+        is_selected = selection.is_selected(snapshot, spec, pvc)
         if is_selected:
-            claims[
-                "files" if claim in in_last else _determine_method(snapshot, settings, claim, last_backup)
-            ].append(claim)
-        if last is None or claim in in_last or not _had_a_volume(snapshot, claim, last):
+            pvcs_by_method[
+                "files" if pvc in in_last_run else _determine_method(snapshot, settings, pvc, last_backup)
+            ].append(pvc)
+        if last_run is None or pvc in in_last_run or not _had_a_volume(snapshot, pvc, last_run):
             continue
-        if selection.is_selected(snapshot, table(last_backup, "spec"), claim):
-            copied += _infer_uncertain_evidence(snapshot, last, claim)
-            if is_selected and selection.asks_for_files(snapshot, settings, claim):
-                left_out += _explain_skipped_pvc(snapshot, last, claim, ever_uploaded)
+        if selection.is_selected(snapshot, table(last_backup, "spec"), pvc):
+            evidence += _infer_uncertain_evidence(snapshot, last_run, pvc)
+            if is_selected and selection.asks_for_files(snapshot, settings, pvc):
+                left_out += _explain_skipped_pvc(snapshot, last_run, pvc, ever_uploaded)
             elif (
                 is_selected
-                and claim in ever_uploaded
-                and _expects_data_mover(snapshot, settings, last, claim)
+                and pvc in ever_uploaded
+                and _expects_data_mover(snapshot, settings, last_run, pvc)
             ):
-                left_out.append(_report_missing_upload(last, claim))
-    claims["files"] += sorted(ref for ref in in_last if ref.kind == INLINE_VOLUME)
+                left_out.append(_report_missing_upload(last_run, pvc))
+    pvcs_by_method["files"] += sorted(ref for ref in in_last_run if ref.kind == INLINE_VOLUME)
     backup = replace(backup, method=_BY_SNAPSHOTS if settings.get("snapshotMoveData") else "")
-    yield replace(backup, data=tuple(claims.pop("files", ())), copied=tuple(copied), left_out=tuple(left_out))
-    for method, data in claims.items():
+    yield replace(
+        backup, data=tuple(pvcs_by_method.pop("files", ())), copied=tuple(evidence), left_out=tuple(left_out)
+    )
+    for method, data in pvcs_by_method.items():
         yield replace(
             backup,
             data=tuple(data),
@@ -146,47 +150,51 @@ def _split_by_method(snapshot: Snapshot, backup: Backup, spec: JsonObject) -> It
         )
 
 
-def _had_a_volume(snapshot: Snapshot, claim: Ref, run: Run) -> bool:
+def _had_a_volume(snapshot: Snapshot, pvc: Ref, run: Run) -> bool:
     """Whether a PVC had a volume when the run started. A pending PVC has no data."""
-    item, volume = snapshot.get(claim), snapshot.get(volume_of(snapshot, claim))
+    item, volume = snapshot.get(pvc), snapshot.get(volume_of(snapshot, pvc))
     is_provisioned = "pv.kubernetes.io/provisioned-by" in table(volume, "metadata", "annotations")
     since = max(get_creation_time(item), get_creation_time(volume) if is_provisioned else "")
     return text_at(item, "status.phase") != "Pending" and since <= run.started
 
 
-def _expects_data_mover(snapshot: Snapshot, settings: JsonObject, run: Run, claim: Ref) -> bool:
+def _expects_data_mover(snapshot: Snapshot, settings: JsonObject, run: Run, pvc: Ref) -> bool:
     """Whether both the run and its schedule use the data mover for a PVC, and DataUploads were listed."""
     specs = (settings, table(snapshot.get(run.object), "spec"))
     return snapshot.knows("DataUpload", run.object.namespace) and all(
-        selection.asks_for_files(snapshot, spec, claim) is False
-        and _determine_method(snapshot, spec, claim, {}) == "files"
+        selection.asks_for_files(snapshot, spec, pvc) is False
+        and _determine_method(snapshot, spec, pvc, {}) == "files"
         for spec in specs
     )
 
 
-def _determine_method(snapshot: Snapshot, spec: JsonObject, claim: Ref, last: JsonObject) -> Method:
+def _determine_method(snapshot: Snapshot, spec: JsonObject, pvc: Ref, last: JsonObject) -> Method:
     """Return a PVC's backup method. `last` is the last successful run, which did not upload the PVC."""
-    took_none = bool(last) and not any(table(last, "status").get(count) for count in _SNAPSHOT_COUNTS)
+    took_no_snapshots = bool(last) and not any(table(last, "status").get(count) for count in _SNAPSHOT_COUNTS)
     # A resource policy's rules are in a ConfigMap, whose values the cluster snapshot omits.
-    wants_files = None if spec.get("resourcePolicy") else selection.asks_for_files(snapshot, spec, claim)
+    wants_files = None if spec.get("resourcePolicy") else selection.asks_for_files(snapshot, spec, pvc)
     if wants_files is None:
         return "unknown"
     if wants_files:
-        return "objects" if _name_unsupported_volume(snapshot, claim) else "files"
-    volume = table(snapshot.get(volume_of(snapshot, claim)), "spec")
-    if spec.get("snapshotVolumes") is False or took_none or volume.keys() & {"hostPath", "local", "nfs"}:
+        return "objects" if _name_unsupported_volume(snapshot, pvc) else "files"
+    volume = table(snapshot.get(volume_of(snapshot, pvc)), "spec")
+    if (
+        spec.get("snapshotVolumes") is False
+        or took_no_snapshots
+        or volume.keys() & {"hostPath", "local", "nfs"}
+    ):
         return "objects"
     return "files" if spec.get("snapshotMoveData") else "snapshot"
 
 
-def _name_unsupported_volume(snapshot: Snapshot, claim: Ref) -> str:
-    if "hostPath" in table(snapshot.get(volume_of(snapshot, claim)), "spec"):
+def _name_unsupported_volume(snapshot: Snapshot, pvc: Ref) -> str:
+    if "hostPath" in table(snapshot.get(volume_of(snapshot, pvc)), "spec"):
         return "hostPath volume"
-    return "block volume" if table(snapshot.get(claim), "spec").get("volumeMode") == "Block" else ""
+    return "block volume" if table(snapshot.get(pvc), "spec").get("volumeMode") == "Block" else ""
 
 
-def _build_evidence(snapshot: Snapshot, run: Run, claim: Ref) -> Copied:
-    return replace(run.copy_of(claim), expires=time_at(snapshot.get(run.object), "status.expiration"))
+def _build_evidence(snapshot: Snapshot, run: Run, pvc: Ref) -> Copied:
+    return replace(run.copy_of(pvc), expires=time_at(snapshot.get(run.object), "status.expiration"))
 
 
 def _read_upload_evidence(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
@@ -196,25 +204,25 @@ def _read_upload_evidence(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
     location = resolve_ref(snapshot, _LOCATION, run.object.namespace, name) if name else None
     if not selection.has_claims(spec) or (location and snapshot.lacks(location)):
         return
-    for claim, upload in snapshot.derived(_index_uploads).get((run.object.namespace, run.object.name), ()):
-        if selection.is_excluded(snapshot.get(claim)):
+    for pvc, upload in snapshot.derived(_index_uploads).get((run.object.namespace, run.object.name), ()):
+        if selection.is_excluded(snapshot.get(pvc)):
             continue
         doubt = ""
-        volume = snapshot.get(volume_of(snapshot, claim))
+        volume = snapshot.get(volume_of(snapshot, pvc))
         if uploaded_bytes(upload) == 0:
             doubt = f"{run.object} found the volume empty and stored nothing"
         elif (
-            claim.kind == CLAIM
+            pvc.kind == CLAIM
             and upload["kind"] == "PodVolumeBackup"
             and (selection.excludes_volumes(spec) or selection.is_excluded(volume))
         ):
             # pvsToProvision in pkg/restore/restore.go
             doubt = f"{run.object} excludes the PersistentVolume, so a restored PVC gets no new volume; test a restore"
         uid = labels(upload).get("velero.io/pvc-uid", "")
-        copy = replace(_build_evidence(snapshot, run, claim), uid=uid, store=location)
+        record = replace(_build_evidence(snapshot, run, pvc), uid=uid, store=location)
         password = Ref("Secret", run.object.namespace, "velero-repo-credentials")
         yield replace(
-            copy, doubt=doubt or check_password_change(snapshot, password, "repository-password", copy)
+            record, doubt=doubt or check_password_change(snapshot, password, "repository-password", record)
         )
 
 
@@ -247,9 +255,9 @@ def _read_partial_run_evidence(snapshot: Snapshot, run: Run) -> Iterator[Copied]
     uploads = snapshot.derived(_failed_uploads)[run.object.namespace, run.object.name]
     if not 0 < table(item, "status").get("errors", 0) <= uploads + hooks:
         return
-    for copy in _read_upload_evidence(snapshot, run):
-        if not (hooks and selection.may_have_hooks(snapshot, table(item, "spec"), copy.data)):
-            yield copy
+    for record in _read_upload_evidence(snapshot, run):
+        if not (hooks and selection.may_have_hooks(snapshot, table(item, "spec"), record.data)):
+            yield record
 
 
 def _run_of(snapshot: Snapshot, upload: Ref) -> tuple[str, str]:
@@ -271,31 +279,31 @@ def _failed_uploads(snapshot: Snapshot) -> Counter[tuple[str, str]]:
 
 def _index_uploads(snapshot: Snapshot) -> dict[tuple[str, str], list[tuple[Ref, JsonObject]]]:
     """Return the completed uploads of existing volumes, by the namespace and the name of their run."""
-    by_uid = {uid_of(claim): ref for ref, claim in snapshot.of(CLAIM).items() if uid_of(claim)}
+    by_uid = {uid_of(pvc): ref for ref, pvc in snapshot.of(CLAIM).items() if uid_of(pvc)}
     uploads_by_run = defaultdict[tuple[str, str], list[tuple[Ref, JsonObject]]](list)
     for kind in _UPLOADS:
         for run in runs_of(snapshot, of_kind(snapshot, (_GROUP, kind))):
             item = snapshot.get(run.object)
             source_pvc = Ref(CLAIM, text_at(item, "spec.sourceNamespace"), text_at(item, "spec.sourcePVC"))
             uid = labels(item).get("velero.io/pvc-uid")
-            if claim := by_uid.get(uid) if uid else source_pvc:
-                uploads_by_run[_run_of(snapshot, run.object)].append((claim, item))
+            if pvc := by_uid.get(uid) if uid else source_pvc:
+                uploads_by_run[_run_of(snapshot, run.object)].append((pvc, item))
             for volume in () if uid else inline_copies.find_uploaded(snapshot, item):
                 uploads_by_run[_run_of(snapshot, run.object)].append((volume, item))
     return uploads_by_run
 
 
-def _running_pods(snapshot: Snapshot, claim: Ref) -> list[JsonObject]:
-    pods = map(snapshot.get, snapshot.derived(Users).pods.get(claim, ()))
+def _running_pods(snapshot: Snapshot, pvc: Ref) -> list[JsonObject]:
+    pods = map(snapshot.get, snapshot.derived(Users).pods.get(pvc, ()))
     return [pod for pod in pods if text_at(pod, "status.phase") == "Running"]
 
 
-def _infer_uncertain_evidence(snapshot: Snapshot, run: Run, claim: Ref) -> Iterator[Copied]:
+def _infer_uncertain_evidence(snapshot: Snapshot, run: Run, pvc: Ref) -> Iterator[Copied]:
     """Yield uncertain evidence for a PVC that a run may contain although no upload is visible."""
     item, namespace = snapshot.get(run.object), run.object.namespace
     spec = table(item, "spec")
-    method, doubt = _determine_method(snapshot, spec, claim, item), ""
-    by_node_agent = selection.asks_for_files(snapshot, spec, claim)
+    method, doubt = _determine_method(snapshot, spec, pvc, item), ""
+    by_node_agent = selection.asks_for_files(snapshot, spec, pvc)
     kind = "PodVolumeBackup" if by_node_agent else "DataUpload"
     if method == "snapshot":
         # Velero deletes each VolumeSnapshot when the run ends, and keeps only their number.
@@ -304,60 +312,60 @@ def _infer_uncertain_evidence(snapshot: Snapshot, run: Run, claim: Ref) -> Itera
     elif (
         method == "files"
         and not snapshot.knows(kind, namespace)
-        and (not by_node_agent or _running_pods(snapshot, claim))
+        and (not by_node_agent or _running_pods(snapshot, pvc))
     ):
         doubt = f"{kind} objects were not read, so it is unknown whether {run.object} includes it"
     if doubt:
-        yield replace(_build_evidence(snapshot, run, claim), doubt=doubt)
+        yield replace(_build_evidence(snapshot, run, pvc), doubt=doubt)
 
 
 def _explain_skipped_pvc(
-    snapshot: Snapshot, run: Run, claim: Ref, in_earlier_runs: Collection[Ref]
+    snapshot: Snapshot, run: Run, pvc: Ref, in_earlier_runs: Collection[Ref]
 ) -> Iterator[LeftOut]:
     """Report a skipped PVC only if the reason is visible, since its pod may have been annotated later."""
     spec = table(snapshot.get(run.object), "spec")
-    if spec.get("resourcePolicy") or not selection.asks_for_files(snapshot, spec, claim):
+    if spec.get("resourcePolicy") or not selection.asks_for_files(snapshot, spec, pvc):
         return
-    if volume := _name_unsupported_volume(snapshot, claim):
+    if volume := _name_unsupported_volume(snapshot, pvc):
         remediation = "Move the data to another kind of volume, or back it up with another tool."
-        yield LeftOut(claim, run.object, f"Velero does not copy the files of a {volume}", remediation)
+        yield LeftOut(pvc, run.object, f"Velero does not copy the files of a {volume}", remediation)
         return
-    users = snapshot.derived(Users).workloads.get(claim, ())
+    users = snapshot.derived(Users).workloads.get(pvc, ())
     existed = any(get_creation_time(snapshot.get(user)) <= run.started for user in users)
     if not (existed and snapshot.knows("PodVolumeBackup", run.object.namespace)):
         return
-    pods, only_running = _running_pods(snapshot, claim), "Velero copies only the volumes of running pods"
+    pods, only_running = _running_pods(snapshot, pvc), "Velero copies only the volumes of running pods"
     remediation = "Keep a pod running that mounts the PVC, or use volume snapshots."
     if not pods:
-        yield LeftOut(claim, run.object, f"no running pod mounts it, and {only_running}", remediation)
-    elif not any(_is_mounted(pod, claim) for pod in pods):
+        yield LeftOut(pvc, run.object, f"no running pod mounts it, and {only_running}", remediation)
+    elif not any(_is_mounted(pod, pvc) for pod in pods):
         reason = "Velero skips a volume that no container of its pod mounts"
         yield LeftOut(
-            claim,
+            pvc,
             run.object,
             reason,
             "Mount the volume in a regular container, not only in an init container.",
         )
     elif all(get_creation_time(pod) <= run.started < time_at(pod, "status.startTime") for pod in pods):
-        yield LeftOut(claim, run.object, f"its pod was Pending, and {only_running}", "Start another run.")
-    elif claim in in_earlier_runs:
-        yield _report_missing_upload(run, claim)
+        yield LeftOut(pvc, run.object, f"its pod was Pending, and {only_running}", "Start another run.")
+    elif pvc in in_earlier_runs:
+        yield _report_missing_upload(run, pvc)
 
 
-def _report_missing_upload(run: Run, claim: Ref) -> LeftOut:
+def _report_missing_upload(run: Run, pvc: Ref) -> LeftOut:
     logs = f"velero --namespace={run.object.namespace} backup logs {run.object.name}"
     return LeftOut(
-        claim,
+        pvc,
         run.object,
         "earlier runs uploaded the volume, but this run did not",
         f"Check the backup log: `{logs}`",
     )
 
 
-def _is_mounted(pod: JsonObject, claim: Ref) -> bool:
+def _is_mounted(pod: JsonObject, pvc: Ref) -> bool:
     """Whether a container mounts the PVC. True if the pod has no mounts, which some dumps omit."""
     mounted = texts_at(pod, "spec.containers.volumeMounts.name")
     return not mounted or any(
-        text_at(volume, "persistentVolumeClaim.claimName") == claim.name and volume.get("name") in mounted
+        text_at(volume, "persistentVolumeClaim.claimName") == pvc.name and volume.get("name") in mounted
         for volume in tables(table(pod, "spec").get("volumes"))
     )

@@ -15,20 +15,20 @@ from clusterspec.health.fields import get_desired_replicas, labels, selects, tem
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, table, tables
 
-_NAMES_OF_CLAIMS = ("persistentvolumeclaims", "persistentvolumeclaim", "pvc")
-_NAMES_OF_PODS = ("pods", "pod", "po")
-_NAMES_OF_VOLUMES = ("persistentvolumes", "persistentvolume", "pv")
+_PVC_ALIASES = ("persistentvolumeclaims", "persistentvolumeclaim", "pvc")
+_POD_ALIASES = ("pods", "pod", "po")
+_PV_ALIASES = ("persistentvolumes", "persistentvolume", "pv")
 
 
 def has_claims(spec: JsonObject) -> bool:
     """Whether the spec includes PVC objects."""
-    return _has_resource(spec, _NAMES_OF_CLAIMS)
+    return _has_resource(spec, _PVC_ALIASES)
 
 
 def excludes_volumes(spec: JsonObject) -> bool:
     """Whether the spec excludes PersistentVolumes, which are otherwise backed up with their PVCs."""
     patterns = texts_at(spec, "excludedResources", "excludedClusterScopedResources")
-    return spec.get("includeClusterResources") is False or _matches_any(_NAMES_OF_VOLUMES, patterns)
+    return spec.get("includeClusterResources") is False or _matches_any(_PV_ALIASES, patterns)
 
 
 def asks_for_files(snapshot: Snapshot, spec: JsonObject, claim: Ref) -> bool | None:
@@ -40,12 +40,12 @@ def asks_for_files(snapshot: Snapshot, spec: JsonObject, claim: Ref) -> bool | N
 def may_have_hooks(snapshot: Snapshot, spec: JsonObject, claim: Ref) -> bool:
     """Whether a backup hook, such as a database dump, may have run in a pod that mounts the PVC."""
     pods = [*map(snapshot.get, snapshot.derived(Users).pods.get(claim, ()))]
-    by_run = any(
+    has_hook_in_spec = any(
         _is_included(hook, "Namespaces", claim.namespace)
         for hook in tables(table(spec, "hooks").get("resources"))
     )
     keys = (key for pod in pods for key in table(pod, "metadata", "annotations"))
-    return by_run or not pods or any("hook.backup.velero.io/" in key for key in keys)
+    return has_hook_in_spec or not pods or any("hook.backup.velero.io/" in key for key in keys)
 
 
 def _matches_any(names: Sequence[str], patterns: Sequence[str]) -> bool:
@@ -82,7 +82,7 @@ def _selected_pods(snapshot: Snapshot, spec: JsonObject, claim: Ref) -> list[Jso
         for workload in users.workloads.get(claim, ())
         if workload.kind != "CronJob" and not _is_left_over(snapshot, workload, claim)
     ]
-    return [pod for pod in pods if _matches(spec, pod)] if _has_resource(spec, _NAMES_OF_PODS) else []
+    return [pod for pod in pods if _matches(spec, pod)] if _has_resource(spec, _POD_ALIASES) else []
 
 
 def is_selected(snapshot: Snapshot, spec: JsonObject, claim: Ref) -> bool:
@@ -98,8 +98,8 @@ def is_selected(snapshot: Snapshot, spec: JsonObject, claim: Ref) -> bool:
 
 def _is_left_over(snapshot: Snapshot, workload: Ref, claim: Ref) -> bool:
     """Whether a PVC is left over from scaling down a StatefulSet that still has replicas."""
-    _, is_its_own, ordinal = claim.name.rpartition(f"-{workload.name}-")
-    if workload.kind != "StatefulSet" or not (is_its_own and ordinal.isdigit()):
+    _, name_infix, ordinal = claim.name.rpartition(f"-{workload.name}-")
+    if workload.kind != "StatefulSet" or not (name_infix and ordinal.isdigit()):
         return False
     return 0 < get_desired_replicas(workload, snapshot.get(workload)) <= int(ordinal)
 

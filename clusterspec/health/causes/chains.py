@@ -50,8 +50,8 @@ def chains_from(snapshot: Snapshot, chain: Chain) -> list[Chain]:
         for finding in _find_explanations(snapshot, last, ref)
         if finding not in chain
     ]
-    least_doubt = min(map(_rank_uncertainty, candidates), default=0)
-    chosen = [finding for finding in dict.fromkeys(candidates) if _rank_uncertainty(finding) == least_doubt]
+    best_rank = min(map(_rank_uncertainty, candidates), default=0)
+    chosen = [finding for finding in dict.fromkeys(candidates) if _rank_uncertainty(finding) == best_rank]
     chosen = chosen[:_MAX_BRANCHES] or [*_blocking_policies(snapshot, last)][:1]
     by_root = {
         longer[-1]: longer for finding in chosen for longer in chains_from(snapshot, (*chain, finding))

@@ -102,7 +102,7 @@ def _references(snapshot: Snapshot, ref: Ref) -> tuple[Reference, ...]:
 
 def _list_object_edges(snapshot: Snapshot, ref: Ref, request: Request) -> Iterator[Edge]:
     item, pods, references = snapshot.get(ref), snapshot.derived(Pods), snapshot.derived(References)
-    yield from (Edge(maker, request.symptom == "tls") for maker in references.makers.get(ref, ()))
+    yield from (Edge(producer, request.symptom == "tls") for producer in references.makers.get(ref, ()))
     for reference in _references(snapshot, ref):
         # When tracing a Certificate itself, its issuer is a hard dependency even if its Secret is still valid.
         supplies_start = ref == request.start and reference.role in SUPPLIERS
@@ -122,22 +122,22 @@ def _list_object_edges(snapshot: Snapshot, ref: Ref, request: Request) -> Iterat
 
 
 def _list_host_edges(snapshot: Snapshot, host: str, request: Request) -> Iterator[Edge]:
-    unresolved = request.symptom == "dns"
+    is_dns_failure = request.symptom == "dns"
     host_routes = routes(snapshot, host)
     if not host_routes and (service := resolve_service(snapshot, host, "")):
         yield Edge(service, firm=True)
         yield from (
-            Edge(resolver, firm=True) for resolver in messages.find_dns_services(snapshot) if unresolved
+            Edge(resolver, firm=True) for resolver in messages.find_dns_services(snapshot) if is_dns_failure
         )
-    elif unresolved:
+    elif is_dns_failure:
         # A host's backends play no part in DNS resolution.
         yield from (Edge(server, firm=False) for server in _name_servers(snapshot))
     else:
         yield from (Edge(route, firm=True) for route in host_routes)
-    host_services = () if unresolved else snapshot.derived(_services_by_hostname).get(host, ())
+    host_services = () if is_dns_failure else snapshot.derived(_services_by_hostname).get(host, ())
     yield from (
-        Edge(holder, firm=True)
-        for holder in (*host_services, *snapshot.derived(_index_by_address).get(host, ()))
+        Edge(address_owner, firm=True)
+        for address_owner in (*host_services, *snapshot.derived(_index_by_address).get(host, ()))
     )
 
 
@@ -161,20 +161,20 @@ def _services_by_hostname(snapshot: Snapshot) -> Mapping[str, list[Ref]]:
 
 def _index_by_address(snapshot: Snapshot) -> Mapping[str, list[Ref]]:
     """Return the Services that request each address, and the nodes that have it."""
-    holders = defaultdict[str, list[Ref]](list)
+    owners_by_address = defaultdict[str, list[Ref]](list)
     for service, item in snapshot.of("Service").items():
         annotations = part(item, "metadata", "annotations")
         requested_addresses = (
             value for key, value in annotations.items() if key.endswith("/loadBalancerIPs")
         )
         for address in filter(None, {part(item, "spec").get("loadBalancerIP"), *requested_addresses}):
-            holders[address].append(service)
+            owners_by_address[address].append(service)
     for node, item in snapshot.of("Node").items():
         for address in {entry.get("address", "") for entry in parts(item, "status", "addresses")} | {
             *list_status_addresses(item)
         }:
-            holders[address].append(node)
-    return holders
+            owners_by_address[address].append(node)
+    return owners_by_address
 
 
 def _list_route_edges(snapshot: Snapshot, route: Ref, request: Request) -> Iterator[Edge]:
@@ -194,12 +194,12 @@ def _list_route_edges(snapshot: Snapshot, route: Ref, request: Request) -> Itera
             continue
         gets_request = not (matching_path and reference.path) or reference.path == matching_path
         if gets_request or not request.path:
-            of_other_host = (
+            is_for_other_host = (
                 is_certificate
                 and route.kind == "Gateway"
                 and not _serves_host_with(snapshot.get(route), request.host, reference.target)
             )
-            firm = gets_request and reference.need == "now" and not of_other_host
+            firm = gets_request and reference.need == "now" and not is_for_other_host
             yield Edge(reference.target, firm, reference.port)
     yield from (Edge(service, firm=True) for service in find_controller_services(snapshot, route))
 

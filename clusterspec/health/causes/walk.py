@@ -37,7 +37,7 @@ from clusterspec.health.snapshot import Snapshot
 
 __all__ = ["Chain", "explain", "find_host_problems", "findings", "roots", "trace", "within_grace"]
 Path = tuple[Ref, ...]
-_MAX_LOOSE_EDGES = 3
+_MAX_SOFT_EDGES = 3
 """Maximum number of soft dependencies between the start and a suspect."""
 _MAX_OTHER_CAUSES = 8
 _DNS_PORT = 53
@@ -182,25 +182,25 @@ def _search(snapshot: Snapshot, request: Request) -> tuple[list[Cause], Path]:
     queue = deque[tuple[Path, int]]([((request.start,), 0)])
     visited = set[tuple[Ref, Ref | None, bool]]()
     while queue:
-        path, loose_edges = queue.popleft()
+        path, soft_edges = queue.popleft()
         ref = path[-1]
-        causes, broken = _causes_at(snapshot, path, request, firm_path=not loose_edges)
+        causes, broken = _causes_at(snapshot, path, request, firm_path=not soft_edges)
         candidates += causes
-        if not healthy_path and not loose_edges and ref in snapshot.derived(Pods).of:
+        if not healthy_path and not soft_edges and ref in snapshot.derived(Pods).of:
             healthy_path = path
         # A route has several backends, and a finding may be about only one of them.
         if broken and ref.kind not in ROUTES:
             continue
         for edge in edges(snapshot, ref, request):
-            loose_count = loose_edges + (not edge.firm)
+            next_soft_edges = soft_edges + (not edge.firm)
             # A finding about one of these kinds may affect only some of its users.
             user = ref if edge.target.kind in {"Secret", "ConfigMap", "Service"} else None
-            visit = (edge.target, user, not loose_count)
-            if visit in visited or edge.target in path or loose_count > _MAX_LOOSE_EDGES:
+            visit = (edge.target, user, not next_soft_edges)
+            if visit in visited or edge.target in path or next_soft_edges > _MAX_SOFT_EDGES:
                 continue
             visited.add(visit)
-            queue.append(((*path, edge.target), loose_count))
-            if not loose_edges and request.symptom != "tls":
+            queue.append(((*path, edge.target), next_soft_edges))
+            if not soft_edges and request.symptom != "tls":
                 blocking = _blocking_policies(snapshot, ref, edge)
                 candidates += (_build_cause(snapshot, path, (policy,), firm=False) for policy in blocking)
     return candidates or [*_suspect_missing_route(snapshot, request)], healthy_path or (request.start,)
@@ -213,7 +213,7 @@ def _causes_at(
     causes: list[Cause] = []
     broken = False
     for finding in findings_at(snapshot, path[-1], path[-2] if len(path) > 1 else None):
-        breaks = firm_path and _breaks(snapshot, finding, path, request)
+        breaks = firm_path and _breaks_path(snapshot, finding, path, request)
         # A mere risk on a working object cannot be the cause of a failure.
         only_a_risk = finding.latent and finding.aside
         if breaks or finding.suspect or (finding.check != "other" and not finding.young and not only_a_risk):
@@ -225,7 +225,7 @@ def _causes_at(
     return causes, broken
 
 
-def _breaks(snapshot: Snapshot, finding: Finding, path: Path, request: Request) -> bool:
+def _breaks_path(snapshot: Snapshot, finding: Finding, path: Path, request: Request) -> bool:
     """Whether a finding at the end of a path of hard dependencies makes the start fail."""
     if finding.suspect or finding.aside:
         return False
@@ -270,9 +270,9 @@ def _blocking_policies(snapshot: Snapshot, client: Ref, edge: Edge) -> Iterator[
         gateways = [reference.target for reference in references if reference.target.kind == "Gateway"]
         controllers = (
             workload
-            for gate in (client, *gateways)
-            for entrance in find_controller_services(snapshot, gate)
-            for workload in Service(snapshot, entrance).workloads()
+            for route_or_gateway in (client, *gateways)
+            for controller_service in find_controller_services(snapshot, route_or_gateway)
+            for workload in Service(snapshot, controller_service).workloads()
         )
         yield from policies.find_blocking_policies(snapshot, next(controllers, None), edge.target, edge.port)
     elif client in snapshot.derived(Pods).of:
@@ -284,8 +284,8 @@ def _blocking_policies(snapshot: Snapshot, client: Ref, edge: Edge) -> Iterator[
 def _suspect_missing_route(snapshot: Snapshot, request: Request) -> Iterator[Cause]:
     """Suspect a missing route if the host has none but other hosts in its domain do."""
     domain = request.host.partition(".")[2]
-    answered = request.symptom in {"http", "tls"}
-    if not (domain and answered and snapshot.knows("Ingress")) or routes(snapshot, request.host):
+    got_response = request.symptom in {"http", "tls"}
+    if not (domain and got_response and snapshot.knows("Ingress")) or routes(snapshot, request.host):
         return
     routed = (host for kind in ROUTES for item in snapshot.of(kind).values() for host in hosts(item))
     if any(host.partition(".")[2] == domain for host in routed):

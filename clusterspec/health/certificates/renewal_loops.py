@@ -45,7 +45,7 @@ _HOUR = 3600
 _DAY = 24 * _HOUR
 _BACKDATED_SECONDS = _HOUR
 """Let's Encrypt backdates notBefore by this much."""
-_AT_ONCE_SECONDS = 300
+_IMMEDIATE_RENEWAL_SECONDS = 300
 _ISSUANCES_A_WEEK = 5
 """The Let's Encrypt rate limit for one set of hostnames."""
 _MIN_RENEWAL_INTERVAL_SECONDS = 7 * _DAY / _ISSUANCES_A_WEEK
@@ -73,10 +73,10 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield the Certificates that are due as soon as they are issued, and those that are issued far more often."""
     for ref, certificate in snapshot.of("Certificate").items():
         if not certificate["metadata"].get("deletionTimestamp") and (
-            term := _get_validity_period(snapshot, ref, certificate)
+            period := _get_validity_period(snapshot, ref, certificate)
         ):
-            yield from [*_check_renewal_loop(snapshot, ref, certificate, term)] or _check_reissue_rate(
-                snapshot, ref, certificate, term
+            yield from [*_check_renewal_loop(snapshot, ref, certificate, period)] or _check_reissue_rate(
+                snapshot, ref, certificate, period
             )
 
 
@@ -101,41 +101,47 @@ def _renew_before(spec: JsonObject, lifetime: float) -> float:
 
 
 def _check_renewal_loop(
-    snapshot: Snapshot, ref: Ref, certificate: JsonObject, term: _Term
+    snapshot: Snapshot, ref: Ref, certificate: JsonObject, period: _Term
 ) -> Iterator[Finding]:
     references = snapshot.derived(References).of.get(ref, ())
     issuer = next((reference.target for reference in references if reference.role == "issuer"), None)
-    settings = table(snapshot.get(issuer), "spec") if issuer else {}
-    is_acme, server = "acme" in settings, str(table(settings, "acme").get("server"))
-    is_hardly_used = term.due <= _MIN_LIFETIME_FRACTION * term.lifetime
-    renewal_interval = term.due - (_BACKDATED_SECONDS if is_acme or not settings else 0)
-    is_limited = is_acme and "staging" not in server and (is_hardly_used or "letsencrypt.org" in server)
-    exhausts = is_limited and renewal_interval < _MIN_RENEWAL_INTERVAL_SECONDS
-    loops = is_hardly_used and renewal_interval <= _AT_ONCE_SECONDS
+    issuer_spec = table(snapshot.get(issuer), "spec") if issuer else {}
+    is_acme, server = "acme" in issuer_spec, str(table(issuer_spec, "acme").get("server"))
+    renews_very_early = period.due <= _MIN_LIFETIME_FRACTION * period.lifetime
+    renewal_interval = period.due - (_BACKDATED_SECONDS if is_acme or not issuer_spec else 0)
+    is_rate_limited = (
+        is_acme and "staging" not in server and (renews_very_early or "letsencrypt.org" in server)
+    )
+    exceeds_rate_limit = is_rate_limited and renewal_interval < _MIN_RENEWAL_INTERVAL_SECONDS
+    loops = renews_very_early and renewal_interval <= _IMMEDIATE_RENEWAL_SECONDS
     # A private CA has no rate limit, and daily renewal may be intended.
-    if not (exhausts or loops or (is_hardly_used and renewal_interval <= (_HOUR if settings else _DAY))):
+    if not (
+        exceeds_rate_limit
+        or loops
+        or (renews_very_early and renewal_interval <= (_HOUR if issuer_spec else _DAY))
+    ):
         return
     spec = table(certificate, "spec")
     field = next((name for name in ("renewBefore", "renewBeforePercentage") if spec.get(name)), "")
     setting_note = f" ({field}: {spec[field]})" if field else ""
-    limit = f", which exhausts the rate limit of {issuer}" if exhausts else ""
+    limit = f", which exhausts the rate limit of {issuer}" if exceeds_rate_limit else ""
     yield Finding.of(
         RENEWAL_LOOP,
         ref,
-        f"its certificate is valid for {_format_duration(term.lifetime)} and due for renewal "
-        f"{_format_duration(term.due)} "
+        f"its certificate is valid for {_format_duration(period.lifetime)} and due for renewal "
+        f"{_format_duration(period.due)} "
         f"into that period{setting_note}, so it is reissued continuously{limit}",
         remediation=f"Remove its {field}: it is then renewed after two thirds of its lifetime."
         if field
         else "",
-        level="problem" if exhausts or loops else "warning",
+        level="problem" if exceeds_rate_limit or loops else "warning",
         latent=True,
         aside=True,
     )
 
 
 def _check_reissue_rate(
-    snapshot: Snapshot, ref: Ref, certificate: JsonObject, term: _Term
+    snapshot: Snapshot, ref: Ref, certificate: JsonObject, period: _Term
 ) -> Iterator[Finding]:
     """Report a Certificate that has more revisions than renewals and edits explain.
 
@@ -144,17 +150,17 @@ def _check_reissue_rate(
     revision = table(certificate, "status").get("revision")
     if (
         not (isinstance(revision, int) and get_creation_time(certificate))
-        or term.age > _BACKDATED_SECONDS + _HOUR
+        or period.age > _BACKDATED_SECONDS + _HOUR
     ):
         return
     age = snapshot.age(get_creation_time(certificate))
-    unexplained = revision - (certificate["metadata"].get("generation") or 1) - 2 * age / max(term.due, 1)
+    unexplained = revision - (certificate["metadata"].get("generation") or 1) - 2 * age / max(period.due, 1)
     if unexplained > max(_ISSUANCES_A_WEEK, age / _MIN_RENEWAL_INTERVAL_SECONDS):
         yield Finding.of(
             REISSUED_OFTEN,
             ref,
             f"it was issued {revision:,} times in {_format_duration(age)}, and again just now, "
-            f"although it is due only after {_format_duration(term.due)}",
+            f"although it is due only after {_format_duration(period.due)}",
             latent=True,
             aside=True,
         )
