@@ -37,8 +37,11 @@ _READY_CONDITION_TYPES = ("Ready", "Available")
 class Conditions:
     """Custom resources grouped by readiness.
 
-    ready: the ready objects, as "Kind NAMESPACE/NAME". unready: a finding for each other object with a readiness
-    condition. suspended: objects whose reconciliation is suspended.
+    Attributes:
+        ready: the ready objects, as "Kind NAMESPACE/NAME".
+        unready: a finding for each object that is not ready.
+        suspended: the objects whose reconciliation is suspended.
+
     """
 
     ready: tuple[str, ...] = ()
@@ -59,7 +62,7 @@ def conditions(
 ) -> Conditions:
     """Read the custom resources of these Kustomizations, with one request for each kind. Raises CannotObserve.
 
-    without: suffixes of the API groups to skip.
+    API groups that end in one of the suffixes in `without` are skipped, and so are clusterspec's test objects.
     """
     applied = {key for kustomization in kustomizations for key in kustomization.objects}
     kinds = {key.partition(" ")[0] for key in applied}

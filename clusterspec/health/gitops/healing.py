@@ -31,10 +31,10 @@ NEVER_HEALED = Rule(
 )
 
 _MIN_CONFLICT_ATTEMPTS = 3
-"""An object that moves from one Application to another is healed once or twice."""
+"""Minimum self-heal attempts for a conflict. Moving an object between Applications causes one or two."""
 _MIN_FAILED_ATTEMPTS = 5
 _RECENT_SECONDS = 900
-"""By default Argo CD waits at most five minutes between self-heal attempts."""
+"""Maximum age of the last self-heal attempt. By default Argo CD retries within five minutes."""
 
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:

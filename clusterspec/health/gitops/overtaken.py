@@ -7,13 +7,13 @@ from clusterspec.health.snapshot import Snapshot
 from clusterspec.kube import flux
 
 _NEXT_ATTEMPT_SECONDS = 90
-"""A new revision triggers reconciliation at once. After this long without one, the failure counts."""
+"""How long to wait for a retry before reporting the failure. Flux normally retries a new revision at once."""
 
 
 def is_overtaken(snapshot: Snapshot, ref: Ref, edited: str) -> bool:
     """Whether a failed Flux object is about to be retried with a newer revision or spec.
 
-    edited: when the spec was last written; "" if unknown.
+    `edited` is the time when the spec was last written; "" if unknown.
     """
     item = snapshot.get(ref)
     resource = flux.Resource(item)

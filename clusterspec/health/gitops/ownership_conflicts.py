@@ -35,7 +35,10 @@ APPLIED_TWICE = Rule(
 )
 
 _MIN_CONFLICT_GENERATION = 3
-"""The generation of an object that was created, changed and changed back. Equal manifests do not raise it."""
+"""The generation of an object that was created, changed and changed back.
+
+Applying identical manifests does not increase the generation.
+"""
 
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:

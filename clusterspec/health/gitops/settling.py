@@ -18,7 +18,10 @@ if TYPE_CHECKING:
 class Settling:
     """The convergence state of a cluster.
 
-    pending: the objects that are not ready, each with its reason. objects: the number of objects checked.
+    Attributes:
+        pending: the objects that are not ready, each with its reason.
+        objects: the number of objects checked.
+
     """
 
     pending: tuple[str, ...]
@@ -31,10 +34,10 @@ class Settling:
 def observe(api: Api, root: str = "", *, helm: bool = False) -> Settling:
     """Check the Flux objects that are not suspended, then the workloads. Raises CannotObserve.
 
-    root: "NAMESPACE/NAME" of the root Kustomization; "" for a cluster without Flux.
-    helm: whether the cluster has HelmReleases.
+    `root` is the "NAMESPACE/NAME" of the root Kustomization; "" for a cluster without Flux.
+    `helm` says whether the cluster has HelmReleases.
     """
-    # Flux first, so that whatever a Ready object has created is in a later list.
+    # Read the Flux objects first, so that the workload list includes everything that a Ready object created.
     flux_state = _observe_flux(api, root, helm=helm) if root else Settling((), 0)
     workloads = readiness.availability(api)
     return Settling(
@@ -47,7 +50,8 @@ def _observe_flux(api: Api, root: str, *, helm: bool) -> Settling:
     reconciled = (*kustomizations, *flux.sources(api), *(flux.helm_releases(api) if helm else ()))
     custom = custom_resources.conditions(api, kustomizations, without=(GROUP, ".k8s.io"))
     waiting = [resource for resource in reconciled if not resource.ready and not resource.suspended]
-    # List causes first: a custom resource has the error that its Kustomization lacks, and dependents only wait.
+    # List likely causes first. A custom resource reports errors that its Kustomization omits, and objects with
+    # DependencyNotReady are only waiting for others.
     pending = (
         *(
             []

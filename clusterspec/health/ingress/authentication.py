@@ -39,9 +39,12 @@ _BOT_FILTER = re.compile(r"(?i)crowdsec|bouncer|anubis|geoblock|geoip")
 class Guard:
     """An access control that the proxy enforces.
 
-    object: the policy, the Middleware, or the route that has the annotation or filter. setting: its field.
-    demands: a login or a token, a client address on an allowlist, or a client certificate.
-    ranges: the allowed CIDRs; empty if unknown.
+    Attributes:
+        object: the policy, Middleware or route that configures the access control.
+        setting: the name of the field, annotation or filter in that object.
+        demands: what a client needs: a login or token, an IP address on an allowlist, or a client certificate.
+        ranges: the allowed CIDRs; empty if unknown.
+
     """
 
     object: Ref
@@ -144,7 +147,8 @@ def read_policy_guards(
 ) -> Iterator[Guard]:
     """Yield the access controls that policies apply to a route rule on one listener.
 
-    The most specific policy replaces the others, unless it merges with them: rule, route, listener, Gateway.
+    From most to least specific, a policy attaches to a rule, a route, a listener or a Gateway. The most specific
+    policy replaces the others unless it sets `mergeType`.
     """
     gateway_targets = [(listener.gateway, listener.name), (listener.gateway, "")] if listener else []
     for kind in filter(snapshot.of, _LOGIN_POLICIES):

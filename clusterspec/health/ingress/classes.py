@@ -8,7 +8,7 @@ from clusterspec.jsonobjects import JsonObject, table
 from clusterspec.kube import routes
 
 _CERTIFICATES_ELSEWHERE = {
-    # From AWS Certificate Manager, by an ARN or by the host.
+    # The certificate comes from AWS Certificate Manager, selected by ARN or by hostname.
     "ingress.k8s.aws/alb": "alb",
     "eks.amazonaws.com/alb": "alb",
     # The Tailscale proxy obtains a certificate for its tailnet hostname.

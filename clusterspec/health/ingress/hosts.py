@@ -34,14 +34,14 @@ _PROTOCOLS: Mapping[str, Protocol] = {"TLSRoute": "tls", "GRPCRoute": "grpc"}
 
 @dataclass(frozen=True, slots=True)
 class Path:
-    """One match of one rule of a route.
+    """A URL path that a route rule matches, and how the proxy handles its requests.
 
     Attributes:
         route: the Ingress or route.
         value: the path as written; "/" if the rule names none.
         match: how a request's path is compared with it.
         protocol: "tls" for TLS passthrough.
-        backends: empty if the proxy itself responds, or the backend is not a Service.
+        backends: the backend Services; empty if the proxy itself responds, or the backend is not a Service.
         listeners: the listeners that accept the route for this host; empty if none does.
         guards: the access controls that the proxy enforces.
         middlewares: the Traefik middlewares, including members of chains.
@@ -150,7 +150,7 @@ class PublishedHost:
         return tuple(dict.fromkeys((*secure, *ingress_paths))) if secure else self.paths
 
     def path_for(self, requested: str) -> Path | None:
-        """Return the rule that gets a plain GET: an exact match, else the longest."""
+        """Return the rule that handles a plain GET of this path: an exact match, or else the longest match."""
         matching = (path for path in self.served if not path.conditional and path.matches(requested))
         return max(matching, key=lambda path: (path.match == "exact", len(path.value)), default=None)
 

@@ -1,4 +1,8 @@
-"""Find Ingresses without a controller or a certificate, and hosts claimed by two Ingresses."""
+"""Find Ingresses without a controller or a certificate, and hosts claimed by two Ingresses.
+
+An uncertain finding is marked as a `suspect` and has the check "other". No scenario reports such a finding on its
+own, but root cause analysis offers it as a possible cause of a failed request.
+"""
 
 from __future__ import annotations
 
@@ -164,7 +168,8 @@ def _check_certificate_created(snapshot: Snapshot, ingress: Ref, manifest: JsonO
         because=messages.find_blamed_objects(snapshot, explanation, ingress.namespace),
         young=snapshot.age(get_creation_time(manifest)) < CERTIFICATE_NOT_CREATED.grace,
     )
-    # This merges with the finding from `missing`, so that root-cause analysis continues to the Ingress.
+    # The missing-reference check also reports these Secrets. The two findings are merged, which lets root cause
+    # analysis continue from the Secret to the Ingress.
     for secret in absent:
         yield Finding.of(NOT_FOUND, secret, "", check="other", because=(ingress,), needed_by=(ingress,))
 

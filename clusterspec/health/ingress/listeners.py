@@ -154,7 +154,7 @@ def get_route_listeners(snapshot: Snapshot, route: Ref) -> Mapping[str, tuple[Li
 
 
 def explain_rejection(snapshot: Snapshot, route: Ref, parent: Ref, declared: JsonObject) -> str:
-    """Return why a listener rejects the route's kind or namespace; "" if it accepts the route."""
+    """Return why the listener spec `declared` rejects the route's kind or namespace; "" if it accepts the route."""
     allowed = table(declared, "allowedRoutes")
     kinds = [entry.get("kind") for entry in tables(allowed.get("kinds"))]
     if declared.get("protocol") not in _PROTOCOLS.get(route.kind, ()) or (kinds and route.kind not in kinds):
@@ -209,7 +209,7 @@ def _find_exposed_port(snapshot: Snapshot, addresses: Iterable[str], port: int) 
 
 
 def _index_exposed_ports(snapshot: Snapshot) -> Mapping[tuple[str, int | str], int]:
-    """Return the ports of the load balancers, by their address and the port of the container."""
+    """Map each (load balancer address, container port) pair to the Service port that exposes it."""
     offered: dict[tuple[str, int | str], int] = {}
     for service, item in snapshot.of("Service").items():
         addresses = [*list_status_addresses(item), *(table(item, "spec").get("externalIPs") or ())]

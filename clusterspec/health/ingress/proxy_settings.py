@@ -38,7 +38,7 @@ PUBLIC_URL_INTERNAL = Rule(
 )
 
 _REWRITE_ANNOTATION = "nginx.ingress.kubernetes.io/rewrite-target"
-# /$2
+# Matches rewrite targets that drop the prefix, such as / and /$2.
 _TARGET_WITHOUT_PREFIX = re.compile(r"/(?:\$\d)?")
 # The "/maps" of /maps(/|$)(.*)
 _PREFIX = re.compile(r"(?:/[\w-]+)+")

@@ -1,4 +1,7 @@
-"""Find the backend Services of product-specific route kinds."""
+"""Find the backend Services of product-specific route kinds.
+
+A reference's need is "now" if the route requires the Service, and "perhaps" if the route may work without it.
+"""
 
 from __future__ import annotations
 
@@ -17,7 +20,11 @@ from clusterspec.jsonobjects import JsonObject, table
 class _Backends:
     """Where a route kind declares its backends.
 
-    paths: field paths of the backend entries. name, port: the keys within an entry; `port` is "" if there is none.
+    Attributes:
+        paths: the field paths of the backend entries.
+        name: the key of the Service name within an entry.
+        port: the key of the Service port within an entry; "" if entries have no port.
+
     """
 
     paths: tuple[str, ...]
@@ -64,7 +71,7 @@ def list_route_backends(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Itera
 def _list_istio_backends(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Reference]:
     """Yield a VirtualService's destinations as optional references.
 
-    A mesh also resolves hosts from other clusters and ServiceEntries, so a missing Service is only a suspect.
+    A mesh also resolves hosts from other clusters and ServiceEntries, so a missing Service may be harmless.
     """
     for protocol in ("http", "tcp", "tls"):
         for host in descriptions.values_at(item, f"spec.{protocol}.route.destination.host"):

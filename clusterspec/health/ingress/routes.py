@@ -29,7 +29,7 @@ HOST_NOT_ROUTED = Rule(
     harmless="A host of another domain fails, which the cluster does not serve.",
     level="warning",
     needs=("Ingress",),
-    shallow=True,
+    shallow=True,  # Says only where the request fails; another finding may explain why.
 )
 
 _WEB_PORTS = {80, 443}

@@ -114,9 +114,10 @@ class ContainerLog:
         return [quote] if lines else []
 
     def explain(self, symptom: Finding, *, server_fails: bool = False) -> Iterator[Finding]:
-        """Yield the finding with this log as evidence, then the findings it proves about other objects.
+        """Yield `symptom` with this log as evidence, then the findings that the log proves about other objects.
 
-        `server_fails` means that the probe gets a 5xx response, which suggests an unavailable backend.
+        `symptom` is the finding for the failing container. `server_fails` means that its probe gets a 5xx response,
+        which suggests an unavailable backend.
         """
         snapshot, errors = self.snapshot, replace(self, text=self.last_errors())
         key_line, hangs = crashes.find_key_line(self.text), symptom.rule is INIT_CONTAINER_HANGS
@@ -157,10 +158,11 @@ class ContainerLog:
         return bool(hosts and messages.NO_CONNECTION.search(error)) and not any(inside)
 
     def of_workload(self, finding: Finding) -> Finding:
-        """Return a finding on another object as one that concerns only this workload."""
+        """Mark a finding about another object, such as a Secret, as affecting only this workload."""
         return replace(finding, related=(self.workload,), needed_by=(self.workload,))
 
     def _with_name_servers(self, finding: Finding, name_servers: str, unresolved: Sequence[Ref]) -> Finding:
+        """Add the pod's custom DNS servers to a finding if they can explain the failure."""
         spec = part(self.snapshot.get(self.pod), "spec")
         if existing := [service for service in unresolved if service in self.snapshot.objects]:
             policy = "ClusterFirstWithHostNet" if spec.get("hostNetwork") else "ClusterFirst"

@@ -45,7 +45,7 @@ def escalate_if_confirmed(snapshot: Snapshot, log: Log, finding: Finding) -> Fin
 
 def _explain_unreachable(snapshot: Snapshot, service: Ref, text: str) -> str:
     if snapshot.lacks(service):
-        # A bare name may also be that of a machine outside the cluster.
+        # An unqualified hostname may refer to a machine outside the cluster instead of a Service.
         qualified = f"{service.name}.{service.namespace}" in text
         return "does not exist" if qualified and messages.NO_NAME.search(text) else ""
     # Pods that are not ready have a finding of their own, or are still starting.

@@ -35,7 +35,7 @@ def _list_cluster_service_accounts(snapshot: Snapshot) -> set[tuple[str, str]]:
 
 
 def find_errors_about(snapshot: Snapshot, ref: Ref) -> tuple[Evidence, ...]:
-    """Return the last error of a controller that names an object and its kind."""
+    """Return the last controller error that mentions this object's namespace, name and kind, if any."""
     errors = snapshot.derived(_index_errors).get((ref.namespace, ref.name), ())
     return tuple(error for error in errors if ref.kind.lower() in error.text.lower())[-1:]
 

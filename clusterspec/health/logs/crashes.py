@@ -41,7 +41,7 @@ _COMPLAINT = re.compile(
 """Failure keywords for a container that is known to fail; broader than those for a ready container."""
 _LEVEL_WORD = re.compile(r"\bERROR\b|(?i:level\W{1,3}error|\[error\])")
 _SAME_FAILURE_LINES = 10
-"""Two errors with more other lines between them belong to different failures."""
+"""Errors that are more than this many lines apart belong to different failures."""
 _LAST_ERRORS = 3
 _LINE_CHARACTERS = 2000
 
@@ -95,7 +95,8 @@ def _without_frames(log: str) -> list[str]:
     texts: list[str] = []
     in_block = False
     for text in filter(str.strip, clean(log).splitlines()):
-        # Python quotes the source below each frame. A program's help says "required" and "invalid" of its options.
+        # Skip indented blocks that could look like errors: the source lines in a Python traceback, and usage text,
+        # which describes options with words such as "required" and "invalid".
         in_block = bool(_PYTHON_FRAME.match(text) or _HELP.match(text)) or (in_block and text[0].isspace())
         if not in_block and not _FRAME.match(text[:_LINE_CHARACTERS]):
             texts.append(text)
@@ -123,5 +124,6 @@ def _last_failure(texts: list[str]) -> list[str]:
 
 
 def _rank_vagueness(text: str) -> tuple[bool, bool]:
+    """Return a sort key that puts known failure phrases first, then lines with failure keywords."""
     message = _LEVEL_WORD.sub("", text[:_LINE_CHARACTERS])
     return not signatures.failure_in(message), not _COMPLAINT.search(message)

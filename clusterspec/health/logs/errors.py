@@ -78,7 +78,7 @@ def analyze_further(snapshot: Snapshot, known: Collection[Finding]) -> Iterator[
 def last_logged(snapshot: Snapshot, pod: Ref) -> Finding | None:
     """Return the errors logged by a ready pod or a sibling replica after a request to it failed.
 
-    The failed request confirms a recent error, which is therefore a problem. An older error is only a suspect.
+    The failed request confirms a recent error, which is therefore a problem. An older error is only a possible cause.
     """
     top = snapshot.derived(Pods).top
     logs = [(log, _list_errors(snapshot, log)) for log in snapshot.logs if top(log.pod) == top(pod)]
@@ -116,6 +116,7 @@ def _list_errors(snapshot: Snapshot, log: Log) -> list[list[Line]]:
 
 
 def _check_final_error(snapshot: Snapshot, log: Log, errors: Sequence[Times]) -> Iterator[Finding]:
+    """Report an error at the very end of a ready container's log, if other evidence shows that it matters."""
     workload, lines = snapshot.derived(Pods).top(log.pod), loglines.parse_timestamped(log.errors)
     last = [occurrences for occurrences in errors if (lines[-1].at - occurrences[-1].at).total_seconds() <= 1]
     if workload.kind in {"CronJob", "Job"}:
@@ -123,7 +124,7 @@ def _check_final_error(snapshot: Snapshot, log: Log, errors: Sequence[Times]) ->
             yield _build_finding(
                 snapshot, log, last, "is still running and blocks the next Job after this error", JOB_HANGS
             )
-    # A controller's retry that succeeds is silent.
+    # Skip controllers: they do not log successful retries, so their last error may be resolved.
     elif not controllers.is_cluster_controller(snapshot, log.pod):
         states = (
             final_errors.explain_significance(snapshot, log.pod, occurrences[-1]) for occurrences in last

@@ -1,4 +1,8 @@
-"""Reads the chosen logs from a cluster or a file, and keeps the few lines that the rules need."""
+"""Reads the chosen logs from a cluster or a file, and keeps the few lines that the rules need.
+
+A `Run` identifies one log: the current or previous instance of a container. Logs are read for failing containers,
+healthy containers, and containers whose mounted configuration changed after they started.
+"""
 
 from __future__ import annotations
 
@@ -26,7 +30,7 @@ _FAILING_LOG_OPTIONS = {"tailLines": 400, "limitBytes": 400_000}
 """The cause of a crash may be followed by hundreds of stack frames."""
 _JOB_LOG_OPTIONS = {"tailLines": 8, "limitBytes": 32_000}
 _SINCE_CHANGE = {"tailLines": 5000, "limitBytes": 2_000_000}
-"""The end of the log, since a later reload may have succeeded."""
+"""Options for reading a log after a configuration change. Read to the end: a later reload may succeed."""
 _WITHOUT_TIMES = {"tailLines": 100, "limitBytes": 200_000}
 _RECENT_SECONDS = 60
 _RECENT_LINES = 20
@@ -72,7 +76,11 @@ def gather(
 
 
 class _Reader:
-    """Reads each log according to the container's state. `changed` has configuration change times."""
+    """Reads each log according to the container's state.
+
+    `failing` and `working` list the logs of failing and healthy containers. `changed` maps the logs of reconfigured
+    containers to the time of the change.
+    """
 
     def __init__(
         self,
@@ -108,6 +116,7 @@ class _Reader:
         return Log(run.pod, run.container, text, run.previous, errors, ends_in_error), failure
 
     def _read_healthy(self, pod: Ref, read: Callable[..., str], now: datetime) -> tuple[str, str, bool]:
+        """Return the evidence for other checks, the error excerpt, and whether the log ends with an error."""
         if not is_ready(self._snapshot.get(pod)):
             end = read(timestamps="true", **_JOB_LOG_OPTIONS)
             return loglines.omissions(loglines.parse_timestamped(end)), last_errors(end, now), False

@@ -1,4 +1,7 @@
-"""Logs from a support bundle or a dump, served as the API would serve them."""
+"""Logs from a support bundle or a dump, served as the API would serve them.
+
+A `Run` identifies one log: the current or previous instance of a container.
+"""
 
 from __future__ import annotations
 
@@ -38,7 +41,7 @@ class FileLogs:
         return None if lines is None else max([self._snapshot.taken, *(line.at for line in lines[-1:])])
 
     def read(self, run: Run, **options: int | str) -> str:
-        """As in `LogSource`."""
+        """Return the tail of a log, applying the tail and time options of the `pods/log` API. Raises `NotRead`."""
         texts, lines = self._parse_log(run)
         tail = int(options["tailLines"])
         if not options.keys() & {"timestamps", "sinceSeconds", "sinceTime"}:

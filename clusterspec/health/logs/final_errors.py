@@ -45,7 +45,7 @@ def explain_significance(snapshot: Snapshot, pod: Ref, error: Line) -> str:
 
 
 def hangs(snapshot: Snapshot, workload: Ref, error: Line) -> bool:
-    """Whether a running Job has been silent since an error, and its CronJob can start no other."""
+    """Whether a Job has logged nothing since an error and blocks the next run of its CronJob (`workload`)."""
     forbids = table(snapshot.get(workload), "spec").get("concurrencyPolicy") == "Forbid"
     return forbids and snapshot.age(error.at) > JOB_HANGS.grace and is_overrun(snapshot, workload)
 
@@ -56,7 +56,7 @@ def _is_probed(snapshot: Snapshot, pod: Ref) -> bool:
 
 
 def _is_rolled_out(snapshot: Snapshot, pod: Ref) -> bool:
-    """Whether a new template has replaced an earlier one within the hour."""
+    """Whether the pod's ReplicaSet replaced an earlier one within the last hour."""
     pods, since = snapshot.derived(Pods), get_creation_time(snapshot.get(owner(snapshot, pod) or pod))
     replica_sets = (ref for ref in pods.owned.get(pods.top(pod), ()) if ref.kind == "ReplicaSet")
     return snapshot.age(since) < _AFTER_ROLLOUT_SECONDS and any(

@@ -39,7 +39,7 @@ def _is_in_step_with_probe(spec: JsonObject, times: Sequence[Line]) -> bool:
         possible = (probe.get("tcpSocket") and origins.may_be_inbound(text)) or (
             probe.get("exec") and origins.may_be_of_local_login(text)
         )
-        # Two probes take turns, so a pause may be shorter than the period.
+        # Readiness and liveness probes interleave, so errors can be less than one period apart.
         if possible and pause <= probe.get("periodSeconds", _DEFAULT_PERIOD_SECONDS) + _JITTER_SECONDS:
             return True
     return False

@@ -21,7 +21,10 @@ _END = re.compile(r'backup finished\s+\{.{0,200}"errors": (\d{1,12})\b')
 
 
 def last_pods(snapshot: Snapshot) -> set[Ref]:
-    """Return the succeeded pods of each Schedule's newest Backup that has any, and of one-off Backups."""
+    """Return the succeeded pods of the latest K8up Backups.
+
+    For each Schedule, only the newest Backup with succeeded pods counts. One-off Backups always count.
+    """
     return snapshot.derived(_last_pods)
 
 

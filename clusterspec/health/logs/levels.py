@@ -33,7 +33,7 @@ _SYSLOG_WARNING = 4
 _SYSLOG_SEVERITIES = 8
 _HEADER_CHARACTERS = 160
 
-# A line that was cut or redacted is no longer JSON: {"s":"I", "c":"NETWORK", "msg":"Connection acc
+# Finds the level in truncated or redacted JSON: {"s":"I", "c":"NETWORK", "msg":"Connection acc
 _JSON_FIELD = re.compile(rf'(?i)"(?:{_KEY})": ?"?(\w+)')
 _QUOTED = re.compile(r'"(?:[^"\\]|\\.)*"')
 # ts=2030-01-02T03:04:05Z level=info msg="…"
@@ -75,7 +75,7 @@ def level(text: str) -> LogLevel:
 
 
 def is_fatal(text: str) -> bool:
-    """Whether the level of a line says that the program ends."""
+    """Whether a line has a fatal level, which means that the program exits."""
     return _extract_level_name(text).lower() in _FATAL_NAMES
 
 

@@ -39,7 +39,7 @@ _QUERY = re.compile(r"\?[\w.%-]+=[^\s\"\\]*")
 """A query string in an access log, which may contain credentials."""
 _NUMBERS = re.compile(r"\b[a-fA-F-]*\d[\w.:-]*|\d+")
 _REPETITIONS = 5
-"""An error is ongoing if it occurred this often, outlasted the grace period, and is still recurring."""
+"""Minimum occurrences of an ongoing error. It must also outlast the grace period and still be recurring."""
 _LASTING_SECONDS = int(ERROR_LOGGED.grace)
 _OVERDUE_SECONDS = 10
 _BACKOFF_FACTOR = 3
@@ -100,7 +100,7 @@ def rule_of(text: str) -> Rule | None:
 
 
 def mechanism(text: str) -> tuple[str, str] | None:
-    """Return the reason and the remediation of `rule_of`."""
+    """Return the reason and remediation of the rule that matches a line; None if no rule matches."""
     rule = rule_of(text)
     return (rule.reason, rule.remediation) if rule else None
 
@@ -153,7 +153,7 @@ _is_inbound = lru_cache(maxsize=_REMEMBERED_LINES)(origins.is_inbound)
 def _filter_own_lines(lines: Sequence[Line]) -> list[Line]:
     """Return the lines about the program itself, without access logs and client errors."""
     excused, client_seconds = set[Line](), set[int]()
-    # A flood has thousands of lines that differ only in their numbers.
+    # Cache the classification: a busy log has thousands of lines that differ only in their numbers.
     is_excused: dict[tuple[str, bool], bool] = {}
     for line in lines:
         text = line.text[:_LINE_CHARACTERS]
@@ -214,11 +214,12 @@ def find_ongoing_errors(
 ) -> Iterator[tuple[Line, ...]]:
     """Yield the first and the last two occurrences of each ongoing error.
 
-    An `operator` also retries whenever an object changes, so its backoff does not predict the next error.
+    Set `operator` for the log of a Kubernetes controller. A controller also retries whenever an object changes, so
+    its backoff does not predict the next error.
     """
     lines = [line for line in lines if not line.text[:1].isspace()]
     yield from _find_ongoing(_filter_own_lines(lines), now, operator=operator)
-    # Requests that fail are weighed against those that succeed.
+    # Include all access log lines here, so that failed requests are compared with successful ones.
     if any(fails_request(line.text) for line in lines):
         yield from (
             occurrences

@@ -48,14 +48,14 @@ _ACCESS_LOG = re.compile(r'"[A-Z]{3,8} \S+ HTTP/[\d.]+" \d{3}\b')
 
 
 def is_excused(text: str) -> bool:
-    """Whether a line is about a client, a connection that the other end has closed, or cancelled work."""
+    """Whether a line can be ignored: it concerns a client, a connection closed by the peer, or cancelled work."""
     if _ACCESS_LOG.search(text) or _ROUTINE.search(text):
         return True
     return (is_inbound(text) or _HANG_UP.search(text) is not None) and not is_own(text)
 
 
 def is_inbound(text: str) -> bool:
-    """Whether a line names a client, or a connection that one has opened."""
+    """Whether a line mentions a client or an inbound connection."""
     if socket := _SOCKET.search(text):
         return int(socket["local"]) < _FIRST_EPHEMERAL_PORT
     if _INBOUND.search(text) or _NAMED_CLIENT.search(text) or _CLIENT.search(text):
@@ -67,7 +67,10 @@ def is_inbound(text: str) -> bool:
 
 
 def is_own(text: str) -> bool:
-    """Whether no client can be the cause: the program has opened the connection, or lacks something itself."""
+    """Whether an error is the program's own: an outbound connection failed, or no client can cause it.
+
+    A known failure phrase has `visitors` set if servers also log that phrase about their clients.
+    """
     socket, failure = _SOCKET.search(text), signatures.failure_in(text)
     if failure and not failure.visitors:
         return True
@@ -82,7 +85,7 @@ def may_be_inbound(text: str) -> bool:
 
 
 def may_be_of_local_login(text: str) -> bool:
-    """Whether a line is about a login from within the pod, as a probe's command makes it."""
+    """Whether a line may be about a login from within the pod, such as by an exec probe."""
     return bool(_LOCAL.search(text) and _LOGIN.search(text)) and not is_own(text)
 
 

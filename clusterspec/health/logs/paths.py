@@ -3,6 +3,9 @@
 Each collector has its own layout: POD/CONTAINER.log, logs-POD-CONTAINER-TIME-prev.log, POD/logs/CONTAINER.txt,
 POD/CONTAINER/CONTAINER/logs/current.log, …_logs_POD_-c_CONTAINER, and the kubelet's NAMESPACE_POD_UID/CONTAINER/0.log.
 One name can be a substring of another, so the text around a match must be accounted for.
+
+The files come from a support bundle or cluster dump. A `Run` identifies one log: the current or previous instance
+of a container. Filler is path text that identifies nothing, such as "logs", "stdout" or a hash.
 """
 
 from __future__ import annotations
@@ -39,19 +42,19 @@ _GENERATED = re.compile(r"-[bcdfghjklmnpqrstvwxz2456789]{5}$")
 
 
 class Match(NamedTuple):
-    """A candidate container for a path. A lower `doubt` is a better match."""
+    """A candidate log for a path. `doubt` is a sort key of penalties; the lowest is the best match."""
 
     doubt: tuple[int, ...]
     run: Run
 
 
 def names_a_log(path: str) -> bool:
-    """Whether a word in the last parts of a path says that it is a log."""
+    """Whether the last three components of a path contain a word such as "log" or "logs"."""
     return bool(_LOG_WORD.search("/".join(path.split("/")[-3:])))
 
 
 class LogPaths:
-    """The pods of a recording, by name."""
+    """Matches file paths against the pods in a support bundle or dump."""
 
     def __init__(self, items: Iterable[JsonObject]) -> None:
         self._pods = defaultdict[str, list[JsonObject]](list)
@@ -122,7 +125,10 @@ class LogPaths:
         return Match(doubt, Run(ref, container or specs[0]["name"], previous))
 
     def _is_elsewhere(self, path: str, rest: str, namespace: str, *, named: bool) -> bool:
-        """Whether a path is in another namespace, whose pod of this name the recording may lack."""
+        """Whether a path belongs to a pod of the same name in another namespace, which the dump may omit.
+
+        `rest` is the path without the pod's name. `named` says whether the path mentions `namespace`.
+        """
         if stated := _STATED_NAMESPACE.findall(path):
             return namespace not in stated
         return not named and not self._namespaces.isdisjoint(_FIELD.findall(rest))
@@ -140,7 +146,7 @@ def _is_filler(field: str) -> bool:
 
 
 def _is_previous(rest: str, pod: JsonObject, container: str) -> bool | None:
-    """Whether the rest of a path names the run before the present one; None for any other run."""
+    """Return True for the previous container instance's log, False for the current one, and otherwise None."""
     if not (numbered := _NUMBERED_RUN.search(rest)):
         return bool(_PREVIOUS.search(rest))
     # The kubelet names a log by the number of restarts before it.

@@ -1,4 +1,4 @@
-"""Evidence from the log of a container."""
+"""Quotes container logs as evidence in findings, and recognizes such quotes later."""
 
 from __future__ import annotations
 
@@ -7,11 +7,12 @@ from clusterspec.findings.ref import Ref
 
 
 class _LogQuote(Evidence):
+    """A marker type that distinguishes log quotes from other evidence."""
     __slots__ = ()
 
 
 def of_log(pod: Ref, container: str, text: str, *, is_termination_message: bool = False) -> Evidence:
-    """Quote a log."""
+    """Return log text as evidence, labelled with its pod and container."""
     suffix = ", as its termination message" if is_termination_message else ""
     return _LogQuote(f"log of {pod}, container {container}{suffix}", text)
 

@@ -41,7 +41,10 @@ _ACCEPTED = re.compile(
 
 
 def find_changed_mounts(get: Callable[[Ref], JsonObject], pod: JsonObject, container: str) -> dict[Ref, str]:
-    """Return the ConfigMaps and Secrets of a container's volumes that were written after its start, with the time."""
+    """Map the mounted ConfigMaps and Secrets that changed after a container started to their change times.
+
+    `get` looks up an object by reference.
+    """
     statuses = {status["name"]: status for status in tables(table(pod, "status").get("containerStatuses"))}
     started = table(statuses.get(container), "state", "running").get("startedAt")
     spec = next((spec for spec in containers(pod) if spec["name"] == container), None)
@@ -75,7 +78,7 @@ def _read_last_data_write(item: JsonObject) -> str:
 
 
 def rejection(log: str) -> list[str]:
-    """Return the lines in which a program rejects its configuration, unless it has accepted one since."""
+    """Return the last two log lines that reject a configuration; none if a later reload succeeded."""
     rejections: list[str] = []
     for text in log.splitlines():
         if _REJECTED.search(text) and _is_failure(text):
@@ -90,7 +93,7 @@ def _is_failure(text: str) -> bool:
 
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield the object that was changed last, for each ready container whose log rejects it."""
+    """Report the most recently changed ConfigMap or Secret of each ready container that failed to reload."""
     for log in (log for log in snapshot.logs if not log.previous and is_ready(snapshot.get(log.pod))):
         rejections, change_times = (
             rejection(log.text),

@@ -1,4 +1,7 @@
-"""Logs from the API server, which fetches each from the kubelet of its node."""
+"""Reads container logs through the API server, which fetches them from the kubelets.
+
+A `Run` identifies one log: the current or previous instance of a container.
+"""
 
 from __future__ import annotations
 
@@ -47,7 +50,7 @@ class ApiLogs:
 
     def __init__(self, api: Api, snapshot: Snapshot) -> None:
         self._api, self._snapshot = api, snapshot
-        self._serving: set[str] = set()
+        self._responsive_nodes: set[str] = set()
         self._failures = defaultdict[str, list[NotRead]](list)
 
     def read_at(self, run: Run) -> datetime:  # noqa: ARG002
@@ -55,7 +58,7 @@ class ApiLogs:
         return self._snapshot.taken
 
     def read(self, run: Run, **options: int | str) -> str:
-        """As in `LogSource`."""
+        """Return the tail of a log. `options` are query parameters of the `pods/log` API. Raises `NotRead`."""
         data = self._fetch_from_node(run, options)
         # The kubelet counts limitBytes from the beginning of the tail, and so cuts off the last lines.
         for _ in range(_MAX_TAIL_REDUCTIONS):
@@ -71,7 +74,7 @@ class ApiLogs:
         """Reclassify kubelet failures as plain request failures if that kubelet served other logs."""
         return [
             replace(log, why=Why.FAILED.value)
-            if log.why in _KUBELET_FAILURES and self._node(log.pod) in self._serving
+            if log.why in _KUBELET_FAILURES and self._node(log.pod) in self._responsive_nodes
             else log
             for log in unread
         ]
@@ -83,7 +86,7 @@ class ApiLogs:
         node = self._node(run.pod)
         if condition(self._snapshot.get(Ref("Node", "", node)), "Ready").get("status") == "Unknown":
             raise NotRead(Why.NODE_NOT_READY)
-        failures = [] if node in self._serving else self._failures[node]
+        failures = [] if node in self._responsive_nodes else self._failures[node]
         if failures and (failures[-1].why is Why.KUBELET_UNREACHABLE or len(failures) >= _REFUSALS_PER_NODE):
             raise NotRead(failures[-1].why, failures[-1].detail)
         try:
@@ -93,11 +96,11 @@ class ApiLogs:
                 failures.append(error)
             raise
         if data is not None:
-            self._serving.add(node)
+            self._responsive_nodes.add(node)
         return data or b""
 
     def _request(self, run: Run, options: dict[str, int | str]) -> bytes | None:
-        """Return None if there has been no such run, or its pod is gone."""
+        """Request a log. Return None if that container instance or its pod does not exist."""
         query = urlencode({"container": run.container, "previous": str(run.previous).lower(), **options})
         path = f"/api/v1/namespaces/{run.pod.namespace}/pods/{run.pod.name}/log?{query}"
         try:

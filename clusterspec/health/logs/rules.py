@@ -1,4 +1,8 @@
-"""Rules shared by the log analyzers."""
+"""Rules shared by the log analyzers.
+
+`failing` and `harmless` are documentation examples that do and do not trigger a rule. `grace` is the grace period
+in seconds.
+"""
 
 from __future__ import annotations
 

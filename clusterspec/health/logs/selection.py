@@ -1,4 +1,7 @@
-"""Selects the logs to read: one replica of each workload's containers, up to a limit."""
+"""Selects the logs to read: one replica of each workload's containers, up to a limit.
+
+A `Run` identifies one log: the current or previous instance of a container.
+"""
 
 from __future__ import annotations
 
@@ -21,9 +24,9 @@ _MANY_RESTARTS = 3
 
 
 def select_failing(items: Iterable[JsonObject], preferred: Collection[Ref] = ()) -> list[list[Run]]:
-    """Return the runs of each container whose log may explain a finding; those that are not ready first.
+    """Return the logs of each failing container, with unready containers first.
 
-    preferred: the pods to choose before their siblings, and to put before all others.
+    Pods in `preferred` are chosen over other replicas and are listed before all other pods.
     """
     pods = [
         item for item in items if item["kind"] == "Pod" and part(item, "status").get("phase") != "Succeeded"
@@ -61,11 +64,10 @@ def _has_failed(status: JsonObject) -> bool:
 
 
 def select_healthy(snapshot: Snapshot, preferred: Collection[Ref] = ()) -> list[Run]:
-    """Return the containers of each workload's newest ready pod, and of each CronJob's last pod, the newest first.
+    """Return the logs of each workload's newest ready pod and each CronJob's last pod, newest first.
 
-    The containers of K8up's last backups follow.
-
-    preferred: pods to choose over their siblings and to list first. A CronJob always uses its last Job.
+    The logs of the latest K8up backups follow. Pods in `preferred` are chosen over other replicas and are listed
+    first, but a CronJob always uses its last Job.
     """
     chosen: dict[Ref, Ref] = {}
     for ref, pod in sorted(
@@ -86,7 +88,10 @@ def select_healthy(snapshot: Snapshot, preferred: Collection[Ref] = ()) -> list[
 
 
 def select_reconfigured(snapshot: Snapshot) -> dict[Run, str]:
-    """Return when the files of ready containers were last changed after their start, the latest change first."""
+    """Return the logs of ready containers whose mounted configuration changed after they started.
+
+    Each log is mapped to the time of the last change, the most recent first.
+    """
     chosen: dict[object, tuple[str, Run]] = {}
     for ref, pod in snapshot.of("Pod").items():
         owner = next((owner.get("uid") for owner in parts(pod, "metadata", "ownerReferences")), ref)

@@ -16,7 +16,19 @@ _RULES = {rule.reason: rule for rule in vars(rules).values() if isinstance(rule,
 
 @dataclass(frozen=True, slots=True)
 class Signature:
-    """One entry of ``signatures.toml``. The file's header explains the fields."""
+    """A known log phrase: one entry of ``signatures.toml``.
+
+    Attributes:
+        means: the name of the rule that reports the phrase, or a category such as "inbound" or "routine".
+        pattern: a case-insensitive regular expression.
+        source: the programs that log the phrase.
+        matches: an example line that the pattern must match.
+        harmless: a similar line that the pattern must not match.
+        visitors: whether a server may also log the phrase about one of its clients.
+        incurable: whether retrying cannot fix the failure, so that one occurrence is significant.
+        unresolved: whether the phrase reports a failed DNS lookup.
+
+    """
 
     means: str
     pattern: str
@@ -45,7 +57,7 @@ def any_of(signatures: Iterable[Signature]) -> re.Pattern[str]:
 
 
 def compile_pattern(what: Rule | str) -> re.Pattern[str]:
-    """Return the pattern of all phrases with a meaning."""
+    """Return a pattern that matches all phrases of the rule or category `what`."""
     return any_of(signature for signature in SIGNATURES if what in (signature.rule, signature.means))
 
 
@@ -55,5 +67,5 @@ UNRESOLVED = any_of(signature for signature in SIGNATURES if signature.unresolve
 
 
 def failure_in(text: str) -> Signature | None:
-    """Return the first phrase in a text that names a failure."""
+    """Return the first failure signature that matches the text; None if none does."""
     return next((signature for signature, pattern in _FAILURES if pattern.search(text)), None)

@@ -10,7 +10,7 @@ from clusterspec.findings.ref import Ref
 
 
 class Run(NamedTuple):
-    """One run of a container, which has one log. previous: the run before the present one."""
+    """Identifies the log of one container instance. `previous` selects the instance before the last restart."""
 
     pod: Ref
     container: str
@@ -41,12 +41,13 @@ class NotRead(Exception):
 
 
 class LogSource(Protocol):
-    """The logs of a cluster. Several threads read at once."""
+    """A provider of container logs. Implementations are called from several threads at once."""
 
     def read(self, run: Run, **options: int | str) -> str:
-        """Return the end of a log; "" if there has been no such run. Raises `NotRead`.
+        """Return the tail of a log; "" if that container instance does not exist. Raises `NotRead`.
 
-        options: those of the API's `pods/log`: tailLines, limitBytes, timestamps, sinceSeconds, sinceTime.
+        `options` are the query parameters of the `pods/log` API: tailLines, limitBytes, timestamps, sinceSeconds and
+        sinceTime.
         """
         ...
 

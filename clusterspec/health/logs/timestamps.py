@@ -1,4 +1,4 @@
-"""Parses application timestamps, because logs in support bundles and dumps lack the kubelet's."""
+"""Parses the timestamps that applications log, for support bundles and dumps without kubelet timestamps."""
 
 from __future__ import annotations
 
@@ -27,13 +27,13 @@ _EPOCH = re.compile(r"\[?(\d{10})(?:\.\d+|\d{3}|\d{6}|\d{9})?(?!\d)")
 _FIELD = re.compile(r'(?:"(?:@?timestamp|time|ts|@?t|\$date|asctime)": ?|(?<!\S)(?:time|ts|t)=)"?(?=\d)')
 _HEADER_CHARACTERS = 70
 _AHEAD = timedelta(days=31)
-"""How far a line may be ahead of `near`, since a dump's time is estimated from its newest object."""
+"""How far a log line may postdate a dump, whose time is only estimated from its newest object."""
 
 
 def parse_timestamp(text: str, near: datetime) -> tuple[datetime, bool] | None:
-    """Return the time of a line, and whether it states its zone; without one it is read as UTC.
+    """Return a line's time and whether it includes a time zone; None if the line has no timestamp.
 
-    near: about when it was written, for a line that states no year.
+    The default zone is UTC. `near` is the approximate time of the log, used to infer a missing year.
     """
     field = _FIELD.search(text)
     if not field and text.startswith("{"):

@@ -38,8 +38,8 @@ def addresses(
 ) -> tuple[tuple[str, int], ...]:
     """Return (host, port) pairs from URLs, cluster DNS names and network commands. An unknown port is 0.
 
-    services: short names that also count as hosts when they have a port, stand alone or are the value of a host
-    setting. With `anywhere`, they count in any position.
+    The short Service names in `services` also count as hosts when they have a port, make up the whole text, or are
+    the value of a host setting. With `anywhere`, they count in any position.
     """
     text = text[:_MAX_TEXT_LENGTH]
     matches = [

@@ -41,7 +41,7 @@ def failed_calls(snapshot: Snapshot, pod: Ref, log: str) -> Iterator[tuple[Refer
 
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield findings for the missing Services and ports that `missing` suspects and a log confirms."""
+    """Report each missing Service or port that a pod is configured to use and logs connection errors for."""
     for log in (log for log in snapshot.logs if not log.previous and is_ready(snapshot.get(log.pod))):
         client = snapshot.derived(Pods).top(log.pod)
         for setting, failures in failed_calls(snapshot, log.pod, log.text):

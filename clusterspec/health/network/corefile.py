@@ -1,7 +1,9 @@
 """Find Service DNS names for which a CoreDNS `template` returns an error.
 
 The template plugin runs before `kubernetes` regardless of its position in the block (coredns/coredns, plugin.cfg and
-plugin/template/template.go). Snapshots do not keep the Corefile, so the scrubber stores the result in `FIELD`.
+plugin/template/template.go).
+Cluster snapshots are scrubbed of ConfigMap contents, including the Corefile. The Corefile is therefore evaluated
+during scrubbing, and only the result is stored, under the key `FIELD`.
 """
 
 from __future__ import annotations
@@ -24,6 +26,7 @@ _MAX_REPETITIONS = 4
 
 @dataclass
 class _Directive:
+    """A Corefile directive: its name and arguments (`words`), and the directives inside its braces (`block`)."""
     words: list[str]
     block: list[_Directive] = field(default_factory=list["_Directive"])
 
@@ -32,7 +35,7 @@ class _Directive:
 
 
 def refused_services(config_map: JsonObject, services: Iterable[Ref]) -> dict[str, str]:
-    """Return the value of `FIELD`; empty unless the ConfigMap has a Corefile with a template."""
+    """Map each rejected Service ("namespace/name") to the DNS error code that a Corefile template returns."""
     text = str(part(config_map, "data").get("Corefile", ""))
     if "template" not in text:
         return {}

@@ -108,7 +108,10 @@ def _build_no_address_finding(snapshot: Snapshot, ref: Ref) -> Finding:
 
 
 def _find_balancer_workloads(snapshot: Snapshot, service: Ref) -> list[Ref]:
-    """Return the workloads that an operator created as this Service's load balancer, as k3s does."""
+    """Return the workloads that an operator created as this Service's load balancer, as k3s does.
+
+    In ``operators.toml``, `balances` lists the two workload labels that hold the Service's namespace and name.
+    """
     return [
         ref
         for kind in ("DaemonSet", "Deployment", "StatefulSet")

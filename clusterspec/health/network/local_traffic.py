@@ -1,4 +1,7 @@
-"""Services with `internalTrafficPolicy: Local`, which drop the connections from a node without one of their pods."""
+"""Find clients that cannot reach a Service with `internalTrafficPolicy: Local`.
+
+Such a Service drops connections from nodes that run none of its pods.
+"""
 
 from __future__ import annotations
 

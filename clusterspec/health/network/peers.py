@@ -1,6 +1,7 @@
-"""Find applications that fail because a hostname leads to the wrong peer or to a missing one.
+"""Find applications that fail because a hostname leads to the wrong pod or to a missing one.
 
-Either configuration may be intended, so it is reported only together with a failure.
+Two cases are covered: a Service that selects pods of different programs, and a StatefulSet whose member list has more
+pods than it has replicas. Either may be intended, so each is reported only together with a failure.
 """
 
 from __future__ import annotations
@@ -74,7 +75,10 @@ def _identify_program(pod: JsonObject) -> str:
 
 
 def analyze_further(snapshot: Snapshot, known: Collection[Finding]) -> Iterator[Finding]:
-    """Yield the StatefulSets that fail their probes, and whose variables list more members than they have."""
+    """Report StatefulSets that fail their probes and list nonexistent members in an environment variable.
+
+    `known` holds the findings of the other checks. Those within their grace period (`young`) are ignored.
+    """
     failing = {finding.object for finding in known if finding.rule in _FAILED_PROBES and not finding.young}
     for ref in sorted(failing & snapshot.of("StatefulSet").keys()):
         item = snapshot.get(ref)

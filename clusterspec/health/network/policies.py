@@ -1,4 +1,7 @@
-"""NetworkPolicies that forbid a connection. They are only suspects: the CNI plugin may not enforce them."""
+"""Find NetworkPolicies that forbid a connection.
+
+The findings are only possible causes (`suspect`), because the CNI plugin may not enforce the policies.
+"""
 
 from __future__ import annotations
 
@@ -30,7 +33,7 @@ def find_blocking_policies(
 ) -> Iterator[Finding]:
     """Report NetworkPolicies that block a workload from a Service port (0 means all ports).
 
-    client: the workload, or None for an unknown client in another namespace.
+    `client` is the calling workload, or None for an unknown client in another namespace.
     """
     server = next(iter(Service(snapshot, service).pods().values()), None)
     if server is None or not snapshot.of("NetworkPolicy"):

@@ -1,6 +1,7 @@
 """Find environment variables that point to a port that a Service does not expose.
 
-For Secrets, a snapshot stores only the result of this check, not the values.
+Cluster snapshots are scrubbed of Secret values. Secrets are therefore checked during scrubbing, and only the result
+is stored.
 """
 
 from __future__ import annotations
@@ -30,7 +31,10 @@ _ANY_ADDRESS = re.compile(r"\d+\.\d+\.\d+\.\d+|[a-z\]](?<!\.go)(?<!\.java)(?<!\.
 
 
 def wrong_ports(snapshot: Snapshot, namespace: str, settings: Mapping[str, str]) -> dict[str, Ref]:
-    """Return the settings with a wrong port: in an address, or as DB_PORT beside DB_HOST."""
+    """Map each setting with a wrong port to its Service.
+
+    The port is either part of an address, or a separate setting such as DB_PORT next to DB_HOST.
+    """
     service_names = snapshot.derived(_service_names).get(namespace, ())
     by_name = {name.lower(): value for name, value in settings.items()}
     wrong: dict[str, Ref] = {}

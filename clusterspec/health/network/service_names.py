@@ -48,8 +48,11 @@ def _index_by_address(snapshot: Snapshot) -> dict[str, Ref]:
 def find_service_references(
     snapshot: Snapshot, namespace: str, value: object, where: str
 ) -> Iterator[Reference]:
-    """Yield the Services mentioned in a setting, as optional references: the setting may be unused."""
-    # The scrubber reduces a value to its addresses, each as "//host:port".
+    """Yield the Services that the setting `value` mentions. `where` describes the setting in messages.
+
+    The references are optional ("perhaps"), because the setting may be unused.
+    """
+    # In a snapshot, settings are redacted down to their addresses, each written as "//host:port".
     if isinstance(value, str) and "//" in value:
         for host, port in addresses(value):
             if service := resolve_service(snapshot, host, namespace):

@@ -2,6 +2,9 @@
 
 Containers need not declare the ports they listen on. An undeclared port number is therefore a problem only if the
 port that the container does declare gets no traffic from any Service.
+
+A mismatch that may be harmless is marked as a `suspect` and has the check "other". It is not reported on its own,
+but root cause analysis offers it as a possible cause of a failure.
 """
 
 from __future__ import annotations
@@ -131,7 +134,7 @@ def _has_port(snapshot: Snapshot, namespace: str, pod: JsonObject, target: Port)
 class Ports:
     """Compares a Service's ports with its pods' ports.
 
-    users: a function that returns the objects that use a given Service port.
+    `users` is a function that returns the objects that use a given Service port.
     """
 
     def __init__(
@@ -196,6 +199,7 @@ class Ports:
         )
 
     def _needed_by(self, port: JsonObject) -> tuple[Ref, ...]:
+        """Return the objects that a broken port affects; empty (all clients) if it is the Service's only port."""
         return (self._users(port) or (self._ref,)) if len(self._ports) > 1 else ()
 
     def _build_wide_selector_finding(
@@ -267,12 +271,12 @@ class Ports:
 
     @staticmethod
     def _is_meant_for(port: JsonObject, pod: JsonObject) -> bool:
-        """Whether a port has the number or the name of one that the pod declares, and leads elsewhere."""
+        """Whether the pod declares the Service port's own number or name, which suggests a mistyped targetPort."""
         port_aliases = {(port.get(key), port.get("protocol", "TCP")) for key in ("port", "name")}
         return not port_aliases.isdisjoint(_get_declared_ports(pod))
 
     def _is_reached(self, pod: JsonObject, aliases: set[Port]) -> bool:
-        """Whether this Service, or another one with an address, leads to a port of a pod."""
+        """Whether this Service, or any Service that is not headless, targets the pod port with these aliases."""
         for ref, service in self._snapshot.of("Service", self._ref.namespace).items():
             spec = part(service, "spec")
             selector = part(spec, "selector")

@@ -1,4 +1,8 @@
-"""Find Services without a ready pod. `load_balancers` checks addresses; `service_ports` checks ports."""
+"""Find Services without a ready pod. `load_balancers` checks addresses; `service_ports` checks ports.
+
+A state that may be intended gets the check "other": it is not reported on its own, but root cause analysis can use
+it to explain a failure.
+"""
 
 from __future__ import annotations
 
@@ -99,7 +103,7 @@ def _index_endpoint_slices(snapshot: Snapshot) -> Mapping[Ref, list[JsonObject]]
 
 @dataclass(frozen=True)
 class Service:
-    """A Service of a snapshot."""
+    """Looks up and checks the pods, workloads and endpoints of one Service in a cluster snapshot."""
 
     snapshot: Snapshot
     ref: Ref
@@ -168,6 +172,7 @@ class Service:
             yield from self._report_missing_pods()
 
     def _is_on_absent_nodes(self) -> bool:
+        """Whether all of the Service's workloads are down only because optional nodes are offline."""
         workloads = self.workloads()
         return bool(workloads) and all(
             absent_pods.is_offline_with_nodes(self.snapshot, workload) for workload in workloads

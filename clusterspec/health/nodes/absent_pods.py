@@ -1,4 +1,8 @@
-"""Identify pods that cannot run because an optional node is offline. These pods are not reported."""
+"""Identify pods that cannot run because an optional node is offline. These pods are not reported.
+
+An optional node is one that the user allows to be offline, such as a laptop. A pod is "excused" if it can run only
+on such nodes and they are offline.
+"""
 
 from __future__ import annotations
 
@@ -21,7 +25,7 @@ def is_excused(snapshot: Snapshot, ref: Ref) -> bool:
     # Nothing moves a pod without a controller, such as a static one.
     if node.name and workload.kind in {"DaemonSet", "Pod"}:
         return True
-    # The scheduler has written the nodeName of a pod, unless its template has one.
+    # Only a nodeName in the template pins the pod. The pod's own nodeName may come from the scheduler.
     pinned_node = part(template(snapshot.get(workload)), "spec").get("nodeName")
     return _is_pinned_to_offline_node(snapshot, ref.namespace, {**part(pod, "spec"), "nodeName": pinned_node})
 

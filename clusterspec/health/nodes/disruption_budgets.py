@@ -1,4 +1,8 @@
-"""Find PodDisruptionBudgets that would block a drain now."""
+"""Find PodDisruptionBudgets that would block a drain now.
+
+Some operators, such as Longhorn and CloudNativePG, keep a PodDisruptionBudget that allows no eviction, and release
+("lift") it during a drain. It is reported only right before a drain, and only if the operator could not release it.
+"""
 
 from __future__ import annotations
 
@@ -25,7 +29,10 @@ BLOCKS_EVICTION = Rule(
 
 
 def is_lifted_for_a_drain(snapshot: Snapshot, budget: Ref) -> bool:
-    """Whether an operator tries to clear this PodDisruptionBudget for a drain. That needs two instances."""
+    """Whether an operator releases this PodDisruptionBudget during a drain.
+
+    That is impossible for a database with a single instance, which has no replica to switch to.
+    """
     owner_ref = owner(snapshot, budget)
     is_single_instance = owner_ref and table(snapshot.get(owner_ref), "spec").get("instances") == 1
     return descriptions.is_transient(snapshot, snapshot.get(budget)) and not is_single_instance

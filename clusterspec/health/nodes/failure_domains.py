@@ -53,9 +53,13 @@ _MAY_BE_SHARED = "it is a hostPath on its pod's node, and would survive only if 
 class GoneData:
     """A PVC or database that is stored only in the lost failure domain.
 
-    backup: the time of the last successful backup not known to be in that domain; "" if there is none. has_peers: its
-    StatefulSet has PVCs elsewhere, which may be replicas. doubt: why it is unknown whether a copy survives; "" if
-    that is known.
+    Attributes:
+        ref: the PVC or database.
+        backup: the time of the last successful backup that is not known to be in the lost domain; "" if there is
+            none.
+        has_peers: whether the PVC's StatefulSet has PVCs in other domains, which may hold replicas of the data.
+        doubt: why it is unknown whether the data survives; "" if the outcome is known.
+
     """
 
     ref: Ref
@@ -69,7 +73,7 @@ class Loss:
     """The effects of losing the nodes with one value of a label.
 
     Attributes:
-        domain: "topology.kubernetes.io/zone=home".
+        domain: the label and value, such as "topology.kubernetes.io/zone=home".
         nodes: the names of the lost nodes.
         control_plane: why the control plane stops; "" if it keeps quorum or runs elsewhere.
         stopped: the workloads that stay down, each with the reason.
@@ -200,7 +204,7 @@ def _explain_quorum_loss(snapshot: Snapshot, lost: Collection[Ref]) -> str:
 
 
 def _assess_lost_data(snapshot: Snapshot, stored: Data, gone: set[Ref]) -> GoneData:
-    """Determine which copies of lost data survive. `gone` holds the lost nodes and their PVCs."""
+    """Determine which backups and replicas of lost data survive. `lost_refs` holds the lost nodes and PVCs."""
     surviving_backups: list[tuple[str, str]] = []
     for backup, copied in stored.whole_copies:
         store = stores.locate_store(snapshot, backup, copied)

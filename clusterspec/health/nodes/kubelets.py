@@ -46,7 +46,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
         if log.why == Why.KUBELET_REFUSES:
             message = f"authentication or authorization between the API server and its kubelet fails: {response.text}"
             yield Finding.of(KUBELET_REFUSES, node, message, response, aside=True)
-        # A node that has just left is still Ready.
+        # Skip nodes that are allowed to be offline: a node stays Ready for a while after it disconnects.
         elif log.why == Why.KUBELET_UNREACHABLE and not is_optional_node(snapshot, node):
             message = f"it is Ready, but the API server cannot reach its kubelet: {response.text}"
             yield Finding.of(KUBELET_UNREACHABLE, node, message, response, aside=True)

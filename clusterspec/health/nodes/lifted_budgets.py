@@ -1,7 +1,8 @@
 """Predict when an operator would fail to release its PodDisruptionBudget during a drain.
 
-This covers the PodDisruptionBudgets marked transient in ``operators.toml``. Sources:
-longhorn/longhorn-manager, controller/{instance_manager,node}_controller.go and types/setting.go, 5ddaa369;
+Longhorn and CloudNativePG keep PodDisruptionBudgets that allow no eviction until the operator has made the drain
+safe. ``operators.toml`` marks these as transient.
+Sources: longhorn/longhorn-manager, controller/{instance_manager,node}_controller.go and types/setting.go, 5ddaa369;
 cloudnative-pg/cloudnative-pg, internal/controller/replicas.go, a95a534d.
 """
 

@@ -1,4 +1,8 @@
-"""Attribute simultaneous container terminations to a node that ran out of memory."""
+"""Attribute simultaneous container terminations to a node that ran out of memory.
+
+A victim is a container that appears to have been killed by the node's memory shortage rather than by its own fault.
+A sign is evidence of that shortage: a node condition, an Event or an OOM kill.
+"""
 
 from __future__ import annotations
 
@@ -64,7 +68,7 @@ def attribute_to_starved_nodes(snapshot: Snapshot, findings: Sequence[Finding]) 
             pods = {victim.ref for victim in coinciding} & failing
             if len({victim.workload for victim in coinciding}) >= _MIN_WORKLOADS and len(pods) > 1:
                 starved.update(dict.fromkeys(pods, node))
-                # A node that reports the pressure itself has its finding already.
+                # A node whose MemoryPressure condition is True is already reported by another rule.
                 if condition(snapshot.get(node), "MemoryPressure").get("status") != "True":
                     yield _build_finding(node, sign, coinciding)
                 break

@@ -89,6 +89,7 @@ _NEEDED_AT_START = frozenset({"ConfigMap", "Secret", "ServiceAccount", "Priority
 
 
 def _present_nodes(snapshot: Snapshot) -> list[Ref]:
+    """Return all nodes except those that are offline and allowed to be."""
     return [node for node in snapshot.of("Node") if not is_offline_optional_node(snapshot, node)]
 
 
@@ -205,7 +206,7 @@ def version_skew(snapshot: Snapshot) -> Iterator[Finding]:
             )
         )
     }
-    # Without their pods, as in k3s, the API servers have the version of their nodes.
+    # If the API servers do not run as pods, as in k3s, assume the control-plane nodes' kubelet versions.
     servers = _get_api_server_minors(snapshot) or {
         node: minor for node, minor in kubelets.items() if is_control_plane(snapshot.get(node))
     }
@@ -248,4 +249,7 @@ ANALYZERS: Mapping[Check, Callable[[Snapshot], Iterable[Finding]]] = {
     "running-backups": running_backups,
     "skew": version_skew,
 }
-"""The findings of each scenario of the profile ``next-node``."""
+"""The function behind each check of the ``next-node`` profile, which tests whether a drain is safe.
+
+The "comeback" check verifies that evicted pods could start again.
+"""

@@ -65,7 +65,10 @@ def is_offline_optional_node(snapshot: Snapshot, node: Ref | str) -> bool:
 
 
 def build_node_remediation(snapshot: Snapshot, node: Ref, otherwise: str) -> str:
-    """Return the remediation for an unhealthy node. An unresponsive worker may be off on purpose."""
+    """Return the remediation for an unhealthy node; `otherwise` is the default advice.
+
+    An unresponsive worker may be switched off on purpose, so its advice also mentions `optional_nodes`.
+    """
     item = snapshot.get(node)
     if condition(item, "Ready").get("status") != "Unknown" or is_control_plane(item):
         return otherwise

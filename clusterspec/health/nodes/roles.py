@@ -21,7 +21,10 @@ _HINTED = re.compile(
     rf"(?i)(?:[\w.-]*(?:kubernetes|k8s)\.io/)?{_ANY_ROLE}=(?!false$).*"
     rf"|(?:[\w.-]+/)?(?:dedicated|(?:node[-_]?)?(?:role|type))={_ANY_ROLE}"
 )
-"""Hand-written control-plane labels. They suffice to withhold advice, but not to count toward quorum."""
+"""Custom labels and taints that suggest a control-plane node.
+
+A match prevents the advice to schedule workloads on the node, but the node does not count toward etcd quorum.
+"""
 _SYSTEM_PODS_TAINT = "CriticalAddonsOnly"
 _COMPONENTS = ("kube-apiserver", "etcd")
 
@@ -38,7 +41,10 @@ def is_reservation_marker(key: str, value: str = "") -> bool:
 
 
 def get_reserved_nodes(snapshot: Snapshot) -> frozenset[Ref]:
-    """Return the nodes reserved by labels, taints or static pods. Advice must never open them to workloads."""
+    """Return the nodes that labels, taints or static pods reserve for system components.
+
+    Remediation advice must never suggest running ordinary workloads on these nodes.
+    """
     return snapshot.derived(_find_reserved_nodes)
 
 

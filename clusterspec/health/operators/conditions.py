@@ -1,4 +1,8 @@
-"""Finds objects of any kind whose status reports a failure, or that are not being reconciled."""
+"""Finds objects of any kind whose status reports a failure, or that are not being reconciled.
+
+`at_rest` means that an object is intentionally idle and need not be ready. A `young` finding is still within its
+grace period.
+"""
 
 from __future__ import annotations
 
@@ -67,7 +71,10 @@ def _is_of_an_absent_node(snapshot: Snapshot, ref: Ref) -> bool:
 
 
 def _report_suspension(ref: Ref) -> Finding:
-    """Build a suspect for root cause analysis. No scenario reports it, as suspension may be intended."""
+    """Build a finding that root cause analysis can offer as a possible cause.
+
+    No scenario reports it on its own, because the suspension may be intended.
+    """
     return Finding.of(
         SUSPENDED,
         ref,
@@ -84,6 +91,7 @@ def _check_object(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
         return
     at_rest = idle.is_intentionally_idle(snapshot, ref)
     finding = _find_status_failure(snapshot, ref, at_rest=at_rest)
+    # Ignore failed tasks that no longer matter, such as earlier runs of a schedule.
     if finding and tasks.is_history(snapshot, ref):
         return
     if finding:

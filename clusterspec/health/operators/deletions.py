@@ -29,7 +29,11 @@ STUCK_TERMINATING = Rule(
 
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
-    """Report Terminating objects, except PVs of Terminating PVCs and waits for offline optional nodes."""
+    """Report objects that are stuck in Terminating.
+
+    A PV is skipped if its PVC is also Terminating. So is an object that only waits for a node that is allowed to be
+    offline.
+    """
     for ref in snapshot.derived(_index_terminating):
         follows_its_claim = ref.kind == "PersistentVolume" and _bound_claim(
             snapshot, ref

@@ -56,6 +56,10 @@ def find_possible_causes(snapshot: Snapshot, finding: Finding) -> tuple[Ref, ...
 
 
 def _list_dependencies(snapshot: Snapshot, ref: Ref, text: str) -> Iterator[Ref]:
+    """Yield the referenced objects that are always required, or that the error `text` implicates.
+
+    Objects that supply content (`SUPPLIERS`: issuers and secret stores) always count.
+    """
     for reference in snapshot.derived(References).of.get(ref, ()):
         target = reference.target
         if (
@@ -80,7 +84,10 @@ def _list_owned_objects(snapshot: Snapshot, ref: Ref) -> Iterator[Ref]:
 
 
 def _list_summarized_objects(snapshot: Snapshot, ref: Ref) -> Iterator[Ref]:
-    """Yield the objects named in a summary condition, such as the Bundles of a Fleet Cluster."""
+    """Yield the objects named in a summary condition, such as the Bundles of a Fleet Cluster.
+
+    In ``operators.toml``, `repeats` lists the kinds whose failures such a condition summarizes.
+    """
     item = snapshot.get(ref)
     names = {
         name

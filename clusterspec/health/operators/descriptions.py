@@ -42,7 +42,26 @@ class BadOperatorFile(ValueError):
 
 @dataclass(frozen=True, slots=True)
 class Entry:
-    """One ``[[operator]]``. The head of ``operators.toml`` explains the keys."""
+    """One ``[[operator]]`` table: which objects it matches, and how the health checks treat them.
+
+    Attributes:
+        name: the operator's name.
+        group: a glob pattern for the API group.
+        source: the upstream reference on which the entry is based.
+        kinds: glob patterns for the kinds.
+        when: the required value patterns by field path; likewise `labels` and `annotations` by key.
+        since: the path of the timestamp from which `after` is measured; by default the creation time.
+        after: the minimum age for a match, such as "1h30m".
+        means: how a matching object is classified; one of `MEANINGS`.
+        why: the explanation of that classification.
+        quote: the paths of values to include in the finding.
+        ignore: the status paths that are irrelevant to health.
+        schedule: the path of the object's cron expression.
+        last_success: the path of the object's last success time.
+        repeats: the kinds of other objects whose failures this object's status message summarizes.
+        balances: for a load balancer workload, the two labels that hold its Service's namespace and name.
+
+    """
 
     name: str
     group: str
@@ -250,5 +269,9 @@ def find_classification(snapshot: Snapshot, item: JsonObject) -> Entry | None:
 
 
 def is_transient(snapshot: Snapshot, item: JsonObject) -> bool:
-    """Whether an operator makes and replaces this pod or Secret by itself, although it names no owner."""
+    """Whether an entry classifies the object as transient.
+
+    This applies to an ownerless pod or Secret that an operator replaces by itself, and to a PodDisruptionBudget that
+    an operator releases during a drain.
+    """
     return any(entry.means == "transient" for entry in entries_for(snapshot, item))

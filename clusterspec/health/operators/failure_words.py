@@ -23,12 +23,12 @@ def camel_case(text: object) -> str:
 
 
 def names_failure(text: object) -> bool:
-    """Whether a reason or a state says that something has gone wrong, and not only that it is not ready."""
+    """Whether a reason or state contains a failure keyword. Merely being "not ready" does not count."""
     return _has_word(words(text), _FAILURE)
 
 
 def names_ill_state(text: object) -> bool:
-    """Whether a state is a failure, or one such as "degraded" or Elasticsearch's "red"."""
+    """Whether a state indicates a failure or poor health, such as "degraded" or Elasticsearch's "red"."""
     tokens = words(text)
     return tokens == ["red"] or _has_word(tokens, _FAILURE) or _has_word(tokens, _ILL_STATE)
 

@@ -42,9 +42,10 @@ class Timetable:
 
     Attributes:
         schedules: cron expressions.
-        last: "" if it has never run.
+        last: the time of the last run; "" if there has been none.
         of_success: `last` is the time of a success, not just of a start.
-        not_before: the schedule is known to hold only since this time.
+        not_before: missed runs are counted only from this time, because the schedule may have been different
+            earlier.
         late_seconds: the allowed delay in addition to the rule's grace period.
 
     """
@@ -62,7 +63,7 @@ def schedules_of(item: JsonObject) -> list[str]:
 
 
 def declared_schedules(snapshot: Snapshot, item: JsonObject) -> list[str]:
-    """Return an object's cron expressions, using the path from its operator entry if there is one."""
+    """Return an object's cron expressions, using the field path in ``operators.toml`` if there is one."""
     paths = [entry.schedule for entry in descriptions.entries_for(snapshot, item) if entry.schedule]
     return _read_strings(item, paths[0]) if paths else schedules_of(item)
 
@@ -105,7 +106,7 @@ def finding(snapshot: Snapshot, ref: Ref) -> Finding | None:
 def check_timetable(snapshot: Snapshot, ref: Ref, timetable: Timetable) -> Finding | None:
     """Return a finding if two runs of the timetable were missed. The times may come from other objects."""
     item = snapshot.get(ref)
-    # It may have been resumed, or given another schedule, since it last ran.
+    # Count from the last edit too: the object may have been resumed or rescheduled since its last run.
     start = max(
         timetable.last or get_creation_time(item), reconciliation.last_edit(item), timetable.not_before
     )
@@ -123,7 +124,7 @@ def check_timetable(snapshot: Snapshot, ref: Ref, timetable: Timetable) -> Findi
                 f'it has {history}, although its schedule is "{schedule}"',
                 Evidence(f"status of {ref}", f"it has {history}"),
                 remediation=f"Find out what is blocking the scheduled run: `{ref.kubectl('describe')}`",
-                # A first copy may take days.
+                # The first run, such as a full backup, may take days.
                 level="problem" if timetable.last else "warning",
                 because=(
                     *snapshot.derived(Pods).owned.get(ref, ()),
