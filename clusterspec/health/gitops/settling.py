@@ -47,9 +47,9 @@ def observe(api: Api, root: str = "", *, helm: bool = False) -> Settling:
 
 def _observe_flux(api: Api, root: str, *, helm: bool) -> Settling:
     kustomizations = flux.kustomizations(api)
-    reconciled = (*kustomizations, *flux.sources(api), *(flux.helm_releases(api) if helm else ()))
+    flux_objects = (*kustomizations, *flux.sources(api), *(flux.helm_releases(api) if helm else ()))
     custom = custom_resources.conditions(api, kustomizations, without=(GROUP, ".k8s.io"))
-    waiting = [resource for resource in reconciled if not resource.ready and not resource.suspended]
+    waiting = [resource for resource in flux_objects if not resource.ready and not resource.suspended]
     # List likely causes first. A custom resource reports errors that its Kustomization omits, and objects with
     # DependencyNotReady are only waiting for others.
     pending = (
@@ -62,5 +62,5 @@ def _observe_flux(api: Api, root: str, *, helm: bool) -> Settling:
         *map(str, sorted(waiting, key=lambda resource: resource.reason == "DependencyNotReady")),
     )
     return Settling(
-        pending, len(reconciled) + len(custom.ready) + len(custom.unready) + len(custom.suspended)
+        pending, len(flux_objects) + len(custom.ready) + len(custom.unready) + len(custom.suspended)
     )

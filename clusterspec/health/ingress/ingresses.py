@@ -94,7 +94,7 @@ CERTIFICATE_NOT_CREATED = Rule(
 
 _INGRESS_NGINX = "k8s.io/ingress-nginx"
 # --controller-class=k8s.io/ingress-nginx
-_OWN_CLASS_OPTION = re.compile(r"(?i)--[\w.]*controller-?class\b")
+_CONTROLLER_CLASS_OPTION = re.compile(r"(?i)--[\w.]*controller-?class\b")
 # --watch-ingress-without-class=true
 _WITHOUT_CLASS_OPTION = re.compile(r"(?i)--[\w.-]*without-?class(?!=false)")
 
@@ -189,7 +189,7 @@ def _controller_arguments(snapshot: Snapshot) -> dict[Ref, list[str]]:
         for kind in ("Deployment", "StatefulSet", "DaemonSet")
         for ref, manifest in snapshot.of(kind).items()
     }
-    return {ref: args for ref, args in arguments.items() if any(map(_OWN_CLASS_OPTION.match, args))}
+    return {ref: args for ref, args in arguments.items() if any(map(_CONTROLLER_CLASS_OPTION.match, args))}
 
 
 def _is_class_unserved(snapshot: Snapshot, manifest: JsonObject) -> bool:
@@ -198,8 +198,8 @@ def _is_class_unserved(snapshot: Snapshot, manifest: JsonObject) -> bool:
     The comparison is needed because not every controller publishes addresses.
     """
     served = snapshot.derived(_classes_with_an_address)
-    had_time = snapshot.age(get_creation_time(manifest)) > CLASS_NOT_SERVED.grace
-    return bool(served) and class_name(manifest) not in served and had_time
+    is_past_grace = snapshot.age(get_creation_time(manifest)) > CLASS_NOT_SERVED.grace
+    return bool(served) and class_name(manifest) not in served and is_past_grace
 
 
 def _has_own_address(snapshot: Snapshot, manifest: JsonObject) -> bool:
@@ -244,10 +244,10 @@ def _check_missing_class(snapshot: Snapshot, ingress: Ref) -> Iterator[Finding]:
         part(declared, "spec").get("controller") == _INGRESS_NGINX for declared in classes.values()
     )
     confirmed = only_nginx or _is_class_unserved(snapshot, manifest)
-    lost = _has_lost_its_class(snapshot, manifest)
-    if has_default and list_status_addresses(manifest) and not (confirmed or lost):
+    class_was_removed = _has_lost_its_class(snapshot, manifest)
+    if has_default and list_status_addresses(manifest) and not (confirmed or class_was_removed):
         return
-    likely = confirmed or (lost and not has_default)
+    likely = confirmed or (class_was_removed and not has_default)
     explanation = (
         "the default one is given only to new Ingresses" if has_default else "no IngressClass is the default"
     )
@@ -274,14 +274,14 @@ def _check_class(snapshot: Snapshot, ingress: Ref) -> Iterator[Finding]:
     manifest = snapshot.get(ingress)
     name = class_name(manifest)
     declared = [ref.name for ref in snapshot.of("IngressClass")]
-    passed_over = _is_class_unserved(snapshot, manifest)
+    is_unserved = _is_class_unserved(snapshot, manifest)
     if name in declared:
-        if passed_over:
+        if is_unserved:
             message = f"no controller has given an address to any Ingress of its class {name}"
             yield Finding.of(CLASS_NOT_SERVED, ingress, message, suspect=True)
     elif not declared_class(manifest):
         confirmed = (
-            passed_over and sum(class_name(other) == name for other in snapshot.of("Ingress").values()) == 1
+            is_unserved and sum(class_name(other) == name for other in snapshot.of("Ingress").values()) == 1
         )
         yield Finding.of(
             UNKNOWN_INGRESS_CLASS,

@@ -210,7 +210,7 @@ def _find_exposed_port(snapshot: Snapshot, addresses: Iterable[str], port: int) 
 
 def _index_exposed_ports(snapshot: Snapshot) -> Mapping[tuple[str, int | str], int]:
     """Map each (load balancer address, container port) pair to the Service port that exposes it."""
-    offered: dict[tuple[str, int | str], int] = {}
+    exposed_ports: dict[tuple[str, int | str], int] = {}
     for service, item in snapshot.of("Service").items():
         addresses = [*list_status_addresses(item), *(table(item, "spec").get("externalIPs") or ())]
         pods = Service(snapshot, service).pods().values() if addresses else ()
@@ -218,5 +218,7 @@ def _index_exposed_ports(snapshot: Snapshot) -> Mapping[tuple[str, int | str], i
         numbers = {port.get("name"): port["containerPort"] for port in declared}
         for port in tables(table(item, "spec").get("ports")):
             target = port.get("targetPort") or port["port"]
-            offered.update({(address, numbers.get(target, target)): port["port"] for address in addresses})
-    return offered
+            exposed_ports.update(
+                {(address, numbers.get(target, target)): port["port"] for address in addresses}
+            )
+    return exposed_ports

@@ -45,7 +45,7 @@ _BY_GROUP_AND_KIND: Mapping[tuple[str, str], _Backends] = {
         ("spec.http.backends", "spec.stream.backend"), "serviceName", "servicePort"
     ),
 }
-_WHERE = "its backend"
+_FIELD_DESCRIPTION = "its backend"
 
 
 def list_route_backends(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Reference]:
@@ -62,7 +62,7 @@ def list_route_backends(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Itera
             if isinstance(name, str) and name and "@" not in name:
                 yield Reference(
                     Ref("Service", str(backend.get("namespace") or ref.namespace), name),
-                    _WHERE,
+                    _FIELD_DESCRIPTION,
                     "perhaps" if backend.get("weight") == 0 else "now",
                     port=port if isinstance(port, int | str) else 0,
                 )
@@ -76,4 +76,4 @@ def _list_istio_backends(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iter
     for protocol in ("http", "tcp", "tls"):
         for host in descriptions.values_at(item, f"spec.{protocol}.route.destination.host"):
             if service := resolve_service(snapshot, str(host), ref.namespace):
-                yield Reference(service, _WHERE, "perhaps")
+                yield Reference(service, _FIELD_DESCRIPTION, "perhaps")

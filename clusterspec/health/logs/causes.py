@@ -60,12 +60,12 @@ VOLUME_FULL = Rule(
 
 _QUOTED_LINES = 8
 _LAST_ERRORS = 3
-_REPEATS = 3
-_LOG_IS_GONE = "unable to retrieve container logs"
+_MIN_REPEATS = 3
+_LOG_UNAVAILABLE_MESSAGE = "unable to retrieve container logs"
 """The kubelet's response when the container has been removed."""
 _DIGITS = re.compile(r"\d+")
 # write /tmp/upload: no space left on device
-_A_PATH = re.compile(r"[ '\"]/\w")
+_ABSOLUTE_PATH = re.compile(r"[ '\"]/\w")
 
 
 @dataclass(frozen=True, slots=True)
@@ -92,7 +92,7 @@ class ContainerLog:
     def complaint(self) -> str:
         """Return the main error, or a repeated last line; "" if there is neither."""
         key_line = crashes.find_raw_key_line(self.text)
-        repeated = _DIGITS.sub("", self.text).count(_DIGITS.sub("", key_line)) >= _REPEATS
+        repeated = _DIGITS.sub("", self.text).count(_DIGITS.sub("", key_line)) >= _MIN_REPEATS
         return to_single_line(key_line) if repeated or crashes.error_lines(self.text) else ""
 
     def list_called_services(self) -> list[Ref]:
@@ -121,13 +121,13 @@ class ContainerLog:
         """
         snapshot, errors = self.snapshot, replace(self, text=self.last_errors())
         key_line, hangs = crashes.find_key_line(self.text), symptom.rule is INIT_CONTAINER_HANGS
-        because, called = (
+        possible_causes, called = (
             list(messages.find_unreachable_services(snapshot, errors.text, self.pod.namespace)),
             self.list_called_services(),
         )
-        lacks_a_server = server_fails or messages.NO_CONNECTION.search(key_line)
-        if hangs or (not because and lacks_a_server and not self._names_external_host(key_line)):
-            because += (service for service in called if hangs or service in snapshot.objects)
+        backend_unavailable = server_fails or messages.NO_CONNECTION.search(key_line)
+        if hangs or (not possible_causes and backend_unavailable and not self._names_external_host(key_line)):
+            possible_causes += (service for service in called if hangs or service in snapshot.objects)
         level: Level = "warning" if symptom.young else symptom.level
         proven_findings = [*errors.find_rbac_denials(level), *errors.find_full_pvcs(level)]
         for quote in replace(self, text=errors.text or key_line).quote_tail():
@@ -135,16 +135,18 @@ class ContainerLog:
         unresolved = bool(messages.NO_NAME.search(errors.text))
         if unresolved or hangs:
             proven_findings += errors.find_missing_services(
-                [service for service in because if snapshot.lacks(service)], called
+                [service for service in possible_causes if snapshot.lacks(service)], called
             )
         if name_servers := describe_custom_dns(snapshot, snapshot.get(self.pod)):
-            symptom = self._with_name_servers(symptom, name_servers, because if unresolved else ())
+            symptom = self._with_name_servers(symptom, name_servers, possible_causes if unresolved else ())
         elif unresolved:
-            because += messages.find_dns_services(snapshot)
+            possible_causes += messages.find_dns_services(snapshot)
         yield replace(
             symptom,
             evidence=(*symptom.evidence, *self.quote_tail()),
-            because=tuple(dict.fromkeys((*(finding.object for finding in proven_findings), *because))),
+            because=tuple(
+                dict.fromkeys((*(finding.object for finding in proven_findings), *possible_causes))
+            ),
         )
         yield from map(self.of_workload, proven_findings)
 
@@ -205,15 +207,15 @@ class ContainerLog:
         if not error_line:
             return
         volumes = parts(self.snapshot.get(self.pod), "spec", "volumes")
-        claims = {
+        pvc_by_volume = {
             volume["name"]: part(volume, "persistentVolumeClaim").get("claimName") for volume in volumes
         }
-        mounts = [mount for mount in parts(self._spec, "volumeMounts") if claims.get(mount["name"])]
-        if len(mounts) > 1 or _A_PATH.search(error_line):
+        mounts = [mount for mount in parts(self._spec, "volumeMounts") if pvc_by_volume.get(mount["name"])]
+        if len(mounts) > 1 or _ABSOLUTE_PATH.search(error_line):
             mounts = [mount for mount in mounts if mount["mountPath"] in error_line]
         for mount in mounts:
-            claim = Ref("PersistentVolumeClaim", self.pod.namespace, str(claims[mount["name"]]))
-            yield Finding.of(VOLUME_FULL, claim, to_single_line(error_line), *self.quote_tail(), level=level)
+            pvc = Ref("PersistentVolumeClaim", self.pod.namespace, str(pvc_by_volume[mount["name"]]))
+            yield Finding.of(VOLUME_FULL, pvc, to_single_line(error_line), *self.quote_tail(), level=level)
 
     def find_missing_services(self, services: Sequence[Ref], called: Sequence[Ref]) -> Iterator[Finding]:
         """Report missing Services that the configuration names, or that the log clearly uses as hosts."""
@@ -227,15 +229,17 @@ class ContainerLog:
 
 def read_final_log(snapshot: Snapshot, workload: Ref, pod: Ref, status: JsonObject) -> ContainerLog:
     """Return a terminated container's log, or its termination message if that is more informative."""
-    name, is_running, end = (
+    name, is_running, termination = (
         status["name"],
         "running" in part(status, "state"),
         restarts.get_last_termination(status),
     )
     text = snapshot.log(pod, name, previous=is_running) or snapshot.log(pod, name, previous=not is_running)
-    message = "" if end.get("reason") in restarts.NOT_EXECUTED else str(end.get("message") or "")
-    is_lost = not text.strip() or text.startswith(_LOG_IS_GONE)
-    tells_more = crashes.error_lines(message) and not crashes.error_lines(text)
-    if message.strip() and (is_lost or tells_more):
+    message = (
+        "" if termination.get("reason") in restarts.NOT_EXECUTED else str(termination.get("message") or "")
+    )
+    is_lost = not text.strip() or text.startswith(_LOG_UNAVAILABLE_MESSAGE)
+    only_message_has_errors = crashes.error_lines(message) and not crashes.error_lines(text)
+    if message.strip() and (is_lost or only_message_has_errors):
         return ContainerLog(snapshot, workload, pod, name, message, is_termination_message=True)
     return ContainerLog(snapshot, workload, pod, name, text)

@@ -18,7 +18,7 @@ from clusterspec.health.snapshot import Log, Snapshot, last_seen
 from clusterspec.jsonobjects import table
 from clusterspec.kube.conditions import condition
 
-_FAILED_PROBES = 3
+_MIN_PROBE_FAILURES = 3
 _RECENT_SECONDS = 120
 
 
@@ -26,17 +26,19 @@ def escalate_if_confirmed(snapshot: Snapshot, log: Log, finding: Finding) -> Fin
     """Escalate a recurring error to a problem if a broken Service or failing probe confirms it."""
     for text in filter(origins.cannot_connect, finding.evidence[0].text.splitlines()):
         for service in messages.find_unreachable_services(snapshot, text, log.pod.namespace, anywhere=False):
-            if fact := _explain_unreachable(snapshot, service, text):
-                return replace(finding, level="problem", message=f"{finding.message}; {service} {fact}")
-    ready_for = snapshot.age(condition(snapshot.get(log.pod), "Ready").get("lastTransitionTime"))
+            if explanation := _explain_unreachable(snapshot, service, text):
+                return replace(
+                    finding, level="problem", message=f"{finding.message}; {service} {explanation}"
+                )
+    ready_seconds = snapshot.age(condition(snapshot.get(log.pod), "Ready").get("lastTransitionTime"))
     for event in snapshot.events(log.pod, "Unhealthy"):
         is_same_container = table(event, "involvedObject").get("fieldPath", "") in {
             "",
             f"spec.containers{{{log.container}}}",
         }
         # Probes also fail while a container starts.
-        recent = snapshot.age(last_seen(event)) < min(ready_for, _RECENT_SECONDS)
-        if is_same_container and recent and (event.get("count") or 1) >= _FAILED_PROBES:
+        recent = snapshot.age(last_seen(event)) < min(ready_seconds, _RECENT_SECONDS)
+        if is_same_container and recent and (event.get("count") or 1) >= _MIN_PROBE_FAILURES:
             return replace(
                 finding, level="problem", evidence=(*finding.evidence, quote_event(log.pod, event))
             )
@@ -49,8 +51,10 @@ def _explain_unreachable(snapshot: Snapshot, service: Ref, text: str) -> str:
         qualified = f"{service.name}.{service.namespace}" in text
         return "does not exist" if qualified and messages.NO_NAME.search(text) else ""
     # Pods that are not ready have a finding of their own, or are still starting.
-    selects = table(snapshot.get(service), "spec", "selector") and snapshot.knows("Pod", service.namespace)
-    if selects and not any(map(is_alive, Service(snapshot, service).pods().values())):
+    can_check_pods = table(snapshot.get(service), "spec", "selector") and snapshot.knows(
+        "Pod", service.namespace
+    )
+    if can_check_pods and not any(map(is_alive, Service(snapshot, service).pods().values())):
         return "has no pods"
     return ""
 

@@ -22,8 +22,8 @@ _OBJECT_KEYS = (
 
 def is_cluster_controller(snapshot: Snapshot, pod: Ref) -> bool:
     """Whether a pod's ServiceAccount has a ClusterRoleBinding."""
-    account = table(snapshot.get(pod), "spec").get("serviceAccountName") or "default"
-    return (pod.namespace, account) in snapshot.derived(_list_cluster_service_accounts)
+    service_account = table(snapshot.get(pod), "spec").get("serviceAccountName") or "default"
+    return (pod.namespace, service_account) in snapshot.derived(_list_cluster_service_accounts)
 
 
 def _list_cluster_service_accounts(snapshot: Snapshot) -> set[tuple[str, str]]:

@@ -10,7 +10,7 @@ from clusterspec.health.fields import to_single_line
 from clusterspec.health.logs import levels, lines, origins, signatures
 from clusterspec.text import clean
 
-_FRAME = re.compile(
+_STACK_FRAME = re.compile(
     r"\s*at [\w$.<>/\[\] -]+(?:\(.*\)|:\d+)|"  # Java, .NET, Node.js: at a.B.fail(B.java:12)
     r"\s+at |"
     r"\s*\.\.\. \d+ (?:more|common frames)|"  # Java: ... 19 more
@@ -33,7 +33,7 @@ _CAUSED_BY = re.compile(r"\s*Caused by: \S")
 _PANIC = re.compile(r"panic: |fatal error: |thread '.*' panicked")
 # django.db.utils.OperationalError: …    Exception in thread "main" java.lang.IllegalStateException: …
 _EXCEPTION = re.compile(r"(?:Exception in thread \S+ )?[\w.$:]*\w(?:Error|Exception)\b(?: \[\w+\])?(?::|$)")
-_COMPLAINT = re.compile(
+_FAILURE_KEYWORD = re.compile(
     r"(?i)\b(?:\w*error|\w*exception|fatal|fail(?:s|ed|ure)?|denied|forbidden|refused|not (?:found|set|defined)|"
     r"undefined|missing|invalid|unknown|can(?:no|')t|could(?: no|n')t|unable to|does(?: no|n')t exist|no such|"
     r"in use|timed? ?out|unavailable|unreachable|sealed|waiting for|no response|must be|required)\b"
@@ -43,7 +43,7 @@ _LEVEL_WORD = re.compile(r"\bERROR\b|(?i:level\W{1,3}error|\[error\])")
 _SAME_FAILURE_LINES = 10
 """Errors that are more than this many lines apart belong to different failures."""
 _LAST_ERRORS = 3
-_LINE_CHARACTERS = 2000
+_MAX_LINE_LENGTH = 2000
 
 
 def find_key_line(log: str) -> str:
@@ -58,13 +58,13 @@ def find_raw_key_line(log: str) -> str:
     for kind in (_CAUSED_BY.match, _PANIC.match):
         if matches := [text for text in errors if kind(text)]:
             return matches[-1]
-    if fatal := [text for text in errors if levels.is_fatal(text[:_LINE_CHARACTERS])]:
+    if fatal := [text for text in errors if levels.is_fatal(text[:_MAX_LINE_LENGTH])]:
         return fatal[-1]
     exceptions = [text for text in errors if _EXCEPTION.match(text)]
     severe_errors = [text for text in errors if lines.level(text) != "warning"]
     # The last error is often only advice, or an exception that wraps the one with the cause.
     latest_first = (exceptions or severe_errors or errors)[-_LAST_ERRORS:][::-1]
-    return min(latest_first, key=_rank_vagueness, default=_refused_option(log) or _last_line(texts, log))
+    return min(latest_first, key=_rank_vagueness, default=_find_option_error(log) or _last_line(texts, log))
 
 
 def _last_line(texts: list[str], log: str) -> str:
@@ -72,12 +72,12 @@ def _last_line(texts: list[str], log: str) -> str:
     return texts[-1] if texts else next(filter(_HELP.match, clean(log).splitlines()), "")
 
 
-def _refused_option(log: str) -> str:
+def _find_option_error(log: str) -> str:
     """Return the error about a command-line option that precedes a usage text; "" if there is none."""
     texts = clean(log).splitlines()
     before = [*takewhile(lambda text: not _HELP.match(text), texts)]
     last = before[-_SAME_FAILURE_LINES:] if len(before) < len(texts) else []
-    return next((text for text in reversed(last) if _OPTION.search(text[:_LINE_CHARACTERS])), "")
+    return next((text for text in reversed(last) if _OPTION.search(text[:_MAX_LINE_LENGTH])), "")
 
 
 def error_lines(log: str) -> list[str]:
@@ -98,16 +98,18 @@ def _without_frames(log: str) -> list[str]:
         # Skip indented blocks that could look like errors: the source lines in a Python traceback, and usage text,
         # which describes options with words such as "required" and "invalid".
         in_block = bool(_PYTHON_FRAME.match(text) or _HELP.match(text)) or (in_block and text[0].isspace())
-        if not in_block and not _FRAME.match(text[:_LINE_CHARACTERS]):
+        if not in_block and not _STACK_FRAME.match(text[:_MAX_LINE_LENGTH]):
             texts.append(text)
     return texts
 
 
 def _is_error_line(text: str) -> bool:
-    level, words = lines.level(text), levels.without_zero_counts(text[:_LINE_CHARACTERS])
+    level, words = lines.level(text), levels.without_zero_counts(text[:_MAX_LINE_LENGTH])
     if _CAUSED_BY.match(text) or _PANIC.match(text) or _EXCEPTION.match(text):
         return True
-    if level == "info" or not (level == "error" or signatures.failure_in(words) or _COMPLAINT.search(words)):
+    if level == "info" or not (
+        level == "error" or signatures.failure_in(words) or _FAILURE_KEYWORD.search(words)
+    ):
         return False
     # A lost connection or a cancellation can make a program exit, but a client's error does not.
     is_client_error = origins.is_inbound(words) and not origins.is_own(words)
@@ -125,5 +127,5 @@ def _last_failure(texts: list[str]) -> list[str]:
 
 def _rank_vagueness(text: str) -> tuple[bool, bool]:
     """Return a sort key that puts known failure phrases first, then lines with failure keywords."""
-    message = _LEVEL_WORD.sub("", text[:_LINE_CHARACTERS])
-    return not signatures.failure_in(message), not _COMPLAINT.search(message)
+    message = _LEVEL_WORD.sub("", text[:_MAX_LINE_LENGTH])
+    return not signatures.failure_in(message), not _FAILURE_KEYWORD.search(message)

@@ -41,7 +41,7 @@ _WORD = re.compile(r"[a-z0-9][a-z0-9-]*")
 # controller-runtime: {"controllerKind": "Widget", "Widget": {"name": "chat", "namespace": "shop"}}
 _RECONCILED_OBJECT = re.compile(r'"controllerKind": ?"(\w+)".*?"name": ?"([^"]+)"')
 _CHECKS_OF_FAILURES = frozenset({"workloads", "services", "references", "jobs", "terminating", "conditions"})
-_JUST_NOW_SECONDS = 120
+_RECENT_ERROR_SECONDS = 120
 
 
 def analyze_further(snapshot: Snapshot, known: Collection[Finding]) -> Iterator[Finding]:
@@ -54,7 +54,7 @@ def analyze_further(snapshot: Snapshot, known: Collection[Finding]) -> Iterator[
         errors = [
             occurrences
             for occurrences in _list_errors(snapshot, log)
-            if _is_own(snapshot, log.pod, occurrences[-1].text, explained)
+            if _concerns_pod_itself(snapshot, log.pod, occurrences[-1].text, explained)
         ]
         severe_errors = [occurrences for occurrences in errors if _is_severe(occurrences[-1].text)]
         if is_ready(pod) and (
@@ -80,13 +80,19 @@ def last_logged(snapshot: Snapshot, pod: Ref) -> Finding | None:
 
     The failed request confirms a recent error, which is therefore a problem. An older error is only a possible cause.
     """
-    top = snapshot.derived(Pods).top
-    logs = [(log, _list_errors(snapshot, log)) for log in snapshot.logs if top(log.pod) == top(pod)]
+    find_workload = snapshot.derived(Pods).top
+    logs = [
+        (log, _list_errors(snapshot, log))
+        for log in snapshot.logs
+        if find_workload(log.pod) == find_workload(pod)
+    ]
     logs = [(log, errors) for log, errors in logs if errors]
     if not logs:
         return None
     log, errors = max(logs, key=lambda pair: pair[1][0][-1].at)
-    recent = [occurrences for occurrences in errors if snapshot.age(occurrences[-1].at) < _JUST_NOW_SECONDS]
+    recent = [
+        occurrences for occurrences in errors if snapshot.age(occurrences[-1].at) < _RECENT_ERROR_SECONDS
+    ]
     finding = _build_finding(snapshot, log, recent or errors, "logs")
     return replace(finding, suspect=not recent, level="problem" if recent else "warning")
 
@@ -118,26 +124,35 @@ def _list_errors(snapshot: Snapshot, log: Log) -> list[list[Line]]:
 def _check_final_error(snapshot: Snapshot, log: Log, errors: Sequence[Times]) -> Iterator[Finding]:
     """Report an error at the very end of a ready container's log, if other evidence shows that it matters."""
     workload, lines = snapshot.derived(Pods).top(log.pod), loglines.parse_timestamped(log.errors)
-    last = [occurrences for occurrences in errors if (lines[-1].at - occurrences[-1].at).total_seconds() <= 1]
+    final_error_groups = [
+        occurrences for occurrences in errors if (lines[-1].at - occurrences[-1].at).total_seconds() <= 1
+    ]
     if workload.kind in {"CronJob", "Job"}:
-        if last and final_errors.hangs(snapshot, workload, last[0][-1]):
+        if final_error_groups and final_errors.hangs(snapshot, workload, final_error_groups[0][-1]):
             yield _build_finding(
-                snapshot, log, last, "is still running and blocks the next Job after this error", JOB_HANGS
+                snapshot,
+                log,
+                final_error_groups,
+                "is still running and blocks the next Job after this error",
+                JOB_HANGS,
             )
     # Skip controllers: they do not log successful retries, so their last error may be resolved.
     elif not controllers.is_cluster_controller(snapshot, log.pod):
         states = (
-            final_errors.explain_significance(snapshot, log.pod, occurrences[-1]) for occurrences in last
+            final_errors.explain_significance(snapshot, log.pod, occurrences[-1])
+            for occurrences in final_error_groups
         )
         if state := next(filter(None, states), ""):
-            yield from confirmations.with_causes(snapshot, log, _build_finding(snapshot, log, last, state))
+            yield from confirmations.with_causes(
+                snapshot, log, _build_finding(snapshot, log, final_error_groups, state)
+            )
 
 
 def _is_severe(text: str) -> bool:
     return loglines.level(text) != "warning" and not _EXPECTED_BY_SCRIPT.search(text)
 
 
-def _is_own(snapshot: Snapshot, pod: Ref, text: str, broken: Collection[Ref]) -> bool:
+def _concerns_pod_itself(snapshot: Snapshot, pod: Ref, text: str, broken: Collection[Ref]) -> bool:
     """Whether an error concerns the pod itself, not an object it reconciles or a backend it proxies."""
     if SCRATCH.search(text):
         return False

@@ -25,13 +25,13 @@ from clusterspec.text import clean
 
 TAIL = 40
 """Number of log lines kept for a failing container."""
-_KEPT_CHARACTERS = 32_000
+_MAX_EXCERPT_LENGTH = 32_000
 _FAILING_LOG_OPTIONS = {"tailLines": 400, "limitBytes": 400_000}
 """The cause of a crash may be followed by hundreds of stack frames."""
 _JOB_LOG_OPTIONS = {"tailLines": 8, "limitBytes": 32_000}
-_SINCE_CHANGE = {"tailLines": 5000, "limitBytes": 2_000_000}
+_RECONFIGURED_LOG_OPTIONS = {"tailLines": 5000, "limitBytes": 2_000_000}
 """Options for reading a log after a configuration change. Read to the end: a later reload may succeed."""
-_WITHOUT_TIMES = {"tailLines": 100, "limitBytes": 200_000}
+_UNTIMED_LOG_OPTIONS = {"tailLines": 100, "limitBytes": 200_000}
 _RECENT_SECONDS = 60
 _RECENT_LINES = 20
 """Replaces `_RECENT_SECONDS` for logs without timestamps."""
@@ -72,7 +72,10 @@ def gather(
         other = excerpts.get(run._replace(previous=not run.previous))
         if failure and not (other and other[0].text.strip()):
             unread.setdefault((run.pod, run.container), failure)
-    return logs, [UnreadLog(*place, failure.why.value, failure.detail) for place, failure in unread.items()]
+    return logs, [
+        UnreadLog(*pod_and_container, failure.why.value, failure.detail)
+        for pod_and_container, failure in unread.items()
+    ]
 
 
 class _Reader:
@@ -109,7 +112,9 @@ class _Reader:
             elif run in self._working:
                 evidence_lines[0], failure = self._read_without_timestamps(run.pod, read)
             if run in self._changed and run not in self._failing:
-                evidence_lines += reloads.rejection(read(sinceTime=self._changed[run], **_SINCE_CHANGE))
+                evidence_lines += reloads.rejection(
+                    read(sinceTime=self._changed[run], **_RECONFIGURED_LOG_OPTIONS)
+                )
         except NotRead as error:
             failure = error
         text = tail if run in self._failing else "\n".join(evidence_lines).strip()
@@ -118,8 +123,8 @@ class _Reader:
     def _read_healthy(self, pod: Ref, read: Callable[..., str], now: datetime) -> tuple[str, str, bool]:
         """Return the evidence for other checks, the error excerpt, and whether the log ends with an error."""
         if not is_ready(self._snapshot.get(pod)):
-            end = read(timestamps="true", **_JOB_LOG_OPTIONS)
-            return loglines.omissions(loglines.parse_timestamped(end)), last_errors(end, now), False
+            log_tail = read(timestamps="true", **_JOB_LOG_OPTIONS)
+            return loglines.omissions(loglines.parse_timestamped(log_tail)), last_errors(log_tail, now), False
         lines = loglines.read_tail(partial(read, timestamps="true"), now)
         recent = "\n".join(line.text for line in lines if (now - line.at).total_seconds() < _RECENT_SECONDS)
         errors = loglines.excerpt(lines, now, operator=controllers.is_cluster_controller(self._snapshot, pod))
@@ -128,7 +133,7 @@ class _Reader:
     def _read_without_timestamps(self, pod: Ref, read: Callable[..., str]) -> tuple[str, NotRead | None]:
         """Excerpt a log without timestamps. Recurrence is unknown, so keep only errors about other objects."""
         ready = is_ready(self._snapshot.get(pod))
-        texts = clean(read(**(_WITHOUT_TIMES if ready else _JOB_LOG_OPTIONS))).splitlines()
+        texts = clean(read(**(_UNTIMED_LOG_OPTIONS if ready else _JOB_LOG_OPTIONS))).splitlines()
         if ready:
             excerpt = complaints(self._snapshot, pod, "\n".join(texts[-_RECENT_LINES:]))
         else:
@@ -140,7 +145,7 @@ def _excerpt_failure(log: str) -> str:
     """Return the tail of a log, preceded by important earlier errors."""
     texts = clean(log).splitlines()
     tail = texts[-TAIL:]
-    while len(tail) > 1 and sum(map(len, tail)) > _KEPT_CHARACTERS:
+    while len(tail) > 1 and sum(map(len, tail)) > _MAX_EXCERPT_LENGTH:
         del tail[0]
     wanted = {crashes.find_raw_key_line(log), *crashes.error_lines(log)[-_LAST_ERRORS:]} - {*tail}
     earlier_errors = dict.fromkeys(text for text in texts[: -len(tail)] if text in wanted)

@@ -74,20 +74,20 @@ class FileLogs:
         return self._parsed[run]
 
     def _parse_application_timestamps(self, run: Run, texts: list[str]) -> list[Line] | None:
-        taken = self._snapshot.taken
+        snapshot_time = self._snapshot.taken
         lines: list[Line] = []
-        has_zone, untimed = False, 0
+        has_zone, untimed_line_count = False, 0
         for text in texts:
-            if timestamp := parse_timestamp(text, taken):
+            if timestamp := parse_timestamp(text, snapshot_time):
                 lines.append(Line(timestamp[0], text))
-                has_zone, untimed = timestamp[1], 0
+                has_zone, untimed_line_count = timestamp[1], 0
             elif lines:
                 lines.append(Line(lines[-1].at, text))
-                untimed += not text[0].isspace()
-        if not lines or untimed > _ENTRY_LINES:
+                untimed_line_count += not text[0].isspace()
+        if not lines or untimed_line_count > _ENTRY_LINES:
             return None
-        local = self._has_own_zone(run) or self._snapshot.age(lines[-1].at) < -_COLLECTION_SECONDS
-        return lines if has_zone or not local else None
+        may_be_local_time = self._has_own_zone(run) or self._snapshot.age(lines[-1].at) < -_COLLECTION_SECONDS
+        return lines if has_zone or not may_be_local_time else None
 
     def _has_own_zone(self, run: Run) -> bool:
         """Whether the container sets TZ. Otherwise its clock is UTC."""

@@ -27,9 +27,9 @@ _START_SECONDS = 60
 def explain_significance(snapshot: Snapshot, pod: Ref, error: Line) -> str:
     """Return a message fragment that says why the error matters; "" if it may be harmless."""
     age, level = snapshot.age(error.at), lines.level(error.text)
-    ready_for = snapshot.age(condition(snapshot.get(pod), "Ready").get("lastTransitionTime"))
+    ready_seconds = snapshot.age(condition(snapshot.get(pod), "Ready").get("lastTransitionTime"))
     # Many programs log errors about optional features at startup.
-    if age > ready_for or level == "warning":
+    if age > ready_seconds or level == "warning":
         return ""
     if signatures.INCURABLE.search(error.text):
         return "is ready, but its log ends with an error that retrying cannot fix"
@@ -37,9 +37,9 @@ def explain_significance(snapshot: Snapshot, pod: Ref, error: Line) -> str:
         return ""
     if job := _find_calling_job(snapshot, pod, age):
         return f"is ready, but failed when {job} called it"
-    starting = ready_for - age < _START_SECONDS and not _is_probed(snapshot, pod)
-    refused = lines.REFUSED.search(error.text) or "password" in error.text.lower()
-    if _is_rolled_out(snapshot, pod) and not starting and not refused:
+    starting = ready_seconds - age < _START_SECONDS and not _is_probed(snapshot, pod)
+    is_login_failure = lines.REFUSED.search(error.text) or "password" in error.text.lower()
+    if _was_recently_rolled_out(snapshot, pod) and not starting and not is_login_failure:
         return "is ready after its rollout, but its log ends with an error"
     return ""
 
@@ -55,7 +55,7 @@ def _is_probed(snapshot: Snapshot, pod: Ref) -> bool:
     return any(spec.get("readinessProbe") or spec.get("startupProbe") for spec in specs)
 
 
-def _is_rolled_out(snapshot: Snapshot, pod: Ref) -> bool:
+def _was_recently_rolled_out(snapshot: Snapshot, pod: Ref) -> bool:
     """Whether the pod's ReplicaSet replaced an earlier one within the last hour."""
     pods, since = snapshot.derived(Pods), get_creation_time(snapshot.get(owner(snapshot, pod) or pod))
     replica_sets = (ref for ref in pods.owned.get(pods.top(pod), ()) if ref.kind == "ReplicaSet")
@@ -68,8 +68,11 @@ def _find_calling_job(snapshot: Snapshot, pod: Ref, age: float) -> Ref | None:
     """Return a Job that calls this pod and ran at the time of the error or just before it."""
     for ref, job in snapshot.of("Job").items():
         status = table(job, "status")
-        began, ended = snapshot.age(status.get("startTime")), snapshot.age(status.get("completionTime"))
-        if ended - _AFTER_JOB_SECONDS <= age <= began:
+        start_age, completion_age = (
+            snapshot.age(status.get("startTime")),
+            snapshot.age(status.get("completionTime")),
+        )
+        if completion_age - _AFTER_JOB_SECONDS <= age <= start_age:
             targets = (
                 use.target
                 for use in list_pod_references(snapshot, ref.namespace, table(job, "spec", "template"))

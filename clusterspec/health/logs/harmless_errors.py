@@ -27,28 +27,31 @@ def is_harmless(pod: JsonObject, container: str, times: Sequence[Line]) -> bool:
     `times` lists the occurrences of the error.
     """
     spec = next((spec for spec in containers(pod) if spec["name"] == container), JsonObject())
-    return _is_in_step_with_probe(spec, times) or _is_default_telemetry(pod, spec, times[-1].text)
+    return _recurs_with_probe(spec, times) or _is_default_telemetry(pod, spec, times[-1].text)
 
 
-def _is_in_step_with_probe(spec: JsonObject, times: Sequence[Line]) -> bool:
+def _recurs_with_probe(spec: JsonObject, times: Sequence[Line]) -> bool:
     """Whether an error recurs with a probe. TCP probes drop connections; exec probes often fail logins."""
     if len(times) <= 1:
         return False
-    text, pause = times[-1].text, (times[-1].at - times[-2].at).total_seconds()
+    text, gap_seconds = times[-1].text, (times[-1].at - times[-2].at).total_seconds()
     for probe in (table(spec, name) for name in _PROBES):
-        possible = (probe.get("tcpSocket") and origins.may_be_inbound(text)) or (
+        probe_can_cause_error = (probe.get("tcpSocket") and origins.may_be_inbound(text)) or (
             probe.get("exec") and origins.may_be_of_local_login(text)
         )
         # Readiness and liveness probes interleave, so errors can be less than one period apart.
-        if possible and pause <= probe.get("periodSeconds", _DEFAULT_PERIOD_SECONDS) + _JITTER_SECONDS:
+        if (
+            probe_can_cause_error
+            and gap_seconds <= probe.get("periodSeconds", _DEFAULT_PERIOD_SECONDS) + _JITTER_SECONDS
+        ):
             return True
     return False
 
 
 def _is_default_telemetry(pod: JsonObject, spec: JsonObject, text: str) -> bool:
     """Whether the error is a telemetry export to a default localhost port that nothing configures."""
-    local = _LOOPBACK.search(text)
-    if not local or not (int(local[1]) in _TELEMETRY_PORTS or _TELEMETRY.search(text)):
+    loopback_match = _LOOPBACK.search(text)
+    if not loopback_match or not (int(loopback_match[1]) in _TELEMETRY_PORTS or _TELEMETRY.search(text)):
         return False
     variables = tables(spec.get("env"))
     settings = [*(variable.get("value", "") for variable in variables), *(spec.get("args") or ())]
@@ -56,7 +59,7 @@ def _is_default_telemetry(pod: JsonObject, spec: JsonObject, text: str) -> bool:
         port.get("containerPort") for sidecar in containers(pod) for port in tables(sidecar.get("ports"))
     )
     return not (
-        int(local[1]) in ports
-        or any(re.search(rf":{local[1]}\b", str(setting)) for setting in settings)
+        int(loopback_match[1]) in ports
+        or any(re.search(rf":{loopback_match[1]}\b", str(setting)) for setting in settings)
         or any(_EXPORT_VARIABLE.fullmatch(variable.get("name", "")) for variable in variables)
     )

@@ -29,16 +29,18 @@ def last_pods(snapshot: Snapshot) -> set[Ref]:
 
 
 def _last_pods(snapshot: Snapshot) -> set[Ref]:
-    runs = {
-        ref: run
+    backup_by_pod = {
+        ref: backup
         for ref, pod in snapshot.of("Pod").items()
         if "k8upjob" in labels(pod)
         and table(pod, "status").get("phase") == "Succeeded"
-        and (run := snapshot.derived(Pods).top(ref)).kind.partition(".")[0] == "Backup"
+        and (backup := snapshot.derived(Pods).top(ref)).kind.partition(".")[0] == "Backup"
     }
-    oldest_first = sorted(runs.values(), key=lambda run: (get_creation_time(snapshot.get(run)), run))
-    newest = {*{owner(snapshot, run) or run: run for run in oldest_first}.values()}
-    return {pod for pod, run in runs.items() if run in newest}
+    oldest_first = sorted(
+        backup_by_pod.values(), key=lambda backup: (get_creation_time(snapshot.get(backup)), backup)
+    )
+    newest = {*{owner(snapshot, backup) or backup: backup for backup in oldest_first}.values()}
+    return {pod for pod, backup in backup_by_pod.items() if backup in newest}
 
 
 def excerpt(log: str) -> str:

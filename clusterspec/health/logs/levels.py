@@ -38,7 +38,7 @@ _JSON_FIELD = re.compile(rf'(?i)"(?:{_KEY})": ?"?(\w+)')
 _QUOTED = re.compile(r'"(?:[^"\\]|\\.)*"')
 # ts=2030-01-02T03:04:05Z level=info msg="…"
 _LOGFMT_FIELD = re.compile(r"(?i)(?<!\S)(?:level|lvl|severity)=\"?(\w+)")
-_MARKS = re.compile(
+_LEVEL_LETTERS = re.compile(
     r"^([IWEF])\d{4} \d|"  # klog: E0102 03:04:05.678901 1 main.go:3] …
     r"^([DIWEF]), \[|"  # Ruby: E, [2030-01-02T03:04:05 #1] …
     r"\[([DIWEC])[\] ]|"  # Gitea and Tornado: [E] …, [W 03:04:05 web] …
@@ -48,7 +48,7 @@ _MARKS = re.compile(
 # <27>Jan  2 03:04:05 web app: …; stunnel: 2030.01.02 03:04:05 LOG3[5]: …
 _SYSLOG_PRIORITY = re.compile(r"^<(\d{1,3})>|\bLOG([0-7])\[")
 _WORD = "|".join(sorted(_BY_NAME, key=len, reverse=True))
-_WORDS = re.compile(
+_LEVEL_WORDS = re.compile(
     rf"(?<![\w/.=-])({_WORD.upper()}|LOG|DETAIL|HINT|STATEMENT)(?![\w/.=-])|"  # 03:04:05 ERROR …
     rf"(?i:(?:[\[<|\t]|\[\w+:) ?({_WORD})\d? *[\]>|\t])|"  # [error] …, [core:error] …, |info|
     rf"(?<![\w/-])(?<![a-z][. ])(?i:({_WORD}|^fail)):(?!\w)|"  # pg_dump: error: …; .NET: fail: …
@@ -94,7 +94,11 @@ def _extract_level_name(text: str) -> str:
     # A message may quote another program's line.
     unquoted = _QUOTED.sub(lambda quoted: quoted[0] if _normalize_level(quoted[0][1:-1]) else '""', text)
     header = _ZERO_AFTER.sub("", unquoted[:_HEADER_CHARACTERS])
-    matches = [*filter(None, (_MARKS.search(header), _WORDS.search(header), _LOGFMT_FIELD.search(unquoted)))]
+    matches = [
+        *filter(
+            None, (_LEVEL_LETTERS.search(header), _LEVEL_WORDS.search(header), _LOGFMT_FIELD.search(unquoted))
+        )
+    ]
     first = min(matches, key=re.Match[str].start, default=None)
     name = first[first.lastindex or 0] if first else ""
     # PostgreSQL's and .NET's own names.

@@ -40,20 +40,20 @@ _QUERY = re.compile(r"\?[\w.%-]+=[^\s\"\\]*")
 _NUMBERS = re.compile(r"\b[a-fA-F-]*\d[\w.:-]*|\d+")
 _REPETITIONS = 5
 """Minimum occurrences of an ongoing error. It must also outlast the grace period and still be recurring."""
-_LASTING_SECONDS = int(ERROR_LOGGED.grace)
+_MIN_ONGOING_SECONDS = int(ERROR_LOGGED.grace)
 _OVERDUE_SECONDS = 10
 _BACKOFF_FACTOR = 3
-_ONE_IN_LINES = 5
+_MAX_LINES_PER_ERROR = 5
 """At least one in this many lines must be an error, because busy healthy programs log errors too."""
-_LINE_CHARACTERS = 2000
-_KEPT_LASTING = 5
-_KEPT_OTHERS = 3
-_KEPT_OF_OPERATOR = 10
+_MAX_LINE_LENGTH = 2000
+_MAX_ONGOING_ERRORS = 5
+_MAX_OTHER_ERRORS = 3
+_MAX_OPERATOR_ERRORS = 10
 _TAIL_LINES = 100
 _TAIL_SECONDS = 3600
-_FLOOD_LINES = 5000
-_FLOOD_SECONDS = 3 * _LASTING_SECONDS
-_REMEMBERED_LINES = 2 * _FLOOD_LINES
+_BUSY_LOG_LINES = 5000
+_BUSY_LOG_SECONDS = 3 * _MIN_ONGOING_SECONDS
+_CACHE_SIZE = 2 * _BUSY_LOG_LINES
 """Cache size. Several passes classify each line, and `verify` rereads most lines at every poll."""
 
 
@@ -79,21 +79,23 @@ def read_tail(read: Callable[..., str], now: datetime) -> list[Line]:
 
     `read` takes the options of the `pods/log` API.
     """
-    log = read(tailLines=_TAIL_LINES, limitBytes=_TAIL_LINES * _LINE_CHARACTERS, sinceSeconds=_TAIL_SECONDS)
+    log = read(tailLines=_TAIL_LINES, limitBytes=_TAIL_LINES * _MAX_LINE_LENGTH, sinceSeconds=_TAIL_SECONDS)
     lines = parse_timestamped(log)
     if len(log.splitlines()) < _TAIL_LINES or not _index_errors(lines):
         return lines
-    if (now - lines[0].at).total_seconds() > _FLOOD_SECONDS:
+    if (now - lines[0].at).total_seconds() > _BUSY_LOG_SECONDS:
         return lines
     log = read(
-        tailLines=_FLOOD_LINES, limitBytes=_FLOOD_LINES * _LINE_CHARACTERS, sinceSeconds=_FLOOD_SECONDS
+        tailLines=_BUSY_LOG_LINES,
+        limitBytes=_BUSY_LOG_LINES * _MAX_LINE_LENGTH,
+        sinceSeconds=_BUSY_LOG_SECONDS,
     )
     return parse_timestamped(log) or lines
 
 
 def rule_of(text: str) -> Rule | None:
     """Return the rule for the kind of failure in a line; None if it is unclear."""
-    failure = signatures.failure_in(levels.without_zero_counts(text[:_LINE_CHARACTERS]))
+    failure = signatures.failure_in(levels.without_zero_counts(text[:_MAX_LINE_LENGTH]))
     if failure and failure.rule is not ERROR_LOGGED:
         return failure.rule
     return REQUESTS_FAIL if fails_request(text) else None
@@ -107,7 +109,7 @@ def mechanism(text: str) -> tuple[str, str] | None:
 
 def level(text: str) -> str:
     """Return "error", "warning" or "info" as the program has marked a line; "" if it has not."""
-    return levels.level(text[:_LINE_CHARACTERS])
+    return levels.level(text[:_MAX_LINE_LENGTH])
 
 
 def is_error(text: str) -> bool:
@@ -117,18 +119,18 @@ def is_error(text: str) -> bool:
     log_level = level(text)
     if log_level == "info" or text[:1].isspace():
         return False
-    words = levels.without_zero_counts(text[:_LINE_CHARACTERS])
+    words = levels.without_zero_counts(text[:_MAX_LINE_LENGTH])
     failed = (
         log_level == "error"
         or signatures.failure_in(words)
         or (not log_level and _FAILURE_WORD.search(words))
     )
-    return bool(failed) and not origins.is_excused(text[:_LINE_CHARACTERS])
+    return bool(failed) and not origins.is_excused(text[:_MAX_LINE_LENGTH])
 
 
 def fails_request(text: str) -> bool:
     """Whether a line is an access log entry for a failed request, not an error that quotes a status."""
-    text = text[:_LINE_CHARACTERS]
+    text = text[:_MAX_LINE_LENGTH]
     return bool(_FAILED_STATUS.search(text) and _METHOD.search(text)) and level(text) != "error"
 
 
@@ -140,39 +142,39 @@ class _Wording(NamedTuple):
     fails_request: bool
 
 
-@lru_cache(maxsize=_REMEMBERED_LINES)
+@lru_cache(maxsize=_CACHE_SIZE)
 def _build_group_key(text: str) -> _Wording:
     return _Wording(_NUMBERS.sub("", levels.without_zero_counts(text)), level(text), fails_request(text))
 
 
-_is_error = lru_cache(maxsize=_REMEMBERED_LINES)(is_error)
-_is_excused = lru_cache(maxsize=_REMEMBERED_LINES)(origins.is_excused)
-_is_inbound = lru_cache(maxsize=_REMEMBERED_LINES)(origins.is_inbound)
+_is_error = lru_cache(maxsize=_CACHE_SIZE)(is_error)
+_is_excused = lru_cache(maxsize=_CACHE_SIZE)(origins.is_excused)
+_is_inbound = lru_cache(maxsize=_CACHE_SIZE)(origins.is_inbound)
 
 
 def _filter_own_lines(lines: Sequence[Line]) -> list[Line]:
     """Return the lines about the program itself, without access logs and client errors."""
-    excused, client_seconds = set[Line](), set[int]()
+    ignored_lines, client_error_times = set[Line](), set[int]()
     # Cache the classification: a busy log has thousands of lines that differ only in their numbers.
-    is_excused: dict[tuple[str, bool], bool] = {}
+    is_ignored: dict[tuple[str, bool], bool] = {}
     for line in lines:
-        text = line.text[:_LINE_CHARACTERS]
-        wording, inbound = _build_group_key(text), _is_inbound(text)
-        key = (wording.without_numbers, inbound)
-        if key not in is_excused:
-            is_excused[key] = _is_excused(text)
-        if is_excused[key] or wording.fails_request:
-            excused.add(line)
+        text = line.text[:_MAX_LINE_LENGTH]
+        group_key, inbound = _build_group_key(text), _is_inbound(text)
+        key = (group_key.without_numbers, inbound)
+        if key not in is_ignored:
+            is_ignored[key] = _is_excused(text)
+        if is_ignored[key] or group_key.fails_request:
+            ignored_lines.add(line)
             if inbound:
-                client_seconds.add(int(line.at.timestamp()))
+                client_error_times.add(int(line.at.timestamp()))
     # Of several lines about one connection, often only one names the client.
     return [
         line
         for line in lines
-        if line not in excused
+        if line not in ignored_lines
         and not (
-            int(line.at.timestamp()) in client_seconds
-            and origins.may_be_inbound(line.text[:_LINE_CHARACTERS])
+            int(line.at.timestamp()) in client_error_times
+            and origins.may_be_inbound(line.text[:_MAX_LINE_LENGTH])
         )
     ]
 
@@ -181,11 +183,11 @@ def _index_errors(lines: Sequence[Line]) -> list[list[int]]:
     """Return the line indexes of each distinct error, ignoring numbers; the latest error first."""
     indexes_by_wording = defaultdict[_Wording, list[int]](list)
     for index, line in enumerate(lines):
-        indexes_by_wording[_build_group_key(line.text[:_LINE_CHARACTERS])].append(index)
+        indexes_by_wording[_build_group_key(line.text[:_MAX_LINE_LENGTH])].append(index)
     errors = (
         indexes
         for indexes in indexes_by_wording.values()
-        if _is_error(lines[indexes[-1]].text[:_LINE_CHARACTERS])
+        if _is_error(lines[indexes[-1]].text[:_MAX_LINE_LENGTH])
     )
     return sorted(errors, key=lambda indexes: -indexes[-1])
 
@@ -197,7 +199,7 @@ def _gaps(occurrences: Sequence[Line]) -> list[float]:
 def _last_outage(occurrences: list[Line]) -> list[Line]:
     """Return the occurrences after the last long gap, so that two short outages do not count as one."""
     gaps = _gaps(occurrences)
-    pause = max(_LASTING_SECONDS, _REPETITIONS * statistics.median(gaps or [0]))
+    pause = max(_MIN_ONGOING_SECONDS, _REPETITIONS * statistics.median(gaps or [0]))
     ends = (number for number, gap in enumerate(gaps, 1) if gap > pause and not _backs_off(gaps[:number]))
     return occurrences[max(ends, default=0) :]
 
@@ -235,13 +237,19 @@ def _find_ongoing(lines: Sequence[Line], now: datetime, *, operator: bool) -> It
         by_second = {lines[index].at.replace(microsecond=0): lines[index] for index in indexes}
         occurrences = _last_outage([*by_second.values()])
         gaps = _gaps(occurrences)
-        if len(occurrences) < _REPETITIONS or sum(gaps) < _LASTING_SECONDS:
+        if len(occurrences) < _REPETITIONS or sum(gaps) < _MIN_ONGOING_SECONDS:
             continue
-        pause = gaps[-1] ** 2 / gaps[-2] if _backs_off(gaps) and not operator else statistics.median(gaps)
-        due = (now - occurrences[-1].at).total_seconds() <= pause + _OVERDUE_SECONDS
+        expected_gap = (
+            gaps[-1] ** 2 / gaps[-2] if _backs_off(gaps) and not operator else statistics.median(gaps)
+        )
+        is_still_recurring = (now - occurrences[-1].at).total_seconds() <= expected_gap + _OVERDUE_SECONDS
         recovered = len(lines) - indexes[-1] > max(later - earlier for earlier, later in pairwise(indexes))
-        failed = sum(index >= indexes[0] for error in errors for index in error)
-        if due and not recovered and _ONE_IN_LINES * failed >= len(lines) - indexes[0]:
+        error_line_count = sum(index >= indexes[0] for error in errors for index in error)
+        if (
+            is_still_recurring
+            and not recovered
+            and _MAX_LINES_PER_ERROR * error_line_count >= len(lines) - indexes[0]
+        ):
             yield occurrences[0], *occurrences[-2:]
 
 
@@ -251,13 +259,13 @@ def excerpt(lines: Sequence[Line], now: datetime, *, operator: bool = False) -> 
         return ""
     ongoing_lines = (
         line
-        for occurrences in [*find_ongoing_errors(lines, now, operator=operator)][:_KEPT_LASTING]
+        for occurrences in [*find_ongoing_errors(lines, now, operator=operator)][:_MAX_ONGOING_ERRORS]
         for line in occurrences
     )
     # Omit single failed requests: their responses are more informative than their log lines.
     own_lines = _filter_own_lines(lines)
     others = [own_lines[indexes[-1]] for indexes in _index_errors(own_lines)]
-    selected_lines = {*ongoing_lines, *others[: _KEPT_OF_OPERATOR if operator else _KEPT_OTHERS]}
+    selected_lines = {*ongoing_lines, *others[: _MAX_OPERATOR_ERRORS if operator else _MAX_OTHER_ERRORS]}
     ordered = (line for line in dict.fromkeys(lines) if line in selected_lines)
     return "\n".join(_QUERY.sub("", str(line)) if fails_request(line.text) else str(line) for line in ordered)
 
@@ -270,7 +278,7 @@ def ends_in_error(lines: Sequence[Line]) -> bool:
 
 def omissions(lines: Sequence[Line]) -> str:
     """Return the last line in which a backup says that it has left out data; "" if there is none."""
-    return next((line.text for line in reversed(lines) if OMITTED.search(line.text[:_LINE_CHARACTERS])), "")
+    return next((line.text for line in reversed(lines) if OMITTED.search(line.text[:_MAX_LINE_LENGTH])), "")
 
 
 def group_errors(errors: str) -> list[list[Line]]:

@@ -35,7 +35,7 @@ _FILLER = re.compile(
 _TIME = re.compile(r"(?<![0-9a-z])(?:\d{4}-\d\d-\d\d|\d{8}(?=T))(?:[T_ -]\d\d(?:[:._-]?\d\d){1,2}Z?)?")
 _PREVIOUS = re.compile(r"(?i)(?<![a-z])prev(?:ious)?(?![a-z])|_-p(?:_|$)|\.log\.1$")
 _NUMBERED_RUN = re.compile(r"/(\d+)\.log$")
-_NO_WHOLE_LOG = re.compile(r"(?i)(?<![a-z])(?:errors?|describe|rotated)(?![a-z])|\.log\.\d\d")
+_NOT_A_COMPLETE_LOG = re.compile(r"(?i)(?<![a-z])(?:errors?|describe|rotated)(?![a-z])|\.log\.\d\d")
 _STATED_NAMESPACE = re.compile(r"(?:pods/logs/|(?:^|/)(?:namespaces|ns)/|--namespace_|_-n_)([a-z0-9-]+)[/_]")
 _GENERATED = re.compile(r"-[bcdfghjklmnpqrstvwxz2456789]{5}$")
 """A generated pod name suffix. A name that has one is not the tail of another pod's name."""
@@ -95,14 +95,16 @@ class LogPaths:
         """Score a path for one container; "" means the pod's only one. `start` is the pod name's offset."""
         ref, specs = ref_of(pod), tables(table(pod, "spec").get("containers"))
         before = path[:start]
-        known = (ref.name, container, ref.namespace, table(pod, "metadata").get("uid") or "")
-        after, named = _mask_names(path[start + len(ref.name) :], known)
-        if not (named[container] if container else len(specs) == 1):
+        known_names = (ref.name, container, ref.namespace, table(pod, "metadata").get("uid") or "")
+        after, name_counts = _mask_names(path[start + len(ref.name) :], known_names)
+        if not (name_counts[container] if container else len(specs) == 1):
             return None
-        named[container] -= 1
-        prefix, named_before = _mask_names(_FIELD_END.split(before)[-1], (ref.namespace,))
+        name_counts[container] -= 1
+        prefix, prefix_name_counts = _mask_names(_FIELD_END.split(before)[-1], (ref.namespace,))
         in_namespace = (
-            named[ref.namespace] > 0 or bool(named_before) or ref.namespace in _FIELD.findall(before)
+            name_counts[ref.namespace] > 0
+            or bool(prefix_name_counts)
+            or ref.namespace in _FIELD.findall(before)
         )
         if self._is_elsewhere(path, f"{before} {after}", ref.namespace, named=in_namespace):
             return None
@@ -112,7 +114,7 @@ class LogPaths:
         unexplained = [field for field in fields if not _is_filler(field)]
         if (
             previous is None
-            or _NO_WHOLE_LOG.search(prefix + after)
+            or _NOT_A_COMPLETE_LOG.search(prefix + after)
             or "describe" in before.rpartition("/")[2]
             or any(_NAME_PLACEHOLDER in field for field in unexplained)
             or not (_is_filler(prefix) or _GENERATED.search(ref.name))
@@ -121,8 +123,8 @@ class LogPaths:
         ):
             return None
         length = len(ref.name) + len(container) + bool(container)
-        doubt = (len(unexplained), not in_namespace, not _is_filler(prefix), -length)
-        return Match(doubt, Run(ref, container or specs[0]["name"], previous))
+        penalties = (len(unexplained), not in_namespace, not _is_filler(prefix), -length)
+        return Match(penalties, Run(ref, container or specs[0]["name"], previous))
 
     def _is_elsewhere(self, path: str, rest: str, namespace: str, *, named: bool) -> bool:
         """Whether a path belongs to a pod of the same name in another namespace, which the dump may omit.

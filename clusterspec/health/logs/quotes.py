@@ -8,6 +8,7 @@ from clusterspec.findings.ref import Ref
 
 class _LogQuote(Evidence):
     """A marker type that distinguishes log quotes from other evidence."""
+
     __slots__ = ()
 
 

@@ -113,8 +113,8 @@ class ApiLogs:
         if reply.status == HTTPStatus.OK:
             return reply.data
         message = shapes.redact_patterns(refusal(reply))
-        gone = reply.status == HTTPStatus.NOT_FOUND and run.pod.name in message
-        if gone or reply.status in {HTTPStatus.BAD_REQUEST, HTTPStatus.NO_CONTENT}:
+        is_pod_deleted = reply.status == HTTPStatus.NOT_FOUND and run.pod.name in message
+        if is_pod_deleted or reply.status in {HTTPStatus.BAD_REQUEST, HTTPStatus.NO_CONTENT}:
             return None
         raise NotRead(_classify_failure(reply.status, message), message)
 

@@ -27,6 +27,7 @@ _MAX_REPETITIONS = 4
 @dataclass
 class _Directive:
     """A Corefile directive: its name and arguments (`words`), and the directives inside its braces (`block`)."""
+
     words: list[str]
     block: list[_Directive] = field(default_factory=list["_Directive"])
 

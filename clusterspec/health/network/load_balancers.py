@@ -74,31 +74,38 @@ def check_external_address(snapshot: Snapshot, ref: Ref, pods: Mapping[Ref, Json
 
 def _build_no_address_finding(snapshot: Snapshot, ref: Ref) -> Finding:
     item = snapshot.get(ref)
-    refusals = [
+    failed_conditions = [
         failure for failure in conditions(item) if failure.get("status") == "False" and failure.get("message")
     ]
-    events, empty_pools, balancers = (
+    events, exhausted_pools, balancers = (
         snapshot.events(ref)[:1],
         _find_exhausted_pools(snapshot, ref),
         _find_balancer_workloads(snapshot, ref),
     )
     message, remediation = "no load balancer has given it an address", NO_ADDRESS.remediation
-    if empty_pools:
-        message += f", and no free address is left in {join_with_and([*map(str, empty_pools)])}"
+    if exhausted_pools:
+        message += f", and no free address is left in {join_with_and([*map(str, exhausted_pools)])}"
     if balancers:
         message += f"; it gets one when a pod of {balancers[0]} is ready"
         remediation = f"Find out why the load balancer has no ready pod: `{balancers[0].kubectl('describe')}`"
-    elif refusals:
+    elif failed_conditions:
         remediation = "Read its status and Events: `kubectl describe`"
-    explained = bool(refusals or events)
+    explained = bool(failed_conditions or events)
     controllers = (
-        [] if explained or empty_pools else messages.controllers(snapshot, "", "services/status", "update")
+        []
+        if explained or exhausted_pools
+        else messages.controllers(snapshot, "", "services/status", "update")
     )
     return Finding.of(
         NO_ADDRESS,
         ref,
-        ": ".join((message, *(to_single_line(failure.get("message")) for failure in refusals[:1] or events))),
-        *(quote_condition(ref, failure) for failure in refusals),
+        ": ".join(
+            (
+                message,
+                *(to_single_line(failure.get("message")) for failure in failed_conditions[:1] or events),
+            )
+        ),
+        *(quote_condition(ref, failure) for failure in failed_conditions),
         *(quote_event(ref, event) for event in events),
         remediation=remediation,
         because=balancers or controllers,

@@ -46,18 +46,18 @@ def _check_service(snapshot: Snapshot, service: Ref) -> Iterator[Finding]:
     pods = snapshot.derived(Pods)
     # Count starting, terminating and failing pods too: the workload checks report those.
     selected = pods.labelled(service.namespace, part(snapshot.get(service), "spec", "selector"))
-    served = {_get_node_name(snapshot, pod) for pod in selected if pod.kind == "Pod"} - {""}
+    backend_nodes = {_get_node_name(snapshot, pod) for pod in selected if pod.kind == "Pod"} - {""}
 
     def is_cut_off(pod: Ref) -> bool:
-        return _get_node_name(snapshot, pod) not in {"", *served}
+        return _get_node_name(snapshot, pod) not in {"", *backend_nodes}
 
     failures = {
         pod: quote for pod, quote in _find_connection_failures(snapshot, service).items() if is_cut_off(pod)
     }
-    configured = (
+    configured_clients = (
         pod for user, _ in snapshot.derived(References).to.get(service, ()) for pod, _ in pods.alive(user)
     )
-    callers = [*failures] or [*filter(is_cut_off, configured)]
+    callers = [*failures] or [*filter(is_cut_off, configured_clients)]
     if not callers:
         return
     clients = tuple(dict.fromkeys(map(pods.top, callers)))
@@ -65,7 +65,8 @@ def _check_service(snapshot: Snapshot, service: Ref) -> Iterator[Finding]:
     yield Finding.of(
         NO_LOCAL_ENDPOINT,
         service,
-        f"its internalTrafficPolicy is Local and its pods are on {join_with_and(sorted(served))}, but the pods of "
+        "its internalTrafficPolicy is Local and its pods are on "
+        f"{join_with_and(sorted(backend_nodes))}, but the pods of "
         f"{join_with_and([*map(str, clients)])} on {join_with_and(nodes)} "
         f"{'fail to reach' if failures else 'are configured to use'} it",
         *[*failures.values()][:1],

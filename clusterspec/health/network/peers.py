@@ -83,10 +83,12 @@ def analyze_further(snapshot: Snapshot, known: Collection[Finding]) -> Iterator[
     for ref in sorted(failing & snapshot.of("StatefulSet").keys()):
         item = snapshot.get(ref)
         replicas = get_desired_replicas(ref, item)
-        end = table(item, "spec", "ordinals").get("start", 0) + replicas
+        first_unused_ordinal = table(item, "spec", "ordinals").get("start", 0) + replicas
         specs = tables(table(template(item), "spec").get("containers"))
         for variable in (variable for spec in specs for variable in tables(spec.get("env"))):
             ordinals = re.findall(rf"//{re.escape(ref.name)}-(\d+)\.", variable.get("value", ""))
-            if absent := [f"{ref.name}-{ordinal}" for ordinal in ordinals if int(ordinal) >= end]:
+            if absent := [
+                f"{ref.name}-{ordinal}" for ordinal in ordinals if int(ordinal) >= first_unused_ordinal
+            ]:
                 message = f"{variable['name']} names {join_with_and(absent)}, but spec.replicas is {replicas}"
                 yield Finding.of(MEMBER_ABSENT, ref, message)

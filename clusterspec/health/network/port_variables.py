@@ -63,8 +63,8 @@ def _service_names(snapshot: Snapshot) -> dict[str, set[str]]:
 
 
 def _is_port_missing(service: JsonObject, ref: Ref, port: int) -> bool:
-    alias = table(service, "spec").get("type") == "ExternalName"
-    return not alias and lacks_port(service, Reference(ref, "", "perhaps", port=port))
+    is_external_name = table(service, "spec").get("type") == "ExternalName"
+    return not is_external_name and lacks_port(service, Reference(ref, "", "perhaps", port=port))
 
 
 def _find_container_wrong_ports(
@@ -98,7 +98,7 @@ def _check_container(
     snapshot: Snapshot, pod: Ref, spec: JsonObject, log: Evidence | None
 ) -> Iterator[Finding]:
     workload = snapshot.derived(Pods).top(pod)
-    for holder, setting, service in _find_container_wrong_ports(snapshot, pod, spec):
+    for config_object, setting, service in _find_container_wrong_ports(snapshot, pod, spec):
         # A server's settings often pair its own Service name with its container port.
         if pod in Service(snapshot, service).pods() or (
             log and not _has_connection_error(snapshot, pod, service, log)
@@ -109,15 +109,15 @@ def _check_container(
         )
         yield Finding.of(
             SERVICE_PORT_NOT_FOUND,
-            holder,
+            config_object,
             f"{setting} points to the wrong port: {service} only exposes {exposed_ports}"
             + (f", and {workload} cannot connect" if log else ""),
             *filter(None, (log,)),
             remediation=f"Use a port that {service} exposes, or add this port to the Service.",
-            check="workloads" if log and holder == workload else "references",
+            check="workloads" if log and config_object == workload else "references",
             level="problem" if log else "warning",
             related=(service,),
-            needed_by=() if holder == workload else (workload,),
+            needed_by=() if config_object == workload else (workload,),
             aside=not log,
         )
 

@@ -148,11 +148,11 @@ class Ports:
         self._spec = part(snapshot.get(ref), "spec")
         self._ports = parts(self._spec, "ports")
         # Keep one representative pod per workload and set of declared ports.
-        versions = {
+        representative_pods = {
             (snapshot.derived(Pods).top(name), frozenset(_get_declared_ports(pod))): pod
             for name, pod in pods.items()
         }
-        self._pods = [(workload, pod) for (workload, _), pod in versions.items()]
+        self._pods = [(workload, pod) for (workload, _), pod in representative_pods.items()]
 
     def _has_port(self, pod: JsonObject, target: Port) -> bool | None:
         return _has_port(self._snapshot, self._ref.namespace, pod, target)
@@ -210,13 +210,15 @@ class Ports:
         Clients may exist that no object mentions, so only auxiliary ports go unreported.
         """
         used = bool(self._users(port))
-        is_member = any(self._has_port(pod, _get_target_port(other)) for other in self._ports)
-        is_spare = (is_member and _AUXILIARY.search(port.get("name", ""))) or self._spec.get(
-            "clusterIP"
-        ) == "None"
+        serves_another_port = any(self._has_port(pod, _get_target_port(other)) for other in self._ports)
+        is_optional_port = (
+            serves_another_port and _AUXILIARY.search(port.get("name", ""))
+        ) or self._spec.get("clusterIP") == "None"
         # The pod of a Job is soon gone.
-        reported = used or (is_ready(pod) and not is_spare and workload.kind not in {"Job", "CronJob"})
-        has_own_service = not is_member and any(
+        reported = used or (
+            is_ready(pod) and not is_optional_port and workload.kind not in {"Job", "CronJob"}
+        )
+        has_own_service = not serves_another_port and any(
             self._is_reached(pod, _get_port_aliases(declared)) for declared in _main_ports(pod)
         )
         return Finding.of(
@@ -251,8 +253,8 @@ class Ports:
         by_name = isinstance(_get_target_port(port)[0], str)
         another_works = any(self._has_port(pod, _get_target_port(other)) for other in self._ports)
         # Charts add ports that nothing uses, and a headless Service is only a name for its pods.
-        spare = not self._users(port) and (another_works or self._spec.get("clusterIP") == "None")
-        reported = certain and not (spare and (len(self._ports) > 1 or not by_name))
+        is_optional_port = not self._users(port) and (another_works or self._spec.get("clusterIP") == "None")
+        reported = certain and not (is_optional_port and (len(self._ports) > 1 or not by_name))
         unreached = any(
             not self._is_reached(pod, _get_port_aliases(declared)) for declared in _main_ports(pod)
         )
@@ -281,8 +283,12 @@ class Ports:
             spec = part(service, "spec")
             selector = part(spec, "selector")
             selects = selector and selector.items() <= labels(pod).items()
-            counts = ref == self._ref or spec.get("clusterIP") != "None"
-            if selects and counts and any(_get_target_port(port) in aliases for port in parts(spec, "ports")):
+            is_relevant = ref == self._ref or spec.get("clusterIP") != "None"
+            if (
+                selects
+                and is_relevant
+                and any(_get_target_port(port) in aliases for port in parts(spec, "ports"))
+            ):
                 return True
         return False
 

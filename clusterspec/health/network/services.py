@@ -122,8 +122,8 @@ class Service:
         """Return the workloads whose pods or pod templates match the selector."""
         pods = self.snapshot.derived(Pods)
         selected = pods.labelled(self.ref.namespace, part(self.spec, "selector"))
-        living = (ref for ref in selected if ref.kind != "Pod" or is_alive(self.snapshot.get(ref)))
-        return list(dict.fromkeys(map(pods.top, living)))
+        active_refs = (ref for ref in selected if ref.kind != "Pod" or is_alive(self.snapshot.get(ref)))
+        return list(dict.fromkeys(map(pods.top, active_refs)))
 
     def slices(self) -> list[JsonObject]:
         """Return the Service's EndpointSlices."""
@@ -298,14 +298,14 @@ class Service:
     def _nearest_pod(self) -> Ref | None:
         """Return a pod of the workload named like the Service, or else the best partial match of the selector."""
         pods = self.snapshot.derived(Pods)
-        votes = Counter(
+        matching_label_counts = Counter(
             ref
             for key, value in part(self.spec, "selector").items()
             for ref in pods.labelled(self.ref.namespace, {key: value})
             if ref.kind == "Pod"
         )
         same_name_pods = (pods.of[workload][0] for workload in self._find_same_name_workloads())
-        candidates = sorted(votes, key=lambda ref: (-votes[ref], ref))
+        candidates = sorted(matching_label_counts, key=lambda ref: (-matching_label_counts[ref], ref))
         return next(same_name_pods, None) or next(filter(self._is_likely_target, candidates), None)
 
     def _is_likely_target(self, pod: Ref) -> bool:
@@ -347,7 +347,11 @@ class Service:
 
     def _report_unmatched_selector(self) -> Finding:
         snapshot, selector = self.snapshot, part(self.spec, "selector")
-        message, related, by_role = f"no pod has the labels {_format_labels(selector)}", list[Ref](), False
+        message, related, selects_by_role = (
+            f"no pod has the labels {_format_labels(selector)}",
+            list[Ref](),
+            False,
+        )
         if nearest := self._nearest_pod():
             pod_labels, workload = labels(snapshot.get(nearest)), snapshot.derived(Pods).top(nearest)
             differing = [key for key in selector if pod_labels.get(key) != selector[key]]
@@ -360,10 +364,10 @@ class Service:
             )
             # An operator gives these labels to a primary or a standby, and there may be no standby.
             template_labels = labels(template(snapshot.get(workload)))
-            by_role = all(key in pod_labels and key not in template_labels for key in differing)
+            selects_by_role = all(key in pod_labels and key not in template_labels for key in differing)
         owned = parts(snapshot.get(self.ref), "metadata", "ownerReferences")
         optional = (
-            by_role
+            selects_by_role
             or owned
             or (self.spec.get("clusterIP") == "None" and not self._find_same_name_workloads())
         )
@@ -380,7 +384,7 @@ class Service:
             level="warning" if is_leftover else None,
             since=since,
             related=related,
-            because=related if by_role else (),
+            because=related if selects_by_role else (),
         )
 
 

@@ -33,10 +33,12 @@ def analyze_further(snapshot: Snapshot, known: Sequence[Finding]) -> Iterator[Fi
     """Report nodes that have an abnormal condition and are not already reported as unhealthy."""
     unhealthy = {finding.object for finding in known if finding.rule is NODE_UNHEALTHY}
     for ref, node in snapshot.of("Node").items():
-        raised = list(filter(_is_raised, conditions(node)))
-        if raised and ref not in unhealthy and not is_offline_optional_node(snapshot, ref):
-            states = [f"{condition.get('type')}={condition.get('status')}" for condition in raised]
-            evidence = (quote_condition(ref, condition) for condition in raised)
+        abnormal_conditions = list(filter(_is_abnormal, conditions(node)))
+        if abnormal_conditions and ref not in unhealthy and not is_offline_optional_node(snapshot, ref):
+            states = [
+                f"{condition.get('type')}={condition.get('status')}" for condition in abnormal_conditions
+            ]
+            evidence = (quote_condition(ref, condition) for condition in abnormal_conditions)
             yield Finding.of(
                 NODE_CONDITION_RAISED,
                 ref,
@@ -47,8 +49,8 @@ def analyze_further(snapshot: Snapshot, known: Sequence[Finding]) -> Iterator[Fi
             )
 
 
-def _is_raised(condition: JsonObject) -> bool:
+def _is_abnormal(condition: JsonObject) -> bool:
     """Whether a condition is abnormal. Types ending in Ready or Healthy should be True, all others False."""
     name = str(condition.get("type"))
-    usual = "True" if name.endswith(("Ready", "Healthy")) else "False"
-    return name not in NEUTRAL and condition.get("status") != usual
+    healthy_status = "True" if name.endswith(("Ready", "Healthy")) else "False"
+    return name not in NEUTRAL and condition.get("status") != healthy_status

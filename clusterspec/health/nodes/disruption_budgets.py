@@ -41,11 +41,11 @@ def is_lifted_for_a_drain(snapshot: Snapshot, budget: Ref) -> bool:
 def find_blocking_budgets(snapshot: Snapshot) -> Iterator[Finding]:
     """Report PodDisruptionBudgets that forbid evicting a pod that a drain must evict."""
     for ref, item in snapshot.of("PodDisruptionBudget").items():
-        budget, status = parse_budget(item), table(item, "status")
+        pdb, status = parse_budget(item), table(item, "status")
         is_exhausted = (
-            snapshot.expectations.before_drain and budget.pods and status.get("disruptionsAllowed") == 0
+            snapshot.expectations.before_drain and pdb.pods and status.get("disruptionsAllowed") == 0
         )
-        if not (budget.blocks or is_exhausted):
+        if not (pdb.blocks or is_exhausted):
             continue
         if is_lifted_for_a_drain(snapshot, ref):
             yield from _check_operator_budget(snapshot, ref) if snapshot.expectations.before_drain else ()
@@ -54,31 +54,31 @@ def find_blocking_budgets(snapshot: Snapshot) -> Iterator[Finding]:
             yield Finding.of(
                 BLOCKS_EVICTION,
                 ref,
-                f"it requires {budget.needed} of {budget.pods} pods healthy and has {status.get('currentHealthy', 0)}, "
+                f"it requires {pdb.needed} of {pdb.pods} pods healthy and has {status.get('currentHealthy', 0)}, "
                 f"so a drain would stop at {protected_pods[0]}",
-                remediation=None if budget.blocks else "Get all its pods ready.",
+                remediation=None if pdb.blocks else "Get all its pods ready.",
                 related=workloads,
-                because=() if budget.blocks else workloads,
+                because=() if pdb.blocks else workloads,
             )
 
 
-def _check_operator_budget(snapshot: Snapshot, budget: Ref) -> Iterator[Finding]:
-    if obstacles := list(lifted_budgets.find_release_obstacles(snapshot, budget)):
+def _check_operator_budget(snapshot: Snapshot, pdb: Ref) -> Iterator[Finding]:
+    if obstacles := list(lifted_budgets.find_release_obstacles(snapshot, pdb)):
         first, *others = obstacles
         more = f" (and {len(others)} more)" if others else ""
         related = tuple(dict.fromkeys(obstacle.about for obstacle in obstacles))
         message = f"it would block a drain: {first.why}{more}"
-        yield Finding.of(BLOCKS_EVICTION, budget, message, remediation=first.remediation, related=related)
+        yield Finding.of(BLOCKS_EVICTION, pdb, message, remediation=first.remediation, related=related)
 
 
-def _find_protected_pods(snapshot: Snapshot, budget: Ref) -> list[Ref]:
+def _find_protected_pods(snapshot: Snapshot, pdb: Ref) -> list[Ref]:
     """Return the pods that the API server refuses to evict. A drain skips static and DaemonSet pods."""
-    spec, status = table(snapshot.get(budget), "spec"), table(snapshot.get(budget), "status")
-    has_enough = status.get("currentHealthy", 0) >= status.get("desiredHealthy", 0) > 0
-    can_evict_unready = spec.get("unhealthyPodEvictionPolicy") == "AlwaysAllow" or has_enough
+    spec, status = table(snapshot.get(pdb), "spec"), table(snapshot.get(pdb), "status")
+    has_enough_healthy_pods = status.get("currentHealthy", 0) >= status.get("desiredHealthy", 0) > 0
+    can_evict_unready = spec.get("unhealthyPodEvictionPolicy") == "AlwaysAllow" or has_enough_healthy_pods
     return [
         ref
-        for ref, pod in snapshot.of("Pod", budget.namespace).items()
+        for ref, pod in snapshot.of("Pod", pdb.namespace).items()
         if spec.get("selector") is not None
         and selects(spec["selector"], labels(pod))
         and is_alive(pod)

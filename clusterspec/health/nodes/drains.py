@@ -39,16 +39,16 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
         if part(node, "spec").get("unschedulable") and not is_offline_optional_node(snapshot, ref)
     ]
     yield from (_build_cordon_finding(snapshot, node) for node in cordoned)
-    budgets_by_pod = defaultdict[Ref, list[Ref]](list)
-    for budget in snapshot.of("PodDisruptionBudget"):
-        pods = _list_covered_pods(snapshot, budget)
+    pdbs_by_pod = defaultdict[Ref, list[Ref]](list)
+    for pdb in snapshot.of("PodDisruptionBudget"):
+        pods = _list_covered_pods(snapshot, pdb)
         for pod in pods:
-            budgets_by_pod[pod].append(budget)
-        yield from _check_budget(snapshot, budget, pods, cordoned)
-    for pod, (first, *others) in budgets_by_pod.items():
-        for budget in others:
+            pdbs_by_pod[pod].append(pdb)
+        yield from _check_pdb(snapshot, pdb, pods, cordoned)
+    for pod, (first, *others) in pdbs_by_pod.items():
+        for pdb in others:
             message = f"{first} also covers {pod}, and a pod with two PodDisruptionBudgets cannot be evicted"
-            yield Finding.of(BUDGETS_OVERLAP, budget, message, related=(first,), latent=True)
+            yield Finding.of(BUDGETS_OVERLAP, pdb, message, related=(first,), latent=True)
 
 
 def _build_cordon_finding(snapshot: Snapshot, node: Ref) -> Finding:
@@ -72,15 +72,15 @@ def _build_cordon_finding(snapshot: Snapshot, node: Ref) -> Finding:
     )
 
 
-def _list_covered_pods(snapshot: Snapshot, budget: Ref) -> list[Ref]:
-    selector = part(snapshot.get(budget), "spec").get("selector")
+def _list_covered_pods(snapshot: Snapshot, pdb: Ref) -> list[Ref]:
+    selector = part(snapshot.get(pdb), "spec").get("selector")
     if selector is None:
         return []
     match_labels = part(selector, "matchLabels")
     candidates = (
-        snapshot.derived(Pods).labelled(budget.namespace, match_labels)
+        snapshot.derived(Pods).labelled(pdb.namespace, match_labels)
         if match_labels
-        else snapshot.of("Pod", budget.namespace)
+        else snapshot.of("Pod", pdb.namespace)
     )
     return [
         ref
@@ -89,27 +89,27 @@ def _list_covered_pods(snapshot: Snapshot, budget: Ref) -> list[Ref]:
     ]
 
 
-def _check_budget(snapshot: Snapshot, budget: Ref, pods: list[Ref], cordoned: list[Ref]) -> Iterator[Finding]:
-    status, top = part(snapshot.get(budget), "status"), snapshot.derived(Pods).top
+def _check_pdb(snapshot: Snapshot, pdb: Ref, pods: list[Ref], cordoned: list[Ref]) -> Iterator[Finding]:
+    status, find_workload = part(snapshot.get(pdb), "status"), snapshot.derived(Pods).top
     if not pods or status.get("disruptionsAllowed") != 0 or not status.get("expectedPods"):
         return
     # A drain leaves the pods of DaemonSets where they are.
     blocked_pods = [
         pod
         for pod in pods
-        if node_fit.node_of(snapshot.get(pod)) in cordoned and top(pod).kind != "DaemonSet"
+        if node_fit.node_of(snapshot.get(pod)) in cordoned and find_workload(pod).kind != "DaemonSet"
     ]
     message = f"it requires {status.get('desiredHealthy')} of {status['expectedPods']} pods healthy"
     message += ", and allows no eviction"
     if blocked_pods:
         message += f" of {blocked_pods[0]} from its cordoned node"
-    workloads = tuple(dict.fromkeys(map(top, pods)))
+    workloads = tuple(dict.fromkeys(map(find_workload, pods)))
     lacks_pods = status.get("currentHealthy", 0) < status["expectedPods"]
     yield Finding.of(
         BLOCKS_EVICTION,
-        budget,
+        pdb,
         message,
-        Evidence(f"status of {budget}", "disruptionsAllowed: 0"),
+        Evidence(f"status of {pdb}", "disruptionsAllowed: 0"),
         remediation="Get all its pods ready." if lacks_pods else None,
         check="conditions" if blocked_pods else None,
         related=workloads,

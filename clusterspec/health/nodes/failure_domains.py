@@ -45,7 +45,7 @@ DATA_IN_ONE_DOMAIN = Rule(
 )
 
 _SMALLEST_QUORUM = 3
-_NOT_MOVED = frozenset({"DaemonSet", "Job", "CronJob", "Pod"})
+_KINDS_NOT_RESCHEDULED = frozenset({"DaemonSet", "Job", "CronJob", "Pod"})
 _MAY_BE_SHARED = "it is a hostPath on its pod's node, and would survive only if that path is a network share"
 
 
@@ -102,9 +102,7 @@ def group_nodes_by_label(snapshot: Snapshot, label: str) -> dict[str, list[Ref]]
 def simulate_domain_loss(snapshot: Snapshot, label: str, value: str) -> Loss:
     """Return the direct effects of losing the nodes with a label value. Knock-on failures are ignored."""
     lost = set(group_nodes_by_label(snapshot, label)[value])
-    lost_pvcs = {
-        claim for claim in snapshot.of("PersistentVolumeClaim") if _is_only_on(snapshot, claim, lost)
-    }
+    lost_pvcs = {pvc for pvc in snapshot.of("PersistentVolumeClaim") if _is_only_on(snapshot, pvc, lost)}
     remaining_objects = (
         item
         for ref, item in snapshot.objects.items()
@@ -120,7 +118,7 @@ def simulate_domain_loss(snapshot: Snapshot, label: str, value: str) -> Loss:
         affected_pods = [
             pod for pod in ready if node_of(pod) in lost or _list_lost_pvcs(workload, pod, lost_pvcs)
         ]
-        if not affected_pods or workload.kind in _NOT_MOVED or is_scratch(snapshot, workload):
+        if not affected_pods or workload.kind in _KINDS_NOT_RESCHEDULED or is_scratch(snapshot, workload):
             continue
         obstacles = [
             obstacle
@@ -148,47 +146,49 @@ def simulate_domain_loss(snapshot: Snapshot, label: str, value: str) -> Loss:
     )
 
 
-def _find_lost_data(snapshot: Snapshot, nodes: set[Ref], gone: set[Ref]) -> Iterator[GoneData]:
+def _find_lost_data(snapshot: Snapshot, nodes: set[Ref], lost_refs: set[Ref]) -> Iterator[GoneData]:
     host_path_pvcs = {
-        claim for claim in snapshot.of("PersistentVolumeClaim") if _is_host_path_on(snapshot, claim, nodes)
+        pvc for pvc in snapshot.of("PersistentVolumeClaim") if _is_host_path_on(snapshot, pvc, nodes)
     }
-    local_pvcs = gone | host_path_pvcs
-    for stored in data.list_data(snapshot):
-        if stored.claims and local_pvcs.issuperset(stored.claims) and not stored.destination_of:
-            lost_data = _assess_lost_data(snapshot, stored, local_pvcs | nodes)
-            is_settled = lost_data.backup or lost_data.doubt or gone.issuperset(stored.claims)
-            yield lost_data if is_settled else replace(lost_data, doubt=_MAY_BE_SHARED)
+    local_pvcs = lost_refs | host_path_pvcs
+    for dataset in data.list_data(snapshot):
+        if dataset.claims and local_pvcs.issuperset(dataset.claims) and not dataset.destination_of:
+            lost_data = _assess_lost_data(snapshot, dataset, local_pvcs | nodes)
+            needs_no_caveat = lost_data.backup or lost_data.doubt or lost_refs.issuperset(dataset.claims)
+            yield lost_data if needs_no_caveat else replace(lost_data, doubt=_MAY_BE_SHARED)
 
 
-def _is_host_path_on(snapshot: Snapshot, claim: Ref, nodes: set[Ref]) -> bool:
+def _is_host_path_on(snapshot: Snapshot, pvc: Ref, nodes: set[Ref]) -> bool:
     """Whether a PVC is a hostPath without node affinity whose pods all run on these nodes."""
-    spec = part(snapshot.get(volume_of(snapshot, claim)), "spec")
-    pods = snapshot.derived(Users).pods.get(claim, ())
+    spec = part(snapshot.get(volume_of(snapshot, pvc)), "spec")
+    pods = snapshot.derived(Users).pods.get(pvc, ())
     used = {node for pod in pods if (node := node_of(snapshot.get(pod))).name}
     return "hostPath" in spec and not spec.get("nodeAffinity") and bool(used) and nodes.issuperset(used)
 
 
-def _is_only_on(snapshot: Snapshot, claim: Ref, nodes: set[Ref]) -> bool:
-    if on_disks := longhorn.nodes_with_replicas(snapshot, claim):
-        return nodes.issuperset(on_disks)
-    volume = volume_of(snapshot, claim)
+def _is_only_on(snapshot: Snapshot, pvc: Ref, nodes: set[Ref]) -> bool:
+    if replica_nodes := longhorn.nodes_with_replicas(snapshot, pvc):
+        return nodes.issuperset(replica_nodes)
+    volume = volume_of(snapshot, pvc)
     reachable = (
         find_volume_nodes(snapshot, volume) if part(snapshot.get(volume), "spec", "nodeAffinity") else []
     )
     return bool(reachable) and nodes.issuperset(reachable)
 
 
-def _list_lost_pvcs(workload: Ref, pod: JsonObject, gone: Collection[Ref]) -> list[Ref]:
-    return [claim for claim in claims_of(workload.namespace, pod["spec"]) if claim in gone]
+def _list_lost_pvcs(workload: Ref, pod: JsonObject, lost_refs: Collection[Ref]) -> list[Ref]:
+    return [pvc for pvc in claims_of(workload.namespace, pod["spec"]) if pvc in lost_refs]
 
 
-def _schedule_replacement(cluster: Cluster, workload: Ref, pod: JsonObject, gone: Collection[Ref]) -> str:
+def _schedule_replacement(
+    cluster: Cluster, workload: Ref, pod: JsonObject, lost_refs: Collection[Ref]
+) -> str:
     """Try to schedule a pod's replacement. Return why it could not start, or "" on success."""
-    if claims := _list_lost_pvcs(workload, pod, gone):
-        return f"its volume {claims[0].name} is there"
-    successor = {**pod, "spec": {key: value for key, value in pod["spec"].items() if key != "nodeName"}}
-    names = [claim.name for claim in claims_of(workload.namespace, pod["spec"])]
-    reasons = cluster.place(Pod.of(workload.namespace, successor, names))
+    if pvcs := _list_lost_pvcs(workload, pod, lost_refs):
+        return f"its volume {pvcs[0].name} is there"
+    replacement_pod = {**pod, "spec": {key: value for key, value in pod["spec"].items() if key != "nodeName"}}
+    names = [pvc.name for pvc in claims_of(workload.namespace, pod["spec"])]
+    reasons = cluster.place(Pod.of(workload.namespace, replacement_pod, names))
     return f"no other node accepts it: {join_with_and(sorted(set(reasons.values())), 3)}" if reasons else ""
 
 
@@ -203,28 +203,28 @@ def _explain_quorum_loss(snapshot: Snapshot, lost: Collection[Ref]) -> str:
     )
 
 
-def _assess_lost_data(snapshot: Snapshot, stored: Data, gone: set[Ref]) -> GoneData:
+def _assess_lost_data(snapshot: Snapshot, dataset: Data, lost_refs: set[Ref]) -> GoneData:
     """Determine which backups and replicas of lost data survive. `lost_refs` holds the lost nodes and PVCs."""
     surviving_backups: list[tuple[str, str]] = []
-    for backup, copied in stored.whole_copies:
-        store = stores.locate_store(snapshot, backup, copied)
-        if _can_survive(store, gone):
-            surviving_backups.append((copied.ended, _explain_unknown_location(store, backup.plan)))
+    for backup, evidence in dataset.whole_copies:
+        store = stores.locate_store(snapshot, backup, evidence)
+        if _can_survive(store, lost_refs):
+            surviving_backups.append((evidence.ended, _explain_unknown_location(store, backup.plan)))
     last, doubt = max(
         surviving_backups,
         key=lambda pair: (not pair[1], pair[0]),
-        default=("", _explain_possible_backup(snapshot, stored, gone)),
+        default=("", _explain_possible_backup(snapshot, dataset, lost_refs)),
     )
     users = snapshot.derived(Users)
     # data-vault-0 and data-vault-1
-    stem = stored.ref.name.rstrip("0123456789")
+    stem = dataset.ref.name.rstrip("0123456789")
     peers = (
-        claim
-        for workload in users.workloads.get(stored.ref, ())
-        for claim in (users.claims(workload) if workload.kind == "StatefulSet" else ())
-        if claim.name.rstrip("0123456789") == stem
+        pvc
+        for workload in users.workloads.get(dataset.ref, ())
+        for pvc in (users.claims(workload) if workload.kind == "StatefulSet" else ())
+        if pvc.name.rstrip("0123456789") == stem
     )
-    return GoneData(stored.ref, last, not gone.issuperset(peers), doubt)
+    return GoneData(dataset.ref, last, not lost_refs.issuperset(peers), doubt)
 
 
 def _explain_unknown_location(store: stores.Store, plan: Ref) -> str:
@@ -235,18 +235,22 @@ def _explain_unknown_location(store: stores.Store, plan: Ref) -> str:
     return f"its location is unknown; set the annotation {stores.DECLARATION} on {plan} to its URL"
 
 
-def _explain_possible_backup(snapshot: Snapshot, stored: Data, gone: set[Ref]) -> str:
+def _explain_possible_backup(snapshot: Snapshot, dataset: Data, lost_refs: set[Ref]) -> str:
     """Return why data without a confirmed full backup may still have one outside the lost domain."""
-    doubts = [stored.doubt] if all(copied.doubt != stored.doubt for copied in stored.copies.values()) else []
-    for backup in stored.backups:
-        if (copied := stored.copies.get(backup.plan)) and copied.doubt and not copied.part:
-            store = stores.locate_store(snapshot, backup, copied)
-            doubts += [copied.doubt] if _can_survive(store, gone) else []
+    doubts = (
+        [dataset.doubt]
+        if all(evidence.doubt != dataset.doubt for evidence in dataset.copies.values())
+        else []
+    )
+    for backup in dataset.backups:
+        if (evidence := dataset.copies.get(backup.plan)) and evidence.doubt and not evidence.part:
+            store = stores.locate_store(snapshot, backup, evidence)
+            doubts += [evidence.doubt] if _can_survive(store, lost_refs) else []
     return next(filter(None, doubts), "")
 
 
-def _can_survive(store: stores.Store, gone: set[Ref]) -> bool:
-    return not (store.is_snapshot or store.is_on_node) and gone.isdisjoint((*store.claims, *store.nodes))
+def _can_survive(store: stores.Store, lost_refs: set[Ref]) -> bool:
+    return not (store.is_snapshot or store.is_on_node) and lost_refs.isdisjoint((*store.claims, *store.nodes))
 
 
 def check_failure_domains(snapshot: Snapshot) -> Iterator[Finding]:
@@ -277,7 +281,7 @@ def _report_loss(domain_loss: Loss) -> Iterator[Finding]:
         )
     for workload, reason in domain_loss.stopped.items():
         yield Finding.of(STOPS_WITH_DOMAIN, workload, f"it stops without {domain_loss.domain}: {reason}")
-    for stored in domain_loss.data:
-        if not (stored.backup or stored.has_peers or stored.doubt):
+    for dataset in domain_loss.data:
+        if not (dataset.backup or dataset.has_peers or dataset.doubt):
             message = f"it is stored only in {domain_loss.domain}, and has no backup elsewhere"
-            yield Finding.of(DATA_IN_ONE_DOMAIN, stored.ref, message)
+            yield Finding.of(DATA_IN_ONE_DOMAIN, dataset.ref, message)

@@ -106,8 +106,8 @@ def _can_run_elsewhere(snapshot: Snapshot, pod: Ref, primary_nodes: set[Ref]) ->
     return any(other not in primary_nodes and _is_schedulable(snapshot, other) for other in nodes)
 
 
-def _get_instance_manager_node(budget: JsonObject) -> str:
-    return str(table(budget, "spec", "selector", "matchLabels").get("longhorn.io/node") or "")
+def _get_instance_manager_node(pdb: JsonObject) -> str:
+    return str(table(pdb, "spec", "selector", "matchLabels").get("longhorn.io/node") or "")
 
 
 def _list_longhorn_objects(snapshot: Snapshot, kind: str, namespace: str) -> dict[Ref, JsonObject]:
@@ -116,12 +116,12 @@ def _list_longhorn_objects(snapshot: Snapshot, kind: str, namespace: str) -> dic
     return {ref: item for ref, item in candidates.items() if group_kind(item) == (_LONGHORN, kind)}
 
 
-def _check_longhorn_drain(snapshot: Snapshot, budget: Ref, node: str) -> Iterator[Obstacle]:
+def _check_longhorn_drain(snapshot: Snapshot, pdb: Ref, node: str) -> Iterator[Obstacle]:
     """Yield the reasons why Longhorn would keep a node's PodDisruptionBudget.
 
     Longhorn deletes it once no volume is attached to the node and the drain policy allows losing each replica there.
     """
-    namespace, node_ref = budget.namespace, Ref("Node", "", node)
+    namespace, node_ref = pdb.namespace, Ref("Node", "", node)
     on_node = {
         ref: pod
         for ref, pod in snapshot.of("Pod").items()
@@ -136,43 +136,45 @@ def _check_longhorn_drain(snapshot: Snapshot, budget: Ref, node: str) -> Iterato
         for ref, item in _list_longhorn_objects(snapshot, "Setting", namespace).items()
     }
     policy = settings.get("node-drain-policy")
-    selector = table(snapshot.get(budget), "spec", "selector", "matchLabels")
+    selector = table(snapshot.get(pdb), "spec", "selector", "matchLabels")
     if policy == _ALLOWS_ALL or selector.get("longhorn.io/instance-manager-type") == "engine":
         return
-    guarded = {
+    nodes_with_pdb = {
         _get_instance_manager_node(item) for item in snapshot.all("PodDisruptionBudget", namespace)
     } - {""}
-    other_nodes = {name for name in guarded - {node} if _is_schedulable(snapshot, Ref("Node", "", name))}
+    other_nodes = {
+        name for name in nodes_with_pdb - {node} if _is_schedulable(snapshot, Ref("Node", "", name))
+    }
     replicas = defaultdict[str, list[JsonObject]](list)
     for replica in _list_longhorn_objects(snapshot, "Replica", namespace).values():
         replicas[str(table(replica, "spec").get("volumeName"))].append(replica)
     for ref, volume in volumes.items():
         spec = table(volume, "spec")
         replica_nodes = {table(replica, "spec").get("nodeID") for replica in replicas[ref.name]}
-        may_share = (
+        replicas_may_share_node = (
             settings.get("replica-soft-anti-affinity") == "true"
             or spec.get("replicaSoftAntiAffinity") == "enabled"
         )
         can_move = spec.get("dataLocality") != "strict-local" and bool(
-            other_nodes if may_share else other_nodes - replica_nodes
+            other_nodes if replicas_may_share_node else other_nodes - replica_nodes
         )
         status = table(volume, "status")
-        is_last = _has_last_replica(replicas[ref.name], node, other_nodes)
+        has_last_replica = _has_last_replica(replicas[ref.name], node, other_nodes)
         if not replicas[ref.name]:
             # The volume's only replica is not in the snapshot. Whichever node holds it cannot be drained.
-            is_last = spec.get("numberOfReplicas") == 1 and node == (
-                status.get("currentNodeID") or min(guarded)
+            has_last_replica = spec.get("numberOfReplicas") == 1 and node == (
+                status.get("currentNodeID") or min(nodes_with_pdb)
             )
         # The replicas of an attached volume run again as soon as its pod has moved.
         if policy == _ALLOWS_STOPPED and status.get("state") == "detached":
             continue
         if policy in (_EVICTS_ALL, _EVICTS_THE_LAST):
-            if not can_move and (is_last or (policy == _EVICTS_ALL and node in replica_nodes)):
+            if not can_move and (has_last_replica or (policy == _EVICTS_ALL and node in replica_nodes)):
                 reason = (
                     f"Longhorn must move a replica of {ref} from the node {node}, and no other can take it"
                 )
                 yield Obstacle(reason, "Add a node for it, or change Longhorn's node-drain-policy.", ref)
-        elif is_last:
+        elif has_last_replica:
             reason = f"the node {node} has the last healthy replica of {ref}"
             yield Obstacle(reason, "Give the volume a replica on another node.", ref)
 

@@ -57,9 +57,9 @@ class _Sign:
 def attribute_to_starved_nodes(snapshot: Snapshot, findings: Sequence[Finding]) -> Iterator[Finding]:
     """Yield the findings, adding an out-of-memory node as the cause of its containers' failures."""
     failing = {pod for finding in findings if _is_termination(finding) for pod in finding.related}
-    ended = _group_restarts_by_node(snapshot, {node_of(snapshot.get(pod)) for pod in failing})
-    starved: dict[Ref, Ref] = {}
-    for node, containers in ended.items():
+    restarted_by_node = _group_restarts_by_node(snapshot, {node_of(snapshot.get(pod)) for pod in failing})
+    starved_node_by_pod: dict[Ref, Ref] = {}
+    for node, containers in restarted_by_node.items():
         victims = [container for container in containers if _may_be_a_victim(container)]
         for sign in _find_pressure_signs(snapshot, node, victims):
             coinciding = [
@@ -67,13 +67,17 @@ def attribute_to_starved_nodes(snapshot: Snapshot, findings: Sequence[Finding]) 
             ]
             pods = {victim.ref for victim in coinciding} & failing
             if len({victim.workload for victim in coinciding}) >= _MIN_WORKLOADS and len(pods) > 1:
-                starved.update(dict.fromkeys(pods, node))
+                starved_node_by_pod.update(dict.fromkeys(pods, node))
                 # A node whose MemoryPressure condition is True is already reported by another rule.
                 if condition(snapshot.get(node), "MemoryPressure").get("status") != "True":
                     yield _build_finding(node, sign, coinciding)
                 break
     for finding in findings:
-        nodes = [starved[pod] for pod in finding.related if pod in starved and _is_termination(finding)]
+        nodes = [
+            starved_node_by_pod[pod]
+            for pod in finding.related
+            if pod in starved_node_by_pod and _is_termination(finding)
+        ]
         yield replace(finding, because=(*finding.because, *nodes)) if nodes else finding
 
 
@@ -95,14 +99,14 @@ def _group_restarts_by_node(snapshot: Snapshot, nodes: set[Ref]) -> dict[Ref, li
 
 def _may_be_a_victim(container: Container) -> bool:
     """Whether a container was killed or timed out with no sign of a fault of its own."""
-    ended = container.ended
-    if ended.get("reason") == "OOMKilled":
+    termination = container.ended
+    if termination.get("reason") == "OOMKilled":
         return not restarts.memory_limit(container.pod, container.spec)
     if probe := container.find_killing_probe() or container.guess_killing_probe():
         return not probe.is_hopeless and not probe.asks_undeclared_port
     if errors := container.last_words().last_errors():
         return bool(messages.NO_ANSWER.search(errors)) and "refused" not in crashes.find_key_line(errors)
-    return ended.get("exitCode") in restarts.SIGNALLED
+    return termination.get("exitCode") in restarts.SIGNALLED
 
 
 def _find_pressure_signs(snapshot: Snapshot, node: Ref, victims: Sequence[Container]) -> Iterator[_Sign]:
@@ -138,7 +142,9 @@ def _has_past_pressure(snapshot: Snapshot, node: Ref) -> bool:
 def _build_finding(node: Ref, sign: _Sign, victims: Sequence[Container]) -> Finding:
     times = sorted(str(container.ended["finishedAt"]) for container in victims)
     workloads = dict.fromkeys(container.workload for container in victims)
-    unrequested = sum(not part(victim.spec, "resources", "requests").get("memory") for victim in victims)
+    without_request_count = sum(
+        not part(victim.spec, "resources", "requests").get("memory") for victim in victims
+    )
     message = (
         f"it ran out of memory, and {pluralize(len(victims), 'container')} terminated between {times[0]} and "
         f"{times[-1]}"
@@ -146,7 +152,9 @@ def _build_finding(node: Ref, sign: _Sign, victims: Sequence[Container]) -> Find
     return Finding.of(
         NODE_STARVED,
         node,
-        f"{message}, {unrequested} of them without a memory request" if unrequested else message,
+        f"{message}, {without_request_count} of them without a memory request"
+        if without_request_count
+        else message,
         sign.quote,
         related=workloads,
         needed_by=workloads,

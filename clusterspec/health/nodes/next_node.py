@@ -81,21 +81,21 @@ VERSION_SKEW = Rule(
 )
 
 _SMALLEST_QUORUM = 3
-_OLDEST_KUBELET_MINORS = 3
+_MAX_KUBELET_SKEW = 3
 """Minor versions by which a kubelet may lag the API server: kubernetes.io/releases/version-skew-policy."""
 # v1.34.3+k3s1; registry.k8s.io/kube-apiserver:v1.34.3@sha256:…
 _MINOR = re.compile(r"(?:^|:)v1\.(\d+)\.")
 _NEEDED_AT_START = frozenset({"ConfigMap", "Secret", "ServiceAccount", "PriorityClass", "RuntimeClass"})
 
 
-def _present_nodes(snapshot: Snapshot) -> list[Ref]:
+def _list_expected_nodes(snapshot: Snapshot) -> list[Ref]:
     """Return all nodes except those that are offline and allowed to be."""
     return [node for node in snapshot.of("Node") if not is_offline_optional_node(snapshot, node)]
 
 
 def find_out_of_service_nodes(snapshot: Snapshot) -> Iterator[Finding]:
     """Report nodes that could not take over pods: unhealthy, cordoned, or with an unready system pod."""
-    for node in _present_nodes(snapshot):
+    for node in _list_expected_nodes(snapshot):
         item = snapshot.get(node)
         ready = condition(item, "Ready")
         if ready.get("status") != "True":
@@ -113,7 +113,7 @@ def find_out_of_service_nodes(snapshot: Snapshot) -> Iterator[Finding]:
 
 def _check_system_pods(snapshot: Snapshot) -> Iterator[Finding]:
     """Report unready static pods (etcd, control plane) and critical DaemonSet pods (network, storage)."""
-    present = set(_present_nodes(snapshot))
+    present = set(_list_expected_nodes(snapshot))
     for ref, pod in snapshot.of("Pod").items():
         owner_ref, node = owner(snapshot, ref), node_of(pod)
         is_critical = table(pod, "spec").get("priorityClassName") == "system-node-critical"
@@ -199,7 +199,7 @@ def version_skew(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield the kubelets and API servers whose versions may not work together."""
     kubelets = {
         node: int(version_match[1])
-        for node in _present_nodes(snapshot)
+        for node in _list_expected_nodes(snapshot)
         if (
             version_match := _MINOR.search(
                 str(table(snapshot.get(node), "status", "nodeInfo").get("kubeletVersion"))
@@ -223,7 +223,7 @@ def version_skew(snapshot: Snapshot) -> Iterator[Finding]:
         if minor > oldest and node not in servers:
             message = f"its kubelet has version 1.{minor}, and is newer than an API server with 1.{oldest}"
             yield Finding.of(VERSION_SKEW, node, message, remediation="Upgrade the control plane first.")
-        elif newest - minor > _OLDEST_KUBELET_MINORS:
+        elif newest - minor > _MAX_KUBELET_SKEW:
             message = (
                 f"its kubelet has version 1.{minor}, which an API server with 1.{newest} does not support"
             )

@@ -10,14 +10,14 @@ from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, part, parts
 
 _ROLE = r"(?:control-?plane|master)"
-_DECLARED = re.compile(
+_STANDARD_ROLE_MARKER = re.compile(
     # kubeadm, k3s and Talos; `controlplane` in RKE; `microk8s-controlplane`
     rf"(?:node-role|node)\.kubernetes\.io/(?:\w+-)?{_ROLE}=(?!false$).*"
     # kops and kubeasz, as `kubectl get nodes` reads it; k0s
     rf"|(?:kubernetes\.io|node\.k0sproject\.io)/role={_ROLE}"
 )
 _ANY_ROLE = rf"(?:{_ROLE}|etcd|controller)"
-_HINTED = re.compile(
+_CUSTOM_ROLE_MARKER = re.compile(
     rf"(?i)(?:[\w.-]*(?:kubernetes|k8s)\.io/)?{_ANY_ROLE}=(?!false$).*"
     rf"|(?:[\w.-]+/)?(?:dedicated|(?:node[-_]?)?(?:role|type))={_ANY_ROLE}"
 )
@@ -31,13 +31,15 @@ _COMPONENTS = ("kube-apiserver", "etcd")
 
 def is_control_plane(node: JsonObject) -> bool:
     """Whether a node has its distribution's control-plane label or taint."""
-    return any(map(_DECLARED.fullmatch, _list_labels_and_taints(node)))
+    return any(map(_STANDARD_ROLE_MARKER.fullmatch, _list_labels_and_taints(node)))
 
 
 def is_reservation_marker(key: str, value: str = "") -> bool:
     """Whether a label or taint reserves a node for system components."""
     mark = f"{key}={value}"
-    return key == _SYSTEM_PODS_TAINT or bool(_DECLARED.fullmatch(mark) or _HINTED.fullmatch(mark))
+    return key == _SYSTEM_PODS_TAINT or bool(
+        _STANDARD_ROLE_MARKER.fullmatch(mark) or _CUSTOM_ROLE_MARKER.fullmatch(mark)
+    )
 
 
 def get_reserved_nodes(snapshot: Snapshot) -> frozenset[Ref]:

@@ -43,7 +43,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
             yield from reconciliation.findings(snapshot, ref)
         elif ref.kind == "Node":
             yield from _check_node(snapshot, ref)
-        elif ref.kind in _CHECKED_ELSEWHERE or _is_of_an_absent_node(snapshot, ref):
+        elif ref.kind in _CHECKED_ELSEWHERE or _belongs_to_offline_node(snapshot, ref):
             continue
         elif suspensions.is_suspended(item):
             yield _report_suspension(ref)
@@ -59,7 +59,7 @@ def _check_node(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
         yield finding
 
 
-def _is_of_an_absent_node(snapshot: Snapshot, ref: Ref) -> bool:
+def _belongs_to_offline_node(snapshot: Snapshot, ref: Ref) -> bool:
     """Whether this is a storage or CNI plugin's per-node object for an optional node that is offline."""
     if not snapshot.expectations.optional_nodes:
         return False

@@ -35,10 +35,10 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     offline.
     """
     for ref in snapshot.derived(_index_terminating):
-        follows_its_claim = ref.kind == "PersistentVolume" and _bound_claim(
-            snapshot, ref
-        ) in snapshot.derived(_index_terminating)
-        if not follows_its_claim and not _waits_for_away_node(snapshot, ref):
+        waits_for_pvc = ref.kind == "PersistentVolume" and _get_bound_pvc(snapshot, ref) in snapshot.derived(
+            _index_terminating
+        )
+        if not waits_for_pvc and not _waits_for_offline_node(snapshot, ref):
             yield _report_stuck_deletion(snapshot, ref)
 
 
@@ -50,7 +50,7 @@ def _index_terminating(snapshot: Snapshot) -> dict[Ref, str]:
     }
 
 
-def _bound_claim(snapshot: Snapshot, ref: Ref) -> Ref | None:
+def _get_bound_pvc(snapshot: Snapshot, ref: Ref) -> Ref | None:
     volume = snapshot.get(ref)
     return claim_of(volume) if part(volume, "status").get("phase") == "Bound" else None
 
@@ -68,21 +68,21 @@ def _list_blockers(snapshot: Snapshot, ref: Ref) -> list[Ref]:
     return []
 
 
-def _waits_for_away_node(snapshot: Snapshot, ref: Ref) -> bool:
+def _waits_for_offline_node(snapshot: Snapshot, ref: Ref) -> bool:
     if ref.kind in {"Pod", "VolumeAttachment"}:
         return is_offline_optional_node(snapshot, node_fit.node_of(snapshot.get(ref)))
     awaited = _list_blockers(snapshot, ref)
     return (
         bool(awaited)
         and not _list_users(snapshot, ref)
-        and all(_waits_for_away_node(snapshot, other) for other in awaited)
+        and all(_waits_for_offline_node(snapshot, other) for other in awaited)
     )
 
 
 def _list_users(snapshot: Snapshot, ref: Ref) -> list[Ref]:
     """Return the objects that still use a deleted PVC or PV."""
-    if ref.kind == "PersistentVolume" and (claim := _bound_claim(snapshot, ref)):
-        return [claim]
+    if ref.kind == "PersistentVolume" and (pvc := _get_bound_pvc(snapshot, ref)):
+        return [pvc]
     uses = snapshot.derived(References).to.get(ref, ()) if ref.kind == "PersistentVolumeClaim" else ()
     return [user for user, _ in uses if any(snapshot.derived(Pods).alive(user))]
 
@@ -103,19 +103,19 @@ def _report_stuck_deletion(snapshot: Snapshot, ref: Ref) -> Finding:
         *(quote_condition(ref, condition) for condition in blocking_conditions),
         *(quote_event(ref, event) for event in events),
     ]
-    because, users = _list_blockers(snapshot, ref), _list_users(snapshot, ref)
-    undiscovered = " ".join(
+    blockers, users = _list_blockers(snapshot, ref), _list_users(snapshot, ref)
+    discovery_errors = " ".join(
         str(condition.get("message"))
         for condition in blocking_conditions
         if condition.get("reason") == "DiscoveryFailed"
     )
-    because += (
+    blockers += (
         api
         for api in snapshot.of("APIService")
-        if (group := api.name.partition(".")[2]) and group in undiscovered
+        if (group := api.name.partition(".")[2]) and group in discovery_errors
     )
     if ref.kind == "Pod" and not finalizers:
-        because.append(node_fit.node_of(item))
+        blockers.append(node_fit.node_of(item))
 
     notes = [f"it has been Terminating since {since}"]
     if finalizers:
@@ -125,7 +125,7 @@ def _report_stuck_deletion(snapshot: Snapshot, ref: Ref) -> Finding:
         remediation = (
             "Back up the data now: the deletion completes as soon as the volume is no longer in use."
         )
-    elif finalizers and not because:
+    elif finalizers and not blockers:
         remediation = f"Check that the controller behind {finalizers[0]} runs, and read its log."
     else:
         remediation = f"Find out what blocks the deletion: `{ref.kubectl('describe')}`"
@@ -139,7 +139,7 @@ def _report_stuck_deletion(snapshot: Snapshot, ref: Ref) -> Finding:
         *evidence,
         remediation=remediation,
         related=(*users, *([workload] if workload != ref else ())),
-        because=because,
+        because=blockers,
         latent=ref.kind != "Pod",
         young=snapshot.age(since) < STUCK_TERMINATING.grace and not users and not has_failed,
         since=since,

@@ -32,27 +32,27 @@ def find_possible_causes(snapshot: Snapshot, finding: Finding) -> tuple[Ref, ...
     ref = finding.object
     item = snapshot.get(ref)
     text = "\n".join((finding.reason, finding.message, *(evidence.text for evidence in finding.evidence)))
-    blamed = messages.find_blamed_objects(snapshot, text, ref.namespace)
-    because = [
-        *blamed,
+    mentioned_objects = messages.find_blamed_objects(snapshot, text, ref.namespace)
+    possible_causes = [
+        *mentioned_objects,
         *_list_dependencies(snapshot, ref, text),
         *_list_owned_objects(snapshot, ref),
         *_list_summarized_objects(snapshot, ref),
     ]
-    timed_out = _TIMED_OUT.search(text) and all(other.kind == "Service" for other in blamed)
+    timed_out = _TIMED_OUT.search(text) and all(other.kind == "Service" for other in mentioned_objects)
     # An Argo CD Application inherits the worst health of its resources.
     if timed_out or table(item, "status", "health").get("status") in ("Degraded", "Progressing"):
-        because += list_applied_objects(snapshot, ref, item)
+        possible_causes += list_applied_objects(snapshot, ref, item)
     if ref in snapshot.derived(Pods).of:
-        because.append(ref)
-    undecided = any(
+        possible_causes.append(ref)
+    has_unknown_status = any(
         condition.get("status") == "Unknown"
         for condition in conditions(item)
         if condition.get("type") in SUMMARIES
     )
-    if undecided and not because and not snapshot.events(ref):
-        because += reconciliation.controllers_of(snapshot, ref)
-    return tuple(dict.fromkeys(because))
+    if has_unknown_status and not possible_causes and not snapshot.events(ref):
+        possible_causes += reconciliation.controllers_of(snapshot, ref)
+    return tuple(dict.fromkeys(possible_causes))
 
 
 def _list_dependencies(snapshot: Snapshot, ref: Ref, text: str) -> Iterator[Ref]:

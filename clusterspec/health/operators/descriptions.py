@@ -23,7 +23,7 @@ MEANINGS = ("problem", "warning", "idle", "transient")
 _STEP = r"([\w*-]+)(?:\[([^\[\]]+)\])?"
 _PATH = re.compile(rf"{_STEP}(?:\.{_STEP})*")
 # [0], [*], [type=Ready] and JSONPath's filters
-_NO_CONDITION = re.compile(r"^-?\d+$|[*?=\"']")
+_INVALID_CONDITION_TYPE = re.compile(r"^-?\d+$|[*?=\"']")
 # example.org, *.solo.io; but not the version v1, nor "core"
 _GROUP = re.compile(r"(?!(?:v\d+|core)$)[a-z0-9.*?\[\]!-]*")
 _KIND = re.compile(r"[A-Za-z0-9*?\[\]!-]+")
@@ -31,7 +31,7 @@ _LONGEST_QUOTE = 60
 _TEXT_KEYS = ("name", "source", "group", "means", "why", "since", "after", "schedule", "last_success")
 _LIST_KEYS = ("kinds", "quote", "ignore", "repeats", "balances")
 _TABLE_KEYS = ("when", "labels", "annotations")
-_STATEMENTS = ("means", "ignore", "schedule", "repeats", "balances")
+_EFFECT_KEYS = ("means", "ignore", "schedule", "repeats", "balances")
 
 Patterns = Mapping[str, tuple[str, ...]]
 
@@ -124,13 +124,13 @@ def values_at(item: JsonObject, path: str) -> list[Any]:
     nodes: list[Any] = [item] if path else []
     for key, condition_type in steps(path):
         values = [value for node in nodes for name, value in table(node).items() if fnmatchcase(name, key)]
-        nodes = [member for value in values for member in _members(value)]
+        nodes = [member for value in values for member in _as_list(value)]
         if condition_type:
             nodes = [node for node in nodes if table(node).get("type") == condition_type]
     return nodes
 
 
-def _members(value: object) -> list[Any]:
+def _as_list(value: object) -> list[Any]:
     return cast("list[Any]", value) if isinstance(value, list) else [value]
 
 
@@ -161,7 +161,7 @@ def _read(path: Path) -> Iterator[Entry]:
             f"; it has {key[:_LONGEST_QUOTE]!r}" for key in [*document.keys() - {"operator"}][:1]
         )
         raise BadOperatorFile(f"{path}: expected one or more tables [[operator]], and nothing else{others}")
-    for number, raw_entry in enumerate(_members(cast("object", document["operator"])), start=1):
+    for number, raw_entry in enumerate(_as_list(cast("object", document["operator"])), start=1):
         try:
             yield _parse_entry(table(raw_entry))
         except ValueError as error:
@@ -184,11 +184,11 @@ def _parse_field(key: str, value: object) -> Any:
             raise ValueError(f"{key} must be a string")
         return value
     if key in _LIST_KEYS:
-        if not value or not all(isinstance(member, str) for member in _members(value)):
+        if not value or not all(isinstance(member, str) for member in _as_list(value)):
             raise ValueError(f"{key} must be a string, or a list of strings that is not empty")
-        return tuple(_members(value))
+        return tuple(_as_list(value))
     if key in _TABLE_KEYS:
-        wanted = {name: _members(patterns) for name, patterns in table(value).items()}
+        wanted = {name: _as_list(patterns) for name, patterns in table(value).items()}
         plain = all(isinstance(pattern, str | int) for patterns in wanted.values() for pattern in patterns)
         if not (wanted and all(wanted.values()) and plain):
             raise ValueError(f'{key} must be like {{ "a.b" = "value" }}, with a key that has dots in quotes')
@@ -206,7 +206,7 @@ def _validate(entry: Entry) -> None:
             raise ValueError(
                 f'{path!r} is not a path like "status.health" or "status.conditions[Ready].reason"'
             )
-        if any(_NO_CONDITION.search(selected) for _, selected in steps(path)):
+        if any(_INVALID_CONDITION_TYPE.search(selected) for _, selected in steps(path)):
             raise ValueError(
                 f"{path!r} can never match: brackets take the type of a condition, as in conditions[Ready]; "
                 "without them a list stands for all its members"
@@ -221,8 +221,8 @@ def _validate(entry: Entry) -> None:
         raise ValueError(f'the kind {kind!r} can never match: write kinds = ["Mirror", "Backup"]')
     selective = bool(entry.when or entry.labels or entry.annotations)
     flaws = {
-        f"the entry has no effect; set one of {', '.join(_STATEMENTS)}": not any(
-            getattr(entry, key) for key in _STATEMENTS
+        f"the entry has no effect; set one of {', '.join(_EFFECT_KEYS)}": not any(
+            getattr(entry, key) for key in _EFFECT_KEYS
         ),
         f"means must be one of {', '.join(MEANINGS)}": entry.means not in {"", *MEANINGS},
         "`means` requires `why`": entry.means and not entry.why,

@@ -7,7 +7,7 @@ import re
 # TFExecPlanFailed -> TF, Exec, Plan, Failed
 _WORD = re.compile(r"[A-Z]+(?![a-z])|[A-Z]?[a-z]+|\d+")
 _FAILURE = re.compile(r"\w*(?:fail(?:s|ed|ing|ures?)?|error(?:s|ed)?)|invalid|rejected|unrecoverable")
-_ILL_STATE = re.compile(r"err|degraded|faulted|unavailable|unhealthy|broken|corrupt(?:ed)?|crashed")
+_UNHEALTHY_STATE = re.compile(r"err|degraded|faulted|unavailable|unhealthy|broken|corrupt(?:ed)?|crashed")
 _NEGATIONS = frozenset({"no", "not", "non", "without", "0"})
 
 
@@ -30,7 +30,7 @@ def names_failure(text: object) -> bool:
 def names_ill_state(text: object) -> bool:
     """Whether a state indicates a failure or poor health, such as "degraded" or Elasticsearch's "red"."""
     tokens = words(text)
-    return tokens == ["red"] or _has_word(tokens, _FAILURE) or _has_word(tokens, _ILL_STATE)
+    return tokens == ["red"] or _has_word(tokens, _FAILURE) or _has_word(tokens, _UNHEALTHY_STATE)
 
 
 def _has_word(tokens: list[str], pattern: re.Pattern[str]) -> bool:
