@@ -1,6 +1,8 @@
-"""The PVCs, databases and inline volumes of a snapshot, each with its backups and their copies.
+"""Lists the PVCs, databases and inline volumes in a cluster snapshot, each with its backups.
 
-A configured backup is not enough. Data counts as backed up only with unexpired evidence for that exact PVC.
+A plan is the object that configures a backup, such as a Velero Schedule. A plan alone is not enough: data counts as
+backed up only with unexpired evidence (a `Copied` record) that a run included that exact PVC. Evidence with a `doubt`
+is uncertain, and the doubt is the explanation shown to the user.
 """
 
 from __future__ import annotations
@@ -17,8 +19,8 @@ from clusterspec.health.fields import get_creation_time, is_scratch, owner
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.text import join_with_and
 
-_RECEIVER = ("volsync.backube", "ReplicationDestination")
-_TOOLS_OF_ONE_NAMESPACE = ("VolSync",)
+_REPLICATION_DESTINATION = ("volsync.backube", "ReplicationDestination")
+_NAMESPACE_SCOPED_TOOLS = ("VolSync",)
 
 
 @dataclass(frozen=True, slots=True)
@@ -32,9 +34,10 @@ class Data:
         objects_only: the backups that contain only the Kubernetes object.
         destination_of: the backup plans that write to this volume.
         doubt: why a backup may exist that the snapshot does not show; otherwise "".
-        copies: each plan's newest unexpired backup; complete backups take precedence.
+        copies: for each plan, the evidence of its newest unexpired backup. Complete backups take precedence.
         expired: when a backup of the data last expired; "" if none did.
-        guess: how to confirm that a CronJob that reads or writes the data is a backup.
+        guess: if a CronJob only appears to be a backup of this data or to this volume, advice on how to confirm it;
+            otherwise "".
 
     """
 
@@ -66,24 +69,24 @@ def list_data(snapshot: Snapshot) -> Sequence[Data]:
 
 
 def _collect_data(snapshot: Snapshot) -> list[Data]:
-    stored = {ref: tuple(postgres.claims(snapshot, ref)) for ref in of_kind(snapshot, postgres.CLUSTER)}
-    database_pvcs = {claim for claims in stored.values() for claim in claims}
-    stored |= {
+    pvcs_by_data = {ref: tuple(postgres.claims(snapshot, ref)) for ref in of_kind(snapshot, postgres.CLUSTER)}
+    database_pvcs = {pvc for pvcs in pvcs_by_data.values() for pvc in pvcs}
+    pvcs_by_data |= {
         ref: (ref,)
         for ref in snapshot.of(CLAIM)
         if ref not in database_pvcs and _is_persistent(snapshot, ref)
     }
     index = snapshot.derived(_Index)
-    if ETCD in index.set_to_copy:
-        stored[ETCD] = ()
+    if ETCD in index.configured_backups:
+        pvcs_by_data[ETCD] = ()
     backup_plans = {backup.plan for backup in plans.backups(snapshot)}
     for ref, usage in inline_volumes.find_all(snapshot).items():
         # The destination of a backup appears in the row of its source.
         if not all(cron_jobs.is_named_as_backup(snapshot, writer) for writer in usage.writers - backup_plans):
-            stored[ref] = ()
+            pvcs_by_data[ref] = ()
     return [
-        _build_data(snapshot, index, ref, claims)
-        for ref, claims in sorted(stored.items(), key=lambda pair: (pair[0].namespace, pair[0].name))
+        _build_data(snapshot, index, ref, pvcs)
+        for ref, pvcs in sorted(pvcs_by_data.items(), key=lambda pair: (pair[0].namespace, pair[0].name))
         if snapshot.namespace in {"", ref.namespace} and not is_scratch(snapshot, ref)
     ]
 
@@ -92,24 +95,24 @@ class _Index:
     """For each PVC and database: its configured backups, completed backups, and plans writing to it."""
 
     def __init__(self, snapshot: Snapshot) -> None:
-        self.set_to_copy = defaultdict[Ref, list[Backup]](list)
+        self.configured_backups = defaultdict[Ref, list[Backup]](list)
         self.copied = defaultdict[Ref, list[tuple[Backup, Copied]]](list)
         self.written = defaultdict[Ref, dict[Ref, str]](dict)
-        """Each plan with its `Backup.guess`."""
+        """For each destination, the plans that write to it, mapped to their `Backup.guess` advice."""
         for backup in plans.backups(snapshot):
             for ref in backup.data:
-                self.set_to_copy[ref].append(backup)
+                self.configured_backups[ref].append(backup)
             for copied in backup.copied:
-                if _is_of_present_data(snapshot, copied):
+                if _matches_current_pvc(snapshot, copied):
                     self.copied[copied.data].append((backup, copied))
             for need in backup.needs:
                 self.written[need.target][backup.plan] = backup.guess
-        for receiver in of_kind(snapshot, _RECEIVER):
+        for receiver in of_kind(snapshot, _REPLICATION_DESTINATION):
             for need in needs_of(snapshot, receiver):
                 self.written[need.target][receiver] = ""
 
 
-def _is_of_present_data(snapshot: Snapshot, copied: Copied) -> bool:
+def _matches_current_pvc(snapshot: Snapshot, copied: Copied) -> bool:
     """Whether the evidence is for the current PVC rather than an earlier one with the same name."""
     item = snapshot.get(copied.data)
     return (
@@ -119,16 +122,19 @@ def _is_of_present_data(snapshot: Snapshot, copied: Copied) -> bool:
     )
 
 
-def _build_data(snapshot: Snapshot, index: _Index, ref: Ref, claims: tuple[Ref, ...]) -> Data:
-    parts = dict.fromkeys((*claims, ref))
-    set_to_copy = [
-        backup for part in parts for backup in index.set_to_copy.get(part, ()) if not backup.is_unreadable
+def _build_data(snapshot: Snapshot, index: _Index, ref: Ref, pvcs: tuple[Ref, ...]) -> Data:
+    member_refs = dict.fromkeys((*pvcs, ref))
+    configured_backups = [
+        backup
+        for member_ref in member_refs
+        for backup in index.configured_backups.get(member_ref, ())
+        if not backup.is_unreadable
     ]
-    backups = {backup.plan: backup for backup in set_to_copy if not backup.only_objects}
+    backups = {backup.plan: backup for backup in configured_backups if not backup.only_objects}
     evidence = [
         (backup, _flag_database_files(ref, copied))
-        for part in parts
-        for backup, copied in index.copied.get(part, ())
+        for member_ref in member_refs
+        for backup, copied in index.copied.get(member_ref, ())
     ]
     copies: dict[Ref, Copied] = {}
     expired = ""
@@ -139,9 +145,9 @@ def _build_data(snapshot: Snapshot, index: _Index, ref: Ref, claims: tuple[Ref, 
             expired = max(expired, copied.expires)
             continue
         copies[backup.plan] = copied
-        # A plan that is no longer set to copy it makes no further copy.
+        # A plan that no longer selects this data is treated as a one-off backup.
         backups.setdefault(backup.plan, replace(backup, schedules=(), is_one_run=True, is_suspended=False))
-    doubts = [*_list_doubts(snapshot, ref, claims)]
+    doubts = [*_list_doubts(snapshot, ref, pvcs)]
     if not any(copied.is_whole for copied in copies.values()):
         doubts += (
             copied.doubt for plan, copied in copies.items() if copied.doubt and not backups[plan].guess
@@ -151,14 +157,14 @@ def _build_data(snapshot: Snapshot, index: _Index, ref: Ref, claims: tuple[Ref, 
             for plan, backup in backups.items()
             if backup.last_success is None
         )
-    written = index.written.get(ref, {})
-    guesses = (*(backup.guess for backup in backups.values()), *written.values())
+    advice_by_writer = index.written.get(ref, {})
+    guesses = (*(backup.guess for backup in backups.values()), *advice_by_writer.values())
     return Data(
         ref,
-        claims,
+        pvcs,
         tuple(backups.values()),
-        tuple({backup.plan: backup for backup in set_to_copy if backup.only_objects}.values()),
-        tuple(plan for plan, guess in written.items() if not guess),
+        tuple({backup.plan: backup for backup in configured_backups if backup.only_objects}.values()),
+        tuple(plan for plan, guess in advice_by_writer.items() if not guess),
         next(iter(doubts), ""),
         copies,
         expired,
@@ -179,18 +185,20 @@ def _flag_database_files(ref: Ref, copied: Copied) -> Copied:
     )
 
 
-def _is_persistent(snapshot: Snapshot, claim: Ref) -> bool:
-    parent = owner(snapshot, claim)
-    return not is_made_by_a_tool(snapshot, claim) and not (parent and parent.kind == "Pod")
+def _is_persistent(snapshot: Snapshot, pvc: Ref) -> bool:
+    parent = owner(snapshot, pvc)
+    return not is_made_by_a_tool(snapshot, pvc) and not (parent and parent.kind == "Pod")
 
 
-def _list_doubts(snapshot: Snapshot, ref: Ref, claims: Sequence[Ref]) -> Iterator[str]:
+def _list_doubts(snapshot: Snapshot, ref: Ref, pvcs: Sequence[Ref]) -> Iterator[str]:
     for backup in snapshot.derived(_list_unreadable_backups):
         if backup.data or ref.kind == INLINE_VOLUME:
-            may_have_it = not {ref, *claims}.isdisjoint(backup.data)
+            may_include_data = not {ref, *pvcs}.isdisjoint(backup.data)
         else:
-            may_have_it = backup.tool not in _TOOLS_OF_ONE_NAMESPACE or backup.plan.namespace == ref.namespace
-        if may_have_it:
+            may_include_data = (
+                backup.tool not in _NAMESPACE_SCOPED_TOOLS or backup.plan.namespace == ref.namespace
+            )
+        if may_include_data:
             yield f"it is unknown whether {backup.plan} backs it up"
     yield from snapshot.derived(_explain_missing_plans)
 
@@ -201,7 +209,11 @@ def _list_unreadable_backups(snapshot: Snapshot) -> list[Backup]:
 
 def _explain_missing_plans(snapshot: Snapshot) -> list[str]:
     """Return why the snapshot may lack the plans of a tool."""
-    required_kinds = {"CronJob", "Pod", *(kind for _, kind in tools.kinds().keys() - {_RECEIVER})}
+    required_kinds = {
+        "CronJob",
+        "Pod",
+        *(kind for _, kind in tools.kinds().keys() - {_REPLICATION_DESTINATION}),
+    }
     if unread := sorted(required_kinds & snapshot.unread.keys()):
         return [f"{join_with_and(unread)} could not be listed"]
     if snapshot.namespace and not snapshot.knows("Pod"):
@@ -209,18 +221,20 @@ def _explain_missing_plans(snapshot: Snapshot) -> list[str]:
             f"only the namespace {snapshot.namespace} was read, but Velero and Longhorn use their own namespaces"
         ]
     return (
-        [] if _shows_a_tool(snapshot) else ["the file contains no CronJobs and no resources of a backup tool"]
+        []
+        if _has_backup_kinds(snapshot)
+        else ["the file contains no CronJobs and no resources of a backup tool"]
     )
 
 
-def _shows_a_tool(snapshot: Snapshot) -> bool:
+def _has_backup_kinds(snapshot: Snapshot) -> bool:
     """Whether any backup-related kind was listed. A dump only has the kinds that its author selected."""
     kinds = {"CronJob", *(kind for _, kind in tools.kinds())}
     return any(kind.partition(".")[0] in kinds for kind in snapshot.complete)
 
 
 def last_copy(snapshot: Snapshot, data: Data, backup: Backup) -> str | None:  # noqa: ARG001
-    """Return the time of the last copy that a backup has of this data; "" if it has none, None if that is not known."""
+    """Return when `backup` last backed up `data`; "" if it never has, None if that is unknown."""
     if copied := data.copies.get(backup.plan):
         return None if copied.doubt else copied.ended
     return None if backup.last_success is None else ""

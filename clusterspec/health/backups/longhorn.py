@@ -1,4 +1,7 @@
-"""Longhorn's recurring jobs, which select volumes by their labels: app/recurringjob/volume.go."""
+"""Determines which PVCs Longhorn's RecurringJobs back up, and where their replicas are.
+
+A RecurringJob selects volumes by label (app/recurringjob/volume.go in Longhorn).
+"""
 
 from __future__ import annotations
 
@@ -108,6 +111,7 @@ def _selects(job: Ref, job_item: JsonObject, volume: JsonObject) -> bool:
 
 
 def _assign_to_job(snapshot: Snapshot, job: Ref, volume_backup: Backup) -> Backup:
+    """Make the RecurringJob the backup's `plan`, and the Longhorn Volume its `subject`."""
     return replace(
         volume_backup,
         plan=job,
@@ -126,13 +130,13 @@ def _collect_evidence(snapshot: Snapshot, volume_backup: Backup) -> tuple[Copied
     return (Copied(claim, volume_backup.plan, last, last, uid_of(snapshot.get(claim))),) if last else ()
 
 
-def _is_unused_since(volume: JsonObject, last_copy: str) -> bool:
+def _is_unused_since(volume: JsonObject, last_backup_time: str) -> bool:
     """Whether a volume is detached and unused since its last backup.
 
     Jobs skip detached volumes, even ones that are used daily (app/recurringjob/util.go).
     """
     last_use = time_at(volume, "status.kubernetesStatus.lastPodRefAt")
-    return text_at(volume, "status.state") == "detached" and last_use <= last_copy
+    return text_at(volume, "status.state") == "detached" and last_use <= last_backup_time
 
 
 def _with_target(snapshot: Snapshot, job: Ref, backup: Backup) -> Backup:

@@ -37,13 +37,14 @@ _SKIPS_WAL = "cnpg.io/skipWalArchiving"
 def claims(snapshot: Snapshot, cluster: Ref) -> list[Ref]:
     """Return the PVCs of a database's instances."""
     in_namespace = snapshot.of(CLAIM, cluster.namespace)
-    return [
-        ref for ref, claim in in_namespace.items() if labels(claim).get("cnpg.io/cluster") == cluster.name
-    ]
+    return [ref for ref, pvc in in_namespace.items() if labels(pvc).get("cnpg.io/cluster") == cluster.name]
 
 
 def backups(snapshot: Snapshot) -> Iterator[Backup]:
-    """Yield the schedules, each with all runs of its database and method; then the runs that have no schedule."""
+    """Yield each ScheduledBackup, then each Backup that has no schedule.
+
+    A ScheduledBackup is credited with all Backups that have the same database and backup method.
+    """
     runs = defaultdict[tuple[Ref, str], list[Ref]](list)
     for ref, item in of_kind(snapshot, _BACKUP).items():
         runs[_cluster_and_method(snapshot, ref, item)].append(ref)
@@ -68,23 +69,27 @@ def backups(snapshot: Snapshot) -> Iterator[Backup]:
     for (cluster, method), refs in runs.items():
         for ref in refs if (cluster, method) not in scheduled else ():
             backup = backup_of(snapshot, ref, [cluster], runs=[ref])
-            copied = tuple(_collect_evidence(snapshot, backup, cluster, method))
-            yield replace(backup, method=method, is_snapshot=method == "volumeSnapshot", copied=copied)
+            evidence = tuple(_collect_evidence(snapshot, backup, cluster, method))
+            yield replace(backup, method=method, is_snapshot=method == "volumeSnapshot", copied=evidence)
 
 
 def _collect_evidence(
     snapshot: Snapshot, backup: Backup, cluster: Ref, method: str, reported_success: str = ""
 ) -> Iterator[Copied]:
-    """Yield a database's backup evidence. `reported_success` comes from its status and outlives Backups."""
-    copies = [*_read_run_evidence(snapshot, backup, cluster, method)]
+    """Yield a record for each successful backup of a database.
+
+    `reported_success` is the last success time in the status of the Cluster or its ObjectStore. That time remains
+    after the Backup objects are deleted.
+    """
+    records = [*_read_run_evidence(snapshot, backup, cluster, method)]
     # Prefer Backup objects. A store's timestamp may belong to an earlier database with the same name.
     if reported_success > last_success(backup.runs):
-        copies.append(Copied(cluster, cluster, reported_success, reported_success))
-    for copy in copies:
+        records.append(Copied(cluster, cluster, reported_success, reported_success))
+    for record in records:
         yield (
-            copy
+            record
             if method == "volumeSnapshot"
-            else replace(copy, doubt=_explain_missing_wal(snapshot, cluster, copy))
+            else replace(record, doubt=_explain_missing_wal(snapshot, cluster, record))
         )
 
 
@@ -108,7 +113,7 @@ def _read_run_evidence(snapshot: Snapshot, backup: Backup, cluster: Ref, method:
             )
 
 
-def _explain_missing_wal(snapshot: Snapshot, cluster: Ref, copy: Copied) -> str:
+def _explain_missing_wal(snapshot: Snapshot, cluster: Ref, record: Copied) -> str:
     """Explain why a base backup may be missing the WAL written while it ran; "" if it is not."""
     item = snapshot.get(cluster)
     if table(item, "metadata", "annotations").get(_SKIPS_WAL) == "enabled":
@@ -116,15 +121,16 @@ def _explain_missing_wal(snapshot: Snapshot, cluster: Ref, copy: Copied) -> str:
             f"{cluster} has the annotation {_SKIPS_WAL}, and a base backup cannot be restored without its WAL"
         )
     since = time_at(condition(item, "ContinuousArchiving"), "lastTransitionTime")
-    if _is_archiving_broken(snapshot, cluster) and since and since < copy.ended:
+    if _is_archiving_broken(snapshot, cluster) and since and since < record.ended:
         return f"{cluster} has archived no WAL since {since}, and a later base backup cannot be restored without it"
     return ""
 
 
 def _newest_in_store(snapshot: Snapshot, cluster: Ref) -> str | None:
-    """Return the last backup that the plugin has found in its store; None if it does not say.
+    """Return the time of the newest backup in the database's ObjectStore; None if it is not reported.
 
-    It lists the store after each backup, and at intervals: internal/cnpgi/instance/recovery_window.go.
+    The Barman Cloud plugin lists the store after each backup and at intervals
+    (internal/cnpgi/instance/recovery_window.go).
     """
     item = snapshot.get(cluster)
     store = resolve_ref(
@@ -132,7 +138,7 @@ def _newest_in_store(snapshot: Snapshot, cluster: Ref) -> str | None:
     )
     windows = table(snapshot.get(store), "status", "serverRecoveryWindow")
     server = text_at(item, "spec.plugins.parameters.serverName") or cluster.name
-    # The snapshot of an earlier release lacks the name of the server.
+    # Cluster snapshots saved by earlier clusterspec releases do not contain `serverName`.
     return time_at(table(windows, server), "lastSuccessfulBackupTime") if server in windows else None
 
 

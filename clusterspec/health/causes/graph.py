@@ -1,4 +1,8 @@
-"""The dependency graph: from a host through its route and Service to the pods and what they use."""
+"""The dependency graph: from a host through its route and Service to the pods and what they use.
+
+Root cause analysis searches this graph. A route is an Ingress or a similar object, such as an HTTPRoute. Hostnames
+and IP addresses are represented by references of the pseudo-kind "Host".
+"""
 
 from __future__ import annotations
 
@@ -28,7 +32,15 @@ _HOSTNAME_ANNOTATION = "external-dns.alpha.kubernetes.io/hostname"
 
 @dataclass(frozen=True, slots=True)
 class Request:
-    """The failure to trace. `host` and `path` are "" if the start is an object or they are unknown."""
+    """The failure to trace.
+
+    Attributes:
+        start: the object or host that failed.
+        symptom: how a host failed, such as "dns" or "tls"; "" if unknown.
+        host: the requested hostname or IP address; "" if `start` is an object.
+        path: the requested URL path; "" if unknown.
+
+    """
 
     start: Ref
     symptom: Symptom = ""
@@ -50,7 +62,14 @@ class Request:
 
 @dataclass(frozen=True, slots=True)
 class Edge:
-    """A dependency. `firm` means that the request fails if the target fails. `port` is a Service port."""
+    """A dependency of one object on another.
+
+    Attributes:
+        target: the object that is depended on.
+        firm: whether this is a hard dependency, so that the request fails if the target fails.
+        port: the port number or name if the target is a Service; 0 if none is given.
+
+    """
 
     target: Ref
     firm: bool
@@ -83,7 +102,7 @@ def _references(snapshot: Snapshot, ref: Ref) -> tuple[Reference, ...]:
 
 def _list_object_edges(snapshot: Snapshot, ref: Ref, request: Request) -> Iterator[Edge]:
     item, pods, references = snapshot.get(ref), snapshot.derived(Pods), snapshot.derived(References)
-    yield from (Edge(maker, request.symptom == "tls") for maker in references.makers.get(ref, ()))
+    yield from (Edge(producer, request.symptom == "tls") for producer in references.makers.get(ref, ()))
     for reference in _references(snapshot, ref):
         # When tracing a Certificate itself, its issuer is a hard dependency even if its Secret is still valid.
         supplies_start = ref == request.start and reference.role in SUPPLIERS
@@ -103,22 +122,22 @@ def _list_object_edges(snapshot: Snapshot, ref: Ref, request: Request) -> Iterat
 
 
 def _list_host_edges(snapshot: Snapshot, host: str, request: Request) -> Iterator[Edge]:
-    unresolved = request.symptom == "dns"
+    is_dns_failure = request.symptom == "dns"
     host_routes = routes(snapshot, host)
     if not host_routes and (service := resolve_service(snapshot, host, "")):
         yield Edge(service, firm=True)
         yield from (
-            Edge(resolver, firm=True) for resolver in messages.find_dns_services(snapshot) if unresolved
+            Edge(resolver, firm=True) for resolver in messages.find_dns_services(snapshot) if is_dns_failure
         )
-    elif unresolved:
+    elif is_dns_failure:
         # A host's backends play no part in DNS resolution.
         yield from (Edge(server, firm=False) for server in _name_servers(snapshot))
     else:
         yield from (Edge(route, firm=True) for route in host_routes)
-    host_services = () if unresolved else snapshot.derived(_services_by_hostname).get(host, ())
+    host_services = () if is_dns_failure else snapshot.derived(_services_by_hostname).get(host, ())
     yield from (
-        Edge(holder, firm=True)
-        for holder in (*host_services, *snapshot.derived(_index_by_address).get(host, ()))
+        Edge(address_owner, firm=True)
+        for address_owner in (*host_services, *snapshot.derived(_index_by_address).get(host, ()))
     )
 
 
@@ -142,20 +161,20 @@ def _services_by_hostname(snapshot: Snapshot) -> Mapping[str, list[Ref]]:
 
 def _index_by_address(snapshot: Snapshot) -> Mapping[str, list[Ref]]:
     """Return the Services that request each address, and the nodes that have it."""
-    holders = defaultdict[str, list[Ref]](list)
+    owners_by_address = defaultdict[str, list[Ref]](list)
     for service, item in snapshot.of("Service").items():
         annotations = part(item, "metadata", "annotations")
         requested_addresses = (
             value for key, value in annotations.items() if key.endswith("/loadBalancerIPs")
         )
         for address in filter(None, {part(item, "spec").get("loadBalancerIP"), *requested_addresses}):
-            holders[address].append(service)
+            owners_by_address[address].append(service)
     for node, item in snapshot.of("Node").items():
         for address in {entry.get("address", "") for entry in parts(item, "status", "addresses")} | {
             *list_status_addresses(item)
         }:
-            holders[address].append(node)
-    return holders
+            owners_by_address[address].append(node)
+    return owners_by_address
 
 
 def _list_route_edges(snapshot: Snapshot, route: Ref, request: Request) -> Iterator[Edge]:
@@ -175,12 +194,12 @@ def _list_route_edges(snapshot: Snapshot, route: Ref, request: Request) -> Itera
             continue
         gets_request = not (matching_path and reference.path) or reference.path == matching_path
         if gets_request or not request.path:
-            of_other_host = (
+            is_for_other_host = (
                 is_certificate
                 and route.kind == "Gateway"
                 and not _serves_host_with(snapshot.get(route), request.host, reference.target)
             )
-            firm = gets_request and reference.need == "now" and not of_other_host
+            firm = gets_request and reference.need == "now" and not is_for_other_host
             yield Edge(reference.target, firm, reference.port)
     yield from (Edge(service, firm=True) for service in find_controller_services(snapshot, route))
 

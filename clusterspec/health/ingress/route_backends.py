@@ -1,4 +1,7 @@
-"""Find the backend Services of product-specific route kinds."""
+"""Find the backend Services of product-specific route kinds.
+
+A reference's need is "now" if the route requires the Service, and "perhaps" if the route may work without it.
+"""
 
 from __future__ import annotations
 
@@ -17,7 +20,11 @@ from clusterspec.jsonobjects import JsonObject, table
 class _Backends:
     """Where a route kind declares its backends.
 
-    paths: field paths of the backend entries. name, port: the keys within an entry; `port` is "" if there is none.
+    Attributes:
+        paths: the field paths of the backend entries.
+        name: the key of the Service name within an entry.
+        port: the key of the Service port within an entry; "" if entries have no port.
+
     """
 
     paths: tuple[str, ...]
@@ -38,7 +45,7 @@ _BY_GROUP_AND_KIND: Mapping[tuple[str, str], _Backends] = {
         ("spec.http.backends", "spec.stream.backend"), "serviceName", "servicePort"
     ),
 }
-_WHERE = "its backend"
+_FIELD_DESCRIPTION = "its backend"
 
 
 def list_route_backends(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Reference]:
@@ -55,7 +62,7 @@ def list_route_backends(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Itera
             if isinstance(name, str) and name and "@" not in name:
                 yield Reference(
                     Ref("Service", str(backend.get("namespace") or ref.namespace), name),
-                    _WHERE,
+                    _FIELD_DESCRIPTION,
                     "perhaps" if backend.get("weight") == 0 else "now",
                     port=port if isinstance(port, int | str) else 0,
                 )
@@ -64,9 +71,9 @@ def list_route_backends(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Itera
 def _list_istio_backends(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Reference]:
     """Yield a VirtualService's destinations as optional references.
 
-    A mesh also resolves hosts from other clusters and ServiceEntries, so a missing Service is only a suspect.
+    A mesh also resolves hosts from other clusters and ServiceEntries, so a missing Service may be harmless.
     """
     for protocol in ("http", "tcp", "tls"):
         for host in descriptions.values_at(item, f"spec.{protocol}.route.destination.host"):
             if service := resolve_service(snapshot, str(host), ref.namespace):
-                yield Reference(service, _WHERE, "perhaps")
+                yield Reference(service, _FIELD_DESCRIPTION, "perhaps")

@@ -3,6 +3,9 @@
 Each collector has its own layout: POD/CONTAINER.log, logs-POD-CONTAINER-TIME-prev.log, POD/logs/CONTAINER.txt,
 POD/CONTAINER/CONTAINER/logs/current.log, …_logs_POD_-c_CONTAINER, and the kubelet's NAMESPACE_POD_UID/CONTAINER/0.log.
 One name can be a substring of another, so the text around a match must be accounted for.
+
+The files come from a support bundle or cluster dump. A `Run` identifies one log: the current or previous instance
+of a container. Filler is path text that identifies nothing, such as "logs", "stdout" or a hash.
 """
 
 from __future__ import annotations
@@ -32,26 +35,26 @@ _FILLER = re.compile(
 _TIME = re.compile(r"(?<![0-9a-z])(?:\d{4}-\d\d-\d\d|\d{8}(?=T))(?:[T_ -]\d\d(?:[:._-]?\d\d){1,2}Z?)?")
 _PREVIOUS = re.compile(r"(?i)(?<![a-z])prev(?:ious)?(?![a-z])|_-p(?:_|$)|\.log\.1$")
 _NUMBERED_RUN = re.compile(r"/(\d+)\.log$")
-_NO_WHOLE_LOG = re.compile(r"(?i)(?<![a-z])(?:errors?|describe|rotated)(?![a-z])|\.log\.\d\d")
+_NOT_A_COMPLETE_LOG = re.compile(r"(?i)(?<![a-z])(?:errors?|describe|rotated)(?![a-z])|\.log\.\d\d")
 _STATED_NAMESPACE = re.compile(r"(?:pods/logs/|(?:^|/)(?:namespaces|ns)/|--namespace_|_-n_)([a-z0-9-]+)[/_]")
 _GENERATED = re.compile(r"-[bcdfghjklmnpqrstvwxz2456789]{5}$")
 """A generated pod name suffix. A name that has one is not the tail of another pod's name."""
 
 
 class Match(NamedTuple):
-    """A candidate container for a path. A lower `doubt` is a better match."""
+    """A candidate log for a path. `doubt` is a sort key of penalties; the lowest is the best match."""
 
     doubt: tuple[int, ...]
     run: Run
 
 
 def names_a_log(path: str) -> bool:
-    """Whether a word in the last parts of a path says that it is a log."""
+    """Whether the last three components of a path contain a word such as "log" or "logs"."""
     return bool(_LOG_WORD.search("/".join(path.split("/")[-3:])))
 
 
 class LogPaths:
-    """The pods of a recording, by name."""
+    """Matches file paths against the pods in a support bundle or dump."""
 
     def __init__(self, items: Iterable[JsonObject]) -> None:
         self._pods = defaultdict[str, list[JsonObject]](list)
@@ -92,14 +95,16 @@ class LogPaths:
         """Score a path for one container; "" means the pod's only one. `start` is the pod name's offset."""
         ref, specs = ref_of(pod), tables(table(pod, "spec").get("containers"))
         before = path[:start]
-        known = (ref.name, container, ref.namespace, table(pod, "metadata").get("uid") or "")
-        after, named = _mask_names(path[start + len(ref.name) :], known)
-        if not (named[container] if container else len(specs) == 1):
+        known_names = (ref.name, container, ref.namespace, table(pod, "metadata").get("uid") or "")
+        after, name_counts = _mask_names(path[start + len(ref.name) :], known_names)
+        if not (name_counts[container] if container else len(specs) == 1):
             return None
-        named[container] -= 1
-        prefix, named_before = _mask_names(_FIELD_END.split(before)[-1], (ref.namespace,))
+        name_counts[container] -= 1
+        prefix, prefix_name_counts = _mask_names(_FIELD_END.split(before)[-1], (ref.namespace,))
         in_namespace = (
-            named[ref.namespace] > 0 or bool(named_before) or ref.namespace in _FIELD.findall(before)
+            name_counts[ref.namespace] > 0
+            or bool(prefix_name_counts)
+            or ref.namespace in _FIELD.findall(before)
         )
         if self._is_elsewhere(path, f"{before} {after}", ref.namespace, named=in_namespace):
             return None
@@ -109,7 +114,7 @@ class LogPaths:
         unexplained = [field for field in fields if not _is_filler(field)]
         if (
             previous is None
-            or _NO_WHOLE_LOG.search(prefix + after)
+            or _NOT_A_COMPLETE_LOG.search(prefix + after)
             or "describe" in before.rpartition("/")[2]
             or any(_NAME_PLACEHOLDER in field for field in unexplained)
             or not (_is_filler(prefix) or _GENERATED.search(ref.name))
@@ -118,11 +123,14 @@ class LogPaths:
         ):
             return None
         length = len(ref.name) + len(container) + bool(container)
-        doubt = (len(unexplained), not in_namespace, not _is_filler(prefix), -length)
-        return Match(doubt, Run(ref, container or specs[0]["name"], previous))
+        penalties = (len(unexplained), not in_namespace, not _is_filler(prefix), -length)
+        return Match(penalties, Run(ref, container or specs[0]["name"], previous))
 
     def _is_elsewhere(self, path: str, rest: str, namespace: str, *, named: bool) -> bool:
-        """Whether a path is in another namespace, whose pod of this name the recording may lack."""
+        """Whether a path belongs to a pod of the same name in another namespace, which the dump may omit.
+
+        `rest` is the path without the pod's name. `named` says whether the path mentions `namespace`.
+        """
         if stated := _STATED_NAMESPACE.findall(path):
             return namespace not in stated
         return not named and not self._namespaces.isdisjoint(_FIELD.findall(rest))
@@ -140,7 +148,7 @@ def _is_filler(field: str) -> bool:
 
 
 def _is_previous(rest: str, pod: JsonObject, container: str) -> bool | None:
-    """Whether the rest of a path names the run before the present one; None for any other run."""
+    """Return True for the previous container instance's log, False for the current one, and otherwise None."""
     if not (numbered := _NUMBERED_RUN.search(rest)):
         return bool(_PREVIOUS.search(rest))
     # The kubelet names a log by the number of restarts before it.

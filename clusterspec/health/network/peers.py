@@ -1,6 +1,7 @@
-"""Find applications that fail because a hostname leads to the wrong peer or to a missing one.
+"""Find applications that fail because a hostname leads to the wrong pod or to a missing one.
 
-Either configuration may be intended, so it is reported only together with a failure.
+Two cases are covered: a Service that selects pods of different programs, and a StatefulSet whose member list has more
+pods than it has replicas. Either may be intended, so each is reported only together with a failure.
 """
 
 from __future__ import annotations
@@ -74,15 +75,20 @@ def _identify_program(pod: JsonObject) -> str:
 
 
 def analyze_further(snapshot: Snapshot, known: Collection[Finding]) -> Iterator[Finding]:
-    """Yield the StatefulSets that fail their probes, and whose variables list more members than they have."""
+    """Report StatefulSets that fail their probes and list nonexistent members in an environment variable.
+
+    `known` holds the findings of the other checks. Those within their grace period (`young`) are ignored.
+    """
     failing = {finding.object for finding in known if finding.rule in _FAILED_PROBES and not finding.young}
     for ref in sorted(failing & snapshot.of("StatefulSet").keys()):
         item = snapshot.get(ref)
         replicas = get_desired_replicas(ref, item)
-        end = table(item, "spec", "ordinals").get("start", 0) + replicas
+        first_unused_ordinal = table(item, "spec", "ordinals").get("start", 0) + replicas
         specs = tables(table(template(item), "spec").get("containers"))
         for variable in (variable for spec in specs for variable in tables(spec.get("env"))):
             ordinals = re.findall(rf"//{re.escape(ref.name)}-(\d+)\.", variable.get("value", ""))
-            if absent := [f"{ref.name}-{ordinal}" for ordinal in ordinals if int(ordinal) >= end]:
+            if absent := [
+                f"{ref.name}-{ordinal}" for ordinal in ordinals if int(ordinal) >= first_unused_ordinal
+            ]:
                 message = f"{variable['name']} names {join_with_and(absent)}, but spec.replicas is {replicas}"
                 yield Finding.of(MEMBER_ABSENT, ref, message)

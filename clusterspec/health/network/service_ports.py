@@ -2,6 +2,9 @@
 
 Containers need not declare the ports they listen on. An undeclared port number is therefore a problem only if the
 port that the container does declare gets no traffic from any Service.
+
+A mismatch that may be harmless is marked as a `suspect` and has the check "other". It is not reported on its own,
+but root cause analysis offers it as a possible cause of a failure.
 """
 
 from __future__ import annotations
@@ -131,7 +134,7 @@ def _has_port(snapshot: Snapshot, namespace: str, pod: JsonObject, target: Port)
 class Ports:
     """Compares a Service's ports with its pods' ports.
 
-    users: a function that returns the objects that use a given Service port.
+    `users` is a function that returns the objects that use a given Service port.
     """
 
     def __init__(
@@ -145,11 +148,11 @@ class Ports:
         self._spec = part(snapshot.get(ref), "spec")
         self._ports = parts(self._spec, "ports")
         # Keep one representative pod per workload and set of declared ports.
-        versions = {
+        representative_pods = {
             (snapshot.derived(Pods).top(name), frozenset(_get_declared_ports(pod))): pod
             for name, pod in pods.items()
         }
-        self._pods = [(workload, pod) for (workload, _), pod in versions.items()]
+        self._pods = [(workload, pod) for (workload, _), pod in representative_pods.items()]
 
     def _has_port(self, pod: JsonObject, target: Port) -> bool | None:
         return _has_port(self._snapshot, self._ref.namespace, pod, target)
@@ -196,6 +199,7 @@ class Ports:
         )
 
     def _needed_by(self, port: JsonObject) -> tuple[Ref, ...]:
+        """Return the objects that a broken port affects; empty (all clients) if it is the Service's only port."""
         return (self._users(port) or (self._ref,)) if len(self._ports) > 1 else ()
 
     def _build_wide_selector_finding(
@@ -206,13 +210,15 @@ class Ports:
         Clients may exist that no object mentions, so only auxiliary ports go unreported.
         """
         used = bool(self._users(port))
-        is_member = any(self._has_port(pod, _get_target_port(other)) for other in self._ports)
-        is_spare = (is_member and _AUXILIARY.search(port.get("name", ""))) or self._spec.get(
-            "clusterIP"
-        ) == "None"
+        serves_another_port = any(self._has_port(pod, _get_target_port(other)) for other in self._ports)
+        is_optional_port = (
+            serves_another_port and _AUXILIARY.search(port.get("name", ""))
+        ) or self._spec.get("clusterIP") == "None"
         # The pod of a Job is soon gone.
-        reported = used or (is_ready(pod) and not is_spare and workload.kind not in {"Job", "CronJob"})
-        has_own_service = not is_member and any(
+        reported = used or (
+            is_ready(pod) and not is_optional_port and workload.kind not in {"Job", "CronJob"}
+        )
+        has_own_service = not serves_another_port and any(
             self._is_reached(pod, _get_port_aliases(declared)) for declared in _main_ports(pod)
         )
         return Finding.of(
@@ -247,8 +253,8 @@ class Ports:
         by_name = isinstance(_get_target_port(port)[0], str)
         another_works = any(self._has_port(pod, _get_target_port(other)) for other in self._ports)
         # Charts add ports that nothing uses, and a headless Service is only a name for its pods.
-        spare = not self._users(port) and (another_works or self._spec.get("clusterIP") == "None")
-        reported = certain and not (spare and (len(self._ports) > 1 or not by_name))
+        is_optional_port = not self._users(port) and (another_works or self._spec.get("clusterIP") == "None")
+        reported = certain and not (is_optional_port and (len(self._ports) > 1 or not by_name))
         unreached = any(
             not self._is_reached(pod, _get_port_aliases(declared)) for declared in _main_ports(pod)
         )
@@ -267,18 +273,22 @@ class Ports:
 
     @staticmethod
     def _is_meant_for(port: JsonObject, pod: JsonObject) -> bool:
-        """Whether a port has the number or the name of one that the pod declares, and leads elsewhere."""
+        """Whether the pod declares the Service port's own number or name, which suggests a mistyped targetPort."""
         port_aliases = {(port.get(key), port.get("protocol", "TCP")) for key in ("port", "name")}
         return not port_aliases.isdisjoint(_get_declared_ports(pod))
 
     def _is_reached(self, pod: JsonObject, aliases: set[Port]) -> bool:
-        """Whether this Service, or another one with an address, leads to a port of a pod."""
+        """Whether this Service, or any Service that is not headless, targets the pod port with these aliases."""
         for ref, service in self._snapshot.of("Service", self._ref.namespace).items():
             spec = part(service, "spec")
             selector = part(spec, "selector")
             selects = selector and selector.items() <= labels(pod).items()
-            counts = ref == self._ref or spec.get("clusterIP") != "None"
-            if selects and counts and any(_get_target_port(port) in aliases for port in parts(spec, "ports")):
+            is_relevant = ref == self._ref or spec.get("clusterIP") != "None"
+            if (
+                selects
+                and is_relevant
+                and any(_get_target_port(port) in aliases for port in parts(spec, "ports"))
+            ):
                 return True
         return False
 

@@ -10,35 +10,43 @@ from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, part, parts
 
 _ROLE = r"(?:control-?plane|master)"
-_DECLARED = re.compile(
+_STANDARD_ROLE_MARKER = re.compile(
     # kubeadm, k3s and Talos; `controlplane` in RKE; `microk8s-controlplane`
     rf"(?:node-role|node)\.kubernetes\.io/(?:\w+-)?{_ROLE}=(?!false$).*"
     # kops and kubeasz, as `kubectl get nodes` reads it; k0s
     rf"|(?:kubernetes\.io|node\.k0sproject\.io)/role={_ROLE}"
 )
 _ANY_ROLE = rf"(?:{_ROLE}|etcd|controller)"
-_HINTED = re.compile(
+_CUSTOM_ROLE_MARKER = re.compile(
     rf"(?i)(?:[\w.-]*(?:kubernetes|k8s)\.io/)?{_ANY_ROLE}=(?!false$).*"
     rf"|(?:[\w.-]+/)?(?:dedicated|(?:node[-_]?)?(?:role|type))={_ANY_ROLE}"
 )
-"""Hand-written control-plane labels. They suffice to withhold advice, but not to count toward quorum."""
+"""Custom labels and taints that suggest a control-plane node.
+
+A match prevents the advice to schedule workloads on the node, but the node does not count toward etcd quorum.
+"""
 _SYSTEM_PODS_TAINT = "CriticalAddonsOnly"
 _COMPONENTS = ("kube-apiserver", "etcd")
 
 
 def is_control_plane(node: JsonObject) -> bool:
     """Whether a node has its distribution's control-plane label or taint."""
-    return any(map(_DECLARED.fullmatch, _list_labels_and_taints(node)))
+    return any(map(_STANDARD_ROLE_MARKER.fullmatch, _list_labels_and_taints(node)))
 
 
 def is_reservation_marker(key: str, value: str = "") -> bool:
     """Whether a label or taint reserves a node for system components."""
     mark = f"{key}={value}"
-    return key == _SYSTEM_PODS_TAINT or bool(_DECLARED.fullmatch(mark) or _HINTED.fullmatch(mark))
+    return key == _SYSTEM_PODS_TAINT or bool(
+        _STANDARD_ROLE_MARKER.fullmatch(mark) or _CUSTOM_ROLE_MARKER.fullmatch(mark)
+    )
 
 
 def get_reserved_nodes(snapshot: Snapshot) -> frozenset[Ref]:
-    """Return the nodes reserved by labels, taints or static pods. Advice must never open them to workloads."""
+    """Return the nodes that labels, taints or static pods reserve for system components.
+
+    Remediation advice must never suggest running ordinary workloads on these nodes.
+    """
     return snapshot.derived(_find_reserved_nodes)
 
 

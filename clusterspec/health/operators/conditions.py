@@ -1,4 +1,8 @@
-"""Finds objects of any kind whose status reports a failure, or that are not being reconciled."""
+"""Finds objects of any kind whose status reports a failure, or that are not being reconciled.
+
+`at_rest` means that an object is intentionally idle and need not be ready. A `young` finding is still within its
+grace period.
+"""
 
 from __future__ import annotations
 
@@ -39,7 +43,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
             yield from reconciliation.findings(snapshot, ref)
         elif ref.kind == "Node":
             yield from _check_node(snapshot, ref)
-        elif ref.kind in _CHECKED_ELSEWHERE or _is_of_an_absent_node(snapshot, ref):
+        elif ref.kind in _CHECKED_ELSEWHERE or _belongs_to_offline_node(snapshot, ref):
             continue
         elif suspensions.is_suspended(item):
             yield _report_suspension(ref)
@@ -55,7 +59,7 @@ def _check_node(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
         yield finding
 
 
-def _is_of_an_absent_node(snapshot: Snapshot, ref: Ref) -> bool:
+def _belongs_to_offline_node(snapshot: Snapshot, ref: Ref) -> bool:
     """Whether this is a storage or CNI plugin's per-node object for an optional node that is offline."""
     if not snapshot.expectations.optional_nodes:
         return False
@@ -67,7 +71,10 @@ def _is_of_an_absent_node(snapshot: Snapshot, ref: Ref) -> bool:
 
 
 def _report_suspension(ref: Ref) -> Finding:
-    """Build a suspect for root cause analysis. No scenario reports it, as suspension may be intended."""
+    """Build a finding that root cause analysis can offer as a possible cause.
+
+    No scenario reports it on its own, because the suspension may be intended.
+    """
     return Finding.of(
         SUSPENDED,
         ref,
@@ -84,6 +91,7 @@ def _check_object(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
         return
     at_rest = idle.is_intentionally_idle(snapshot, ref)
     finding = _find_status_failure(snapshot, ref, at_rest=at_rest)
+    # Ignore failed tasks that no longer matter, such as earlier runs of a schedule.
     if finding and tasks.is_history(snapshot, ref):
         return
     if finding:
