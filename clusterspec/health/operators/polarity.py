@@ -1,4 +1,8 @@
-"""Infers from naming conventions whether a status condition reports a failure."""
+"""Infers from naming conventions whether a status condition reports a failure.
+
+Conditions differ in polarity: a "good" type such as Ready should be True, and a "bad" type such as Degraded should be
+False.
+"""
 
 from __future__ import annotations
 

@@ -123,10 +123,11 @@ def _check_observed_generation(snapshot: Snapshot, ref: Ref) -> Iterator[Finding
     )
     if not (isinstance(observed, int) and observed < generation and changed):
         return
-    # Scaling leaves no time, so a workload counts only if its controller has written nothing since the change.
+    # Scaling records no timestamp, so report a workload only if its controller has written no status since the last
+    # recorded change.
     if ref.kind in WORKLOADS and _find_latest_time(_list_writes(item, of_subresource=True)) > changed:
         return
-    # Flux's schemas have the default -1, which an OCI HelmRepository keeps for good.
+    # Flux's CRDs default observedGeneration to -1. An OCI HelmRepository keeps that value permanently.
     awaits_first_status = observed == -1 and table(item, "spec").get("type") != "oci"
     if conditions(item) or ref.kind in WORKLOADS or awaits_first_status:
         yield Finding.of(
@@ -189,7 +190,7 @@ def _check_route_status(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
 
 
 def _gateway(route: Ref, parent: JsonObject) -> Ref | None:
-    """Return the Gateway that a parentRef names; None for the Service of a mesh."""
+    """Return the Gateway that a parentRef names; None for other parents, such as a Service in a mesh."""
     if parent.get("kind", "Gateway") != "Gateway" or parent.get("group", _GATEWAY_API) != _GATEWAY_API:
         return None
     return Ref("Gateway", str(parent.get("namespace") or route.namespace), str(parent.get("name")))

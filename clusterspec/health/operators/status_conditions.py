@@ -57,16 +57,18 @@ _QUOTED_CONDITIONS = 4
 _QUOTED_EVENTS = 3
 _BEFORE_FAILURE_SECONDS = 1800
 _MEMORY_REASONS = ("SystemOOM", "EvictionThresholdMet")
-"""Quoted first, because a node that is out of memory emits many follow-up warnings."""
+"""Events with these reasons are quoted first: a node out of memory emits many follow-up warnings."""
 
 
 @dataclass(frozen=True, slots=True)
 class _Failing:
-    said: JsonObject
+    """A failing condition, and the (possibly nested) part of the status that contains it."""
+
+    condition: JsonObject
     part: Part
 
     @property
-    def place(self) -> str:
+    def location(self) -> str:
         """The condition's location in the status, with its listener or parent name: "listeners https"."""
         fields = self.part.fields
         name = fields.get("name") or table(fields, "parentRef").get("name") or ""
@@ -80,15 +82,15 @@ def check_conditions(snapshot: Snapshot, ref: Ref, status: Status, *, at_rest: b
     failing = [
         candidate
         for candidate in _find_failing(snapshot.get(ref), status)
-        if not at_rest or polarity.has_failed_reason(candidate.said) or names_failure(type_of(candidate.said))
+        if not at_rest or polarity.has_failed_reason(candidate.condition) or names_failure(type_of(candidate.condition))
     ]
     # Prefer the summary condition, unless it only reports a retry.
     failing.sort(
         key=lambda candidate: (
-            _is_warning_type(candidate.said),
-            polarity.is_under_way(candidate.said),
-            not candidate.said.get("message"),
-            candidate.said != status.summary,
+            _is_warning_type(candidate.condition),
+            polarity.is_under_way(candidate.condition),
+            not candidate.condition.get("message"),
+            candidate.condition != status.summary,
         )
     )
     if not failing:
@@ -171,7 +173,7 @@ def _last_warnings(snapshot: Snapshot, node: Ref, since: str) -> list[JsonObject
 
 
 def _report_node(snapshot: Snapshot, ref: Ref, failing: Sequence[_Failing]) -> Finding:
-    status_condition = failing[0].said
+    status_condition = failing[0].condition
     since = str(status_condition.get("lastTransitionTime") or "")
     reason, message = _derive_reason_from_type(status_condition)
     message = message or f"{status_condition.get('type')} is {status_condition.get('status')}"
@@ -179,7 +181,7 @@ def _report_node(snapshot: Snapshot, ref: Ref, failing: Sequence[_Failing]) -> F
     if events and truth_of(status_condition) == "Unknown":
         last = events[0]
         message = f"{message.rstrip('.')}; at {last_seen(last)} it warned of {quote_event(ref, last).text}"
-    first, *further = (quote_condition(ref, candidate.said) for candidate in failing[:_QUOTED_CONDITIONS])
+    first, *further = (quote_condition(ref, candidate.condition) for candidate in failing[:_QUOTED_CONDITIONS])
     return Finding.of(
         NODE_UNHEALTHY,
         ref,
@@ -197,9 +199,9 @@ def _report_node(snapshot: Snapshot, ref: Ref, failing: Sequence[_Failing]) -> F
 
 def _report_object(snapshot: Snapshot, ref: Ref, status: Status, failing: Sequence[_Failing]) -> Finding:
     item, first = snapshot.get(ref), failing[0]
-    status_condition = first.said
+    status_condition = first.condition
     since = str(status_condition.get("lastTransitionTime") or "")
-    # The default of a schema has the year 1970.
+    # A condition that comes from a CRD's default value has a placeholder timestamp.
     since = get_creation_time(item) if since.startswith(("1970", "0001")) else since
     events = _recent_events(snapshot, ref, since)
     event_message = to_single_line(events[0].get("message")) if events else ""
@@ -218,7 +220,7 @@ def _report_object(snapshot: Snapshot, ref: Ref, status: Status, failing: Sequen
     message = ": ".join(
         filter(
             None,
-            (first.place, message or f"{status_condition.get('type')} is {status_condition.get('status')}"),
+            (first.location, message or f"{status_condition.get('type')} is {status_condition.get('status')}"),
         )
     )
     young = under_way and snapshot.age(since) < _grace_seconds(snapshot, ref, status_condition)
@@ -234,7 +236,7 @@ def _report_object(snapshot: Snapshot, ref: Ref, status: Status, failing: Sequen
         CONDITION_FAILED,
         ref,
         message,
-        *(quote_condition(ref, candidate.said) for candidate in failing[:_QUOTED_CONDITIONS]),
+        *(quote_condition(ref, candidate.condition) for candidate in failing[:_QUOTED_CONDITIONS]),
         *(quote_event(ref, event) for event in events),
         reason=reason,
         remediation=remediation,

@@ -54,7 +54,10 @@ _QUOTED_TEXTS = 3
 
 
 def failures(snapshot: Snapshot, ref: Ref, status: Status, *, at_rest: bool) -> Iterator[Finding]:
-    """Yield the findings of an object's fields, the outermost first. at_rest: only errors count."""
+    """Yield a finding for each status field that reports a failure, top-level fields first.
+
+    `at_rest` means that the object is intentionally idle, so only explicit errors are reported.
+    """
     for part in status.parts:
         for key, state in part.states().items():
             if names_failure(state) or (not at_rest and (names_ill_state(state) or _WARNS.fullmatch(state))):
@@ -71,7 +74,11 @@ def is_quoted(word: str) -> bool:
 
 
 def _choose_level(status: Status, part: Part, key: str) -> Level:
-    """Return the severity. A field that contradicts a healthy summary only warns, unless in `_MEASURED`."""
+    """Return the severity of a failing status field.
+
+    If the object as a whole reports that it is healthy, the field only causes a warning, unless it describes actual
+    operation (health, sync or backup results, for example).
+    """
     if _WARNS.fullmatch(part.fields[key]):
         return "warning"
     contradicted = status.works if part.path else status.is_ready
@@ -156,7 +163,10 @@ def _is_new(snapshot: Snapshot, ref: Ref) -> bool:
 
 
 def known_failure(snapshot: Snapshot, ref: Ref) -> Finding | None:
-    """Return a finding if an operator entry classifies the object's state as a problem or warning."""
+    """Return a finding if an `[[operator]]` entry classifies the object's state as a problem or warning.
+
+    These configuration entries describe what the status values of a custom resource mean.
+    """
     item = snapshot.get(ref)
     entry = descriptions.find_classification(snapshot, item)
     if entry is None or entry.means not in {"problem", "warning"}:

@@ -1,4 +1,8 @@
-"""Splits any object's status into the parts that describe its current state."""
+"""Splits any object's status into the parts that describe its current state.
+
+A part is the status itself or a mapping nested in it, such as the status of one Gateway listener. Mappings that hold
+history or desired state are skipped.
+"""
 
 from __future__ import annotations
 
@@ -70,7 +74,7 @@ class Part:
         }
 
     def read_end_time(self) -> str:
-        """Return when the task that it describes ended; "" if it does not say."""
+        """Return when the task that this part describes finished; "" if unknown."""
         return self._time(_END_KEY)
 
     def read_start_time(self) -> str:
@@ -87,7 +91,7 @@ class Part:
 
 
 class Status:
-    """An object's status, without superseded operations and the paths that operator entries ignore.
+    """An object's status, without superseded operations and the fields that `[[operator]]` entries ignore.
 
     Attributes:
         top: the status itself.

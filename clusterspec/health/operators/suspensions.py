@@ -13,7 +13,8 @@ from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.workloads.stalled_rollouts import PAUSED
 from clusterspec.jsonobjects import JsonObject, table, tables
 
-# kubectl-patch, kubectl-rollout, flux; a dashboard passes on the name of the browser
+# Field managers that indicate a manual change, such as kubectl-patch or the flux CLI. A web dashboard passes on the
+# browser's user agent ("Mozilla").
 _INTERACTIVE_MANAGER = re.compile(r"kubectl.*|flux|k9s|Mozilla")
 _SWITCHES = {"suspend": SUSPENDED, "paused": PAUSED}
 
@@ -46,7 +47,10 @@ def _find_manual_write(item: JsonObject, switch: str) -> JsonObject | None:
 
 
 def _spec_fields(write: JsonObject) -> list[str]:
-    """Return the fields of the spec that a manager owns. A snapshot has them as "spec.path", the API as "f:path"."""
+    """Return the spec fields that a managedFields entry owns.
+
+    Snapshots store these names as "spec.path"; the Kubernetes API returns them as "f:path".
+    """
     field_names = [
         name.removeprefix("spec.") for name in write.get("fields") or () if name.startswith("spec.")
     ]

@@ -50,10 +50,10 @@ def _is_task(ref: Ref, item: JsonObject) -> bool:
 
 
 def is_history(snapshot: Snapshot, ref: Ref) -> bool:
-    """Whether the failure of a task no longer counts.
+    """Whether a failed task is obsolete and should no longer be reported.
 
-    The last run of a schedule always counts. An earlier one does not, nor a step of a task that is over, nor a single
-    task that is old.
+    The latest run of a schedule is always reported. Earlier runs are obsolete, as are old one-off tasks and the child
+    objects of a task that has succeeded or is itself obsolete.
     """
     item, parent = snapshot.get(ref), owner(snapshot, ref)
     parent_item = snapshot.get(parent) if parent else {}
@@ -89,7 +89,10 @@ def _read_start_time(item: JsonObject) -> str:
 
 
 def _read_end_time(item: JsonObject) -> str:
-    """Return when a task ended; "" if its controller still tries, as for KEDA's ScaledJob, which is no single run."""
+    """Return when a task finished; "" if its controller is still retrying.
+
+    KEDA's ScaledJob, for example, is named like a task but is reconciled continuously.
+    """
     status = Part((), table(item, "status"))
     summary = status.summary()
     if summary and summary.get("status") != "True":
@@ -118,7 +121,7 @@ def _series_of(snapshot: Snapshot, ref: Ref) -> Hashable:
         numbered = numbered or re.fullmatch(r"(.*-)\w+", ref.name)
     stem = item["metadata"].get("generateName") or (numbered[1] if numbered else "")
     shared = re.sub(r"\d+-$", "", stem) or _schedule_label(item) or owner(snapshot, ref)
-    # One schedule may copy several volumes.
+    # One schedule may back up several volumes. Each volume has its own series of runs.
     source = str(
         table(item, "spec", "source").get("persistentVolumeClaimName") or labels(item).get("backup-volume")
     )

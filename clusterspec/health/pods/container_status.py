@@ -28,7 +28,18 @@ _LONGEST_BACK_OFF_SECONDS = 300
 
 @dataclass(frozen=True)
 class ContainerStatus:
-    """A container of a pod, with its status. grace: the seconds that it may take to become ready."""
+    """The status of one container, with access to its pod's Events and logs.
+
+    A "run" is the period from one start of the container to its termination.
+
+    Attributes:
+        snapshot: The recorded cluster state.
+        workload: The top-level owner of the pod, such as a Deployment.
+        ref: The pod that contains the container.
+        status: The container's entry in the pod status.
+        grace: The time, in seconds, that the container may take to become ready.
+
+    """
 
     snapshot: Snapshot
     workload: Ref
@@ -127,13 +138,14 @@ class ContainerStatus:
         return self._restarts >= _LOOP_RESTARTS or self._may_be_killed_again(run)
 
     def _may_be_killed_again(self, run: float) -> bool:
-        """Whether a probe killed the container and has not passed since. `run` is the uptime in seconds."""
+        """Whether a probe killed the container and has not passed since. `uptime` is in seconds."""
         killer = self.find_killing_probe()
         if killer is None or not (killer.failures or self._restarts > 1):
             return False
         if not self.status.get("ready"):
             return True
-        # Without a readiness probe it is ready until the next kill. A start may fail a probe once or twice.
+        # Without a readiness probe, the container is ready until it is killed again. Even a healthy container may
+        # fail a probe once or twice while it starts.
         if self._restarts > 1:
             return killer.has_failed_since(self._started) or run < killer.allowed_seconds
         at_first_chance = (
@@ -142,7 +154,10 @@ class ContainerStatus:
         return at_first_chance and killer.has_failed_since(self._started)
 
     def _is_undecided(self) -> bool:
-        """Whether it is too early to tell: the node has just returned, or the probe has not failed again."""
+        """Whether it is too early to report a crash loop.
+
+        That is the case just after a node restart, or if the probe that killed the container has not failed again.
+        """
         if self.ended.get("reason") == "Unknown":
             return self.snapshot.age(self.ended.get("finishedAt")) < _LONGEST_BACK_OFF_SECONDS
         early = (

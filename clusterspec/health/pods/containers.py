@@ -1,4 +1,7 @@
-"""Explain why a container is not running or not ready."""
+"""Explain why a container is not running or not ready.
+
+A finding marked `young` is still within its grace period and is not reported as a problem yet.
+"""
 
 from __future__ import annotations
 
@@ -192,7 +195,8 @@ class Container(ContainerStatus):
         exit_summary = f"exit code {'?' if code is None else code}, {pluralize(self._restarts, 'restart')}"
         state = Evidence(f"last state of {self.ref}", f"{ended.get('reason') or 'ended'}, {exit_summary}")
         log = self.last_words()
-        # The runtime's own message; any other is the end of the log.
+        # If the program never ran, the termination message is the container runtime's error. Otherwise the message
+        # only repeats the end of the log.
         not_executed = (
             to_single_line(ended.get("message")) if ended.get("reason") in restarts.NOT_EXECUTED else ""
         )
@@ -254,7 +258,7 @@ class Container(ContainerStatus):
         message = f"has no memory limit, and was killed when its node ran out of memory {detail}"
         return self._build_finding(OOM_KILLED, message, *evidence, remediation=remediation)
 
-    def _is_unserved(self, ref: Ref) -> bool:
+    def _lacks_ready_pods(self, ref: Ref) -> bool:
         service = Service(self.snapshot, ref)
         selects_pods = bool(service.spec.get("selector")) and self.snapshot.knows("Pod", ref.namespace)
         return self.snapshot.lacks(ref) or (selects_pods and not any(map(is_ready, service.pods().values())))
@@ -262,7 +266,7 @@ class Container(ContainerStatus):
     def _report_hanging_init(self) -> Iterator[Finding]:
         log = self._log(previous=False)
         error_text = crashes.find_key_line(log.text)
-        unserved = any(self._is_unserved(service) for service in log.list_called_services())
+        unserved = any(self._lacks_ready_pods(service) for service in log.list_called_services())
         waits = unserved or bool(log.last_errors() or messages.NO_CONNECTION.search(error_text))
         # A Job may do its whole work in an init container, such as a dump before the upload.
         quiet_grace = _HOUR_SECONDS if self._is_task else _QUIET_INIT_SECONDS
@@ -280,7 +284,7 @@ class Container(ContainerStatus):
         startup, readiness = self._probe("startup"), self._probe("readiness")
         probe = startup if startup.spec and self.status.get("started") is False else readiness
         if self._is_task and probe is readiness:
-            return  # a task never needs to be ready
+            return  # a run-to-completion pod never needs to be ready
         events = [quote_event(self.ref, event) for event in probe.failures[:1]]
         log = self._log(previous=False)
         if probe.spec or events:

@@ -74,7 +74,11 @@ def count_occurrences(event: JsonObject) -> int:
 class Probe:
     """A startup, liveness or readiness probe.
 
-    container: the container's entry in the pod spec. failures: the probe's Events, latest first.
+    Attributes:
+        kind: Which of the three probes this is.
+        container: The container's entry in the pod spec.
+        failures: The Events that report failures of this probe, latest first.
+
     """
 
     kind: Kind
@@ -108,7 +112,7 @@ class Probe:
 
     @property
     def answer(self) -> str:
-        """The kubelet's last message; "" if there is none."""
+        """The message of the latest failure Event; "" if there is none."""
         return to_single_line(self.failures[0].get("message")) if self.failures else ""
 
     @property
@@ -169,11 +173,17 @@ class Probe:
         return text
 
     def could_kill(self, end: JsonObject) -> bool:
-        """Whether a run has lasted long enough for this probe to end it."""
+        """Whether the container ran long enough for this probe to kill it.
+
+        `end` is the container's `terminated` state.
+        """
         return bool(self.spec) and lifetime(end) >= max(1, self.allowed_seconds - self.period_seconds)
 
     def fits(self, end: JsonObject, termination_seconds: float) -> bool:
-        """Whether a run has lasted as long as one that never passes this probe."""
+        """Whether the container's run time matches a kill by this probe after it failed from the start.
+
+        `end` is the container's `terminated` state. `termination_seconds` is the pod's termination grace period.
+        """
         # An attempt that gets no response delays the next.
         attempt = max(self.period_seconds, self.spec.get("timeoutSeconds", 1))
         longest = self.delay_seconds + attempt * (self.threshold + 1) + _KILL_SLACK_SECONDS
@@ -181,7 +191,10 @@ class Probe:
         return self.could_kill(end) and lifetime(end) <= longest
 
     def has_killed(self, end: JsonObject, termination_seconds: float) -> bool:
-        """Whether the kubelet ended a run for this probe. termination_seconds: the pod's grace period."""
+        """Whether the kubelet killed the container because this probe failed.
+
+        `end` is the container's `terminated` state. `termination_seconds` is the pod's termination grace period.
+        """
         code = end.get("exitCode")
         # A program may exit with any code on SIGTERM, so the run time is the only indicator.
         on_time = self.fits(end, termination_seconds)

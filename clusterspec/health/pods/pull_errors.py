@@ -1,6 +1,6 @@
 """Classify image pull errors by registry error code, HTTP status or Go error.
 
-containerd, CRI-O and Docker wrap these in their own text, and pass on a code, its message, or only the status.
+containerd, CRI-O and Docker wrap these in their own text, and may include only part of the response.
 """
 
 from __future__ import annotations
@@ -126,7 +126,7 @@ def classify(message: str) -> tuple[Failure, str]:
     if failure in {UNREACHED, UNKNOWN} and (mirrors := _MIRRORS.search(message)):
         mirror_failure, mirror_text = _classify_single_source(mirrors[1].strip("[]"))
         if mirror_failure not in {UNREACHED, UNKNOWN}:
-            # A cache may lack an image that the registry has.
+            # A mirror may lack an image that the registry has, so only a denial changes the classification.
             return (
                 mirror_failure if mirror_failure is DENIED else failure,
                 f"{text}; as for its mirror, {mirror_text}",

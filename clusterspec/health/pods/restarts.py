@@ -20,7 +20,10 @@ NOT_EXECUTED = frozenset({"StartError", "ContainerCannotRun"})
 # runc create failed: unable to start container process: container init was OOM-killed (memory limit too low?)
 KILLED_AT_START = re.compile(r"OOM-killed")
 _STOPPED_FROM_OUTSIDE = (0, *SIGNALLED, 255)
-"""A runtime gives 255 to the containers that it finds dead when it starts."""
+"""Exit codes of a container that was stopped externally.
+
+A restarted container runtime assigns 255 to the containers that died while it was down.
+"""
 _CORRELATION_SECONDS = 120
 _STEADY_SECONDS = 120
 """A container that ran at least this long was not in a fast crash loop."""
@@ -43,7 +46,7 @@ def seconds_between(earlier: object, later: object) -> float:
 
 
 def lifetime(end: JsonObject) -> float:
-    """Return the seconds for which a container had run when it ended."""
+    """Return how many seconds a container ran, given its `terminated` state as `end`."""
     return seconds_between(end.get("startedAt"), end.get("finishedAt"))
 
 
@@ -56,7 +59,10 @@ def memory_limit(pod: JsonObject, container: JsonObject) -> str:
 
 
 def ended_with_node(snapshot: Snapshot, pod: JsonObject, end: JsonObject) -> bool:
-    """Whether a container ended because its node, or the node's runtime, was restarted."""
+    """Whether a container exited because its node, or the node's container runtime, was restarted.
+
+    `end` is the container's `terminated` state.
+    """
     if end.get("reason") == "Unknown":
         return True
     node = node_of(pod)

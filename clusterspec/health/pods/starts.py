@@ -94,14 +94,20 @@ _RULE_OF_EVENT = {
 }
 # configmap "settings" not found; references non-existent secret key: tls.crt; /media is not a directory
 _VOLUME_ABSENT = re.compile(r"not found(?! in the list)|non-existent|hostPath type check failed")
-"""A storage driver that is "not found in the list of registered CSI drivers" may be starting too."""
+"""Matches permanent mount errors.
+
+"not found in the list of registered CSI drivers" is excluded, because the driver may still be starting.
+"""
 _ENDED_BY_NODE = re.compile(r"Evicted|OutOf|UnexpectedAdmission")
 _FORBIDDEN_BY_NODE = re.compile(r"SysctlForbidden|AppArmor")
 _EVICTIONS_SECONDS = 3600
 
 
 def explain_unready_pod(snapshot: Snapshot, workload: Ref, ref: Ref, grace: float) -> Finding:
-    """Return why a pod is not ready. grace: the seconds that it may take once its containers are created."""
+    """Return a finding that explains why a pod is not ready.
+
+    `grace` is the time, in seconds, that the pod may take to become ready once its containers are created.
+    """
     pod = snapshot.get(ref)
     status, node = part(pod, "status"), node_of(pod)
     pending = status.get("phase", "Pending") == "Pending"

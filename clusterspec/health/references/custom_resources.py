@@ -108,7 +108,7 @@ def _find_references_in_field(snapshot: Snapshot, ref: Ref, field: str, value: o
                 port=port if isinstance(port, int | str) else 0,
             )
         for inner_field, inner in mapping.items():
-            # A template's references are those of the objects that are made from it.
+            # Skip templates: their references are reported for the objects that are created from them.
             if inner_field != "template" and not inner_field.endswith(("Template", "Spec")):
                 yield from _find_references_in_field(snapshot, ref, inner_field, inner)
     else:
@@ -116,6 +116,7 @@ def _find_references_in_field(snapshot: Snapshot, ref: Ref, field: str, value: o
 
 
 def _classify_need(snapshot: Snapshot, ref: Ref, field: str, mapping: JsonObject, target: Ref) -> Need:
+    """Return when the target is needed: always ("now"), at the next "start", or optionally ("perhaps")."""
     if mapping.get("optional") or mapping.get("weight") == 0 or _OUTPUT_FIELD.search(field):
         return "perhaps"
     is_ready = condition(snapshot.get(ref), "Ready").get("status") == "True"

@@ -127,7 +127,7 @@ def _list_annotation_references(
 ) -> Iterator[Reference]:
     for key, value in annotations.items():
         where = f"its annotation {key.rpartition('/')[2]}"
-        # A snapshot of an earlier release has no names here.
+        # Earlier clusterspec releases redacted the Secret names in these annotations when saving a snapshot.
         if NAMES_A_SECRET.fullmatch(key) and not value.startswith("[redacted"):
             namespace, _, name = value.rpartition("/")
             yield Reference(Ref("Secret", namespace or ingress.namespace, name), where)

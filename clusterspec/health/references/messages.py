@@ -81,11 +81,11 @@ def find_unreachable_services(
 ) -> Iterator[Ref]:
     """Yield the Services named in connection errors, last line first.
 
-    anywhere: match a Service name in any position, not only where a hostname is expected.
+    If `anywhere` is true, a Service name matches in any position, not only where a hostname is expected.
     """
     service_names = {service.name for service in snapshot.of("Service", namespace)}
     for error_line in filter(NO_CONNECTION.search, reversed(text.splitlines())):
-        # A resolver that answers "no such host" works.
+        # Remove the DNS server's address: a server that responds "no such host" is reachable.
         failure = _LOOKUP.sub(r"lookup \1: no such host", error_line)
         hosts = [host for host, _ in addresses(failure, service_names, anywhere=anywhere)]
         hosts += _ADDRESS.findall(failure)

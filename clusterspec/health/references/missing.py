@@ -109,7 +109,11 @@ def _describe_users(uses: Uses) -> str:
 
 
 def _build_finding(snapshot: Snapshot, rule: Rule, target: Ref, message: str, uses: Uses) -> Finding:
-    """Build the finding for a broken reference. It is only a suspect if all references are optional."""
+    """Build the finding for a broken reference.
+
+    If all references are optional, the finding is marked `suspect`: a possible cause of other failures, but not a
+    problem in itself. It is marked `latent` if nothing fails until the next restart.
+    """
     required = _filter_required(uses)
     reported_uses = required or uses
     users = tuple(dict.fromkeys(user for user, _ in reported_uses))
@@ -121,7 +125,7 @@ def _build_finding(snapshot: Snapshot, rule: Rule, target: Ref, message: str, us
         remediation = f"Find out why it is not written: `{producers[0].kubectl('describe')}`"
     else:
         remediation = f"{rule.remediation.removesuffix('.')} in {users[0]}."
-    # The message has the first use.
+    # The message already names the first referring object; the evidence lists the others.
     other_uses = reported_uses[1:_USERS_SHOWN]
     return Finding.of(
         rule,

@@ -13,16 +13,16 @@ Role = Literal[
     "",
     "certificate",  # the Secret that a route serves
     "issuer",
-    "authority",  # the Secret with which an issuer signs
-    "store",
-    "generator",  # of a secret's value
+    "authority",  # the CA Secret with which an issuer signs certificates
+    "store",  # a SecretStore or ClusterSecretStore
+    "generator",  # an object that generates a secret value
     "source",  # a repository or a chart
     "substitutions",  # the variables of a Kustomization
-    "prerequisite",  # it only has to be ready first
+    "prerequisite",  # an object that must be ready first (dependsOn)
     "scale-target",
     "policy-target",
     "pull-secret",
-    "peers",  # the Service that names the pods of a StatefulSet
+    "peers",  # the headless Service that gives StatefulSet pods their DNS records
 ]
 """The purpose of a reference, for rules that depend on it."""
 SUPPLIERS = frozenset[Role]({"issuer", "store"})

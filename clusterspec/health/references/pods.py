@@ -1,4 +1,8 @@
-"""Extract the references of pods and workloads."""
+"""Extract the references of pods and workloads to Secrets, ConfigMaps, PVCs and other objects.
+
+Each reference says when its target is needed: "start" means when a pod starts, and "perhaps" means that the target is
+optional.
+"""
 
 from __future__ import annotations
 
@@ -21,7 +25,10 @@ _KIND_BY_SPEC_FIELD = {
 
 
 def list_workload_references(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Reference]:
-    """Yield the references of a workload that has pods or will start some; its ReplicaSets and pods have none."""
+    """Yield the references of a workload that has pods or will start some.
+
+    References are attributed to the top-level owner, so nothing is yielded for its ReplicaSets and pods.
+    """
     if snapshot.derived(Pods).top(ref) != ref or not _is_active(ref, item):
         return
     selects_no_node = (
@@ -47,7 +54,10 @@ def _is_active(ref: Ref, item: JsonObject) -> bool:
 
 
 def list_live_pod_references(snapshot: Snapshot, workload: Ref) -> Iterator[Reference]:
-    """Yield references that are not in the template: StatefulSet PVCs, and those of pods that may differ."""
+    """Yield the references of a workload's existing pods that its pod template may not show.
+
+    These are the PVCs of StatefulSet pods, and all references of pods that may differ from the template.
+    """
     item = snapshot.get(workload)
     spec = table(item, "spec")
     keeps_old_pods = spec.get("paused") is True or table(spec, "updateStrategy").get("type") == "OnDelete"

@@ -21,11 +21,13 @@ from clusterspec.reports.model import NotJudged
 from clusterspec.text import join_with_and, pluralize
 
 Extent = Literal["all", "part", "none", "refused", "unknown"]
-"""How much of its subject a scenario checked.
+"""How many of the relevant objects a scenario checked.
 
-all: everything relevant. part: some objects were not read. none: no such objects exist.
-refused: the objects are outside the namespace, the user's permissions or the file.
-unknown: the objects should have been readable but were not.
+* "all": Every relevant object was checked.
+* "part": Some objects were not read.
+* "none": No relevant objects exist.
+* "refused": The objects are outside the selected namespace, the user's permissions or the input file.
+* "unknown": The objects should have been readable but were not, or their state is not settled yet.
 """
 _NAMES_KEPT = 20
 _FORBIDDEN = "the user may not list"
@@ -37,9 +39,15 @@ _UNDER_WAY = {
 
 @dataclass(frozen=True, slots=True)
 class Coverage:
-    """A scenario's coverage. `judged` counts the checked objects; `why` explains any extent but "all".
+    """How much of a snapshot one scenario checked.
 
-    `lacks_needed_kind` means that a kind in `Scenario.needs` was not read.
+    Attributes:
+        extent: Whether all, some or none of the relevant objects were checked.
+        why: The explanation for any extent other than "all".
+        judged: The number of objects that were checked.
+        gaps: The groups of objects or logs that were not checked, each with the reason.
+        lacks_needed_kind: Whether a kind in `Scenario.needs` could not be read.
+
     """
 
     extent: Extent
@@ -53,7 +61,8 @@ def measure_coverage(snapshot: Snapshot, check: Check) -> Coverage:
     """Return a scenario's coverage of a snapshot."""
     coverage = _measure_objects(snapshot, check)
     if check == "references":
-        # This scenario is about all objects, so no recording lacks its subject.
+        # Report objects that were omitted from the snapshot here, because this scenario covers all kinds and so
+        # applies to every snapshot.
         left_out = (
             NotJudged(
                 part.count, pluralize(part.count, part.noun), part.why, tuple(dict.fromkeys(part.names))
@@ -81,7 +90,7 @@ def _measure_objects(snapshot: Snapshot, check: Check) -> Coverage:
     judged = sum(top(ref) not in starting for ref in objects) if starting else len(objects)
     if why := _explain_undecided(snapshot, check, objects, starting):
         return Coverage("unknown", why, judged, gaps)
-    # A log alone is only a warning, so an unread one hides a problem only if warnings count.
+    # An error that appears only in a log is a warning, so unread logs matter only in strict mode.
     if significant_gaps := (*unread, *(logs if snapshot.expectations.strict else ())):
         lacks_needed_kind = any(kind in snapshot.unread for kind in subject.needs)
         return Coverage(
@@ -136,7 +145,7 @@ def _check_access(snapshot: Snapshot, check: Check, subject: Scenario) -> Covera
     for kind, why in snapshot.unread.items():
         failed = kind not in forbidden and not why.startswith("not found")
         needed = kind in {*subject.kinds, *subject.needs} or check == "conditions"
-        # Without the workloads a green check would say nothing.
+        # If workloads cannot be listed, a passing result would be meaningless.
         if (failed and needed) or (check == "workloads" and kind in subject.kinds):
             return Coverage("unknown", f"the objects of the kind {kind} could not be listed: {why}")
     if subject.kinds and {*subject.kinds} <= {*forbidden}:
@@ -233,7 +242,10 @@ def _lacks_all_pods(snapshot: Snapshot, services: Sequence[Ref]) -> bool:
 
 
 def _find_starting_objects(snapshot: Snapshot, check: Check) -> dict[Ref, None]:
-    """Return the objects that have a finding within its grace period, and no problem. A warning decides nothing."""
+    """Return the objects that have a finding within its grace period and no confirmed problem.
+
+    Warnings do not count as problems.
+    """
     problems = (
         finding for finding in walk.findings(snapshot) if finding.level == "problem" and not finding.suspect
     )

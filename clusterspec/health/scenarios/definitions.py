@@ -22,10 +22,10 @@ class Scenario:
         title: the scenario's title in its feature file.
         noun: the word for one checked object in messages.
         kinds: the kinds to check; empty for all.
-        optional: even the reference platform may have no such objects.
+        optional: whether such objects may be absent even on the platform that clusterspec specifies.
         needs: other kinds that are required to pass. Checking a Service requires the pods, for example.
         reads: other kinds that the rules use if available. The read-only role may list these too.
-        whole_cluster: a snapshot of one namespace is not enough.
+        whole_cluster: whether the scenario needs a snapshot of all namespaces.
         may_be_empty: the scenario passes if the kinds were listed and no object exists.
         selects: a filter for the objects to check; None for all.
         custom_kinds: optional custom resource kinds that the scenario reads.
@@ -54,7 +54,7 @@ class Scenario:
         return [kind for kind in (*self.kinds, *self.needs, *self.custom_kinds) if kind in snapshot.unread]
 
     def count(self, snapshot: Snapshot) -> int:
-        """Return how many of its objects a snapshot has."""
+        """Return the number of objects in a snapshot that this scenario checks."""
         within = (ref for ref in snapshot.objects if snapshot.namespace in {"", ref.namespace})
         return sum(self.applies_to(snapshot, ref) for ref in within)
 
@@ -99,7 +99,7 @@ SCENARIOS: Mapping[Check, Scenario] = {
         "The last Job of every CronJob succeeded",
         "CronJob or Job",
         ("CronJob", "Job"),
-        # The platform's only CronJobs are its backups, which an owner may do without.
+        # The platform's only CronJobs are its backups, and backups are optional.
         optional=True,
     ),
     "terminating": Scenario("nothing-terminating", "Nothing is stuck Terminating", "Kubernetes object"),

@@ -1,4 +1,8 @@
-"""Converts snapshot objects to the typed facts that a run records and that `diagnosis` matches."""
+"""Converts snapshot objects and findings to facts.
+
+A fact is a typed observation that a test run records. The `diagnosis` package matches facts against known failure
+patterns.
+"""
 
 from __future__ import annotations
 

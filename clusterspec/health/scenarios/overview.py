@@ -1,4 +1,8 @@
-"""Lists each website and workload with its state, for the report of `clusterspec check`."""
+"""Lists each website and workload with its state, for the report of `clusterspec check`.
+
+An entry can show a dependency path, such as hostname, Ingress, Service, Deployment. Each object on that path is a
+`Hop`. A `Cause` holds the path, the root-cause finding and the findings that follow from it.
+"""
 
 from __future__ import annotations
 
@@ -13,7 +17,7 @@ from clusterspec.reports.model import Application, Hop, Scenario
 
 _WORKLOAD_KINDS = ("Deployment", "StatefulSet", "DaemonSet", "CronJob")
 States = Mapping[tuple[str, str], str]
-"""By object and reason: "problem", "warning" or "accepted"."""
+"""Maps a finding's (object, reason) to "problem", "warning" or "accepted" (tolerated by the user)."""
 
 
 def applications(snapshot: Snapshot, scenarios: Sequence[Scenario]) -> tuple[Application, ...]:
@@ -29,7 +33,10 @@ def applications(snapshot: Snapshot, scenarios: Sequence[Scenario]) -> tuple[App
 
 
 def _look_up_state(cause: Cause, states: States) -> str:
-    """Return the state of a cause. One accepted finding makes its whole chain accepted."""
+    """Return the reported state of the root-cause finding, or else of its first symptom that has one.
+
+    A root cause therefore appears as accepted if the user accepted one of its symptoms.
+    """
     chain = (finding for finding in (cause.finding, *cause.symptoms) if finding)
     return next(filter(None, (states.get((str(finding.object), finding.reason)) for finding in chain)), "")
 

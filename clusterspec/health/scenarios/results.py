@@ -1,4 +1,8 @@
-"""Reduces a scenario's findings to their root causes, each reported once as a problem or a warning."""
+"""Reduces a scenario's findings to their root causes, each reported once as a problem or a warning.
+
+An acceptance is an `[[accepted]]` entry with which the user tolerates a finding. Findings that are not accepted are
+"open". A chain is a root cause together with the findings that it causes.
+"""
 
 from __future__ import annotations
 
@@ -21,7 +25,7 @@ from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.workloads.stalled_rollouts import SCALED_TO_ZERO
 
 UNREAD = "what the user may not list"
-"""The name of this observation in the record of a run."""
+"""The label under which a run records the resource kinds that could not be listed."""
 _EFFECTS_SHOWN = 3
 
 
@@ -90,7 +94,11 @@ def _split_by_level(
 
 
 def _is_confirmed(cause: Cause) -> bool:
-    """Whether any finding in the chain is a confirmed problem, such as a broken Service named by a log."""
+    """Whether the root cause or one of its symptoms is a confirmed problem.
+
+    Warnings, mere possible causes (`suspect`) and findings within their grace period (`young`) do not count. A
+    warning about a log line is confirmed, for example, if the Service that it names is broken.
+    """
     return any(
         finding.level == "problem" and finding.check != "other" and not (finding.suspect or finding.young)
         for finding in (*cause.symptoms, cause.finding)
@@ -100,7 +108,7 @@ def _is_confirmed(cause: Cause) -> bool:
 
 def _summarize_root_cause(snapshot: Snapshot, root: Finding, causes: Sequence[Cause]) -> Finding:
     symptoms = dict.fromkeys(symptom for cause in causes for symptom in reversed(cause.symptoms))
-    # A full quota belongs to the finding that names it and is not listed as an effect.
+    # A nearly full quota is a detail of the finding that mentions it, so it is not listed as an effect.
     effects = [symptom for symptom in symptoms if symptom.rule is not QUOTA_NEARLY_FULL]
     root_finding = replace(root, suspect=root.suspect or all(cause.certainty != "cause" for cause in causes))
     notes = [f"it causes: {effect}" for effect in effects[:_EFFECTS_SHOWN]]

@@ -1,4 +1,9 @@
-"""Selects a scenario's findings: its own, those shared with a broader scenario, and opt-in ones."""
+"""Selects the findings that each health scenario reports.
+
+A scenario, identified by a `Check` name, reports three groups: the findings assigned to it, matching findings of a
+broader scenario ("flux" shares those of "workloads"), and opt-in findings, which are computed only when that scenario
+runs.
+"""
 
 from __future__ import annotations
 
@@ -43,7 +48,10 @@ def reports(snapshot: Snapshot, check: Check, finding: Finding) -> bool:
 
 
 def on_request(snapshot: Snapshot, check: Check) -> list[Finding]:
-    """Return a scenario's opt-in findings. They may be intended, so root cause analysis ignores them."""
+    """Return a scenario's opt-in findings.
+
+    They describe states that may be intentional, so root cause analysis ignores them.
+    """
     cache = snapshot.derived(_create_cache)
     if check not in cache:
         cache[check] = [
@@ -85,7 +93,10 @@ def _match_missing_in_template(*kinds: str) -> Callable[[Snapshot, Finding], boo
 
 
 def _several_certificates(snapshot: Snapshot) -> list[Finding]:
-    """Relabel the findings as SeveralCertificates, the reason by which inventories accept them."""
+    """Return the findings about Secrets that several Certificates write.
+
+    Their reason becomes SeveralCertificates, the name that `[[accepted]]` entries in inventories use.
+    """
     written_twice = (finding for finding in findings(snapshot) if finding.rule is WRITTEN_TWICE)
     return [replace(finding, reason="SeveralCertificates") for finding in written_twice]
 

@@ -34,7 +34,10 @@ _WITHOUT_PROBLEMS: Mapping[coverage.Extent, Verdict] = {
 
 
 def scenarios(snapshot: Snapshot, acceptances: Sequence[Acceptance], today: date) -> tuple[Scenario, ...]:
-    """Return the record of each scenario."""
+    """Evaluate every health scenario and return the results.
+
+    `acceptances` are the `[[accepted]]` entries with which the user tolerates findings.
+    """
     return tuple(_run_scenario(snapshot, check, acceptances, today) for check in SCENARIOS)
 
 
@@ -64,7 +67,7 @@ def _run_scenario(
 
 
 def with_findings(scenario: Scenario, findings: Sorted[Finding]) -> Scenario:
-    """Return the record of a scenario with its problems, its warnings, and what is accepted."""
+    """Return a copy of a scenario result with its problems, warnings and accepted findings filled in."""
     return replace(
         scenario,
         diagnosis=tuple(map(cause_of, findings.open)),

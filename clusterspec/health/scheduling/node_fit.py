@@ -1,4 +1,7 @@
-"""Which nodes a pod may run on, by its selectors, tolerations, requests and volumes."""
+"""Determines which nodes a pod may run on, from its selectors, tolerations, requests and volumes.
+
+In this module, `spec` is always a pod spec.
+"""
 
 from __future__ import annotations
 
@@ -97,7 +100,10 @@ def state_taints(node: JsonObject, spec: JsonObject) -> list[JsonObject]:
 
 
 def is_state_taint(key: str) -> bool:
-    """Whether a controller sets a taint while a node cannot run pods, so that no pod should tolerate it."""
+    """Whether a taint reflects a temporary node state, such as not-ready.
+
+    Controllers set these taints while a node cannot run pods, so adding a toleration is not a fix.
+    """
     return (key.startswith(STATE_TAINTS) or bool(_NOT_STARTED.search(key))) and not is_reservation_marker(key)
 
 

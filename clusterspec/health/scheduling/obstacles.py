@@ -78,7 +78,11 @@ _UNSEEN_LABELS = Obstacle(
 _POD_OBSTACLES = (ROOM, _SPREAD, _PORT, _POD_AFFINITY)
 _NODE_OBSTACLES = (_SELECTOR, _TAINT, _UNSCHEDULABLE)
 _OBSTACLES_BY_PRIORITY = (CLAIM, *_POD_OBSTACLES, _UNKNOWN, VOLUME, *_NODE_OBSTACLES)
-"""Most informative first: the scheduler reports each node's first failed filter, so later is closer."""
+"""Obstacles, most informative first.
+
+The scheduler reports the first filter that each node failed. A node that failed a late filter came closest to fitting
+the pod, so late filters are listed first.
+"""
 _NAMED_TAINT = re.compile(r"taint \{([^:}]+): ?([^}]*)\}")
 _COUNTED_NODES = re.compile(r"\d+/(\d+) nodes")
 
@@ -87,7 +91,11 @@ _COUNTED_NODES = re.compile(r"\d+/(\d+) nodes")
 class Verdict:
     """The explanation of an unschedulable pod.
 
-    facts: message fragments, most informative first. closed: the unschedulable nodes that are the cause.
+    Attributes:
+        obstacle: The main category of the scheduling failure.
+        facts: Fragments for the finding's message, most informative first.
+        closed: The cordoned, unready or otherwise unschedulable nodes that cause the failure.
+
     """
 
     obstacle: Obstacle
@@ -106,14 +114,14 @@ def explain_unschedulable(
     lacks_nodes = obstacle in _POD_OBSTACLES and counted and int(counted[1]) > len(snapshot.of("Node"))
     if obstacle is CLAIM or not snapshot.of("Node"):
         return _explain_from_message(spec, reasons)
-    closed = nodes.closed_to_blame(since)
+    closed = nodes.find_blocking_nodes(since)
     if nodes.fitting or lacks_nodes:
         descriptions = [text for kind, text in reasons if kind not in _NODE_OBSTACLES]
         if nodes.fitting and not any(node_fit.has_room(snapshot.get(node), spec) for node in nodes.fitting):
             descriptions = (
-                descriptions if obstacle is ROOM else [nodes.too_small(nodes.fitting), *descriptions]
+                descriptions if obstacle is ROOM else [nodes.describe_shortfall(nodes.fitting), *descriptions]
             )
-            taints = nodes.only_taints()
+            taints = nodes.describe_blocking_taints()
             obstacle, descriptions = _TAINT if taints else ROOM, [*taints, *descriptions]
         elif obstacle in _NODE_OBSTACLES:
             # The Node objects contradict the message: it is outdated, or the scheduler has custom rules.
@@ -121,9 +129,9 @@ def explain_unschedulable(
         facts = [", ".join(descriptions)]
         facts += _describe_selector(spec) if any(kind is _SELECTOR for kind, _ in reasons) else ()
     else:
-        obstacle, facts = nodes.ruled_out()
+        obstacle, facts = nodes.explain_no_fit()
         facts += (text for kind, text in reasons if kind in _POD_OBSTACLES)
-    states = nodes.states(closed or [node for node in nodes.closed if node not in nodes.reserved])
+    states = nodes.states(closed or [node for node in nodes.unschedulable if node not in nodes.reserved])
     ordered = (*states, *facts) if closed else (*facts, *states)
     return Verdict(obstacle, [*filter(None, dict.fromkeys(ordered))], closed)
 
@@ -218,7 +226,9 @@ class _Nodes:
         selected: nodes that match the pod's nodeSelector and affinity.
         eligible: selected nodes that can access the pod's volumes.
         fitting: eligible nodes that are schedulable and whose taints the pod tolerates.
-        closed: eligible nodes that only their state excludes, each with its start time ("" if unknown).
+        unschedulable: eligible nodes that are excluded only by their state, such as a cordon. Each maps
+            to the time when that state began ("" if unknown).
+        reserved: nodes that are reserved for the control plane.
         usable: all schedulable nodes, except control-plane nodes with an untolerated taint.
 
     """
@@ -232,7 +242,7 @@ class _Nodes:
         self.selected = node_fit.find_selected_nodes(snapshot, spec)
         self.eligible = node_fit.find_eligible_nodes(snapshot, namespace, spec)
         self.fitting = [ref for ref in self.eligible if times[ref] is None and not self._taints[ref]]
-        self.closed = {
+        self.unschedulable = {
             ref: time
             for ref in self.eligible
             if (time := times[ref]) is not None and node_fit.can_host_pod(nodes[ref], spec)
@@ -241,7 +251,7 @@ class _Nodes:
             ref for ref in nodes if times[ref] is None and not (ref in self.reserved and self._taints[ref])
         }
 
-    def closed_to_blame(self, since: str) -> list[Ref]:
+    def find_blocking_nodes(self, since: str) -> list[Ref]:
         """Return the unschedulable nodes that displaced the pod, or that are its only option."""
         age = self._snapshot.age
         has_another = any(node_fit.has_room(self._snapshot.get(ref), self._spec) for ref in self.fitting)
@@ -256,31 +266,31 @@ class _Nodes:
             if ref in self.reserved:
                 # A control-plane node is often cordoned permanently, so problems of other nodes take priority.
                 return only_reserved and not has_another and not (is_cordon and alternatives)
-            # A cordon of unknown age may be as old as the cluster, unless the pod asks for just such a node.
+            # A cordon of unknown age may be permanent. Blame it only if the pod selects no usable node.
             return not has_another and (
                 bool(time) or not is_cordon or alternatives.isdisjoint(requested_nodes)
             )
 
         return [
             ref
-            for ref, time in self.closed.items()
+            for ref, time in self.unschedulable.items()
             if is_needed(ref, time) or -_CLOCK_SLACK_SECONDS <= age(time) - age(since) <= _JUST_BEFORE_SECONDS
         ]
 
-    def ruled_out(self) -> tuple[Obstacle, list[str]]:
+    def explain_no_fit(self) -> tuple[Obstacle, list[str]]:
         """Return the obstacle that excludes the closest candidates when no node fits."""
         if not self.selected:
             return _SELECTOR, [*_describe_constraints(self._spec), self._describe_unmatched_labels()]
         if not self.eligible:
             return VOLUME, ["its volumes are on none of the nodes that it selects"]
-        if taints := self.only_taints():
+        if taints := self.describe_blocking_taints():
             return _TAINT, taints
         if small := [ref for ref in self.eligible if ref in self.usable]:
-            return ROOM, [self.too_small(small), *self._describe_untolerated_taints(small)]
-        return self._all_closed()
+            return ROOM, [self.describe_shortfall(small), *self._describe_untolerated_taints(small)]
+        return self._explain_all_unschedulable()
 
-    def only_taints(self) -> list[str]:
-        """Return the taints of the schedulable workers that nothing else rules out."""
+    def describe_blocking_taints(self) -> list[str]:
+        """Describe the taints of the schedulable nodes that would fit the pod if it tolerated them."""
         nodes = (ref for ref in self.eligible if ref in self.usable)
         return [
             *self._describe_untolerated_taints(
@@ -288,7 +298,7 @@ class _Nodes:
             )
         ]
 
-    def _all_closed(self) -> tuple[Obstacle, list[str]]:
+    def _explain_all_unschedulable(self) -> tuple[Obstacle, list[str]]:
         workers = [ref for ref in self.eligible if ref not in self.reserved]
         facts = [*self._describe_untolerated_taints(workers), *self.states(workers)]
         if not workers:
@@ -318,7 +328,7 @@ class _Nodes:
         for taint, refs in nodes_by_taint.items():
             yield f"{_format_names(refs)} {'have' if len(refs) > 1 else 'has'} the untolerated taint {taint}"
 
-    def too_small(self, nodes: Sequence[Ref]) -> str:
+    def describe_shortfall(self, nodes: Sequence[Ref]) -> str:
         """Describe the resources that these nodes could not provide even if they were empty."""
         lacking = {
             name
