@@ -13,20 +13,20 @@ from clusterspec.health.operators.status_parts import SUMMARIES, truth_of, type_
 from clusterspec.jsonobjects import JsonObject
 
 # Types: Ready, DeploymentsAvailable, LastBackupSucceeded
-_GOOD = re.compile(
+_GOOD_TYPE = re.compile(
     r"(?:Ready|Available|Healthy|Synced|Reconciled|Succeeded|Successful|Success)$|^(?:Established|Accepted|"
     r"NamesAccepted|Programmed|ResolvedRefs|Valid|Admitted|AbleToScale|ScalingActive)$"
 )
 # Types: Degraded, DiskPressure, ComparisonError, FailedScale, InvalidSpec, ReadonlyFilesystem
-_BAD = re.compile(
+_BAD_TYPE = re.compile(
     r"(?:Stalled|Failing|Failure|Errored|Pressure|Unavailable|Unhealthy|Problem|Denied|Deadlock|Conflicted|"
     r"Dangling|Orphan|Orphaned)$|^(?:Readonly|Corrupt|Frequent)|(?:Failed|Errors?|Degraded|Invalid)(?![a-z])"
 )
 # Types: NoErrors, NotReady
 _NEGATED = re.compile(r"(?:^No|Not)(?=[A-Z])")
-_AWAITED = frozenset({*SUMMARIES, "Accepted", "Programmed"})
+_FAILING_WHEN_UNKNOWN = frozenset({*SUMMARIES, "Accepted", "Programmed"})
 """Types for which Unknown counts as not ready. Gateway API uses Unknown until a controller acts."""
-_INDEPENDENT = re.compile(r"^(?:Synced|Accepted|Programmed|ResolvedRefs)$")
+_INDEPENDENT_OF_READY = re.compile(r"^(?:Synced|Accepted|Programmed|ResolvedRefs)$")
 _BACKUP_TYPE = re.compile(r"Backup|Archive|Archiving")
 # Reasons: ScalingDisabled, Hibernated, NotRequired, Completed, KubeVirt's VMINotExists for a stopped machine
 _INTENDED_REASON = re.compile(
@@ -34,9 +34,9 @@ _INTENDED_REASON = re.compile(
     r"^stopped|^completed?$|^succeeded$|^cancel|scaled(?:down|tozero)|VMINotExists"
 )
 # Reasons: ProgressDeadlineExceeded, BackoffLimitExceeded, RolloutAborted
-_GIVEN_UP = re.compile(r"(?:Deadline|BackoffLimit)Exceeded|Aborted$")
+_GAVE_UP_REASON = re.compile(r"(?:Deadline|BackoffLimit)Exceeded|Aborted$")
 # Reasons: Progressing, Reconciling, BackupStarted, DependencyNotReady
-_UNDER_WAY = re.compile(
+_IN_PROGRESS_REASON = re.compile(
     r"(?i)progress|pending|reconcil|creating|provisioning|issuing|initiali[sz]|starting|started|updating|"
     r"upgrading|installing|deploying|scaling|rolling|waiting|running|DoesNotExist|DependencyNotReady|SourceNotReady|"
     r"SomePodsNotReady|ClusterIsNotReady|NewGeneration"
@@ -47,12 +47,12 @@ NO_METRICS_YET = re.compile(r"did not receive metrics|no metrics returned")
 
 def is_good_type(condition: JsonObject) -> bool:
     """Whether a condition type describes a healthy state, such as Ready."""
-    return bool(_GOOD.search(type_of(condition)))
+    return bool(_GOOD_TYPE.search(type_of(condition)))
 
 
 def is_bad_type(condition: JsonObject) -> bool:
     """Whether a condition is named after a failure."""
-    return bool(_BAD.search(type_of(condition))) and not is_good_type(condition)
+    return bool(_BAD_TYPE.search(type_of(condition))) and not is_good_type(condition)
 
 
 def is_of_a_backup(condition: JsonObject) -> bool:
@@ -71,27 +71,27 @@ def has_failed_reason(condition: JsonObject) -> bool:
     reason, message = str(condition.get("reason") or ""), str(condition.get("message") or "")
     return (
         names_failure(reason)
-        or bool(_GIVEN_UP.search(reason))
+        or bool(_GAVE_UP_REASON.search(reason))
         or (message.isalpha() and names_failure(message))
     )
 
 
 def is_failing(condition: JsonObject) -> bool:
     """Whether a condition says that something is wrong, or not yet right."""
-    name, truth = type_of(condition), truth_of(condition)
+    name, status = type_of(condition), truth_of(condition)
     # Knative and Cluster API mark the conditions that do not bear on readiness.
     if is_intended(condition) or (condition.get("severity") == "Info" and name not in SUMMARIES):
         return False
     negated = bool(_NEGATED.search(name))
     if is_bad_type(condition):
-        return truth == ("False" if negated else "True")
+        return status == ("False" if negated else "True")
     if is_good_type(condition) and (negated or name.startswith("Partially")):
-        return truth == "True"
+        return status == "True"
     if is_good_type(condition):
-        return truth == "False" or (truth == "Unknown" and name in _AWAITED)
+        return status == "False" or (status == "Unknown" and name in _FAILING_WHEN_UNKNOWN)
     # Progressing=False with ProgressDeadlineExceeded, or Complete=True with JobFailed
     return (
-        bool(name) and "status" in condition and truth in {"True", "False"} and has_failed_reason(condition)
+        bool(name) and "status" in condition and status in {"True", "False"} and has_failed_reason(condition)
     )
 
 
@@ -101,7 +101,7 @@ def counts_beside_ready(condition: JsonObject) -> bool:
         is_bad_type(condition)
         or is_of_a_backup(condition)
         or has_failed_reason(condition)
-        or bool(_INDEPENDENT.search(type_of(condition)))
+        or bool(_INDEPENDENT_OF_READY.search(type_of(condition)))
     )
 
 
@@ -109,5 +109,7 @@ def is_under_way(condition: JsonObject) -> bool:
     """Whether a failing condition says only that its controller has not finished."""
     if NO_METRICS_YET.search(str(condition.get("message"))):
         return True
-    busy = truth_of(condition) == "Unknown" or bool(_UNDER_WAY.search(str(condition.get("reason") or "")))
+    busy = truth_of(condition) == "Unknown" or bool(
+        _IN_PROGRESS_REASON.search(str(condition.get("reason") or ""))
+    )
     return busy and not has_failed_reason(condition)

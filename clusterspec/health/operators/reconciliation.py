@@ -56,7 +56,7 @@ def findings(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
     )
 
 
-def _list_writes(item: JsonObject, *, of_subresource: bool) -> list[JsonObject]:
+def _list_managed_fields(item: JsonObject, *, of_subresource: bool) -> list[JsonObject]:
     managed_fields = tables(item["metadata"].get("managedFields"))
     return [write for write in managed_fields if bool(write.get("subresource")) == of_subresource]
 
@@ -67,14 +67,16 @@ def _find_latest_time(writes: list[JsonObject]) -> str:
 
 def last_edit(item: JsonObject) -> str:
     """Return when the spec of an object was last written; "" if the snapshot does not say."""
-    writes = _list_writes(item, of_subresource=False)
+    writes = _list_managed_fields(item, of_subresource=False)
     return _find_latest_time(
         [write for write in writes if any(name.startswith("spec.") for name in write.get("fields", ()))]
     )
 
 
 def _status_writer(item: JsonObject) -> str:
-    writes = [write for write in _list_writes(item, of_subresource=True) if write["subresource"] == "status"]
+    writes = [
+        write for write in _list_managed_fields(item, of_subresource=True) if write["subresource"] == "status"
+    ]
     return str(max(writes, key=lambda write: str(write.get("time") or "")).get("manager")) if writes else ""
 
 
@@ -118,14 +120,14 @@ def _check_observed_generation(snapshot: Snapshot, ref: Ref) -> Iterator[Finding
         table(item, "status").get("observedGeneration"),
         item["metadata"].get("generation", 0),
     )
-    changed = _find_latest_time(_list_writes(item, of_subresource=False)) or (
+    changed = _find_latest_time(_list_managed_fields(item, of_subresource=False)) or (
         get_creation_time(item) if generation == 1 else ""
     )
     if not (isinstance(observed, int) and observed < generation and changed):
         return
     # Scaling records no timestamp, so report a workload only if its controller has written no status since the last
     # recorded change.
-    if ref.kind in WORKLOADS and _find_latest_time(_list_writes(item, of_subresource=True)) > changed:
+    if ref.kind in WORKLOADS and _find_latest_time(_list_managed_fields(item, of_subresource=True)) > changed:
         return
     # Flux's CRDs default observedGeneration to -1. An OCI HelmRepository keeps that value permanently.
     awaits_first_status = observed == -1 and table(item, "spec").get("type") != "oci"
@@ -170,9 +172,12 @@ def _check_route_status(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
     if not (is_route and get_creation_time(item) and snapshot.derived(_has_statuses)):
         return
     reported_gateways = {
-        _gateway(ref, table(parent, "parentRef")) for parent in tables(table(item, "status").get("parents"))
+        _resolve_parent_gateway(ref, table(parent, "parentRef"))
+        for parent in tables(table(item, "status").get("parents"))
     }
-    parent_gateways = (_gateway(ref, parent) for parent in tables(table(item, "spec").get("parentRefs")))
+    parent_gateways = (
+        _resolve_parent_gateway(ref, parent) for parent in tables(table(item, "spec").get("parentRefs"))
+    )
     if missing_gateways := [
         gateway for gateway in dict.fromkeys(parent_gateways) if gateway and gateway not in reported_gateways
     ]:
@@ -189,7 +194,7 @@ def _check_route_status(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
         )
 
 
-def _gateway(route: Ref, parent: JsonObject) -> Ref | None:
+def _resolve_parent_gateway(route: Ref, parent: JsonObject) -> Ref | None:
     """Return the Gateway that a parentRef names; None for other parents, such as a Service in a mesh."""
     if parent.get("kind", "Gateway") != "Gateway" or parent.get("group", _GATEWAY_API) != _GATEWAY_API:
         return None

@@ -52,9 +52,9 @@ _DEPENDENT_GRACE_SECONDS = 600
 _BACKUP_GRACE_SECONDS = 6 * 3600
 _RECENT_EVENT_SECONDS = 600
 _OLDEST_EVENT_SECONDS = 3600
-_TERSE_CHARACTERS = 80
-_QUOTED_CONDITIONS = 4
-_QUOTED_EVENTS = 3
+_SHORT_MESSAGE_LENGTH = 80
+_MAX_QUOTED_CONDITIONS = 4
+_MAX_QUOTED_EVENTS = 3
 _BEFORE_FAILURE_SECONDS = 1800
 _MEMORY_REASONS = ("SystemOOM", "EvictionThresholdMet")
 """Events with these reasons are quoted first: a node out of memory emits many follow-up warnings."""
@@ -82,7 +82,9 @@ def check_conditions(snapshot: Snapshot, ref: Ref, status: Status, *, at_rest: b
     failing = [
         candidate
         for candidate in _find_failing(snapshot.get(ref), status)
-        if not at_rest or polarity.has_failed_reason(candidate.condition) or names_failure(type_of(candidate.condition))
+        if not at_rest
+        or polarity.has_failed_reason(candidate.condition)
+        or names_failure(type_of(candidate.condition))
     ]
     # Prefer the summary condition, unless it only reports a retry.
     failing.sort(
@@ -156,19 +158,19 @@ def _derive_reason_from_type(status_condition: JsonObject) -> tuple[str, str]:
 
 
 def _recent_events(snapshot: Snapshot, ref: Ref, since: str) -> list[JsonObject]:
-    oldest = max(_RECENT_EVENT_SECONDS, min(snapshot.age(since), _OLDEST_EVENT_SECONDS))
-    return [event for event in snapshot.events(ref)[:1] if snapshot.age(last_seen(event)) < oldest]
+    max_age_seconds = max(_RECENT_EVENT_SECONDS, min(snapshot.age(since), _OLDEST_EVENT_SECONDS))
+    return [event for event in snapshot.events(ref)[:1] if snapshot.age(last_seen(event)) < max_age_seconds]
 
 
 def _last_warnings(snapshot: Snapshot, node: Ref, since: str) -> list[JsonObject]:
     """Return the last Event of each reason, from shortly before a node failed, however long ago that was."""
-    oldest = (snapshot.age(since) if since else 0) + _BEFORE_FAILURE_SECONDS
+    max_age_seconds = (snapshot.age(since) if since else 0) + _BEFORE_FAILURE_SECONDS
     last: dict[object, JsonObject] = {}
     for event in snapshot.events(node):
-        if snapshot.age(last_seen(event)) <= oldest:
+        if snapshot.age(last_seen(event)) <= max_age_seconds:
             last.setdefault(event.get("reason"), event)
     return sorted(last.values(), key=lambda event: event.get("reason") not in _MEMORY_REASONS)[
-        :_QUOTED_EVENTS
+        :_MAX_QUOTED_EVENTS
     ]
 
 
@@ -181,7 +183,9 @@ def _report_node(snapshot: Snapshot, ref: Ref, failing: Sequence[_Failing]) -> F
     if events and truth_of(status_condition) == "Unknown":
         last = events[0]
         message = f"{message.rstrip('.')}; at {last_seen(last)} it warned of {quote_event(ref, last).text}"
-    first, *further = (quote_condition(ref, candidate.condition) for candidate in failing[:_QUOTED_CONDITIONS])
+    first, *further = (
+        quote_condition(ref, candidate.condition) for candidate in failing[:_MAX_QUOTED_CONDITIONS]
+    )
     return Finding.of(
         NODE_UNHEALTHY,
         ref,
@@ -212,41 +216,44 @@ def _report_object(snapshot: Snapshot, ref: Ref, status: Status, failing: Sequen
     if not _ONE_WORD.fullmatch(reason):
         reason, message = _derive_reason_from_type(status_condition)
     retries = bool(events) and condition(item, "Reconciling").get("reason") == "ProgressingWithRetry"
-    under_way = polarity.is_under_way(status_condition) and not retries
+    in_progress = polarity.is_under_way(status_condition) and not retries
     if retries and polarity.is_under_way(status_condition):
         reason, message = str(events[0].get("reason")), event_message
-    elif event_message not in message and len(message) < _TERSE_CHARACTERS:
+    elif event_message not in message and len(message) < _SHORT_MESSAGE_LENGTH:
         message = "; ".join(filter(None, (message, event_message)))
     message = ": ".join(
         filter(
             None,
-            (first.location, message or f"{status_condition.get('type')} is {status_condition.get('status')}"),
+            (
+                first.location,
+                message or f"{status_condition.get('type')} is {status_condition.get('status')}",
+            ),
         )
     )
-    young = under_way and snapshot.age(since) < _grace_seconds(snapshot, ref, status_condition)
+    within_grace = in_progress and snapshot.age(since) < _grace_seconds(snapshot, ref, status_condition)
     remediation = f"Inspect the full status: `{ref.kubectl('describe')}`"
-    if under_way and not young and since:
+    if in_progress and not within_grace and since:
         message += f"; unchanged since {since}"
-    if under_way and truth_of(status_condition) == "Unknown" and not events:
+    if in_progress and truth_of(status_condition) == "Unknown" and not events:
         message += reconciliation.describe_controller(snapshot, ref)
         remediation = reconciliation.advice(snapshot, ref)
     references = snapshot.derived(References).of.get(ref, ())
-    is_old = overtaken.is_overtaken(snapshot, ref, reconciliation.last_edit(item))
+    is_outdated = overtaken.is_overtaken(snapshot, ref, reconciliation.last_edit(item))
     return Finding.of(
         CONDITION_FAILED,
         ref,
         message,
-        *(quote_condition(ref, candidate.condition) for candidate in failing[:_QUOTED_CONDITIONS]),
+        *(quote_condition(ref, candidate.condition) for candidate in failing[:_MAX_QUOTED_CONDITIONS]),
         *(quote_event(ref, event) for event in events),
         reason=reason,
         remediation=remediation,
         level=_choose_level(snapshot, ref, status_condition),
         related=(reference.target for reference in references if reference.role == "scale-target"),
         latent=status.is_ready and not first.part.path and not polarity.is_bad_type(status_condition),
-        young=young or is_old,
+        young=within_grace or is_outdated,
         since=since,
         # Flux tries again only after a change.
-        permanent=not is_old
+        permanent=not is_outdated
         and (reason == "BuildFailed" or condition(item, "Stalled").get("status") == "True"),
     )
 
@@ -274,7 +281,7 @@ def _grace_seconds(snapshot: Snapshot, ref: Ref, status_condition: JsonObject) -
     if polarity.is_of_a_backup(status_condition) or tasks.copies_data(ref):
         return _BACKUP_GRACE_SECONDS
     timeout = duration(spec.get("timeout")).total_seconds()
-    waits = (
+    has_dependencies = (
         ref in snapshot.derived(Pods).of or list_applied_objects(snapshot, ref, item) or spec.get("dependsOn")
     )
-    return max(timeout, _DEPENDENT_GRACE_SECONDS) if timeout or waits else CONDITION_FAILED.grace
+    return max(timeout, _DEPENDENT_GRACE_SECONDS) if timeout or has_dependencies else CONDITION_FAILED.grace

@@ -44,13 +44,13 @@ _ERROR_KEYS = (
     "failureMessage",
 )
 _TEXT_KEYS = (*_ERROR_KEYS, "message", "failureReason", "reason", "lastError", "description", "logs")
-_MEASURED = frozenset({"health", "robustness", "result", "sync", "backup", "last", "latest"})
+_OPERATIONAL_KEYWORDS = frozenset({"health", "robustness", "result", "sync", "backup", "last", "latest"})
 """Keywords of fields that report actual operation. Ready may only mean that setup has finished."""
 # Warning, HEALTH_WARN
-_WARNS = re.compile(r"(?i)(?:health_)?warn(?:ing)?")
-_WAITS = re.compile(r"(?i)pending|not ?ready")
+_WARNING_STATE = re.compile(r"(?i)(?:health_)?warn(?:ing)?")
+_PENDING_STATE = re.compile(r"(?i)pending|not ?ready")
 _LONGEST_REASON_WORDS = 4
-_QUOTED_TEXTS = 3
+_MAX_QUOTED_MESSAGES = 3
 
 
 def failures(snapshot: Snapshot, ref: Ref, status: Status, *, at_rest: bool) -> Iterator[Finding]:
@@ -60,7 +60,9 @@ def failures(snapshot: Snapshot, ref: Ref, status: Status, *, at_rest: bool) -> 
     """
     for part in status.parts:
         for key, state in part.states().items():
-            if names_failure(state) or (not at_rest and (names_ill_state(state) or _WARNS.fullmatch(state))):
+            if names_failure(state) or (
+                not at_rest and (names_ill_state(state) or _WARNING_STATE.fullmatch(state))
+            ):
                 yield _report_state(ref, part, key, _choose_level(status, part, key))
     if not (status.works or at_rest):
         yield from _check_pending(snapshot, ref, status.top)
@@ -70,7 +72,9 @@ def failures(snapshot: Snapshot, ref: Ref, status: Status, *, at_rest: bool) -> 
 
 def is_quoted(word: str) -> bool:
     """Whether a state value can become the reason of a finding."""
-    return names_ill_state(word) or bool(_WARNS.fullmatch("_".join(words(word))) or _WAITS.fullmatch(word))
+    return names_ill_state(word) or bool(
+        _WARNING_STATE.fullmatch("_".join(words(word))) or _PENDING_STATE.fullmatch(word)
+    )
 
 
 def _choose_level(status: Status, part: Part, key: str) -> Level:
@@ -79,11 +83,11 @@ def _choose_level(status: Status, part: Part, key: str) -> Level:
     If the object as a whole reports that it is healthy, the field only causes a warning, unless it describes actual
     operation (health, sync or backup results, for example).
     """
-    if _WARNS.fullmatch(part.fields[key]):
+    if _WARNING_STATE.fullmatch(part.fields[key]):
         return "warning"
     contradicted = status.works if part.path else status.is_ready
-    measured = not _MEASURED.isdisjoint(words(" ".join((*part.path[:1], key))))
-    return "problem" if measured or not contradicted else "warning"
+    is_operational = not _OPERATIONAL_KEYWORDS.isdisjoint(words(" ".join((*part.path[:1], key))))
+    return "problem" if is_operational or not contradicted else "warning"
 
 
 def _report_state(ref: Ref, part: Part, key: str, level: Level) -> Finding:
@@ -98,13 +102,13 @@ def _report_state(ref: Ref, part: Part, key: str, level: Level) -> Finding:
         ": ".join(filter(None, (f"its {field} is {state}", text))),
         Evidence(f"status of {ref}", text or state),
         reason=camel_case(state) if len(words(state)) <= _LONGEST_REASON_WORDS else "",
-        remediation=_advice(ref),
+        remediation=_build_remediation(ref),
         level=level,
         since=part.read_transition_time(),
     )
 
 
-def _advice(ref: Ref) -> str:
+def _build_remediation(ref: Ref) -> str:
     return f"Inspect the full status: `{ref.kubectl('describe')}`"
 
 
@@ -121,39 +125,41 @@ def _read_nested_messages(part: Part) -> str:
 
 def _join_messages(values: Iterable[object]) -> str:
     texts = [*dict.fromkeys(value for value in values if isinstance(value, str) and value)]
-    return to_single_line("; ".join(texts[:_QUOTED_TEXTS]))
+    return to_single_line("; ".join(texts[:_MAX_QUOTED_MESSAGES]))
 
 
-def _check_pending(snapshot: Snapshot, ref: Ref, top: Part) -> Iterator[Finding]:
+def _check_pending(snapshot: Snapshot, ref: Ref, top_level: Part) -> Iterator[Finding]:
     """Report a pending object only if its status or an Event says what is blocking it."""
     events = snapshot.events(ref)[:1]
     for key in ("phase", "state"):
-        state = top.states().get(key, "")
-        if not _WAITS.fullmatch(state) or not (_read_message(top) or events):
+        state = top_level.states().get(key, "")
+        if not _PENDING_STATE.fullmatch(state) or not (_read_message(top_level) or events):
             continue
-        text = _read_message(top) or to_single_line(events[0].get("message"))
+        text = _read_message(top_level) or to_single_line(events[0].get("message"))
         yield Finding.of(
             STATUS_FAILED,
             ref,
             f"its {key} is {state}: {text}",
-            Evidence(f"status of {ref}", text) if _read_message(top) else quote_event(ref, events[0]),
+            Evidence(f"status of {ref}", text) if _read_message(top_level) else quote_event(ref, events[0]),
             reason=camel_case(state),
-            remediation=_advice(ref),
+            remediation=_build_remediation(ref),
             young=not events and _is_new(snapshot, ref),
         )
 
 
-def _check_error_fields(snapshot: Snapshot, ref: Ref, top: Part) -> Iterator[Finding]:
-    if text := _read_message(top, _ERROR_KEYS):
+def _check_error_fields(snapshot: Snapshot, ref: Ref, top_level: Part) -> Iterator[Finding]:
+    if text := _read_message(top_level, _ERROR_KEYS):
         evidence = Evidence(f"status of {ref}", text)
-        yield Finding.of(STATUS_FAILED, ref, text, evidence, reason="Error", remediation=_advice(ref))
-    elif top.fields.get("healthy") is False:
+        yield Finding.of(
+            STATUS_FAILED, ref, text, evidence, reason="Error", remediation=_build_remediation(ref)
+        )
+    elif top_level.fields.get("healthy") is False:
         yield Finding.of(
             STATUS_FAILED,
             ref,
-            ": ".join(filter(None, ("its status says that it is not healthy", _read_message(top)))),
+            ": ".join(filter(None, ("its status says that it is not healthy", _read_message(top_level)))),
             reason="Unhealthy",
-            remediation=_advice(ref),
+            remediation=_build_remediation(ref),
             young=_is_new(snapshot, ref),
         )
 
@@ -183,7 +189,7 @@ def known_failure(snapshot: Snapshot, ref: Ref) -> Finding | None:
         ref,
         ": ".join(filter(None, (entry.why, text))),
         *fields,
-        remediation=_advice(ref),
+        remediation=_build_remediation(ref),
         level="problem" if entry.means == "problem" else "warning",
         since=entry.read_start_time(item) if entry.since else "",
     )

@@ -21,7 +21,7 @@ from clusterspec.kube import argocd
 SUMMARIES = ("Ready", "Available", "Healthy")
 """The condition types that summarize a whole object, in order of preference."""
 # history, previousHealth, recentMaintenance, desiredState, lastState, lastAppliedSpec, Crossplane's atProvider
-_NOT_THE_PRESENT = re.compile(
+_PAST_OR_DESIRED_KEY = re.compile(
     r"(?i:histor|^(?:prev|recent|past|deprecated|desire|expected|requested|target(?:state|phase|status)))|"
     r"^last(?:State|Phase)$|(?:Spec|Template)$|^(?:spec|template|events|log|inventory|atProvider|conditions)$"
 )
@@ -70,7 +70,7 @@ class Part:
         return {
             key: value
             for key, value in self.fields.items()
-            if isinstance(value, str) and _STATE_KEY.search(key) and not _NOT_THE_PRESENT.search(key)
+            if isinstance(value, str) and _STATE_KEY.search(key) and not _PAST_OR_DESIRED_KEY.search(key)
         }
 
     def read_end_time(self) -> str:
@@ -138,14 +138,14 @@ def truth_of(condition: JsonObject) -> str:
 def _walk_parts(part: Part) -> Iterator[Part]:
     yield part
     for key, value in part.fields.items() if len(part.path) < _MAX_DEPTH else ():
-        if not isinstance(value, dict | list) or _NOT_THE_PRESENT.search(key):
+        if not isinstance(value, dict | list) or _PAST_OR_DESIRED_KEY.search(key):
             continue
         members = tables(cast("object", value))
         for fields in members or [table(cast("object", value))]:
             inner = Part((*part.path, key), fields)
             # Skip finished tasks in collections (history), and entries that describe other objects.
-            is_record = (members or part.path) and inner.read_end_time()
-            if fields and not is_record and not ("kind" in fields and "name" in fields):
+            is_finished_task = (members or part.path) and inner.read_end_time()
+            if fields and not is_finished_task and not ("kind" in fields and "name" in fields):
                 yield from _walk_parts(inner)
 
 

@@ -22,49 +22,54 @@ _SWITCHES = {"suspend": SUSPENDED, "paused": PAUSED}
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     """Report manual suspensions. A suspension that is declared in the manifest is intended."""
     for ref, item in snapshot.objects.items():
-        for switch, rule in _SWITCHES.items():
-            if write := _find_manual_write(item, switch):
-                yield _report_suspension(rule, ref, switch, write)
+        for suspend_field, rule in _SWITCHES.items():
+            if managed_entry := _find_manual_write(item, suspend_field):
+                yield _report_suspension(rule, ref, suspend_field, managed_entry)
 
 
 def is_suspended(item: JsonObject) -> bool:
     """Whether an object is suspended or paused, which makes its status stale."""
-    return any(table(item, "spec").get(switch) is True for switch in _SWITCHES)
+    return any(table(item, "spec").get(suspend_field) is True for suspend_field in _SWITCHES)
 
 
-def _find_manual_write(item: JsonObject, switch: str) -> JsonObject | None:
-    if table(item, "spec").get(switch) is not True or "deletionTimestamp" in item["metadata"]:
+def _find_manual_write(item: JsonObject, suspend_field: str) -> JsonObject | None:
+    if table(item, "spec").get(suspend_field) is not True or "deletionTimestamp" in item["metadata"]:
         return None
-    writes = [
-        write for write in tables(item["metadata"].get("managedFields")) if switch in _spec_fields(write)
+    managed_entries = [
+        managed_entry
+        for managed_entry in tables(item["metadata"].get("managedFields"))
+        if suspend_field in _spec_fields(managed_entry)
     ]
     # kubectl that applies a whole manifest owns other fields too.
     by_hand = all(
-        _INTERACTIVE_MANAGER.fullmatch(str(write.get("manager"))) and _spec_fields(write) == [switch]
-        for write in writes
+        _INTERACTIVE_MANAGER.fullmatch(str(managed_entry.get("manager")))
+        and _spec_fields(managed_entry) == [suspend_field]
+        for managed_entry in managed_entries
     )
-    return writes[0] if writes and by_hand else None
+    return managed_entries[0] if managed_entries and by_hand else None
 
 
-def _spec_fields(write: JsonObject) -> list[str]:
+def _spec_fields(managed_entry: JsonObject) -> list[str]:
     """Return the spec fields that a managedFields entry owns.
 
     Snapshots store these names as "spec.path"; the Kubernetes API returns them as "f:path".
     """
     field_names = [
-        name.removeprefix("spec.") for name in write.get("fields") or () if name.startswith("spec.")
+        name.removeprefix("spec.") for name in managed_entry.get("fields") or () if name.startswith("spec.")
     ]
-    return field_names or [name[2:] for name in table(write, "fieldsV1", "f:spec") if name.startswith("f:")]
+    return field_names or [
+        name[2:] for name in table(managed_entry, "fieldsV1", "f:spec") if name.startswith("f:")
+    ]
 
 
-def _report_suspension(rule: Rule, ref: Ref, switch: str, write: JsonObject) -> Finding:
-    since = str(write.get("time") or "")
+def _report_suspension(rule: Rule, ref: Ref, suspend_field: str, managed_entry: JsonObject) -> Finding:
+    since = str(managed_entry.get("time") or "")
     effect = "it starts no Jobs" if ref.kind == "CronJob" else "changes to it are not applied"
     return Finding.of(
         rule,
         ref,
         f"it was {rule.reason.lower()} by hand{since and f' at {since}'}, so {effect}",
-        Evidence(f"managed fields of {ref}", f"{write['manager']} has set spec.{switch}"),
+        Evidence(f"managed fields of {ref}", f"{managed_entry['manager']} has set spec.{suspend_field}"),
         check="jobs" if ref.kind == "CronJob" else "conditions",
         latent=True,
         since=since,

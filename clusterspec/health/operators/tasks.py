@@ -102,10 +102,10 @@ def _read_end_time(item: JsonObject) -> str:
 
 
 def _has_succeeded(snapshot: Snapshot, item: JsonObject) -> bool:
-    ends = [condition(item, name) for name in ("Succeeded", "Complete", "Completed")]
+    completion_conditions = [condition(item, name) for name in ("Succeeded", "Complete", "Completed")]
     return Status(snapshot, item).has_succeeded or any(
         task_condition.get("status") == "True" and not has_failed_reason(task_condition)
-        for task_condition in ends
+        for task_condition in completion_conditions
     )
 
 
@@ -120,12 +120,12 @@ def _series_of(snapshot: Snapshot, ref: Ref) -> Hashable:
     if ref.kind.endswith("Request"):
         numbered = numbered or re.fullmatch(r"(.*-)\w+", ref.name)
     stem = item["metadata"].get("generateName") or (numbered[1] if numbered else "")
-    shared = re.sub(r"\d+-$", "", stem) or _schedule_label(item) or owner(snapshot, ref)
+    series_name = re.sub(r"\d+-$", "", stem) or _schedule_label(item) or owner(snapshot, ref)
     # One schedule may back up several volumes. Each volume has its own series of runs.
     source = str(
         table(item, "spec", "source").get("persistentVolumeClaimName") or labels(item).get("backup-volume")
     )
-    return (ref.kind, ref.namespace, shared, source) if shared else None
+    return (ref.kind, ref.namespace, series_name, source) if series_name else None
 
 
 def _collect_tasks(snapshot: Snapshot) -> dict[Ref, JsonObject]:

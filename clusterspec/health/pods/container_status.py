@@ -120,38 +120,42 @@ class ContainerStatus:
 
     def _is_between_crashes(self) -> bool:
         """Whether the container has crashed repeatedly and its current run is too short to prove recovery."""
-        ended = self.ended
+        termination = self.ended
         is_long_running = not self._is_task and not self.is_init
-        if not ended or not (ended.get("exitCode") or is_long_running) or not self._ended_by_itself():
+        if (
+            not termination
+            or not (termination.get("exitCode") or is_long_running)
+            or not self._ended_by_itself()
+        ):
             return False
-        since_end, lifetime = self.snapshot.age(ended.get("finishedAt")), restarts.lifetime(ended)
+        since_end, lifetime = self.snapshot.age(termination.get("finishedAt")), restarts.lifetime(termination)
         is_down = "terminated" in part(self.status, "state")
-        if ended.get("reason") == "OOMKilled":
+        if termination.get("reason") == "OOMKilled":
             return is_down or since_end < _HOUR_SECONDS
         if is_down:
             return lifetime < _HOUR_SECONDS and (
-                bool(ended.get("exitCode")) or self._restarts >= _LOOP_RESTARTS
+                bool(termination.get("exitCode")) or self._restarts >= _LOOP_RESTARTS
             )
-        run = min(since_end, self.snapshot.age(self._started))
-        if lifetime >= _HOUR_SECONDS or run >= max(_SETTLING_SECONDS, 2 * lifetime):
+        uptime = min(since_end, self.snapshot.age(self._started))
+        if lifetime >= _HOUR_SECONDS or uptime >= max(_SETTLING_SECONDS, 2 * lifetime):
             return False
-        return self._restarts >= _LOOP_RESTARTS or self._may_be_killed_again(run)
+        return self._restarts >= _LOOP_RESTARTS or self._may_be_killed_again(uptime)
 
-    def _may_be_killed_again(self, run: float) -> bool:
+    def _may_be_killed_again(self, uptime: float) -> bool:
         """Whether a probe killed the container and has not passed since. `uptime` is in seconds."""
-        killer = self.find_killing_probe()
-        if killer is None or not (killer.failures or self._restarts > 1):
+        killing_probe = self.find_killing_probe()
+        if killing_probe is None or not (killing_probe.failures or self._restarts > 1):
             return False
         if not self.status.get("ready"):
             return True
         # Without a readiness probe, the container is ready until it is killed again. Even a healthy container may
         # fail a probe once or twice while it starts.
         if self._restarts > 1:
-            return killer.has_failed_since(self._started) or run < killer.allowed_seconds
-        at_first_chance = (
-            restarts.lifetime(self.ended) <= killer.allowed_seconds + self._termination_seconds()
+            return killing_probe.has_failed_since(self._started) or uptime < killing_probe.allowed_seconds
+        was_killed_at_first_deadline = (
+            restarts.lifetime(self.ended) <= killing_probe.allowed_seconds + self._termination_seconds()
         )
-        return at_first_chance and killer.has_failed_since(self._started)
+        return was_killed_at_first_deadline and killing_probe.has_failed_since(self._started)
 
     def _is_undecided(self) -> bool:
         """Whether it is too early to report a crash loop.
@@ -160,13 +164,13 @@ class ContainerStatus:
         """
         if self.ended.get("reason") == "Unknown":
             return self.snapshot.age(self.ended.get("finishedAt")) < _LONGEST_BACK_OFF_SECONDS
-        early = (
+        may_have_recovered = (
             self.status.get("ready")
             and self._restarts < _LOOP_RESTARTS
             and self.ended.get("reason") != "OOMKilled"
         )
-        killer = self.find_killing_probe() if early else None
-        return killer is not None and not killer.has_failed_since(self._started)
+        killing_probe = self.find_killing_probe() if may_have_recovered else None
+        return killing_probe is not None and not killing_probe.has_failed_since(self._started)
 
     def _termination_seconds(self) -> float:
         return part(self.pod, "spec").get("terminationGracePeriodSeconds", 30)
@@ -176,9 +180,14 @@ class ContainerStatus:
 
     def find_killing_probe(self) -> Probe | None:
         """Return the probe whose failure made the kubelet kill the container."""
-        seconds = self._termination_seconds()
+        termination_grace_seconds = self._termination_seconds()
         return next(
-            (probe for probe in self._killing_probes() if probe.has_killed(self.ended, seconds)), None
+            (
+                probe
+                for probe in self._killing_probes()
+                if probe.has_killed(self.ended, termination_grace_seconds)
+            ),
+            None,
         )
 
     def guess_killing_probe(self) -> Probe | None:
@@ -186,10 +195,13 @@ class ContainerStatus:
         if self.snapshot.events(self.ref) or (self.ended.get("exitCode") and self.last_words().last_errors()):
             return None
         startup, liveness = self._killing_probes()
-        seconds = self._termination_seconds()
+        termination_grace_seconds = self._termination_seconds()
         # The liveness probe begins when the startup probe has passed.
-        waits = ((startup, seconds), (liveness, seconds + startup.allowed_seconds))
-        return next((probe for probe, slack in waits if probe.fits(self.ended, slack)), None)
+        probes_with_slack = (
+            (startup, termination_grace_seconds),
+            (liveness, termination_grace_seconds + startup.allowed_seconds),
+        )
+        return next((probe for probe, slack in probes_with_slack if probe.fits(self.ended, slack)), None)
 
     def last_words(self) -> ContainerLog:
         """Return the log of the terminated run, or its termination message if that is more informative."""
@@ -197,11 +209,13 @@ class ContainerStatus:
 
     def _seconds_starting(self) -> float:
         """Return how long the container has been trying to become ready, across its own restarts."""
-        run = self.snapshot.age(self._started)
+        uptime = self.snapshot.age(self._started)
         if not self._ended_by_itself():
-            return run
-        unready = self.snapshot.age(condition(self.pod, "Ready").get("lastTransitionTime"))
-        earlier = (
-            unready if self._restarts > 1 else min(unready, self.snapshot.age(self.ended.get("startedAt")))
+            return uptime
+        unready_seconds = self.snapshot.age(condition(self.pod, "Ready").get("lastTransitionTime"))
+        seconds_with_earlier_runs = (
+            unready_seconds
+            if self._restarts > 1
+            else min(unready_seconds, self.snapshot.age(self.ended.get("startedAt")))
         )
-        return max(run, earlier) if math.isfinite(earlier) else run
+        return max(uptime, seconds_with_earlier_runs) if math.isfinite(seconds_with_earlier_runs) else uptime

@@ -60,7 +60,7 @@ CREATE_CONTAINER_ERROR = Rule(
 
 STARTING = frozenset({"", "ContainerCreating", "PodInitializing"})
 """Waiting reasons that occur during a normal start."""
-_PULLING = frozenset({"ErrImagePull", "ImagePullBackOff", "RegistryUnavailable"})
+_PULL_ERROR_REASONS = frozenset({"ErrImagePull", "ImagePullBackOff", "RegistryUnavailable"})
 _REMEDIATIONS = (
     (re.compile(r"exec format error"), "Use an image for the architecture of the node."),
     (re.compile(r"executable file not found"), "Correct its command, or use an image that has it."),
@@ -68,7 +68,7 @@ _REMEDIATIONS = (
 )
 _COMMAND_NOT_RUN = (126, 127)
 """The exit codes of a shell for a command that it cannot execute or find."""
-_KILLED_BY = {"startup": STARTUP_PROBE_FAILED, "liveness": LIVENESS_PROBE_FAILED}
+_RULE_BY_PROBE_KIND = {"startup": STARTUP_PROBE_FAILED, "liveness": LIVENESS_PROBE_FAILED}
 _HOUR_SECONDS = 3600
 _DAY_SECONDS = 86400
 _BACK_OFF_SECONDS = 10
@@ -85,7 +85,7 @@ class Container(ContainerStatus):
         """Yield the container's failure, then findings for other objects that its log shows to be at fault."""
         waiting = part(self.status, "state", "waiting")
         reason = waiting.get("reason") or ""
-        if reason in _PULLING:
+        if reason in _PULL_ERROR_REASONS:
             yield self._report_pull_failure(waiting)
         elif reason not in {*STARTING, "CrashLoopBackOff"}:
             yield self._report_create_failure(waiting)
@@ -164,9 +164,10 @@ class Container(ContainerStatus):
         invalid = reason in {INVALID_IMAGE_NAME.reason, *INVALID_IMAGE_NAME.own_reasons}
         rule = INVALID_IMAGE_NAME if invalid else CREATE_CONTAINER_ERROR
         mentioned = [
-            need.target
-            for need in list_pod_references(self.snapshot, namespace, self.pod)
-            if need.need == "start" and re.search(rf'["/]{re.escape(need.target.name)}(?![\w.-])', error_text)
+            reference.target
+            for reference in list_pod_references(self.snapshot, namespace, self.pod)
+            if reference.need == "start"
+            and re.search(rf'["/]{re.escape(reference.target.name)}(?![\w.-])', error_text)
         ]
         advice = (
             f"See what the {mentioned[0].kind} has: `{mentioned[0].kubectl('describe')}`"
@@ -176,60 +177,71 @@ class Container(ContainerStatus):
         finding = self._build_finding(
             rule, f"cannot be created: {error_text}", state, reason=reason, remediation=advice
         )
-        because = (*mentioned, *messages.find_blamed_objects(self.snapshot, error_text, namespace))
-        return replace(finding, because=tuple(dict.fromkeys(because)))
+        possible_causes = (*mentioned, *messages.find_blamed_objects(self.snapshot, error_text, namespace))
+        return replace(finding, because=tuple(dict.fromkeys(possible_causes)))
 
     def _is_isolated_crash(self, crash: Finding) -> bool:
         """Whether the container is ready after one exit, and its other restarts may be spread over a long time."""
-        paused = restarts.seconds_between(self.ended.get("finishedAt"), self._started) >= _BACK_OFF_SECONDS
+        restart_was_delayed = (
+            restarts.seconds_between(self.ended.get("finishedAt"), self._started) >= _BACK_OFF_SECONDS
+        )
         age = self.snapshot.age(get_creation_time(self.pod))
-        rarely = math.isfinite(age) and age > self._restarts * _DAY_SECONDS
-        backed_off = paused or bool(self._events("BackOff", "Back-off restarting"))
+        restarts_rarely = math.isfinite(age) and age > self._restarts * _DAY_SECONDS
+        backed_off = restart_was_delayed or bool(self._events("BackOff", "Back-off restarting"))
         return (
-            crash.rule is CRASH_LOOP_BACK_OFF and bool(self.status.get("ready")) and rarely and not backed_off
+            crash.rule is CRASH_LOOP_BACK_OFF
+            and bool(self.status.get("ready"))
+            and restarts_rarely
+            and not backed_off
         )
 
     def crash(self) -> Iterator[Finding]:
         """Yield why the container terminated, then findings for other objects that its log blames."""
-        ended, code = self.ended, self.ended.get("exitCode")
+        termination, code = self.ended, self.ended.get("exitCode")
         exit_summary = f"exit code {'?' if code is None else code}, {pluralize(self._restarts, 'restart')}"
-        state = Evidence(f"last state of {self.ref}", f"{ended.get('reason') or 'ended'}, {exit_summary}")
+        state = Evidence(
+            f"last state of {self.ref}", f"{termination.get('reason') or 'ended'}, {exit_summary}"
+        )
         log = self.last_words()
         # If the program never ran, the termination message is the container runtime's error. Otherwise the message
         # only repeats the end of the log.
-        not_executed = (
-            to_single_line(ended.get("message")) if ended.get("reason") in restarts.NOT_EXECUTED else ""
+        runtime_error = (
+            to_single_line(termination.get("message"))
+            if termination.get("reason") in restarts.NOT_EXECUTED
+            else ""
         )
-        if ended.get("reason") == "OOMKilled" or restarts.KILLED_AT_START.search(not_executed):
+        if termination.get("reason") == "OOMKilled" or restarts.KILLED_AT_START.search(runtime_error):
             yield self._report_oom_kill(f"({exit_summary})", state, *log.quote_tail())
-        elif killer := self.find_killing_probe():
+        elif killing_probe := self.find_killing_probe():
             killed = f"has been killed {self._restarts} times" if self._restarts > 1 else "was killed"
             finding = self._build_finding(
-                _KILLED_BY[killer.kind],
-                f"{killed} by its {killer.kind} probe {killer.explain(log.complaint())}",
-                *(quote_event(self.ref, event) for event in killer.failures[:1]),
+                _RULE_BY_PROBE_KIND[killing_probe.kind],
+                f"{killed} by its {killing_probe.kind} probe {killing_probe.explain(log.complaint())}",
+                *(quote_event(self.ref, event) for event in killing_probe.failures[:1]),
                 state,
             )
-            yield from log.explain(finding, server_fails="statuscode: 50" in killer.answer)
-        elif suspect := self.guess_killing_probe():
-            message = f"keeps exiting ({exit_summary}) after {restarts.lifetime(ended):.0f} s; suspect: "
-            message += f"its {suspect.kind} probe {suspect.explain(log.complaint())}"
+            yield from log.explain(finding, server_fails="statuscode: 50" in killing_probe.answer)
+        elif suspected_probe := self.guess_killing_probe():
+            message = (
+                f"keeps exiting ({exit_summary}) after {restarts.lifetime(termination):.0f} s; suspect: "
+            )
+            message += f"its {suspected_probe.kind} probe {suspected_probe.explain(log.complaint())}"
             advice = f"Check its Events for failures of that probe: `{self.ref.kubectl('describe')}`"
             yield from log.explain(
                 self._build_finding(CRASH_LOOP_BACK_OFF, message, state, remediation=advice)
             )
         else:
-            error_text = not_executed or crashes.find_key_line(log.text)
-            mechanism = None if not_executed else crashes.mechanism_of(error_text)
+            error_text = runtime_error or crashes.find_key_line(log.text)
+            crash_rule = None if runtime_error else crashes.mechanism_of(error_text)
             message = f"keeps exiting ({exit_summary})" if self._restarts else f"exited with code {code}"
-            message += f" with {mechanism.reason}" if mechanism else ""
+            message += f" with {crash_rule.reason}" if crash_rule else ""
             message += f": {error_text}" if error_text else ""
-            remediation = self._remediation(error_text, mechanism)
+            remediation = self._remediation(error_text, crash_rule)
             yield from log.explain(
                 self._build_finding(CRASH_LOOP_BACK_OFF, message, state, remediation=remediation)
             )
 
-    def _remediation(self, error_text: str, mechanism: Rule | None) -> str:
+    def _remediation(self, error_text: str, crash_rule: Rule | None) -> str:
         code = self.ended.get("exitCode")
         if known_remediation := next(
             (text for pattern, text in _REMEDIATIONS if pattern.search(error_text)), None
@@ -237,10 +249,10 @@ class Container(ContainerStatus):
             return known_remediation
         if code in _COMMAND_NOT_RUN:
             return "Correct its command, or use an image that has it."
-        if mechanism and mechanism.remediation:
-            return mechanism.remediation
-        in_reach = any(probe.could_kill(self.ended) for probe in self._killing_probes())
-        may_be_killed = in_reach and not self.snapshot.events(self.ref)
+        if crash_rule and crash_rule.remediation:
+            return crash_rule.remediation
+        ran_long_enough_for_probe = any(probe.could_kill(self.ended) for probe in self._killing_probes())
+        may_be_killed = ran_long_enough_for_probe and not self.snapshot.events(self.ref)
         if code == 0 and not may_be_killed and not crashes.error_lines(error_text):
             return "Keep its command running in the foreground, or make it a Job."
         return self._advise_reading_log(previous=self._is_running)
@@ -266,18 +278,22 @@ class Container(ContainerStatus):
     def _report_hanging_init(self) -> Iterator[Finding]:
         log = self._log(previous=False)
         error_text = crashes.find_key_line(log.text)
-        unserved = any(self._lacks_ready_pods(service) for service in log.list_called_services())
-        waits = unserved or bool(log.last_errors() or messages.NO_CONNECTION.search(error_text))
+        calls_unavailable_service = any(
+            self._lacks_ready_pods(service) for service in log.list_called_services()
+        )
+        is_waiting = calls_unavailable_service or bool(
+            log.last_errors() or messages.NO_CONNECTION.search(error_text)
+        )
         # A Job may do its whole work in an init container, such as a dump before the upload.
         quiet_grace = _HOUR_SECONDS if self._is_task else _QUIET_INIT_SECONDS
         finding = self._build_finding(
             INIT_CONTAINER_HANGS,
             f"has run since {self._started} and has not finished{f': {error_text}' if error_text else ''}",
-            remediation=None if waits else self._advise_reading_log(),
+            remediation=None if is_waiting else self._advise_reading_log(),
         )
-        young = self._seconds_starting() < (self.grace if waits else quiet_grace)
+        young = self._seconds_starting() < (self.grace if is_waiting else quiet_grace)
         yield from log.explain(
-            replace(finding, young=young, level="problem" if waits or not self._is_task else "warning")
+            replace(finding, young=young, level="problem" if is_waiting or not self._is_task else "warning")
         )
 
     def _report_unready(self) -> Iterator[Finding]:
@@ -295,12 +311,12 @@ class Container(ContainerStatus):
         finding = self._build_finding(
             rule, message, *events, remediation=None if probe.is_hopeless else self._advise_reading_log()
         )
-        run = self.snapshot.age(self._started)
-        was_ready = math.isfinite(run) and self.snapshot.age(finding.since) < run - 1
-        allowed = self.grace + readiness.delay_seconds + startup.allowed_seconds
+        uptime = self.snapshot.age(self._started)
+        was_ready = math.isfinite(uptime) and self.snapshot.age(finding.since) < uptime - 1
+        allowed_seconds = self.grace + readiness.delay_seconds + startup.allowed_seconds
         finding = replace(
             finding,
-            young=self._seconds_starting() < allowed and not was_ready and not probe.is_hopeless,
+            young=self._seconds_starting() < allowed_seconds and not was_ready and not probe.is_hopeless,
             since=finding.since or (last_seen(probe.failures[0]) if probe.failures else ""),
         )
         yield from log.explain(finding, server_fails="statuscode: 50" in probe.answer)

@@ -185,10 +185,10 @@ class Probe:
         `end` is the container's `terminated` state. `termination_seconds` is the pod's termination grace period.
         """
         # An attempt that gets no response delays the next.
-        attempt = max(self.period_seconds, self.spec.get("timeoutSeconds", 1))
-        longest = self.delay_seconds + attempt * (self.threshold + 1) + _KILL_SLACK_SECONDS
-        longest += self.spec.get("terminationGracePeriodSeconds", termination_seconds)
-        return self.could_kill(end) and lifetime(end) <= longest
+        attempt_seconds = max(self.period_seconds, self.spec.get("timeoutSeconds", 1))
+        max_run_seconds = self.delay_seconds + attempt_seconds * (self.threshold + 1) + _KILL_SLACK_SECONDS
+        max_run_seconds += self.spec.get("terminationGracePeriodSeconds", termination_seconds)
+        return self.could_kill(end) and lifetime(end) <= max_run_seconds
 
     def has_killed(self, end: JsonObject, termination_seconds: float) -> bool:
         """Whether the kubelet killed the container because this probe failed.
@@ -197,20 +197,20 @@ class Probe:
         """
         code = end.get("exitCode")
         # A program may exit with any code on SIGTERM, so the run time is the only indicator.
-        on_time = self.fits(end, termination_seconds)
+        timing_matches = self.fits(end, termination_seconds)
         reached_threshold = self.count >= self.threshold
         if code in SIGNALLED:
-            return on_time or bool(self.failures)
-        return reached_threshold and (on_time or code == 0)
+            return timing_matches or bool(self.failures)
+        return reached_threshold and (timing_matches or code == 0)
 
     def is_flapping(self, started: str, snapshot: Snapshot) -> bool:
         """Whether the probe failed often and recently, and not in one streak as during startup or an outage."""
         if self.count < _FLAPPING_FAILURES:
             return False
-        latest, in_a_row = last_seen(self.failures[0]), self.count * self.period_seconds
+        latest, streak_seconds = last_seen(self.failures[0]), self.count * self.period_seconds
         return (
-            seconds_between(self.first_failure, latest) > 2 * in_a_row
-            and seconds_between(started, latest) > in_a_row
+            seconds_between(self.first_failure, latest) > 2 * streak_seconds
+            and seconds_between(started, latest) > streak_seconds
             and snapshot.age(latest) < _FLAPPING_QUIET_SECONDS
         )
 

@@ -106,7 +106,7 @@ _FAILURES = (
     UNREACHED,
 )
 _RPC_ERROR = re.compile(r"rpc error: code = \w+ desc = ")
-_WRAPPING = re.compile(
+_RUNTIME_PREFIX = re.compile(
     r"(?i)Back-off pulling image|ErrImagePull|failed to (?:pull|resolve (?:ref|image))|ImagePullBackOff"
 )
 """Prefixes that the runtime adds to every pull error."""
@@ -135,7 +135,9 @@ def classify(message: str) -> tuple[Failure, str]:
 
 
 def _classify_single_source(message: str) -> tuple[Failure, str]:
-    clauses = [clause for clause in re.split(r": (?!certificate)", message) if not _WRAPPING.search(clause)]
+    clauses = [
+        clause for clause in re.split(r": (?!certificate)", message) if not _RUNTIME_PREFIX.search(clause)
+    ]
     error_text = _NAME.sub("…", ": ".join(clauses))
     for failure in _FAILURES:
         if error_match := re.search(failure.pattern, error_text, re.IGNORECASE):

@@ -73,22 +73,24 @@ def ended_with_node(snapshot: Snapshot, pod: JsonObject, end: JsonObject) -> boo
     if _was_stopped(end) and abs(node_changed - age) <= _CORRELATION_SECONDS:
         return True
     stopped, survivors = set[Ref](), set[Ref]()
-    for other, status in _list_node_containers(snapshot, node):
-        other_end, running = get_last_termination(status), part(status, "state", "running")
+    for other_pod, status in _list_node_containers(snapshot, node):
+        other_termination, running = get_last_termination(status), part(status, "state", "running")
         if (
-            _was_stopped(other_end)
-            and abs(snapshot.age(other_end.get("finishedAt")) - age) <= _CORRELATION_SECONDS
+            _was_stopped(other_termination)
+            and abs(snapshot.age(other_termination.get("finishedAt")) - age) <= _CORRELATION_SECONDS
         ):
-            stopped.add(other)
+            stopped.add(other_pod)
         elif running and snapshot.age(running.get("startedAt")) > age + _CORRELATION_SECONDS:
-            survivors.add(other)
+            survivors.add(other_pod)
     # The clients of one server also exit together, but then most pods on the node keep running.
     return len(stopped) > max(1, len(survivors))
 
 
-def _was_stopped(end: JsonObject) -> bool:
-    from_outside = end.get("exitCode") in _STOPPED_FROM_OUTSIDE and end.get("reason") != "OOMKilled"
-    return from_outside and lifetime(end) >= _STEADY_SECONDS
+def _was_stopped(termination: JsonObject) -> bool:
+    from_outside = (
+        termination.get("exitCode") in _STOPPED_FROM_OUTSIDE and termination.get("reason") != "OOMKilled"
+    )
+    return from_outside and lifetime(termination) >= _STEADY_SECONDS
 
 
 def _list_node_containers(snapshot: Snapshot, node: Ref) -> Iterator[tuple[Ref, JsonObject]]:

@@ -136,7 +136,7 @@ def explain_unready_pod(snapshot: Snapshot, workload: Ref, ref: Ref, grace: floa
             else ""
         )
         since = condition(pod, "Ready").get("lastTransitionTime") or since
-    needs = list_pod_references(snapshot, ref.namespace, pod) if pending else ()
+    references = list_pod_references(snapshot, ref.namespace, pod) if pending else ()
     return Finding.of(
         rule,
         workload,
@@ -144,7 +144,10 @@ def explain_unready_pod(snapshot: Snapshot, workload: Ref, ref: Ref, grace: floa
         *(quote_condition(ref, pod_condition) for pod_condition in unmet_conditions),
         remediation=f"Read its Events: `{ref.kubectl('describe')}`",
         related=(ref,),
-        because=(*(need.target for need in needs if need.need == "start" and need.volume), node),
+        because=(
+            *(reference.target for reference in references if reference.need == "start" and reference.volume),
+            node,
+        ),
         young=_seconds_on_node(snapshot, node, since) < grace,
         since=since,
     )
@@ -171,13 +174,17 @@ def _build_event_finding(snapshot: Snapshot, workload: Ref, ref: Ref, event: Jso
             f"the sandbox of pod {ref.name} is OOM-killed: it runs out of memory at {limit or 'its limit'}"
         )
         remediation = f"Raise its memory limit, and check its unit (Mi, not m): `{workload.kubectl('edit')}`"
-        is_permanent, suspects = True, list[Ref]()
+        is_permanent, possible_causes = True, list[Ref]()
     elif rule is FAILED_CREATE_POD_SAND_BOX or "driver" in message.lower():
-        suspects = _find_unready_node_plugins(snapshot, node, storage="driver" in message.lower())
+        possible_causes = _find_unready_node_plugins(snapshot, node, storage="driver" in message.lower())
     else:
-        volumes = (need for need in list_pod_references(snapshot, ref.namespace, pod) if need.volume)
-        suspects = [
-            need.target for need in volumes if f'"{need.volume}"' in message or need.target.name in message
+        volumes = (
+            reference for reference in list_pod_references(snapshot, ref.namespace, pod) if reference.volume
+        )
+        possible_causes = [
+            reference.target
+            for reference in volumes
+            if f'"{reference.volume}"' in message or reference.target.name in message
         ]
     return Finding.of(
         rule,
@@ -187,7 +194,9 @@ def _build_event_finding(snapshot: Snapshot, workload: Ref, ref: Ref, event: Jso
         reason=event["reason"],
         remediation=remediation,
         related=(ref, node) if node.name else (ref,),
-        because=dict.fromkeys((*messages.find_blamed_objects(snapshot, message, ref.namespace), *suspects)),
+        because=dict.fromkeys(
+            (*messages.find_blamed_objects(snapshot, message, ref.namespace), *possible_causes)
+        ),
         young=_seconds_on_node(snapshot, node, started) < rule.grace and not is_permanent,
         since=started or get_creation_time(pod),
     )

@@ -136,12 +136,12 @@ def _resolve_target(snapshot: Snapshot, ref: Ref, field: str, mapping: JsonObjec
     # A Traefik name such as auth@file is not a Kubernetes object.
     if not isinstance(name, str) or not name or "@" in name:
         return None
-    implied = ref.kind if field == "dependsOn" else _infer_kind(field)
-    if not (implied or (mapping.get("kind") and field.endswith(("Ref", "Refs", "From")))):
+    implied_kind = ref.kind if field == "dependsOn" else _infer_kind(field)
+    if not (implied_kind or (mapping.get("kind") and field.endswith(("Ref", "Refs", "From")))):
         return None
     group = mapping.get("group") or mapping.get("apiGroup")
     version = f"{group}/" if group and group != "core" else mapping.get("apiVersion")
-    kind = kind_of(str(mapping.get("kind") or implied), str(version) if version else None)
+    kind = kind_of(str(mapping.get("kind") or implied_kind), str(version) if version else None)
     if kind in _CLUSTER_SCOPED or kind.startswith("Cluster") or Ref(kind, "", name) in snapshot.objects:
         return Ref(kind, "", name)
     if namespace := str(mapping.get("namespace") or ref.namespace):

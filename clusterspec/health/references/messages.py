@@ -29,12 +29,12 @@ NO_CONNECTION = re.compile(
 _WEBHOOK = re.compile(r'(?:failed calling|admission) webhook \\?"([^"\\]+)')
 _QUOTA = re.compile(r"exceeded quota: ([\w.-]+)")
 # secrets "login" not found
-_ABSENT = re.compile(
+_MISSING_OBJECT = re.compile(
     r"(?i)\b(secret|configmap|serviceaccount|persistentvolumeclaim)s? "
     r"\\?[\"'](?:([\w-]+)/)?([\w.-]+)\\?[\"']:? not found"
 )
 # Flux: timeout waiting for: [Deployment/shop/web status: 'InProgress']
-_AWAITED = re.compile(r"\b([A-Z]\w+)/(?:([\w.-]+)/)?([\w.:-]+) status: ")
+_AWAITED_OBJECT = re.compile(r"\b([A-Z]\w+)/(?:([\w.-]+)/)?([\w.:-]+) status: ")
 _ADDRESS = re.compile(r"(?<![\d.])\d{1,3}(?:\.\d{1,3}){3}(?![\d.])")
 # lookup cache on 10.96.0.10:53: no such host
 _LOOKUP = re.compile(r"lookup (\S+) on \S+: no such host")
@@ -51,9 +51,9 @@ def find_blamed_objects(snapshot: Snapshot, message: str, namespace: str) -> tup
     """Return the objects that a message reports as missing, awaited, exceeded or unreachable."""
     causes = [
         Ref(_KINDS[kind.lower()], named_namespace or namespace, name)
-        for kind, named_namespace, name in _ABSENT.findall(message)
+        for kind, named_namespace, name in _MISSING_OBJECT.findall(message)
     ]
-    causes += (Ref(*awaited) for awaited in _AWAITED.findall(message))
+    causes += (Ref(*awaited) for awaited in _AWAITED_OBJECT.findall(message))
     causes += (Ref("ResourceQuota", namespace, name) for name in _QUOTA.findall(message))
     causes += webhooks(snapshot, message)
     if "unable to handle the request" in message or "unable to fetch metrics" in message:
@@ -127,6 +127,6 @@ def _index_by_service_account(snapshot: Snapshot) -> dict[tuple[str, str], list[
     workloads = defaultdict[tuple[str, str], list[Ref]](list)
     for kind in ("Deployment", "StatefulSet", "DaemonSet"):
         for ref, item in snapshot.of(kind).items():
-            account = table(template(item), "spec").get("serviceAccountName") or "default"
-            workloads[ref.namespace, account].append(ref)
+            service_account = table(template(item), "spec").get("serviceAccountName") or "default"
+            workloads[ref.namespace, service_account].append(ref)
     return workloads

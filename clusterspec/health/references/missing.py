@@ -40,7 +40,7 @@ SERVICE_PORT_NOT_FOUND = Rule(
 __all__ = ["Uses", "analyze", "covers", "lacks_port"]
 Uses = Sequence[tuple[Ref, Reference]]
 """The objects that refer to a target, each with its reference."""
-_USERS_SHOWN = 5
+_MAX_REFERRERS_SHOWN = 5
 _MAX_NAMES_COMPARED = 2000
 
 
@@ -57,18 +57,18 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
             yield from _check_ports(target, item, uses)
 
 
-def _can_bind_static_volume(snapshot: Snapshot, user: Ref, reference: Reference) -> bool:
+def _can_bind_static_volume(snapshot: Snapshot, referrer: Ref, reference: Reference) -> bool:
     """Whether a PVC can bind to a static volume by class name, which needs no StorageClass object."""
     classes_of_free_volumes = (
         part(volume, "spec").get("storageClassName")
         for volume in snapshot.of("PersistentVolume").values()
         if part(volume, "status").get("phase") == "Available"
     )
-    return user.kind == "PersistentVolumeClaim" and reference.target.name in classes_of_free_volumes
+    return referrer.kind == "PersistentVolumeClaim" and reference.target.name in classes_of_free_volumes
 
 
 def _filter_required(uses: Uses) -> Uses:
-    return [(user, reference) for user, reference in uses if reference.need != "perhaps"]
+    return [(referrer, reference) for referrer, reference in uses if reference.need != "perhaps"]
 
 
 def _report_missing_object(snapshot: Snapshot, target: Ref, uses: Uses) -> Finding:
@@ -79,33 +79,33 @@ def _report_missing_object(snapshot: Snapshot, target: Ref, uses: Uses) -> Findi
         similar = difflib.get_close_matches(target.name, names, n=2, cutoff=0.75)
     else:
         similar = []
-    elsewhere = [ref.namespace for ref in snapshot.of(target.kind) if ref.name == target.name]
-    message = f"it does not exist, but {_describe_users(uses)}"
+    other_namespaces = [ref.namespace for ref in snapshot.of(target.kind) if ref.name == target.name]
+    message = f"it does not exist, but {_describe_referrers(uses)}"
     if similar:
         message += f"; there is {join_with_and(similar)}"
-    if elsewhere:
-        message += f"; there is one of this name in {join_with_and(elsewhere)}"
+    if other_namespaces:
+        message += f"; there is one of this name in {join_with_and(other_namespaces)}"
     return _build_finding(snapshot, NOT_FOUND, target, message, uses)
 
 
 def _check_keys(snapshot: Snapshot, target: Ref, item: JsonObject, uses: Uses) -> Iterator[Finding]:
     keys = part(item, "data")
     if unmet := [
-        (user, reference) for user, reference in uses if reference.key and reference.key not in keys
+        (referrer, reference) for referrer, reference in uses if reference.key and reference.key not in keys
     ]:
         unmet = _filter_required(unmet) or unmet
         missing_keys = join_with_and(sorted({reference.key for _, reference in unmet}))
         present = f"it has only {join_with_and(sorted(keys))}" if keys else "it is empty"
-        message = f"it has no key {missing_keys}, but {_describe_users(unmet)}; {present}"
+        message = f"it has no key {missing_keys}, but {_describe_referrers(unmet)}; {present}"
         yield _build_finding(snapshot, KEY_NOT_FOUND, target, message, unmet)
 
 
-def _describe_users(uses: Uses) -> str:
+def _describe_referrers(uses: Uses) -> str:
     uses = _filter_required(uses) or uses
-    user, reference = uses[0]
+    referrer, reference = uses[0]
     others = len({other for other, _ in uses}) - 1
     also = f" (as {'does' if others == 1 else 'do'} {pluralize(others, 'other object')})" if others else ""
-    return f"{user} needs it for {reference.where}{also}"
+    return f"{referrer} needs it for {reference.where}{also}"
 
 
 def _build_finding(snapshot: Snapshot, rule: Rule, target: Ref, message: str, uses: Uses) -> Finding:
@@ -116,7 +116,7 @@ def _build_finding(snapshot: Snapshot, rule: Rule, target: Ref, message: str, us
     """
     required = _filter_required(uses)
     reported_uses = required or uses
-    users = tuple(dict.fromkeys(user for user, _ in reported_uses))
+    referrers = tuple(dict.fromkeys(referrer for referrer, _ in reported_uses))
     producers = (
         *snapshot.derived(References).makers.get(target, ()),
         *filter(None, [owner(snapshot, target)]),
@@ -124,25 +124,30 @@ def _build_finding(snapshot: Snapshot, rule: Rule, target: Ref, message: str, us
     if producers:
         remediation = f"Find out why it is not written: `{producers[0].kubectl('describe')}`"
     else:
-        remediation = f"{rule.remediation.removesuffix('.')} in {users[0]}."
+        remediation = f"{rule.remediation.removesuffix('.')} in {referrers[0]}."
     # The message already names the first referring object; the evidence lists the others.
-    other_uses = reported_uses[1:_USERS_SHOWN]
+    other_uses = reported_uses[1:_MAX_REFERRERS_SHOWN]
     return Finding.of(
         rule,
         target,
         message,
-        *(Evidence(str(user), f"refers to it in {reference.where}") for user, reference in other_uses),
+        *(
+            Evidence(str(referrer), f"refers to it in {reference.where}")
+            for referrer, reference in other_uses
+        ),
         remediation=remediation,
         check=rule.check if required else "other",
-        related=users,
+        related=referrers,
         because=producers,
-        needed_by=dict.fromkeys(user for user, _ in uses),
+        needed_by=dict.fromkeys(referrer for referrer, _ in uses),
         latent=not any(
-            reference.need == "now" or not _is_running(snapshot, user) for user, reference in required
+            reference.need == "now" or not _is_running(snapshot, referrer) for referrer, reference in required
         ),
         suspect=not required,
         # A PVC that refers to a missing object has never been bound.
-        since=get_creation_time(snapshot.get(users[0])) if users[0].kind == "PersistentVolumeClaim" else "",
+        since=get_creation_time(snapshot.get(referrers[0]))
+        if referrers[0].kind == "PersistentVolumeClaim"
+        else "",
         # A controller may still write the key.
         permanent=rule is KEY_NOT_FOUND and not producers,
     )
@@ -177,12 +182,12 @@ def lacks_port(service: JsonObject, reference: Reference) -> bool:
 
 
 def _check_ports(service: Ref, item: JsonObject, uses: Uses) -> Iterator[Finding]:
-    for user, reference in uses:
+    for referrer, reference in uses:
         if lacks_port(item, reference):
             optional = reference.need == "perhaps"
             yield Finding.of(
                 SERVICE_PORT_NOT_FOUND,
-                user,
+                referrer,
                 f"{reference.where} points to port {reference.port}, "
                 f"but {service} only exposes {_describe_ports(item)}",
                 remediation=f"Use a port that {service} exposes, or add this port to the Service.",

@@ -71,8 +71,8 @@ def list_live_pod_references(snapshot: Snapshot, workload: Ref) -> Iterator[Refe
 def list_pod_references(snapshot: Snapshot, namespace: str, pod: JsonObject) -> Iterator[Reference]:
     """Yield the references of a pod or a template."""
     spec = table(pod, "spec")
-    for reading in readings(spec, whole_volumes=True):
-        yield from _list_config_references(snapshot, namespace, reading)
+    for config_use in readings(spec, whole_volumes=True):
+        yield from _list_config_references(snapshot, namespace, config_use)
     for container in containers(pod):
         yield from _list_service_references(snapshot, namespace, container)
     yield from _list_pvc_references(namespace, spec)
@@ -89,28 +89,30 @@ def list_pod_references(snapshot: Snapshot, namespace: str, pod: JsonObject) -> 
 
 def _list_pvc_references(namespace: str, spec: JsonObject) -> Iterator[Reference]:
     for volume in tables(spec.get("volumes")):
-        if claim := table(volume, "persistentVolumeClaim").get("claimName"):
-            target, name = Ref("PersistentVolumeClaim", namespace, claim), str(volume.get("name"))
+        if pvc_name := table(volume, "persistentVolumeClaim").get("claimName"):
+            target, name = Ref("PersistentVolumeClaim", namespace, pvc_name), str(volume.get("name"))
             yield Reference(target, f"the volume {name}", "start", volume=name)
 
 
-def _list_config_references(snapshot: Snapshot, namespace: str, reading: Reading) -> Iterator[Reference]:
+def _list_config_references(snapshot: Snapshot, namespace: str, config_use: Reading) -> Iterator[Reference]:
     """Yield a Secret or ConfigMap that a pod reads, and the Services that such a ConfigMap names."""
     # Kubernetes creates this ConfigMap itself for the ServiceAccount token volume.
-    if reading.name == "kube-root-ca.crt":
+    if config_use.name == "kube-root-ca.crt":
         return
-    volume = "" if reading.how == "variable" else reading.volume
-    if reading.how != "variable":
+    volume = "" if config_use.how == "variable" else config_use.volume
+    if config_use.how != "variable":
         where = f"the volume {volume}"
-    elif reading.key:
-        where = f"the variable {reading.target} of container {reading.container}"
+    elif config_use.key:
+        where = f"the variable {config_use.target} of container {config_use.container}"
     else:
-        where = f"envFrom of container {reading.container}"
-    source = Ref(reading.kind, namespace, reading.name)
-    yield Reference(source, where, "perhaps" if reading.optional else "start", reading.key, volume=volume)
-    if reading.container and source.kind == "ConfigMap":
+        where = f"envFrom of container {config_use.container}"
+    source = Ref(config_use.kind, namespace, config_use.name)
+    yield Reference(
+        source, where, "perhaps" if config_use.optional else "start", config_use.key, volume=volume
+    )
+    if config_use.container and source.kind == "ConfigMap":
         for key, value in part(snapshot.get(source), "data").items():
-            if reading.key in {"", key}:
+            if config_use.key in {"", key}:
                 yield from find_service_references(snapshot, namespace, value, f"the key {key} of {source}")
 
 

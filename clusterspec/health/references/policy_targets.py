@@ -35,11 +35,13 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
         targets = [
             target for target_ref in target_refs if (target := _resolve_target(snapshot, ref, target_ref))
         ]
-        absent = [target for target in targets if snapshot.lacks(target)]
+        missing_targets = [target for target in targets if snapshot.lacks(target)]
         if "deletionTimestamp" in item["metadata"]:
             continue
-        if absent:
-            yield _report_missing_target(snapshot, ref, absent, has_other=len(targets) > len(absent))
+        if missing_targets:
+            yield _report_missing_target(
+                snapshot, ref, missing_targets, has_existing_target=len(targets) > len(missing_targets)
+            )
         elif mismatch := next(_describe_missing_sections(snapshot, ref, target_refs), ""):
             yield _build_finding(snapshot, ref, mismatch, "Correct the sectionName in its targetRef.")
         elif not target_refs and (
@@ -78,8 +80,10 @@ def _describe_unmatched_selectors(snapshot: Snapshot, policy: Ref, selectors: li
 
 
 def _build_finding(snapshot: Snapshot, policy: Ref, message: str, remediation: str) -> Finding:
-    young = snapshot.age(get_creation_time(snapshot.get(policy))) < TARGET_NOT_FOUND.grace
-    return Finding.of(TARGET_NOT_FOUND, policy, message, remediation=remediation, young=young, aside=True)
+    within_grace = snapshot.age(get_creation_time(snapshot.get(policy))) < TARGET_NOT_FOUND.grace
+    return Finding.of(
+        TARGET_NOT_FOUND, policy, message, remediation=remediation, young=within_grace, aside=True
+    )
 
 
 def _resolve_target(snapshot: Snapshot, policy: Ref, target_ref: JsonObject) -> Ref | None:
@@ -98,21 +102,23 @@ def _resolve_target(snapshot: Snapshot, policy: Ref, target_ref: JsonObject) -> 
     return Ref(kind, "" if is_cluster_scoped else namespace, name) if is_cluster_scoped or namespace else None
 
 
-def _report_missing_target(snapshot: Snapshot, ref: Ref, absent: list[Ref], *, has_other: bool) -> Finding:
-    first = absent[0]
+def _report_missing_target(
+    snapshot: Snapshot, ref: Ref, missing_targets: list[Ref], *, has_existing_target: bool
+) -> Finding:
+    first = missing_targets[0]
     names = [other.name for other in snapshot.of(first.kind, first.namespace)]
     similar_names = difflib.get_close_matches(first.name, names, 1)
     hint = f"; there is {first.kind} {similar_names[0]}" if similar_names else ""
     # Only warn if a policy still applies to another target, or the object is not a policy (such as an autoscaler).
     protects_nothing = ref.kind.partition(".")[0].endswith("Policy") and (
-        bool(similar_names) or not has_other
+        bool(similar_names) or not has_existing_target
     )
     return Finding.of(
         TARGET_NOT_FOUND,
         ref,
-        f"it has no effect on {join_with_and([*map(str, absent)])}, which does not exist{hint}",
+        f"it has no effect on {join_with_and([*map(str, missing_targets)])}, which does not exist{hint}",
         level="problem" if protects_nothing else "warning",
-        related=absent,
+        related=missing_targets,
         young=snapshot.age(get_creation_time(snapshot.get(ref))) < TARGET_NOT_FOUND.grace,
         aside=True,
     )

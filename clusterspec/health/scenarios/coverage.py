@@ -29,9 +29,9 @@ Extent = Literal["all", "part", "none", "refused", "unknown"]
 * "refused": The objects are outside the selected namespace, the user's permissions or the input file.
 * "unknown": The objects should have been readable but were not, or their state is not settled yet.
 """
-_NAMES_KEPT = 20
+_MAX_SAMPLE_NAMES = 20
 _FORBIDDEN = "the user may not list"
-_UNDER_WAY = {
+_IN_PROGRESS_TEXTS = {
     "workloads": "may still be starting",
     "terminating": "is being deleted and may be within its grace period",
 }
@@ -76,27 +76,31 @@ def measure_coverage(snapshot: Snapshot, check: Check) -> Coverage:
 
 
 def _measure_objects(snapshot: Snapshot, check: Check) -> Coverage:
-    subject = scenario_of(check)
-    if unavailable := _check_access(snapshot, check, subject):
+    scenario = scenario_of(check)
+    if unavailable := _check_access(snapshot, check, scenario):
         return unavailable
-    objects = _select_objects(snapshot, subject)
+    objects = _select_objects(snapshot, scenario)
     if not objects:
-        return _explain_no_objects(snapshot, subject)
-    unread = tuple(_list_unread_gaps(snapshot, check, subject, objects))
+        return _explain_no_objects(snapshot, scenario)
+    unread = tuple(_list_unread_gaps(snapshot, check, scenario, objects))
     starting = _find_starting_objects(snapshot, check)
     logs = tuple(_unread_logs(snapshot)) if check == "workloads" else ()
     gaps = (*unread, *_list_starting_gaps(check, starting), *logs)
-    top = snapshot.derived(Pods).top
-    judged = sum(top(ref) not in starting for ref in objects) if starting else len(objects)
+    top_owner = snapshot.derived(Pods).top
+    checked_count = sum(top_owner(ref) not in starting for ref in objects) if starting else len(objects)
     if why := _explain_undecided(snapshot, check, objects, starting):
-        return Coverage("unknown", why, judged, gaps)
+        return Coverage("unknown", why, checked_count, gaps)
     # An error that appears only in a log is a warning, so unread logs matter only in strict mode.
     if significant_gaps := (*unread, *(logs if snapshot.expectations.strict else ())):
-        lacks_needed_kind = any(kind in snapshot.unread for kind in subject.needs)
+        lacks_needed_kind = any(kind in snapshot.unread for kind in scenario.needs)
         return Coverage(
-            "part", f"it was only partly checked: {significant_gaps[0]}", judged, gaps, lacks_needed_kind
+            "part",
+            f"it was only partly checked: {significant_gaps[0]}",
+            checked_count,
+            gaps,
+            lacks_needed_kind,
         )
-    return Coverage("all", "", judged, gaps)
+    return Coverage("all", "", checked_count, gaps)
 
 
 def _explain_undecided(
@@ -107,10 +111,10 @@ def _explain_undecided(
     if not starting:
         return ""
     if snapshot.clock_inferred:
-        state = _UNDER_WAY.get(check, "is not ready yet and may be within its grace period")
+        state = _IN_PROGRESS_TEXTS.get(check, "is not ready yet and may be within its grace period")
         return f"{_summarize_refs(starting)} {state}, and the file does not say when it was made"
-    top = snapshot.derived(Pods).top
-    if any(top(ref) not in starting and _shows_health(snapshot, check, ref) for ref in objects):
+    top_owner = snapshot.derived(Pods).top
+    if any(top_owner(ref) not in starting and _shows_health(snapshot, check, ref) for ref in objects):
         return ""
     if check == "workloads":
         return f"{_summarize_refs(starting)} is still starting, and nothing else runs"
@@ -138,41 +142,41 @@ def _forbidden_kinds(snapshot: Snapshot) -> list[str]:
     return sorted(kind for kind, why in snapshot.unread.items() if why.startswith("forbidden"))
 
 
-def _check_access(snapshot: Snapshot, check: Check, subject: Scenario) -> Coverage | None:
-    if snapshot.namespace and subject.whole_cluster:
+def _check_access(snapshot: Snapshot, check: Check, scenario: Scenario) -> Coverage | None:
+    if snapshot.namespace and scenario.whole_cluster:
         return Coverage("refused", f"the check is limited to the namespace {snapshot.namespace}")
     forbidden = _forbidden_kinds(snapshot)
     for kind, why in snapshot.unread.items():
         failed = kind not in forbidden and not why.startswith("not found")
-        needed = kind in {*subject.kinds, *subject.needs} or check == "conditions"
+        needed = kind in {*scenario.kinds, *scenario.needs} or check == "conditions"
         # If workloads cannot be listed, a passing result would be meaningless.
-        if (failed and needed) or (check == "workloads" and kind in subject.kinds):
+        if (failed and needed) or (check == "workloads" and kind in scenario.kinds):
             return Coverage("unknown", f"the objects of the kind {kind} could not be listed: {why}")
-    if subject.kinds and {*subject.kinds} <= {*forbidden}:
-        return Coverage("refused", f"{_FORBIDDEN} any {subject.noun}")
+    if scenario.kinds and {*scenario.kinds} <= {*forbidden}:
+        return Coverage("refused", f"{_FORBIDDEN} any {scenario.noun}")
     return None
 
 
-def _select_objects(snapshot: Snapshot, subject: Scenario) -> list[Ref]:
+def _select_objects(snapshot: Snapshot, scenario: Scenario) -> list[Ref]:
     candidates = (
-        (ref for kind in subject.kinds for ref in snapshot.of(kind)) if subject.kinds else snapshot.objects
+        (ref for kind in scenario.kinds for ref in snapshot.of(kind)) if scenario.kinds else snapshot.objects
     )
     return [
         ref
         for ref in candidates
-        if snapshot.namespace in {"", ref.namespace} and subject.applies_to(snapshot, ref)
+        if snapshot.namespace in {"", ref.namespace} and scenario.applies_to(snapshot, ref)
     ]
 
 
-def _explain_no_objects(snapshot: Snapshot, subject: Scenario) -> Coverage:
-    unlisted = [kind for kind in subject.kinds if kind not in snapshot.complete]
+def _explain_no_objects(snapshot: Snapshot, scenario: Scenario) -> Coverage:
+    unlisted = [kind for kind in scenario.kinds if kind not in snapshot.complete]
     if unlisted and snapshot.clock_inferred:
-        return Coverage("refused", f"the file has no {subject.noun}")
+        return Coverage("refused", f"the file has no {scenario.noun}")
     if refused := [kind for kind in unlisted if kind in snapshot.unread]:
         return Coverage("refused", f"{_FORBIDDEN} any {join_with_and(refused)}")
-    if subject.may_be_empty and not unlisted:
+    if scenario.may_be_empty and not unlisted:
         return Coverage("all")
-    return Coverage("none", f"there is no {subject.noun}")
+    return Coverage("none", f"there is no {scenario.noun}")
 
 
 def _explain_unknown_kind(snapshot: Snapshot, kind: str) -> str:
@@ -188,19 +192,19 @@ def _explain_unknown_kind(snapshot: Snapshot, kind: str) -> str:
 
 
 def _build_gap(noun: str, why: str, names: Sequence[object]) -> NotJudged:
-    sample_names = tuple(map(str, names[:_NAMES_KEPT]))
+    sample_names = tuple(map(str, names[:_MAX_SAMPLE_NAMES]))
     return NotJudged(
         len(names), pluralize(len(names), noun), why, sample_names, is_about_objects=isinstance(names[0], Ref)
     )
 
 
 def _list_unread_gaps(
-    snapshot: Snapshot, check: Check, subject: Scenario, objects: Sequence[Ref]
+    snapshot: Snapshot, check: Check, scenario: Scenario, objects: Sequence[Ref]
 ) -> Iterator[NotJudged]:
-    forbidden = [kind for kind in _forbidden_kinds(snapshot) if not subject.kinds or kind in subject.kinds]
+    forbidden = [kind for kind in _forbidden_kinds(snapshot) if not scenario.kinds or kind in scenario.kinds]
     if forbidden:
         yield _build_gap("kind", f"{_FORBIDDEN} {join_with_and(forbidden)}", forbidden)
-    for kind in subject.needs:
+    for kind in scenario.needs:
         if lacking := [ref for ref in objects if not _is_known(snapshot, kind, ref.namespace)]:
             yield _build_gap("object", _explain_unknown_kind(snapshot, kind), lacking)
     if check == "references":
@@ -220,9 +224,9 @@ def _unknown_targets(snapshot: Snapshot) -> dict[str, list[Ref]]:
             continue
         if any(
             reference.need != "perhaps"
-            and snapshot.namespace in {"", user.namespace}
-            and not is_scratch(snapshot, user)
-            for user, reference in uses
+            and snapshot.namespace in {"", referrer.namespace}
+            and not is_scratch(snapshot, referrer)
+            for referrer, reference in uses
         ):
             targets[target.kind].append(target)
     return targets
@@ -249,9 +253,9 @@ def _find_starting_objects(snapshot: Snapshot, check: Check) -> dict[Ref, None]:
     problems = (
         finding for finding in walk.findings(snapshot) if finding.level == "problem" and not finding.suspect
     )
-    judged = {finding.object for finding in problems}
+    failing_objects = {finding.object for finding in problems}
     within_grace = (finding for finding in walk.within_grace(snapshot) if reports(snapshot, check, finding))
-    return dict.fromkeys(finding.object for finding in within_grace if finding.object not in judged)
+    return dict.fromkeys(finding.object for finding in within_grace if finding.object not in failing_objects)
 
 
 def _list_starting_gaps(check: Check, starting: dict[Ref, None]) -> Iterator[NotJudged]:

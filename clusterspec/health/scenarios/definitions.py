@@ -62,16 +62,16 @@ class Scenario:
 _CONTROLLERS_OF_FLUX = frozenset(
     {"source-controller", "kustomize-controller", "helm-controller", "notification-controller"}
 )
-_WITH_TEMPLATE = ("Deployment", "StatefulSet", "DaemonSet", "CronJob")
-_FOR_SCHEDULING = ("CSINode", "PersistentVolume", "PersistentVolumeClaim", "RuntimeClass")
+_KINDS_WITH_POD_TEMPLATE = ("Deployment", "StatefulSet", "DaemonSet", "CronJob")
+_KINDS_FOR_SCHEDULING = ("CSINode", "PersistentVolume", "PersistentVolumeClaim", "RuntimeClass")
 
 
-def _is_of_flux(snapshot: Snapshot, ref: Ref) -> bool:
+def _is_flux_controller(snapshot: Snapshot, ref: Ref) -> bool:
     labels = part(snapshot.get(ref), "metadata", "labels")
     return labels.get("app.kubernetes.io/part-of") == "flux" or ref.name in _CONTROLLERS_OF_FLUX
 
 
-def _has_server(snapshot: Snapshot, ref: Ref) -> bool:
+def _is_aggregated_api(snapshot: Snapshot, ref: Ref) -> bool:
     return bool(part(snapshot.get(ref), "spec", "service"))
 
 
@@ -114,7 +114,7 @@ SCENARIOS: Mapping[Check, Scenario] = {
         "Deployment of Flux",
         ("Deployment",),
         reads=("Pod",),
-        selects=_is_of_flux,
+        selects=_is_flux_controller,
     ),
     "stores": Scenario(
         "secret-stores-ready",
@@ -135,14 +135,14 @@ SCENARIOS: Mapping[Check, Scenario] = {
         "aggregated API",
         ("APIService",),
         whole_cluster=True,
-        selects=_has_server,
+        selects=_is_aggregated_api,
     ),
     "memory": Scenario("none-out-of-memory", "No container was recently OOMKilled", "pod", ("Pod",)),
     "next-pods": Scenario(
         "next-pods-have-objects",
         "The objects that pod templates refer to exist",
         "workload",
-        _WITH_TEMPLATE,
+        _KINDS_WITH_POD_TEMPLATE,
         needs=("ConfigMap", "ServiceAccount"),
         reads=(
             "PersistentVolume",
@@ -157,9 +157,9 @@ SCENARIOS: Mapping[Check, Scenario] = {
         "next-pods-schedulable",
         "The next pod of every workload can be scheduled",
         "workload",
-        _WITH_TEMPLATE,
+        _KINDS_WITH_POD_TEMPLATE,
         needs=("Node", "Pod"),
-        reads=_FOR_SCHEDULING,
+        reads=_KINDS_FOR_SCHEDULING,
         whole_cluster=True,
     ),
     "webhooks": Scenario(
@@ -205,7 +205,7 @@ FURTHER: Mapping[Check, Scenario] = {
         "next-pods-have-secrets",
         "The Secrets that pod templates refer to exist",
         "workload",
-        _WITH_TEMPLATE,
+        _KINDS_WITH_POD_TEMPLATE,
         needs=("Secret",),
     ),
     "renewal": Scenario(
@@ -221,9 +221,9 @@ FURTHER: Mapping[Check, Scenario] = {
         "one-node-dispensable",
         "Replicas are spread, and the other nodes have capacity if one node fails",
         "workload",
-        _WITH_TEMPLATE,
+        _KINDS_WITH_POD_TEMPLATE,
         needs=("Node", "Pod"),
-        reads=_FOR_SCHEDULING,
+        reads=_KINDS_FOR_SCHEDULING,
         whole_cluster=True,
     ),
     "controllers": Scenario(
@@ -273,7 +273,7 @@ FURTHER: Mapping[Check, Scenario] = {
         "workload",
         ("Deployment", "StatefulSet", "DaemonSet"),
         needs=("Node", "Pod"),
-        reads=(*_FOR_SCHEDULING, "ConfigMap", "PriorityClass", "ServiceAccount"),
+        reads=(*_KINDS_FOR_SCHEDULING, "ConfigMap", "PriorityClass", "ServiceAccount"),
         whole_cluster=True,
     ),
     "admission": Scenario(

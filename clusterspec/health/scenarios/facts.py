@@ -56,7 +56,7 @@ def _convert_finding(finding: Finding) -> Trouble:
 def deleted_claims(snapshot: Snapshot) -> list[Claim]:
     """Return the Terminating PVCs, except those that scenarios created."""
     return [
-        parse_pvc(claim)
-        for ref, claim in snapshot.of("PersistentVolumeClaim").items()
-        if "deletionTimestamp" in claim["metadata"] and not is_scratch(snapshot, ref)
+        parse_pvc(pvc)
+        for ref, pvc in snapshot.of("PersistentVolumeClaim").items()
+        if "deletionTimestamp" in pvc["metadata"] and not is_scratch(snapshot, ref)
     ]

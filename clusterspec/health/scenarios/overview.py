@@ -69,10 +69,10 @@ def _list_websites(snapshot: Snapshot, states: States) -> Iterator[Application]:
         cause = min(causes, key=lambda cause: _look_up_state(cause, states) != "problem")
         namespace = cause.path[1].namespace if len(cause.path) > 1 else ""
         if cause.finding is not None:
-            down = (
+            failure_state = (
                 "down" if host in snapshot.derived(outages.hosts_down).get(cause.finding, ()) else "failing"
             )
-            state = "accepted" if _look_up_state(cause, states) == "accepted" else down
+            state = "accepted" if _look_up_state(cause, states) == "accepted" else failure_state
             yield _build_application("Website", host, namespace, state, "", cause)
         elif any(is_ready(pod) for _, pod in pods.alive(next(reversed(cause.path), cause.start))):
             yield _build_application("Website", host, namespace, "ok", "routes to a ready pod", cause)
@@ -88,28 +88,28 @@ def _list_workloads(snapshot: Snapshot, states: States) -> Iterator[Application]
     for finding in walk.findings(snapshot):
         if finding.object.kind in _WORKLOAD_KINDS or finding.object in pods.of:
             causes.setdefault(finding.object, []).append(walk.explain(snapshot, finding))
-    starting = {young.object for young in walk.within_grace(snapshot)}
+    starting = {recent_finding.object for recent_finding in walk.within_grace(snapshot)}
     refs = {*(ref for kind in _WORKLOAD_KINDS for ref in snapshot.of(kind)), *causes}
     for ref in sorted(refs, key=lambda ref: (ref.namespace, ref.name, ref.kind)):
         if snapshot.namespace not in {"", ref.namespace} or is_scratch(snapshot, ref):
             continue
-        wanted = get_desired_replicas(ref, snapshot.get(ref))
+        desired_replicas = get_desired_replicas(ref, snapshot.get(ref))
         ready = sum(is_ready(pod) for _, pod in pods.alive(ref))
         keeps_running = ref.kind not in {"CronJob", "Job"}
-        detail = f"{ready} of {wanted} ready" if keeps_running else ""
+        detail = f"{ready} of {desired_replicas} ready" if keeps_running else ""
         by_state = {_look_up_state(cause, states): cause for cause in reversed(causes.get(ref, ()))}
         if worst_state := next(
             (state for state in ("problem", "warning", "accepted") if state in by_state), ""
         ):
-            problem = "down" if keeps_running and wanted and not ready else "failing"
-            state = problem if worst_state == "problem" else worst_state
+            failure_state = "down" if keeps_running and desired_replicas and not ready else "failing"
+            state = failure_state if worst_state == "problem" else worst_state
             yield _build_application(ref.kind, ref.name, ref.namespace, state, detail, by_state[worst_state])
         else:
             state = (
                 "starting"
                 if ref in starting
                 else "idle"
-                if keeps_running and not (wanted and ready)
+                if keeps_running and not (desired_replicas and ready)
                 else "ok"
             )
             yield Application(ref.kind, ref.name, ref.namespace, state, detail)

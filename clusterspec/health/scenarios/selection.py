@@ -31,7 +31,7 @@ from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.workloads import next_pods, stalled_rollouts
 from clusterspec.kube.conditions import condition
 
-_IN_TEMPLATES = frozenset(
+_KINDS_REFERENCED_BY_TEMPLATES = frozenset(
     {"ConfigMap", "PersistentVolumeClaim", "PriorityClass", "RuntimeClass", "ServiceAccount", "StorageClass"}
 )
 
@@ -44,7 +44,9 @@ def of_scenario(snapshot: Snapshot, check: Check) -> list[Finding]:
 
 def reports(snapshot: Snapshot, check: Check, finding: Finding) -> bool:
     """Whether a scenario reports a finding. Several scenarios can report the same one."""
-    return finding.check == check or (check in _SHARED and _SHARED[check](snapshot, finding))
+    return finding.check == check or (
+        check in _SHARED_FINDING_FILTERS and _SHARED_FINDING_FILTERS[check](snapshot, finding)
+    )
 
 
 def on_request(snapshot: Snapshot, check: Check) -> list[Finding]:
@@ -56,7 +58,7 @@ def on_request(snapshot: Snapshot, check: Check) -> list[Finding]:
     if check not in cache:
         cache[check] = [
             replace(finding, check=check)
-            for finding in (_ON_REQUEST[check](snapshot) if check in _ON_REQUEST else ())
+            for finding in (_OPT_IN_ANALYZERS[check](snapshot) if check in _OPT_IN_ANALYZERS else ())
             if snapshot.namespace in {"", finding.object.namespace}
             and not is_scratch(snapshot, finding.object)
             and not snapshot.expectations.is_disabled(finding.reason, finding.rule)
@@ -68,10 +70,10 @@ def _create_cache(_snapshot: Snapshot) -> dict[Check, list[Finding]]:
     return {}
 
 
-def _match_subject(check: Check, wider: Check) -> Callable[[Snapshot, Finding], bool]:
+def _match_subject(check: Check, broader_check: Check) -> Callable[[Snapshot, Finding], bool]:
     """Return a filter for the broader scenario's findings about this scenario's objects."""
     return lambda snapshot, finding: (
-        finding.check == wider and scenario_of(check).applies_to(snapshot, finding.object)
+        finding.check == broader_check and scenario_of(check).applies_to(snapshot, finding.object)
     )
 
 
@@ -80,7 +82,7 @@ def _node_is_down(snapshot: Snapshot, finding: Finding) -> bool:
     return finding.rule is NODE_UNHEALTHY and ready.get("status") != "True"
 
 
-def _claim_is_deleted(_snapshot: Snapshot, finding: Finding) -> bool:
+def _is_terminating_pvc(_snapshot: Snapshot, finding: Finding) -> bool:
     return finding.rule is STUCK_TERMINATING and finding.object.kind == "PersistentVolumeClaim"
 
 
@@ -101,20 +103,20 @@ def _several_certificates(snapshot: Snapshot) -> list[Finding]:
     return [replace(finding, reason="SeveralCertificates") for finding in written_twice]
 
 
-_SHARED: Mapping[Check, Callable[[Snapshot, Finding], bool]] = {
+_SHARED_FINDING_FILTERS: Mapping[Check, Callable[[Snapshot, Finding], bool]] = {
     "nodes": _node_is_down,
     "node-conditions": lambda _, finding: finding.rule is NODE_UNHEALTHY,
     "flux": _match_subject("flux", "workloads"),
     "stores": _match_subject("stores", "conditions"),
-    "claims": _claim_is_deleted,
+    "claims": _is_terminating_pvc,
     "apis": _match_subject("apis", "conditions"),
     "memory": lambda _, finding: finding.rule is OOM_KILLED,
-    "next-pods": _match_missing_in_template(*_IN_TEMPLATES),
+    "next-pods": _match_missing_in_template(*_KINDS_REFERENCED_BY_TEMPLATES),
     "next-secrets": _match_missing_in_template("Secret"),
     "backups": concerns_a_backup,
     "renewal": lambda _, finding: finding.rule is NOT_RENEWED,
 }
-_ON_REQUEST: Mapping[Check, Callable[[Snapshot], Iterable[Finding]]] = {
+_OPT_IN_ANALYZERS: Mapping[Check, Callable[[Snapshot], Iterable[Finding]]] = {
     "next-pods": next_pods.find_missing_services,
     "renewal": _several_certificates,
     "spreading": lambda snapshot: (

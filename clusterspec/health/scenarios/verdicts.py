@@ -24,7 +24,7 @@ from clusterspec.reports.model import Observation, Scenario, Step, Verdict
 from clusterspec.text import first_line
 
 _TAG = "health"
-_WITHOUT_PROBLEMS: Mapping[coverage.Extent, Verdict] = {
+_VERDICT_WITHOUT_PROBLEMS: Mapping[coverage.Extent, Verdict] = {
     "all": Verdict.PASS,
     "part": Verdict.UNSUPPORTED,
     "none": Verdict.UNSUPPORTED,
@@ -44,26 +44,29 @@ def scenarios(snapshot: Snapshot, acceptances: Sequence[Acceptance], today: date
 def _run_scenario(
     snapshot: Snapshot, check: Check, acceptances: Sequence[Acceptance], today: date
 ) -> Scenario:
-    subject = SCENARIOS[check]
-    scenario = load_health_scenarios()[subject.id]
+    definition = SCENARIOS[check]
+    scenario = load_health_scenarios()[definition.id]
     scenario_coverage = coverage.measure_coverage(snapshot, check)
-    if snapshot.namespace and subject.whole_cluster:
+    if snapshot.namespace and definition.whole_cluster:
         return replace(scenario, verdict=Verdict.UNSUPPORTED, reason=scenario_coverage.why)
     findings = evaluate_scenario(snapshot, check, acceptances, today)
-    verdict = Verdict.FAIL if findings.open else _WITHOUT_PROBLEMS[scenario_coverage.extent]
+    verdict = Verdict.FAIL if findings.open else _VERDICT_WITHOUT_PROBLEMS[scenario_coverage.extent]
     error = "\n".join(map(str, findings.open)) or scenario_coverage.why
     count = Observation(
-        f"number checked ({subject.noun})",
+        f"number checked ({definition.noun})",
         str(scenario_coverage.judged),
         fact=scenario_coverage.judged,
     )
     observations = (count, *table.overviews(snapshot, check))
-    first, *further = (replace(step, verdict=verdict) for step in scenario.steps)
-    steps = (replace(first, error=error, observed=first_line(error), observations=observations), *further)
-    decided = replace(
+    first_step, *other_steps = (replace(step, verdict=verdict) for step in scenario.steps)
+    steps = (
+        replace(first_step, error=error, observed=first_line(error), observations=observations),
+        *other_steps,
+    )
+    evaluated_scenario = replace(
         scenario, verdict=verdict, reason=first_line(error), steps=steps, not_judged=scenario_coverage.gaps
     )
-    return with_findings(decided, findings)
+    return with_findings(evaluated_scenario, findings)
 
 
 def with_findings(scenario: Scenario, findings: Sorted[Finding]) -> Scenario:

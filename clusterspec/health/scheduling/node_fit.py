@@ -70,7 +70,7 @@ def find_selected_nodes(snapshot: Snapshot, spec: JsonObject) -> list[Ref]:
 def find_eligible_nodes(snapshot: Snapshot, namespace: str, spec: JsonObject) -> list[Ref]:
     """Return the selected nodes from which all volumes of a pod can be used."""
     nodes_per_volume = [
-        set(find_volume_nodes(snapshot, volume_of(snapshot, claim))) for claim in claims_of(namespace, spec)
+        set(find_volume_nodes(snapshot, volume_of(snapshot, pvc))) for pvc in claims_of(namespace, spec)
     ]
     return [
         node

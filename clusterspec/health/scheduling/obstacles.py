@@ -28,13 +28,13 @@ VOLUME_NODE_CONFLICT = Rule(
     permanent=True,
 )
 
-_JUST_BEFORE_SECONDS = 900
+_DISPLACEMENT_WINDOW_SECONDS = 900
 """A node that became unschedulable this shortly before a pod went Pending has displaced the pod.
 
 Eviction alone takes five minutes.
 """
 _CLOCK_SLACK_SECONDS = 60
-_REQUIRED = ("affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution")
+_REQUIRED_AFFINITY_PATH = ("affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution")
 
 
 @dataclass(frozen=True, slots=True)
@@ -109,12 +109,16 @@ def explain_unschedulable(
     """Explain why a pod is unschedulable, given the scheduler's `message` and the time it went Pending."""
     reasons, nodes = _parse_reasons(message), _Nodes(snapshot, namespace, spec)
     obstacle = reasons[0][0]
-    counted = _COUNTED_NODES.search(message)
+    node_count_match = _COUNTED_NODES.search(message)
     # A dump may omit the node that the scheduler found full.
-    lacks_nodes = obstacle in _POD_OBSTACLES and counted and int(counted[1]) > len(snapshot.of("Node"))
+    lacks_nodes = (
+        obstacle in _POD_OBSTACLES
+        and node_count_match
+        and int(node_count_match[1]) > len(snapshot.of("Node"))
+    )
     if obstacle is CLAIM or not snapshot.of("Node"):
         return _explain_from_message(spec, reasons)
-    closed = nodes.find_blocking_nodes(since)
+    blocking_nodes = nodes.find_blocking_nodes(since)
     if nodes.fitting or lacks_nodes:
         descriptions = [text for kind, text in reasons if kind not in _NODE_OBSTACLES]
         if nodes.fitting and not any(node_fit.has_room(snapshot.get(node), spec) for node in nodes.fitting):
@@ -131,9 +135,11 @@ def explain_unschedulable(
     else:
         obstacle, facts = nodes.explain_no_fit()
         facts += (text for kind, text in reasons if kind in _POD_OBSTACLES)
-    states = nodes.states(closed or [node for node in nodes.unschedulable if node not in nodes.reserved])
-    ordered = (*states, *facts) if closed else (*facts, *states)
-    return Verdict(obstacle, [*filter(None, dict.fromkeys(ordered))], closed)
+    states = nodes.states(
+        blocking_nodes or [node for node in nodes.unschedulable if node not in nodes.reserved]
+    )
+    ordered = (*states, *facts) if blocking_nodes else (*facts, *states)
+    return Verdict(obstacle, [*filter(None, dict.fromkeys(ordered))], blocking_nodes)
 
 
 def _explain_from_message(spec: JsonObject, reasons: Sequence[tuple[Obstacle, str]]) -> Verdict:
@@ -184,7 +190,7 @@ def _describe_constraints(spec: JsonObject) -> list[str]:
     """Describe a pod's nodeSelector and required node affinity."""
     terms = (
         " and ".join(map(_format_expression, (*parts(term, "matchExpressions"), *parts(term, "matchFields"))))
-        for term in parts(spec, *_REQUIRED, "nodeSelectorTerms")
+        for term in parts(spec, *_REQUIRED_AFFINITY_PATH, "nodeSelectorTerms")
     )
     affinity = ", or ".join(filter(None, terms))
     return [*_describe_selector(spec), *([f"its node affinity is {affinity}"] if affinity else ())]
@@ -206,12 +212,12 @@ def _without_exclusions(spec: JsonObject) -> JsonObject:
             ]
             for field in ("matchExpressions", "matchFields")
         }
-        for term in parts(spec, *_REQUIRED, "nodeSelectorTerms")
+        for term in parts(spec, *_REQUIRED_AFFINITY_PATH, "nodeSelectorTerms")
     ]
     required = {"nodeSelectorTerms": terms} if terms else {}
     return {
         "nodeSelector": part(spec, "nodeSelector"),
-        "affinity": {"nodeAffinity": {_REQUIRED[-1]: required}},
+        "affinity": {"nodeAffinity": {_REQUIRED_AFFINITY_PATH[-1]: required}},
     }
 
 
@@ -254,7 +260,7 @@ class _Nodes:
     def find_blocking_nodes(self, since: str) -> list[Ref]:
         """Return the unschedulable nodes that displaced the pod, or that are its only option."""
         age = self._snapshot.age
-        has_another = any(node_fit.has_room(self._snapshot.get(ref), self._spec) for ref in self.fitting)
+        has_fitting_node = any(node_fit.has_room(self._snapshot.get(ref), self._spec) for ref in self.fitting)
         requested_nodes = set(node_fit.find_selected_nodes(self._snapshot, _without_exclusions(self._spec)))
         # Nodes that cannot access the pod's volume are not an alternative.
         without_volume = set(self.selected).difference(self.eligible)
@@ -265,16 +271,17 @@ class _Nodes:
             is_cordon = self._state(ref) == "cordoned"
             if ref in self.reserved:
                 # A control-plane node is often cordoned permanently, so problems of other nodes take priority.
-                return only_reserved and not has_another and not (is_cordon and alternatives)
+                return only_reserved and not has_fitting_node and not (is_cordon and alternatives)
             # A cordon of unknown age may be permanent. Blame it only if the pod selects no usable node.
-            return not has_another and (
+            return not has_fitting_node and (
                 bool(time) or not is_cordon or alternatives.isdisjoint(requested_nodes)
             )
 
         return [
             ref
             for ref, time in self.unschedulable.items()
-            if is_needed(ref, time) or -_CLOCK_SLACK_SECONDS <= age(time) - age(since) <= _JUST_BEFORE_SECONDS
+            if is_needed(ref, time)
+            or -_CLOCK_SLACK_SECONDS <= age(time) - age(since) <= _DISPLACEMENT_WINDOW_SECONDS
         ]
 
     def explain_no_fit(self) -> tuple[Obstacle, list[str]]:
@@ -355,5 +362,5 @@ class _Nodes:
         if condition(node, "Ready").get("status") != "True":
             return "not Ready"
         keys = [taint["key"] for taint in node_fit.state_taints(node, self._spec)]
-        alternatives = [key for key in keys if not key.endswith("/unschedulable")]
-        return f"blocked by the taint {alternatives[0]}" if alternatives else "cordoned"
+        non_cordon_keys = [key for key in keys if not key.endswith("/unschedulable")]
+        return f"blocked by the taint {non_cordon_keys[0]}" if non_cordon_keys else "cordoned"
