@@ -36,8 +36,14 @@ def last_seen(event: JsonObject) -> str:
 class Log:
     """The tail of a container's log.
 
-    previous: the log is from the previous run. errors: an excerpt of the error lines, if the container is ready or
-    has succeeded. ends_in_error: only request lines follow the last error.
+    Attributes:
+        pod: The pod that contains the container.
+        container: The container's name.
+        text: The last lines of the log.
+        previous: Whether the log is from before the last restart, as with `kubectl logs --previous`.
+        errors: An excerpt of the error lines, if the container is ready or has succeeded.
+        ends_in_error: Whether nothing but access log lines follows the last error.
+
     """
 
     pod: Ref
@@ -52,7 +58,12 @@ class Log:
 class UnreadLog:
     """A container log that a rule needed but that could not be read.
 
-    why: a short phrase, the same for the same cause (`log_sources.Why`). detail: the API's error message, if any.
+    Attributes:
+        pod: The pod that contains the container.
+        container: The container's name.
+        why: The cause, as one of the fixed phrases in `log_sources.Why`.
+        detail: The API server's error message, if any.
+
     """
 
     pod: Ref
@@ -67,9 +78,11 @@ class Snapshot(Objects):
     Attributes:
         logs: the log tails of failing containers, and a few lines of others.
         unread_logs: logs that were denied, over a limit, disabled, or not in the file.
-        clock_inferred: `taken` is only the latest time in a file, so the newest objects may be older than they seem.
-        left_out: the files, logs and objects of a recording that were skipped.
-        incomplete: why a recording may have lost objects: "it ends early"; "" if nothing shows that.
+        clock_inferred: whether the snapshot time (`taken`) was estimated from the latest timestamp in a file.
+            If so, objects may be older than they seem.
+        left_out: the files, logs and objects of a cluster dump that were skipped.
+        incomplete: why objects may be missing from a dump, such as "it ends early"; "" if it seems intact.
+        warnings: all warning Events.
         expectations: the user's settings for the cluster; they are not saved with the snapshot.
 
     """
@@ -92,7 +105,7 @@ class Snapshot(Objects):
         self.incomplete = ""
         self.expectations = Expectations()
         self.warnings: list[JsonObject] = []
-        self._about = defaultdict[Ref, list[JsonObject]](list)
+        self._events_by_object = defaultdict[Ref, list[JsonObject]](list)
         super().__init__(items, taken, complete, namespace=namespace, unread=unread)
 
     def _add(self, ref: Ref, item: JsonObject) -> None:
@@ -103,7 +116,7 @@ class Snapshot(Objects):
         kind = kind_of(str(involved.get("kind")), involved.get("apiVersion"))
         namespace = "" if kind == "Node" else involved.get("namespace") or ""
         self.warnings.append(item)
-        self._about[Ref(kind, namespace, str(involved.get("name")))].append(item)
+        self._events_by_object[Ref(kind, namespace, str(involved.get("name")))].append(item)
 
     def with_expectations(self, expectations: Expectations) -> Snapshot:
         """Return a copy of the snapshot that is evaluated with these expectations."""
@@ -117,18 +130,18 @@ class Snapshot(Objects):
         uid = part(self.get(ref), "metadata").get("uid")
         matching_events = (
             event
-            for event in self._about.get(ref, ())
+            for event in self._events_by_object.get(ref, ())
             if (not uid or part(event, "involvedObject").get("uid") in {None, "", uid, ref.name})
             and (not reasons or event.get("reason") in reasons)
         )
         return sorted(matching_events, key=last_seen)[::-1]
 
     def log(self, pod: Ref, container: str, *, previous: bool = False) -> str:
-        """Return the last lines of a container; "" if there are none."""
+        """Return the last lines of a container's log; "" if there are none."""
         return self.derived(_index_logs).get((pod, container, previous), "")
 
     def age(self, stamp: object) -> float:
-        """Return the seconds from a time to the snapshot; infinite if there is no time."""
+        """Return the age of a timestamp in seconds when the snapshot was taken; infinite if it is missing."""
         then = parse_timestamp(stamp)
         return (self.taken - then).total_seconds() if then else math.inf
 

@@ -181,7 +181,7 @@ def _report_unschedulable_pod(
         remediation = obstacle.remediation or f"Read its Events: `{ref.kubectl('describe')}`"
 
     siblings = (snapshot.get(pod)["metadata"] for pod in snapshot.derived(Pods).of[workload])
-    # Tasks queue for room, unless no node is large enough for them.
+    # Job pods may wait for capacity to become free, unless no node is large enough for them.
     is_task = spec.get("restartPolicy", "Always") != "Always"
     queues = (
         is_task

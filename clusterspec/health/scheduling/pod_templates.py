@@ -9,5 +9,9 @@ from clusterspec.probes.recovery.templates import Template, templates
 
 
 def pod_templates(snapshot: Snapshot) -> dict[Ref, Template]:
-    """Return the templates of the workloads that will start a pod again: `snapshot.derived(pod_templates)`."""
+    """Return the pod template of each workload that will start pods in the future.
+
+    `without_ours` excludes clusterspec's own test objects. Call this function as `snapshot.derived(pod_templates)` to
+    cache the result.
+    """
     return {template.workload: template for template in templates(snapshot.derived(without_ours))}

@@ -1,4 +1,8 @@
-"""Simulate whether pods could be rescheduled, and the effects of losing one node."""
+"""Simulate whether pods could be rescheduled, and the effects of losing one node.
+
+`Cluster` is the scheduler simulation. `Cluster.place` returns each node's reason for rejecting a pod, or an empty
+mapping if the pod fits. `without_ours` excludes clusterspec's own test objects.
+"""
 
 from __future__ import annotations
 
@@ -94,10 +98,14 @@ def analyze_further(snapshot: Snapshot, _known: Sequence[Finding]) -> Iterator[F
 
 
 def check_rescheduling(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield the workloads whose pods would not find a node again, or the tainted nodes that are the reason."""
+    """Report workloads whose pods could not be rescheduled.
+
+    If a taint on a pod's current node is the cause, that node is reported instead.
+    """
     if snapshot.namespace or not snapshot.of("Node"):
         return
-    # A node that is down has its own finding, or may be away; its taints go when it is back.
+    # Simulate all nodes as up. A node that is down is reported separately or is allowed to be offline, and its
+    # not-ready taints are removed when it returns.
     cluster = Cluster(snapshot.derived(without_ours), returning={node.name for node in snapshot.of("Node")})
     stranded = defaultdict[tuple[str, str], list[Ref]](list)
     for workload, template in snapshot.derived(pod_templates).items():

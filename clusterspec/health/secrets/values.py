@@ -79,7 +79,7 @@ ENCODED_TWICE = Rule(
 )
 
 FIELD = "flaws"
-"""Field added to a scrubbed Secret: the affected keys, by the reason of each flaw's rule."""
+"""The field that is added to a redacted Secret. It maps each rule name to the keys with that flaw."""
 _FLAW_PATTERNS: Mapping[Rule, re.Pattern[str]] = {
     NOT_DECRYPTED: re.compile(r"ENC\[AES256_GCM,data:"),
     # ${DB_PASSWORD}    postgres://app:<no value>@db
@@ -100,12 +100,12 @@ _DESCRIPTIONS: Mapping[Rule, str] = {
 }
 _REPORTED_WITHOUT_LOG = (NOT_DECRYPTED, NOT_RENDERED, NOT_DECODED)
 _FILE_NAME = re.compile(r".+\.(?:crt|pem|p12|pfx|jks|keytab|sso|zip|gz|json|ya?ml|toml|conf|ini)")
-"""Formats that are never base64 alone."""
+"""Matches the names of files whose correct content is never plain base64 text."""
 _CREDENTIAL_NAME = re.compile(r"(?i)pass|token|secret|key")
 
 
 def detect_flaws(plain: dict[str, str]) -> dict[str, list[str]]:
-    """Return the keys that have each flaw."""
+    """Map the rule name of each flaw to the keys that have it. `plain` is the Secret's decoded data."""
     keys_by_rule = {
         rule: [key for key in plain if pattern.match(plain[key])] for rule, pattern in _FLAW_PATTERNS.items()
     }
@@ -148,10 +148,11 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
 
 
 def find_blamed_variables(snapshot: Snapshot, pod: Ref, container: str, log: Evidence) -> Iterator[Finding]:
-    """Report a container's flawed variables that its log names, or that may be the rejected credential.
+    """Report malformed Secret values that may explain an error in a container's log.
 
-    The finding is a problem if the log names the variable or the container has no other credential. The findings of
-    `port_variables` are included.
+    An environment variable is reported if the log names it, or if it is a credential and the log shows an
+    authentication failure. The finding is a problem if the log names the variable or the container has no other
+    credential. Variables with a wrong Service port (see `port_variables`) are reported too.
     """
     yield from port_variables.confirm_wrong_ports(snapshot, pod, container, log)
     variables = [*_list_secret_variables(snapshot, pod, container)]

@@ -85,9 +85,15 @@ def _matches_pattern(text: str, pattern: str) -> bool:
 def find_matching_entries(
     subject: str, reason: str, acceptances: Iterable[Acceptance], rule: Rule | None = None, slug: str = ""
 ) -> list[Acceptance]:
-    """Return the entries that match an object and any name of its finding, the latest expiry first.
+    """Return the entries that match a finding, the latest expiry date first.
 
-    rule: by default the one that has this reason. slug: identifies the known issue, if the finding is one.
+    Args:
+        subject: The object of the finding, such as "Deployment shop/wiki".
+        reason: The finding's reason, such as "CrashLoopBackOff".
+        acceptances: The entries to search.
+        rule: The finding's rule, whose names also match. By default it is looked up from `reason`.
+        slug: The id of the known issue that the finding corresponds to, if any. This id also matches.
+
     """
     entries = [entry for entry in acceptances if _matches_pattern(subject, entry.object)]
     if not entries:

@@ -13,19 +13,21 @@ from clusterspec.health.backups.restores import Drilled
 
 @dataclass(frozen=True, slots=True)
 class Expectations:
-    """The keys of an inventory, or the options of a check, that rules read.
+    """The settings that health rules read, from the inventory file or from command-line options.
 
     Attributes:
         optional_nodes: nodes that may be offline: "laptop-*" by name, "label:KEY[=VALUE]" or "taint:KEY[=VALUE]".
         idle_workloads: "namespace/name" of workloads that are meant to have no pods.
         operator_files: files with user-defined operator descriptions.
-        disabled: the reasons of the rules that are switched off.
-        strict: warnings count as problems.
-        promised_backups: the maximum age of a backup in seconds, by patterns of "namespace/name".
-        former_backups: for each PVC or database, its previously seen backup (`backups.memory`).
-        failure_domains: labels of nodes; the cluster is meant to survive the loss of any one value of each.
-        before_drain: a node is about to be drained, so transient states count too.
-        drills: the results of this cluster's restore tests (`backups.restores`).
+        disabled: the names of the disabled rules.
+        strict: whether warnings count as problems.
+        promised_backups: the required backups. Maps a "namespace/name" pattern of PVCs or databases to the
+            maximum age of their latest backup, in seconds.
+        former_backups: for each PVC or database, the backup that an earlier run saw (see `backups.memory`).
+        failure_domains: node label keys, such as the zone label. The cluster must survive the loss of all
+            nodes that share one value of such a label.
+        before_drain: whether a node is about to be drained, in which case transient states are reported too.
+        drills: the results of this cluster's restore tests (see `backups.restores`).
 
     """
 
@@ -41,7 +43,7 @@ class Expectations:
     drills: tuple[Drilled, ...] = ()
 
     def is_disabled(self, reason: str, rule: Rule | None = None, slug: str = "") -> bool:
-        """Tell whether a finding is disabled by its reason, a name of its rule, or the slug of its known issue."""
+        """Whether the user disabled a finding's reason, its rule or its known-issue id (`slug`)."""
         return bool(self.disabled) and not self.disabled.isdisjoint(catalogue.list_names(reason, rule, slug))
 
     @property

@@ -1,4 +1,8 @@
-"""Validate the reasons that users write in settings: rule names, and reasons copied from controllers."""
+"""Validate the finding reasons that users write in settings such as `--disable`.
+
+A reason is usually the name of a rule. Some rules instead "quote" a controller: they copy the reason, such as
+BuildFailed, from an object's status or Event. Quoted reasons cannot be listed in advance.
+"""
 
 from __future__ import annotations
 
@@ -31,7 +35,7 @@ def find_quoting_rules(word: str) -> tuple[Rule, ...]:
 
 
 def is_known(reason: str) -> bool:
-    """Whether findings have this reason, or had it in a release."""
+    """Whether a finding can have this reason, in this or an earlier clusterspec release."""
     return (
         reason in catalogue.reasons()
         or reason in slugs.RULE_NAMES

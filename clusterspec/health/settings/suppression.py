@@ -1,8 +1,11 @@
-"""Applies ``--disable`` and ``[[accepted]]`` to the causes of a finished scenario, whatever their source.
+"""Applies ``--disable`` and ``[[accepted]]`` to the failure causes of a finished scenario.
 
-Analyzers and `no_findings` drop such findings early, so that the scenario can continue and pass. Assertions, traces,
-known issues and repository checks have a rule only after a step has failed. The remaining steps did not run, so such a
-scenario becomes a known failure, not a pass. Both stages match by `catalogue.list_names`.
+Findings are suppressed in two stages. Health analyzers and the `no_findings` assertion drop them while the scenario
+runs, so the scenario can continue and pass. This module is the second stage. It handles causes that are identified
+only after a step has failed: by other assertions, root cause tracing, known issues or repository checks. The
+remaining steps did not run, so the scenario becomes a known failure, not a pass. Both stages match the names from
+`catalogue.list_names`.
+A cause is `blamed` if the failed step itself reported it, and `suspect` if it is only a possible explanation.
 """
 
 from __future__ import annotations
@@ -26,7 +29,7 @@ def suppress_causes(
 ) -> Scenario:
     """Return the scenario with its disabled and accepted causes marked.
 
-    If the scenario stays red for another reason, these causes move from ``diagnosis`` to ``accepted``.
+    If the scenario still fails for another reason, these causes move from ``diagnosis`` to ``accepted``.
     """
     if not (scenario.verdict.red and (expectations.disabled or acceptances)):
         return scenario
@@ -49,7 +52,7 @@ def suppress_causes(
     if (implicit := _make_implicit_cause(scenario)) and (implicit := mark_cause(implicit)).accepted:
         causes.append(implicit)
     if any(cause.blamed and cause.accepted for cause in causes):
-        # Suspects are only guesses about the step's failure, so they cannot keep it red.
+        # The step's own cause is suppressed. Unconfirmed explanations must not keep the scenario failing.
         causes = [cause for cause in causes if cause.accepted or not cause.suspect]
     return _replace_causes(replace(scenario, matched=tuple(sorted(matched_labels))), causes)
 

@@ -27,7 +27,15 @@ _MIN_SIMILARITY = 0.75
 
 @dataclass(frozen=True, slots=True)
 class _Unmatched:
-    """A setting without effect. what: its type, such as "idle workload". name: its value as written."""
+    """A setting that has no effect.
+
+    Attributes:
+        what: The type of the setting, such as "idle workload".
+        name: The value as the user wrote it.
+        why: The explanation of why the setting has no effect.
+        state: The phrase that follows the value in the message.
+
+    """
 
     what: str
     name: str
@@ -157,7 +165,7 @@ def _describe_missing_kinds(entry: Entry, present: Sequence[tuple[str, str]]) ->
 
 
 def _describe_missing_paths(snapshot: Snapshot, entry: Entry, items: Sequence[JsonObject]) -> Iterator[str]:
-    # A message is there only while something is wrong.
+    # The message fields in `entry.quote` exist only during a failure, so expect them only then.
     quoted = entry.quote if any(entry.holds_for(snapshot, item) for item in items) else ()
     paths = (*entry.when, entry.since, entry.schedule, entry.last_success, *entry.ignore, *quoted)
     for path in filter(None, paths):

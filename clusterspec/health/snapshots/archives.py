@@ -24,14 +24,14 @@ _PACKED_SUFFIX = re.compile(r"\.(?:gz|bz2|xz)$")
 _LOG_BYTES = 2_000_000
 _HEAD_BYTES = 16_384
 _MAX_DEPTH = 8
-"""Maximum nesting of archives and compression. A sos collection nests node reports and rotated logs."""
+"""Maximum nesting of archives and compression. `sos collect` nests node reports and rotated logs."""
 _MAX_EXPANSION_FACTOR = 16
 """Inner archives may expand to this multiple of the size limit while log tails are read."""
 _BINARY = re.compile(rb"\0{4}")
 """Four NUL bytes, which do not occur in text, even in UTF-32."""
 _COMMENT = re.compile(rb"(?m)^[ \t]*(?:#.*)?\r?\n")
 _OBJECTS = re.compile(
-    rb"(?:.*\n){0,5}?(?:"  # what a terminal has printed before
+    rb"(?:.*\n){0,5}?(?:"  # up to five lines of other terminal output
     rb"==== START logs|"
     rb"(?:- )?(?:apiVersion|items|kind|metadata):\s|"
     rb'\s*(?:\[\s*)?\{\s*"(?:apiVersion|items|kind|metadata|schema)"\s*:)'
@@ -48,8 +48,12 @@ class Unreadable(ValueError):
 class Files:
     """The files of a cluster dump, by name. A single input file has the name "".
 
-    `documents` may contain objects. `texts` holds the tails of the other files, which may be logs. `cut` names the
-    truncated documents.
+    Attributes:
+        documents: The content of the files that may contain Kubernetes objects.
+        texts: The tails of the other text files, which may be logs.
+        cut: The names of the documents that are truncated.
+        omissions: The files that were skipped or are damaged.
+
     """
 
     documents: dict[str, bytes] = field(default_factory=dict[str, bytes])
@@ -59,9 +63,9 @@ class Files:
 
 
 def unpack(path: Path, limit: int = LARGEST) -> Files:
-    """Return the files of a folder or an archive, also those of archives in it. "-" is stdin.
+    """Return the files of a directory or an archive, including nested archives. "-" means stdin.
 
-    Raises `Unreadable`, and the errors of reading.
+    Raises `Unreadable` for invalid or oversized input, and OSError if reading fails.
     """
     reader = _Reader(limit)
     if str(path) == "-":
@@ -75,7 +79,7 @@ def unpack(path: Path, limit: int = LARGEST) -> Files:
 
 
 def read(path: Path, limit: int = LARGEST) -> dict[str, bytes]:
-    """Return the content of all the files of `unpack`, by name; in a folder by path."""
+    """Like `unpack`, but return one mapping from file name to content. Files in a directory use their path."""
     files = unpack(path, limit)
     parent = path.parent if path.is_dir() else None
     return {
@@ -86,7 +90,7 @@ def read(path: Path, limit: int = LARGEST) -> dict[str, bytes]:
 
 def end_of(log: bytes) -> bytes:
     """Return the tail of a log, up to the size limit."""
-    # The first line is cut, and may begin in the middle of a secret.
+    # Drop the partial first line, which may begin in the middle of a secret.
     return log if len(log) <= _LOG_BYTES else log[-_LOG_BYTES:].partition(b"\n")[2]
 
 
@@ -121,7 +125,7 @@ class _Reader:
             name = path.relative_to(folder.parent).as_posix()
             is_document = name.endswith(DOCUMENT_SUFFIXES)
             try:
-                # The links of a node's report lead to its other files, or to those of this machine.
+                # Skip symlinks: in a node's sosreport they point to duplicates, or to files of the local machine.
                 if (path.is_symlink() and not is_document and path.suffix != ".log") or not path.is_file():
                     self._omissions.add(Omitted.UNOPENED, name)
                     continue
@@ -178,13 +182,13 @@ class _Reader:
     def _add_zip(self, name: str, file: IO[bytes], depth: int) -> None:
         try:
             with zipfile.ZipFile(file) as archive:
-                self._add_all(name, self._without_password(name, streams.iter_zip(archive)), depth)
+                self._add_all(name, self._stop_at_unreadable_member(name, streams.iter_zip(archive)), depth)
         except zipfile.BadZipFile:
             file.seek(0)
             self._add_all(name, streams.iter_truncated_zip(Stream(file)), depth)
             self._omissions.record_damage(name, "ends early, or is damaged")
 
-    def _without_password(
+    def _stop_at_unreadable_member(
         self, name: str, members: Iterable[tuple[str, Stream]]
     ) -> Iterator[tuple[str, Stream]]:
         try:
@@ -225,7 +229,7 @@ class _Reader:
             if not stream.size and (stream.tell() > self._limit or too_much):
                 self._omissions.add(Omitted.BEYOND_LIMIT, name)
                 return
-        # A line that is cut may end in the middle of a secret.
+        # Drop a truncated last line, which may end in the middle of a secret.
         tail = end_of(end[: end.rfind(b"\n") + 1] if stream.cut else end)
         self._text_bytes += len(tail)
         self.files.texts[name] = tail

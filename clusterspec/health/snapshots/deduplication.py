@@ -8,15 +8,18 @@ from clusterspec.jsonobjects import JsonObject
 
 
 class Siblings:
-    """A deduplicating callable, usable as a JSON ``object_hook``. Only scrubbing may modify the results."""
+    """Makes pods of the same owner share their equal fields. Usable as a JSON ``object_hook``.
+
+    A change to a shared field affects all of these pods, so only secret redaction (scrubbing) may modify them.
+    """
 
     def __init__(self) -> None:
-        self._first: dict[object, JsonObject] = {}
+        self._first_pod_by_owner: dict[object, JsonObject] = {}
 
     def __call__(self, item: JsonObject) -> JsonObject:
         """Return the object. A pod's fields are shared with the first pod of the same owner where equal."""
         if "spec" in item and item.get("kind", "Pod") == "Pod" and (owner := _owner_of_pod(item)):
-            first = self._first.setdefault(owner, item)
+            first = self._first_pod_by_owner.setdefault(owner, item)
             if first is not item:
                 _share(item, first)
         return item

@@ -20,7 +20,10 @@ from clusterspec.jsonobjects import table
 ALWAYS_WITH_STATUS = frozenset({*WORKLOADS, "Job", "Node", "PersistentVolumeClaim", "Pod"})
 ENDS_EARLY = "ends early"
 _NOISE = re.compile(r"(?m)^(?:Warning: |[EIW]\d{4} \d|```|\$ |Cluster info dumped to |No resources found).*")
-"""Terminal or chat noise: kubectl messages, code fences and prompts. Inside objects it is indented."""
+"""Matches lines pasted from a terminal or chat: kubectl messages, code fences and prompts.
+
+Similar text inside an object is indented, so it does not match.
+"""
 _ERROR = re.compile(
     r"(?m)^(?:[Ee]rror: |Error from server|Unable to connect to the server|The connection to the server |\^C).*"
 )
@@ -58,8 +61,12 @@ class Partial(dict[str, Any]):
 class Parsed:
     """The result of parsing a file.
 
-    `damage` says how objects were lost, such as "ends early". `line` is the first line with a syntax error.
-    `foreign_lines` counts the lines outside any document.
+    Attributes:
+        documents: The JSON or YAML documents that could be read.
+        damage: A phrase that says why objects may be missing, such as "ends early"; "" if none are.
+        line: The number of the first line with a syntax error; 0 if there is none.
+        foreign_lines: The number of lines outside any document.
+
     """
 
     documents: list[Any] = field(default_factory=list[Any])
@@ -90,7 +97,7 @@ def parse(text: str, *, cut: bool = False) -> Parsed:
 
 
 def of_json(text: str) -> Iterator[Any]:
-    """Yield the documents of JSON, one after the other. Raises ValueError."""
+    """Yield each of the concatenated JSON documents in a text. Raises ValueError on invalid JSON."""
     decoder, end = json.JSONDecoder(object_hook=Siblings()), 0
     while start := _VISIBLE.search(text, end):
         document, end = decoder.raw_decode(text, start.start())
@@ -114,7 +121,7 @@ def _parse_json(text: str, parsed: Parsed) -> None:
             parsed.record_syntax_error(error.lineno, at_end=not _VISIBLE.search(text, end))
             parsed.documents += _recover_json_items(text, start, error.pos, decoder)
             continue
-        # After an error, what is indented may be a part of an object, such as a PVC template.
+        # After a syntax error, indented JSON may be only a fragment of an object, such as a PVC template.
         if not parsed.line or text[start - 1] == "\n" or table(document, "metadata").get("uid"):
             parsed.documents.append(document)
 
@@ -174,7 +181,7 @@ def _yaml_documents(text: str) -> Iterator[tuple[str, bool]]:
 
 
 def _load_yaml(text: str) -> Any:
-    # kubectl writes no aliases, and a few of them can stand for gigabytes.
+    # Reject aliases: kubectl never writes them, and a few can expand to gigabytes.
     if _ALIAS.search(text) and any(
         isinstance(event, yaml.AliasEvent) for event in cast("Any", yaml).parse(text, _Loader)
     ):

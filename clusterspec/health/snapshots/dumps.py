@@ -1,4 +1,8 @@
-"""Extracts objects and logs from the files of a cluster dump or support bundle."""
+"""Extracts objects and logs from the files of a cluster dump or support bundle.
+
+Logs are keyed by `Run`, which identifies the current or previous instance of one container. A single input file has
+the name "". `cut` means that a file is truncated.
+"""
 
 from __future__ import annotations
 
@@ -61,7 +65,8 @@ class Contents:
         unread: for each unreadable kind in a support bundle, the reason.
         logs: the logs embedded by `kubectl cluster-info dump`.
         errors: for each file that is not valid JSON or YAML, the reason.
-        dumps: the files with embedded logs.
+        parsed: the parse result of each file, by name.
+        dumps: the names of the files with embedded logs.
         essential: the files with cluster state, whose damage means that objects are missing.
 
     """
@@ -86,7 +91,7 @@ def read(files: Files) -> Contents:
             _parse_file(contents, "", text, cut=False)
         return contents
     for name, content in files.documents.items():
-        # A bundle has most custom resources in both forms.
+        # A support bundle has most custom resources as both JSON and YAML. Read only the JSON.
         twin = name.endswith(".yaml") and f"{name.removesuffix('.yaml')}.json" in files.documents
         if not (twin and stored_objects.RESOURCES in name):
             _parse_file(contents, name, _decode_text(content), cut=name in files.cut)
@@ -130,7 +135,10 @@ def _decode_text(content: bytes) -> str:
 
 
 def _split_logs(text: str) -> tuple[str, dict[Run, str], bool]:
-    """Return a dump with empty lines in place of its logs, these logs, and whether one of them lacks its end."""
+    """Separate the embedded logs from `kubectl cluster-info dump` output.
+
+    Returns the text with blank lines in place of the logs, the logs, and whether any log is truncated.
+    """
     starts = [*_DUMPED_LOG.finditer(text)] if _START in text else []
     rest: list[str] = []
     logs_by_run: dict[Run, str] = {}
@@ -139,7 +147,7 @@ def _split_logs(text: str) -> tuple[str, dict[Run, str], bool]:
         limit = starts[number].start() if number < len(starts) else len(text)
         end = _END.search(text, start.end(), limit)
         cut |= not end
-        # A line that is cut may end in the middle of a secret.
+        # Drop a truncated last line, which may end in the middle of a secret.
         log = text[start.end() : end.start() if end else text.rfind("\n", 0, limit) + 1]
         if not log.startswith(_NO_LOG) and (end or log):
             logs_by_run[Run(Ref("Pod", start[2], start[3]), start[1])] = log
@@ -177,14 +185,14 @@ def _empty_nulls(value: Any) -> None:
 
 
 def sort(files: Files, contents: Contents) -> tuple[list[stored_objects.Listing], dict[Run, str]]:
-    """Return the objects and the logs of a recording, and note all else in its omissions."""
+    """Return the objects and the logs of a dump, and record everything else in `files.omissions`."""
     omissions, listings = files.omissions, stored_objects.listings(contents.documents)
     paths = (
         LogPaths(item for listing in listings for item in listing.items)
         if files.texts or len(files.documents) > 1
         else LogPaths(())
     )
-    # A program may log objects, and these are not the cluster's.
+    # A log may contain Kubernetes objects that a program printed. They are not cluster state.
     logs_with_objects = {
         name: archives.end_of(content)
         for name, content in files.documents.items()
@@ -224,7 +232,7 @@ def _match_log_files(texts: Mapping[str, bytes], paths: LogPaths, omissions: Omi
         if _END_OF_LIST.search(content[-200:]) and not names_a_log(name):
             omissions.record_damage(name, "lacks its beginning")
     logs_by_run: dict[Run, str] = {}
-    # Of two files of one run, one may be an empty first attempt, or have only the last lines.
+    # If several files hold the same log, prefer a non-empty one, then the best path match, then the longest.
     for match, name, text in sorted(
         matches, key=lambda candidate: (not candidate[2], candidate[0].doubt[0], -len(candidate[2]))
     ):
@@ -235,7 +243,7 @@ def _match_log_files(texts: Mapping[str, bytes], paths: LogPaths, omissions: Omi
 
 
 def explain_empty(files: Files, contents: Contents) -> str:
-    """Return why a recording has no object."""
+    """Return the error message for a dump in which no object was found."""
     alone = len(contents.parsed) + len(files.texts) == 1
     if errors := [
         error_message
@@ -249,12 +257,12 @@ def explain_empty(files: Files, contents: Contents) -> str:
 
 
 def is_plain_json(content: bytes) -> bool:
-    """Whether a file begins as JSON in UTF-8, and has no logs: it needs none of the copies that `parse` makes."""
+    """Whether a file is UTF-8 JSON without embedded logs, so it can be parsed without copying its text."""
     return content[:1] == b"{" and content[1:2] != b"\0" and _START.encode() not in content
 
 
 def parse(files: Mapping[str, bytes]) -> Contents:
-    """Return the documents in files of JSON and YAML. Raises `Unreadable`, also if one has lost objects."""
+    """Parse JSON and YAML files. Raises `Unreadable` if a file with cluster state cannot be parsed."""
     contents = read(Files({name: content for name, content in files.items() if not name.endswith(".log")}))
     for name, error_message in contents.errors.items():
         if name in contents.essential and error_message not in contents.unread.values():
@@ -263,7 +271,7 @@ def parse(files: Mapping[str, bytes]) -> Contents:
 
 
 def objects(documents: Iterable[tuple[str, Any]]) -> tuple[list[JsonObject], dict[str, set[str]]]:
-    """Return the objects, and for each kind the namespaces of which a bundle has the whole list."""
+    """Return the objects, and a map from each kind to the namespaces in which it is listed completely."""
     listings = stored_objects.listings(documents)
     return [item for listing in listings for item in listing.items], stored_objects.infer_complete_from_paths(
         listings
@@ -271,7 +279,7 @@ def objects(documents: Iterable[tuple[str, Any]]) -> tuple[list[JsonObject], dic
 
 
 def logs(files: Mapping[str, bytes], items: Iterable[JsonObject]) -> dict[Run, str]:
-    """Return the logs of these pods: from a dump, and from files whose paths name them."""
+    """Return the embedded logs, and the log files whose paths name one of the pods in `items`."""
     dumped = {name: _split_logs(_decode_text(content))[1] for name, content in files.items()}
     others = {name: content for name, content in files.items() if not dumped[name]}
     logs_by_run = _match_log_files(others, LogPaths(items), Omissions())

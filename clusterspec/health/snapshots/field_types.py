@@ -52,7 +52,15 @@ _INTEGER = re.compile(r"-?[0-9]{1,19}(?:\.0)?")
 
 @dataclass(frozen=True, slots=True)
 class _Schema:
-    """The type of a field. fields: the types of a model's fields. element: the type of a list's or map's values."""
+    """The expected type of a field.
+
+    Attributes:
+        name: The type's name in `TYPES_FILE`, such as "integer" or "V1ObjectMeta".
+        python_type: The Python type that a value must have.
+        fields: The types of the nested fields, if the value is an API model.
+        element: The type of the elements, if the value is a list or a map.
+
+    """
 
     name: str
     python_type: type
@@ -120,7 +128,7 @@ def _build_schema(name: str) -> _Schema:
 
 
 def _normalize(container: Any, schema: _Schema, visited: dict[int, _Schema], *, strict: bool) -> None:
-    """Normalize a container in place. `visited` holds finished lists by id, since pods share lists."""
+    """Normalize a dict or list in place. `visited` holds finished lists by id, since pods share lists."""
     fields, element = schema.fields, schema.element
     is_list = schema.python_type is list
     unset_keys: tuple[str, ...] = ()

@@ -53,8 +53,13 @@ def of_objects(
 ) -> Snapshot:
     """Return the redacted snapshot of raw Kubernetes API objects.
 
-    taken: by default the latest time in them. complete: as in `Snapshot`; by default a kind is complete in the
-    namespaces in which there is an object of it.
+    Args:
+        items: The objects as the API server returns them.
+        logs: The container logs to include.
+        taken: The time of the snapshot. Defaults to the latest timestamp in the objects.
+        complete: For each kind, the namespaces in which all of its objects are included. By default, a kind
+            is complete in every namespace that has an object of that kind.
+
     """
     scrubber = Scrubber()
     snapshot = _scrub_objects(scrubber, copy.deepcopy(list(items)), taken, complete)
@@ -75,7 +80,7 @@ def _with_logs(
     taken: datetime | None,
     complete: Mapping[str, Iterable[str]] | None,
 ) -> tuple[Snapshot, list[Run]]:
-    """Return the snapshot, and the logs that were not chosen."""
+    """Return a snapshot with log excerpts, and the keys of the logs that were not used."""
     scrubber = Scrubber()
     objects = _scrub_objects(scrubber, items, taken, complete)
     source = FileLogs(objects, logs)
@@ -156,7 +161,7 @@ def to_json(snapshot: Snapshot) -> JsonObject:
 
 
 def from_json(document: JsonObject) -> Snapshot:
-    """Return the snapshot of such a document. Raises ValueError, KeyError or TypeError."""
+    """Return the snapshot in a document from `to_json`. Raises ValueError, KeyError or TypeError."""
     document = FORMAT.current(document)
     snapshot = Snapshot(
         [_without_redacted_data(item) for item in document["items"]],
@@ -168,7 +173,7 @@ def from_json(document: JsonObject) -> Snapshot:
             Log(
                 Ref.parse(log["pod"]),
                 log["container"],
-                # An earlier release knew fewer forms of secrets.
+                # Redact again: the release that saved the file may have recognized fewer secret formats.
                 shapes.redact_patterns(log["text"]),
                 log["previous"],
                 shapes.redact_patterns(log.get("errors", "")),
@@ -191,7 +196,10 @@ def from_json(document: JsonObject) -> Snapshot:
 
 
 def _without_redacted_data(item: JsonObject) -> JsonObject:
-    """Restore the keys of `data`, which run evidence redacts as a whole, from the saved key lists."""
+    """Restore the keys of `data` from the lists that `_add_key_lists` saved.
+
+    When a snapshot is stored as evidence of a test run, each `data` mapping is replaced by a redaction marker.
+    """
     if item.get("kind") == "Pod":
         return item
     restored = {
@@ -221,9 +229,9 @@ def save(snapshot: Snapshot, path: Path) -> None:
 
 
 def load(path: Path) -> Snapshot:
-    """Read our own file, JSON or YAML of kubectl, or a folder or an archive with such files; "-" is stdin.
+    """Load a saved snapshot, kubectl's JSON or YAML output, or a directory or archive of such files.
 
-    Raises `Unreadable`.
+    The path "-" means stdin. Raises `Unreadable`.
     """
     try:
         return _load_files(archives.unpack(path, LARGEST))

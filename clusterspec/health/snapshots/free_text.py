@@ -17,7 +17,7 @@ _ASSIGNED = re.compile(
     rf"|--[\w-]*{TELLING}\s+|{TELLING} is (?=\S*\d))(?!\[redacted|[/\s])[^\s\"',;&]+"
 )
 _ABOUT_A_SECRET = re.compile(rf"(?i)(?:{TELLING}|key|licen[cs]e)s?(?![a-z])")
-# secrets: rotate all
+# The prefix of a commit subject, such as "secrets: " in "secrets: rotate all".
 _COMPONENT = re.compile(r"[\w()/!-]+: (?=[a-z]+ )")
 _QUERY = re.compile(r"\?[\w.%\[\]-]+=[^\s\"'`]*")
 _LOGIN = re.compile(r"(?<=://)(?P<user>[^\s/@:]*)(?P<password>:(?!\d+/)[^\s@]+)?@(?!sha\d+:)")
@@ -28,7 +28,7 @@ _DIGEST = re.compile(r"[0-9a-f]+")
 
 
 def without_assigned(text: str) -> str:
-    """Return a text without the values of `token=…` and `--password …`."""
+    """Redact the values in assignments such as `token=…` and `--password …`."""
     return _ASSIGNED.sub(rf"\g<keep>{REDACTED}", text)
 
 
@@ -39,12 +39,12 @@ def redact_field(value: str) -> str:
 
 
 def without_long_tokens(text: str) -> str:
-    """Return a text without its long random words."""
+    """Redact the long words that look like random tokens."""
     return _WORD.sub(lambda word: REDACTED if is_token(word[0]) else word[0], text)
 
 
 def redact_git_text(text: str) -> str:
-    """Return a commit's subject, or another text from Git, without secrets. The ids of commits stay."""
+    """Redact the secrets in a commit subject or other text from Git. Commit hashes are kept."""
     component = match[0] if (match := _COMPONENT.match(text)) else ""
     rest = without_assigned(redact_field(text[len(component) :]))
     if _ABOUT_A_SECRET.search(text):

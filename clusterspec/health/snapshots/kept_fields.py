@@ -1,4 +1,4 @@
-"""An allowlist of kind-specific fields that scrubbing would otherwise remove from a snapshot."""
+"""An allowlist of kind-specific fields that secret redaction (scrubbing) must keep in a snapshot."""
 
 from __future__ import annotations
 
@@ -18,7 +18,16 @@ _LOGIN = re.compile(r"(?<=://)[^/]*@")
 
 @dataclass(frozen=True, slots=True)
 class _Kept:
-    """An allowlist entry. `paths` traverse lists, and `**` means any depth. Values must match `only`."""
+    """An allowlist entry.
+
+    Attributes:
+        group: The API group of the objects.
+        kinds: The kinds of the objects.
+        paths: The dotted paths of the fields to keep. Paths traverse lists, and `**` means any depth.
+        name: If set, the entry applies only to the object with this name.
+        only: If set, a value is kept only if it matches this pattern.
+
+    """
 
     group: str
     kinds: tuple[str, ...]
@@ -75,7 +84,10 @@ _FREE = frozenset({"values", "valuesObject", "parameters", "elements", "annotati
 
 
 def extract_fields(item: JsonObject) -> list[tuple[JsonObject, str, str | list[str]]]:
-    """Remove the allowlisted fields before scrubbing, and return each as (mapping, key, value)."""
+    """Remove the allowlisted fields from an object, so that the caller can restore them after scrubbing.
+
+    Each field is returned as (parent mapping, key, value).
+    """
     if argocd.is_application(item):
         argocd.number_settings(item)
     return [(holder, key, holder.pop(key)) for holder, key in _locate_fields(item) if key in holder]
@@ -102,7 +114,7 @@ def _split_path(path: str) -> list[str]:
 
 
 def without_login(address: str) -> str:
-    """Return an address without its user and its fragment, and without a token in its path."""
+    """Remove the credentials and the fragment from a URL, and redact any token in its path."""
     return (
         free_text.without_long_tokens(_LOGIN.sub("", address).partition("#")[0])
         if "://" in address

@@ -26,7 +26,10 @@ from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.together import map_concurrently
 
 Secrets = Literal["none", "names", "keys"]
-"""How much of Secrets to read. "names" transfers no values; "keys" transfers and discards them."""
+"""How much of each Secret to read.
+
+"names" fetches only the names. "keys" fetches whole Secrets, keeps the keys and discards the values.
+"""
 
 _TABLE = "application/json;as=Table;g=meta.k8s.io;v=v1"
 _IGNORED_KINDS = frozenset(
@@ -139,7 +142,7 @@ def _list_kinds(
         try:
             if kind.name == "Secret":
                 return _list_secrets(api.unrecorded(), path) if keys else _names_of_secrets(api, namespaces())
-            # A subclass may narrow `list` for scenarios.
+            # Call the base class, because a subclass may filter the results of `list` for scenarios.
             return Api.list(api, f"the {kind.plural}", path, metadata=kind.kind == _DEFINITION, **selectors)
         except CannotObserve as error:
             if kind.name == "Pod":
@@ -192,7 +195,10 @@ def _list_secrets(api: Api, path: str) -> list[JsonObject]:
 
 
 def _names_of_secrets(api: Api, namespaces: Sequence[str]) -> list[JsonObject]:
-    """List Secret names as tables, since metadata can leak values. Tables omit namespaces, so query each."""
+    """List Secret names in the API's Table format, because annotations can contain Secret values.
+
+    Table rows omit the namespace, so each namespace is queried separately.
+    """
     secrets_by_namespace = map_concurrently(
         partial(_table_of_secrets, api.unrecorded()), namespaces, most=objects.MAX_CONCURRENT_REQUESTS
     )
@@ -209,6 +215,9 @@ def _table_of_secrets(api: Api, namespace: str) -> list[JsonObject]:
 
 
 def worth_reading(items: list[JsonObject]) -> Iterator[tuple[Ref, str, bool]]:
-    """Yield the pod, the container and whether its previous run, for the logs that may explain a finding."""
+    """Yield (pod, container name, previous) for each log that may explain a finding.
+
+    `previous` selects the log from before the last restart, as `kubectl logs --previous` does.
+    """
     for runs in selection.select_failing(items)[: selection.MOST_FAILING]:
         yield from runs

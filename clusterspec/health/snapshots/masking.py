@@ -21,9 +21,15 @@ _LONGEST_WORD = 15
 
 
 class Mask:
-    """Redacts `secrets`, a map from value to name.
+    """Redacts a set of known secret values in text.
 
-    `names` are the public names of objects, hosts and images. `kept` are all other values in the snapshot.
+    A secret of at least `STRONG` characters also matches inside longer words and in base64 form.
+
+    Args:
+        secrets: Maps each secret value to the name of the variable or key that holds it.
+        names: The names of objects, hosts and images, which are public.
+        kept: The other values that remain visible in the snapshot.
+
     """
 
     def __init__(self, secrets: Mapping[str, str], names: Collection[str], kept: Collection[str]) -> None:

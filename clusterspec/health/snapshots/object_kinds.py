@@ -12,8 +12,13 @@ from clusterspec.jsonobjects import JsonObject, table, tables
 class Kind(NamedTuple):
     """How to recognize a kind.
 
-    `fields` are paths that every such object has, and `telling` means that they are unique to the kind. `aliases` are
-    short names used in file names.
+    Attributes:
+        version: The kind's apiVersion.
+        name: The name of the kind.
+        fields: The space-separated paths of fields that every object of this kind has.
+        telling: Whether these fields alone identify the kind. Otherwise the file path must name it too.
+        aliases: The space-separated short names that file names may use.
+
     """
 
     version: str
@@ -100,7 +105,10 @@ def find_by_name(name: str) -> Kind | None:
 
 
 def find_in_path(path: str) -> list[Kind]:
-    """Return the kinds that a path names, from its end: "config/pod/shop/web.json", "core_v1_pods.json"."""
+    """Return the kinds that a file path mentions, last path component first.
+
+    Both "config/pod/shop/web.json" and "core_v1_pods.json" mention Pod.
+    """
     kinds: list[Kind] = []
     for component in reversed(path.lower().split("/")):
         names = (component.partition(".")[0], *reversed(_WORD.findall(component)))

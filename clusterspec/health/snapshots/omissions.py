@@ -29,7 +29,15 @@ class Omitted(Enum):
 
 @dataclass(frozen=True, slots=True)
 class LeftOut:
-    """The parts skipped for one reason. `noun` describes one part; `names` lists the first few."""
+    """The parts of a dump that were skipped for the same reason.
+
+    Attributes:
+        noun: The type of the parts, such as "file" or "log".
+        why: The reason for skipping them.
+        count: The number of skipped parts.
+        names: The names of the first few parts.
+
+    """
 
     noun: str
     why: str
@@ -54,7 +62,7 @@ class Omissions:
 
     @property
     def incomplete(self) -> str:
-        """Why objects may be lost; "" if nothing shows that."""
+        """A description of the damage that may have lost objects; "" if no damage was recorded."""
         if not self._damage:
             return ""
         name = min(self._damage, key=len)

@@ -96,17 +96,17 @@ class Scrubber:
     def __init__(self) -> None:
         self._services: set[str] = set()
         self._names: set[str] = set()
-        self._values: dict[str, str] = {}
-        self._texts: list[tuple[Any, str | int]] = []
-        self._walked: dict[int, object] = {}
+        self._secret_names_by_value: dict[str, str] = {}
+        self._message_fields: list[tuple[Any, str | int]] = []
+        self._scrubbed_lists: dict[int, object] = {}
         """The lists already scrubbed, by id, because pods share lists."""
-        self._reduced: dict[str, str] = {}
-        self._kept: dict[str, str] = {}
+        self._scrubbed_settings: dict[str, str] = {}
+        self._kept_values: dict[str, str] = {}
         self._queries: set[str] = set()
         self._settings: set[str] = set()
-        self._public: set[str] = set()
-        self._unconfirmed: list[tuple[JsonObject, str, str, list[str]]] = []
-        self._directory = Snapshot((), datetime.now(UTC), {})
+        self._public_names: set[str] = set()
+        self._ambiguous_hosts: list[tuple[JsonObject, str, str, list[str]]] = []
+        self._lookup_snapshot = Snapshot((), datetime.now(UTC), {})
 
     def objects(self, items: Collection[JsonObject]) -> None:
         """Remove all free-form values from the objects."""
@@ -117,7 +117,7 @@ class Scrubber:
                 probe_commands.record_probe_programs(item)
             elif item["kind"] == "Service":
                 self._services.update((metadata["name"], f"{metadata['name']}.{metadata.get('namespace')}"))
-        self._directory = Snapshot(
+        self._lookup_snapshot = Snapshot(
             (item for item in items if item["kind"] in {"Service", "Namespace", "Secret"}),
             datetime.now(UTC),
             {},
@@ -140,16 +140,16 @@ class Scrubber:
         logs = tuple(logs)
         logged = "\n".join(f"{log.text}\n{log.errors}" for log in logs)
         self._drop_unconfirmed_hosts(logged)
-        full_text = "\n".join({*(holder[key] for holder, key in self._texts), logged})
-        for token in tokens.find_leaked_tokens(full_text, self._settings, (*self._names, *self._public)):
-            self._values.setdefault(token, "a setting")
+        full_text = "\n".join({*(holder[key] for holder, key in self._message_fields), logged})
+        for token in tokens.find_leaked_tokens(full_text, self._settings, (*self._names, *self._public_names)):
+            self._secret_names_by_value.setdefault(token, "a setting")
         # Mask only values that occur: computing all encodings of thousands of values would take seconds.
         secrets = {
             value: name
-            for value, name in self._values.items()
+            for value, name in self._secret_names_by_value.items()
             if value not in self._names and (value in full_text or _encode_base64_prefix(value) in full_text)
         }
-        mask = Mask(secrets, {*self._names, *self._public}, self._kept.values())
+        mask = Mask(secrets, {*self._names, *self._public_names}, self._kept_values.values())
         queries = sorted((query for query in self._queries if query in full_text), key=len, reverse=True)
 
         def redact_text(text: str) -> str:
@@ -158,16 +158,16 @@ class Scrubber:
             return mask.text(text)
 
         cache: dict[str, str] = {}
-        for holder, key in self._texts:
+        for holder, key in self._message_fields:
             text = holder[key]
             holder[key] = cache.get(text) or cache.setdefault(text, redact_text(text))
         return tuple(replace(log, text=redact_text(log.text), errors=redact_text(log.errors)) for log in logs)
 
     def _drop_unconfirmed_hosts(self, logged: str) -> None:
         """Drop ambiguous hosts such as `admin:1234`, a possible login, unless a log shows a failed lookup."""
-        lines = logged.splitlines() if self._unconfirmed else ()
+        lines = logged.splitlines() if self._ambiguous_hosts else ()
         unresolved = set(re.findall(r"[a-z0-9-]+", " ".join(filter(signatures.UNRESOLVED.search, lines))))
-        for holder, key, without, hosts in self._unconfirmed:
+        for holder, key, without, hosts in self._ambiguous_hosts:
             if not any(host.partition(".")[0] in unresolved for host in hosts):
                 holder[key] = without
 
@@ -179,7 +179,7 @@ class Scrubber:
         for container in containers(template(item)) if item["kind"] in {"Deployment", "StatefulSet"} else ():
             if settings := data_paths.find_unmounted_data_settings(container):
                 container[data_paths.FIELD] = settings
-        self._public.update(str(container.get("image")) for container in containers(template(item)))
+        self._public_names.update(str(container.get("image")) for container in containers(template(item)))
         is_custom = not _BUILT_IN.fullmatch(version)
         backup_values = backup_tools.kept_values(item)
         self._walk(metadata, free=False, prose=False)
@@ -203,7 +203,7 @@ class Scrubber:
         if item["kind"] == "ConfigMap":
             if size := counts.notable_size(item):
                 item[counts.SIZE_FIELD] = size
-            if refused := corefile.refused_services(item, self._directory.of("Service")):
+            if refused := corefile.refused_services(item, self._lookup_snapshot.of("Service")):
                 item[corefile.FIELD] = refused
             item["data"] = dict(part(item, "data"))
             for key in item["data"]:
@@ -222,13 +222,13 @@ class Scrubber:
         if value_flaws := detect_flaws(plain):
             item[FIELD] = value_flaws
         if mismatched_ports := port_variables.wrong_ports(
-            self._directory, item["metadata"].get("namespace") or "", plain
+            self._lookup_snapshot, item["metadata"].get("namespace") or "", plain
         ):
             item[port_variables.FIELD] = {key: str(service) for key, service in mismatched_ports.items()}
         item["data"] = {key: value and REDACTED for key, value in plain.items()}
 
     def _remember_secret(self, name: str, value: str, *, secret: bool) -> None:
-        self._values.update(dict.fromkeys(_PASSWORD_IN_URL.findall(value[:_LONGEST_VALUE]), name))
+        self._secret_names_by_value.update(dict.fromkeys(_PASSWORD_IN_URL.findall(value[:_LONGEST_VALUE]), name))
         has_sensitive_name = (
             _SECRET_NAME.search(name) and "://" not in value and not _HARMLESS.fullmatch(value)
         )
@@ -238,7 +238,7 @@ class Scrubber:
             and not public
             and (_SHORTEST_PASSWORD if has_sensitive_name else STRONG) <= len(value) <= _LONGEST_VALUE
         ):
-            self._values[value.strip()] = name
+            self._secret_names_by_value[value.strip()] = name
         if len(value) >= STRONG and not value.startswith((REDACTED, "-----BEGIN")):
             self._settings.add(value)
 
@@ -250,21 +250,21 @@ class Scrubber:
         if bare and reduced.startswith(REDACTED) and "//" not in reduced:
             holder[key] = " ".join((reduced, *(_url(host, port) for host, port in bare)))
             if is_address_variable(name) and all(port for _, port in bare):
-                self._public.update(host for host, _ in bare)
+                self._public_names.update(host for host, _ in bare)
             else:
-                self._unconfirmed.append((holder, key, reduced, [host for host, _ in bare]))
+                self._ambiguous_hosts.append((holder, key, reduced, [host for host, _ in bare]))
 
     def _scrub_setting(self, name: str, value: str) -> str:
         self._remember_secret(name, value, secret=False)
         if _SECRET_NAME.search(name) and "://" not in value:
             return value and REDACTED
-        if value not in self._reduced:
+        if value not in self._scrubbed_settings:
             endpoints = addresses(value, self._services)
-            self._public.update(host for host, _ in endpoints)
+            self._public_names.update(host for host, _ in endpoints)
             hosts = (_url(host, port) for host, port in endpoints)
             safe_value = " ".join((REDACTED, *hosts, *(f":{port}" for port in extract_listen_ports(value))))
-            self._reduced[value] = value if _HARMLESS.fullmatch(value) else safe_value
-        return self._reduced[value]
+            self._scrubbed_settings[value] = value if _HARMLESS.fullmatch(value) else safe_value
+        return self._scrubbed_settings[value]
 
     def _scrub_field(self, value: str) -> str:
         """Redact the secrets in a kept field, and remember them because messages may repeat them."""
@@ -291,7 +291,7 @@ class Scrubber:
     def _scrub_command(self, words: Iterable[object], *, program: bool) -> Iterator[str]:
         """Scrub a command line, keeping the program and the option names."""
         before, texts = "", [str(word) for word in words]
-        self._values.update(dict.fromkeys(tokens.after_password_option(" ".join(texts)), "-p"))
+        self._secret_names_by_value.update(dict.fromkeys(tokens.after_password_option(" ".join(texts)), "-p"))
         for number, word in enumerate(texts):
             if program and not number and _PROGRAM.fullmatch(word):
                 yield word
@@ -304,7 +304,11 @@ class Scrubber:
             before = word
 
     def _walk(self, node: JsonObject, *, free: bool, prose: bool) -> None:
-        """Scrub a mapping recursively. `free` marks user-defined values, `prose` controller-written text."""
+        """Scrub a mapping recursively.
+
+        `user_defined` means that the mapping holds arbitrary user values, as the spec of a custom resource does.
+        `status_text` means that it holds text from a controller, as the status of a custom resource does.
+        """
         for key, value in tuple(node.items()):
             if isinstance(value, str):
                 node[key] = self._scrub_string(node, key, free=free, prose=prose)
@@ -325,9 +329,9 @@ class Scrubber:
         if prose and _SECRET_NAME.search(key) and not _KEPT_FIELD.fullmatch(key):
             return REDACTED
         if key in _TEXTS or "://" in value or (prose and not value.isalnum() and value[-1:] != "Z"):
-            self._texts.append((node, key))
+            self._message_fields.append((node, key))
             return value if key in _TEXTS else self._scrub_field(value)
-        return self._kept.get(value) or self._kept.setdefault(value, self._scrub_field(value))
+        return self._kept_values.get(value) or self._kept_values.setdefault(value, self._scrub_field(value))
 
     def _scrub_mapping(self, key: str, value: JsonObject, *, free: bool, prose: bool) -> None:
         if key == "annotations":
@@ -341,7 +345,7 @@ class Scrubber:
                     or (NAMES_A_SECRET.fullmatch(name) and _OBJECT.fullmatch(str(text)))
                 ):
                     value[name] = self._scrub_field(str(text))
-                    self._texts.append((value, name))
+                    self._message_fields.append((value, name))
                 else:
                     value[name] = self._scrub_setting(name, str(text))
         elif key in {"data", "env", "config"} and (free or prose):
@@ -352,10 +356,10 @@ class Scrubber:
             self._walk(value, free=free, prose=prose)
 
     def _scrub_list(self, key: str, values: list[Any], *, free: bool, prose: bool) -> list[Any]:
-        if id(values) in self._walked:
+        if id(values) in self._scrubbed_lists:
             return values
         if key in _OFTEN_SHARED:
-            self._walked[id(values)] = values
+            self._scrubbed_lists[id(values)] = values
         if key in {"args", "command"}:
             values[:] = self._scrub_command(values, program=key == "command")
             return values
@@ -369,7 +373,7 @@ class Scrubber:
             elif isinstance(element, list):
                 values[number] = self._scrub_list(key, cast("list[Any]", element), free=free, prose=prose)
             elif isinstance(element, str) and prose and key == "validationErrors":
-                self._texts.append((values, number))
+                self._message_fields.append((values, number))
             elif isinstance(element, str):
                 is_kept = not (free or prose) or key == "values" or _KEPT_FIELD.fullmatch(key)
                 values[number] = self._scrub_field(element) if is_kept else self._scrub_setting(key, element)

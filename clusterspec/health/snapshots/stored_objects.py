@@ -1,4 +1,8 @@
-"""Separates live objects from manifests in a dump, and determines which kinds are complete."""
+"""Separates live objects from manifests in a cluster dump, and determines which kinds are complete.
+
+A kind is complete in a namespace if the dump has all of its objects there. Only then can a rule conclude that an
+object is missing from the cluster.
+"""
 
 from __future__ import annotations
 
@@ -17,7 +21,7 @@ from clusterspec.jsonobjects import JsonObject, table, tables
 from clusterspec.kube.objects import EVERYWHERE, kind_of, ref_of
 
 RESOURCES = "cluster-resources/"
-"""In a support bundle of troubleshoot.sh: a folder or a file for each kind, and a file for each namespace."""
+"""The directory of a troubleshoot.sh support bundle that holds KIND.json or KIND/NAMESPACE.json files."""
 _FIELD = re.compile(r"[^/_=\s]+")
 
 
@@ -25,8 +29,15 @@ _FIELD = re.compile(r"[^/_=\s]+")
 class Listing:
     """The objects of one document.
 
-    `whole` means that the document is an intact list. `kind` is the kind of all items, if the list type or file path
-    shows it. `guessed` means that an item's kind had to be inferred.
+    Attributes:
+        file: The name of the file that contains the document.
+        items: The objects.
+        is_list: Whether the document is a list rather than a single object.
+        whole: Whether the document is a list from which no item was lost.
+        kind: The kind of all items, if the list type or file path shows it.
+        guessed: Whether the kind of an item had to be inferred.
+        left_out: The reason and the name of each skipped item.
+
     """
 
     file: str
@@ -39,7 +50,10 @@ class Listing:
 
 
 def place_in_bundle(name: str) -> tuple[object_kinds.Kind | None, str, str]:
-    """Return the kind of a bundle's file, its folder, and the rest of its name: mostly a namespace."""
+    """Split the path of a support bundle file into (kind, directory, remainder).
+
+    The remainder is usually a namespace.
+    """
     folder, _, namespace = name.partition(RESOURCES)[2].rpartition(".")[0].partition("/")
     return object_kinds.find_by_name(folder), folder, namespace
 
@@ -51,7 +65,7 @@ def listings(documents: Iterable[tuple[str, Any]]) -> list[Listing]:
 
 def _build_listing(name: str, document: Any) -> Listing:
     top = table(document)
-    # A custom resource may have a field of this name.
+    # A custom resource may have its own field called "items".
     has_items = "items" in top and not (table(top, "metadata").get("name") and "spec" in top)
     entries: Any = top["items"] if has_items else document
     is_list = has_items or type(document) is list
@@ -60,7 +74,7 @@ def _build_listing(name: str, document: Any) -> Listing:
     if str(top.get("kind")).endswith("List") and top["kind"] != "List":
         version, kind = top.get("apiVersion", ""), top["kind"].removesuffix("List")
     listing.kind = kind_of(kind, version) if has_items else ""
-    # A bundle has a list of texts where it could not read a kind.
+    # If the collector could not read a kind, the bundle has a list of error strings instead.
     listing.whole = listing.whole and (has_items or len(tables(entries)) == len(entries))
     for item in tables(entries) if is_list else [top]:
         if not table(item, "metadata").get("name"):
@@ -95,7 +109,8 @@ def _has_content(value: Any) -> bool:
 
 def _has_status(item: JsonObject) -> bool:
     status = item.get("status")
-    # Zero replicas are a state too, unless a generator has left its mark.
+    # An all-zero status is real for a workload scaled to zero. Generated manifests have one too, but they also have a
+    # creationTimestamp key.
     at_zero = status and item["kind"] in ALWAYS_WITH_STATUS and "creationTimestamp" not in item["metadata"]
     return bool(at_zero) or _has_content(status)
 
@@ -179,7 +194,8 @@ def infer_complete_from_paths(every: Collection[Listing]) -> dict[str, set[str]]
 def complete(every: Collection[Listing], *, incomplete: bool) -> Mapping[str, set[str]]:
     """Map each kind to the namespaces for which the dump has all objects. `incomplete` marks data loss."""
     with_objects = [listing for listing in every if listing.items]
-    # Collectors also save selected single objects, which prove nothing, except that they save all nodes.
+    # Collectors may save a selection of single objects, which does not make a kind complete. Nodes are the exception:
+    # all of them are saved.
     has_selection = len({listing.file for listing in with_objects}) > 1 and any(
         listing.is_list or listing.guessed for listing in with_objects
     )

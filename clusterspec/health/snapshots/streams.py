@@ -32,28 +32,28 @@ class Stream:
     """A forward-only stream that treats damaged input as the end of the file.
 
     Attributes:
-        size: 0 if that is not known.
-        cut: the source has ended early, or is damaged.
+        size: the total size in bytes; 0 if unknown.
+        cut: whether the source turned out to be truncated or damaged.
         last: the result of the last `read`, if it was at most one tar block.
 
     """
 
     def __init__(self, source: Any, size: int = 0) -> None:
-        self._source, self._ahead, self._position = source, b"", 0
+        self._source, self._peeked, self._position = source, b"", 0
         self._is_plain_file = type(source) is io.BufferedReader
         self.size, self.cut, self.last = size, False, b""
 
     def peek(self, count: int) -> bytes:
         """Return the next bytes without consuming them."""
-        while len(self._ahead) < count and (chunk := self._read_chunk(count - len(self._ahead))):
-            self._ahead += chunk
-        return self._ahead[:count]
+        while len(self._peeked) < count and (chunk := self._read_chunk(count - len(self._peeked))):
+            self._peeked += chunk
+        return self._peeked[:count]
 
     def read(self, count: int) -> bytes:
         """Return `count` bytes, or fewer at the end of the stream."""
         content = io.BytesIO()
-        content.write(self._ahead[:count])
-        self._ahead = self._ahead[count:]
+        content.write(self._peeked[:count])
+        self._peeked = self._peeked[count:]
         while content.tell() < count and (chunk := self._read_chunk(count - content.tell())):
             content.write(chunk)
         self._position += content.tell()
@@ -67,7 +67,7 @@ class Stream:
     def seek(self, position: int) -> None:
         """Go forward to a position."""
         if self._is_plain_file and self._source.seekable():
-            self._ahead, self._position = b"", self._source.seek(position)
+            self._peeked, self._position = b"", self._source.seek(position)
         while self._position < position and self.read(min(CHUNK, position - self._position)):
             pass
 
@@ -88,7 +88,7 @@ def decompress_stream(stream: Stream) -> Stream:
 
 
 def is_tar(head: bytes) -> bool:
-    """Whether a file begins with the header of a member, by its checksum."""
+    """Whether a file begins with a tar header that has a valid checksum."""
     block = head[: tarfile.BLOCKSIZE]
     try:
         return b"\0" in block and bool(tarfile.TarInfo.frombuf(block, "utf-8", "replace"))
@@ -105,13 +105,13 @@ class _Member:
     """Reads one archive member of a known size."""
 
     def __init__(self, archive: Stream, size: int) -> None:
-        self._archive, self._left = archive, size
+        self._archive, self._remaining_bytes = archive, size
 
     def read1(self, count: int) -> bytes:
-        content = self._archive.read(min(count, self._left))
-        if self._left and not content:
+        content = self._archive.read(min(count, self._remaining_bytes))
+        if self._remaining_bytes and not content:
             raise EOFError
-        self._left -= len(content)
+        self._remaining_bytes -= len(content)
         return content
 
 

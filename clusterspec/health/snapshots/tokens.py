@@ -17,20 +17,29 @@ _SYMBOL_INSIDE = re.compile(r"[A-Za-z0-9][!#$%^*~+]+[A-Za-z0-9]")
 # 20300102T030405Z    1073741824Mi
 _NUMBER = re.compile(r"[\dT]+[A-Za-z]{0,2}")
 _SCALAR = re.compile(r"(?![/$-])(?!.*://)\S+")
-# -p VALUE, as the clients of databases take a password; a port or a path is none.
+# Database clients take a password as `-p VALUE`. Ports and paths are excluded.
 _AFTER_PASSWORD_OPTION = re.compile(
     r"(?<!\S)-p(?: |(?!\S*=))['\"]?(?![\d./$~-]+(?:\s|$)|[./$~-])([^\s'\";]{4,})"
 )
 _RANDOM_LETTERS = 16
 _CASE_CHANGES = 0.4
-"""The share of neighbouring letters that differ in case: a half if they are random, less in CamelCase."""
+"""The minimum fraction of adjacent letters that differ in case in a random token.
+
+The fraction is about 0.5 for random letters, and lower for CamelCase.
+"""
 _SETTING_CHARACTERS = 200_000
 
 
 def find_leaked_tokens(text: str, settings: Iterable[str], public: Iterable[str]) -> Iterator[str]:
-    """Yield the settings, and the words of settings, that look like a token and occur in a text.
+    """Yield the configuration values, or words in them, that look like tokens and occur in a text.
 
-    public: the names of objects and hosts, which may have random parts too.
+    Words shorter than `STRONG` characters are never treated as tokens.
+
+    Args:
+        text: The log or message to search.
+        settings: Configuration values, such as those of environment variables.
+        public: The names of objects and hosts. Their random parts are not secrets.
+
     """
     public_parts = {part for name in public for part in _PART.findall(name)}
     words = {word for word in set(_WORD.findall(text)) if _is_token(word, public_parts)}

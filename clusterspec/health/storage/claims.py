@@ -168,7 +168,7 @@ def _check_pending_pvc(snapshot: Snapshot, ref: Ref, claim: JsonObject) -> Itera
 def _explain_unbound(snapshot: Snapshot, ref: Ref, *, static: bool) -> Iterator[_Explanation]:
     """Explain why the closest volumes do not bind to a PVC, closest first.
 
-    static: no provisioner will create a volume for the PVC.
+    `static` means that no provisioner will create a volume for the PVC.
     """
     requested_volume = node_fit.volume_of(snapshot, ref)
     for name, volume in snapshot.of("PersistentVolume").items():

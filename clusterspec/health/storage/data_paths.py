@@ -1,4 +1,7 @@
-"""Find settings that store data outside any volume. A snapshot keeps their names, but not the paths."""
+"""Find environment variables and options that make a container store data outside any volume.
+
+A snapshot redacts the values of these settings, so this check runs before redaction and records only their names.
+"""
 
 from __future__ import annotations
 
@@ -25,7 +28,7 @@ _PATH = re.compile(r"(?:sqlite\w*:///|file:(?://)?)?(/[^\s$?]*)(?:\?.*)?")
 
 
 def find_unmounted_data_settings(container: JsonObject) -> list[str]:
-    """Return a container's data path settings, unless any of those paths overlaps a volume mount."""
+    """Return the names of a container's data path settings; [] if any of the paths overlaps a volume mount."""
     mounts = [
         _normalize_directory(str(mount.get("mountPath"))) for mount in tables(container.get("volumeMounts"))
     ]
