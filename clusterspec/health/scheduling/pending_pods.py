@@ -95,20 +95,22 @@ def _report_unprocessed_pod(
     snapshot: Snapshot, workload: Ref, ref: Ref, pod: JsonObject
 ) -> Iterator[Finding]:
     spec, since = part(pod, "spec"), get_creation_time(pod)
-    young = snapshot.age(since) < NOT_SCHEDULED.grace
+    within_grace = snapshot.age(since) < NOT_SCHEDULED.grace
     scheduler = spec.get("schedulerName") or _DEFAULT_SCHEDULER
     message = f"the scheduler {scheduler} has not processed pod {ref.name}"
     # The scheduler writes nothing while it waits for a volume on the node that it has chosen.
-    because = [claim for claim in node_fit.claims_of(ref.namespace, spec) if _is_awaited(snapshot.get(claim))]
+    possible_causes = [
+        pvc for pvc in node_fit.claims_of(ref.namespace, spec) if _is_awaiting_provisioning(snapshot.get(pvc))
+    ]
     remediation = None
-    if because:
-        message, remediation = f"pod {ref.name} waits for {because[0]}", obstacles.CLAIM.remediation
+    if possible_causes:
+        message, remediation = f"pod {ref.name} waits for {possible_causes[0]}", obstacles.CLAIM.remediation
     elif scheduler != _DEFAULT_SCHEDULER:
-        because = [other for other in snapshot.of("Deployment") if other.name == scheduler]
-    elif young or _has_scheduled_since(snapshot, since):
+        possible_causes = [other for other in snapshot.of("Deployment") if other.name == scheduler]
+    elif within_grace or _has_scheduled_since(snapshot, since):
         remediation = f"Read its Events: `{ref.kubectl('describe')}`"
     else:
-        because = [SCHEDULER]
+        possible_causes = [SCHEDULER]
         yield Finding.of(
             SCHEDULER_DOWN,
             SCHEDULER,
@@ -124,15 +126,15 @@ def _report_unprocessed_pod(
         message,
         remediation=remediation,
         related=(ref,),
-        because=because,
-        young=young,
+        because=possible_causes,
+        young=within_grace,
         since=since,
     )
 
 
-def _is_awaited(claim: JsonObject) -> bool:
-    chosen = "volume.kubernetes.io/selected-node" in part(claim, "metadata", "annotations")
-    return chosen and part(claim, "status").get("phase") == "Pending"
+def _is_awaiting_provisioning(pvc: JsonObject) -> bool:
+    has_selected_node = "volume.kubernetes.io/selected-node" in part(pvc, "metadata", "annotations")
+    return has_selected_node and part(pvc, "status").get("phase") == "Pending"
 
 
 def _has_scheduled_since(snapshot: Snapshot, since: str) -> bool:
@@ -144,7 +146,7 @@ def _seconds_since_last_decision(snapshot: Snapshot) -> float:
 
     Static pods are excluded, because the kubelet sets PodScheduled on them.
     """
-    decided = (
+    creation_times = (
         get_creation_time(pod)
         for pod in snapshot.of("Pod").values()
         if condition(pod, "PodScheduled").get("reason") != "SchedulingGated"
@@ -152,7 +154,7 @@ def _seconds_since_last_decision(snapshot: Snapshot) -> float:
         and part(pod, "spec").get("schedulerName", _DEFAULT_SCHEDULER) == _DEFAULT_SCHEDULER
         and any(owner["kind"] != "Node" for owner in parts(pod, "metadata", "ownerReferences"))
     )
-    return snapshot.age(max(decided, default=""))
+    return snapshot.age(max(creation_times, default=""))
 
 
 def _report_unschedulable_pod(
@@ -163,33 +165,35 @@ def _report_unschedulable_pod(
     verdict = obstacles.explain_unschedulable(
         snapshot, ref.namespace, spec, to_single_line(scheduled_condition.get("message")), since
     )
-    obstacle, closed = verdict.obstacle, verdict.closed
-    claims = node_fit.claims_of(ref.namespace, spec)
-    local_pvcs = [claim for claim in claims if _node_affinity(snapshot, claim)]
+    obstacle, blocking_nodes = verdict.obstacle, verdict.closed
+    pvcs = node_fit.claims_of(ref.namespace, spec)
+    local_pvcs = [pvc for pvc in pvcs if _node_affinity(snapshot, pvc)]
     is_volume_elsewhere = bool(node_fit.find_selected_nodes(snapshot, spec)) and not eligible
-    conflict = is_volume_elsewhere or (obstacle is obstacles.VOLUME and not closed)
+    conflict = is_volume_elsewhere or (obstacle is obstacles.VOLUME and not blocking_nodes)
 
     facts = [*(verdict.facts or ["the scheduler gives no reason"])]
-    facts += (_describe_volume_location(snapshot, claim) for claim in local_pvcs)
+    facts += (_describe_volume_location(snapshot, pvc) for pvc in local_pvcs)
     if obstacle is obstacles.ROOM:
         facts += _describe_requests(spec, verdict.facts)
     if conflict:
         remediation = obstacles.VOLUME.remediation
-    elif closed:
-        remediation = f"Find out why the node is unschedulable: `{closed[0].kubectl('describe')}`"
+    elif blocking_nodes:
+        remediation = f"Find out why the node is unschedulable: `{blocking_nodes[0].kubectl('describe')}`"
     else:
         remediation = obstacle.remediation or f"Read its Events: `{ref.kubectl('describe')}`"
 
     siblings = (snapshot.get(pod)["metadata"] for pod in snapshot.derived(Pods).of[workload])
     # Job pods may wait for capacity to become free, unless no node is large enough for them.
     is_task = spec.get("restartPolicy", "Always") != "Always"
-    queues = (
+    waits_for_capacity = (
         is_task
         and obstacle is obstacles.ROOM
         and any(node_fit.can_host_pod(snapshot.get(node), spec) for node in eligible)
     )
     may_be_transient = (
-        obstacle is obstacles.CLAIM or queues or any("deletionTimestamp" in metadata for metadata in siblings)
+        obstacle is obstacles.CLAIM
+        or waits_for_capacity
+        or any("deletionTimestamp" in metadata for metadata in siblings)
     )
     return Finding.of(
         VOLUME_NODE_CONFLICT if conflict else UNSCHEDULABLE,
@@ -197,8 +201,8 @@ def _report_unschedulable_pod(
         f"no node can run pod {ref.name}: {'; '.join(facts)}",
         quote_condition(ref, scheduled_condition),
         remediation=remediation,
-        related=(ref, *local_pvcs, *(node_fit.volume_of(snapshot, claim) for claim in local_pvcs)),
-        because=claims if obstacle is obstacles.CLAIM else closed,
+        related=(ref, *local_pvcs, *(node_fit.volume_of(snapshot, pvc) for pvc in local_pvcs)),
+        because=pvcs if obstacle is obstacles.CLAIM else blocking_nodes,
         young=may_be_transient and snapshot.age(since) < UNSCHEDULABLE.grace,
         since=since,
     )
@@ -212,21 +216,21 @@ def _describe_requests(spec: JsonObject, facts: Sequence[str]) -> Iterator[str]:
                 yield f"container {container['name']} requests {resource} {amount}"
 
 
-def _node_affinity(snapshot: Snapshot, claim: Ref) -> JsonObject:
-    return part(snapshot.get(node_fit.volume_of(snapshot, claim)), "spec", "nodeAffinity", "required")
+def _node_affinity(snapshot: Snapshot, pvc: Ref) -> JsonObject:
+    return part(snapshot.get(node_fit.volume_of(snapshot, pvc)), "spec", "nodeAffinity", "required")
 
 
-def _describe_volume_location(snapshot: Snapshot, claim: Ref) -> str:
-    volume = node_fit.volume_of(snapshot, claim)
+def _describe_volume_location(snapshot: Snapshot, pvc: Ref) -> str:
+    volume = node_fit.volume_of(snapshot, pvc)
     if nodes := find_volume_nodes(snapshot, volume):
-        return f"{volume} of {claim} is on {join_with_and([node.name for node in nodes])}"
+        return f"{volume} of {pvc} is on {join_with_and([node.name for node in nodes])}"
     names = [
         name
-        for term in parts(_node_affinity(snapshot, claim), "nodeSelectorTerms")
+        for term in parts(_node_affinity(snapshot, pvc), "nodeSelectorTerms")
         for expression in parts(term, "matchExpressions")
         for name in expression.get("values") or ()
     ]
     return (
-        f"{volume} of {claim} is on "
+        f"{volume} of {pvc} is on "
         f"{join_with_and(names)}{', and there is no such node' if snapshot.knows('Node') else ''}"
     )

@@ -139,10 +139,13 @@ def _can_be_simulated(snapshot: Snapshot, workload: Ref, template: Template) -> 
     pods = [pod for _, pod in snapshot.derived(Pods).alive(workload)]
     current_nodes = (Ref("Node", "", pod["spec"]["nodeName"]) for pod in pods if occupies_node(pod))
     runtime_class = template.spec.get("runtimeClassName")
-    companions = parts(
+    pod_affinity_terms = parts(
         template.spec, "affinity", "podAffinity", "requiredDuringSchedulingIgnoredDuringExecution"
     )
-    namespaces = (workload.namespace, *(name for term in companions for name in term.get("namespaces") or ()))
+    namespaces = (
+        workload.namespace,
+        *(name for term in pod_affinity_terms for name in term.get("namespaces") or ()),
+    )
     return (
         template.replicas > 0
         and all(snapshot.knows("Pod", namespace) for namespace in namespaces)

@@ -128,11 +128,11 @@ def _flawed_keys(snapshot: Snapshot, secret: Ref) -> list[tuple[Rule, str]]:
 
 
 def _build_finding(
-    rule: Rule, secret: Ref, key: str, user: Ref, *evidence: Evidence, level: Level | None = None
+    rule: Rule, secret: Ref, key: str, workload: Ref, *evidence: Evidence, level: Level | None = None
 ) -> Finding:
-    message = f"its key {key} {_DESCRIPTIONS[rule]}, and {user} reads it"
+    message = f"its key {key} {_DESCRIPTIONS[rule]}, and {workload} reads it"
     return Finding.of(
-        rule, secret, message, *evidence, level=level, related=(user,), needed_by=(user,), latent=True
+        rule, secret, message, *evidence, level=level, related=(workload,), needed_by=(workload,), latent=True
     )
 
 
@@ -143,7 +143,9 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
             if rule in _REPORTED_WITHOUT_LOG:
                 uses = snapshot.derived(References).to.get(secret, ())
                 yield from (
-                    _build_finding(rule, secret, key, user) for user, use in uses if use.key in {"", key}
+                    _build_finding(rule, secret, key, workload)
+                    for workload, use in uses
+                    if use.key in {"", key}
                 )
 
 
@@ -156,8 +158,10 @@ def find_blamed_variables(snapshot: Snapshot, pod: Ref, container: str, log: Evi
     """
     yield from port_variables.confirm_wrong_ports(snapshot, pod, container, log)
     variables = [*_list_secret_variables(snapshot, pod, container)]
-    refused = REFUSED.search(log.text) is not None
-    credentials = [name for name, _, _ in variables if refused and _CREDENTIAL_NAME.search(name)]
+    authentication_failed = REFUSED.search(log.text) is not None
+    credentials = [
+        name for name, _, _ in variables if authentication_failed and _CREDENTIAL_NAME.search(name)
+    ]
     workload = snapshot.derived(Pods).top(pod)
     for name, secret, key in variables:
         certain = credentials == [name] or re.search(rf"\b{re.escape(name)}\b", log.text)

@@ -80,7 +80,9 @@ def _is_in_scope(snapshot: Snapshot, pattern: str) -> bool:
 
 def _check_backup_requirements(snapshot: Snapshot) -> Iterator[_Unmatched]:
     for pattern in snapshot.expectations.promised_backups:
-        qualified_names = [data.format_name(stored.ref) for stored in data.list_data(snapshot)]
+        qualified_names = [
+            data.format_name(pvc_or_database.ref) for pvc_or_database in data.list_data(snapshot)
+        ]
         # If all PVCs are known, the mismatch is reported as a problem instead.
         is_problem = not snapshot.namespace and snapshot.knows(CLAIM, pattern.rpartition("/")[0])
         if _is_in_scope(snapshot, pattern) and not is_problem and not _has_match(qualified_names, pattern):
@@ -88,9 +90,9 @@ def _check_backup_requirements(snapshot: Snapshot) -> Iterator[_Unmatched]:
                 f"no PVC or database that was read has such a name{_suggest_name(pattern, qualified_names)}"
             )
             yield _Unmatched("backup requirement", pattern, explanation)
-        for stored in data.list_data(snapshot):
-            if stored.doubt and fnmatchcase(data.format_name(stored.ref), pattern):
-                yield _Unmatched("backup requirement", pattern, stored.doubt, "cannot be checked")
+        for pvc_or_database in data.list_data(snapshot):
+            if pvc_or_database.doubt and fnmatchcase(data.format_name(pvc_or_database.ref), pattern):
+                yield _Unmatched("backup requirement", pattern, pvc_or_database.doubt, "cannot be checked")
 
 
 def _has_match(names: Iterable[str], pattern: str) -> bool:

@@ -30,7 +30,7 @@ _MAX_EXPANSION_FACTOR = 16
 _BINARY = re.compile(rb"\0{4}")
 """Four NUL bytes, which do not occur in text, even in UTF-32."""
 _COMMENT = re.compile(rb"(?m)^[ \t]*(?:#.*)?\r?\n")
-_OBJECTS = re.compile(
+_OBJECT_START = re.compile(
     rb"(?:.*\n){0,5}?(?:"  # up to five lines of other terminal output
     rb"==== START logs|"
     rb"(?:- )?(?:apiVersion|items|kind|metadata):\s|"
@@ -100,7 +100,7 @@ def _may_have_objects(name: str, head: bytes) -> bool:
     if _AUDIT_LOG.match(text):
         return False
     return name.lower().endswith(DOCUMENT_SUFFIXES) or bool(
-        _OBJECTS.match(text) or _INDENTED_JSON.match(text)
+        _OBJECT_START.match(text) or _INDENTED_JSON.match(text)
     )
 
 

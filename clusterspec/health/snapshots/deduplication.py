@@ -21,7 +21,7 @@ class Siblings:
         if "spec" in item and item.get("kind", "Pod") == "Pod" and (owner := _owner_of_pod(item)):
             first = self._first_pod_by_owner.setdefault(owner, item)
             if first is not item:
-                _share(item, first)
+                _share_equal_fields(item, first)
         return item
 
 
@@ -35,17 +35,17 @@ def _owner_of_pod(item: Any) -> object:
         return None
 
 
-def _share(mapping: JsonObject, sibling: JsonObject) -> None:
+def _share_equal_fields(mapping: JsonObject, sibling: JsonObject) -> None:
     for key, value in mapping.items():
         other = sibling.get(key)
         if value == other:
             mapping[key] = other
         elif isinstance(value, dict) and isinstance(other, dict):
-            _share(cast("JsonObject", value), cast("JsonObject", other))
+            _share_equal_fields(cast("JsonObject", value), cast("JsonObject", other))
         # Scrubbing visits a shared list once, but would scrub an env entry twice if two lists shared it.
         elif isinstance(value, list) and isinstance(other, list) and key != "env":
             for element, sibling_element in zip(
                 cast("list[Any]", value), cast("list[Any]", other), strict=False
             ):
                 if isinstance(element, dict) and isinstance(sibling_element, dict):
-                    _share(cast("JsonObject", element), cast("JsonObject", sibling_element))
+                    _share_equal_fields(cast("JsonObject", element), cast("JsonObject", sibling_element))

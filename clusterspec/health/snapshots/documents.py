@@ -27,11 +27,11 @@ Similar text inside an object is indented, so it does not match.
 _ERROR = re.compile(
     r"(?m)^(?:[Ee]rror: |Error from server|Unable to connect to the server|The connection to the server |\^C).*"
 )
-_NOTHING_LOST = re.compile(r"\(NotFound\)|doesn't have a resource type")
+_HARMLESS_ERROR = re.compile(r"\(NotFound\)|doesn't have a resource type")
 _FIRST_SYNTAX = re.compile(
     r'(?m)^[ \t]*(?:(?P<json>\{(?!\{)|\[[\[\s]*(?:["{\]]|\Z)|"\w+": .*[,{\[]$)|---|- |[a-z]\w*:(?:\s|\Z))'
 )
-_VISIBLE = re.compile(r"\S")
+_NON_WHITESPACE = re.compile(r"\S")
 _JSON_START = re.compile(r'\{\s*(?:["}]|\Z)|\[[\[\s]*(?:["{\]]|\Z)')
 _JSON_FRAGMENT = re.compile(r'"[^"\n]*": |[}\]],?\s*$')
 _JSON_ITEMS = re.compile(r'"items"\s*:\s*\[')
@@ -85,7 +85,7 @@ def parse(text: str, *, cut: bool = False) -> Parsed:
     parsed = Parsed()
     if errors := _ERROR.findall(text):
         text, parsed.foreign_lines = _ERROR.subn("", text)
-        if not all(map(_NOTHING_LOST.search, errors)):
+        if not all(map(_HARMLESS_ERROR.search, errors)):
             parsed.damage = "contains a kubectl error"
     text = _NOISE.sub("", text)
     first = _FIRST_SYNTAX.search(text)
@@ -99,14 +99,14 @@ def parse(text: str, *, cut: bool = False) -> Parsed:
 def of_json(text: str) -> Iterator[Any]:
     """Yield each of the concatenated JSON documents in a text. Raises ValueError on invalid JSON."""
     decoder, end = json.JSONDecoder(object_hook=Siblings()), 0
-    while start := _VISIBLE.search(text, end):
+    while start := _NON_WHITESPACE.search(text, end):
         document, end = decoder.raw_decode(text, start.start())
         yield document
 
 
 def _parse_json(text: str, parsed: Parsed) -> None:
     decoder, end, errors = json.JSONDecoder(object_hook=Siblings()), 0, 0
-    while (visible := _VISIBLE.search(text, end)) and errors < _MAX_ERRORS:
+    while (visible := _NON_WHITESPACE.search(text, end)) and errors < _MAX_ERRORS:
         start = visible.start()
         if not _JSON_START.match(text, start):
             end = _end_of_line(text, start)
@@ -118,7 +118,7 @@ def _parse_json(text: str, parsed: Parsed) -> None:
             document, end = decoder.raw_decode(text, start)
         except json.JSONDecodeError as error:
             errors, end = errors + 1, _end_of_line(text, error.pos)
-            parsed.record_syntax_error(error.lineno, at_end=not _VISIBLE.search(text, end))
+            parsed.record_syntax_error(error.lineno, at_end=not _NON_WHITESPACE.search(text, end))
             parsed.documents += _recover_json_items(text, start, error.pos, decoder)
             continue
         # After a syntax error, indented JSON may be only a fragment of an object, such as a PVC template.
@@ -212,11 +212,11 @@ def _is_truncated(document: Any, text: str) -> bool:
         if [*last] == ["apiVersion", "items"] and items != []:
             return True
         last = table(cast("list[Any]", items)[-1]) if items and [*last][-1] == "items" else {}
-    metadata, within_line = table(last, "metadata"), not text.endswith("\n")
-    if within_line and "apiVersion" in last and "items" not in last and not metadata.get("name"):
+    metadata, ends_mid_line = table(last, "metadata"), not text.endswith("\n")
+    if ends_mid_line and "apiVersion" in last and "items" not in last and not metadata.get("name"):
         return "items" in table(document) or [*last][-1] in {"apiVersion", "kind", "metadata"}
-    stored = metadata.get("creationTimestamp") and (within_line or metadata.get("resourceVersion"))
-    return bool(stored) and str(last.get("kind")) in ALWAYS_WITH_STATUS and "status" not in last
+    is_from_cluster = metadata.get("creationTimestamp") and (ends_mid_line or metadata.get("resourceVersion"))
+    return bool(is_from_cluster) and str(last.get("kind")) in ALWAYS_WITH_STATUS and "status" not in last
 
 
 def _recover_yaml_items(text: str) -> Partial | None:

@@ -33,10 +33,10 @@ __all__ = [
     "read",
     "sort",
 ]
-_START = "==== START logs"
-_DUMPED_LOG = re.compile(rf"(?m)^{_START} for container (\S+) of pod ([^\s/]+)/(\S+) ====\n")
+_LOG_START = "==== START logs"
+_DUMPED_LOG = re.compile(rf"(?m)^{_LOG_START} for container (\S+) of pod ([^\s/]+)/(\S+) ====\n")
 """The log marker of `kubectl cluster-info dump`. A log's last line may have no newline."""
-_END = re.compile(r"==== END logs for container .*")
+_LOG_END = re.compile(r"==== END logs for container .*")
 _NO_LOG = (
     "Request log error: ",
     "Create log request error: ",
@@ -45,7 +45,7 @@ _NO_LOG = (
     "Name:  ",
 )
 """Prefixes of text that is not a log: retrieval errors and `kubectl describe` output."""
-_STORED = re.compile(
+_CLUSTER_STATE = re.compile(
     r'(?m)\b(?:uid|resourceVersion)"?: *"?\w|creationTimestamp"?: *["\']?\d|'
     r'^items:|\A\s*\{\s*"(?:apiVersion|kind|items)"'
 )
@@ -92,14 +92,14 @@ def read(files: Files) -> Contents:
         return contents
     for name, content in files.documents.items():
         # A support bundle has most custom resources as both JSON and YAML. Read only the JSON.
-        twin = name.endswith(".yaml") and f"{name.removesuffix('.yaml')}.json" in files.documents
-        if not (twin and stored_objects.RESOURCES in name):
+        has_json_copy = name.endswith(".yaml") and f"{name.removesuffix('.yaml')}.json" in files.documents
+        if not (has_json_copy and stored_objects.RESOURCES in name):
             _parse_file(contents, name, _decode_text(content), cut=name in files.cut)
     return contents
 
 
 def _parse_file(contents: Contents, name: str, text: str, *, cut: bool) -> None:
-    if _START in text:
+    if _LOG_START in text:
         contents.dumps.add(name)
     text, dumped, ends_in_log = _split_logs(text)
     contents.logs.update(dumped)
@@ -119,7 +119,7 @@ def _parse_file(contents: Contents, name: str, text: str, *, cut: bool) -> None:
     if name in contents.errors and (kind or folder == "custom-resources"):
         contents.unread[kind.name if kind else rest_of_name.partition("/")[0]] = contents.errors[name]
     contents.parsed[name] = parsed
-    if not name or cut or name in contents.dumps or _STORED.search(text):
+    if not name or cut or name in contents.dumps or _CLUSTER_STATE.search(text):
         contents.essential.add(name)
 
 
@@ -139,13 +139,13 @@ def _split_logs(text: str) -> tuple[str, dict[Run, str], bool]:
 
     Returns the text with blank lines in place of the logs, the logs, and whether any log is truncated.
     """
-    starts = [*_DUMPED_LOG.finditer(text)] if _START in text else []
+    starts = [*_DUMPED_LOG.finditer(text)] if _LOG_START in text else []
     rest: list[str] = []
     logs_by_run: dict[Run, str] = {}
     position, cut = 0, False
     for number, start in enumerate(starts, 1):
         limit = starts[number].start() if number < len(starts) else len(text)
-        end = _END.search(text, start.end(), limit)
+        end = _LOG_END.search(text, start.end(), limit)
         cut |= not end
         # Drop a truncated last line, which may end in the middle of a secret.
         log = text[start.end() : end.start() if end else text.rfind("\n", 0, limit) + 1]
@@ -155,7 +155,7 @@ def _split_logs(text: str) -> tuple[str, dict[Run, str], bool]:
         rest += (text[position : start.start()], "\n" * text.count("\n", start.start(), limit))
         position = limit
     last_line = text[max(text.rfind("\n") + 1, position) :]
-    if last_line and _START.startswith(last_line[: len(_START)]):
+    if last_line and _LOG_START.startswith(last_line[: len(_LOG_START)]):
         return "".join((*rest, text[position : -len(last_line)])), logs_by_run, True
     return "".join((*rest, text[position:])), logs_by_run, cut
 
@@ -166,17 +166,17 @@ def _repair_nulls(name: str, text: str, parsed_documents: list[Any]) -> list[Any
     if has_null and (
         _OF_SUPPORT_BUNDLE_KIT.search(name) or _NEVER_NULL.search(text) or not _EMPTY.search(text)
     ):
-        _empty_nulls(parsed_documents)
+        _replace_null_strings(parsed_documents)
     return parsed_documents
 
 
-def _empty_nulls(value: Any) -> None:
+def _replace_null_strings(value: Any) -> None:
     if not isinstance(value, dict | list):
         return
     holder = cast("Any", value)
     for key, inner in [*(holder.items() if isinstance(value, dict) else enumerate(holder))]:
         if inner != "null":
-            _empty_nulls(inner)
+            _replace_null_strings(inner)
         elif str(key).endswith(("Timestamp", "Time")):
             del holder[key]
         # "null" is a real name for the Alertmanager receiver that drops alerts.
@@ -244,11 +244,11 @@ def _match_log_files(texts: Mapping[str, bytes], paths: LogPaths, omissions: Omi
 
 def explain_empty(files: Files, contents: Contents) -> str:
     """Return the error message for a dump in which no object was found."""
-    alone = len(contents.parsed) + len(files.texts) == 1
+    is_single_file = len(contents.parsed) + len(files.texts) == 1
     if errors := [
         error_message
         for name, error_message in contents.errors.items()
-        if alone or name in contents.essential
+        if is_single_file or name in contents.essential
     ]:
         return errors[0] + HINT
     if incomplete := files.omissions.incomplete:
@@ -258,7 +258,7 @@ def explain_empty(files: Files, contents: Contents) -> str:
 
 def is_plain_json(content: bytes) -> bool:
     """Whether a file is UTF-8 JSON without embedded logs, so it can be parsed without copying its text."""
-    return content[:1] == b"{" and content[1:2] != b"\0" and _START.encode() not in content
+    return content[:1] == b"{" and content[1:2] != b"\0" and _LOG_START.encode() not in content
 
 
 def parse(files: Mapping[str, bytes]) -> Contents:

@@ -127,12 +127,12 @@ def _build_schema(name: str) -> _Schema:
     return _Schema(name, dict, {key: _build_schema(child) for key, child in _load_models()[name].items()})
 
 
-def _normalize(container: Any, schema: _Schema, visited: dict[int, _Schema], *, strict: bool) -> None:
+def _normalize(collection: Any, schema: _Schema, visited: dict[int, _Schema], *, strict: bool) -> None:
     """Normalize a dict or list in place. `visited` holds finished lists by id, since pods share lists."""
     fields, element = schema.fields, schema.element
     is_list = schema.python_type is list
     unset_keys: tuple[str, ...] = ()
-    entries: Any = enumerate(container) if is_list else container.items()
+    entries: Any = enumerate(collection) if is_list else collection.items()
     for key, value in entries:
         expected = element or fields.get(key)
         if expected is None:
@@ -144,7 +144,7 @@ def _normalize(container: Any, schema: _Schema, visited: dict[int, _Schema], *, 
                 if not element and value in (None, "", [], {}):
                     unset_keys += (key,) if strict else ()
                 else:
-                    container[key] = _convert(key, value, expected, strict=strict)
+                    collection[key] = _convert(key, value, expected, strict=strict)
             elif actual is dict:
                 _normalize(value, expected, visited, strict=strict)
             elif actual is list and visited.get(id(value)) is not expected:
@@ -154,7 +154,7 @@ def _normalize(container: Any, schema: _Schema, visited: dict[int, _Schema], *, 
             mismatch.path = (f"[{key}]" if is_list else f".{key}") + mismatch.path
             raise
     for key in unset_keys:
-        del container[key]
+        del collection[key]
 
 
 def _convert(key: object, value: object, schema: _Schema, *, strict: bool) -> object:

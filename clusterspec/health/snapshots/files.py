@@ -41,7 +41,7 @@ __all__ = [
 FORMAT = formats.Format("snapshot")
 MALFORMED_OBJECT_ERRORS = (ArithmeticError, AttributeError, LookupError, TypeError, ValueError)
 """The errors that code raises on a malformed field which `field_types` does not cover, as in a custom resource."""
-_KEYS = "namesInData"
+_DATA_KEYS_FIELD = "namesInData"
 _KIND = "ClusterspecSnapshot"
 
 
@@ -207,7 +207,7 @@ def _without_redacted_data(item: JsonObject) -> JsonObject:
         for key, value in item.items()
         if key != "data" or not (isinstance(value, str) and value.startswith("[redacted: "))
     }
-    if keys := table(restored.pop(_KEYS, None)):
+    if keys := table(restored.pop(_DATA_KEYS_FIELD, None)):
         restored.setdefault(
             "data", dict.fromkeys(keys["filled"], REDACTED) | dict.fromkeys(keys["empty"], "")
         )
@@ -219,7 +219,7 @@ def _add_key_lists(item: JsonObject) -> JsonObject:
         return item
     data = table(item, "data")
     filled, empty = [key for key in data if data[key]], [key for key in data if not data[key]]
-    return {**item, _KEYS: {"filled": filled, "empty": empty}}
+    return {**item, _DATA_KEYS_FIELD: {"filled": filled, "empty": empty}}
 
 
 def save(snapshot: Snapshot, path: Path) -> None:

@@ -12,7 +12,7 @@ TELLING = (
     r"(?:pass(?:w(?:or)?d|phrase)?|pwd|secret|token|credentials?|(?:api|access|private|unseal)[-_]?key|dsn)"
 )
 """Keywords that indicate a secret."""
-_ASSIGNED = re.compile(
+_SECRET_ASSIGNMENT = re.compile(
     rf"(?i)(?P<keep>{TELLING}(?:[-_]?(?:id|key))?[\"']?(?:\s*=\s*|:\s*(?=[\"']|\S*[\d_!@#$%-]))[\"']?"
     rf"|--[\w-]*{TELLING}\s+|{TELLING} is (?=\S*\d))(?!\[redacted|[/\s])[^\s\"',;&]+"
 )
@@ -20,27 +20,29 @@ _ABOUT_A_SECRET = re.compile(rf"(?i)(?:{TELLING}|key|licen[cs]e)s?(?![a-z])")
 # The prefix of a commit subject, such as "secrets: " in "secrets: rotate all".
 _COMPONENT = re.compile(r"[\w()/!-]+: (?=[a-z]+ )")
 _QUERY = re.compile(r"\?[\w.%\[\]-]+=[^\s\"'`]*")
-_LOGIN = re.compile(r"(?<=://)(?P<user>[^\s/@:]*)(?P<password>:(?!\d+/)[^\s@]+)?@(?!sha\d+:)")
+_URL_USER_INFO = re.compile(r"(?<=://)(?P<user>[^\s/@:]*)(?P<password>:(?!\d+/)[^\s@]+)?@(?!sha\d+:)")
 # Traefik: Header(`X-Key`, `…`), Query(`key`, `…`), and before version 3 Query(`key=…`)
-_MATCHED = re.compile(r"(?P<keep>\b(?:Headers?|Query)(?:Regexp)?\([`\"][\w.-]+(?:[`\"],\s*[`\"]|=))[^`\"]+")
-_WORD = re.compile(r"[A-Za-z0-9]{16,}|(?:[0-9a-f]{4,}-){4}[0-9a-f]{12}")
+_ROUTE_MATCHER_VALUE = re.compile(
+    r"(?P<keep>\b(?:Headers?|Query)(?:Regexp)?\([`\"][\w.-]+(?:[`\"],\s*[`\"]|=))[^`\"]+"
+)
+_LONG_WORD = re.compile(r"[A-Za-z0-9]{16,}|(?:[0-9a-f]{4,}-){4}[0-9a-f]{12}")
 _DIGEST = re.compile(r"[0-9a-f]+")
 
 
 def without_assigned(text: str) -> str:
     """Redact the values in assignments such as `token=…` and `--password …`."""
-    return _ASSIGNED.sub(rf"\g<keep>{REDACTED}", text)
+    return _SECRET_ASSIGNMENT.sub(rf"\g<keep>{REDACTED}", text)
 
 
 def redact_field(value: str) -> str:
     """Remove credentials, query strings and header values from a field, keeping its host and path."""
-    value = _LOGIN.sub(_strip_credentials, _QUERY.sub("", value))
-    return shapes.redact_patterns(_MATCHED.sub(rf"\g<keep>{REDACTED}", value))
+    value = _URL_USER_INFO.sub(_strip_credentials, _QUERY.sub("", value))
+    return shapes.redact_patterns(_ROUTE_MATCHER_VALUE.sub(rf"\g<keep>{REDACTED}", value))
 
 
 def without_long_tokens(text: str) -> str:
     """Redact the long words that look like random tokens."""
-    return _WORD.sub(lambda word: REDACTED if is_token(word[0]) else word[0], text)
+    return _LONG_WORD.sub(lambda word: REDACTED if is_token(word[0]) else word[0], text)
 
 
 def redact_git_text(text: str) -> str:
@@ -50,7 +52,7 @@ def redact_git_text(text: str) -> str:
     if _ABOUT_A_SECRET.search(text):
         for token in sorted(tokens.find_leaked_tokens(rest, [rest], ()), key=len, reverse=True):
             rest = rest.replace(token, REDACTED)
-    return component + _WORD.sub(
+    return component + _LONG_WORD.sub(
         lambda word: word[0] if _DIGEST.fullmatch(word[0]) else without_long_tokens(word[0]), rest
     )
 

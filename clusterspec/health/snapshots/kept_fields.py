@@ -36,7 +36,7 @@ class _Kept:
     only: re.Pattern[str] | None = None
 
 
-_KEPT = (
+_ALLOWLIST = (
     _Kept(argocd.GROUP, ("Application", "ApplicationSet"), ("**.repoURL", "**.targetRevision")),
     _Kept(argocd.GROUP, ("Application",), ("**.valueFiles", "**.components", "**.include", "**.exclude")),
     _Kept(argocd.GROUP, ("Application",), ("status.**.revisions",)),
@@ -79,7 +79,9 @@ _KEPT = (
         only=_WORD,
     ),
 )
-_FREE = frozenset({"values", "valuesObject", "parameters", "elements", "annotations", "labels", "plugin"})
+_USER_DEFINED_FIELDS = frozenset(
+    {"values", "valuesObject", "parameters", "elements", "annotations", "labels", "plugin"}
+)
 """Fields whose keys are user-defined. `**` does not descend into them."""
 
 
@@ -90,20 +92,20 @@ def extract_fields(item: JsonObject) -> list[tuple[JsonObject, str, str | list[s
     """
     if argocd.is_application(item):
         argocd.number_settings(item)
-    return [(holder, key, holder.pop(key)) for holder, key in _locate_fields(item) if key in holder]
+    return [(parent, key, parent.pop(key)) for parent, key in _locate_fields(item) if key in parent]
 
 
 def _locate_fields(item: JsonObject) -> list[tuple[JsonObject, str]]:
     group = str(item.get("apiVersion")).rpartition("/")[0]
     return [
-        (holder, key)
-        for field_spec in _KEPT
+        (parent, key)
+        for field_spec in _ALLOWLIST
         if field_spec.group == group
         and item["kind"] in field_spec.kinds
         and field_spec.name in {"", item["metadata"]["name"]}
         for path in field_spec.paths
-        for holder, key in _resolve_path(item, _split_path(path))
-        if _is_allowed(holder[key], field_spec.only)
+        for parent, key in _resolve_path(item, _split_path(path))
+        if _is_allowed(parent[key], field_spec.only)
     ]
 
 
@@ -129,11 +131,13 @@ def _resolve_path(node: JsonObject, keys: Sequence[str]) -> Iterator[tuple[JsonO
         return
     if first == "**":
         yield from _resolve_path(node, rest)
-    for key in node.keys() - _FREE if first == "**" else node.keys() & {first}:
+    for key in node.keys() - _USER_DEFINED_FIELDS if first == "**" else node.keys() & {first}:
         for inner in tables(node[key]) or [table(node, key)]:
             yield from _resolve_path(inner, keys if first == "**" else rest)
 
 
-def _is_allowed(value: object, only: re.Pattern[str] | None) -> bool:
+def _is_allowed(value: object, value_pattern: re.Pattern[str] | None) -> bool:
     texts = cast("list[object]", value) if isinstance(value, list) else [value]
-    return all(isinstance(text, str) and (only is None or only.fullmatch(text)) for text in texts)
+    return all(
+        isinstance(text, str) and (value_pattern is None or value_pattern.fullmatch(text)) for text in texts
+    )

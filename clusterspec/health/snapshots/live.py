@@ -31,7 +31,7 @@ Secrets = Literal["none", "names", "keys"]
 "names" fetches only the names. "keys" fetches whole Secrets, keeps the keys and discards the values.
 """
 
-_TABLE = "application/json;as=Table;g=meta.k8s.io;v=v1"
+_TABLE_MEDIA_TYPE = "application/json;as=Table;g=meta.k8s.io;v=v1"
 _IGNORED_KINDS = frozenset(
     {
         "ComponentStatus",
@@ -57,7 +57,7 @@ _IGNORED_GROUPS = (
     "wgpolicyk8s.io",
     "reports.kyverno.io",
 )
-_DEFINITION = "CustomResourceDefinition"
+_CRD_KIND = "CustomResourceDefinition"
 _SELECTORS: Mapping[str, Mapping[str, str]] = {
     "Event": {"fieldSelector": "type=Warning"},
     "Secret": {"fieldSelector": "type!=helm.sh/release.v1"},  # megabytes each
@@ -93,7 +93,7 @@ def _take(
     *,
     logs: bool,
 ) -> Snapshot:
-    optional = api.unrecorded()
+    unrecorded_api = api.unrecorded()
     served, now = discover_listable_kinds(api)
     wanted = [kind for kind in served if _is_relevant(kind) and (kind.kind != "Secret" or secrets != "none")]
     responses = _list_kinds(api, wanted, namespace, keys=secrets == "keys")
@@ -106,8 +106,8 @@ def _take(
             unread[kind.name] = response.because
             continue
         complete[kind.name] = {namespace if namespace and kind.namespaced else EVERYWHERE}
-        if kind.kind == _DEFINITION:
-            response = [_fetch_unserved_crd(optional, kind, item, served) for item in response]
+        if kind.kind == _CRD_KIND:
+            response = [_fetch_unserved_crd(unrecorded_api, kind, item, served) for item in response]
         items += ({**item, "kind": kind.kind, "apiVersion": kind.version} for item in response)
     # Another group may have a kind of the same name.
     complete = {kind: where for kind, where in complete.items() if kind not in unread}
@@ -118,7 +118,7 @@ def _take(
     scrubber = Scrubber()
     scrubber.objects(items)
     objects_only = Snapshot(items, now, complete)
-    source = ApiLogs(optional, objects_only)
+    source = ApiLogs(unrecorded_api, objects_only)
     excerpts, unread_logs = log_excerpts.gather(objects_only, source if logs else NoLogs())
     return Snapshot(
         items,
@@ -143,7 +143,7 @@ def _list_kinds(
             if kind.name == "Secret":
                 return _list_secrets(api.unrecorded(), path) if keys else _names_of_secrets(api, namespaces())
             # Call the base class, because a subclass may filter the results of `list` for scenarios.
-            return Api.list(api, f"the {kind.plural}", path, metadata=kind.kind == _DEFINITION, **selectors)
+            return Api.list(api, f"the {kind.plural}", path, metadata=kind.kind == _CRD_KIND, **selectors)
         except CannotObserve as error:
             if kind.name == "Pod":
                 raise
@@ -161,8 +161,8 @@ def _list_kinds(
             raise namespace_list
         return list(map(name_of, namespace_list))
 
-    for turn in range(3):
-        batch = [kind for kind in kinds if {"Pod": 0, "Secret": 2}.get(kind.name, 1) == turn]
+    for stage in range(3):
+        batch = [kind for kind in kinds if {"Pod": 0, "Secret": 2}.get(kind.name, 1) == stage]
         responses |= map_concurrently(list_kind, batch, most=objects.MAX_CONCURRENT_REQUESTS)
     return responses
 
@@ -171,9 +171,9 @@ def drop_termination_messages(items: Sequence[JsonObject]) -> None:
     """Remove termination messages, which often contain log lines, unless the runtime wrote them."""
     for status in (part(item, "status") for item in items if item["kind"] == "Pod"):
         for container in (*parts(status, "initContainerStatuses"), *parts(status, "containerStatuses")):
-            for end in (part(container, state, "terminated") for state in ("state", "lastState")):
-                if end.get("reason") not in NOT_EXECUTED:
-                    end.pop("message", None)
+            for termination in (part(container, state, "terminated") for state in ("state", "lastState")):
+                if termination.get("reason") not in NOT_EXECUTED:
+                    termination.pop("message", None)
 
 
 def _is_relevant(kind: Served) -> bool:
@@ -208,7 +208,7 @@ def _names_of_secrets(api: Api, namespaces: Sequence[str]) -> list[JsonObject]:
 def _table_of_secrets(api: Api, namespace: str) -> list[JsonObject]:
     query = urlencode({"includeObject": "None", **_SELECTORS["Secret"]})
     data, _ = get_with_media_type(
-        api, "the names of the secrets", f"/api/v1/namespaces/{namespace}/secrets?{query}", _TABLE
+        api, "the names of the secrets", f"/api/v1/namespaces/{namespace}/secrets?{query}", _TABLE_MEDIA_TYPE
     )
     rows = (row["cells"] for row in parts(parse_json_object(data) or {}, "rows"))
     return [{"metadata": {"name": name, "namespace": namespace}, "type": kind} for name, kind, *_ in rows]

@@ -34,21 +34,28 @@ class Mask:
 
     def __init__(self, secrets: Mapping[str, str], names: Collection[str], kept: Collection[str]) -> None:
         joined_names = "\n".join(names)
-        words = {
+        wordlike_secrets = {
             value
             for value in secrets
             if _WORD.fullmatch(value)
             and (value in joined_names or (len(value) <= _LONGEST_WORD and not is_token(value)))
         }
-        self._redactor = Redactor((name, value) for value, name in secrets.items() if value not in words)
+        self._redactor = Redactor(
+            (name, value) for value, name in secrets.items() if value not in wordlike_secrets
+        )
         # Redacting a word in "password authentication failed" would reveal that it is the password.
-        words = {word for word in words if not _COMMON_LOG_WORD.fullmatch(word)}
-        encoded = (b64encode(word.encode()).decode() for word in words if len(word) >= STRONG)
+        wordlike_secrets = {word for word in wordlike_secrets if not _COMMON_LOG_WORD.fullmatch(word)}
+        encoded = (b64encode(word.encode()).decode() for word in wordlike_secrets if len(word) >= STRONG)
         self._encoded = _any_of([rf"{re.escape(form.rstrip('='))}=*" for form in encoded])
         self._secret = _any_of(
-            [re.escape(word) if len(word) >= STRONG else rf"\b{re.escape(word)}\b" for word in words]
+            [
+                re.escape(word) if len(word) >= STRONG else rf"\b{re.escape(word)}\b"
+                for word in wordlike_secrets
+            ]
         )
-        public_words = set(_WORD.findall("\n".join((joined_names, *kept)))) if words else set[str]()
+        public_words = (
+            set(_WORD.findall("\n".join((joined_names, *kept)))) if wordlike_secrets else set[str]()
+        )
         self._public = _any_of(
             [rf"(?<![^\W_]){re.escape(word)}(?![^\W_])" for word in public_words if self._secret.search(word)]
         )

@@ -41,7 +41,7 @@ from clusterspec.redaction.redactor import STRONG
 REDACTED = free_text.REDACTED
 _BUILT_IN = re.compile(r"(?:(?:apps|batch|policy|autoscaling|[a-z.]+\.k8s\.io)/)?v\w+")
 _SECRET_NAME = re.compile(rf"(?i){free_text.TELLING}|key$|auth|salt")
-_PUBLIC_KEY = re.compile(
+_NON_SECRET_NAME = re.compile(
     r"(?i)(?:^|[-_.])(?:user(?:name)?|host(?:name)?|port|(?:db)?name|database|namespace|type)$"
 )
 _PASSWORD_IN_URL = re.compile(r"://[^\s:/@]*:(\S+)@")
@@ -60,7 +60,7 @@ _KEPT_FIELD = re.compile(
     r"operator|from|image|protocol|provider|duration|renewBefore|addresses|ipAddressPools|match|storage|size|role|"
     r"podCIDRs|time[zZ]one|cron|schedules|defaultAction|mergeType|sourceRange|clientCIDRs"
 )
-_DROPPED = frozenset(
+_DROPPED_FIELDS = frozenset(
     {
         "values",
         "valuesObject",
@@ -84,8 +84,8 @@ _HEADER_LISTS = frozenset({"headers", "queryParams", "set", "add"})
 """The lists of a Gateway's route whose entries are the names and values of headers or parameters."""
 _PLAIN = re.compile(r"(?!.*://)[\w./:-]*")
 _KEY_OF_DATA = re.compile(r"[^\n=]{0,253}")
-_OFTEN_SHARED = frozenset({"args", "command", "containers", "env", "initContainers", "tolerations"})
-_TEXTS = frozenset({"message", "note", "error", "lastError", "reason"})
+_LISTS_SHARED_BY_PODS = frozenset({"args", "command", "containers", "env", "initContainers", "tolerations"})
+_MESSAGE_FIELDS = frozenset({"message", "note", "error", "lastError", "reason"})
 _SHORTEST_PASSWORD = 4
 _LONGEST_VALUE = 8192
 
@@ -128,8 +128,8 @@ class Scrubber:
         for item in items:
             preserved_fields = kept_fields.extract_fields(item)
             self._scrub_object(item)
-            for holder, key, value in preserved_fields:
-                holder[key] = (
+            for parent, key, value in preserved_fields:
+                parent[key] = (
                     self._scrub_address(value)
                     if isinstance(value, str)
                     else [*map(self._scrub_address, value)]
@@ -140,8 +140,10 @@ class Scrubber:
         logs = tuple(logs)
         logged = "\n".join(f"{log.text}\n{log.errors}" for log in logs)
         self._drop_unconfirmed_hosts(logged)
-        full_text = "\n".join({*(holder[key] for holder, key in self._message_fields), logged})
-        for token in tokens.find_leaked_tokens(full_text, self._settings, (*self._names, *self._public_names)):
+        full_text = "\n".join({*(parent[key] for parent, key in self._message_fields), logged})
+        for token in tokens.find_leaked_tokens(
+            full_text, self._settings, (*self._names, *self._public_names)
+        ):
             self._secret_names_by_value.setdefault(token, "a setting")
         # Mask only values that occur: computing all encodings of thousands of values would take seconds.
         secrets = {
@@ -158,18 +160,18 @@ class Scrubber:
             return mask.text(text)
 
         cache: dict[str, str] = {}
-        for holder, key in self._message_fields:
-            text = holder[key]
-            holder[key] = cache.get(text) or cache.setdefault(text, redact_text(text))
+        for parent, key in self._message_fields:
+            text = parent[key]
+            parent[key] = cache.get(text) or cache.setdefault(text, redact_text(text))
         return tuple(replace(log, text=redact_text(log.text), errors=redact_text(log.errors)) for log in logs)
 
     def _drop_unconfirmed_hosts(self, logged: str) -> None:
         """Drop ambiguous hosts such as `admin:1234`, a possible login, unless a log shows a failed lookup."""
         lines = logged.splitlines() if self._ambiguous_hosts else ()
         unresolved = set(re.findall(r"[a-z0-9-]+", " ".join(filter(signatures.UNRESOLVED.search, lines))))
-        for holder, key, without, hosts in self._ambiguous_hosts:
+        for parent, key, value_without_hosts, hosts in self._ambiguous_hosts:
             if not any(host.partition(".")[0] in unresolved for host in hosts):
-                holder[key] = without
+                parent[key] = value_without_hosts
 
     def _scrub_object(self, item: JsonObject) -> None:
         metadata, version = item["metadata"], str(item.get("apiVersion") or "v1")
@@ -182,18 +184,18 @@ class Scrubber:
         self._public_names.update(str(container.get("image")) for container in containers(template(item)))
         is_custom = not _BUILT_IN.fullmatch(version)
         backup_values = backup_tools.kept_values(item)
-        self._walk(metadata, free=False, prose=False)
+        self._walk(metadata, user_defined=False, status_text=False)
         rest = {key: item[key] for key in item.keys() - {"apiVersion", "kind", "metadata", "status"}}
         if item["kind"] == "Event":
-            self._walk(item, free=False, prose=False)
+            self._walk(item, user_defined=False, status_text=False)
         elif is_custom or item["kind"] not in {"Secret", "ConfigMap"}:
-            self._walk(rest, free=is_custom, prose=False)
+            self._walk(rest, user_defined=is_custom, status_text=False)
             item.update(rest)
-            for key in _DROPPED & item.keys():
+            for key in _DROPPED_FIELDS & item.keys():
                 del item[key]
         backup_tools.put_back(item, backup_values)
         if isinstance(item.get("status"), dict):
-            self._walk(item["status"], free=False, prose=is_custom)
+            self._walk(item["status"], user_defined=False, status_text=is_custom)
         elif "status" in item:
             del item["status"]
         if managers and item["kind"] not in {"Pod", "Event"}:
@@ -228,11 +230,13 @@ class Scrubber:
         item["data"] = {key: value and REDACTED for key, value in plain.items()}
 
     def _remember_secret(self, name: str, value: str, *, secret: bool) -> None:
-        self._secret_names_by_value.update(dict.fromkeys(_PASSWORD_IN_URL.findall(value[:_LONGEST_VALUE]), name))
+        self._secret_names_by_value.update(
+            dict.fromkeys(_PASSWORD_IN_URL.findall(value[:_LONGEST_VALUE]), name)
+        )
         has_sensitive_name = (
             _SECRET_NAME.search(name) and "://" not in value and not _HARMLESS.fullmatch(value)
         )
-        public = _PUBLIC_KEY.search(name) or value.startswith((REDACTED, "/", "-----BEGIN CERT", "$("))
+        public = _NON_SECRET_NAME.search(name) or value.startswith((REDACTED, "/", "-----BEGIN CERT", "$("))
         if (
             (secret or has_sensitive_name)
             and not public
@@ -242,17 +246,19 @@ class Scrubber:
         if len(value) >= STRONG and not value.startswith((REDACTED, "-----BEGIN")):
             self._settings.add(value)
 
-    def _scrub_variable(self, holder: JsonObject, key: str, name: str) -> None:
+    def _scrub_variable(self, parent: JsonObject, key: str, name: str) -> None:
         """Scrub an environment variable or ConfigMap value, keeping its host even if no such Service exists."""
-        value = str(holder[key])
-        holder[key] = reduced = self._scrub_setting(name, value)
-        bare = () if _SECRET_NAME.search(name) else bare_addresses(name, value)
-        if bare and reduced.startswith(REDACTED) and "//" not in reduced:
-            holder[key] = " ".join((reduced, *(_url(host, port) for host, port in bare)))
-            if is_address_variable(name) and all(port for _, port in bare):
-                self._public_names.update(host for host, _ in bare)
+        value = str(parent[key])
+        parent[key] = reduced = self._scrub_setting(name, value)
+        schemeless_addresses = () if _SECRET_NAME.search(name) else bare_addresses(name, value)
+        if schemeless_addresses and reduced.startswith(REDACTED) and "//" not in reduced:
+            parent[key] = " ".join((reduced, *(_url(host, port) for host, port in schemeless_addresses)))
+            if is_address_variable(name) and all(port for _, port in schemeless_addresses):
+                self._public_names.update(host for host, _ in schemeless_addresses)
             else:
-                self._ambiguous_hosts.append((holder, key, reduced, [host for host, _ in bare]))
+                self._ambiguous_hosts.append(
+                    (parent, key, reduced, [host for host, _ in schemeless_addresses])
+                )
 
     def _scrub_setting(self, name: str, value: str) -> str:
         self._remember_secret(name, value, secret=False)
@@ -290,7 +296,7 @@ class Scrubber:
 
     def _scrub_command(self, words: Iterable[object], *, program: bool) -> Iterator[str]:
         """Scrub a command line, keeping the program and the option names."""
-        before, texts = "", [str(word) for word in words]
+        previous_word, texts = "", [str(word) for word in words]
         self._secret_names_by_value.update(dict.fromkeys(tokens.after_password_option(" ".join(texts)), "-p"))
         for number, word in enumerate(texts):
             if program and not number and _PROGRAM.fullmatch(word):
@@ -299,11 +305,11 @@ class Scrubber:
                 yield option[0] + self._scrub_setting(option[0].rstrip("="), word[option.end() :])
             else:
                 yield self._scrub_setting(
-                    before if before.startswith("--") and "=" not in before else "", word
+                    previous_word if previous_word.startswith("--") and "=" not in previous_word else "", word
                 )
-            before = word
+            previous_word = word
 
-    def _walk(self, node: JsonObject, *, free: bool, prose: bool) -> None:
+    def _walk(self, node: JsonObject, *, user_defined: bool, status_text: bool) -> None:
         """Scrub a mapping recursively.
 
         `user_defined` means that the mapping holds arbitrary user values, as the spec of a custom resource does.
@@ -311,29 +317,37 @@ class Scrubber:
         """
         for key, value in tuple(node.items()):
             if isinstance(value, str):
-                node[key] = self._scrub_string(node, key, free=free, prose=prose)
-            elif key in _DROPPED and not (key == "values" and "operator" in node):
+                node[key] = self._scrub_string(node, key, user_defined=user_defined, status_text=status_text)
+            elif key in _DROPPED_FIELDS and not (key == "values" and "operator" in node):
                 del node[key]
             elif isinstance(value, dict):
-                self._scrub_mapping(key, cast("JsonObject", value), free=free, prose=prose)
+                self._scrub_mapping(
+                    key, cast("JsonObject", value), user_defined=user_defined, status_text=status_text
+                )
             elif isinstance(value, list):
-                node[key] = self._scrub_list(key, cast("list[Any]", value), free=free, prose=prose)
+                node[key] = self._scrub_list(
+                    key, cast("list[Any]", value), user_defined=user_defined, status_text=status_text
+                )
 
-    def _scrub_string(self, node: JsonObject, key: str, *, free: bool, prose: bool) -> str:
+    def _scrub_string(self, node: JsonObject, key: str, *, user_defined: bool, status_text: bool) -> str:
         value: str = node[key]
         # Beside a remoteRef, a secretKey is the name of a key.
         if key == "secretKey" and "remoteRef" in node:
             return value
-        if free and (not _KEPT_FIELD.fullmatch(key) or _is_a_secret(node, key)):
+        if user_defined and (not _KEPT_FIELD.fullmatch(key) or _is_a_secret(node, key)):
             return self._scrub_setting(key, value)
-        if prose and _SECRET_NAME.search(key) and not _KEPT_FIELD.fullmatch(key):
+        if status_text and _SECRET_NAME.search(key) and not _KEPT_FIELD.fullmatch(key):
             return REDACTED
-        if key in _TEXTS or "://" in value or (prose and not value.isalnum() and value[-1:] != "Z"):
+        if (
+            key in _MESSAGE_FIELDS
+            or "://" in value
+            or (status_text and not value.isalnum() and value[-1:] != "Z")
+        ):
             self._message_fields.append((node, key))
-            return value if key in _TEXTS else self._scrub_field(value)
+            return value if key in _MESSAGE_FIELDS else self._scrub_field(value)
         return self._kept_values.get(value) or self._kept_values.setdefault(value, self._scrub_field(value))
 
-    def _scrub_mapping(self, key: str, value: JsonObject, *, free: bool, prose: bool) -> None:
+    def _scrub_mapping(self, key: str, value: JsonObject, *, user_defined: bool, status_text: bool) -> None:
         if key == "annotations":
             value.pop("kubectl.kubernetes.io/last-applied-configuration", None)
             for name, text in value.items():
@@ -348,17 +362,17 @@ class Scrubber:
                     self._message_fields.append((value, name))
                 else:
                     value[name] = self._scrub_setting(name, str(text))
-        elif key in {"data", "env", "config"} and (free or prose):
+        elif key in {"data", "env", "config"} and (user_defined or status_text):
             value.update({name: self._scrub_setting(name, str(setting)) for name, setting in value.items()})
         elif key not in {"labels", "matchLabels", "nodeSelector"}:
             if key == "httpGet" and value.get("path"):
                 self._scrub_request(value)
-            self._walk(value, free=free, prose=prose)
+            self._walk(value, user_defined=user_defined, status_text=status_text)
 
-    def _scrub_list(self, key: str, values: list[Any], *, free: bool, prose: bool) -> list[Any]:
+    def _scrub_list(self, key: str, values: list[Any], *, user_defined: bool, status_text: bool) -> list[Any]:
         if id(values) in self._scrubbed_lists:
             return values
-        if key in _OFTEN_SHARED:
+        if key in _LISTS_SHARED_BY_PODS:
             self._scrubbed_lists[id(values)] = values
         if key in {"args", "command"}:
             values[:] = self._scrub_command(values, program=key == "command")
@@ -366,16 +380,18 @@ class Scrubber:
         for number, element in enumerate(values):
             if isinstance(element, dict):
                 entry = cast("JsonObject", element)
-                is_setting = key == "env" or key in _HEADER_LISTS or free or prose
+                is_setting = key == "env" or key in _HEADER_LISTS or user_defined or status_text
                 if is_setting and isinstance(entry.get("value"), str):
                     self._scrub_variable(entry, "value", str(entry.get("name", "")))
-                self._walk(entry, free=free, prose=prose)
+                self._walk(entry, user_defined=user_defined, status_text=status_text)
             elif isinstance(element, list):
-                values[number] = self._scrub_list(key, cast("list[Any]", element), free=free, prose=prose)
-            elif isinstance(element, str) and prose and key == "validationErrors":
+                values[number] = self._scrub_list(
+                    key, cast("list[Any]", element), user_defined=user_defined, status_text=status_text
+                )
+            elif isinstance(element, str) and status_text and key == "validationErrors":
                 self._message_fields.append((values, number))
             elif isinstance(element, str):
-                is_kept = not (free or prose) or key == "values" or _KEPT_FIELD.fullmatch(key)
+                is_kept = not (user_defined or status_text) or key == "values" or _KEPT_FIELD.fullmatch(key)
                 values[number] = self._scrub_field(element) if is_kept else self._scrub_setting(key, element)
         return values
 

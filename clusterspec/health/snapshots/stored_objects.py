@@ -130,38 +130,47 @@ def _always_has_status(item: JsonObject) -> bool:
     return item["kind"] in ALWAYS_WITH_STATUS
 
 
-def drop_manifests(every: Collection[Listing], omissions: Omissions) -> None:
+def drop_manifests(all_listings: Collection[Listing], omissions: Omissions) -> None:
     """Remove the objects that have no UID, creation time or status.
 
     Hand-edited dumps have no UIDs or times at all. In those, only a workload without a status is a manifest.
     """
-    unstamped = [
-        (listing, item) for listing in every for item in listing.items if not _has_server_metadata(item)
+    without_server_metadata = [
+        (listing, item)
+        for listing in all_listings
+        for item in listing.items
+        if not _has_server_metadata(item)
     ]
-    if not unstamped:
+    if not without_server_metadata:
         return
-    shortened = [listing.file for listing, item in unstamped if _has_content(item.get("status"))]
-    stamped = [item for listing in every for item in listing.items if _has_server_metadata(item)]
-    all_by_hand = not stamped or len(shortened) >= max(sum(map(_has_status, stamped)), 1)
-    by_hand, manifests = set(shortened), set[int]()
-    for listing, item in unstamped:
-        if all_by_hand or listing.file in by_hand:
+    edited_object_files = [
+        listing.file for listing, item in without_server_metadata if _has_content(item.get("status"))
+    ]
+    with_server_metadata = [
+        item for listing in all_listings for item in listing.items if _has_server_metadata(item)
+    ]
+    all_hand_edited = not with_server_metadata or len(edited_object_files) >= max(
+        sum(map(_has_status, with_server_metadata)), 1
+    )
+    hand_edited_files, manifests = set(edited_object_files), set[int]()
+    for listing, item in without_server_metadata:
+        if all_hand_edited or listing.file in hand_edited_files:
             is_manifest = _always_has_status(item) and not _has_status(item)
         else:
             is_manifest = not _has_content(item.get("status"))
         if is_manifest:
             manifests.add(id(item))
             omissions.add(Omitted.MANIFEST, str(ref_of(item)))
-    for listing in every:
+    for listing in all_listings:
         live_objects = [item for item in listing.items if id(item) not in manifests]
         listing.whole &= bool(live_objects) or not listing.items
         listing.items = live_objects
 
 
-def deduplicate_objects(every: Iterable[Listing]) -> list[JsonObject]:
+def deduplicate_objects(all_listings: Iterable[Listing]) -> list[JsonObject]:
     """Return the objects without duplicates, keeping the newest version of each."""
     newest: dict[object, JsonObject] = {}
-    for item in (item for listing in every for item in listing.items):
+    for item in (item for listing in all_listings for item in listing.items):
         metadata = item["metadata"]
         key = (ref_of(item), item["apiVersion"], metadata["uid"]) if metadata.get("uid") else id(item)
         if key not in newest or _version(newest[key]) <= _version(item):
@@ -174,11 +183,11 @@ def _version(item: JsonObject) -> tuple[int, str]:
     return len(number), number
 
 
-def infer_complete_from_paths(every: Collection[Listing]) -> dict[str, set[str]]:
+def infer_complete_from_paths(all_listings: Collection[Listing]) -> dict[str, set[str]]:
     """Map each kind to the namespaces that the file paths show to be listed completely, even if empty."""
     complete = defaultdict[str, set[str]](set)
-    namespaces = {item["metadata"].get("namespace") for listing in every for item in listing.items}
-    for listing in (listing for listing in every if listing.whole):
+    namespaces = {item["metadata"].get("namespace") for listing in all_listings for item in listing.items}
+    for listing in (listing for listing in all_listings if listing.whole):
         bundle_kind, _, namespace = place_in_bundle(listing.file)
         if bundle_kind and listing.kind:
             complete[listing.kind].add(namespace or EVERYWHERE)
@@ -191,17 +200,17 @@ def infer_complete_from_paths(every: Collection[Listing]) -> dict[str, set[str]]
     return complete
 
 
-def complete(every: Collection[Listing], *, incomplete: bool) -> Mapping[str, set[str]]:
+def complete(all_listings: Collection[Listing], *, incomplete: bool) -> Mapping[str, set[str]]:
     """Map each kind to the namespaces for which the dump has all objects. `incomplete` marks data loss."""
-    with_objects = [listing for listing in every if listing.items]
+    with_objects = [listing for listing in all_listings if listing.items]
     # Collectors may save a selection of single objects, which does not make a kind complete. Nodes are the exception:
     # all of them are saved.
     has_selection = len({listing.file for listing in with_objects}) > 1 and any(
         listing.is_list or listing.guessed for listing in with_objects
     )
-    by_place = infer_complete_from_paths(every)
+    complete_by_path = infer_complete_from_paths(all_listings)
     namespaces_by_kind = defaultdict[str, set[str]](
-        set, {kind: set(kind_namespaces) for kind, kind_namespaces in by_place.items()}
+        set, {kind: set(kind_namespaces) for kind, kind_namespaces in complete_by_path.items()}
     )
     for listing in with_objects:
         for ref in map(ref_of, listing.items):
@@ -210,7 +219,7 @@ def complete(every: Collection[Listing], *, incomplete: bool) -> Mapping[str, se
                 namespaces_by_kind["Event" if ref.kind.startswith("Event.events.") else ref.kind].add(
                     ref.namespace or EVERYWHERE
                 )
-    if not by_place and not incomplete:
+    if not complete_by_path and not incomplete:
         spread(namespaces_by_kind)
     return namespaces_by_kind
 

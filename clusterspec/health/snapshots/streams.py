@@ -15,7 +15,7 @@ from collections.abc import Callable, Iterator
 from typing import Any, cast
 
 CHUNK = 2**20
-_DAMAGE = (EOFError, OSError, zlib.error, lzma.LZMAError, zipfile.BadZipFile)
+_READ_ERRORS = (EOFError, OSError, zlib.error, lzma.LZMAError, zipfile.BadZipFile)
 _COMPRESSIONS: dict[bytes, Callable[[Any], Any]] = {
     rb"\x1f\x8b\x08": gzip.open,
     rb"BZh[1-9]1AY&SY": bz2.open,
@@ -75,7 +75,7 @@ class Stream:
         try:
             # Unlike read, read1 does not lose what it has unpacked before an error.
             return b"" if self.cut else self._source.read1(min(count, CHUNK))
-        except _DAMAGE:
+        except _READ_ERRORS:
             self.cut = True
             return b""
 

@@ -11,7 +11,7 @@ from clusterspec.redaction.redactor import STRONG
 _WORD = re.compile(rf"[\w+~!#$%^*-]{{{STRONG},}}", re.ASCII)
 _PART = re.compile(r"[A-Za-z0-9]+")
 # 123e4567-e89b-12d3-a456-426614174000    AB12-CD34-EF56
-_GROUPS = re.compile(r"(?:[0-9a-f]{4,}-){3,}[0-9a-f]{4,}|(?:[0-9A-Z]{4,}-){2,}[0-9A-Z]{4,}")
+_UUID_OR_LICENSE_KEY = re.compile(r"(?:[0-9a-f]{4,}-){3,}[0-9a-f]{4,}|(?:[0-9A-Z]{4,}-){2,}[0-9A-Z]{4,}")
 # S3cr3t!pw
 _SYMBOL_INSIDE = re.compile(r"[A-Za-z0-9][!#$%^*~+]+[A-Za-z0-9]")
 # 20300102T030405Z    1073741824Mi
@@ -21,13 +21,13 @@ _SCALAR = re.compile(r"(?![/$-])(?!.*://)\S+")
 _AFTER_PASSWORD_OPTION = re.compile(
     r"(?<!\S)-p(?: |(?!\S*=))['\"]?(?![\d./$~-]+(?:\s|$)|[./$~-])([^\s'\";]{4,})"
 )
-_RANDOM_LETTERS = 16
-_CASE_CHANGES = 0.4
+_MIN_RANDOM_LENGTH = 16
+_MIN_CASE_CHANGE_RATIO = 0.4
 """The minimum fraction of adjacent letters that differ in case in a random token.
 
 The fraction is about 0.5 for random letters, and lower for CamelCase.
 """
-_SETTING_CHARACTERS = 200_000
+_MAX_SCANNED_CHARACTERS = 200_000
 
 
 def find_leaked_tokens(text: str, settings: Iterable[str], public: Iterable[str]) -> Iterator[str]:
@@ -44,7 +44,7 @@ def find_leaked_tokens(text: str, settings: Iterable[str], public: Iterable[str]
     public_parts = {part for name in public for part in _PART.findall(name)}
     words = {word for word in set(_WORD.findall(text)) if _is_token(word, public_parts)}
     for setting in settings if words else ():
-        setting_words = _WORD.findall(setting[:_SETTING_CHARACTERS])
+        setting_words = _WORD.findall(setting[:_MAX_SCANNED_CHARACTERS])
         yield from words.intersection(setting_words)
         # A complete value also matches inside a longer word, and may contain word separators.
         if (
@@ -66,15 +66,19 @@ def after_password_option(command: str) -> list[str]:
 
 def _is_token(word: str, public_parts: Collection[str]) -> bool:
     parts = [part for part in _PART.findall(word) if part not in public_parts]
-    if parts and (_GROUPS.fullmatch(word) or _SYMBOL_INSIDE.search(word)) and re.search(r"\d", word):
+    if (
+        parts
+        and (_UUID_OR_LICENSE_KEY.fullmatch(word) or _SYMBOL_INSIDE.search(word))
+        and re.search(r"\d", word)
+    ):
         return True
     return any(len(part) >= STRONG and _is_random(part) for part in parts)
 
 
 def _is_random(part: str) -> bool:
     if _NUMBER.fullmatch(part):
-        return len(part) > _RANDOM_LETTERS
+        return len(part) > _MIN_RANDOM_LENGTH
     if not part.isalpha():
         return True
     changes = sum(left.isupper() != right.isupper() for left, right in pairwise(part))
-    return len(part) >= _RANDOM_LETTERS and changes >= _CASE_CHANGES * len(part)
+    return len(part) >= _MIN_RANDOM_LENGTH and changes >= _MIN_CASE_CHANGE_RATIO * len(part)

@@ -90,30 +90,30 @@ class _Explanation:
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield the findings of all PVCs and volumes."""
-    for ref, claim in snapshot.of("PersistentVolumeClaim").items():
-        phase = part(claim, "status").get("phase")
-        if "deletionTimestamp" in claim["metadata"]:
+    for ref, pvc in snapshot.of("PersistentVolumeClaim").items():
+        phase = part(pvc, "status").get("phase")
+        if "deletionTimestamp" in pvc["metadata"]:
             continue
         if phase == "Lost":
             yield Finding.of(CLAIM_LOST, ref, f"its {node_fit.volume_of(snapshot, ref)} is gone")
         elif phase == "Pending":
-            yield from _check_pending_pvc(snapshot, ref, claim)
+            yield from _check_pending_pvc(snapshot, ref, pvc)
     for ref, volume in snapshot.of("PersistentVolume").items():
         if (status := part(volume, "status")).get("phase") == "Failed":
             yield Finding.of(VOLUME_FAILED, ref, to_single_line(status.get("message")))
     yield from find_unpinned_host_paths(snapshot)
 
 
-def _check_pending_pvc(snapshot: Snapshot, ref: Ref, claim: JsonObject) -> Iterator[Finding]:
-    spec = part(claim, "spec")
+def _check_pending_pvc(snapshot: Snapshot, ref: Ref, pvc: JsonObject) -> Iterator[Finding]:
+    spec = part(pvc, "spec")
     storage_class = snapshot.get(Ref("StorageClass", "", spec.get("storageClassName") or ""))
     pods = [
         (name, pod)
-        for user, _ in snapshot.derived(References).to.get(ref, ())
-        for name, pod in snapshot.derived(Pods).alive(user)
+        for workload, _ in snapshot.derived(References).to.get(ref, ())
+        for name, pod in snapshot.derived(Pods).alive(workload)
         if ref in node_fit.claims_of(ref.namespace, part(pod, "spec"))
     ]
-    has_node = "volume.kubernetes.io/selected-node" in part(claim, "metadata", "annotations")
+    has_node = "volume.kubernetes.io/selected-node" in part(pvc, "metadata", "annotations")
     events = snapshot.events(ref)[:1]
     binds_late = storage_class.get("volumeBindingMode") == "WaitForFirstConsumer" and not spec.get(
         "volumeName"
@@ -122,12 +122,13 @@ def _check_pending_pvc(snapshot: Snapshot, ref: Ref, claim: JsonObject) -> Itera
     waits_for_pod = may_bind_late and not (events or has_node)
     if waits_for_pod and not pods:
         return
-    placed = [name for name, pod in pods if node_fit.node_of(pod).name]
-    if binds_late and not has_node and placed:
+    pods_with_node = [name for name, pod in pods if node_fit.node_of(pod).name]
+    if binds_late and not has_node and pods_with_node:
         message = (
-            f"its class is WaitForFirstConsumer, but {placed[0]} has a nodeName, which skips the scheduler"
+            f"its class is WaitForFirstConsumer, but {pods_with_node[0]} has a nodeName, which skips the "
+            "scheduler"
         )
-        yield Finding.of(NO_NODE_SELECTED, ref, message, related=placed[:1])
+        yield Finding.of(NO_NODE_SELECTED, ref, message, related=pods_with_node[:1])
         return
 
     provisioner = storage_class.get("provisioner", _NO_PROVISIONER)
@@ -146,7 +147,7 @@ def _check_pending_pvc(snapshot: Snapshot, ref: Ref, claim: JsonObject) -> Itera
         notes.append(explanation.text)
         remediation = explanation.remediation if rule is CLAIM_PENDING else remediation
 
-    needs = [reference.target for reference in snapshot.derived(References).of.get(ref, ())]
+    dependencies = [reference.target for reference in snapshot.derived(References).of.get(ref, ())]
     is_unexplained = storage_class and not events and not explanation
     provisioners = messages.controllers(snapshot, "", "persistentvolumes", "create") if is_unexplained else []
     yield Finding.of(
@@ -158,10 +159,10 @@ def _check_pending_pvc(snapshot: Snapshot, ref: Ref, claim: JsonObject) -> Itera
         reason=str(events[0].get("reason") or "") if events else "",
         remediation=remediation,
         check="other" if waits_for_pod else None,
-        related=(*needs, *([explanation.volume] if explanation else ())),
-        because=(*needs, *provisioners),
-        young=not notes and snapshot.age(get_creation_time(claim)) < CLAIM_PENDING.grace,
-        since=get_creation_time(claim),
+        related=(*dependencies, *([explanation.volume] if explanation else ())),
+        because=(*dependencies, *provisioners),
+        young=not notes and snapshot.age(get_creation_time(pvc)) < CLAIM_PENDING.grace,
+        since=get_creation_time(pvc),
     )
 
 
@@ -183,17 +184,15 @@ def _explain_unbound(snapshot: Snapshot, ref: Ref, *, static: bool) -> Iterator[
         return
     bound_volumes = binding.find_bound_matches(snapshot, ref)
     if len(bound_volumes) == 1:
-        ((name, holder),) = bound_volumes.items()
-        text = f"{name} would fit, but is already bound to {holder}"
+        ((name, bound_pvc),) = bound_volumes.items()
+        text = f"{name} would fit, but is already bound to {bound_pvc}"
         yield _Explanation(name, text, "Give it a PersistentVolume of its own.")
     for name, mismatch in binding.find_mismatched_volumes(snapshot, ref).items():
         yield _Explanation(
             name, f"{name} is free, but {mismatch}", "Change the PVC or this volume so that they match."
         )
-    for name, holder in bound_volumes.items():
-        text = (
-            f"the {len(bound_volumes)} volumes that would fit are already bound, such as {name} to {holder}"
-        )
+    for name, bound_pvc in bound_volumes.items():
+        text = f"the {len(bound_volumes)} volumes that would fit are already bound, such as {name} to {bound_pvc}"
         yield _Explanation(name, text, "Give it a PersistentVolume of its own.")
 
 
@@ -203,21 +202,26 @@ def find_unpinned_host_paths(snapshot: Snapshot) -> Iterator[Finding]:
     A volume that is dynamically provisioned or has a multi-node access mode is assumed to be on a shared file system.
     """
     for ref, volume in snapshot.of("PersistentVolume").items():
-        spec, claim = part(volume, "spec"), binding.claim_of(volume)
+        spec, pvc = part(volume, "spec"), binding.claim_of(volume)
         provisioned = "pv.kubernetes.io/provisioned-by" in part(volume, "metadata", "annotations")
         shared = any(mode.endswith("Many") for mode in spec.get("accessModes") or ())
         if provisioned or shared or not spec.get("hostPath") or spec.get("nodeAffinity"):
             continue
-        for user, _ in snapshot.derived(References).to.get(claim, ()):
-            pod = part(template(snapshot.get(user)), "spec")
+        for workload, _ in snapshot.derived(References).to.get(pvc, ()):
+            pod = part(template(snapshot.get(workload)), "spec")
             selected = node_fit.find_selected_nodes(snapshot, pod)
             nodes = [node.name for node in selected if node_fit.can_host_pod(snapshot.get(node), pod)]
-            if pod and len(nodes) > 1 and not pod.get("nodeName") and user.kind not in {"Pod", "DaemonSet"}:
+            if (
+                pod
+                and len(nodes) > 1
+                and not pod.get("nodeName")
+                and workload.kind not in {"Pod", "DaemonSet"}
+            ):
                 yield Finding.of(
                     NO_NODE_AFFINITY,
                     ref,
                     f"it is the hostPath {spec['hostPath'].get('path')} without nodeAffinity, "
-                    f"so {user} finds its data on only one of {join_with_and(nodes)}",
-                    related=(claim, user),
+                    f"so {workload} finds its data on only one of {join_with_and(nodes)}",
+                    related=(pvc, workload),
                     latent=True,
                 )

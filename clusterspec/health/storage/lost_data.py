@@ -50,14 +50,14 @@ _VOLUME_KIND_BY_DRIVER = {
 def analyze_further(snapshot: Snapshot, _known: object) -> Iterator[Finding]:
     """Yield the PVCs whose data is gone."""
     for ref, volume in snapshot.of("PersistentVolume").items():
-        claim = claim_of(volume)
-        manifest = snapshot.get(claim)
-        if table(manifest, "status").get("phase") != "Bound" or is_scratch(snapshot, claim):
+        pvc = claim_of(volume)
+        manifest = snapshot.get(pvc)
+        if table(manifest, "status").get("phase") != "Bound" or is_scratch(snapshot, pvc):
             continue
-        if volume_of(snapshot, claim) == ref:
-            yield from _check_driver_volume(snapshot, claim, ref)
+        if volume_of(snapshot, pvc) == ref:
+            yield from _check_driver_volume(snapshot, pvc, ref)
         elif table(volume, "status").get("phase") == "Released":
-            yield from _check_recreated_pvc(snapshot, claim, ref)
+            yield from _check_recreated_pvc(snapshot, pvc, ref)
 
 
 def _index_driver_volumes(snapshot: Snapshot) -> dict[tuple[str, str], list[Ref]]:
@@ -68,57 +68,66 @@ def _index_driver_volumes(snapshot: Snapshot) -> dict[tuple[str, str], list[Ref]
     return refs_by_kind
 
 
-def _check_driver_volume(snapshot: Snapshot, claim: Ref, ref: Ref) -> Iterator[Finding]:
+def _check_driver_volume(snapshot: Snapshot, pvc: Ref, ref: Ref) -> Iterator[Finding]:
     csi = table(snapshot.get(ref), "spec", "csi")
     kind, handle = _VOLUME_KIND_BY_DRIVER.get(str(csi.get("driver"))), csi.get("volumeHandle")
     if kind is None or not handle:
         return
-    present = snapshot.derived(_index_driver_volumes)[kind]
+    driver_volumes = snapshot.derived(_index_driver_volumes)[kind]
     # A driver keeps all its volume objects in its own namespace.
-    are_listed = snapshot.knows(kind[1], present[0].namespace) if present else snapshot.knows(kind[1])
-    if are_listed and all(other.name != handle for other in present):
+    are_listed = (
+        snapshot.knows(kind[1], driver_volumes[0].namespace) if driver_volumes else snapshot.knows(kind[1])
+    )
+    if are_listed and all(other.name != handle for other in driver_volumes):
         yield Finding.of(
             VOLUME_DATA_GONE,
-            claim,
+            pvc,
             f"it is bound to {ref}, but {csi['driver']} has no {kind[1]} {handle}",
             related=(ref,),
             young=snapshot.age(get_creation_time(snapshot.get(ref))) < VOLUME_DATA_GONE.grace,
         )
 
 
-def _check_recreated_pvc(snapshot: Snapshot, claim: Ref, former: Ref) -> Iterator[Finding]:
-    manifest, old, new = snapshot.get(claim), snapshot.get(former), snapshot.get(volume_of(snapshot, claim))
-    is_retained = table(old, "spec").get("persistentVolumeReclaimPolicy") == "Retain"
-    former_uid = str(table(old, "spec", "claimRef").get("uid") or "")
-    is_another = not former_uid or former_uid != uid_of(manifest)
+def _check_recreated_pvc(snapshot: Snapshot, pvc: Ref, former_pv: Ref) -> Iterator[Finding]:
+    manifest, old_volume, new_volume = (
+        snapshot.get(pvc),
+        snapshot.get(former_pv),
+        snapshot.get(volume_of(snapshot, pvc)),
+    )
+    is_retained = table(old_volume, "spec").get("persistentVolumeReclaimPolicy") == "Retain"
+    former_uid = str(table(old_volume, "spec", "claimRef").get("uid") or "")
+    is_different_pvc = not former_uid or former_uid != uid_of(manifest)
     # A volume that is older than its PVC was deliberately chosen for its data.
-    is_new = bool(new) and get_creation_time(old) < get_creation_time(manifest) <= get_creation_time(new)
-    if not (is_retained and is_another and is_new) or _is_temporary(snapshot, claim):
+    is_new = bool(new_volume) and get_creation_time(old_volume) < get_creation_time(
+        manifest
+    ) <= get_creation_time(new_volume)
+    if not (is_retained and is_different_pvc and is_new) or _is_temporary(snapshot, pvc):
         return
-    evidence = emptiness.evidence(snapshot, claim, old)
-    was_filled = emptiness.has_a_source(manifest) and not emptiness.restores_nothing(snapshot, claim)
-    if emptiness.is_same_place(new, old) or (was_filled and not evidence):
+    evidence = emptiness.evidence(snapshot, pvc, old_volume)
+    was_populated = emptiness.has_a_source(manifest) and not emptiness.restores_nothing(snapshot, pvc)
+    if emptiness.is_same_place(new_volume, old_volume) or (was_populated and not evidence):
         return
     state = evidence or "the objects do not show whether its data was restored"
     yield Finding.of(
         CLAIM_MADE_ANEW,
-        claim,
-        f"it was recreated at {get_creation_time(manifest)}, and its former volume, {former}, is Released; {state}",
+        pvc,
+        f"it was recreated at {get_creation_time(manifest)}, and its former volume, {former_pv}, is Released; {state}",
         # A replica gets its data from its peers.
-        level="problem" if evidence and not _has_peers(snapshot, claim) else "warning",
-        related=(former,),
+        level="problem" if evidence and not _has_peers(snapshot, pvc) else "warning",
+        related=(former_pv,),
         since=get_creation_time(manifest),
     )
 
 
-def _is_temporary(snapshot: Snapshot, claim: Ref) -> bool:
-    owner_ref = owner(snapshot, claim)
-    is_deleted = "deletionTimestamp" in snapshot.get(claim)["metadata"]
-    return is_deleted or is_made_by_a_tool(snapshot, claim) or bool(owner_ref and owner_ref.kind == "Pod")
+def _is_temporary(snapshot: Snapshot, pvc: Ref) -> bool:
+    owner_ref = owner(snapshot, pvc)
+    is_deleted = "deletionTimestamp" in snapshot.get(pvc)["metadata"]
+    return is_deleted or is_made_by_a_tool(snapshot, pvc) or bool(owner_ref and owner_ref.kind == "Pod")
 
 
-def _has_peers(snapshot: Snapshot, claim: Ref) -> bool:
-    users = snapshot.derived(Users).workloads.get(claim, ())
-    return "cnpg.io/cluster" in labels(snapshot.get(claim)) or any(
-        user.kind == "StatefulSet" and get_desired_replicas(user, snapshot.get(user)) > 1 for user in users
+def _has_peers(snapshot: Snapshot, pvc: Ref) -> bool:
+    workloads = snapshot.derived(Users).workloads.get(pvc, ())
+    return "cnpg.io/cluster" in labels(snapshot.get(pvc)) or any(
+        workload.kind == "StatefulSet" and get_desired_replicas(workload, snapshot.get(workload)) > 1
+        for workload in workloads
     )
