@@ -52,7 +52,7 @@ CLAIM_REPLACED = Rule(
 _DATABASE_FOLDER = re.compile(
     r"/(?:(?:var/lib|bitnami)/(?:postgresql|mysql|mariadb|mongodb|etcd)(?:/data)?|data/db|vault/(?:data|file))/?"
 )
-"""The folders in which the usual images keep a database."""
+"""The data directories of common database images."""
 _EPHEMERAL_VOLUMES = {"emptyDir", "configMap", "secret", "projected", "downwardAPI"}
 _SAME_ROLLOUT_SECONDS = 60
 _WEEK_SECONDS = 7 * 86400
@@ -84,7 +84,7 @@ def _list_mounts(item: JsonObject) -> list[tuple[JsonObject, JsonObject]]:
 
 
 def keeps_a_database(item: JsonObject) -> bool:
-    """Whether a workload mounts a volume where the usual images keep a database."""
+    """Whether a workload mounts a volume at the data directory of a common database image."""
     return any(_DATABASE_FOLDER.fullmatch(mount.get("mountPath", "")) for mount, _ in _list_mounts(item))
 
 

@@ -1,4 +1,8 @@
-"""Detect degraded replicated storage, as described in ``redundancy.toml``."""
+"""Detect degraded replicated storage, such as a Longhorn volume or a Ceph cluster.
+
+Each entry in ``redundancy.toml`` gives the status values that mean "degraded" for a kind, the message (`why`) and the
+fields to append to the message (`quote`).
+"""
 
 from __future__ import annotations
 

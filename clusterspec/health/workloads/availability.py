@@ -104,7 +104,7 @@ _RETRIED = (
 
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield findings for all workloads except Jobs, and for other objects that their pods show at fault."""
+    """Yield findings for all workloads except Jobs and CronJobs, and for objects that make their pods fail."""
     pods = snapshot.derived(Pods)
     declared = (ref for kind in WORKLOADS for ref in snapshot.of(kind) if pods.top(ref) == ref)
     findings = [
@@ -159,7 +159,7 @@ def _note_outdated_pod(snapshot: Snapshot, finding: Finding) -> Finding:
     item = snapshot.get(finding.object)
     rollout = RolloutStatus("StatefulSet", item)
     in_order = part(item, "spec").get("podManagementPolicy") != "Parallel"
-    # Deleting helps no pod that is merely starting, or whose kubelet is gone.
+    # Deleting the pod does not help if it is merely starting, or if its kubelet is unreachable.
     if not in_order or finding.young or finding.rule in {NODE_NOT_READY, EVICTED}:
         return finding
     for ref in finding.related:
@@ -222,7 +222,8 @@ def check_workload_pods(snapshot: Snapshot, workload: Ref) -> Iterator[Finding]:
         if finding.object != workload:
             yield finding
         elif finding in reported:
-            # The two findings are merged later, and an already corrected mistake must not add evidence.
+            # A current pod has the same finding, and the two are merged later. Drop the old pod's evidence, which may
+            # concern a mistake that is already fixed.
             yield replace(finding, evidence=(), because=(), outdated=True)
         else:
             yield replace(finding, message=_OUTDATED + finding.message, outdated=True)
@@ -284,7 +285,7 @@ def _check_pod(snapshot: Snapshot, workload: Ref, ref: Ref, grace: float) -> Ite
     ]:
         yield from findings
     else:
-        # A task never needs to be ready.
+        # A run-to-completion pod never needs to be ready.
         is_task = part(pod, "spec").get("restartPolicy", "Always") != "Always"
         if not is_ready(pod) and not (is_task and running):
             yield starts.explain_unready_pod(snapshot, workload, ref, grace)

@@ -25,8 +25,8 @@ _OWNER_LEVELS = 6
 def is_zero_intended(snapshot: Snapshot, workload: Ref) -> bool:
     """Whether zero replicas would be intentional for a workload. The caller checks the replica count.
 
-    Zero is intentional if the user declared the workload idle, if a working autoscaler or on-demand starter manages
-    it, or if the resource that owns it is idle or is Ready without it.
+    Zero is intentional in three cases: the user declared the workload idle; a working autoscaler or a tool that
+    starts workloads on demand manages the workload; or the workload's owner is idle or reports Ready.
     """
     qualified_name = f"{workload.namespace}/{workload.name}"
     if any(fnmatchcase(qualified_name, pattern) for pattern in snapshot.expectations.idle_workloads):
@@ -73,7 +73,10 @@ def _can_scale_to_zero(snapshot: Snapshot, autoscaler: Ref) -> bool:
 
 
 def is_intentionally_idle(snapshot: Snapshot, ref: Ref) -> bool:
-    """Whether an object, or one that owns it, is stopped, paused or not set up on purpose, and so may be unready."""
+    """Whether an object or any of its owners is deliberately stopped, paused or unconfigured.
+
+    Such an object is allowed to be unready.
+    """
     current: Ref | None = ref
     for _ in range(_OWNER_LEVELS):
         if current is None:

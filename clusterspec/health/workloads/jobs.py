@@ -80,7 +80,7 @@ _HISTORY_SECONDS = 86400
 _HANGS_FACTOR = 10
 """A Job counts as hung after this multiple of the longest previous run time."""
 _USUAL_FACTOR = 2
-"""Within this multiple of the longest previous run time, a running Job may cause skipped starts."""
+"""Missed starts are not reported until a Job has run for this multiple of the longest previous run."""
 _MISSED_STARTS = 2
 """Missed starts needed for a finding. A single start may coincide with a cluster restart."""
 _PREVENTED_STARTS = 5
@@ -235,7 +235,7 @@ def _report_failed_job(snapshot: Snapshot, ref: Ref, job: Ref) -> Iterator[Findi
         message = "; ".join(filter(None, (headline, to_single_line(failure.get("message")))))
         yield Finding.of(JOB_FAILED, ref, message, quote_condition(job, failure), related=(job,), since=since)
         return
-    # The kubelet ends a sidecar by a signal once the other containers have ended.
+    # Prefer a regular container: the kubelet kills sidecars once the other containers have exited.
     crash, *related_findings = min(failed, key=lambda container: container.is_sidecar).crash()
     yield Finding.of(
         OOM_KILLED if crash.rule is OOM_KILLED else JOB_FAILED,
@@ -284,7 +284,7 @@ def _advise_reading_log(job: Ref) -> str:
 
 
 def _longest_seconds(snapshot: Snapshot, jobs: Sequence[Ref]) -> float:
-    """Return how long the longest Job took that has completed; 0 if none has."""
+    """Return the run time in seconds of the longest completed Job; 0 if none has completed."""
     statuses = (part(snapshot.get(job), "status") for job in jobs)
     return max(
         (
@@ -312,7 +312,7 @@ def _find_first_missed_start(
 
 
 def is_overrun(snapshot: Snapshot, ref: Ref) -> bool:
-    """Whether the next start of a CronJob is past, in whichever time zone its controller is."""
+    """Whether a CronJob's next start is overdue in every time zone that its controller might use."""
     return _find_first_missed_start(snapshot, snapshot.get(ref), 1) is not None
 
 
@@ -324,7 +324,7 @@ def _check_schedule(
     running_seconds = snapshot.age(status.get("lastScheduleTime"))
     if active and running_seconds < _USUAL_FACTOR * usual_seconds:
         return
-    # Jobs that have succeeded and were removed may have taken as long as this one.
+    # If successful Jobs were already deleted, their run time is unknown, so this Job may not be hung.
     comparable = usual_seconds or not status.get("lastSuccessfulTime")
     first = _find_first_missed_start(snapshot, cron_job, _MISSED_STARTS, SCHEDULE_MISSED.grace)
     if not first and active and comparable and running_seconds > _HANGS_FACTOR * usual_seconds:

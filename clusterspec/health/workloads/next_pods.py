@@ -68,7 +68,7 @@ def find_missing_services(snapshot: Snapshot) -> Iterator[Finding]:
         for container in containers(template.pod):
             values = (variable.get("value") or "" for variable in parts(container, "env"))
             for name, namespace in _SERVICE.findall(" ".join((*(container.get("args") or ()), *values))):
-                # Another namespace may be that of an optional product.
+                # Ignore other namespaces: the Service may belong to an optional component.
                 if namespace == workload.namespace and snapshot.lacks(
                     absent := Ref("Service", namespace, name)
                 ):

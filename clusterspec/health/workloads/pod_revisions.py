@@ -17,7 +17,7 @@ def find_outdated_pods(snapshot: Snapshot, workload: Ref) -> set[Ref]:
         return {ref for ref, (actual, expected) in revisions.items() if actual != expected}
     expected = _get_images(template(snapshot.get(workload)))
     current_pods = {ref for ref, pod in pods.items() if expected <= _get_images(pod)}
-    # A webhook may rewrite the images of all pods.
+    # If no pod matches the template, a webhook may have rewritten all images, so report none.
     return set(pods) - current_pods if current_pods else set()
 
 

@@ -1,4 +1,7 @@
-"""Find the workloads of a new cluster that are not ready yet, using the rules without grace periods."""
+"""Find the workloads of a newly built cluster that are not ready yet.
+
+The health rules explain each case. Their grace periods do not apply, so starting workloads are included.
+"""
 
 from __future__ import annotations
 
@@ -25,7 +28,7 @@ _RESTARTS, _LATELY_SECONDS = 3, 30
 
 
 def availability(api: Api) -> Availability:
-    """Check all Deployments, StatefulSets, DaemonSets and pods, except those of scenarios.
+    """Check all Deployments, StatefulSets, DaemonSets and pods, except those that test scenarios created.
 
     Sends four list requests, plus one for Events if a pod is missing or not ready. Without permission to list
     Events, the reasons come from the objects alone.
@@ -74,7 +77,10 @@ def _has_just_crashed(snapshot: Snapshot, pod: JsonObject) -> bool:
 
 
 def _must_be_ready(snapshot: Snapshot, ref: Ref) -> bool:
-    """Whether to wait for an object even without a finding: it lacks pods, or is an unready service pod."""
+    """Whether a workload has too few ready pods, or a long-running standalone pod is not Ready.
+
+    Such an object counts as unavailable even if no rule reports it.
+    """
     item = snapshot.get(ref)
     if ref.kind != "Pod":
         counted = count_pods((ref.kind, ref.namespace, ref.name), item)

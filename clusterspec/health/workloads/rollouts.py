@@ -50,7 +50,8 @@ def check_blocked_rollout(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
         nodes, outdated = _awaited_nodes(snapshot, pods), sum(map(rollout.is_outdated, serving))
         explanation = "must be ready before it replaces another"
     elif rollout.is_overdue:
-        # Where a pod is not excused, its own finding says why.
+        # Consider only "excused" pods, which may be down with an optional node. Other failing pods have their own
+        # findings.
         waiting = {name: pod for name, pod in pods.items() if absent_pods.is_excused(snapshot, name)}
         nodes, explanation = _awaited_nodes(snapshot, waiting), "cannot start"
         outdated = max(0, len(serving) - max(0, rollout.updated - len(waiting)))
@@ -86,14 +87,14 @@ def _absent_nodes(snapshot: Snapshot) -> dict[Ref, str]:
 
 
 def _daemon_set_limit(snapshot: Snapshot, ref: Ref, pods: Sequence[JsonObject]) -> tuple[str, int, list[Ref]]:
-    """Return the field that limits the rollout, its value in nodes, and the absent nodes that count against it."""
+    """Return the limiting strategy field, its value as a node count, and the unready nodes that use it up."""
     item, absent = snapshot.get(ref), snapshot.derived(_absent_nodes)
     rollout, spec = RolloutStatus(ref.kind, item), part(template(item), "spec")
     if surge := rollout.max_surge:
         # A node is surging while it has an old and a new pod.
         alive = Counter(node_fit.node_of(pod) for pod in pods if is_alive(pod))
         return "maxSurge", surge, [node for node in absent if alive[node] > 1]
-    # The controller counts a node without an available pod, also while the old one is still Terminating there.
+    # A node without an available pod counts as unavailable, even while its old pod is still Terminating.
     target_nodes = {node_fit.node_of(pod) for pod in pods}
     target_nodes.update(
         node
@@ -112,7 +113,7 @@ def _count_outdated_daemon_pods(rollout: RolloutStatus, serving: Sequence[JsonOb
 
 
 def _awaited_nodes(snapshot: Snapshot, pods: Mapping[Ref, JsonObject]) -> list[Ref]:
-    """Return the absent nodes that one of these pods is on, or that alone could take it."""
+    """Return the unready nodes that host these pods, or that are an unscheduled pod's only candidates."""
     absent, nodes = snapshot.derived(_absent_nodes), set[Ref]()
     for ref, pod in pods.items():
         node = node_fit.node_of(pod)

@@ -30,7 +30,7 @@ _ZONE_PREFIX = re.compile(r"(?:CRON_)?TZ=(\S+)\s+(.*)")
 _INTERVAL = re.compile(r"@every\s+((?:\d{1,9}(?:\.\d{1,9})?[hms]){1,3})")
 _FIELDS_WITHOUT_SECONDS = 5
 _STARTS_COMPARED = 170
-"""More than the hours of a week."""
+"""The number of upcoming starts to compare: enough to cover a week of hourly starts."""
 _OFFSET_HOURS = (*range(-12, 15), -9.5, -3.5, -2.5, 3.5, 4.5, 5.5, 5.75, 6.5, 8.75, 9.5, 10.5, 12.75, 13.75)
 _ALL_ZONES = tuple(timezone(timedelta(hours=hours)) for hours in sorted(_OFFSET_HOURS, key=abs))
 """Every UTC offset in use, starting with UTC."""
@@ -66,12 +66,13 @@ def find_missed_start(
     Args:
         snapshot: gives the present time.
         schedule: "0 3 * * *", "0 0 3 * * *" (seconds first), "0 3 ? * MON", "@daily" or "@every 6h".
-        last: when it last ran, as Kubernetes writes a time.
-        zone: "Europe/Berlin". Without one a controller uses its host's zone, which is unknown, so the schedule
-            must be overdue in every zone.
+        last: the time of the last run, as an RFC 3339 timestamp.
+        zone: the time zone, such as "Europe/Berlin". If it is empty, the controller uses its host's zone,
+            which is unknown, so the schedule must be overdue in every zone.
         starts: the number of starts that must have been missed.
         late_seconds: the minimum age of the last of those starts.
-        last_was_due: `last` is exactly a time of the schedule, as ``lastScheduleTime`` is. That rules out most zones.
+        last_was_due: whether `last` is exactly a scheduled time, as ``lastScheduleTime`` is. Only the time
+            zones in which the schedule fires at that time are then considered.
 
     """
     since, expression = parse_timestamp(last), str(schedule or "").strip()
@@ -143,7 +144,7 @@ def _list_starts_missed_in_all_zones(
     due = _list_missed_starts(expression, since, fitting or _ALL_ZONES, starts, deadline)
     if not due:
         return []
-    # Where the clocks change meanwhile, a start comes an hour later or not at all.
+    # A daylight saving change in this period can delay a start by an hour, or skip it.
     until = max(due) + timedelta(days=1)
     changing = [
         dst_zone

@@ -18,7 +18,12 @@ _MAX_STACK_FRAMES = 8
 class ServerKind:
     """A type of server.
 
-    programs: a pattern for its image names. words: a pattern for its client drivers and distinctive errors.
+    Attributes:
+        name: The product name for messages.
+        port: The server's default port.
+        programs: A regular expression for the server's image names.
+        words: A regular expression for the client drivers and distinctive errors in a client's log.
+
     """
 
     name: str
@@ -27,12 +32,12 @@ class ServerKind:
     words: str
 
     def is_behind(self, snapshot: Snapshot, ref: Ref) -> bool:
-        """Whether a Service has the port of this kind, or is named like it, or leads to one of its images."""
+        """Whether the Service `ref` exposes this type of server, judging by its port, name or pod images."""
         service = Service(snapshot, ref)
         ports = parts(service.spec, "ports")
         images = (spec.get("image", "") for pod in service.pods().values() for spec in containers(pod)[:1])
         names = (ref.name, *(image.rpartition("/")[2].partition(":")[0] for image in images))
-        # Not `mysql-exporter`, nor `redis-commander`.
+        # The pattern must not match companion tools such as `mysql-exporter` or `redis-commander`.
         program = re.compile(rf"(?:[\w-]+-)?(?:{self.programs})(?:-server|-cluster)?")
         has_port = any(self.port in {port.get("port"), port.get("targetPort")} for port in ports)
         return has_port or any(map(program.fullmatch, names))

@@ -53,7 +53,15 @@ _VARYING = re.compile(r"'[^']*'|\"[^\"]*\"|\d+")
 
 @dataclass(frozen=True, slots=True)
 class _Client:
-    """A workload whose log ends with a rejection by a server. `error` is that log line."""
+    """A workload whose log ends with a rejection by a server.
+
+    Attributes:
+        log: The log of the failing container.
+        refusal: The rule that classifies the rejection: wrong credentials or a connection limit.
+        error: The log line with the rejection.
+        kind: The type of server, such as PostgreSQL, if the log reveals it.
+
+    """
 
     log: ContainerLog
     refusal: Rule
@@ -87,7 +95,11 @@ class _Client:
         } - {self.log.workload}
 
     def server(self) -> Ref | None:
-        """Identify the rejecting workload from the error's address, or from the driver plus other evidence."""
+        """Return the workload of the rejecting server; None if it cannot be identified.
+
+        An address in the error decides. Otherwise, look for a single server of the right type that the client's
+        errors name, that the client calls, or that logs the same rejection.
+        """
         if hosts := self.hosts:
             return _get_single(self._servers(self._services(hosts), None))
         if not self.kind:
@@ -108,13 +120,13 @@ class _Client:
             for text in f"{log.text}\n{log.errors}".splitlines()
         )
 
-    def suspect(self) -> Ref | None:
-        """Return the namespace's only server that matches the driver. The real server may be external."""
+    def guess_server(self) -> Ref | None:
+        """Guess the server: the only one of the right type in the namespace. The real one may be external."""
         local = self.log.snapshot.of("Service", self.log.pod.namespace)
         return _get_single(self._servers(local, self.kind)) if self.kind and not self.hosts else None
 
     @property
-    def likeness(self) -> tuple[object, ...]:
+    def grouping_key(self) -> tuple[object, ...]:
         """A grouping key that is equal for all clients of the same unidentified server."""
         signature = self.kind or _VARYING.sub("", self.error)
         return self.log.pod.namespace, self.refusal, signature, *self.hosts[:1]
@@ -135,17 +147,17 @@ def group_by_shared_server(snapshot: Snapshot, findings: Sequence[Finding]) -> I
     }
     clients = {client.log.workload: client for client in _find_rejected_clients(snapshot, failing)}
     by_server = defaultdict[tuple[Ref, Rule], list[_Client]](list)
-    by_likeness = defaultdict[object, list[_Client]](list)
+    by_grouping_key = defaultdict[object, list[_Client]](list)
     for client in clients.values():
         server = client.server()
-        (by_server[server, client.refusal] if server else by_likeness[client.likeness]).append(client)
+        (by_server[server, client.refusal] if server else by_grouping_key[client.grouping_key]).append(client)
     causes = [
         _report_known_server(server, group)
         for (server, _), group in by_server.items()
         if len(group) >= _MIN_CLIENTS
     ]
     # An object has only one finding per reason, so each namespace reports its largest group.
-    unknown = (group for group in sorted(by_likeness.values(), key=len) if len(group) >= _MIN_CLIENTS)
+    unknown = (group for group in sorted(by_grouping_key.values(), key=len) if len(group) >= _MIN_CLIENTS)
     causes += {cause.object: cause for cause in map(_report_unknown_server, unknown)}.values()
     yield from causes
     cause_of = {workload: cause.object for cause in causes for workload in cause.related}
@@ -182,7 +194,7 @@ def _report_unknown_server(clients: Sequence[_Client]) -> Finding:
     else:
         server = f"an unknown {first.kind.name} server" if first.kind else "an unknown server"
     message = f"{len(clients)} workloads are refused by {server}"
-    message += f" (suspect: {suspect})" if (suspect := first.suspect()) else ""
+    message += f" (suspect: {suspect})" if (suspect := first.guess_server()) else ""
     if first.hosts:
         remediation = _REMEDIATIONS[first.refusal].format(server)
     else:
