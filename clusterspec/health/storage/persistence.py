@@ -88,31 +88,31 @@ def keeps_a_database(item: JsonObject) -> bool:
     return any(_DATABASE_FOLDER.fullmatch(mount.get("mountPath", "")) for mount, _ in _list_mounts(item))
 
 
-def _claim_templates(item: JsonObject) -> list[str]:
-    claims = tables(table(item, "spec").get("volumeClaimTemplates"))
-    return [table(claim, "metadata").get("name", "") for claim in claims]
+def _list_pvc_template_names(item: JsonObject) -> list[str]:
+    pvc_templates = tables(table(item, "spec").get("volumeClaimTemplates"))
+    return [table(pvc, "metadata").get("name", "") for pvc in pvc_templates]
 
 
-def _claims_by_volume(item: JsonObject) -> dict[str, str]:
+def _map_volumes_to_pvcs(item: JsonObject) -> dict[str, str]:
     return {
-        volume["name"]: claim
+        volume["name"]: pvc
         for volume in tables(table(template(item), "spec").get("volumes"))
-        if (claim := table(volume, "persistentVolumeClaim").get("claimName"))
+        if (pvc := table(volume, "persistentVolumeClaim").get("claimName"))
     }
 
 
-def _is_used(snapshot: Snapshot, claim: Ref) -> bool:
-    return bool(snapshot.derived(References).to.get(claim))
+def _is_used(snapshot: Snapshot, pvc: Ref) -> bool:
+    return bool(snapshot.derived(References).to.get(pvc))
 
 
 def _check_data_paths(workload: Ref, item: JsonObject) -> Iterator[Finding]:
     """Report data in a container's own file system. Without a PVC, only single-replica databases count."""
-    claims = {*_claims_by_volume(item), *_claim_templates(item)}
+    pvc_volume_names = {*_map_volumes_to_pvcs(item), *_list_pvc_template_names(item)}
     for container in tables(table(template(item), "spec").get("containers")):
         persistent_mounts = [
             mount["mountPath"]
             for mount in tables(container.get("volumeMounts"))
-            if mount.get("name") in claims and not mount.get("readOnly")
+            if mount.get("name") in pvc_volume_names and not mount.get("readOnly")
         ]
         for setting in container.get(data_paths.FIELD, ()):
             if persistent_mounts or (
@@ -148,16 +148,20 @@ def _check_unmounted_pvcs(snapshot: Snapshot, workload: Ref) -> Iterator[Finding
 
     A Bound PVC with such a name is ignored, because it may be a leftover.
     """
-    from_templates = {f"{name}-{workload.name}-0" for name in _claim_templates(snapshot.get(workload))}
-    for claim, item in snapshot.of("PersistentVolumeClaim", workload.namespace).items():
-        has_its_name = re.fullmatch(rf"{re.escape(workload.name)}(-data|-pvc|-storage)?", claim.name)
-        waits = table(item, "status").get("phase") == "Pending" and not _is_used(snapshot, claim)
-        if claim.name in from_templates or (has_its_name and waits):
+    from_templates = {
+        f"{name}-{workload.name}-0" for name in _list_pvc_template_names(snapshot.get(workload))
+    }
+    for pvc, item in snapshot.of("PersistentVolumeClaim", workload.namespace).items():
+        is_named_after_workload = re.fullmatch(rf"{re.escape(workload.name)}(-data|-pvc|-storage)?", pvc.name)
+        is_pending_and_unused = table(item, "status").get("phase") == "Pending" and not _is_used(
+            snapshot, pvc
+        )
+        if pvc.name in from_templates or (is_named_after_workload and is_pending_and_unused):
             yield Finding.of(
                 CLAIM_NOT_MOUNTED,
                 workload,
-                f"its containers do not mount {claim} or any other persistent volume, so its data is lost with its pod",
-                related=(claim,),
+                f"its containers do not mount {pvc} or any other persistent volume, so its data is lost with its pod",
+                related=(pvc,),
                 latent=True,
                 young=snapshot.age(get_creation_time(item)) < CLAIM_NOT_MOUNTED.grace,
             )
@@ -169,26 +173,31 @@ def _check_replaced_pvcs(snapshot: Snapshot, deployment: Ref) -> Iterator[Findin
     replica_sets = sorted(
         (snapshot.get(ref) for ref in owned if ref.kind == "ReplicaSet"), key=get_creation_time
     )
-    for volume, name in _claims_by_volume(snapshot.get(deployment)).items():
-        new = Ref("PersistentVolumeClaim", deployment.namespace, name)
+    for volume, name in _map_volumes_to_pvcs(snapshot.get(deployment)).items():
+        new_pvc = Ref("PersistentVolumeClaim", deployment.namespace, name)
         for earlier, later in pairwise(replica_sets):
-            old = Ref(new.kind, new.namespace, _claims_by_volume(earlier).get(volume, name))
+            old_pvc = Ref(new_pvc.kind, new_pvc.namespace, _map_volumes_to_pvcs(earlier).get(volume, name))
             rollout_age = snapshot.age(get_creation_time(later))
-            if old == new or _claims_by_volume(later).get(volume) != name or rollout_age >= _WEEK_SECONDS:
+            if (
+                old_pvc == new_pvc
+                or _map_volumes_to_pvcs(later).get(volume) != name
+                or rollout_age >= _WEEK_SECONDS
+            ):
                 continue
             came_with_rollout = (
-                abs(snapshot.age(get_creation_time(snapshot.get(new))) - rollout_age) < _SAME_ROLLOUT_SECONDS
+                abs(snapshot.age(get_creation_time(snapshot.get(new_pvc))) - rollout_age)
+                < _SAME_ROLLOUT_SECONDS
             )
-            is_empty = came_with_rollout and not table(snapshot.get(new), "spec", "dataSourceRef")
-            is_abandoned = table(snapshot.get(old), "status").get("phase") == "Bound" and not _is_used(
-                snapshot, old
+            is_empty = came_with_rollout and not table(snapshot.get(new_pvc), "spec", "dataSourceRef")
+            is_abandoned = table(snapshot.get(old_pvc), "status").get("phase") == "Bound" and not _is_used(
+                snapshot, old_pvc
             )
             if is_empty and is_abandoned:
                 yield Finding.of(
                     CLAIM_REPLACED,
                     deployment,
-                    f"its volume {volume} is now the new PVC {name}; its data is in {old}, which no pod mounts",
-                    related=(old, new),
+                    f"its volume {volume} is now the new PVC {name}; its data is in {old_pvc}, which no pod mounts",
+                    related=(old_pvc, new_pvc),
                     latent=True,
                     since=get_creation_time(later),
                 )

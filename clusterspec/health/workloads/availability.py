@@ -94,8 +94,8 @@ _ROLLOUT_SECONDS = 120
 _EVICTION_SECONDS = 360
 """Kubernetes moves a pod after its node has been silent for five minutes."""
 _MIN_ATTEMPTS = 3
-_OUTDATED = "in a pod of an earlier template, "
-_RETRIED = (
+_OUTDATED_POD_PREFIX = "in a pod of an earlier template, "
+_RETRYABLE_START_RULES = (
     IMAGE_PULL_BACK_OFF,
     FAILED_MOUNT,
     FAILED_ATTACH_VOLUME,
@@ -165,7 +165,7 @@ def _note_outdated_pod(snapshot: Snapshot, finding: Finding) -> Finding:
     for ref in finding.related:
         pod = snapshot.get(ref)
         if ref.kind == "Pod" and not is_ready(pod) and rollout.is_outdated(pod):
-            message = finding.message.removeprefix(_OUTDATED)
+            message = finding.message.removeprefix(_OUTDATED_POD_PREFIX)
             return replace(
                 finding,
                 message=f"pod {ref.name} keeps an earlier template until it is ready; {message}",
@@ -226,7 +226,7 @@ def check_workload_pods(snapshot: Snapshot, workload: Ref) -> Iterator[Finding]:
             # concern a mistake that is already fixed.
             yield replace(finding, evidence=(), because=(), outdated=True)
         else:
-            yield replace(finding, message=_OUTDATED + finding.message, outdated=True)
+            yield replace(finding, message=_OUTDATED_POD_PREFIX + finding.message, outdated=True)
 
 
 def _warn_about_retries(snapshot: Snapshot, findings: Sequence[Finding]) -> Iterator[Finding]:
@@ -236,7 +236,7 @@ def _warn_about_retries(snapshot: Snapshot, findings: Sequence[Finding]) -> Iter
     """
     persistent = {finding for finding in findings if not finding.young}
     for finding in findings:
-        if finding.rule in _RETRIED and finding not in persistent:
+        if finding.rule in _RETRYABLE_START_RULES and finding not in persistent:
             is_pull = finding.rule is IMAGE_PULL_BACK_OFF
             events = snapshot.events(finding.related[0], finding.reason)
             # The first attempts to set up a volume or sandbox often fail during a healthy start.
@@ -265,17 +265,17 @@ def _check_pod(snapshot: Snapshot, workload: Ref, ref: Ref, grace: float) -> Ite
         yield from explain_unscheduled_pod(snapshot, workload, ref, pod)
     elif node_ready.get("status") == "Unknown" or (node_ready.get("status") == "False" and not is_ready(pod)):
         since = node_ready.get("lastTransitionTime") or ""
-        away = is_offline_optional_node(snapshot, node)
+        is_optional_and_offline = is_offline_optional_node(snapshot, node)
         yield Finding.of(
             NODE_NOT_READY,
             workload,
-            f"pod {ref.name} is on {node}, which is {'offline' if away else 'not Ready'}",
+            f"pod {ref.name} is on {node}, which is {'offline' if is_optional_and_offline else 'not Ready'}",
             remediation="Keep its pods off optional nodes."
-            if away
+            if is_optional_and_offline
             else f"Find out why: `{node.kubectl('describe')}`",
             related=(ref,),
             because=(node,),
-            young=away and snapshot.age(since) < _EVICTION_SECONDS,
+            young=is_optional_and_offline and snapshot.age(since) < _EVICTION_SECONDS,
             since=since,
         )
     elif findings := [
@@ -294,14 +294,14 @@ def _check_pod(snapshot: Snapshot, workload: Ref, ref: Ref, grace: float) -> Ite
 def _check_workload_status(snapshot: Snapshot, ref: Ref, findings: Sequence[Finding]) -> Iterator[Finding]:
     """Yield workload-level problems that the existing findings do not explain."""
     item = snapshot.get(ref)
-    progress, excused = condition(item, "Progressing"), absent_pods.excused_count(snapshot, ref)
+    progress, allowed_missing_pods = condition(item, "Progressing"), absent_pods.excused_count(snapshot, ref)
     if not get_desired_replicas(ref, item):
-        if not excused and not idle.is_zero_intended(snapshot, ref):
+        if not allowed_missing_pods and not idle.is_zero_intended(snapshot, ref):
             rule = SELECTS_NO_NODE if ref.kind == "DaemonSet" else SCALED_TO_ZERO
             yield Finding.of(rule, ref, "it is scaled to 0")
     elif any(not finding.young and finding.level == "problem" for finding in findings):
         return
-    elif progress.get("reason") == "ProgressDeadlineExceeded" and not excused:
+    elif progress.get("reason") == "ProgressDeadlineExceeded" and not allowed_missing_pods:
         yield from (
             replace(finding, young=False, level="problem") for finding in findings if not finding.aside
         )
@@ -314,7 +314,7 @@ def _check_workload_status(snapshot: Snapshot, ref: Ref, findings: Sequence[Find
                 remediation=f"Find out why its new pods do not become available: `{ref.kubectl('describe')}`",
                 since=progress.get("lastTransitionTime") or "",
             )
-    elif _count_ready_pods(ref, item) + excused < get_desired_replicas(ref, item) and not any(
+    elif _count_ready_pods(ref, item) + allowed_missing_pods < get_desired_replicas(ref, item) and not any(
         finding.young for finding in findings
     ):
         yield _report_unavailable(snapshot, ref)

@@ -33,13 +33,13 @@ def is_zero_intended(snapshot: Snapshot, workload: Ref) -> bool:
         return True
     if autoscalers := autoscalers_of(snapshot, workload):
         return any(_can_scale_to_zero(snapshot, autoscaler) for autoscaler in autoscalers)
-    item, operator = snapshot.get(workload), owner(snapshot, workload)
+    item, owner_ref = snapshot.get(workload), owner(snapshot, workload)
     return (
         (workload.kind not in WORKLOADS and _has_zero_replicas(item))
         or _is_declared_idle(snapshot, item)
         or (
-            operator is not None
-            and (is_intentionally_idle(snapshot, operator) or _is_ready(snapshot.get(operator)))
+            owner_ref is not None
+            and (is_intentionally_idle(snapshot, owner_ref) or _is_ready(snapshot.get(owner_ref)))
         )
     )
 

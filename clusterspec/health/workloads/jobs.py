@@ -89,8 +89,8 @@ _PREVENTED_STARTS = 5
 _BACKUP = re.compile(r"back[- ]?up|dump|snapshot|restic|borg|kopia")
 # migrate-x7k2p, migrate-20260301, migrate-v1.4
 _GENERATED_SUFFIX = re.compile(r"-(?:[b-df-hj-np-tv-xz]{5}|[a-z]*\d[\w.]*)$")
-_GITOPS_MARKS = frozenset({flux.OWNER, flux.RELEASE, *argocd.MARKS})
-_HOOK_MARKS = frozenset({"helm.sh/hook", "argocd.argoproj.io/hook"})
+_GITOPS_METADATA_KEYS = frozenset({flux.OWNER, flux.RELEASE, *argocd.MARKS})
+_HOOK_METADATA_KEYS = frozenset({"helm.sh/hook", "argocd.argoproj.io/hook"})
 
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
@@ -152,8 +152,11 @@ def has_backup_name(*names: str) -> bool:
 
 def _get_final_condition(job: JsonObject) -> JsonObject:
     """Return a finished Job's Failed or Complete condition; empty if it has not finished."""
-    ends = (condition(job, name) for name in ("Failed", "Complete"))
-    return next((end for end in ends if end.get("status") == "True"), dict[str, Any]())
+    final_conditions = (condition(job, name) for name in ("Failed", "Complete"))
+    return next(
+        (job_condition for job_condition in final_conditions if job_condition.get("status") == "True"),
+        dict[str, Any](),
+    )
 
 
 def _is_failure_current(snapshot: Snapshot, ref: Ref, job: JsonObject) -> bool:
@@ -170,10 +173,12 @@ def _is_failure_current(snapshot: Snapshot, ref: Ref, job: JsonObject) -> bool:
         for other, later in snapshot.of("Job", ref.namespace).items()
     ):
         return False
-    marks = {*labels(job), *part(job, "metadata", "annotations")}
+    metadata_keys = {*labels(job), *part(job, "metadata", "annotations")}
     # An operator may copy the labels of its own resource to the Jobs that it makes.
     from_git = (
-        marks & _GITOPS_MARKS and not marks & _HOOK_MARKS and not parts(job, "metadata", "ownerReferences")
+        metadata_keys & _GITOPS_METADATA_KEYS
+        and not metadata_keys & _HOOK_METADATA_KEYS
+        and not parts(job, "metadata", "ownerReferences")
     )
     return (
         bool(from_git)
@@ -196,14 +201,17 @@ def _check_unfinished_jobs(snapshot: Snapshot, ref: Ref, jobs: Sequence[Ref]) ->
 def _check_last_run(
     snapshot: Snapshot, ref: Ref, cron_job: JsonObject, jobs: Sequence[Ref]
 ) -> Iterator[Finding]:
-    status, ended = part(cron_job, "status"), [job for job in jobs if _get_final_condition(snapshot.get(job))]
+    status, finished_jobs = (
+        part(cron_job, "status"),
+        [job for job in jobs if _get_final_condition(snapshot.get(job))],
+    )
     success, start = status.get("lastSuccessfulTime") or "", status.get("lastScheduleTime") or ""
     if (
-        ended
-        and _get_final_condition(last := snapshot.get(ended[-1]))["type"] == "Failed"
+        finished_jobs
+        and _get_final_condition(last := snapshot.get(finished_jobs[-1]))["type"] == "Failed"
         and success <= get_creation_time(last)
     ):
-        yield from _report_failed_job(snapshot, ref, ended[-1])
+        yield from _report_failed_job(snapshot, ref, finished_jobs[-1])
     elif (
         success < start
         and not status.get("active")
@@ -326,12 +334,12 @@ def _check_schedule(
         return
     # If successful Jobs were already deleted, their run time is unknown, so this Job may not be hung.
     comparable = usual_seconds or not status.get("lastSuccessfulTime")
-    first = _find_first_missed_start(snapshot, cron_job, _MISSED_STARTS, SCHEDULE_MISSED.grace)
-    if not first and active and comparable and running_seconds > _HANGS_FACTOR * usual_seconds:
-        first = _find_first_missed_start(snapshot, cron_job, _PREVENTED_STARTS)
-    if not first:
+    first_missed_start = _find_first_missed_start(snapshot, cron_job, _MISSED_STARTS, SCHEDULE_MISSED.grace)
+    if not first_missed_start and active and comparable and running_seconds > _HANGS_FACTOR * usual_seconds:
+        first_missed_start = _find_first_missed_start(snapshot, cron_job, _PREVENTED_STARTS)
+    if not first_missed_start:
         return
-    since = first.strftime("%Y-%m-%dT%H:%M:%SZ")
+    since = first_missed_start.strftime("%Y-%m-%dT%H:%M:%SZ")
     events = [quote_event(ref, event) for event in snapshot.events(ref)[:1]]
     detail = f"; {active[0]} still runs" if active else "".join(f"; {event.text}" for event in events)
     yield Finding.of(

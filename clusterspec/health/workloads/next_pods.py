@@ -43,16 +43,16 @@ def analyze_further(snapshot: Snapshot, _known: Sequence[Finding] = ()) -> Itera
         if _PROVISIONED_BY not in part(volume, "metadata", "annotations")
     }
     for workload, template in snapshot.derived(pod_templates).items():
-        for claim in parts(template.item, "spec", "volumeClaimTemplates"):
-            name = part(claim, "spec").get("storageClassName")
+        for pvc_template in parts(template.item, "spec", "volumeClaimTemplates"):
+            name = part(pvc_template, "spec").get("storageClassName")
             if (
                 name
                 and name not in static_classes
-                and snapshot.lacks(absent := Ref("StorageClass", "", name))
+                and snapshot.lacks(missing_ref := Ref("StorageClass", "", name))
             ):
                 yield Finding.of(
                     NOT_FOUND,
-                    absent,
+                    missing_ref,
                     f"it does not exist, but {workload} needs it for its next PVC",
                     check="next-pods",
                     related=(workload,),
@@ -70,11 +70,11 @@ def find_missing_services(snapshot: Snapshot) -> Iterator[Finding]:
             for name, namespace in _SERVICE.findall(" ".join((*(container.get("args") or ()), *values))):
                 # Ignore other namespaces: the Service may belong to an optional component.
                 if namespace == workload.namespace and snapshot.lacks(
-                    absent := Ref("Service", namespace, name)
+                    missing_ref := Ref("Service", namespace, name)
                 ):
                     yield Finding.of(
                         NOT_FOUND,
-                        absent,
+                        missing_ref,
                         f"it does not exist, but container {container.get('name')} of {workload} has its address",
                         level="warning",
                         related=(workload,),

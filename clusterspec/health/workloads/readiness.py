@@ -23,7 +23,7 @@ from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.workloads.availability import Availability, classify_reason, count_pods
 
-_RESTARTS, _LATELY_SECONDS = 3, 30
+_CRASH_LOOP_RESTARTS, _RECENT_RESTART_SECONDS = 3, 30
 """A container with this many restarts, the last one this recent, is crash-looping even if it is Ready."""
 
 
@@ -54,7 +54,7 @@ def availability(api: Api) -> Availability:
     unavailable = {
         ref: workload_findings
         for ref, workload_findings in reasons.items()
-        if _must_be_ready(snapshot, ref) or any(map(_is_persistent, workload_findings))
+        if _lacks_ready_pods(snapshot, ref) or any(map(_is_persistent, workload_findings))
     }
     return Availability(len(items), facts.unhealthy(snapshot, unavailable))
 
@@ -65,18 +65,20 @@ def _find_unready_workloads(snapshot: Snapshot) -> Iterator[Ref]:
         pod = snapshot.get(ref)
         if not is_ready(pod) or _has_just_crashed(snapshot, pod):
             yield workload
-    yield from (ref for kind in rollouts.KINDS for ref in snapshot.of(kind) if _must_be_ready(snapshot, ref))
+    yield from (
+        ref for kind in rollouts.KINDS for ref in snapshot.of(kind) if _lacks_ready_pods(snapshot, ref)
+    )
 
 
 def _has_just_crashed(snapshot: Snapshot, pod: JsonObject) -> bool:
     return any(
-        status.get("restartCount", 0) >= _RESTARTS
-        and snapshot.age(part(status, "lastState", "terminated").get("finishedAt")) < _LATELY_SECONDS
+        status.get("restartCount", 0) >= _CRASH_LOOP_RESTARTS
+        and snapshot.age(part(status, "lastState", "terminated").get("finishedAt")) < _RECENT_RESTART_SECONDS
         for status in parts(pod, "status", "containerStatuses")
     )
 
 
-def _must_be_ready(snapshot: Snapshot, ref: Ref) -> bool:
+def _lacks_ready_pods(snapshot: Snapshot, ref: Ref) -> bool:
     """Whether a workload has too few ready pods, or a long-running standalone pod is not Ready.
 
     Such an object counts as unavailable even if no rule reports it.

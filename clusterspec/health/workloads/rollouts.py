@@ -34,12 +34,12 @@ def check_blocked_rollout(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
 
     The node is not listed as the cause: accepting that a node is offline must not hide the blocked rollout.
     """
-    item, absent = snapshot.get(ref), snapshot.derived(_absent_nodes)
+    item, unready_nodes = snapshot.get(ref), snapshot.derived(_find_unready_nodes)
     rollout = RolloutStatus(ref.kind, item)
-    if not absent or rollout.waits_for_deletion or item["metadata"].get("generation") == 1:
+    if not unready_nodes or rollout.waits_for_deletion or item["metadata"].get("generation") == 1:
         return
     pods = {pod: snapshot.get(pod) for pod in snapshot.derived(Pods).of.get(ref, ())}
-    serving = [pod for pod in pods.values() if is_ready(pod) and node_fit.node_of(pod) not in absent]
+    serving = [pod for pod in pods.values() if is_ready(pod) and node_fit.node_of(pod) not in unready_nodes]
     remediation = "Bring that node back, or let these pods run on another."
     if ref.kind == "DaemonSet":
         field, limit, nodes = _daemon_set_limit(snapshot, ref, [*pods.values()])
@@ -59,14 +59,16 @@ def check_blocked_rollout(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
         return
     if not nodes or not outdated:
         return
-    since = max(absent[node] for node in nodes)
+    since = max(unready_nodes[node] for node in nodes)
     yield Finding.of(
         ROLLOUT_BLOCKED,
         ref,
         f"its rollout is blocked, with {pluralize(outdated, 'pod')} still outdated: "
         f"the pods for {join_with_and([node.name for node in nodes])} (not Ready) {explanation}",
         *(
-            Evidence(f"condition Ready of {node}", f"not True since {absent[node] or 'an unknown time'}")
+            Evidence(
+                f"condition Ready of {node}", f"not True since {unready_nodes[node] or 'an unknown time'}"
+            )
             for node in nodes
         ),
         remediation=remediation,
@@ -76,7 +78,7 @@ def check_blocked_rollout(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
     )
 
 
-def _absent_nodes(snapshot: Snapshot) -> dict[Ref, str]:
+def _find_unready_nodes(snapshot: Snapshot) -> dict[Ref, str]:
     """Return since when each node has not been Ready."""
     states = {ref: condition(node, "Ready") for ref, node in snapshot.of("Node").items()}
     return {
@@ -88,12 +90,12 @@ def _absent_nodes(snapshot: Snapshot) -> dict[Ref, str]:
 
 def _daemon_set_limit(snapshot: Snapshot, ref: Ref, pods: Sequence[JsonObject]) -> tuple[str, int, list[Ref]]:
     """Return the limiting strategy field, its value as a node count, and the unready nodes that use it up."""
-    item, absent = snapshot.get(ref), snapshot.derived(_absent_nodes)
+    item, unready_nodes = snapshot.get(ref), snapshot.derived(_find_unready_nodes)
     rollout, spec = RolloutStatus(ref.kind, item), part(template(item), "spec")
     if surge := rollout.max_surge:
         # A node is surging while it has an old and a new pod.
         alive = Counter(node_fit.node_of(pod) for pod in pods if is_alive(pod))
-        return "maxSurge", surge, [node for node in absent if alive[node] > 1]
+        return "maxSurge", surge, [node for node in unready_nodes if alive[node] > 1]
     # A node without an available pod counts as unavailable, even while its old pod is still Terminating.
     target_nodes = {node_fit.node_of(pod) for pod in pods}
     target_nodes.update(
@@ -101,7 +103,7 @@ def _daemon_set_limit(snapshot: Snapshot, ref: Ref, pods: Sequence[JsonObject]) 
         for node in node_fit.find_selected_nodes(snapshot, spec)
         if node_fit.tolerates_all(snapshot.get(node), spec)
     )
-    return "maxUnavailable", rollout.max_unavailable, [node for node in absent if node in target_nodes]
+    return "maxUnavailable", rollout.max_unavailable, [node for node in unready_nodes if node in target_nodes]
 
 
 def _count_outdated_daemon_pods(rollout: RolloutStatus, serving: Sequence[JsonObject]) -> int:
@@ -114,12 +116,12 @@ def _count_outdated_daemon_pods(rollout: RolloutStatus, serving: Sequence[JsonOb
 
 def _awaited_nodes(snapshot: Snapshot, pods: Mapping[Ref, JsonObject]) -> list[Ref]:
     """Return the unready nodes that host these pods, or that are an unscheduled pod's only candidates."""
-    absent, nodes = snapshot.derived(_absent_nodes), set[Ref]()
+    unready_nodes, nodes = snapshot.derived(_find_unready_nodes), set[Ref]()
     for ref, pod in pods.items():
         node = node_fit.node_of(pod)
         candidates = (
             [node] if node.name else node_fit.find_eligible_nodes(snapshot, ref.namespace, part(pod, "spec"))
         )
-        if all(candidate in absent for candidate in candidates):
+        if all(candidate in unready_nodes for candidate in candidates):
             nodes.update(candidates)
     return sorted(nodes)

@@ -140,19 +140,24 @@ def _list_starts_missed_in_all_zones(
         return _starts_after(expression, since - timedelta(seconds=1), zone, 1) == [since]
 
     # No zone matches if the schedule has changed since the last start.
-    fitting = [*filter(fits, _ALL_ZONES)] if last_was_due else []
-    due = _list_missed_starts(expression, since, fitting or _ALL_ZONES, starts, deadline)
+    matching_zones = [*filter(fits, _ALL_ZONES)] if last_was_due else []
+    due = _list_missed_starts(expression, since, matching_zones or _ALL_ZONES, starts, deadline)
     if not due:
         return []
     # A daylight saving change in this period can delay a start by an hour, or skip it.
     until = max(due) + timedelta(days=1)
-    changing = [
+    zones_with_dst_change = [
         dst_zone
         for dst_zone in _load_dst_zones()
         if since.astimezone(dst_zone).utcoffset() != until.astimezone(dst_zone).utcoffset()
-        and (not fitting or fits(dst_zone))
+        and (not matching_zones or fits(dst_zone))
     ]
-    return due if not changing or _list_missed_starts(expression, since, changing, starts, deadline) else []
+    return (
+        due
+        if not zones_with_dst_change
+        or _list_missed_starts(expression, since, zones_with_dst_change, starts, deadline)
+        else []
+    )
 
 
 @cache

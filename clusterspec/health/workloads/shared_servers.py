@@ -108,8 +108,8 @@ class _Client:
         called = self._servers(self.log.list_called_services(), self.kind)
         if server := _get_single(in_errors) or _get_single(called):
             return server
-        fitting = called or self._servers(self.log.snapshot.of("Service"), self.kind)
-        return _get_single({server for server in fitting if self._is_logged_by(server)})
+        candidates = called or self._servers(self.log.snapshot.of("Service"), self.kind)
+        return _get_single({server for server in candidates if self._is_logged_by(server)})
 
     def _is_logged_by(self, server: Ref) -> bool:
         snapshot = self.log.snapshot
@@ -169,8 +169,10 @@ def group_by_shared_server(snapshot: Snapshot, findings: Sequence[Finding]) -> I
 def _find_rejected_clients(snapshot: Snapshot, failing: dict[Ref, Ref]) -> Iterator[_Client]:
     for pod, workload in failing.items():
         for status in statuses(snapshot.get(pod)):
-            present = ContainerLog(snapshot, workload, pod, status["name"], snapshot.log(pod, status["name"]))
-            for log in (present, read_final_log(snapshot, workload, pod, status)):
+            current_log = ContainerLog(
+                snapshot, workload, pod, status["name"], snapshot.log(pod, status["name"])
+            )
+            for log in (current_log, read_final_log(snapshot, workload, pod, status)):
                 error = crashes.find_raw_key_line(log.text)
                 if refusal := _classify_rejection(error):
                     yield _Client(log, refusal, error, server_kinds.identify_server_kind(log.text, error))
@@ -178,8 +180,8 @@ def _find_rejected_clients(snapshot: Snapshot, failing: dict[Ref, Ref]) -> Itera
 
 def _classify_rejection(text: str) -> Rule | None:
     rule = crashes.mechanism_of(text)
-    own_limit = rule is RESOURCE_EXHAUSTED and not _CONNECTION_LIMIT.search(text)
-    return rule if rule in _REMEDIATIONS and not own_limit else None
+    is_client_side_limit = rule is RESOURCE_EXHAUSTED and not _CONNECTION_LIMIT.search(text)
+    return rule if rule in _REMEDIATIONS and not is_client_side_limit else None
 
 
 def _report_known_server(server: Ref, clients: Sequence[_Client]) -> Finding:

@@ -100,8 +100,6 @@ def find_scaled_to_zero(snapshot: Snapshot) -> Iterator[Finding]:
 def strict_budgets(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield the PodDisruptionBudgets that allow no eviction even while all their pods are healthy."""
     for ref, item in snapshot.of("PodDisruptionBudget").items():
-        if (budget := parse_budget(item)).blocks and not is_lifted_for_a_drain(snapshot, ref):
-            message = (
-                f"it requires {budget.needed} of {budget.pods} pods healthy, so their nodes cannot be drained"
-            )
+        if (pdb := parse_budget(item)).blocks and not is_lifted_for_a_drain(snapshot, ref):
+            message = f"it requires {pdb.needed} of {pdb.pods} pods healthy, so their nodes cannot be drained"
             yield Finding.of(BLOCKS_EVICTION, ref, message)
