@@ -1,6 +1,7 @@
-"""Checks between the sections of an inventory. Every check reports all errors that it finds.
+"""Runs the consistency checks between the sections of an inventory, the TOML file describing a cluster.
 
-A check runs as soon as the sections that it compares could be read, even where others could not.
+A check runs if the sections that it compares could be parsed, even if other sections are invalid. The sections in
+`Check.whole` must also be free of errors. Every check reports all errors that it finds.
 """
 
 from __future__ import annotations

@@ -1,4 +1,10 @@
-"""Checks of nodes, host names, credentials and vantage points."""
+"""Validates the nodes, hostnames, credentials, timeouts and vantage points of an inventory file.
+
+A vantage point is a machine or network namespace from which tests send requests. The lab is the local test cluster
+that clusterspec builds itself. "patience" is the internal name of the `[timeouts]` section.
+Each check yields `Mistake(key, actual value, allowed values)`. A check is skipped if a section in its `whole` list
+already has errors.
+"""
 
 from __future__ import annotations
 
@@ -39,7 +45,10 @@ _VARIABLE = re.compile(r"[A-Z_][A-Z0-9_]*")
 
 
 def _check_control_plane_size(cluster: Cluster, nodes: tuple[Node, ...], node: NodeKind) -> Iterator[Mistake]:
-    """Require an odd control plane only on the reference platform; others may not use or expose etcd."""
+    """Require an odd number of control-plane nodes, for an etcd majority.
+
+    This applies only to the platform that clusterspec specifies. Other clusters may not use or expose etcd.
+    """
     number = sum(node.role == CONTROLPLANE for node in nodes)
     if nodes and has_conventions(cluster, node) and number % 2 == 0:
         yield Mistake(
@@ -221,7 +230,7 @@ def _check_unused_kubeconfig(cluster: Cluster, credentials: Mapping[str, Credent
 
 
 def _check_timeout_names(patience: Mapping[str, Timeouts], dns: Dns | None) -> Iterator[Mistake]:
-    """Reject likely misspellings of timeout names. Lab units and custom steps may use any other name."""
+    """Reject likely misspellings of timeout names. Lab build steps and custom steps may use other names."""
     defaults = timeouts.defaults(dns)
     for name in (name for name in defaults if patience.get(name, defaults[name]) is defaults[name]):
         for similar_name in difflib.get_close_matches(

@@ -1,4 +1,8 @@
-"""Checks of the identity provider and of its relying parties."""
+"""Validates the inventory's OIDC identity provider and relying parties (the applications that use it).
+
+Each check yields `Mistake(key, actual value, allowed values)`. A check is skipped if a section in its `whole` list
+already has errors.
+"""
 
 from __future__ import annotations
 

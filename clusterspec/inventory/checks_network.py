@@ -1,4 +1,8 @@
-"""Checks of addresses, ranges and networks."""
+"""Validates the IP addresses, MetalLB pools and networks of an inventory file.
+
+`vantages` are the machines from which tests send requests. Each check yields `Mistake(key, actual value, allowed
+values)`. A check is skipped if a section in its `whole` list already has errors.
+"""
 
 from __future__ import annotations
 

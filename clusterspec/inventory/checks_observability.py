@@ -1,4 +1,4 @@
-"""Checks of the section for logs."""
+"""Validates the `[logs]` section of an inventory file, which describes the cluster's log store."""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Checks of the DNS zone, the registry, the ACME CAs and the VPS."""
+"""Validates the inventory sections for the DNS zone, the image registry, the ACME CAs and the VPS.
+
+The VPS is the public server in front of the cluster. The lab is the local test cluster that clusterspec builds
+itself. Each check yields `Mistake(key, actual value, allowed values)`.
+"""
 
 from __future__ import annotations
 
@@ -41,6 +45,7 @@ def _check_vps_sites(cluster: Cluster, vps: Vps | None) -> Iterator[Mistake]:
 
 
 def _check_registry(registry: Registry | None) -> Iterator[Mistake]:
+    """Require mirrored registries, and test images that are not cached yet (`unseen`) from among them."""
     if registry is None:
         return
     for key in ("mirrored", "unseen"):

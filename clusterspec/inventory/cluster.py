@@ -1,4 +1,9 @@
-"""Inventory tables for nodes, networks and cluster access. Field docstrings become the reference."""
+"""The inventory file's TOML tables for nodes, networks and cluster access.
+
+The field docstrings are published as the inventory reference. In them, "the lab" is the local test cluster that
+clusterspec builds itself, "the reference platform" is the platform that clusterspec specifies, and a profile is a
+named selection of scenarios.
+"""
 
 from __future__ import annotations
 
@@ -138,7 +143,7 @@ def has_conventions(cluster: Cluster, node: NodeKind) -> bool:
     """Return whether the cluster is the reference platform, to which platform-specific checks apply."""
     if cluster.conventions is not None:
         return cluster.conventions
-    # The tables of a `Strict` inventory raise for a key that is left out.
+    # Bypass attribute hooks: in a `Strict` inventory, reading an omitted key raises an exception.
     return object.__getattribute__(node, "services") is not None
 
 

@@ -1,4 +1,4 @@
-"""Inventory tables for the CNI plugin. Field docstrings become the reference."""
+"""The inventory file's `[cni]` tables. Field docstrings are published as the inventory reference."""
 
 from __future__ import annotations
 

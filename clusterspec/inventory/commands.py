@@ -20,7 +20,10 @@ _SAFE_WORDS = frozenset(
 
 
 def redact_command(command: Sequence[str], root: Path) -> str:
-    """Format a command, hiding all but the program, option names, checkout files and common verbs."""
+    """Format a command, hiding all but the program, option names, common verbs and existing file paths.
+
+    Relative paths are resolved against `root`.
+    """
     if not command:
         return ""
     words = [command[0] if _PLAIN.fullmatch(command[0]) else HIDDEN]

@@ -1,4 +1,8 @@
-"""The inventory table for restore tests. Field docstrings become the reference."""
+"""The inventory file's `[drills]` table, which configures restore tests.
+
+A restore test ("drill") restores a backup and checks the restored data. The field docstrings are published as the
+inventory reference.
+"""
 
 from __future__ import annotations
 

@@ -19,7 +19,15 @@ _HUGE = 10**18
 
 @dataclass(frozen=True, slots=True, order=True)
 class InventoryError:
-    """A validation error. ``key`` is the invalid key, or empty if the error concerns the whole file."""
+    """A validation error in an inventory file.
+
+    Attributes:
+        file: The path of the inventory file.
+        key: The invalid key; empty if the error concerns the whole file.
+        found: A description of the actual value.
+        allowed: A description of the allowed values.
+
+    """
 
     file: str
     key: str

@@ -10,7 +10,11 @@ KEYS = ("optional_nodes", "idle_workloads", "operators", "disabled_rules", "prom
 
 
 def expectations_of(cluster: Cluster) -> Expectations:
-    """Convert the `[cluster]` table to the expectations of a snapshot."""
+    """Convert the `[cluster]` table to the settings that health rules read.
+
+    `promised_backups` lists the data that must have a recent backup. If a pattern is listed twice, the shortest
+    `max_age` applies.
+    """
     longest_first = sorted(cluster.promised_backups, key=lambda backup: -backup.max_age)
     return Expectations(
         optional_nodes=cluster.optional_nodes,

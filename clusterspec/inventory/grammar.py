@@ -1,4 +1,7 @@
-"""The keys of an inventory's tables and their allowed values, derived from type annotations."""
+"""Derives the keys of the inventory's TOML tables, and their allowed values, from type annotations.
+
+In this module, a `hint` is a type annotation, and a `place` is the path to a value, such as `("nodes", 0, "name")`.
+"""
 
 from __future__ import annotations
 
@@ -21,7 +24,7 @@ REQUIRED = dataclasses.MISSING
 
 
 class Key(NamedTuple):
-    """A key of a table. default: REQUIRED if there is none."""
+    """A table key's type annotation (`hint`) and default value, which is `REQUIRED` if there is none."""
 
     hint: Any
     default: Any
@@ -35,7 +38,7 @@ def adapter(hint: Any) -> TypeAdapter[Any]:
 
 @functools.cache
 def keys(table: type[Any]) -> dict[str, Key]:
-    """The keys of a table, in the order of the reference."""
+    """Return the keys of a table, in the order of their declaration."""
     hints = get_type_hints(table, include_extras=True)
     return {
         field.name: Key(

@@ -146,7 +146,7 @@ def _require_positive(seconds: float) -> float:
 
 
 def _emit_duration(seconds: float) -> str:
-    # Through Decimal, because repr() of a small float has an exponent, which no duration has.
+    # Use Decimal, because repr() of a small float has an exponent, which is invalid in a duration.
     return f"{Decimal(repr(seconds)).normalize():f}s"
 
 
@@ -154,7 +154,10 @@ def _emit_duration(seconds: float) -> str:
 class Origin:
     """The validation context.
 
-    folder: the base of relative paths. destroyed: referenced files need not exist.
+    Attributes:
+        folder: The directory against which relative paths are resolved.
+        destroyed: Whether referenced files may be missing, as the kubeconfig is after a cluster teardown.
+
     """
 
     folder: Path

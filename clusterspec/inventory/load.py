@@ -38,10 +38,12 @@ def _print_note(note: str) -> None:
 
 
 def load(path: Path, *, destroyed: bool = False, note: Callable[[str], object] = _print_note) -> Inventory:
-    """Read one inventory. Relative paths in it start at its own folder.
+    """Read and validate an inventory file.
 
-    destroyed: a rebuild may have removed files that it names, such as the kubeconfig.
-    note: receives warnings about settings that have no effect; the default prints them to standard error.
+    Args:
+        path: The TOML file. Relative paths in the file are resolved against its directory.
+        destroyed: Whether referenced files may be missing, as the kubeconfig is during a cluster rebuild.
+        note: Receives warnings about settings that have no effect. The default prints to standard error.
 
     Raises:
         InventoryErrors: all errors at once, in the order of the sections in ``inventories/README.md``.
@@ -66,7 +68,7 @@ def validate_document(document: dict[str, object], path: Path, *, destroyed: boo
 
 
 def _add_default_name(document: dict[str, object]) -> dict[str, object]:
-    """Default the cluster's name, except for a cluster that is built or destroyed under that name."""
+    """Add a default cluster name, unless clusterspec builds or destroys the cluster and needs a real one."""
     cluster = document.get("cluster", {})
     is_built = "rebuild" in document or _get_table(document, "cluster").get("provider") == "lab"
     if is_built or not isinstance(cluster, dict):
@@ -107,10 +109,11 @@ def load_accepted(path: Path) -> tuple[Accepted, ...]:
 
 
 def load_for_check(path: Path, *, note: Callable[[str], object] = _print_note) -> Inventory:
-    """Return an inventory with only what `clusterspec check` takes from a file. Raises InventoryErrors.
+    """Load only the settings that `clusterspec check` reads. Raises InventoryErrors.
 
-    A misspelt or misplaced key is an error anywhere, since it may be one of these. Other values are not validated:
-    the files and credentials of a run need not exist. note: as for `load`.
+    A misspelt or misplaced key is an error in any section, since it may be meant as one of these settings. Other
+    values are not validated, so the files and credentials for a full test run need not exist. `note` receives
+    warnings, as in `load`.
     """
     document = _read_toml(path)
     _refuse_newer(document, path)
@@ -118,7 +121,7 @@ def load_for_check(path: Path, *, note: Callable[[str], object] = _print_note) -
     mistakes = find_key_errors(
         spellings.as_fields(document)[0], Origin(path.absolute().parent, destroyed=True)
     )
-    # These tables accept a string under any name.
+    # The timeout tables accept any key, so a misplaced ca_file would otherwise go unnoticed there.
     mistakes += [
         Mistake(f"{table}.ca_file", f'{UNKNOWN_KEY} (did you mean "cluster.ca_file"?)', "a timeout")
         for table in (spellings.TIMEOUTS, spellings.FIELD)
@@ -174,7 +177,7 @@ def _read_toml(path: Path) -> dict[str, object]:
 
 
 def _suggest_files(path: Path) -> str:
-    """The other inventories in the folder of a missing one, the most similar name first."""
+    """List the TOML files in the directory of a missing inventory, the most similar name first."""
     names = sorted(file.name for file in path.parent.glob("*.toml")) if path.parent.is_dir() else []
     closest = difflib.get_close_matches(path.name, names, n=1)
     ordered_names = [*closest, *(name for name in names if name not in closest)]

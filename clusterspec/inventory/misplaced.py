@@ -1,4 +1,9 @@
-"""Suggestions for an unknown key: a similar key in the same table, or a key of another table."""
+"""Builds "did you mean" suggestions for an unknown key in an inventory file.
+
+A suggestion is a similar key in the same TOML table, or a key of another table. A `place` is the path to the unknown
+key, such as `("cluster", "domian")`. The section that users write as `TIMEOUTS` has the name `FIELD` in the data
+model.
+"""
 
 from __future__ import annotations
 
@@ -31,7 +36,7 @@ def suggest_other_table(place: Place, value: object) -> str:
         return _OTHER_FILE_HINTS[name]
     if suggest_similar_key(place, _VERY_SIMILAR) and name not in _index_key_paths():
         return ""
-    # In quotes, a key with dots is one key.
+    # A quoted TOML key, such as "cluster.name", can contain dots. Match only its last segment.
     last_segment = name.rpartition(".")[2]
     candidates = [
         path
@@ -67,7 +72,7 @@ def _find_tables_by_keys(value: object) -> list[str]:
 
 @functools.cache
 def _index_key_paths() -> dict[str, list[str]]:
-    """Return the paths of each key."""
+    """Map each key name to the dotted paths at which the inventory allows it."""
     paths: dict[str, list[str]] = {}
     for path, table in _walk_tables(Inventory):
         for name in keys(table):

@@ -1,4 +1,4 @@
-"""The type of an inventory check, and of the mistakes that it finds."""
+"""Types for validating an inventory file: a check, and the errors that it reports."""
 
 from __future__ import annotations
 
@@ -7,7 +7,14 @@ from typing import NamedTuple
 
 
 class Mistake(NamedTuple):
-    """One error, without the name of its file."""
+    """A validation error, without the name of the inventory file.
+
+    Attributes:
+        key: The dotted path of the invalid key, such as "cluster.domain".
+        found: A description of the actual value.
+        allowed: A description of the allowed values.
+
+    """
 
     key: str
     found: str
@@ -15,15 +22,19 @@ class Mistake(NamedTuple):
 
     @property
     def section(self) -> str:
-        """The section of the key; for a key of the document itself, that key."""
+        """The first segment of the key's path, such as "cluster" for "cluster.domain"."""
         return self.key.partition(".")[0].partition("[")[0]
 
 
 class Check(NamedTuple):
     """A validation that compares inventory sections.
 
-    The check is skipped if a section in ``whole`` has an invalid item, because counting or searching a partial list
-    would report false errors.
+    Attributes:
+        compare: The function that receives the sections and yields their errors.
+        sections: The names of the sections to pass to `compare`, in argument order.
+        whole: The sections that must be entirely valid for the check to run. Counting or searching a list
+            whose invalid items were dropped would report false errors.
+
     """
 
     compare: Callable[..., Iterator[Mistake]]

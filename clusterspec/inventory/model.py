@@ -1,4 +1,9 @@
-"""The inventory. Its annotations, and those of its tables, define the format of the file."""
+"""The data model of the inventory, the TOML file that describes a cluster.
+
+The type annotations define the file format. `LeftOut` is raised when code needs a setting that the file omits. "The
+lab" is the local test cluster that clusterspec builds itself, "the reference platform" is the platform that
+clusterspec specifies, and a vantage point is a machine from which tests send requests.
+"""
 
 from __future__ import annotations
 
@@ -65,7 +70,18 @@ from clusterspec.inventory.talos import Talos
 
 @dataclass(frozen=True, slots=True)
 class LabAddresses:
-    """The addresses of the lab machines that are not Kubernetes nodes."""
+    """The addresses of the lab machines that are not Kubernetes nodes.
+
+    Attributes:
+        gateway: The default gateway of the node network.
+        workstation: The machine that runs the tests.
+        internet: The machine that acts as a client on the public internet.
+        vps_public: The public address of the VPS in front of the cluster.
+        vps_tailnet: The tailnet address of the VPS.
+        resolver: The nodes' first DNS resolver.
+        parent: The name server of the parent DNS zone.
+
+    """
 
     gateway: IPv4Address
     workstation: IPv4Address
@@ -170,7 +186,7 @@ class Inventory(Table):
     def __post_init__(self) -> None:
         if "workstation" not in self.vantages:
             object.__setattr__(self, "vantages", {"workstation": VantageSpec("local"), **self.vantages})
-        # A subclass raises for a section that is left out.
+        # Bypass attribute hooks: the `Strict` subclass raises LeftOut when an omitted section is read.
         dns = object.__getattribute__(self, "dns")
         object.__setattr__(self, "patience", {**timeouts.defaults(dns), **self.patience})
         for section in ("vantages", "relying_parties", "services", "credentials", "extra"):
@@ -194,17 +210,21 @@ class Inventory(Table):
 
     @property
     def controlplanes(self) -> ControlPlane:
-        """The control-plane nodes, in the file's order. A missing one raises LeftOut."""
+        """The control-plane nodes, in file order. Indexing past the last one raises LeftOut."""
         return ControlPlane(node for node in self.nodes if node.role == CONTROLPLANE)
 
     @property
     def workers(self) -> Workers:
-        """The workers, in the file's order. A missing one raises LeftOut."""
+        """The worker nodes, in file order. Indexing past the last one raises LeftOut."""
         return Workers(node for node in self.nodes if node.role == WORKER)
 
     @property
     def pod_nodes(self) -> Workers:
-        """The workers; without workers and outside the reference platform, the control-plane nodes."""
+        """The nodes that run ordinary pods.
+
+        These are the workers. A cluster without workers uses its control-plane nodes, unless it is the reference
+        platform.
+        """
         return self.workers if self.workers or self.conventions else Workers(self.controlplanes)
 
     @property
@@ -299,7 +319,7 @@ class Inventory(Table):
 
     @property
     def public_roots(self) -> Path | None:
-        """PEM file of the ACME environment's root certificates; None: use the roots of the vantage point."""
+        """The PEM file with the ACME CA's root certificates; None to use the client's system trust store."""
         return self.acme.chosen.roots if self.acme else None
 
     @property
@@ -307,7 +327,7 @@ class Inventory(Table):
         """The addresses of the lab's other machines.
 
         Raises:
-            ValueError: in an inventory of another provider that leaves one of them out.
+            ValueError: an address is missing, which is possible only if the provider is not "lab".
 
         """
         empty = VantageSpec(kind="namespace")
