@@ -229,12 +229,12 @@ def _check_unused_kubeconfig(cluster: Cluster, credentials: Mapping[str, Credent
         )
 
 
-def _check_timeout_names(patience: Mapping[str, Timeouts], dns: Dns | None) -> Iterator[Mistake]:
+def _check_timeout_names(timeout_settings: Mapping[str, Timeouts], dns: Dns | None) -> Iterator[Mistake]:
     """Reject likely misspellings of timeout names. Lab build steps and custom steps may use other names."""
     defaults = timeouts.defaults(dns)
-    for name in (name for name in defaults if patience.get(name, defaults[name]) is defaults[name]):
+    for name in (name for name in defaults if timeout_settings.get(name, defaults[name]) is defaults[name]):
         for similar_name in difflib.get_close_matches(
-            name, patience.keys() - {*TIMEOUT_NAMES}, n=1, cutoff=0.75
+            name, timeout_settings.keys() - {*TIMEOUT_NAMES}, n=1, cutoff=0.75
         ):
             yield Mistake(
                 f"patience.{similar_name}",
@@ -243,8 +243,8 @@ def _check_timeout_names(patience: Mapping[str, Timeouts], dns: Dns | None) -> I
             )
 
 
-def _check_poll_intervals(patience: Mapping[str, Timeouts]) -> Iterator[Mistake]:
-    for name, timeout in patience.items():
+def _check_poll_intervals(timeout_settings: Mapping[str, Timeouts]) -> Iterator[Mistake]:
+    for name, timeout in timeout_settings.items():
         if timeout.every > timeout.within:
             yield Mistake(
                 f"patience.{name}.every",

@@ -12,7 +12,7 @@ from clusterspec.inventory.cluster import Cluster
 from clusterspec.inventory.mistake import Check, Mistake
 from clusterspec.inventory.services import Acme, Dns, Ingress, Registry, Storage, Vps
 
-_SECTIONS = ("dns", "ingress", "storage", "acme", "vps")
+_SECTIONS_REQUIRED_BY_LAB = ("dns", "ingress", "storage", "acme", "vps")
 
 
 def _check_zone(cluster: Cluster, dns: Dns | None) -> Iterator[Mistake]:
@@ -80,7 +80,7 @@ def _check_lab_sections(
     """The lab needs all of these sections."""
     if cluster.provider != "lab":
         return
-    for name, section in zip(_SECTIONS, (dns, ingress, storage, acme, vps), strict=True):
+    for name, section in zip(_SECTIONS_REQUIRED_BY_LAB, (dns, ingress, storage, acme, vps), strict=True):
         if section is None:
             yield Mistake(name, "nothing", 'a table, which the provider "lab" needs')
     if dns is not None and dns.parent_server is None:
@@ -100,5 +100,5 @@ CHECKS = (
     Check(_check_acme_environments, ("acme",)),
     Check(_check_registry, ("registry",), whole=("registry",)),
     Check(_check_vps_sites, ("cluster", "vps")),
-    Check(_check_lab_sections, ("cluster", *_SECTIONS)),
+    Check(_check_lab_sections, ("cluster", *_SECTIONS_REQUIRED_BY_LAB)),
 )

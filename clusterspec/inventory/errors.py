@@ -13,7 +13,7 @@ _PRIVATE_SECTION = "credentials"
 HAS_NO = "the inventory has no "
 """The prefix of every message about an omitted section or key."""
 _MAX_VALUE_LENGTH = 60
-_HUGE = 10**18
+_MAX_PRINTED_NUMBER = 10**18
 """Larger numbers are not printed, because Python cannot format integers of more than 4300 digits."""
 
 
@@ -78,7 +78,7 @@ def format_value(key: str, raw: object) -> str:
     if isinstance(raw, bool):
         return str(raw).lower()
     if isinstance(raw, int | float):
-        return "a huge number" if abs(raw) >= _HUGE else str(raw)
+        return "a huge number" if abs(raw) >= _MAX_PRINTED_NUMBER else str(raw)
     return _describe_type(raw)
 
 

@@ -51,14 +51,14 @@ def keys(table: type[Any]) -> dict[str, Key]:
 def unwrap_type(hint: Any) -> Any:
     """The type without its annotations and without None."""
     while get_origin(hint) in (Annotated, Union, types.UnionType):
-        hint = next(arm for arm in get_args(hint) if arm is not types.NoneType)
+        hint = next(union_member for union_member in get_args(hint) if union_member is not types.NoneType)
     return hint
 
 
 def is_table(hint: Any) -> bool:
     """Whether the type is a table with fixed keys."""
-    kind = unwrap_type(hint)
-    return isinstance(kind, type) and issubclass(kind, Table)
+    bare_type = unwrap_type(hint)
+    return isinstance(bare_type, type) and issubclass(bare_type, Table)
 
 
 def is_list(hint: Any) -> bool:
@@ -75,21 +75,25 @@ def hint_at(place: Place) -> Any:
     """The type of the value at a path of a document."""
     hint: Any = Inventory
     for step in place:
-        kind = unwrap_type(hint)
-        hint = keys(kind)[str(step)].hint if is_table(kind) else get_args(kind)[-is_named(kind)]
+        bare_type = unwrap_type(hint)
+        hint = (
+            keys(bare_type)[str(step)].hint
+            if is_table(bare_type)
+            else get_args(bare_type)[-is_named(bare_type)]
+        )
     return hint
 
 
 def names_at(place: Place) -> list[str]:
     """Return the allowed keys of the table at a path."""
-    kind = unwrap_type(hint_at(place))
-    return list(get_args(get_args(kind)[0])) if is_named(kind) else list(keys(kind))
+    bare_type = unwrap_type(hint_at(place))
+    return list(get_args(get_args(bare_type)[0])) if is_named(bare_type) else list(keys(bare_type))
 
 
 def find_enclosing_item(place: Place) -> Place:
     """Return the path of the nearest enclosing list item, named table or section."""
-    ends = [number for number in range(1, len(place) + 1) if _is_collection(place[: number - 1])]
-    return place[: max(ends, default=1)]
+    item_path_lengths = [number for number in range(1, len(place) + 1) if _is_collection(place[: number - 1])]
+    return place[: max(item_path_lengths, default=1)]
 
 
 def _is_collection(place: Place) -> bool:
@@ -104,12 +108,14 @@ def describe(hint: Any) -> str:
             annotation.description for annotation in get_args(hint) if isinstance(annotation, FieldInfo)
         ]
         return descriptions[-1] or "" if descriptions else describe(get_args(hint)[0])
-    kind = unwrap_type(hint)
-    if kind is not hint:
-        return describe(next(arm for arm in get_args(hint) if arm is not types.NoneType))
-    if get_origin(kind) is Literal:
-        return " or ".join(f'"{word}"' for word in get_args(kind))
-    if is_list(kind):
-        return f"a list, each item {describe(get_args(kind)[0])}"
-    names = get_args(get_args(kind)[0]) if is_named(kind) else keys(kind)
+    bare_type = unwrap_type(hint)
+    if bare_type is not hint:
+        return describe(
+            next(union_member for union_member in get_args(hint) if union_member is not types.NoneType)
+        )
+    if get_origin(bare_type) is Literal:
+        return " or ".join(f'"{word}"' for word in get_args(bare_type))
+    if is_list(bare_type):
+        return f"a list, each item {describe(get_args(bare_type)[0])}"
+    names = get_args(get_args(bare_type)[0]) if is_named(bare_type) else keys(bare_type)
     return f"a table with {', '.join(names)}" if names else "a table"

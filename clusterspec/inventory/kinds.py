@@ -32,8 +32,8 @@ from clusterspec.health.nodes import optional_nodes
 
 _LABEL = r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?"
 _MAX_DOMAIN_LENGTH = 253  # RFC 1035, without the root's dot
-_MONTH = 31 * 86400
-_DECADE = 3653 * 86400
+_MONTH_SECONDS = 31 * 86400
+_DECADE_SECONDS = 3653 * 86400
 
 
 @dataclass(frozen=True, slots=True)
@@ -121,13 +121,13 @@ def _parse_seconds(raw: object) -> float:
 
 
 def _parse_duration(raw: object) -> float:
-    if (seconds := _parse_seconds(raw)) > _MONTH:
+    if (seconds := _parse_seconds(raw)) > _MONTH_SECONDS:
         raise _make_error(allowed='at most a month, "744h"')
     return seconds
 
 
 def _parse_long_duration(raw: object) -> float:
-    if (seconds := _parse_seconds(raw)) > _DECADE:
+    if (seconds := _parse_seconds(raw)) > _DECADE_SECONDS:
         raise _make_error(allowed='at most ten years, "3653d"')
     return seconds
 
@@ -208,7 +208,7 @@ def _resolve_command(words: tuple[str, ...], info: ValidationInfo) -> tuple[str,
 
 _DURATION_VALIDATOR = PlainValidator(_parse_duration, json_schema_input_type=str)
 _DURATION_SERIALIZER = PlainSerializer(_emit_duration)
-_PATH = "a path, relative to the inventory's folder, of a"
+_PATH_HELP_PREFIX = "a path, relative to the inventory's folder, of a"
 
 Text = Annotated[str, Field(strict=True, pattern=r"\S", description="a string that is not empty")]
 Flag = Annotated[bool, Field(strict=True, description="true or false")]
@@ -224,8 +224,8 @@ Domain = Annotated[
     Field(strict=True, pattern=_DOMAIN_PATTERN, max_length=_MAX_DOMAIN_LENGTH + 1, description=_DOMAIN_HELP),
     AfterValidator(_normalize_domain),
 ]
-_USER = 'the name of a user, for example "first.last"'
-User = Annotated[str, Field(strict=True, pattern=r"^[A-Za-z0-9_][A-Za-z0-9._-]*$", description=_USER)]
+_USER_HELP = 'the name of a user, for example "first.last"'
+User = Annotated[str, Field(strict=True, pattern=r"^[A-Za-z0-9_][A-Za-z0-9._-]*$", description=_USER_HELP)]
 _NAMESPACED_HELP = 'a namespace and a name in it, for example "kube-system/etcd-snapshot"'
 Namespaced = Annotated[str, Field(strict=True, pattern=f"^{_LABEL}/{_LABEL}$", description=_NAMESPACED_HELP)]
 _URL_PATH_HELP = 'a path that begins with "/", without a query'
@@ -233,13 +233,17 @@ UrlPath = Annotated[str, Field(strict=True, pattern=r"^/[^\s?#]*$", description=
 _VERSION = r"^v\d+\.\d+\.\d+(-[0-9A-Za-z.-]+)?(\+[0-9A-Za-z.-]+)?$"
 _VERSION_HELP = 'a Kubernetes version, for example "v1.36.3"'
 Version = Annotated[str, Field(strict=True, pattern=_VERSION, description=_VERSION_HELP)]
-_OBJECT = 'a kind and a name, for example "Deployment shop/wiki" or "Node worker-1"'
-ObjectName = Annotated[str, Field(strict=True, pattern=r"^\S+ +\S", description=_OBJECT)]
+_OBJECT_HELP = 'a kind and a name, for example "Deployment shop/wiki" or "Node worker-1"'
+ObjectName = Annotated[str, Field(strict=True, pattern=r"^\S+ +\S", description=_OBJECT_HELP)]
 Word = Annotated[
     str, Field(strict=True, pattern=r"^\S+$", description='one word, for example "CrashLoopBackOff"')
 ]
-_NODES = 'a name such as "laptop-*", "label:KEY", "label:KEY=VALUE", "taint:KEY" or "taint:KEY=VALUE"'
-NodeSelector = Annotated[str, Field(strict=True, description=_NODES), AfterValidator(optional_nodes.validate)]
+_NODE_SELECTOR_HELP = (
+    'a name such as "laptop-*", "label:KEY", "label:KEY=VALUE", "taint:KEY" or "taint:KEY=VALUE"'
+)
+NodeSelector = Annotated[
+    str, Field(strict=True, description=_NODE_SELECTOR_HELP), AfterValidator(optional_nodes.validate)
+]
 Day = Annotated[date, BeforeValidator(_parse_date), Field(description="a date, for example 2030-06-30")]
 Address = Annotated[
     IPv4Address, BeforeValidator(_require_text), Field(description='an IPv4 address, for example "10.0.1.1"')
@@ -255,13 +259,13 @@ Range = Annotated[
     PlainSerializer(str),
     Field(description='an IPv4 network or range: "10.0.3.2/32" or "10.0.3.4-10.0.3.20"'),
 ]
-_ABOVE_ZERO = 'a duration above zero, such as "500ms", "30s", "2m" or "1h"'
+_DURATION_HELP = 'a duration above zero, such as "500ms", "30s", "2m" or "1h"'
 Duration = Annotated[
     float,
     _DURATION_VALIDATOR,
     AfterValidator(_require_positive),
     _DURATION_SERIALIZER,
-    Field(description=_ABOVE_ZERO),
+    Field(description=_DURATION_HELP),
 ]
 _LONG_DURATION_HELP = 'a duration above zero, such as "26h", "7d" or "2w"'
 LongDuration = Annotated[
@@ -285,19 +289,19 @@ WebUrl = Annotated[
     AfterValidator(lambda text: _validate_url(text, ("http", "https"))),
     Field(description='an "http://" or "https://" URL without a user name'),
 ]
-_UUID = "a UUID, as `kubectl get namespace kube-system` shows it"
-Uuid = Annotated[Text, AfterValidator(_validate_uuid), Field(description=_UUID)]
+_UUID_HELP = "a UUID, as `kubectl get namespace kube-system` shows it"
+Uuid = Annotated[Text, AfterValidator(_validate_uuid), Field(description=_UUID_HELP)]
 File = Annotated[
     Path,
     BeforeValidator(_require_text),
     AfterValidator(_resolve_file),
-    Field(description=f"{_PATH} file that can be read"),
+    Field(description=f"{_PATH_HELP_PREFIX} file that can be read"),
 ]
 Roadmap = Annotated[
     str | Path,
     PlainValidator(_resolve_roadmap, json_schema_input_type=str),
     PlainSerializer(str, when_used="json"),
-    Field(description=f'"platform", or {_PATH} roadmap'),
+    Field(description=f'"platform", or {_PATH_HELP_PREFIX} roadmap'),
 ]
 Command = Annotated[
     tuple[Text, ...],
@@ -308,5 +312,5 @@ Folder = Annotated[
     Path,
     BeforeValidator(_require_text),
     AfterValidator(_resolve_folder),
-    Field(description=f"{_PATH} folder"),
+    Field(description=f"{_PATH_HELP_PREFIX} folder"),
 ]
