@@ -1,4 +1,7 @@
-"""Finds objects that are not reconciled: unobserved changes, late renewals and unaccepted routes."""
+"""Finds objects that are not reconciled: unobserved changes, late renewals and unaccepted routes.
+
+A finding is marked `young` while it is within its grace period, and `latent` if it does no harm yet.
+"""
 
 from __future__ import annotations
 

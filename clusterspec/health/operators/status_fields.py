@@ -1,4 +1,7 @@
-"""Finds failures in status fields other than conditions: phase, state, health, result and error."""
+"""Finds failures in status fields other than conditions: phase, state, health, result and error.
+
+A finding is marked `young` while it is within its grace period.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Finds objects that were suspended or paused manually and not resumed."""
+"""Finds objects that were suspended or paused manually and not resumed.
+
+A finding is marked `latent` if it does no harm yet.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Explain an image pull failure and choose the matching remediation."""
+"""Explain an image pull failure and choose the matching remediation.
+
+A finding is marked `young` while it is within its grace period.
+"""
 
 from __future__ import annotations
 

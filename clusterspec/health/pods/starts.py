@@ -1,4 +1,7 @@
-"""Explain scheduled pods that do not start although no container reports an error, and evicted pods."""
+"""Explain scheduled pods that do not start although no container reports an error, and evicted pods.
+
+A finding is marked `young` while it is within its grace period.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Policies that are attached to an object that does not exist, and so have no effect."""
+"""Policies that are attached to an object that does not exist, and so have no effect.
+
+A finding is marked `young` while it is within its grace period, and `aside` if it cannot be the cause of other
+findings.
+"""
 
 from __future__ import annotations
 

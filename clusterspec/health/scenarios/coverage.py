@@ -1,4 +1,7 @@
-"""Determines how much of a snapshot a scenario could check, which decides whether it can pass."""
+"""Determines how much of a snapshot a scenario could check, which decides whether it can pass.
+
+A finding is marked `young` while it is within its grace period.
+"""
 
 from __future__ import annotations
 

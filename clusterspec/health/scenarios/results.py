@@ -2,6 +2,7 @@
 
 An acceptance is an `[[accepted]]` entry with which the user tolerates a finding. Findings that are not accepted are
 "open". A chain is a root cause together with the findings that it causes.
+A finding is marked `latent` if it does no harm yet.
 """
 
 from __future__ import annotations

@@ -1,4 +1,7 @@
-"""Explain why a pod has not been scheduled."""
+"""Explain why a pod has not been scheduled.
+
+A finding is marked `young` while it is within its grace period.
+"""
 
 from __future__ import annotations
 

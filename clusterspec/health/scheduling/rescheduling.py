@@ -2,6 +2,7 @@
 
 `Cluster` is the scheduler simulation. `Cluster.place` returns each node's reason for rejecting a pod, or an empty
 mapping if the pod fits. `without_ours` excludes clusterspec's own test objects.
+A finding is marked `latent` if it does no harm yet, and `aside` if it cannot be the cause of other findings.
 """
 
 from __future__ import annotations

@@ -1,4 +1,7 @@
-"""Find External Secrets stores that no controller has validated."""
+"""Find External Secrets stores that no controller has validated.
+
+A finding is marked `young` while it is within its grace period.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Detect malformed Secret values. A snapshot records only the type of flaw, never the value."""
+"""Detect malformed Secret values. A snapshot records only the type of flaw, never the value.
+
+A finding is marked `latent` if it does no harm yet.
+"""
 
 from __future__ import annotations
 

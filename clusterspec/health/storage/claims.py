@@ -1,4 +1,7 @@
-"""Find Pending and Lost PVCs, and PersistentVolumes that have failed or lack node affinity."""
+"""Find Pending and Lost PVCs, and PersistentVolumes that have failed or lack node affinity.
+
+A finding is marked `young` while it is within its grace period, and `latent` if it does no harm yet.
+"""
 
 from __future__ import annotations
 

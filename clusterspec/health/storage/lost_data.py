@@ -1,4 +1,7 @@
-"""Find Bound PVCs that no longer have their data."""
+"""Find Bound PVCs that no longer have their data.
+
+A finding is marked `young` while it is within its grace period.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Find HorizontalPodAutoscalers that are limited by maxReplicas."""
+"""Find HorizontalPodAutoscalers that are limited by maxReplicas.
+
+A finding is marked `young` while it is within its grace period, and `aside` if it cannot be the cause of other
+findings.
+"""
 
 from __future__ import annotations
 

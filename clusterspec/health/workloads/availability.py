@@ -1,4 +1,8 @@
-"""Find workloads with missing or failing pods. A pod's finding is reported on its workload."""
+"""Find workloads with missing or failing pods. A pod's finding is reported on its workload.
+
+A finding is marked `young` while it is within its grace period, `latent` if it does no harm yet, and `aside` if it
+cannot be the cause of other findings.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Find missing prerequisites of a workload's next pod, and pods that no controller would recreate."""
+"""Find missing prerequisites of a workload's next pod, and pods that no controller would recreate.
+
+A finding is marked `latent` if it does no harm yet, and `aside` if it cannot be the cause of other findings.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Find rollouts that are blocked by pods on nodes that are not Ready."""
+"""Find rollouts that are blocked by pods on nodes that are not Ready.
+
+A finding is marked `young` while it is within its grace period.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Group workloads that fail with the same server error. The server is named only if evidence shows it."""
+"""Group workloads that fail with the same server error. The server is named only if evidence shows it.
+
+A finding is marked `young` while it is within its grace period.
+"""
 
 from __future__ import annotations
 
