@@ -1,4 +1,8 @@
-"""Checks of the DNS zone, the registry, the ACME CAs and the VPS."""
+"""Validates the inventory sections for the DNS zone, the image registry, the ACME CAs and the VPS.
+
+The VPS is the public server in front of the cluster. The lab is the local test cluster that clusterspec builds
+itself. Each check yields `Mistake(key, actual value, allowed values)`.
+"""
 
 from __future__ import annotations
 
@@ -8,7 +12,7 @@ from clusterspec.inventory.cluster import Cluster
 from clusterspec.inventory.mistake import Check, Mistake
 from clusterspec.inventory.services import Acme, Dns, Ingress, Registry, Storage, Vps
 
-_SECTIONS = ("dns", "ingress", "storage", "acme", "vps")
+_SECTIONS_REQUIRED_BY_LAB = ("dns", "ingress", "storage", "acme", "vps")
 
 
 def _check_zone(cluster: Cluster, dns: Dns | None) -> Iterator[Mistake]:
@@ -41,6 +45,7 @@ def _check_vps_sites(cluster: Cluster, vps: Vps | None) -> Iterator[Mistake]:
 
 
 def _check_registry(registry: Registry | None) -> Iterator[Mistake]:
+    """Require mirrored registries, and test images that are not cached yet (`unseen`) from among them."""
     if registry is None:
         return
     for key in ("mirrored", "unseen"):
@@ -75,7 +80,7 @@ def _check_lab_sections(
     """The lab needs all of these sections."""
     if cluster.provider != "lab":
         return
-    for name, section in zip(_SECTIONS, (dns, ingress, storage, acme, vps), strict=True):
+    for name, section in zip(_SECTIONS_REQUIRED_BY_LAB, (dns, ingress, storage, acme, vps), strict=True):
         if section is None:
             yield Mistake(name, "nothing", 'a table, which the provider "lab" needs')
     if dns is not None and dns.parent_server is None:
@@ -95,5 +100,5 @@ CHECKS = (
     Check(_check_acme_environments, ("acme",)),
     Check(_check_registry, ("registry",), whole=("registry",)),
     Check(_check_vps_sites, ("cluster", "vps")),
-    Check(_check_lab_sections, ("cluster", *_SECTIONS)),
+    Check(_check_lab_sections, ("cluster", *_SECTIONS_REQUIRED_BY_LAB)),
 )

@@ -1,4 +1,8 @@
-"""Splits any object's status into the parts that describe its current state."""
+"""Splits any object's status into the parts that describe its current state.
+
+A part is the status itself or a mapping nested in it, such as the status of one Gateway listener. Mappings that hold
+history or desired state are skipped.
+"""
 
 from __future__ import annotations
 
@@ -17,7 +21,7 @@ from clusterspec.kube import argocd
 SUMMARIES = ("Ready", "Available", "Healthy")
 """The condition types that summarize a whole object, in order of preference."""
 # history, previousHealth, recentMaintenance, desiredState, lastState, lastAppliedSpec, Crossplane's atProvider
-_NOT_THE_PRESENT = re.compile(
+_PAST_OR_DESIRED_KEY = re.compile(
     r"(?i:histor|^(?:prev|recent|past|deprecated|desire|expected|requested|target(?:state|phase|status)))|"
     r"^last(?:State|Phase)$|(?:Spec|Template)$|^(?:spec|template|events|log|inventory|atProvider|conditions)$"
 )
@@ -66,11 +70,11 @@ class Part:
         return {
             key: value
             for key, value in self.fields.items()
-            if isinstance(value, str) and _STATE_KEY.search(key) and not _NOT_THE_PRESENT.search(key)
+            if isinstance(value, str) and _STATE_KEY.search(key) and not _PAST_OR_DESIRED_KEY.search(key)
         }
 
     def read_end_time(self) -> str:
-        """Return when the task that it describes ended; "" if it does not say."""
+        """Return when the task that this part describes finished; "" if unknown."""
         return self._time(_END_KEY)
 
     def read_start_time(self) -> str:
@@ -87,7 +91,7 @@ class Part:
 
 
 class Status:
-    """An object's status, without superseded operations and the paths that operator entries ignore.
+    """An object's status, without superseded operations and the fields that `[[operator]]` entries ignore.
 
     Attributes:
         top: the status itself.
@@ -134,14 +138,14 @@ def truth_of(condition: JsonObject) -> str:
 def _walk_parts(part: Part) -> Iterator[Part]:
     yield part
     for key, value in part.fields.items() if len(part.path) < _MAX_DEPTH else ():
-        if not isinstance(value, dict | list) or _NOT_THE_PRESENT.search(key):
+        if not isinstance(value, dict | list) or _PAST_OR_DESIRED_KEY.search(key):
             continue
         members = tables(cast("object", value))
         for fields in members or [table(cast("object", value))]:
             inner = Part((*part.path, key), fields)
             # Skip finished tasks in collections (history), and entries that describe other objects.
-            is_record = (members or part.path) and inner.read_end_time()
-            if fields and not is_record and not ("kind" in fields and "name" in fields):
+            is_finished_task = (members or part.path) and inner.read_end_time()
+            if fields and not is_finished_task and not ("kind" in fields and "name" in fields):
                 yield from _walk_parts(inner)
 
 

@@ -1,6 +1,6 @@
 """Classify image pull errors by registry error code, HTTP status or Go error.
 
-containerd, CRI-O and Docker wrap these in their own text, and pass on a code, its message, or only the status.
+containerd, CRI-O and Docker wrap these in their own text, and may include only part of the response.
 """
 
 from __future__ import annotations
@@ -106,7 +106,7 @@ _FAILURES = (
     UNREACHED,
 )
 _RPC_ERROR = re.compile(r"rpc error: code = \w+ desc = ")
-_WRAPPING = re.compile(
+_RUNTIME_PREFIX = re.compile(
     r"(?i)Back-off pulling image|ErrImagePull|failed to (?:pull|resolve (?:ref|image))|ImagePullBackOff"
 )
 """Prefixes that the runtime adds to every pull error."""
@@ -126,7 +126,7 @@ def classify(message: str) -> tuple[Failure, str]:
     if failure in {UNREACHED, UNKNOWN} and (mirrors := _MIRRORS.search(message)):
         mirror_failure, mirror_text = _classify_single_source(mirrors[1].strip("[]"))
         if mirror_failure not in {UNREACHED, UNKNOWN}:
-            # A cache may lack an image that the registry has.
+            # A mirror may lack an image that the registry has, so only a denial changes the classification.
             return (
                 mirror_failure if mirror_failure is DENIED else failure,
                 f"{text}; as for its mirror, {mirror_text}",
@@ -135,7 +135,9 @@ def classify(message: str) -> tuple[Failure, str]:
 
 
 def _classify_single_source(message: str) -> tuple[Failure, str]:
-    clauses = [clause for clause in re.split(r": (?!certificate)", message) if not _WRAPPING.search(clause)]
+    clauses = [
+        clause for clause in re.split(r": (?!certificate)", message) if not _RUNTIME_PREFIX.search(clause)
+    ]
     error_text = _NAME.sub("…", ": ".join(clauses))
     for failure in _FAILURES:
         if error_match := re.search(failure.pattern, error_text, re.IGNORECASE):

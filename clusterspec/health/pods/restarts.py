@@ -20,7 +20,10 @@ NOT_EXECUTED = frozenset({"StartError", "ContainerCannotRun"})
 # runc create failed: unable to start container process: container init was OOM-killed (memory limit too low?)
 KILLED_AT_START = re.compile(r"OOM-killed")
 _STOPPED_FROM_OUTSIDE = (0, *SIGNALLED, 255)
-"""A runtime gives 255 to the containers that it finds dead when it starts."""
+"""Exit codes of a container that was stopped externally.
+
+A restarted container runtime assigns 255 to the containers that died while it was down.
+"""
 _CORRELATION_SECONDS = 120
 _STEADY_SECONDS = 120
 """A container that ran at least this long was not in a fast crash loop."""
@@ -43,7 +46,7 @@ def seconds_between(earlier: object, later: object) -> float:
 
 
 def lifetime(end: JsonObject) -> float:
-    """Return the seconds for which a container had run when it ended."""
+    """Return how many seconds a container ran, given its `terminated` state as `end`."""
     return seconds_between(end.get("startedAt"), end.get("finishedAt"))
 
 
@@ -56,7 +59,10 @@ def memory_limit(pod: JsonObject, container: JsonObject) -> str:
 
 
 def ended_with_node(snapshot: Snapshot, pod: JsonObject, end: JsonObject) -> bool:
-    """Whether a container ended because its node, or the node's runtime, was restarted."""
+    """Whether a container exited because its node, or the node's container runtime, was restarted.
+
+    `end` is the container's `terminated` state.
+    """
     if end.get("reason") == "Unknown":
         return True
     node = node_of(pod)
@@ -67,22 +73,24 @@ def ended_with_node(snapshot: Snapshot, pod: JsonObject, end: JsonObject) -> boo
     if _was_stopped(end) and abs(node_changed - age) <= _CORRELATION_SECONDS:
         return True
     stopped, survivors = set[Ref](), set[Ref]()
-    for other, status in _list_node_containers(snapshot, node):
-        other_end, running = get_last_termination(status), part(status, "state", "running")
+    for other_pod, status in _list_node_containers(snapshot, node):
+        other_termination, running = get_last_termination(status), part(status, "state", "running")
         if (
-            _was_stopped(other_end)
-            and abs(snapshot.age(other_end.get("finishedAt")) - age) <= _CORRELATION_SECONDS
+            _was_stopped(other_termination)
+            and abs(snapshot.age(other_termination.get("finishedAt")) - age) <= _CORRELATION_SECONDS
         ):
-            stopped.add(other)
+            stopped.add(other_pod)
         elif running and snapshot.age(running.get("startedAt")) > age + _CORRELATION_SECONDS:
-            survivors.add(other)
+            survivors.add(other_pod)
     # The clients of one server also exit together, but then most pods on the node keep running.
     return len(stopped) > max(1, len(survivors))
 
 
-def _was_stopped(end: JsonObject) -> bool:
-    from_outside = end.get("exitCode") in _STOPPED_FROM_OUTSIDE and end.get("reason") != "OOMKilled"
-    return from_outside and lifetime(end) >= _STEADY_SECONDS
+def _was_stopped(termination: JsonObject) -> bool:
+    from_outside = (
+        termination.get("exitCode") in _STOPPED_FROM_OUTSIDE and termination.get("reason") != "OOMKilled"
+    )
+    return from_outside and lifetime(termination) >= _STEADY_SECONDS
 
 
 def _list_node_containers(snapshot: Snapshot, node: Ref) -> Iterator[tuple[Ref, JsonObject]]:

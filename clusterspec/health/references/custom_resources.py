@@ -108,7 +108,7 @@ def _find_references_in_field(snapshot: Snapshot, ref: Ref, field: str, value: o
                 port=port if isinstance(port, int | str) else 0,
             )
         for inner_field, inner in mapping.items():
-            # A template's references are those of the objects that are made from it.
+            # Skip templates: their references are reported for the objects that are created from them.
             if inner_field != "template" and not inner_field.endswith(("Template", "Spec")):
                 yield from _find_references_in_field(snapshot, ref, inner_field, inner)
     else:
@@ -116,6 +116,7 @@ def _find_references_in_field(snapshot: Snapshot, ref: Ref, field: str, value: o
 
 
 def _classify_need(snapshot: Snapshot, ref: Ref, field: str, mapping: JsonObject, target: Ref) -> Need:
+    """Return when the target is needed: always ("now"), at the next "start", or optionally ("perhaps")."""
     if mapping.get("optional") or mapping.get("weight") == 0 or _OUTPUT_FIELD.search(field):
         return "perhaps"
     is_ready = condition(snapshot.get(ref), "Ready").get("status") == "True"
@@ -135,12 +136,12 @@ def _resolve_target(snapshot: Snapshot, ref: Ref, field: str, mapping: JsonObjec
     # A Traefik name such as auth@file is not a Kubernetes object.
     if not isinstance(name, str) or not name or "@" in name:
         return None
-    implied = ref.kind if field == "dependsOn" else _infer_kind(field)
-    if not (implied or (mapping.get("kind") and field.endswith(("Ref", "Refs", "From")))):
+    implied_kind = ref.kind if field == "dependsOn" else _infer_kind(field)
+    if not (implied_kind or (mapping.get("kind") and field.endswith(("Ref", "Refs", "From")))):
         return None
     group = mapping.get("group") or mapping.get("apiGroup")
     version = f"{group}/" if group and group != "core" else mapping.get("apiVersion")
-    kind = kind_of(str(mapping.get("kind") or implied), str(version) if version else None)
+    kind = kind_of(str(mapping.get("kind") or implied_kind), str(version) if version else None)
     if kind in _CLUSTER_SCOPED or kind.startswith("Cluster") or Ref(kind, "", name) in snapshot.objects:
         return Ref(kind, "", name)
     if namespace := str(mapping.get("namespace") or ref.namespace):

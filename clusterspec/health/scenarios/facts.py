@@ -1,4 +1,8 @@
-"""Converts snapshot objects to the typed facts that a run records and that `diagnosis` matches."""
+"""Converts snapshot objects and findings to facts.
+
+A fact is a typed observation that a test run records. The `diagnosis` package matches facts against known failure
+patterns.
+"""
 
 from __future__ import annotations
 
@@ -52,7 +56,7 @@ def _convert_finding(finding: Finding) -> Trouble:
 def deleted_claims(snapshot: Snapshot) -> list[Claim]:
     """Return the Terminating PVCs, except those that scenarios created."""
     return [
-        parse_pvc(claim)
-        for ref, claim in snapshot.of("PersistentVolumeClaim").items()
-        if "deletionTimestamp" in claim["metadata"] and not is_scratch(snapshot, ref)
+        parse_pvc(pvc)
+        for ref, pvc in snapshot.of("PersistentVolumeClaim").items()
+        if "deletionTimestamp" in pvc["metadata"] and not is_scratch(snapshot, ref)
     ]

@@ -1,4 +1,9 @@
-"""Selects a scenario's findings: its own, those shared with a broader scenario, and opt-in ones."""
+"""Selects the findings that each health scenario reports.
+
+A scenario, identified by a `Check` name, reports three groups: the findings assigned to it, matching findings of a
+broader scenario ("flux" shares those of "workloads"), and opt-in findings, which are computed only when that scenario
+runs.
+"""
 
 from __future__ import annotations
 
@@ -26,7 +31,7 @@ from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.workloads import next_pods, stalled_rollouts
 from clusterspec.kube.conditions import condition
 
-_IN_TEMPLATES = frozenset(
+_KINDS_REFERENCED_BY_TEMPLATES = frozenset(
     {"ConfigMap", "PersistentVolumeClaim", "PriorityClass", "RuntimeClass", "ServiceAccount", "StorageClass"}
 )
 
@@ -39,16 +44,21 @@ def of_scenario(snapshot: Snapshot, check: Check) -> list[Finding]:
 
 def reports(snapshot: Snapshot, check: Check, finding: Finding) -> bool:
     """Whether a scenario reports a finding. Several scenarios can report the same one."""
-    return finding.check == check or (check in _SHARED and _SHARED[check](snapshot, finding))
+    return finding.check == check or (
+        check in _SHARED_FINDING_FILTERS and _SHARED_FINDING_FILTERS[check](snapshot, finding)
+    )
 
 
 def on_request(snapshot: Snapshot, check: Check) -> list[Finding]:
-    """Return a scenario's opt-in findings. They may be intended, so root cause analysis ignores them."""
+    """Return a scenario's opt-in findings.
+
+    They describe states that may be intentional, so root cause analysis ignores them.
+    """
     cache = snapshot.derived(_create_cache)
     if check not in cache:
         cache[check] = [
             replace(finding, check=check)
-            for finding in (_ON_REQUEST[check](snapshot) if check in _ON_REQUEST else ())
+            for finding in (_OPT_IN_ANALYZERS[check](snapshot) if check in _OPT_IN_ANALYZERS else ())
             if snapshot.namespace in {"", finding.object.namespace}
             and not is_scratch(snapshot, finding.object)
             and not snapshot.expectations.is_disabled(finding.reason, finding.rule)
@@ -60,10 +70,10 @@ def _create_cache(_snapshot: Snapshot) -> dict[Check, list[Finding]]:
     return {}
 
 
-def _match_subject(check: Check, wider: Check) -> Callable[[Snapshot, Finding], bool]:
+def _match_subject(check: Check, broader_check: Check) -> Callable[[Snapshot, Finding], bool]:
     """Return a filter for the broader scenario's findings about this scenario's objects."""
     return lambda snapshot, finding: (
-        finding.check == wider and scenario_of(check).applies_to(snapshot, finding.object)
+        finding.check == broader_check and scenario_of(check).applies_to(snapshot, finding.object)
     )
 
 
@@ -72,7 +82,7 @@ def _node_is_down(snapshot: Snapshot, finding: Finding) -> bool:
     return finding.rule is NODE_UNHEALTHY and ready.get("status") != "True"
 
 
-def _claim_is_deleted(_snapshot: Snapshot, finding: Finding) -> bool:
+def _is_terminating_pvc(_snapshot: Snapshot, finding: Finding) -> bool:
     return finding.rule is STUCK_TERMINATING and finding.object.kind == "PersistentVolumeClaim"
 
 
@@ -85,25 +95,28 @@ def _match_missing_in_template(*kinds: str) -> Callable[[Snapshot, Finding], boo
 
 
 def _several_certificates(snapshot: Snapshot) -> list[Finding]:
-    """Relabel the findings as SeveralCertificates, the reason by which inventories accept them."""
+    """Return the findings about Secrets that several Certificates write.
+
+    Their reason becomes SeveralCertificates, the name that `[[accepted]]` entries in inventories use.
+    """
     written_twice = (finding for finding in findings(snapshot) if finding.rule is WRITTEN_TWICE)
     return [replace(finding, reason="SeveralCertificates") for finding in written_twice]
 
 
-_SHARED: Mapping[Check, Callable[[Snapshot, Finding], bool]] = {
+_SHARED_FINDING_FILTERS: Mapping[Check, Callable[[Snapshot, Finding], bool]] = {
     "nodes": _node_is_down,
     "node-conditions": lambda _, finding: finding.rule is NODE_UNHEALTHY,
     "flux": _match_subject("flux", "workloads"),
     "stores": _match_subject("stores", "conditions"),
-    "claims": _claim_is_deleted,
+    "claims": _is_terminating_pvc,
     "apis": _match_subject("apis", "conditions"),
     "memory": lambda _, finding: finding.rule is OOM_KILLED,
-    "next-pods": _match_missing_in_template(*_IN_TEMPLATES),
+    "next-pods": _match_missing_in_template(*_KINDS_REFERENCED_BY_TEMPLATES),
     "next-secrets": _match_missing_in_template("Secret"),
     "backups": concerns_a_backup,
     "renewal": lambda _, finding: finding.rule is NOT_RENEWED,
 }
-_ON_REQUEST: Mapping[Check, Callable[[Snapshot], Iterable[Finding]]] = {
+_OPT_IN_ANALYZERS: Mapping[Check, Callable[[Snapshot], Iterable[Finding]]] = {
     "next-pods": next_pods.find_missing_services,
     "renewal": _several_certificates,
     "spreading": lambda snapshot: (

@@ -1,4 +1,9 @@
-"""Simulate whether pods could be rescheduled, and the effects of losing one node."""
+"""Simulate whether pods could be rescheduled, and the effects of losing one node.
+
+`Cluster` is the scheduler simulation. `Cluster.place` returns each node's reason for rejecting a pod, or an empty
+mapping if the pod fits. `without_ours` excludes clusterspec's own test objects.
+A finding is marked `latent` if it does no harm yet, and `aside` if it cannot be the cause of other findings.
+"""
 
 from __future__ import annotations
 
@@ -94,10 +99,14 @@ def analyze_further(snapshot: Snapshot, _known: Sequence[Finding]) -> Iterator[F
 
 
 def check_rescheduling(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield the workloads whose pods would not find a node again, or the tainted nodes that are the reason."""
+    """Report workloads whose pods could not be rescheduled.
+
+    If a taint on a pod's current node is the cause, that node is reported instead.
+    """
     if snapshot.namespace or not snapshot.of("Node"):
         return
-    # A node that is down has its own finding, or may be away; its taints go when it is back.
+    # Simulate all nodes as up. A node that is down is reported separately or is allowed to be offline, and its
+    # not-ready taints are removed when it returns.
     cluster = Cluster(snapshot.derived(without_ours), returning={node.name for node in snapshot.of("Node")})
     stranded = defaultdict[tuple[str, str], list[Ref]](list)
     for workload, template in snapshot.derived(pod_templates).items():
@@ -131,10 +140,13 @@ def _can_be_simulated(snapshot: Snapshot, workload: Ref, template: Template) -> 
     pods = [pod for _, pod in snapshot.derived(Pods).alive(workload)]
     current_nodes = (Ref("Node", "", pod["spec"]["nodeName"]) for pod in pods if occupies_node(pod))
     runtime_class = template.spec.get("runtimeClassName")
-    companions = parts(
+    pod_affinity_terms = parts(
         template.spec, "affinity", "podAffinity", "requiredDuringSchedulingIgnoredDuringExecution"
     )
-    namespaces = (workload.namespace, *(name for term in companions for name in term.get("namespaces") or ()))
+    namespaces = (
+        workload.namespace,
+        *(name for term in pod_affinity_terms for name in term.get("namespaces") or ()),
+    )
     return (
         template.replicas > 0
         and all(snapshot.knows("Pod", namespace) for namespace in namespaces)

@@ -1,4 +1,7 @@
-"""Detect malformed Secret values. A snapshot records only the type of flaw, never the value."""
+"""Detect malformed Secret values. A snapshot records only the type of flaw, never the value.
+
+A finding is marked `latent` if it does no harm yet.
+"""
 
 from __future__ import annotations
 
@@ -79,7 +82,7 @@ ENCODED_TWICE = Rule(
 )
 
 FIELD = "flaws"
-"""Field added to a scrubbed Secret: the affected keys, by the reason of each flaw's rule."""
+"""The field that is added to a redacted Secret. It maps each rule name to the keys with that flaw."""
 _FLAW_PATTERNS: Mapping[Rule, re.Pattern[str]] = {
     NOT_DECRYPTED: re.compile(r"ENC\[AES256_GCM,data:"),
     # ${DB_PASSWORD}    postgres://app:<no value>@db
@@ -100,12 +103,12 @@ _DESCRIPTIONS: Mapping[Rule, str] = {
 }
 _REPORTED_WITHOUT_LOG = (NOT_DECRYPTED, NOT_RENDERED, NOT_DECODED)
 _FILE_NAME = re.compile(r".+\.(?:crt|pem|p12|pfx|jks|keytab|sso|zip|gz|json|ya?ml|toml|conf|ini)")
-"""Formats that are never base64 alone."""
+"""Matches the names of files whose correct content is never plain base64 text."""
 _CREDENTIAL_NAME = re.compile(r"(?i)pass|token|secret|key")
 
 
 def detect_flaws(plain: dict[str, str]) -> dict[str, list[str]]:
-    """Return the keys that have each flaw."""
+    """Map the rule name of each flaw to the keys that have it. `plain` is the Secret's decoded data."""
     keys_by_rule = {
         rule: [key for key in plain if pattern.match(plain[key])] for rule, pattern in _FLAW_PATTERNS.items()
     }
@@ -128,11 +131,11 @@ def _flawed_keys(snapshot: Snapshot, secret: Ref) -> list[tuple[Rule, str]]:
 
 
 def _build_finding(
-    rule: Rule, secret: Ref, key: str, user: Ref, *evidence: Evidence, level: Level | None = None
+    rule: Rule, secret: Ref, key: str, workload: Ref, *evidence: Evidence, level: Level | None = None
 ) -> Finding:
-    message = f"its key {key} {_DESCRIPTIONS[rule]}, and {user} reads it"
+    message = f"its key {key} {_DESCRIPTIONS[rule]}, and {workload} reads it"
     return Finding.of(
-        rule, secret, message, *evidence, level=level, related=(user,), needed_by=(user,), latent=True
+        rule, secret, message, *evidence, level=level, related=(workload,), needed_by=(workload,), latent=True
     )
 
 
@@ -143,20 +146,25 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
             if rule in _REPORTED_WITHOUT_LOG:
                 uses = snapshot.derived(References).to.get(secret, ())
                 yield from (
-                    _build_finding(rule, secret, key, user) for user, use in uses if use.key in {"", key}
+                    _build_finding(rule, secret, key, workload)
+                    for workload, use in uses
+                    if use.key in {"", key}
                 )
 
 
 def find_blamed_variables(snapshot: Snapshot, pod: Ref, container: str, log: Evidence) -> Iterator[Finding]:
-    """Report a container's flawed variables that its log names, or that may be the rejected credential.
+    """Report malformed Secret values that may explain an error in a container's log.
 
-    The finding is a problem if the log names the variable or the container has no other credential. The findings of
-    `port_variables` are included.
+    An environment variable is reported if the log names it, or if it is a credential and the log shows an
+    authentication failure. The finding is a problem if the log names the variable or the container has no other
+    credential. Variables with a wrong Service port (see `port_variables`) are reported too.
     """
     yield from port_variables.confirm_wrong_ports(snapshot, pod, container, log)
     variables = [*_list_secret_variables(snapshot, pod, container)]
-    refused = REFUSED.search(log.text) is not None
-    credentials = [name for name, _, _ in variables if refused and _CREDENTIAL_NAME.search(name)]
+    authentication_failed = REFUSED.search(log.text) is not None
+    credentials = [
+        name for name, _, _ in variables if authentication_failed and _CREDENTIAL_NAME.search(name)
+    ]
     workload = snapshot.derived(Pods).top(pod)
     for name, secret, key in variables:
         certain = credentials == [name] or re.search(rf"\b{re.escape(name)}\b", log.text)

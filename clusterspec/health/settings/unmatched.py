@@ -27,7 +27,15 @@ _MIN_SIMILARITY = 0.75
 
 @dataclass(frozen=True, slots=True)
 class _Unmatched:
-    """A setting without effect. what: its type, such as "idle workload". name: its value as written."""
+    """A setting that has no effect.
+
+    Attributes:
+        what: The type of the setting, such as "idle workload".
+        name: The value as the user wrote it.
+        why: The explanation of why the setting has no effect.
+        state: The phrase that follows the value in the message.
+
+    """
 
     what: str
     name: str
@@ -72,7 +80,9 @@ def _is_in_scope(snapshot: Snapshot, pattern: str) -> bool:
 
 def _check_backup_requirements(snapshot: Snapshot) -> Iterator[_Unmatched]:
     for pattern in snapshot.expectations.promised_backups:
-        qualified_names = [data.format_name(stored.ref) for stored in data.list_data(snapshot)]
+        qualified_names = [
+            data.format_name(pvc_or_database.ref) for pvc_or_database in data.list_data(snapshot)
+        ]
         # If all PVCs are known, the mismatch is reported as a problem instead.
         is_problem = not snapshot.namespace and snapshot.knows(CLAIM, pattern.rpartition("/")[0])
         if _is_in_scope(snapshot, pattern) and not is_problem and not _has_match(qualified_names, pattern):
@@ -80,9 +90,9 @@ def _check_backup_requirements(snapshot: Snapshot) -> Iterator[_Unmatched]:
                 f"no PVC or database that was read has such a name{_suggest_name(pattern, qualified_names)}"
             )
             yield _Unmatched("backup requirement", pattern, explanation)
-        for stored in data.list_data(snapshot):
-            if stored.doubt and fnmatchcase(data.format_name(stored.ref), pattern):
-                yield _Unmatched("backup requirement", pattern, stored.doubt, "cannot be checked")
+        for pvc_or_database in data.list_data(snapshot):
+            if pvc_or_database.doubt and fnmatchcase(data.format_name(pvc_or_database.ref), pattern):
+                yield _Unmatched("backup requirement", pattern, pvc_or_database.doubt, "cannot be checked")
 
 
 def _has_match(names: Iterable[str], pattern: str) -> bool:
@@ -157,7 +167,7 @@ def _describe_missing_kinds(entry: Entry, present: Sequence[tuple[str, str]]) ->
 
 
 def _describe_missing_paths(snapshot: Snapshot, entry: Entry, items: Sequence[JsonObject]) -> Iterator[str]:
-    # A message is there only while something is wrong.
+    # The message fields in `entry.quote` exist only during a failure, so expect them only then.
     quoted = entry.quote if any(entry.holds_for(snapshot, item) for item in items) else ()
     paths = (*entry.when, entry.since, entry.schedule, entry.last_success, *entry.ignore, *quoted)
     for path in filter(None, paths):

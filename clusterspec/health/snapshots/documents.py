@@ -20,15 +20,18 @@ from clusterspec.jsonobjects import table
 ALWAYS_WITH_STATUS = frozenset({*WORKLOADS, "Job", "Node", "PersistentVolumeClaim", "Pod"})
 ENDS_EARLY = "ends early"
 _NOISE = re.compile(r"(?m)^(?:Warning: |[EIW]\d{4} \d|```|\$ |Cluster info dumped to |No resources found).*")
-"""Terminal or chat noise: kubectl messages, code fences and prompts. Inside objects it is indented."""
+"""Matches lines pasted from a terminal or chat: kubectl messages, code fences and prompts.
+
+Similar text inside an object is indented, so it does not match.
+"""
 _ERROR = re.compile(
     r"(?m)^(?:[Ee]rror: |Error from server|Unable to connect to the server|The connection to the server |\^C).*"
 )
-_NOTHING_LOST = re.compile(r"\(NotFound\)|doesn't have a resource type")
+_HARMLESS_ERROR = re.compile(r"\(NotFound\)|doesn't have a resource type")
 _FIRST_SYNTAX = re.compile(
     r'(?m)^[ \t]*(?:(?P<json>\{(?!\{)|\[[\[\s]*(?:["{\]]|\Z)|"\w+": .*[,{\[]$)|---|- |[a-z]\w*:(?:\s|\Z))'
 )
-_VISIBLE = re.compile(r"\S")
+_NON_WHITESPACE = re.compile(r"\S")
 _JSON_START = re.compile(r'\{\s*(?:["}]|\Z)|\[[\[\s]*(?:["{\]]|\Z)')
 _JSON_FRAGMENT = re.compile(r'"[^"\n]*": |[}\]],?\s*$')
 _JSON_ITEMS = re.compile(r'"items"\s*:\s*\[')
@@ -58,8 +61,12 @@ class Partial(dict[str, Any]):
 class Parsed:
     """The result of parsing a file.
 
-    `damage` says how objects were lost, such as "ends early". `line` is the first line with a syntax error.
-    `foreign_lines` counts the lines outside any document.
+    Attributes:
+        documents: The JSON or YAML documents that could be read.
+        damage: A phrase that says why objects may be missing, such as "ends early"; "" if none are.
+        line: The number of the first line with a syntax error; 0 if there is none.
+        foreign_lines: The number of lines outside any document.
+
     """
 
     documents: list[Any] = field(default_factory=list[Any])
@@ -78,7 +85,7 @@ def parse(text: str, *, cut: bool = False) -> Parsed:
     parsed = Parsed()
     if errors := _ERROR.findall(text):
         text, parsed.foreign_lines = _ERROR.subn("", text)
-        if not all(map(_NOTHING_LOST.search, errors)):
+        if not all(map(_HARMLESS_ERROR.search, errors)):
             parsed.damage = "contains a kubectl error"
     text = _NOISE.sub("", text)
     first = _FIRST_SYNTAX.search(text)
@@ -90,16 +97,16 @@ def parse(text: str, *, cut: bool = False) -> Parsed:
 
 
 def of_json(text: str) -> Iterator[Any]:
-    """Yield the documents of JSON, one after the other. Raises ValueError."""
+    """Yield each of the concatenated JSON documents in a text. Raises ValueError on invalid JSON."""
     decoder, end = json.JSONDecoder(object_hook=Siblings()), 0
-    while start := _VISIBLE.search(text, end):
+    while start := _NON_WHITESPACE.search(text, end):
         document, end = decoder.raw_decode(text, start.start())
         yield document
 
 
 def _parse_json(text: str, parsed: Parsed) -> None:
     decoder, end, errors = json.JSONDecoder(object_hook=Siblings()), 0, 0
-    while (visible := _VISIBLE.search(text, end)) and errors < _MAX_ERRORS:
+    while (visible := _NON_WHITESPACE.search(text, end)) and errors < _MAX_ERRORS:
         start = visible.start()
         if not _JSON_START.match(text, start):
             end = _end_of_line(text, start)
@@ -111,10 +118,10 @@ def _parse_json(text: str, parsed: Parsed) -> None:
             document, end = decoder.raw_decode(text, start)
         except json.JSONDecodeError as error:
             errors, end = errors + 1, _end_of_line(text, error.pos)
-            parsed.record_syntax_error(error.lineno, at_end=not _VISIBLE.search(text, end))
+            parsed.record_syntax_error(error.lineno, at_end=not _NON_WHITESPACE.search(text, end))
             parsed.documents += _recover_json_items(text, start, error.pos, decoder)
             continue
-        # After an error, what is indented may be a part of an object, such as a PVC template.
+        # After a syntax error, indented JSON may be only a fragment of an object, such as a PVC template.
         if not parsed.line or text[start - 1] == "\n" or table(document, "metadata").get("uid"):
             parsed.documents.append(document)
 
@@ -174,7 +181,7 @@ def _yaml_documents(text: str) -> Iterator[tuple[str, bool]]:
 
 
 def _load_yaml(text: str) -> Any:
-    # kubectl writes no aliases, and a few of them can stand for gigabytes.
+    # Reject aliases: kubectl never writes them, and a few can expand to gigabytes.
     if _ALIAS.search(text) and any(
         isinstance(event, yaml.AliasEvent) for event in cast("Any", yaml).parse(text, _Loader)
     ):
@@ -205,11 +212,11 @@ def _is_truncated(document: Any, text: str) -> bool:
         if [*last] == ["apiVersion", "items"] and items != []:
             return True
         last = table(cast("list[Any]", items)[-1]) if items and [*last][-1] == "items" else {}
-    metadata, within_line = table(last, "metadata"), not text.endswith("\n")
-    if within_line and "apiVersion" in last and "items" not in last and not metadata.get("name"):
+    metadata, ends_mid_line = table(last, "metadata"), not text.endswith("\n")
+    if ends_mid_line and "apiVersion" in last and "items" not in last and not metadata.get("name"):
         return "items" in table(document) or [*last][-1] in {"apiVersion", "kind", "metadata"}
-    stored = metadata.get("creationTimestamp") and (within_line or metadata.get("resourceVersion"))
-    return bool(stored) and str(last.get("kind")) in ALWAYS_WITH_STATUS and "status" not in last
+    is_from_cluster = metadata.get("creationTimestamp") and (ends_mid_line or metadata.get("resourceVersion"))
+    return bool(is_from_cluster) and str(last.get("kind")) in ALWAYS_WITH_STATUS and "status" not in last
 
 
 def _recover_yaml_items(text: str) -> Partial | None:

@@ -1,4 +1,4 @@
-"""An allowlist of kind-specific fields that scrubbing would otherwise remove from a snapshot."""
+"""An allowlist of kind-specific fields that secret redaction (scrubbing) must keep in a snapshot."""
 
 from __future__ import annotations
 
@@ -18,7 +18,16 @@ _LOGIN = re.compile(r"(?<=://)[^/]*@")
 
 @dataclass(frozen=True, slots=True)
 class _Kept:
-    """An allowlist entry. `paths` traverse lists, and `**` means any depth. Values must match `only`."""
+    """An allowlist entry.
+
+    Attributes:
+        group: The API group of the objects.
+        kinds: The kinds of the objects.
+        paths: The dotted paths of the fields to keep. Paths traverse lists, and `**` means any depth.
+        name: If set, the entry applies only to the object with this name.
+        only: If set, a value is kept only if it matches this pattern.
+
+    """
 
     group: str
     kinds: tuple[str, ...]
@@ -27,7 +36,7 @@ class _Kept:
     only: re.Pattern[str] | None = None
 
 
-_KEPT = (
+_ALLOWLIST = (
     _Kept(argocd.GROUP, ("Application", "ApplicationSet"), ("**.repoURL", "**.targetRevision")),
     _Kept(argocd.GROUP, ("Application",), ("**.valueFiles", "**.components", "**.include", "**.exclude")),
     _Kept(argocd.GROUP, ("Application",), ("status.**.revisions",)),
@@ -70,28 +79,33 @@ _KEPT = (
         only=_WORD,
     ),
 )
-_FREE = frozenset({"values", "valuesObject", "parameters", "elements", "annotations", "labels", "plugin"})
+_USER_DEFINED_FIELDS = frozenset(
+    {"values", "valuesObject", "parameters", "elements", "annotations", "labels", "plugin"}
+)
 """Fields whose keys are user-defined. `**` does not descend into them."""
 
 
 def extract_fields(item: JsonObject) -> list[tuple[JsonObject, str, str | list[str]]]:
-    """Remove the allowlisted fields before scrubbing, and return each as (mapping, key, value)."""
+    """Remove the allowlisted fields from an object, so that the caller can restore them after scrubbing.
+
+    Each field is returned as (parent mapping, key, value).
+    """
     if argocd.is_application(item):
         argocd.number_settings(item)
-    return [(holder, key, holder.pop(key)) for holder, key in _locate_fields(item) if key in holder]
+    return [(parent, key, parent.pop(key)) for parent, key in _locate_fields(item) if key in parent]
 
 
 def _locate_fields(item: JsonObject) -> list[tuple[JsonObject, str]]:
     group = str(item.get("apiVersion")).rpartition("/")[0]
     return [
-        (holder, key)
-        for field_spec in _KEPT
+        (parent, key)
+        for field_spec in _ALLOWLIST
         if field_spec.group == group
         and item["kind"] in field_spec.kinds
         and field_spec.name in {"", item["metadata"]["name"]}
         for path in field_spec.paths
-        for holder, key in _resolve_path(item, _split_path(path))
-        if _is_allowed(holder[key], field_spec.only)
+        for parent, key in _resolve_path(item, _split_path(path))
+        if _is_allowed(parent[key], field_spec.only)
     ]
 
 
@@ -102,7 +116,7 @@ def _split_path(path: str) -> list[str]:
 
 
 def without_login(address: str) -> str:
-    """Return an address without its user and its fragment, and without a token in its path."""
+    """Remove the credentials and the fragment from a URL, and redact any token in its path."""
     return (
         free_text.without_long_tokens(_LOGIN.sub("", address).partition("#")[0])
         if "://" in address
@@ -117,11 +131,13 @@ def _resolve_path(node: JsonObject, keys: Sequence[str]) -> Iterator[tuple[JsonO
         return
     if first == "**":
         yield from _resolve_path(node, rest)
-    for key in node.keys() - _FREE if first == "**" else node.keys() & {first}:
+    for key in node.keys() - _USER_DEFINED_FIELDS if first == "**" else node.keys() & {first}:
         for inner in tables(node[key]) or [table(node, key)]:
             yield from _resolve_path(inner, keys if first == "**" else rest)
 
 
-def _is_allowed(value: object, only: re.Pattern[str] | None) -> bool:
+def _is_allowed(value: object, value_pattern: re.Pattern[str] | None) -> bool:
     texts = cast("list[object]", value) if isinstance(value, list) else [value]
-    return all(isinstance(text, str) and (only is None or only.fullmatch(text)) for text in texts)
+    return all(
+        isinstance(text, str) and (value_pattern is None or value_pattern.fullmatch(text)) for text in texts
+    )

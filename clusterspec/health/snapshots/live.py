@@ -26,9 +26,12 @@ from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.together import map_concurrently
 
 Secrets = Literal["none", "names", "keys"]
-"""How much of Secrets to read. "names" transfers no values; "keys" transfers and discards them."""
+"""How much of each Secret to read.
 
-_TABLE = "application/json;as=Table;g=meta.k8s.io;v=v1"
+"names" fetches only the names. "keys" fetches whole Secrets, keeps the keys and discards the values.
+"""
+
+_TABLE_MEDIA_TYPE = "application/json;as=Table;g=meta.k8s.io;v=v1"
 _IGNORED_KINDS = frozenset(
     {
         "ComponentStatus",
@@ -54,7 +57,7 @@ _IGNORED_GROUPS = (
     "wgpolicyk8s.io",
     "reports.kyverno.io",
 )
-_DEFINITION = "CustomResourceDefinition"
+_CRD_KIND = "CustomResourceDefinition"
 _SELECTORS: Mapping[str, Mapping[str, str]] = {
     "Event": {"fieldSelector": "type=Warning"},
     "Secret": {"fieldSelector": "type!=helm.sh/release.v1"},  # megabytes each
@@ -90,7 +93,7 @@ def _take(
     *,
     logs: bool,
 ) -> Snapshot:
-    optional = api.unrecorded()
+    unrecorded_api = api.unrecorded()
     served, now = discover_listable_kinds(api)
     wanted = [kind for kind in served if _is_relevant(kind) and (kind.kind != "Secret" or secrets != "none")]
     responses = _list_kinds(api, wanted, namespace, keys=secrets == "keys")
@@ -103,8 +106,8 @@ def _take(
             unread[kind.name] = response.because
             continue
         complete[kind.name] = {namespace if namespace and kind.namespaced else EVERYWHERE}
-        if kind.kind == _DEFINITION:
-            response = [_fetch_unserved_crd(optional, kind, item, served) for item in response]
+        if kind.kind == _CRD_KIND:
+            response = [_fetch_unserved_crd(unrecorded_api, kind, item, served) for item in response]
         items += ({**item, "kind": kind.kind, "apiVersion": kind.version} for item in response)
     # Another group may have a kind of the same name.
     complete = {kind: where for kind, where in complete.items() if kind not in unread}
@@ -115,7 +118,7 @@ def _take(
     scrubber = Scrubber()
     scrubber.objects(items)
     objects_only = Snapshot(items, now, complete)
-    source = ApiLogs(optional, objects_only)
+    source = ApiLogs(unrecorded_api, objects_only)
     excerpts, unread_logs = log_excerpts.gather(objects_only, source if logs else NoLogs())
     return Snapshot(
         items,
@@ -139,8 +142,8 @@ def _list_kinds(
         try:
             if kind.name == "Secret":
                 return _list_secrets(api.unrecorded(), path) if keys else _names_of_secrets(api, namespaces())
-            # A subclass may narrow `list` for scenarios.
-            return Api.list(api, f"the {kind.plural}", path, metadata=kind.kind == _DEFINITION, **selectors)
+            # Call the base class, because a subclass may filter the results of `list` for scenarios.
+            return Api.list(api, f"the {kind.plural}", path, metadata=kind.kind == _CRD_KIND, **selectors)
         except CannotObserve as error:
             if kind.name == "Pod":
                 raise
@@ -158,8 +161,8 @@ def _list_kinds(
             raise namespace_list
         return list(map(name_of, namespace_list))
 
-    for turn in range(3):
-        batch = [kind for kind in kinds if {"Pod": 0, "Secret": 2}.get(kind.name, 1) == turn]
+    for stage in range(3):
+        batch = [kind for kind in kinds if {"Pod": 0, "Secret": 2}.get(kind.name, 1) == stage]
         responses |= map_concurrently(list_kind, batch, most=objects.MAX_CONCURRENT_REQUESTS)
     return responses
 
@@ -168,9 +171,9 @@ def drop_termination_messages(items: Sequence[JsonObject]) -> None:
     """Remove termination messages, which often contain log lines, unless the runtime wrote them."""
     for status in (part(item, "status") for item in items if item["kind"] == "Pod"):
         for container in (*parts(status, "initContainerStatuses"), *parts(status, "containerStatuses")):
-            for end in (part(container, state, "terminated") for state in ("state", "lastState")):
-                if end.get("reason") not in NOT_EXECUTED:
-                    end.pop("message", None)
+            for termination in (part(container, state, "terminated") for state in ("state", "lastState")):
+                if termination.get("reason") not in NOT_EXECUTED:
+                    termination.pop("message", None)
 
 
 def _is_relevant(kind: Served) -> bool:
@@ -192,7 +195,10 @@ def _list_secrets(api: Api, path: str) -> list[JsonObject]:
 
 
 def _names_of_secrets(api: Api, namespaces: Sequence[str]) -> list[JsonObject]:
-    """List Secret names as tables, since metadata can leak values. Tables omit namespaces, so query each."""
+    """List Secret names in the API's Table format, because annotations can contain Secret values.
+
+    Table rows omit the namespace, so each namespace is queried separately.
+    """
     secrets_by_namespace = map_concurrently(
         partial(_table_of_secrets, api.unrecorded()), namespaces, most=objects.MAX_CONCURRENT_REQUESTS
     )
@@ -202,13 +208,16 @@ def _names_of_secrets(api: Api, namespaces: Sequence[str]) -> list[JsonObject]:
 def _table_of_secrets(api: Api, namespace: str) -> list[JsonObject]:
     query = urlencode({"includeObject": "None", **_SELECTORS["Secret"]})
     data, _ = get_with_media_type(
-        api, "the names of the secrets", f"/api/v1/namespaces/{namespace}/secrets?{query}", _TABLE
+        api, "the names of the secrets", f"/api/v1/namespaces/{namespace}/secrets?{query}", _TABLE_MEDIA_TYPE
     )
     rows = (row["cells"] for row in parts(parse_json_object(data) or {}, "rows"))
     return [{"metadata": {"name": name, "namespace": namespace}, "type": kind} for name, kind, *_ in rows]
 
 
 def worth_reading(items: list[JsonObject]) -> Iterator[tuple[Ref, str, bool]]:
-    """Yield the pod, the container and whether its previous run, for the logs that may explain a finding."""
+    """Yield (pod, container name, previous) for each log that may explain a finding.
+
+    `previous` selects the log from before the last restart, as `kubectl logs --previous` does.
+    """
     for runs in selection.select_failing(items)[: selection.MOST_FAILING]:
         yield from runs

@@ -21,28 +21,41 @@ _LONGEST_WORD = 15
 
 
 class Mask:
-    """Redacts `secrets`, a map from value to name.
+    """Redacts a set of known secret values in text.
 
-    `names` are the public names of objects, hosts and images. `kept` are all other values in the snapshot.
+    A secret of at least `STRONG` characters also matches inside longer words and in base64 form.
+
+    Args:
+        secrets: Maps each secret value to the name of the variable or key that holds it.
+        names: The names of objects, hosts and images, which are public.
+        kept: The other values that remain visible in the snapshot.
+
     """
 
     def __init__(self, secrets: Mapping[str, str], names: Collection[str], kept: Collection[str]) -> None:
         joined_names = "\n".join(names)
-        words = {
+        wordlike_secrets = {
             value
             for value in secrets
             if _WORD.fullmatch(value)
             and (value in joined_names or (len(value) <= _LONGEST_WORD and not is_token(value)))
         }
-        self._redactor = Redactor((name, value) for value, name in secrets.items() if value not in words)
+        self._redactor = Redactor(
+            (name, value) for value, name in secrets.items() if value not in wordlike_secrets
+        )
         # Redacting a word in "password authentication failed" would reveal that it is the password.
-        words = {word for word in words if not _COMMON_LOG_WORD.fullmatch(word)}
-        encoded = (b64encode(word.encode()).decode() for word in words if len(word) >= STRONG)
+        wordlike_secrets = {word for word in wordlike_secrets if not _COMMON_LOG_WORD.fullmatch(word)}
+        encoded = (b64encode(word.encode()).decode() for word in wordlike_secrets if len(word) >= STRONG)
         self._encoded = _any_of([rf"{re.escape(form.rstrip('='))}=*" for form in encoded])
         self._secret = _any_of(
-            [re.escape(word) if len(word) >= STRONG else rf"\b{re.escape(word)}\b" for word in words]
+            [
+                re.escape(word) if len(word) >= STRONG else rf"\b{re.escape(word)}\b"
+                for word in wordlike_secrets
+            ]
         )
-        public_words = set(_WORD.findall("\n".join((joined_names, *kept)))) if words else set[str]()
+        public_words = (
+            set(_WORD.findall("\n".join((joined_names, *kept)))) if wordlike_secrets else set[str]()
+        )
         self._public = _any_of(
             [rf"(?<![^\W_]){re.escape(word)}(?![^\W_])" for word in public_words if self._secret.search(word)]
         )

@@ -1,4 +1,8 @@
-"""Separates live objects from manifests in a dump, and determines which kinds are complete."""
+"""Separates live objects from manifests in a cluster dump, and determines which kinds are complete.
+
+A kind is complete in a namespace if the dump has all of its objects there. Only then can a rule conclude that an
+object is missing from the cluster.
+"""
 
 from __future__ import annotations
 
@@ -17,7 +21,7 @@ from clusterspec.jsonobjects import JsonObject, table, tables
 from clusterspec.kube.objects import EVERYWHERE, kind_of, ref_of
 
 RESOURCES = "cluster-resources/"
-"""In a support bundle of troubleshoot.sh: a folder or a file for each kind, and a file for each namespace."""
+"""The directory of a troubleshoot.sh support bundle that holds KIND.json or KIND/NAMESPACE.json files."""
 _FIELD = re.compile(r"[^/_=\s]+")
 
 
@@ -25,8 +29,15 @@ _FIELD = re.compile(r"[^/_=\s]+")
 class Listing:
     """The objects of one document.
 
-    `whole` means that the document is an intact list. `kind` is the kind of all items, if the list type or file path
-    shows it. `guessed` means that an item's kind had to be inferred.
+    Attributes:
+        file: The name of the file that contains the document.
+        items: The objects.
+        is_list: Whether the document is a list rather than a single object.
+        whole: Whether the document is a list from which no item was lost.
+        kind: The kind of all items, if the list type or file path shows it.
+        guessed: Whether the kind of an item had to be inferred.
+        left_out: The reason and the name of each skipped item.
+
     """
 
     file: str
@@ -39,7 +50,10 @@ class Listing:
 
 
 def place_in_bundle(name: str) -> tuple[object_kinds.Kind | None, str, str]:
-    """Return the kind of a bundle's file, its folder, and the rest of its name: mostly a namespace."""
+    """Split the path of a support bundle file into (kind, directory, remainder).
+
+    The remainder is usually a namespace.
+    """
     folder, _, namespace = name.partition(RESOURCES)[2].rpartition(".")[0].partition("/")
     return object_kinds.find_by_name(folder), folder, namespace
 
@@ -51,7 +65,7 @@ def listings(documents: Iterable[tuple[str, Any]]) -> list[Listing]:
 
 def _build_listing(name: str, document: Any) -> Listing:
     top = table(document)
-    # A custom resource may have a field of this name.
+    # A custom resource may have its own field called "items".
     has_items = "items" in top and not (table(top, "metadata").get("name") and "spec" in top)
     entries: Any = top["items"] if has_items else document
     is_list = has_items or type(document) is list
@@ -60,7 +74,7 @@ def _build_listing(name: str, document: Any) -> Listing:
     if str(top.get("kind")).endswith("List") and top["kind"] != "List":
         version, kind = top.get("apiVersion", ""), top["kind"].removesuffix("List")
     listing.kind = kind_of(kind, version) if has_items else ""
-    # A bundle has a list of texts where it could not read a kind.
+    # If the collector could not read a kind, the bundle has a list of error strings instead.
     listing.whole = listing.whole and (has_items or len(tables(entries)) == len(entries))
     for item in tables(entries) if is_list else [top]:
         if not table(item, "metadata").get("name"):
@@ -95,7 +109,8 @@ def _has_content(value: Any) -> bool:
 
 def _has_status(item: JsonObject) -> bool:
     status = item.get("status")
-    # Zero replicas are a state too, unless a generator has left its mark.
+    # An all-zero status is real for a workload scaled to zero. Generated manifests have one too, but they also have a
+    # creationTimestamp key.
     at_zero = status and item["kind"] in ALWAYS_WITH_STATUS and "creationTimestamp" not in item["metadata"]
     return bool(at_zero) or _has_content(status)
 
@@ -115,38 +130,47 @@ def _always_has_status(item: JsonObject) -> bool:
     return item["kind"] in ALWAYS_WITH_STATUS
 
 
-def drop_manifests(every: Collection[Listing], omissions: Omissions) -> None:
+def drop_manifests(all_listings: Collection[Listing], omissions: Omissions) -> None:
     """Remove the objects that have no UID, creation time or status.
 
     Hand-edited dumps have no UIDs or times at all. In those, only a workload without a status is a manifest.
     """
-    unstamped = [
-        (listing, item) for listing in every for item in listing.items if not _has_server_metadata(item)
+    without_server_metadata = [
+        (listing, item)
+        for listing in all_listings
+        for item in listing.items
+        if not _has_server_metadata(item)
     ]
-    if not unstamped:
+    if not without_server_metadata:
         return
-    shortened = [listing.file for listing, item in unstamped if _has_content(item.get("status"))]
-    stamped = [item for listing in every for item in listing.items if _has_server_metadata(item)]
-    all_by_hand = not stamped or len(shortened) >= max(sum(map(_has_status, stamped)), 1)
-    by_hand, manifests = set(shortened), set[int]()
-    for listing, item in unstamped:
-        if all_by_hand or listing.file in by_hand:
+    edited_object_files = [
+        listing.file for listing, item in without_server_metadata if _has_content(item.get("status"))
+    ]
+    with_server_metadata = [
+        item for listing in all_listings for item in listing.items if _has_server_metadata(item)
+    ]
+    all_hand_edited = not with_server_metadata or len(edited_object_files) >= max(
+        sum(map(_has_status, with_server_metadata)), 1
+    )
+    hand_edited_files, manifests = set(edited_object_files), set[int]()
+    for listing, item in without_server_metadata:
+        if all_hand_edited or listing.file in hand_edited_files:
             is_manifest = _always_has_status(item) and not _has_status(item)
         else:
             is_manifest = not _has_content(item.get("status"))
         if is_manifest:
             manifests.add(id(item))
             omissions.add(Omitted.MANIFEST, str(ref_of(item)))
-    for listing in every:
+    for listing in all_listings:
         live_objects = [item for item in listing.items if id(item) not in manifests]
         listing.whole &= bool(live_objects) or not listing.items
         listing.items = live_objects
 
 
-def deduplicate_objects(every: Iterable[Listing]) -> list[JsonObject]:
+def deduplicate_objects(all_listings: Iterable[Listing]) -> list[JsonObject]:
     """Return the objects without duplicates, keeping the newest version of each."""
     newest: dict[object, JsonObject] = {}
-    for item in (item for listing in every for item in listing.items):
+    for item in (item for listing in all_listings for item in listing.items):
         metadata = item["metadata"]
         key = (ref_of(item), item["apiVersion"], metadata["uid"]) if metadata.get("uid") else id(item)
         if key not in newest or _version(newest[key]) <= _version(item):
@@ -159,11 +183,11 @@ def _version(item: JsonObject) -> tuple[int, str]:
     return len(number), number
 
 
-def infer_complete_from_paths(every: Collection[Listing]) -> dict[str, set[str]]:
+def infer_complete_from_paths(all_listings: Collection[Listing]) -> dict[str, set[str]]:
     """Map each kind to the namespaces that the file paths show to be listed completely, even if empty."""
     complete = defaultdict[str, set[str]](set)
-    namespaces = {item["metadata"].get("namespace") for listing in every for item in listing.items}
-    for listing in (listing for listing in every if listing.whole):
+    namespaces = {item["metadata"].get("namespace") for listing in all_listings for item in listing.items}
+    for listing in (listing for listing in all_listings if listing.whole):
         bundle_kind, _, namespace = place_in_bundle(listing.file)
         if bundle_kind and listing.kind:
             complete[listing.kind].add(namespace or EVERYWHERE)
@@ -176,16 +200,17 @@ def infer_complete_from_paths(every: Collection[Listing]) -> dict[str, set[str]]
     return complete
 
 
-def complete(every: Collection[Listing], *, incomplete: bool) -> Mapping[str, set[str]]:
+def complete(all_listings: Collection[Listing], *, incomplete: bool) -> Mapping[str, set[str]]:
     """Map each kind to the namespaces for which the dump has all objects. `incomplete` marks data loss."""
-    with_objects = [listing for listing in every if listing.items]
-    # Collectors also save selected single objects, which prove nothing, except that they save all nodes.
+    with_objects = [listing for listing in all_listings if listing.items]
+    # Collectors may save a selection of single objects, which does not make a kind complete. Nodes are the exception:
+    # all of them are saved.
     has_selection = len({listing.file for listing in with_objects}) > 1 and any(
         listing.is_list or listing.guessed for listing in with_objects
     )
-    by_place = infer_complete_from_paths(every)
+    complete_by_path = infer_complete_from_paths(all_listings)
     namespaces_by_kind = defaultdict[str, set[str]](
-        set, {kind: set(kind_namespaces) for kind, kind_namespaces in by_place.items()}
+        set, {kind: set(kind_namespaces) for kind, kind_namespaces in complete_by_path.items()}
     )
     for listing in with_objects:
         for ref in map(ref_of, listing.items):
@@ -194,7 +219,7 @@ def complete(every: Collection[Listing], *, incomplete: bool) -> Mapping[str, se
                 namespaces_by_kind["Event" if ref.kind.startswith("Event.events.") else ref.kind].add(
                     ref.namespace or EVERYWHERE
                 )
-    if not by_place and not incomplete:
+    if not complete_by_path and not incomplete:
         spread(namespaces_by_kind)
     return namespaces_by_kind
 

@@ -1,4 +1,7 @@
-"""Jobs that failed or cannot start, and CronJobs that no longer start any."""
+"""Jobs that failed or cannot start, and CronJobs that no longer start any.
+
+A finding is marked `young` while it is within its grace period, and `latent` if it does no harm yet.
+"""
 
 from __future__ import annotations
 
@@ -80,7 +83,7 @@ _HISTORY_SECONDS = 86400
 _HANGS_FACTOR = 10
 """A Job counts as hung after this multiple of the longest previous run time."""
 _USUAL_FACTOR = 2
-"""Within this multiple of the longest previous run time, a running Job may cause skipped starts."""
+"""Missed starts are not reported until a Job has run for this multiple of the longest previous run."""
 _MISSED_STARTS = 2
 """Missed starts needed for a finding. A single start may coincide with a cluster restart."""
 _PREVENTED_STARTS = 5
@@ -89,8 +92,8 @@ _PREVENTED_STARTS = 5
 _BACKUP = re.compile(r"back[- ]?up|dump|snapshot|restic|borg|kopia")
 # migrate-x7k2p, migrate-20260301, migrate-v1.4
 _GENERATED_SUFFIX = re.compile(r"-(?:[b-df-hj-np-tv-xz]{5}|[a-z]*\d[\w.]*)$")
-_GITOPS_MARKS = frozenset({flux.OWNER, flux.RELEASE, *argocd.MARKS})
-_HOOK_MARKS = frozenset({"helm.sh/hook", "argocd.argoproj.io/hook"})
+_GITOPS_METADATA_KEYS = frozenset({flux.OWNER, flux.RELEASE, *argocd.MARKS})
+_HOOK_METADATA_KEYS = frozenset({"helm.sh/hook", "argocd.argoproj.io/hook"})
 
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
@@ -152,8 +155,11 @@ def has_backup_name(*names: str) -> bool:
 
 def _get_final_condition(job: JsonObject) -> JsonObject:
     """Return a finished Job's Failed or Complete condition; empty if it has not finished."""
-    ends = (condition(job, name) for name in ("Failed", "Complete"))
-    return next((end for end in ends if end.get("status") == "True"), dict[str, Any]())
+    final_conditions = (condition(job, name) for name in ("Failed", "Complete"))
+    return next(
+        (job_condition for job_condition in final_conditions if job_condition.get("status") == "True"),
+        dict[str, Any](),
+    )
 
 
 def _is_failure_current(snapshot: Snapshot, ref: Ref, job: JsonObject) -> bool:
@@ -170,10 +176,12 @@ def _is_failure_current(snapshot: Snapshot, ref: Ref, job: JsonObject) -> bool:
         for other, later in snapshot.of("Job", ref.namespace).items()
     ):
         return False
-    marks = {*labels(job), *part(job, "metadata", "annotations")}
+    metadata_keys = {*labels(job), *part(job, "metadata", "annotations")}
     # An operator may copy the labels of its own resource to the Jobs that it makes.
     from_git = (
-        marks & _GITOPS_MARKS and not marks & _HOOK_MARKS and not parts(job, "metadata", "ownerReferences")
+        metadata_keys & _GITOPS_METADATA_KEYS
+        and not metadata_keys & _HOOK_METADATA_KEYS
+        and not parts(job, "metadata", "ownerReferences")
     )
     return (
         bool(from_git)
@@ -196,14 +204,17 @@ def _check_unfinished_jobs(snapshot: Snapshot, ref: Ref, jobs: Sequence[Ref]) ->
 def _check_last_run(
     snapshot: Snapshot, ref: Ref, cron_job: JsonObject, jobs: Sequence[Ref]
 ) -> Iterator[Finding]:
-    status, ended = part(cron_job, "status"), [job for job in jobs if _get_final_condition(snapshot.get(job))]
+    status, finished_jobs = (
+        part(cron_job, "status"),
+        [job for job in jobs if _get_final_condition(snapshot.get(job))],
+    )
     success, start = status.get("lastSuccessfulTime") or "", status.get("lastScheduleTime") or ""
     if (
-        ended
-        and _get_final_condition(last := snapshot.get(ended[-1]))["type"] == "Failed"
+        finished_jobs
+        and _get_final_condition(last := snapshot.get(finished_jobs[-1]))["type"] == "Failed"
         and success <= get_creation_time(last)
     ):
-        yield from _report_failed_job(snapshot, ref, ended[-1])
+        yield from _report_failed_job(snapshot, ref, finished_jobs[-1])
     elif (
         success < start
         and not status.get("active")
@@ -235,7 +246,7 @@ def _report_failed_job(snapshot: Snapshot, ref: Ref, job: Ref) -> Iterator[Findi
         message = "; ".join(filter(None, (headline, to_single_line(failure.get("message")))))
         yield Finding.of(JOB_FAILED, ref, message, quote_condition(job, failure), related=(job,), since=since)
         return
-    # The kubelet ends a sidecar by a signal once the other containers have ended.
+    # Prefer a regular container: the kubelet kills sidecars once the other containers have exited.
     crash, *related_findings = min(failed, key=lambda container: container.is_sidecar).crash()
     yield Finding.of(
         OOM_KILLED if crash.rule is OOM_KILLED else JOB_FAILED,
@@ -284,7 +295,7 @@ def _advise_reading_log(job: Ref) -> str:
 
 
 def _longest_seconds(snapshot: Snapshot, jobs: Sequence[Ref]) -> float:
-    """Return how long the longest Job took that has completed; 0 if none has."""
+    """Return the run time in seconds of the longest completed Job; 0 if none has completed."""
     statuses = (part(snapshot.get(job), "status") for job in jobs)
     return max(
         (
@@ -312,7 +323,7 @@ def _find_first_missed_start(
 
 
 def is_overrun(snapshot: Snapshot, ref: Ref) -> bool:
-    """Whether the next start of a CronJob is past, in whichever time zone its controller is."""
+    """Whether a CronJob's next start is overdue in every time zone that its controller might use."""
     return _find_first_missed_start(snapshot, snapshot.get(ref), 1) is not None
 
 
@@ -324,14 +335,14 @@ def _check_schedule(
     running_seconds = snapshot.age(status.get("lastScheduleTime"))
     if active and running_seconds < _USUAL_FACTOR * usual_seconds:
         return
-    # Jobs that have succeeded and were removed may have taken as long as this one.
+    # If successful Jobs were already deleted, their run time is unknown, so this Job may not be hung.
     comparable = usual_seconds or not status.get("lastSuccessfulTime")
-    first = _find_first_missed_start(snapshot, cron_job, _MISSED_STARTS, SCHEDULE_MISSED.grace)
-    if not first and active and comparable and running_seconds > _HANGS_FACTOR * usual_seconds:
-        first = _find_first_missed_start(snapshot, cron_job, _PREVENTED_STARTS)
-    if not first:
+    first_missed_start = _find_first_missed_start(snapshot, cron_job, _MISSED_STARTS, SCHEDULE_MISSED.grace)
+    if not first_missed_start and active and comparable and running_seconds > _HANGS_FACTOR * usual_seconds:
+        first_missed_start = _find_first_missed_start(snapshot, cron_job, _PREVENTED_STARTS)
+    if not first_missed_start:
         return
-    since = first.strftime("%Y-%m-%dT%H:%M:%SZ")
+    since = first_missed_start.strftime("%Y-%m-%dT%H:%M:%SZ")
     events = [quote_event(ref, event) for event in snapshot.events(ref)[:1]]
     detail = f"; {active[0]} still runs" if active else "".join(f"; {event.text}" for event in events)
     yield Finding.of(

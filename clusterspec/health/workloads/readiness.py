@@ -1,4 +1,8 @@
-"""Find the workloads of a new cluster that are not ready yet, using the rules without grace periods."""
+"""Find the workloads of a newly built cluster that are not ready yet.
+
+The health rules explain each case. Their grace periods do not apply, so starting workloads are included.
+A finding is marked `young` while it is within its grace period.
+"""
 
 from __future__ import annotations
 
@@ -20,12 +24,12 @@ from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.workloads.availability import Availability, classify_reason, count_pods
 
-_RESTARTS, _LATELY_SECONDS = 3, 30
+_CRASH_LOOP_RESTARTS, _RECENT_RESTART_SECONDS = 3, 30
 """A container with this many restarts, the last one this recent, is crash-looping even if it is Ready."""
 
 
 def availability(api: Api) -> Availability:
-    """Check all Deployments, StatefulSets, DaemonSets and pods, except those of scenarios.
+    """Check all Deployments, StatefulSets, DaemonSets and pods, except those that test scenarios created.
 
     Sends four list requests, plus one for Events if a pod is missing or not ready. Without permission to list
     Events, the reasons come from the objects alone.
@@ -51,7 +55,7 @@ def availability(api: Api) -> Availability:
     unavailable = {
         ref: workload_findings
         for ref, workload_findings in reasons.items()
-        if _must_be_ready(snapshot, ref) or any(map(_is_persistent, workload_findings))
+        if _lacks_ready_pods(snapshot, ref) or any(map(_is_persistent, workload_findings))
     }
     return Availability(len(items), facts.unhealthy(snapshot, unavailable))
 
@@ -62,19 +66,24 @@ def _find_unready_workloads(snapshot: Snapshot) -> Iterator[Ref]:
         pod = snapshot.get(ref)
         if not is_ready(pod) or _has_just_crashed(snapshot, pod):
             yield workload
-    yield from (ref for kind in rollouts.KINDS for ref in snapshot.of(kind) if _must_be_ready(snapshot, ref))
+    yield from (
+        ref for kind in rollouts.KINDS for ref in snapshot.of(kind) if _lacks_ready_pods(snapshot, ref)
+    )
 
 
 def _has_just_crashed(snapshot: Snapshot, pod: JsonObject) -> bool:
     return any(
-        status.get("restartCount", 0) >= _RESTARTS
-        and snapshot.age(part(status, "lastState", "terminated").get("finishedAt")) < _LATELY_SECONDS
+        status.get("restartCount", 0) >= _CRASH_LOOP_RESTARTS
+        and snapshot.age(part(status, "lastState", "terminated").get("finishedAt")) < _RECENT_RESTART_SECONDS
         for status in parts(pod, "status", "containerStatuses")
     )
 
 
-def _must_be_ready(snapshot: Snapshot, ref: Ref) -> bool:
-    """Whether to wait for an object even without a finding: it lacks pods, or is an unready service pod."""
+def _lacks_ready_pods(snapshot: Snapshot, ref: Ref) -> bool:
+    """Whether a workload has too few ready pods, or a long-running standalone pod is not Ready.
+
+    Such an object counts as unavailable even if no rule reports it.
+    """
     item = snapshot.get(ref)
     if ref.kind != "Pod":
         counted = count_pods((ref.kind, ref.namespace, ref.name), item)

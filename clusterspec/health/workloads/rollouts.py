@@ -1,4 +1,7 @@
-"""Find rollouts that are blocked by pods on nodes that are not Ready."""
+"""Find rollouts that are blocked by pods on nodes that are not Ready.
+
+A finding is marked `young` while it is within its grace period.
+"""
 
 from __future__ import annotations
 
@@ -34,12 +37,12 @@ def check_blocked_rollout(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
 
     The node is not listed as the cause: accepting that a node is offline must not hide the blocked rollout.
     """
-    item, absent = snapshot.get(ref), snapshot.derived(_absent_nodes)
+    item, unready_nodes = snapshot.get(ref), snapshot.derived(_find_unready_nodes)
     rollout = RolloutStatus(ref.kind, item)
-    if not absent or rollout.waits_for_deletion or item["metadata"].get("generation") == 1:
+    if not unready_nodes or rollout.waits_for_deletion or item["metadata"].get("generation") == 1:
         return
     pods = {pod: snapshot.get(pod) for pod in snapshot.derived(Pods).of.get(ref, ())}
-    serving = [pod for pod in pods.values() if is_ready(pod) and node_fit.node_of(pod) not in absent]
+    serving = [pod for pod in pods.values() if is_ready(pod) and node_fit.node_of(pod) not in unready_nodes]
     remediation = "Bring that node back, or let these pods run on another."
     if ref.kind == "DaemonSet":
         field, limit, nodes = _daemon_set_limit(snapshot, ref, [*pods.values()])
@@ -50,7 +53,8 @@ def check_blocked_rollout(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
         nodes, outdated = _awaited_nodes(snapshot, pods), sum(map(rollout.is_outdated, serving))
         explanation = "must be ready before it replaces another"
     elif rollout.is_overdue:
-        # Where a pod is not excused, its own finding says why.
+        # Consider only "excused" pods, which may be down with an optional node. Other failing pods have their own
+        # findings.
         waiting = {name: pod for name, pod in pods.items() if absent_pods.is_excused(snapshot, name)}
         nodes, explanation = _awaited_nodes(snapshot, waiting), "cannot start"
         outdated = max(0, len(serving) - max(0, rollout.updated - len(waiting)))
@@ -58,14 +62,16 @@ def check_blocked_rollout(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
         return
     if not nodes or not outdated:
         return
-    since = max(absent[node] for node in nodes)
+    since = max(unready_nodes[node] for node in nodes)
     yield Finding.of(
         ROLLOUT_BLOCKED,
         ref,
         f"its rollout is blocked, with {pluralize(outdated, 'pod')} still outdated: "
         f"the pods for {join_with_and([node.name for node in nodes])} (not Ready) {explanation}",
         *(
-            Evidence(f"condition Ready of {node}", f"not True since {absent[node] or 'an unknown time'}")
+            Evidence(
+                f"condition Ready of {node}", f"not True since {unready_nodes[node] or 'an unknown time'}"
+            )
             for node in nodes
         ),
         remediation=remediation,
@@ -75,7 +81,7 @@ def check_blocked_rollout(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
     )
 
 
-def _absent_nodes(snapshot: Snapshot) -> dict[Ref, str]:
+def _find_unready_nodes(snapshot: Snapshot) -> dict[Ref, str]:
     """Return since when each node has not been Ready."""
     states = {ref: condition(node, "Ready") for ref, node in snapshot.of("Node").items()}
     return {
@@ -86,21 +92,21 @@ def _absent_nodes(snapshot: Snapshot) -> dict[Ref, str]:
 
 
 def _daemon_set_limit(snapshot: Snapshot, ref: Ref, pods: Sequence[JsonObject]) -> tuple[str, int, list[Ref]]:
-    """Return the field that limits the rollout, its value in nodes, and the absent nodes that count against it."""
-    item, absent = snapshot.get(ref), snapshot.derived(_absent_nodes)
+    """Return the limiting strategy field, its value as a node count, and the unready nodes that use it up."""
+    item, unready_nodes = snapshot.get(ref), snapshot.derived(_find_unready_nodes)
     rollout, spec = RolloutStatus(ref.kind, item), part(template(item), "spec")
     if surge := rollout.max_surge:
         # A node is surging while it has an old and a new pod.
         alive = Counter(node_fit.node_of(pod) for pod in pods if is_alive(pod))
-        return "maxSurge", surge, [node for node in absent if alive[node] > 1]
-    # The controller counts a node without an available pod, also while the old one is still Terminating there.
+        return "maxSurge", surge, [node for node in unready_nodes if alive[node] > 1]
+    # A node without an available pod counts as unavailable, even while its old pod is still Terminating.
     target_nodes = {node_fit.node_of(pod) for pod in pods}
     target_nodes.update(
         node
         for node in node_fit.find_selected_nodes(snapshot, spec)
         if node_fit.tolerates_all(snapshot.get(node), spec)
     )
-    return "maxUnavailable", rollout.max_unavailable, [node for node in absent if node in target_nodes]
+    return "maxUnavailable", rollout.max_unavailable, [node for node in unready_nodes if node in target_nodes]
 
 
 def _count_outdated_daemon_pods(rollout: RolloutStatus, serving: Sequence[JsonObject]) -> int:
@@ -112,13 +118,13 @@ def _count_outdated_daemon_pods(rollout: RolloutStatus, serving: Sequence[JsonOb
 
 
 def _awaited_nodes(snapshot: Snapshot, pods: Mapping[Ref, JsonObject]) -> list[Ref]:
-    """Return the absent nodes that one of these pods is on, or that alone could take it."""
-    absent, nodes = snapshot.derived(_absent_nodes), set[Ref]()
+    """Return the unready nodes that host these pods, or that are an unscheduled pod's only candidates."""
+    unready_nodes, nodes = snapshot.derived(_find_unready_nodes), set[Ref]()
     for ref, pod in pods.items():
         node = node_fit.node_of(pod)
         candidates = (
             [node] if node.name else node_fit.find_eligible_nodes(snapshot, ref.namespace, part(pod, "spec"))
         )
-        if all(candidate in absent for candidate in candidates):
+        if all(candidate in unready_nodes for candidate in candidates):
             nodes.update(candidates)
     return sorted(nodes)
