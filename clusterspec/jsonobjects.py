@@ -1,4 +1,8 @@
-"""Access to nested JSON objects whose parts may be missing or null."""
+"""Access to nested JSON objects whose fields may be missing or null.
+
+`part` returns a nested object and `parts` a nested list; both assume that existing values have the right type.
+`table` and `tables` also tolerate values of the wrong type.
+"""
 
 from __future__ import annotations
 
@@ -62,14 +66,14 @@ def _find_mismatches(value: Any, shape: Shape, path: str) -> Iterator[str]:
 
 
 def part(item: JsonObject, *keys: str) -> JsonObject:
-    """Return the nested object at these keys; empty where one is missing or null."""
+    """Return the nested object at this key path, or {} if a key is missing or null."""
     for key in keys:
         item = item.get(key) or {}
     return item
 
 
 def parts(item: JsonObject, *keys: str) -> list[JsonObject]:
-    """Return the nested list at these keys; empty where one is missing or null."""
+    """Return the nested list at this key path, or [] if a key is missing or null."""
     return part(item, *keys[:-1]).get(keys[-1]) or []
 
 

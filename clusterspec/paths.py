@@ -22,13 +22,16 @@ INVENTORIES = ROOT / "inventories"
 LAB_INVENTORY = INVENTORIES / "lab.toml"
 DEPLOY = ROOT / "deploy"
 EXAMPLE = PACKAGE / "example.json.gz"
-"""A snapshot of the lab with three faults; `python -m bench.corpus.example` renews it."""
+"""An example snapshot of a test cluster with three faults. `python -m bench.corpus.example` regenerates it."""
 COMMIT = PACKAGE / "commit.txt"
 """The file into which a build (`hatch_build.py`) or `git archive` writes the commit."""
 
 
 def runs(root: Path = ROOT) -> Path:
-    """Return the default folder of saved runs: below a project's root, or the working folder if that is the package."""
+    """Return the default folder of saved runs, `reports/out` under `root`.
+
+    If `root` is the installed package, which is read-only, the current directory is used instead.
+    """
     return (Path.cwd() if root.resolve() == PACKAGE else root) / "reports/out"
 
 

@@ -19,7 +19,7 @@ from clusterspec.compat import table as former
 
 
 def modules(*folders: str) -> tuple[str, ...]:
-    """The importable names of the modules in folders of the package, in the order in which they are registered."""
+    """Return the importable names of the modules in these package folders, in registration order."""
     names = [
         f"clusterspec.{folder.replace('/', '.')}.{file.stem}"
         for folder in folders
@@ -30,13 +30,16 @@ def modules(*folders: str) -> tuple[str, ...]:
 
 
 MACHINERY = modules("fixtures", "runner")
-"""The core plugins that every verdict depends on."""
+"""The modules of the core plugins: the fixtures and the scenario runner."""
 SHARED_STEPS = modules("steps/vocabulary")
 
 
 def register(pluginmanager: pytest.PytestPluginManager, names: Iterable[str]) -> None:
-    """Register modules as plugins, except those that ``-p`` has registered or blocked by either of their names."""
-    if sys.flags.optimize:  # before the imports, for which all modules would be compiled again
+    """Register modules as pytest plugins, unless ``-p`` has already registered or blocked them.
+
+    A renamed module can be blocked by its current name or by its original name (`former.stored`).
+    """
+    if sys.flags.optimize:  # check first, because under -O the imports would recompile every module
         raise pytest.UsageError("PYTHONOPTIMIZE and -O remove every assertion: unset them")
     for name in names:
         if not pluginmanager.is_blocked(former.stored(name)):

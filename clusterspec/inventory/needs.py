@@ -1,36 +1,42 @@
 """Scenario prerequisites: the ``@needs:`` tags, checked against an inventory.
 
-``@needs:KEY`` names a section or a key of the inventory, which must be there, and neither false nor empty:
-``@needs:dns``, ``@needs:services.wiki.host``. The following special tags also exist:
+The inventory is the TOML file that describes the cluster. A "need" is the text after ``@needs:``. A scenario with an
+unmet need does not run and is reported as unsupported.
 
-    conventions                 `cluster.conventions`: the scenario is specific to the reference platform
+``@needs:KEY`` names a section or a key of the inventory, which must be present, and neither false nor empty:
+``@needs:dns``, ``@needs:services.wiki.host``. The following special needs also exist, each with what it requires:
+
+    conventions                 `cluster.conventions`, which enables the checks specific to the reference platform
     redundancy                  `cluster.conventions`, or `cluster.failure_domains`
     backups                     `cluster.conventions`, or `[backups]`
-    product=vault               `cluster.conventions`, or this table of `[services]`
-    workers=2, control-planes=3 at least this many nodes
+    product=vault               `cluster.conventions`, or `[services.vault]`
+    workers=2, control-planes=3 at least this many nodes with that role
     etcd-members=3              exactly this many control-plane nodes
-    pod-nodes=2                 this many workers; without any, and without the conventions, control-plane nodes
+    pod-nodes=2                 this many workers; control-plane nodes count instead if there are no workers and
+                                `cluster.conventions` is off
     worker-per-ingress-replica  as many workers as `ingress.replicas`
     talos-nodes                 `node.services = "talos"`
     etcd                        Talos, or the credentials for etcd
-    reach=kubelets              no such entry in `out_of_reach.places`
-    program=tcpdump             no such entry in `out_of_reach.programs`
-    application=NAME            this relying party
-    accounts=NAME               the relying party, with its administrator's credential
-    client-secret=NAME          the relying party, with its client secret
-    admin-group=NAME            the relying party, with its admin group
-    test-account                `sign_in.account`, or an administrator of the provider who can create a user
-    logins, uploads             a website that needs a login; one with `upload_megabytes`
+    reach=kubelets              the endpoint is not listed as unreachable in `out_of_reach.places`
+    program=tcpdump             the program is not listed as unavailable in `out_of_reach.programs`
+    application=NAME            this application is configured as an OIDC client in `[relying_parties]`
+    accounts=NAME               that OIDC client, and the credential of the application's administrator
+    client-secret=NAME          that OIDC client, and its client secret
+    admin-group=NAME            that OIDC client, and its admin group
+    test-account                `sign_in.account`, or an identity provider administrator who can create a user
+    logins                      a website that requires a login
+    uploads                     a website with `upload_megabytes`
     git-login                   `[gitops]`, and a token, a key or a public address for its repository
-    internet                    a machine on the internet, or the VPS' address in its place
-    udp=internet, udp=vps       this vantage point is not reached over SSH
-    route-switch                `[tailnet]`, or the capability `processes`: a way to take the route from the VPS
-    ingress-pool, shared-pool   a reserved pool for `vips.ingress`; a pool with `auto_assign`
-    without=traces              no such section: for a planned scenario that a real one replaces
+    internet                    a machine on the internet to send requests from, or else the address of the VPS
+    udp=internet, udp=vps       this vantage point (a machine that requests are sent from) is not reached over SSH
+    route-switch                a way to remove the VPS' route: `[tailnet]`, or the capability `processes`
+    ingress-pool                an address pool that is reserved for `vips.ingress`
+    shared-pool                 an address pool with `auto_assign`
+    without=traces              the section is absent; for a placeholder scenario about a feature that is not built yet
 
 A tag may be placed on a feature, rule, scenario or Examples table. In an outline, ``<column>`` is replaced by the row's
-value in lower case. A step that reads an omitted key also makes its scenario unsupported, but the pins file cannot
-predict that.
+value in lower case. A step that reads an omitted key raises ``LeftOut``, which also makes its scenario unsupported.
+Unlike a tag, that is not known before the run, so the expected results (the pins file) cannot predict it.
 """
 
 from __future__ import annotations
@@ -82,7 +88,7 @@ _BROWSER = "browser"
 _VANTAGE_LABELS = {"internet": "the public internet", "vps": "the VPS"}
 
 Test = Callable[[Inventory], object]
-"""Raises ``LeftOut`` or ``_Lacks`` if the inventory does not meet a need."""
+"""A function that raises ``LeftOut`` or ``_UnmetNeed`` if the inventory does not meet a need."""
 
 
 class UnknownNeed(ValueError):
@@ -94,7 +100,9 @@ class _Lacks(Exception):
 
 
 def parse_needs(tags: Iterable[str], row: Mapping[str, str] | None = None) -> tuple[str, ...]:
-    """Return the needs among these tags, the most informative first. row: the values of an outline's row.
+    """Return the needs among these tags, the most informative first.
+
+    For a scenario outline, `row` holds the values of the Examples row by column name.
 
     Raises:
         UnknownNeed: a tag is invalid; the message suggests a correction.
@@ -310,7 +318,7 @@ NAMED: Mapping[str, Test] = {
     "uploads": lambda inventory: inventory.uploads,
     "worker-per-ingress-replica": _require_worker_per_replica,
 }
-"""Needs that no single key decides."""
+"""The test for each special need that takes no value, by the name of the need."""
 
 
 @dataclass(frozen=True, slots=True)

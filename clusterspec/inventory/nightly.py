@@ -16,7 +16,7 @@ Slug = Annotated[str, Field(strict=True, pattern=r"^[\w.-]+/[\w.-]+$", descripti
 CHANNELS = ("heartbeat", "notifications", "issues", "metrics")
 """The keys that configure a reporting channel for nightly runs."""
 UNNAMED = "unnamed"
-"""The name of the cluster in a file without `cluster.name`, until a kubeconfig gives it one."""
+"""The placeholder cluster name if `cluster.name` is omitted, until the name is read from a kubeconfig."""
 LONGEST_WINDOW = timedelta(days=14)
 
 
@@ -139,7 +139,7 @@ class Nightly(Table):
 
     @property
     def credentials(self) -> dict[str, str]:
-        """The names of the credentials by the keys that refer to them."""
+        """The credential names that this table refers to, by dotted key, such as `heartbeat.credential`."""
         names_by_key = {
             "notifications": self.notifications,
             "heartbeat.credential": self.heartbeat and self.heartbeat.credential,

@@ -1,4 +1,7 @@
-"""Inventory tables for metrics, alerts, logs, traces and dashboards."""
+"""Inventory tables for metrics, alerts, logs, traces and dashboards.
+
+Each class is a table of the TOML file that describes the cluster. Field docstrings become the key reference.
+"""
 
 from __future__ import annotations
 
@@ -10,7 +13,10 @@ from clusterspec.inventory.cluster import Table
 
 WEEK = 604800.0
 NODE_JOBS, WATCHDOG, NODE_DASHBOARDS = ("node-exporter", "kubelet"), "Watchdog", ("Node Exporter / Nodes",)
-"""The kube-prometheus defaults. A missing one is a failure only with `cluster.conventions`."""
+"""The default scrape jobs, always-firing alert and dashboards of kube-prometheus.
+
+Their absence is a failure only if `cluster.conventions` enables the platform-specific checks.
+"""
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,4 +1,4 @@
-"""Ordinals for the nodes of an inventory in sentences: "first", "second", "13th"."""
+"""Converts between list indexes and ordinals such as "first" or "13th", by which steps refer to nodes."""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Optional parts of an inventory: reading one that the file omits raises ``LeftOut``, with its name."""
+"""Collection types of the inventory: named tables, lists of nodes, and the login rules of a website.
+
+Looking up a table or node that the inventory file omits raises ``LeftOut`` with the name of the missing part. The
+scenario that needed the part is then reported as unsupported.
+"""
 
 from __future__ import annotations
 
@@ -17,7 +21,9 @@ V = TypeVar("V")
 class Paths:
     """The login rules of a website.
 
-    planned: whether each path prefix requires a login; always includes "/".
+    Attributes:
+        planned: Maps each configured URL path prefix to whether it requires a login. Always includes "/".
+
     """
 
     planned: Mapping[str, bool]
@@ -34,7 +40,7 @@ class Paths:
 
 
 class Tables(dict[str, V]):
-    """The tables of a section, by name."""
+    """The subtables of an inventory section by name, such as `[services.wiki]` under "wiki"."""
 
     def __init__(self, section: str, tables: Any) -> None:
         super().__init__(tables)
@@ -59,7 +65,7 @@ class Nodes(tuple[Node, ...]):
         if len(self) != number:
             raise LeftOut(f"set of exactly {number} {self.kind}s")
 
-    if not TYPE_CHECKING:  # a type checker would lose the types of items and slices
+    if not TYPE_CHECKING:  # hidden, so that type checkers keep tuple's types for items and slices
 
         def __getitem__(self, at: Any) -> Any:
             try:

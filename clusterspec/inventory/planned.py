@@ -1,4 +1,8 @@
-"""Inventory views that raise ``LeftOut``, instead of returning None, for omitted sections and keys."""
+"""Inventory views that raise ``LeftOut``, instead of returning None, for omitted sections and keys.
+
+Most of the inventory (the TOML file that describes the cluster) is optional. With these views, a step can read
+`inventory.dns` without testing for None: if the section is missing, ``LeftOut`` marks the scenario as unsupported.
+"""
 
 from __future__ import annotations
 
@@ -15,12 +19,15 @@ from clusterspec.inventory.tailnet import Tailnet
 
 
 class _Required:
-    """Mixin that raises ``LeftOut`` when a key that the subclass re-annotates is None."""
+    """Mixin that makes optional keys required: reading one that is None raises ``LeftOut``.
+
+    A subclass lists the required keys by annotating them again, and sets `section` to the name of its TOML table.
+    """
 
     __slots__ = ()
     section = ""
 
-    if not TYPE_CHECKING:  # a type checker would accept every name
+    if not TYPE_CHECKING:  # hidden, because type checkers would otherwise accept any attribute name
 
         def __getattribute__(self, name: str) -> Any:
             value = super().__getattribute__(name)
@@ -100,7 +107,7 @@ so that a fixture that merely returns one makes its scenario unsupported.
 
 
 class Planned(Strict):
-    """An inventory that also raises ``LeftOut`` when a section is read that its file omits."""
+    """A `Strict` inventory that also raises ``LeftOut`` when an omitted section is read."""
 
     dns: Dns
     ingress: Ingress

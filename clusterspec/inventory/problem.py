@@ -11,7 +11,10 @@ from clusterspec.state.formats import Newer, Unreadable
 class UserError(Exception):
     """An error that the user can correct; it is printed without a traceback.
 
-    ``says`` states what is wrong; ``change`` states how to correct it. Neither contains a secret.
+    Attributes:
+        says: The error message, which states what is wrong. It never contains a secret.
+        change: Advice on how to correct the error, or "". It never contains a secret.
+
     """
 
     def __init__(self, says: str, change: str) -> None:
@@ -29,7 +32,7 @@ class Refusal(UserError):
 
 @contextlib.contextmanager
 def refusing_unreadable() -> Generator[None]:
-    """Report a required stored file that is corrupt or too new as a user error."""
+    """Raise ``UserError`` if the block reads a stored file that is corrupt or from a newer release."""
     try:
         yield
     except Newer as error:

@@ -1,4 +1,8 @@
-"""The inventory table for endpoints and programs that are unavailable on the workstation."""
+"""The `[out_of_reach]` inventory table: endpoints and programs that are unavailable on the workstation.
+
+The workstation is the machine that runs clusterspec. A `Place` is the name of a network endpoint that scenarios
+connect to.
+"""
 
 from __future__ import annotations
 

@@ -1,7 +1,9 @@
-"""Validate a parsed TOML document against the annotations of `model.py`.
+"""Validates a parsed inventory file (TOML) against the type annotations of `model.py`.
 
-pydantic finds all errors at once. The invalid parts are then removed and the rest is read again, so that the checks
-between sections (`checks.py`) still run on every valid part.
+pydantic finds all errors at once. The invalid parts are then removed and the rest is read again, so that the
+cross-section checks (`checks.py`) still run on every valid part.
+A `Place` is the path to a value in the document, such as `("nodes", 0, "name")`. A `Mistake` is one validation error:
+the key, the actual value and the allowed values. The `Origin` is passed to the validators as their context.
 """
 
 from __future__ import annotations
@@ -39,9 +41,9 @@ MAX_ERRORS = 100
 UNKNOWN_KEY = "an unknown key"
 _UNKNOWN = "unexpected_keyword_argument"
 _NAME = "[key]"
-"""The end of pydantic's location for a table whose name is not allowed."""
+"""The last element of a pydantic error location if a table's name, rather than its content, is invalid."""
 _NO_TABLE = frozenset({"dataclass_type", "dict_type", "tuple_type"})
-"""pydantic's errors for a value where a table or a list belongs."""
+"""The pydantic error types for a value of another type where a table or a list is expected."""
 
 
 def read(document: Mapping[str, Any], origin: Origin) -> tuple[dict[str, Any], list[Mistake]]:
@@ -111,7 +113,7 @@ def _explain_errors(
         hint = misplaced.suggest_other_table(place, _get_value(document, place))
         suggestions = [] if hint else misplaced.suggest_similar_key(place)
         is_secret = looks_secret(name) and isinstance(_get_value(document, place), str)
-        # A key that resembles no other does not invalidate the rest of its table.
+        # An unknown key invalidates its whole table only if it looks like a misspelling or a literal secret.
         invalid_paths |= {
             place,
             *([find_enclosing_item(place[:-1])] if place[1:] and (is_secret or suggestions) else []),

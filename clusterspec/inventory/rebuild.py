@@ -1,4 +1,9 @@
-"""The `[rebuild]` tables, which tell `provisioning/rebuild/` how to destroy and rebuild the cluster."""
+"""The `[rebuild]` inventory tables, which tell `clusterspec rebuild` how to destroy and rebuild the cluster.
+
+A layer is one Terraform root module. The procedure is the user's command that builds the cluster. A sentinel is a
+test value that is written before the rebuild and read back afterwards, to show that data was restored. Field
+docstrings become the key reference. The implementation is in `provisioning/rebuild/`.
+"""
 
 from __future__ import annotations
 
@@ -132,5 +137,5 @@ class Rebuild(Table):
 
     @property
     def persistent(self) -> tuple[RebuildLayer, ...]:
-        """The layers that survive."""
+        """The layers that a rebuild does not destroy."""
         return tuple(layer for layer in self.layers if layer.lifecycle == "persistent")

@@ -1,4 +1,7 @@
-"""Generate the tables of keys in `inventories/README.md`, and the JSON schema beside it, from the types."""
+"""Generates the inventory reference: the key tables in `inventories/README.md`, and `schema.json`.
+
+Both are derived from the inventory's dataclasses, each of which represents one TOML table. Run `make reference`.
+"""
 
 from __future__ import annotations
 
@@ -55,7 +58,7 @@ def generate_files() -> dict[Path, str]:
 
 
 def tables(hint: Any = Inventory) -> Iterator[type[Any]]:
-    """Yield the classes of all tables, starting with the root."""
+    """Yield the dataclass of every TOML table within the type annotation `hint`, outermost first."""
     kind = unwrap_type(hint)
     if is_table(kind):
         yield kind
@@ -92,7 +95,7 @@ def read_field_docs(table: type[Any]) -> Mapping[str, str]:
 
 
 def _format_default(key: Key) -> str:
-    """A default as TOML; "" for an empty one."""
+    """Format a key's default value as TOML. Return "" if the default is empty or a table."""
     if key.default in ((), {}, None) or is_table(key.hint):
         return ""
     return json.dumps(adapter(key.hint).dump_python(key.default, mode="json"))

@@ -1,4 +1,9 @@
-"""Read and validate a roadmap file, which maps roadmap items to scenarios (see docs/roadmap.md)."""
+"""Reads and validates a roadmap file, which maps roadmap items to scenarios (see docs/roadmap.md).
+
+A roadmap is a TOML file of sections, and each item in a section is called a line. A line lists the scenarios that
+verify it by selector: a scenario id, a feature or a category. Each validation error is a `Mistake`, which holds the
+key, the actual value and the allowed values.
+"""
 
 from __future__ import annotations
 
@@ -49,7 +54,7 @@ class Invalid(ValueError):
 
 
 def file_of(named: str | Path) -> Path:
-    """Return the file that a value of ``cluster.roadmap`` names."""
+    """Return the roadmap file for a value of ``cluster.roadmap``, which is either `SHIPPED` or a path."""
     return _SHIPPED_FILE if named == SHIPPED else Path(named)
 
 

@@ -1,4 +1,11 @@
-"""Inventory tables for the services in and around a cluster. Field docstrings become the reference."""
+"""Inventory tables for the services in and around a cluster.
+
+Each class is a table of the TOML file that describes the cluster. Field docstrings become the key reference.
+The VPS is the public server in front of the cluster; it runs the secondary DNS server and a proxy. The lab is the
+disposable cluster that clusterspec builds locally. The workstation is the machine that runs clusterspec, and a
+vantage point is any machine from which it sends test requests. A scenario is *unsupported* if the inventory lacks one
+of its prerequisites, and *unknown* if its result could not be observed.
+"""
 
 from __future__ import annotations
 
@@ -93,7 +100,10 @@ class AcmeEnvironment(Table):
 
     @property
     def is_limited(self) -> bool:
-        """Whether the CA has rate limits. `roots` is no indicator: Let's Encrypt staging needs it too."""
+        """Whether the CA has rate limits: as configured, or else if its host is public.
+
+        Custom `roots` do not imply a private CA, because the staging environment of Let's Encrypt also needs them.
+        """
         if self.rate_limits is not None:
             return self.rate_limits
         try:
@@ -185,13 +195,13 @@ class Backups(Table):
     """Vault's CronJob, in Vault's namespace"""
 
     def job(self, store: str) -> tuple[str, str]:
-        """The namespace and the name of the CronJob of "etcd" or "vault"."""
+        """Return the namespace and name of the snapshot CronJob for `store`, which is "etcd" or "vault"."""
         namespace, _, name = str(getattr(self, store)).partition("/")
         return namespace, name
 
 
 ASSUMED_BACKUPS = Backups()
-"""The table of an inventory without `[backups]`: the usual names, which need not exist."""
+"""The default for an inventory without `[backups]`. CronJobs with these default names need not exist."""
 
 
 @dataclass(frozen=True, slots=True)

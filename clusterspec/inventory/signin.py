@@ -30,10 +30,10 @@ class SignIn(Table):
 
 
 def issuer_of(sign_in: SignIn | None, identity: Identity | None) -> str:
-    """Return the issuer that an inventory names; "" without one."""
+    """Return the OIDC issuer URL from `[sign_in]`, or else from `[identity]`; "" if neither sets it."""
     return (sign_in.issuer if sign_in else None) or (identity.issuer if identity else "")
 
 
 def provider_of(sign_in: SignIn | None, identity: Identity | None) -> str:
-    """Return the host of the login form that an inventory names; "" without one."""
+    """Return the hostname of the login form: `sign_in.provider`, or else the issuer's host, or else ""."""
     return (sign_in.provider if sign_in else None) or urlsplit(issuer_of(sign_in, identity)).hostname or ""

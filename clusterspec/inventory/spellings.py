@@ -1,4 +1,8 @@
-"""Legacy section names: `[patience]`, an alias of `[timeouts]`, and the ignored `[expected]`."""
+"""Supports the legacy inventory sections `[patience]` and `[expected]`.
+
+`[patience]` is the old name of `[timeouts]`. Files may use either name, but the `Inventory` field (`FIELD`) is still
+called `patience`. `[expected]` is accepted and ignored.
+"""
 
 from __future__ import annotations
 
@@ -10,7 +14,7 @@ from clusterspec.inventory.mistake import Mistake
 
 TIMEOUTS, FIELD = "timeouts", "patience"
 EXPECTED = "expected"
-"""An obsolete section with scenario counts, replaced by the pins file."""
+"""An obsolete section with scenario counts. Expected results are now kept in a separate pins file."""
 
 
 def as_fields(document: Mapping[str, Any]) -> tuple[dict[str, Any], list[Mistake]]:

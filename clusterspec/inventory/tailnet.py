@@ -1,4 +1,4 @@
-"""The inventory table for the tailnet between the cluster and the VPS."""
+"""The inventory table for the tailnet (Tailscale network) between the cluster and its public VPS."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from clusterspec.inventory import kinds
 from clusterspec.inventory.cluster import Table
 
 API_KEY, AUTHORITY = "headscale-api", "headscale-ca"
-"""The names of the credentials."""
+"""The names under `[credentials]` of Headscale's API key and of its CA certificates."""
 
 
 @dataclass(frozen=True, slots=True)

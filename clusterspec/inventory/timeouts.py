@@ -1,4 +1,8 @@
-"""How long the suite waits for each condition, unless the inventory says otherwise."""
+"""The default timeouts for the conditions that scenarios wait for. `[timeouts]` overrides them.
+
+All values are seconds. In `Waiting(within, every, hold)`, `within` is the time limit, `every` is the polling
+interval, and `hold` is how long the condition must stay true.
+"""
 
 from __future__ import annotations
 
@@ -12,7 +16,7 @@ DEFAULTS: Mapping[str, Waiting] = {
     "address_assigned": Waiting(60.0),
     "alert": Waiting(1500.0, every=10.0),
     "announcement_moves": Waiting(60.0, hold=3.0),
-    # A benchmark: exceeding it is a warning. A value in the inventory is enforced.
+    # Exceeding this default is only a warning. If the inventory sets the value, exceeding it is a failure.
     "bootstrap": Waiting(420.0),
     "certificate_issued": Waiting(600.0, every=10.0),
     "etcd": Waiting(60.0),
@@ -48,7 +52,7 @@ DEFAULTS: Mapping[str, Waiting] = {
     "quorum_returns": Waiting(90.0),
     "route_returns": Waiting(10.0),
     "vault_leader_lost": Waiting(30.0),
-    # On Talos the VIP is free when its owner's session in etcd has expired, after a minute.
+    # On Talos, another node can take the VIP only after the old owner's etcd session expires, which takes a minute.
     "vip_moves": Waiting(90.0),
 }
 """The default timeouts, by the names that steps use."""
@@ -61,6 +65,9 @@ def defaults(dns: Dns | None) -> Mapping[str, Waiting]:
 
 @cache
 def _compute_issuance_timeout(refresh: float) -> Waiting:
-    """Add the zone refresh interval, after which a DNS-01 challenge record reaches the VPS."""
+    """Return the certificate timeout plus the SOA refresh interval.
+
+    A DNS-01 challenge record can take that long to reach the public secondary DNS server.
+    """
     default = DEFAULTS["certificate_issued"]
     return Waiting(default.within + refresh, default.every)

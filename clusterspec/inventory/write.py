@@ -1,4 +1,7 @@
-"""Write inventories as TOML, and create the `existing` inventory of a running lab."""
+"""Serializes inventories, and derives an inventory that treats a running lab as an existing cluster.
+
+An inventory describes a cluster. The lab is the disposable cluster that clusterspec builds locally.
+"""
 
 from __future__ import annotations
 
@@ -17,7 +20,7 @@ from clusterspec.inventory.model import Inventory
 from clusterspec.inventory.services import Acme, Credential
 
 LAB_KUBECONFIG = "kubeconfig"
-"""The name of the credential of an attached lab's kubeconfig."""
+"""The name under `[credentials]` that `as_existing` gives to the lab's kubeconfig."""
 _COMMAND = re.compile(r"rebuild\.(destroy|procedure|environment|check|residue\..+|sentinels\..+)", re.DOTALL)
 
 
@@ -58,10 +61,17 @@ def as_existing(
     namespaces: Mapping[VantageName, str] | Mapping[str, str],
     power: PowerCommands | None = None,
 ) -> Inventory:
-    """The running lab as an existing cluster: pinned identity, kubeconfig, one network namespace per vantage point.
+    """Return an inventory that describes the running lab as an existing cluster.
 
-    An attached lab cannot be rebuilt, nor its processes stopped. Its nodes can be switched off if ``power`` has the
-    commands (and the user confirms, as for any existing cluster).
+    With this inventory, scenarios can neither rebuild the lab nor stop its processes.
+
+    Args:
+        lab: The inventory from which the lab was built.
+        kubeconfig: The lab's kubeconfig file.
+        identity: The value for `cluster.identity`, which ties the inventory to this one cluster.
+        namespaces: The network namespace of each vantage point (a machine from which test requests are sent).
+        power: The commands that switch nodes off and on. As for any existing cluster, the user must confirm their use.
+
     """
     vantages = {
         name: dataclasses.replace(vantage, namespace=namespaces[name])
@@ -80,7 +90,7 @@ def as_existing(
 
 
 def with_roots(acme: Acme | None, roots: Mapping[str, Path]) -> Acme | None:
-    """The ACME section with the files of root certificates, by the environment's name."""
+    """Return a copy of `[acme]` with root certificate files set. `roots` is keyed by ACME environment."""
     if acme is None:
         return None
     environments = {
