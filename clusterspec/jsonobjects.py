@@ -49,19 +49,22 @@ def require_shape(value: object, shape: Shape) -> Any:
 
 
 def _find_mismatches(value: Any, shape: Shape, path: str) -> Iterator[str]:
-    kind = list if isinstance(shape, list) else dict if isinstance(shape, dict) else shape
-    if not isinstance(value, kind):
+    expected_type = list if isinstance(shape, list) else dict if isinstance(shape, dict) else shape
+    if not isinstance(value, expected_type):
         actual_type = "missing" if value is None else type(value).__name__
-        yield f"{path} is {actual_type}, where {kind.__name__ if isinstance(kind, type) else kind} is expected"
+        yield (
+            f"{path} is {actual_type}, where "
+            f"{expected_type.__name__ if isinstance(expected_type, type) else expected_type} is expected"
+        )
     elif isinstance(shape, list):
         for number, item in enumerate(cast("list[Any]", value)):
             yield from _find_mismatches(item, shape[0], f"{path}[{number}]")
     elif isinstance(shape, dict):
         mapping = cast("JsonObject", value)
-        keys: dict[str, Any] = dict.fromkeys(mapping, shape[str]) if str in shape else shape
-        if not keys:
+        shapes_by_key: dict[str, Any] = dict.fromkeys(mapping, shape[str]) if str in shape else shape
+        if not shapes_by_key:
             yield f"{path} is empty"
-        for key, child_shape in keys.items():
+        for key, child_shape in shapes_by_key.items():
             yield from _find_mismatches(mapping.get(key), child_shape, f"{path}[{key!r}]")
 
 

@@ -64,7 +64,7 @@ PROGRAM = "program"
 """``@needs:program=tcpdump``: preflight looks for the program; the inventory lists only missing ones."""
 _COLUMN = re.compile(r"<([^<>]+)>")
 _MAX_NODES = 1000
-_MAX_LISTED = 8
+_MAX_LISTED_KEYS = 8
 _DISABLED_REASONS = {
     "gitops.helm": "the cluster has no helm-controller (gitops.helm)",
     "gitops.webhook": "the Git server reports no push (gitops.webhook)",
@@ -75,7 +75,7 @@ _PRODUCTS = (
     *("cert-manager", "external-secrets", "ingress", "metallb"),
     *("metrics-server", "reloader", "sealed-secrets", "vault"),
 )
-_IMPLIED: Mapping[str, tuple[str, ...]] = {
+_IMPLIED_NEEDS: Mapping[str, tuple[str, ...]] = {
     **dict.fromkeys(("alerts", "dashboards", "logs", "metrics", "traces"), ("reach=pods",)),
     "git-login": ("program=git", "reach=git-server"),
     "internet": ("reach=websites",),
@@ -114,7 +114,7 @@ def parse_needs(tags: Iterable[str], row: Mapping[str, str] | None = None) -> tu
     needs = {_COLUMN.sub(lambda column: values.get(column[1], column[0]).lower(), need) for need in templates}
     for need in sorted(needs):
         _build_test(need)
-    return tuple(sorted(needs, key=_rank))
+    return tuple(sorted(needs, key=_get_sort_key))
 
 
 def explain_first_unmet(inventory: Inventory, needs: Iterable[str]) -> str:
@@ -124,7 +124,7 @@ def explain_first_unmet(inventory: Inventory, needs: Iterable[str]) -> str:
         _require_all(
             inventory,
             *explicit_needs,
-            *(implied for need in explicit_needs for implied in _IMPLIED.get(need, ())),
+            *(implied for need in explicit_needs for implied in _IMPLIED_NEEDS.get(need, ())),
         )
     except (LeftOut, _Lacks) as reason:
         return str(reason)
@@ -133,7 +133,7 @@ def explain_first_unmet(inventory: Inventory, needs: Iterable[str]) -> str:
 
 def explain_all_unmet(inventory: Inventory, needs: Iterable[str]) -> tuple[str, ...]:
     """Return the reasons for all unmet needs, including implied ones."""
-    all_needs = (expanded for need in needs for expanded in (need, *_IMPLIED.get(need, ())))
+    all_needs = (expanded for need in needs for expanded in (need, *_IMPLIED_NEEDS.get(need, ())))
     return tuple(
         dict.fromkeys(reason for need in all_needs if (reason := explain_first_unmet(inventory, [need])))
     )
@@ -157,12 +157,12 @@ def count_reasons(reasons: Iterable[str]) -> list[tuple[str, int]]:
     left_out = [reason for reason, _ in counts.most_common() if reason.startswith(HAS_NO)]
     if len(left_out) > 1:
         names = [reason.removeprefix(HAS_NO).removesuffix(".") for reason in left_out]
-        more = f" and {len(names) - _MAX_LISTED} more" if names[_MAX_LISTED:] else ""
-        counts[f"{HAS_NO}{', '.join(names[:_MAX_LISTED])}{more}."] = sum(map(counts.pop, left_out))
+        more = f" and {len(names) - _MAX_LISTED_KEYS} more" if names[_MAX_LISTED_KEYS:] else ""
+        counts[f"{HAS_NO}{', '.join(names[:_MAX_LISTED_KEYS])}{more}."] = sum(map(counts.pop, left_out))
     return counts.most_common()
 
 
-def _rank(need: str) -> tuple[int, int, str]:
+def _get_sort_key(need: str) -> tuple[int, int, str]:
     """Sort key: conventions, applications in table order, sections, keys, then special needs."""
     name, equals, _ = need.partition("=")
     if need == CONVENTIONS:
@@ -182,24 +182,24 @@ def _build_test(need: str) -> Test:
         return partial(kind.test, value)
     if not equals and name in NAMED:
         return NAMED[name]
-    place = tuple(need.split("."))
-    _validate_key_path(need, place)
-    return partial(_require_key, place)
+    key_path = tuple(need.split("."))
+    _validate_key_path(need, key_path)
+    return partial(_require_key, key_path)
 
 
-def _validate_key_path(need: str, place: tuple[str, ...]) -> None:
+def _validate_key_path(need: str, key_path: tuple[str, ...]) -> None:
     """Raise UnknownNeed unless an inventory can have this key."""
-    hint: Any = Inventory
-    for depth, name in enumerate(place):
-        if hint is Any:  # below [extra]
+    type_hint: Any = Inventory
+    for depth, name in enumerate(key_path):
+        if type_hint is Any:  # below [extra]
             return
-        allowed_names = names_at(place[:depth]) if is_table(hint) or is_named(hint) else []
-        is_free_name = is_named(hint) and not allowed_names and re.fullmatch(r"[\w-]+", name)
+        allowed_names = names_at(key_path[:depth]) if is_table(type_hint) or is_named(type_hint) else []
+        is_free_name = is_named(type_hint) and not allowed_names and re.fullmatch(r"[\w-]+", name)
         if not is_free_name and name not in allowed_names:
             allowed_names += [] if depth else [*NAMED, *(f"{prefix}=…" for prefix in WITH_VALUE)]
             matches = difflib.get_close_matches(name, allowed_names, n=1)
-            suggestion = f"did you mean @{TAG}{'.'.join((*place[:depth], *matches))}?" if matches else ""
-            parent = ".".join(place[:depth])
+            suggestion = f"did you mean @{TAG}{'.'.join((*key_path[:depth], *matches))}?" if matches else ""
+            parent = ".".join(key_path[:depth])
             choices = (
                 f"{parent or f'@{TAG}'} is followed by one of {', '.join(allowed_names)}"
                 if allowed_names
@@ -208,40 +208,44 @@ def _validate_key_path(need: str, place: tuple[str, ...]) -> None:
             raise UnknownNeed(
                 f"the tag @{TAG}{need} is not known; {suggestion or choices or f'{parent} has no such key'}"
             )
-        hint = keys(unwrap_type(hint))[name].hint if is_table(hint) else get_args(unwrap_type(hint))[1]
+        type_hint = (
+            keys(unwrap_type(type_hint))[name].hint
+            if is_table(type_hint)
+            else get_args(unwrap_type(type_hint))[1]
+        )
 
 
-def _require_key(place: tuple[str, ...], inventory: Inventory) -> None:
+def _require_key(key_path: tuple[str, ...], inventory: Inventory) -> None:
     value: Any = inventory
-    hint: Any = Inventory
-    for depth, name in enumerate(place, 1):
-        path = ".".join(place[:depth])
-        if hint is Any:
+    type_hint: Any = Inventory
+    for depth, name in enumerate(key_path, 1):
+        path = ".".join(key_path[:depth])
+        if type_hint is Any:
             value = cast("Any", value).get(name) if isinstance(value, dict) else None
-        elif is_named(hint):
-            value, hint = value.get(name), get_args(unwrap_type(hint))[1]
+        elif is_named(type_hint):
+            value, type_hint = value.get(name), get_args(unwrap_type(type_hint))[1]
         else:
-            value, hint = getattr(value, name), keys(unwrap_type(hint))[name].hint
+            value, type_hint = getattr(value, name), keys(unwrap_type(type_hint))[name].hint
         if value is False:
             raise _Lacks(_DISABLED_REASONS.get(path, f"{path} is false in the inventory"))
-        if _is_empty(value, hint) and not (is_named(hint) and place[depth:]):
-            raise LeftOut(_format_key(place[:depth], hint))
+        if _is_empty(value, type_hint) and not (is_named(type_hint) and key_path[depth:]):
+            raise LeftOut(_format_key(key_path[:depth], type_hint))
 
 
-def _is_empty(value: Any, hint: Any) -> bool:
-    if value is not None and is_table(hint):
-        return all(getattr(value, name) is None for name in keys(unwrap_type(hint)))
+def _is_empty(value: Any, type_hint: Any) -> bool:
+    if value is not None and is_table(type_hint):
+        return all(getattr(value, name) is None for name in keys(unwrap_type(type_hint)))
     return value in (None, (), {})
 
 
-def _format_key(place: tuple[str, ...], hint: Any) -> str:
+def _format_key(key_path: tuple[str, ...], type_hint: Any) -> str:
     """Format a key path in TOML notation."""
-    path = ".".join(place)
-    if is_table(hint) or is_named(hint):
+    path = ".".join(key_path)
+    if is_table(type_hint) or is_named(type_hint):
         return f"[{path}]"
-    if is_list(hint) and is_table(get_args(unwrap_type(hint))[0]):
+    if is_list(type_hint) and is_table(get_args(unwrap_type(type_hint))[0]):
         return f"[[{path}]]"
-    return f"{place[-1]} in [{'.'.join(place[:-1])}]" if place[2:] else path
+    return f"{key_path[-1]} in [{'.'.join(key_path[:-1])}]" if key_path[2:] else path
 
 
 def _require_all(inventory: Inventory, *needs: str) -> None:
@@ -274,11 +278,11 @@ def _require_git_login(inventory: Inventory) -> None:
 
 def _require_test_account(inventory: Inventory) -> None:
     """Require a test account, or identity provider credentials that can create one."""
-    absent = explain_first_unmet(
+    unmet_reason = explain_first_unmet(
         inventory, ["identity", "acme", "credentials.identity-admin", "relying_parties"]
     )
-    if absent and explain_first_unmet(inventory, ["sign_in.account"]):
-        raise LeftOut(f"sign_in.account (nor {absent.removeprefix(HAS_NO)} to create a user)")
+    if unmet_reason and explain_first_unmet(inventory, ["sign_in.account"]):
+        raise LeftOut(f"sign_in.account (nor {unmet_reason.removeprefix(HAS_NO)} to create a user)")
 
 
 def _require_redundancy(inventory: Inventory) -> None:
@@ -373,15 +377,15 @@ def _has_private_roots(inventory: Inventory) -> bool:
 
 
 def _require_reachable(name: str, inventory: Inventory) -> None:
-    for place in inventory.out_of_reach.places:
-        if place == name:
-            raise _Lacks(f"the workstation does not reach {PLACES[place]} (out_of_reach.places)")
+    for endpoint in inventory.out_of_reach.places:
+        if endpoint == name:
+            raise _Lacks(f"the workstation does not reach {PLACES[endpoint]} (out_of_reach.places)")
 
 
-def _require_udp(place: str, inventory: Inventory) -> None:
+def _require_udp(vantage_name: str, inventory: Inventory) -> None:
     """Reject an SSH vantage point, because SSH forwards only TCP."""
-    if any(name == place and vantage.kind == "ssh" for name, vantage in inventory.vantages.items()):
-        raise _Lacks(f"{_VANTAGE_LABELS[place]} can send DNS queries over TCP only")
+    if any(name == vantage_name and vantage.kind == "ssh" for name, vantage in inventory.vantages.items()):
+        raise _Lacks(f"{_VANTAGE_LABELS[vantage_name]} can send DNS queries over TCP only")
 
 
 def _require_absent(section: str, inventory: Inventory) -> None:
@@ -394,13 +398,13 @@ WITH_VALUE: Mapping[str, WithValue] = {
     "application": WithValue(_require_application, APPLICATIONS),
     "client-secret": WithValue(partial(_require_application, client=True), APPLICATIONS),
     "accounts": WithValue(_require_accounts, APPLICATIONS),
-    "workers": WithValue(lambda least, inventory: inventory.workers[int(least) - 1]),
-    "control-planes": WithValue(lambda least, inventory: inventory.controlplanes[int(least) - 1]),
+    "workers": WithValue(lambda minimum, inventory: inventory.workers[int(minimum) - 1]),
+    "control-planes": WithValue(lambda minimum, inventory: inventory.controlplanes[int(minimum) - 1]),
     "etcd-members": WithValue(lambda number, inventory: inventory.controlplanes.exactly(int(number))),
     "product": WithValue(_require_product, _PRODUCTS),
     "udp": WithValue(_require_udp, tuple(_VANTAGE_LABELS)),
     "without": WithValue(_require_absent, ("traces",)),
-    "pod-nodes": WithValue(lambda least, inventory: inventory.pod_nodes[int(least) - 1]),
+    "pod-nodes": WithValue(lambda minimum, inventory: inventory.pod_nodes[int(minimum) - 1]),
     "reach": WithValue(_require_reachable, PLACES),
     PROGRAM: WithValue(
         _require_program,

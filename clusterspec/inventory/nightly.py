@@ -11,8 +11,8 @@ from pydantic import BeforeValidator, Field
 from clusterspec.inventory import kinds
 from clusterspec.inventory.cluster import Table
 
-_SLUG = 'an owner and a repository, for example "ops/cluster"'
-Slug = Annotated[str, Field(strict=True, pattern=r"^[\w.-]+/[\w.-]+$", description=_SLUG)]
+_SLUG_DESCRIPTION = 'an owner and a repository, for example "ops/cluster"'
+Slug = Annotated[str, Field(strict=True, pattern=r"^[\w.-]+/[\w.-]+$", description=_SLUG_DESCRIPTION)]
 CHANNELS = ("heartbeat", "notifications", "issues", "metrics")
 """The keys that configure a reporting channel for nightly runs."""
 UNNAMED = "unnamed"
@@ -28,8 +28,8 @@ def _parse_timestamp(raw: object) -> datetime:
     return moment
 
 
-_MOMENT = "a time with its offset from UTC, for example 2027-01-09T18:00:00+01:00"
-Moment = Annotated[datetime, BeforeValidator(_parse_timestamp), Field(description=_MOMENT)]
+_TIMESTAMP_DESCRIPTION = "a time with its offset from UTC, for example 2027-01-09T18:00:00+01:00"
+Moment = Annotated[datetime, BeforeValidator(_parse_timestamp), Field(description=_TIMESTAMP_DESCRIPTION)]
 
 
 @dataclass(frozen=True, slots=True)

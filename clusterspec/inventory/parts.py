@@ -67,11 +67,11 @@ class Nodes(tuple[Node, ...]):
 
     if not TYPE_CHECKING:  # hidden, so that type checkers keep tuple's types for items and slices
 
-        def __getitem__(self, at: Any) -> Any:
+        def __getitem__(self, position: Any) -> Any:
             try:
-                return super().__getitem__(at)
+                return super().__getitem__(position)
             except IndexError:
-                nth = "last" if at == -1 else ordinal(at)
+                nth = "last" if position == -1 else ordinal(position)
                 raise LeftOut(f"{nth} {self.kind}") from None
 
 

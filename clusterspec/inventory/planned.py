@@ -62,7 +62,7 @@ class _Routes(_Required, Routes):
     advertised: IPv4Network
 
 
-_TABLES = (_Cluster, _NodeKind, _Vips, _Routes)
+_STRICT_TABLE_CLASSES = (_Cluster, _NodeKind, _Vips, _Routes)
 
 
 class Strict(Inventory):
@@ -79,7 +79,7 @@ class Strict(Inventory):
     @classmethod
     def of(cls, inventory: Inventory) -> Strict:
         """Return a strict view of the inventory, or the inventory itself if no such key is omitted."""
-        tables = _partial_tables(inventory)
+        tables = _build_strict_tables(inventory)
         return cls(**_read_fields(inventory) | tables) if tables else cast("Strict", inventory)
 
 
@@ -128,7 +128,7 @@ class Planned(Strict):
     @classmethod
     def of(cls, inventory: Inventory) -> Planned:
         """Return a view of the inventory that raises for omitted sections and keys."""
-        return cls(**_read_fields(inventory) | _partial_tables(inventory))
+        return cls(**_read_fields(inventory) | _build_strict_tables(inventory))
 
     if not TYPE_CHECKING:
 
@@ -146,7 +146,10 @@ class Planned(Strict):
 def as_written(inventory: Inventory) -> Inventory:
     """Convert any view back to a plain inventory, in which omitted values are None."""
     values = _read_fields(inventory)
-    tables = {kind.section: kind.__bases__[-1](**_read_fields(values[kind.section])) for kind in _TABLES}
+    tables = {
+        table_class.section: table_class.__bases__[-1](**_read_fields(values[table_class.section]))
+        for table_class in _STRICT_TABLE_CLASSES
+    }
     return Inventory(**values | tables)
 
 
@@ -156,11 +159,14 @@ def _read_fields(table: Any) -> dict[str, Any]:
     return {name: None if isinstance(value, _Omitted) else value for name, value in values.items()}
 
 
-def _partial_tables(inventory: Inventory) -> dict[str, Any]:
+def _build_strict_tables(inventory: Inventory) -> dict[str, Any]:
     """Return strict versions of the tables that omit a key."""
-    values_by_class = {kind: _read_fields(getattr(inventory, kind.section)) for kind in _TABLES}
+    values_by_class = {
+        table_class: _read_fields(getattr(inventory, table_class.section))
+        for table_class in _STRICT_TABLE_CLASSES
+    }
     return {
-        kind.section: kind(**values)
-        for kind, values in values_by_class.items()
-        if any(values[name] is None for name in kind.__annotations__)
+        table_class.section: table_class(**values)
+        for table_class, values in values_by_class.items()
+        if any(values[name] is None for name in table_class.__annotations__)
     }

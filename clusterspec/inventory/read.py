@@ -35,14 +35,14 @@ from clusterspec.inventory.kinds import Origin
 from clusterspec.inventory.mistake import Mistake
 from clusterspec.inventory.model import Inventory
 
-_REFERENCE = "a reference in [credentials]: file, environment, kubernetes_secret or command"
+_ALLOWED_SECRET_SOURCES = "a reference in [credentials]: file, environment, kubernetes_secret or command"
 MAX_ERRORS = 100
 """The maximum number of errors to report."""
 UNKNOWN_KEY = "an unknown key"
-_UNKNOWN = "unexpected_keyword_argument"
-_NAME = "[key]"
+_UNKNOWN_KEY_ERROR = "unexpected_keyword_argument"
+_INVALID_NAME_MARKER = "[key]"
 """The last element of a pydantic error location if a table's name, rather than its content, is invalid."""
-_NO_TABLE = frozenset({"dataclass_type", "dict_type", "tuple_type"})
+_CONTAINER_TYPE_ERRORS = frozenset({"dataclass_type", "dict_type", "tuple_type"})
 """The pydantic error types for a value of another type where a table or a list is expected."""
 
 
@@ -74,7 +74,8 @@ def find_key_errors(document: Mapping[str, Any], origin: Origin) -> list[Mistake
         details = [
             detail
             for detail in error.errors(include_url=False)
-            if detail["type"] in {_UNKNOWN, *_NO_TABLE} or detail["loc"][-1] == _NAME
+            if detail["type"] in {_UNKNOWN_KEY_ERROR, *_CONTAINER_TYPE_ERRORS}
+            or detail["loc"][-1] == _INVALID_NAME_MARKER
         ]
         return _explain_errors(document, details[: MAX_ERRORS + 1])[1]
     return []
@@ -100,35 +101,36 @@ def _explain_errors(
     reported_paths: set[Place] = set()
     mistakes: list[Mistake] = []
     for detail in sorted(
-        details, key=lambda detail: detail["type"] != _UNKNOWN and detail["loc"][-1] != _NAME
+        details,
+        key=lambda detail: detail["type"] != _UNKNOWN_KEY_ERROR and detail["loc"][-1] != _INVALID_NAME_MARKER,
     ):
-        place = detail["loc"][:-1] if detail["loc"][-1] == _NAME else detail["loc"]
-        if any(place[: len(prefix)] == prefix for prefix in reported_paths):
+        key_path = detail["loc"][:-1] if detail["loc"][-1] == _INVALID_NAME_MARKER else detail["loc"]
+        if any(key_path[: len(prefix)] == prefix for prefix in reported_paths):
             continue
-        if detail["type"] != _UNKNOWN and detail["loc"] == place:
-            invalid_paths.add(find_enclosing_item(place))
+        if detail["type"] != _UNKNOWN_KEY_ERROR and detail["loc"] == key_path:
+            invalid_paths.add(find_enclosing_item(key_path))
             mistakes.append(_explain_invalid_value(document, detail))
             continue
-        name, allowed = str(place[-1]), names_at(place[:-1])
-        hint = misplaced.suggest_other_table(place, _get_value(document, place))
-        suggestions = [] if hint else misplaced.suggest_similar_key(place)
-        is_secret = looks_secret(name) and isinstance(_get_value(document, place), str)
+        name, allowed = str(key_path[-1]), names_at(key_path[:-1])
+        hint = misplaced.suggest_other_table(key_path, _get_value(document, key_path))
+        suggestions = [] if hint else misplaced.suggest_similar_key(key_path)
+        is_secret = looks_secret(name) and isinstance(_get_value(document, key_path), str)
         # An unknown key invalidates its whole table only if it looks like a misspelling or a literal secret.
         invalid_paths |= {
-            place,
-            *([find_enclosing_item(place[:-1])] if place[1:] and (is_secret or suggestions) else []),
+            key_path,
+            *([find_enclosing_item(key_path[:-1])] if key_path[1:] and (is_secret or suggestions) else []),
         }
         reported_paths |= {
-            place,
+            key_path,
             *(
-                (*place[:-1], suggestion)
+                (*key_path[:-1], suggestion)
                 for suggestion in suggestions
-                if suggestion not in _get_value(document, place[:-1])
+                if suggestion not in _get_value(document, key_path[:-1])
             ),
         }
         hint = f'did you mean "{suggestions[0]}"?' if suggestions else hint
         description = f"{UNKNOWN_KEY} ({hint})" if hint else UNKNOWN_KEY
-        key = _format_key(document, place)
+        key = _format_key(document, key_path)
         mistakes.append(
             _report_literal_secret(key) if is_secret else Mistake(key, description, ", ".join(allowed))
         )
@@ -136,28 +138,32 @@ def _explain_errors(
 
 
 def _explain_invalid_value(document: Mapping[str, Any], detail: ErrorDetails) -> Mistake:
-    key, raw, hint = _format_key(document, detail["loc"]), detail["input"], hint_at(detail["loc"])
+    key, raw_value, type_hint = _format_key(document, detail["loc"]), detail["input"], hint_at(detail["loc"])
     context: Mapping[str, str] = detail.get("ctx", {}) if detail["type"] == "wrong" else {}
     if detail["type"] == "missing":
-        return Mistake(key, "nothing", describe(hint))
-    if is_table(hint) and isinstance(raw, str) and looks_secret(key):
+        return Mistake(key, "nothing", describe(type_hint))
+    if is_table(type_hint) and isinstance(raw_value, str) and looks_secret(key):
         return _report_literal_secret(key)
-    if key in {"rebuild.destroy", "rebuild.procedure"} and isinstance(raw, str):
+    if key in {"rebuild.destroy", "rebuild.procedure"} and isinstance(raw_value, str):
         return Mistake(
             key, "a string (not shown, as it may hold a secret)", "a list of the command's arguments"
         )
-    if is_list(hint):
-        tables = is_table(get_args(unwrap_type(hint))[0])
-        return Mistake(key, format_value(key, raw), f"tables, each under [[{key}]]" if tables else "a list")
-    if is_named(hint):
-        return Mistake(key, format_value(key, raw), f"a table, under [{key}]")
+    if is_list(type_hint):
+        is_table_list = is_table(get_args(unwrap_type(type_hint))[0])
+        return Mistake(
+            key, format_value(key, raw_value), f"tables, each under [[{key}]]" if is_table_list else "a list"
+        )
+    if is_named(type_hint):
+        return Mistake(key, format_value(key, raw_value), f"a table, under [{key}]")
     return Mistake(
-        key, context.get("found") or format_value(key, raw), context.get("allowed") or describe(hint)
+        key,
+        context.get("found") or format_value(key, raw_value),
+        context.get("allowed") or describe(type_hint),
     )
 
 
 def _report_literal_secret(key: str) -> Mistake:
-    return Mistake(key, "a literal secret (not shown)", _REFERENCE)
+    return Mistake(key, "a literal secret (not shown)", _ALLOWED_SECRET_SOURCES)
 
 
 def _find_duplicate_names(document: Mapping[str, Any]) -> Iterator[Mistake]:
@@ -181,38 +187,38 @@ def _get_table_name(table: object) -> str:
     return name if isinstance(name, str) else ""
 
 
-def _get_value(document: Mapping[str, Any], place: Place) -> Any:
+def _get_value(document: Mapping[str, Any], key_path: Place) -> Any:
     value: Any = document
-    for step in place:
-        value = value[step]
+    for segment in key_path:
+        value = value[segment]
     return value
 
 
-def _format_key(document: Mapping[str, Any], place: Place) -> str:
+def _format_key(document: Mapping[str, Any], key_path: Place) -> str:
     """Format a key path. List items are identified by name if it is unique, otherwise by index."""
     key = ""
-    for depth, step in enumerate(place):
-        if isinstance(step, int):
-            names = _list_table_names(_get_value(document, place[:depth]))
-            key += f"[{names[step] if names[step] and names.count(names[step]) == 1 else step}]"
+    for depth, segment in enumerate(key_path):
+        if isinstance(segment, int):
+            names = _list_table_names(_get_value(document, key_path[:depth]))
+            key += f"[{names[segment] if names[segment] and names.count(names[segment]) == 1 else segment}]"
         else:
-            key += f".{step}" if key else step
+            key += f".{segment}" if key else segment
     return key
 
 
-def _remove_paths(value: Any, invalid_paths: set[Place], place: Place = ()) -> Any:
+def _remove_paths(value: Any, invalid_paths: set[Place], key_path: Place = ()) -> Any:
     if isinstance(value, dict):
         tables = cast("dict[str, Any]", value).items()
         return {
-            name: _remove_paths(child, invalid_paths, (*place, name))
+            name: _remove_paths(child, invalid_paths, (*key_path, name))
             for name, child in tables
-            if (*place, name) not in invalid_paths
+            if (*key_path, name) not in invalid_paths
         }
     if isinstance(value, list):
         items = enumerate(cast("list[Any]", value))
         return [
-            _remove_paths(child, invalid_paths, (*place, index))
+            _remove_paths(child, invalid_paths, (*key_path, index))
             for index, child in items
-            if (*place, index) not in invalid_paths
+            if (*key_path, index) not in invalid_paths
         ]
     return value

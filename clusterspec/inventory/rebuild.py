@@ -19,8 +19,8 @@ from clusterspec.inventory import commands, kinds
 from clusterspec.inventory.cluster import Table
 
 SentinelName = Literal["volume", "database", "vault", "git", "sealed-secret"]
-_GLOBS = 'an address of a resource, in which "*" stands for any text: "module.nodes.*"'
-Glob = Annotated[str, Field(strict=True, pattern=r"\S", description=_GLOBS)]
+_GLOB_DESCRIPTION = 'an address of a resource, in which "*" stands for any text: "module.nodes.*"'
+Glob = Annotated[str, Field(strict=True, pattern=r"\S", description=_GLOB_DESCRIPTION)]
 
 
 def _validate_relative_path(text: str) -> str:
@@ -30,8 +30,10 @@ def _validate_relative_path(text: str) -> str:
     return text
 
 
-_INSIDE = 'a path below `rebuild.root`, without ".."'
-Inside = Annotated[kinds.Text, AfterValidator(_validate_relative_path), Field(description=_INSIDE)]
+_RELATIVE_PATH_DESCRIPTION = 'a path below `rebuild.root`, without ".."'
+Inside = Annotated[
+    kinds.Text, AfterValidator(_validate_relative_path), Field(description=_RELATIVE_PATH_DESCRIPTION)
+]
 
 
 @dataclass(frozen=True, slots=True)

@@ -35,7 +35,7 @@ from clusterspec.inventory.model import Inventory
 from clusterspec.inventory.spellings import FIELD, TIMEOUTS
 
 FOLDER = paths.INVENTORIES
-_BLOCK = re.compile(r"(<!-- keys of (\w+), by `make reference` -->\n).*?(<!-- end -->)", re.DOTALL)
+_GENERATED_BLOCK = re.compile(r"(<!-- keys of (\w+), by `make reference` -->\n).*?(<!-- end -->)", re.DOTALL)
 
 
 def generate_files() -> dict[Path, str]:
@@ -47,7 +47,7 @@ def generate_files() -> dict[Path, str]:
     """
     readme = FOLDER / "README.md"
     tables_by_name = {table.__name__: table for table in tables()}
-    text = _BLOCK.sub(
+    text = _GENERATED_BLOCK.sub(
         lambda block: f"{block[1]}{format_rows(tables_by_name[block[2]])}\n{block[3]}",
         readme.read_text(encoding="utf-8"),
     )
@@ -74,11 +74,15 @@ def format_rows(table: type[Any]) -> str:
     lines = ["| key | | allowed | meaning |", "|---|---|---|---|"]
     for name, key in keys(table).items():
         toml_name = TIMEOUTS if (table, name) == (Inventory, FIELD) else name
-        mark = "●" if key.default is REQUIRED else f"`{default}`" if (default := _format_default(key)) else ""
-        mark = "`1`" if name == "schema" else mark
-        mark = "" if (table.__name__, name) in {("Inventory", "cluster"), ("Cluster", "name")} else mark
+        default_cell = (
+            "●" if key.default is REQUIRED else f"`{default}`" if (default := _format_default(key)) else ""
+        )
+        default_cell = "`1`" if name == "schema" else default_cell
+        default_cell = (
+            "" if (table.__name__, name) in {("Inventory", "cluster"), ("Cluster", "name")} else default_cell
+        )
         allowed = "" if is_table(key.hint) or is_named(key.hint) else describe(key.hint)
-        lines.append(f"| `{toml_name}` | {mark} | {allowed} | {descriptions[name]} |")
+        lines.append(f"| `{toml_name}` | {default_cell} | {allowed} | {descriptions[name]} |")
     return "\n".join(lines)
 
 

@@ -23,21 +23,27 @@ SHIPPED = "platform"
 """The name of the roadmap that comes with the specification."""
 MAX_LINES = 1000
 _SHIPPED_FILE = paths.FEATURES / "roadmap.toml"
-_ALLOWED = "a roadmap: see docs/roadmap.md"
-_TEXT = "a string that is not empty"
-_SELECTORS = "a list of ids, features or categories"
-_ALTERNATIVES = 'two or more lists of ids, features or categories, none of them empty: [["a"], ["b", "c"]]'
-_LISTS = {
-    "scenarios": f"{_SELECTORS}; [] if no scenario covers this line",
-    "where_supported": _SELECTORS,
-    "conventions": _SELECTORS,
-    "supporting": _SELECTORS,
+_EXPECTED_FILE = "a roadmap: see docs/roadmap.md"
+_EXPECTED_TEXT = "a string that is not empty"
+_EXPECTED_SELECTORS = "a list of ids, features or categories"
+_EXPECTED_ALTERNATIVES = (
+    'two or more lists of ids, features or categories, none of them empty: [["a"], ["b", "c"]]'
+)
+_EXPECTED_BY_LIST_KEY = {
+    "scenarios": f"{_EXPECTED_SELECTORS}; [] if no scenario covers this line",
+    "where_supported": _EXPECTED_SELECTORS,
+    "conventions": _EXPECTED_SELECTORS,
+    "supporting": _EXPECTED_SELECTORS,
     "parts": "a list of the components that substitutes may replace",
     "products": "a list of names from the table [products]",
 }
-_LINE_KEYS = ("text", "either", *_LISTS, "note")
-_IMAGES = 'a list of image names without registry and tag, such as "gitea"'
-_PRODUCT_KEYS = {"images": _IMAGES, "scenarios": _SELECTORS, "alternatives": _IMAGES}
+_LINE_KEYS = ("text", "either", *_EXPECTED_BY_LIST_KEY, "note")
+_EXPECTED_IMAGES = 'a list of image names without registry and tag, such as "gitea"'
+_PRODUCT_KEYS = {
+    "images": _EXPECTED_IMAGES,
+    "scenarios": _EXPECTED_SELECTORS,
+    "alternatives": _EXPECTED_IMAGES,
+}
 
 
 class Invalid(ValueError):
@@ -64,12 +70,12 @@ def read(named: str | Path) -> Roadmap:
     try:
         document = FORMAT.current(userfiles.toml(file))
     except userfiles.Unreadable as error:
-        raise Invalid(file, [Mistake("", str(error), _ALLOWED)]) from None
+        raise Invalid(file, [Mistake("", str(error), _EXPECTED_FILE)]) from None
     except Unreadable as error:
-        raise Invalid(file, [Mistake("", f"a file that cannot be read: {error}", _ALLOWED)]) from None
+        raise Invalid(file, [Mistake("", f"a file that cannot be read: {error}", _EXPECTED_FILE)]) from None
     except OSError as error:
         raise Invalid(
-            file, [Mistake("", f"a file that cannot be read ({error.strerror})", _ALLOWED)]
+            file, [Mistake("", f"a file that cannot be read ({error.strerror})", _EXPECTED_FILE)]
         ) from None
     if mistakes := list(_validate_document(document)):
         raise Invalid(file, mistakes)
@@ -108,7 +114,7 @@ def _build_line(section: str, line: dict[str, Any], products: dict[str, Product]
 
 def _validate_document(document: dict[str, Any]) -> Iterator[Mistake]:
     yield from _validate_keys("", document, (KEY, "title", "beyond", "products", "sections"))
-    yield from _validate_strings("beyond", document.get("beyond", []), _SELECTORS)
+    yield from _validate_strings("beyond", document.get("beyond", []), _EXPECTED_SELECTORS)
     yield from _validate_products(document.get("products", {}))
     yield from _validate_text("title", document.get("title", "Roadmap"))
     sections = _as_tables(document.get("sections"))
@@ -154,7 +160,7 @@ def _find_undefined_products(key: str, names: object, products: object) -> Itera
     if isinstance(names, list) and isinstance(products, dict):
         for name in cast("list[object]", names):
             if isinstance(name, str) and name not in products:
-                yield Mistake(key, _describe_value(name), _LISTS["products"])
+                yield Mistake(key, _describe_value(name), _EXPECTED_BY_LIST_KEY["products"])
 
 
 def _validate_line(key_prefix: str, line: dict[str, Any]) -> Iterator[Mistake]:
@@ -162,7 +168,7 @@ def _validate_line(key_prefix: str, line: dict[str, Any]) -> Iterator[Mistake]:
     yield from _validate_text(f"{key_prefix}text", line.get("text"))
     if "note" in line:
         yield from _validate_text(f"{key_prefix}note", line["note"])
-    for key, allowed in _LISTS.items():
+    for key, allowed in _EXPECTED_BY_LIST_KEY.items():
         if key in line:
             yield from _validate_strings(f"{key_prefix}{key}", line[key], allowed)
     if "either" in line:
@@ -173,25 +179,25 @@ def _validate_line(key_prefix: str, line: dict[str, Any]) -> Iterator[Mistake]:
         allowed = "conventions only in addition to other scenarios; otherwise list them under `scenarios`"
         yield Mistake(f"{key_prefix}conventions", "no other scenario", allowed)
     elif "scenarios" not in line:
-        yield Mistake(f"{key_prefix}scenarios", "nothing", _LISTS["scenarios"])
+        yield Mistake(f"{key_prefix}scenarios", "nothing", _EXPECTED_BY_LIST_KEY["scenarios"])
 
 
 def _validate_alternatives(key: str, value: object) -> Iterator[Mistake]:
     actual = _describe_value(value)
     lists = cast("list[object]", value) if isinstance(value, list) else []
     if not lists[1:] or not all(isinstance(element, list) and element != [] for element in lists):
-        yield Mistake(key, actual, _ALTERNATIVES)
+        yield Mistake(key, actual, _EXPECTED_ALTERNATIVES)
         return
-    for index, words in enumerate(lists):
-        yield from _validate_strings(f"{key}[{index}]", words, _SELECTORS)
+    for index, selectors in enumerate(lists):
+        yield from _validate_strings(f"{key}[{index}]", selectors, _EXPECTED_SELECTORS)
 
 
 def _validate_strings(key: str, value: object, allowed: str) -> Iterator[Mistake]:
     if not isinstance(value, list):
         yield Mistake(key, _describe_value(value), allowed)
         return
-    for index, word in enumerate(cast("list[object]", value)):
-        yield from _validate_text(f"{key}[{index}]", word)
+    for index, element in enumerate(cast("list[object]", value)):
+        yield from _validate_text(f"{key}[{index}]", element)
 
 
 def _validate_keys(
@@ -205,7 +211,7 @@ def _validate_keys(
 
 def _validate_text(key: str, value: object) -> Iterator[Mistake]:
     if not isinstance(value, str) or not value.strip():
-        yield Mistake(key, _describe_value(value), _TEXT)
+        yield Mistake(key, _describe_value(value), _EXPECTED_TEXT)
 
 
 def _as_tables(value: object) -> list[dict[str, Any]]:

@@ -17,7 +17,16 @@ from urllib.parse import urlsplit
 from clusterspec.inventory import kinds
 from clusterspec.inventory.cluster import Table
 
-_RESERVED = (".example", ".test", ".localhost", ".local", ".internal", ".home.arpa", ".lan", ".svc")
+_RESERVED_DNS_SUFFIXES = (
+    ".example",
+    ".test",
+    ".localhost",
+    ".local",
+    ".internal",
+    ".home.arpa",
+    ".lan",
+    ".svc",
+)
 """Reserved DNS suffixes, which no public server uses."""
 
 
@@ -109,7 +118,7 @@ class AcmeEnvironment(Table):
         try:
             return ip_address(self.host).is_global
         except ValueError:
-            return "." in self.host.rstrip(".") and not self.host.rstrip(".").endswith(_RESERVED)
+            return "." in self.host.rstrip(".") and not self.host.rstrip(".").endswith(_RESERVED_DNS_SUFFIXES)
 
     @property
     def host(self) -> str:

@@ -22,16 +22,19 @@ def as_fields(document: Mapping[str, Any]) -> tuple[dict[str, Any], list[Mistake
     fields = {name: value for name, value in document.items() if name not in {TIMEOUTS, EXPECTED}}
     if TIMEOUTS not in document:
         return fields, []
-    new, old = document[TIMEOUTS], document.get(FIELD, {})
-    if not (isinstance(new, dict) and isinstance(old, dict)):
-        return {**fields, FIELD: old if isinstance(new, dict) else new}, []
-    new, old = cast("dict[str, Any]", new), cast("dict[str, Any]", old)
+    timeouts_table, legacy_table = document[TIMEOUTS], document.get(FIELD, {})
+    if not (isinstance(timeouts_table, dict) and isinstance(legacy_table, dict)):
+        return {**fields, FIELD: legacy_table if isinstance(timeouts_table, dict) else timeouts_table}, []
+    timeouts_table, legacy_table = (
+        cast("dict[str, Any]", timeouts_table),
+        cast("dict[str, Any]", legacy_table),
+    )
     duplicates = [
         Mistake(f"{FIELD}.{name}", f"a value in both [{TIMEOUTS}] and [{FIELD}]", f"one, in [{TIMEOUTS}]")
-        for name in new
-        if name in old
+        for name in timeouts_table
+        if name in legacy_table
     ]
-    return {**fields, FIELD: old | new}, duplicates
+    return {**fields, FIELD: legacy_table | timeouts_table}, duplicates
 
 
 def as_written(mistake: Mistake, document: Mapping[str, Any]) -> Mistake:

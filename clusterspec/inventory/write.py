@@ -21,7 +21,9 @@ from clusterspec.inventory.services import Acme, Credential
 
 LAB_KUBECONFIG = "kubeconfig"
 """The name under `[credentials]` that `as_existing` gives to the lab's kubeconfig."""
-_COMMAND = re.compile(r"rebuild\.(destroy|procedure|environment|check|residue\..+|sentinels\..+)", re.DOTALL)
+_COMMAND_KEY_PATTERN = re.compile(
+    r"rebuild\.(destroy|procedure|environment|check|residue\..+|sentinels\..+)", re.DOTALL
+)
 
 
 def write(inventory: Inventory) -> str:
@@ -35,7 +37,7 @@ def flatten_inventory(inventory: Inventory) -> dict[str, str]:
     values_by_key = dict(_flatten(values))
     # Redact the commands, because these values appear in reports.
     if (rebuild := inventory.rebuild) and rebuild.destroy:
-        for key in filter(_COMMAND.fullmatch, values_by_key):
+        for key in filter(_COMMAND_KEY_PATTERN.fullmatch, values_by_key):
             values_by_key[key] = rebuild.format_command(json.loads(values_by_key[key]))
     return values_by_key
 
