@@ -1,5 +1,8 @@
 """Reads the Applications and ApplicationSets of Argo CD.
 
+Argo CD first compares the live objects with the manifests of a revision (a refresh), and then applies the differences
+(a sync operation). The "settings" of a source are its declared fields, such as the path and the Helm values. They can
+change without a new revision.
 Status handling follows Argo CD 3.1: `autoSync` in controller/appcontroller.go, and controller/{state,sync}.go.
 """
 
@@ -16,7 +19,7 @@ from clusterspec.kube.gitops import HEADS, AppliedObject, Stage, commit_of
 
 GROUP = "argoproj.io"
 KINDS = ("Application", f"Application.{GROUP}")
-"""The `Ref` kinds of an Application. The group is added if another product's Application collides."""
+"""The kinds by which an Application is referenced. The group is added if another CRD has the same kind."""
 SET = "ApplicationSet"
 MARKS = (f"argocd.{GROUP}/instance", f"argocd.{GROUP}/tracking-id")
 """The label and the annotation by which an object names its Application."""
@@ -36,7 +39,10 @@ def resources(item: JsonObject) -> list[AppliedObject]:
 
 
 def number_settings(item: JsonObject) -> None:
-    """Number the source settings in the status, so that they can still be compared after scrubbing."""
+    """Store the result of `Application.settings` in each status entry that records source settings.
+
+    The numbers show which entries had equal settings, even after possibly secret values are removed from the object.
+    """
     application = Application(item)
     for entry in filter(None, (application.compared_to, application.result, *application.syncs)):
         entry[_SETTINGS] = application.settings(entry)
@@ -46,8 +52,14 @@ def number_settings(item: JsonObject) -> None:
 class Source:
     """A source of an Application at one revision.
 
-    `url` may contain credentials. `target` is the tracked branch, tag or version. `chart` is "" for a Git source.
-    `revision` is a commit, a chart version or "". `fields` is the raw source.
+    Attributes:
+        url: The repository URL, which may contain credentials.
+        target: The tracked branch, tag or version (`targetRevision`).
+        path: The directory in the repository.
+        chart: The name of the Helm chart; "" for a Git source.
+        revision: The resolved commit or chart version; "" if unknown.
+        fields: The source as it appears in the Application.
+
     """
 
     url: str
@@ -60,7 +72,7 @@ class Source:
 
 @dataclass(frozen=True, slots=True, repr=False)
 class Application:
-    """An Application."""
+    """Accessors for an Argo CD Application. `item` is the object as the API server returns it."""
 
     item: JsonObject
 
@@ -81,7 +93,7 @@ class Application:
 
     @property
     def history(self) -> list[Source]:
-        """The sources that it has synced, the latest first."""
+        """The sources of past syncs, newest first."""
         return [source for entry in self.syncs for source in _sources(entry, entry)]
 
     @property
@@ -91,7 +103,7 @@ class Application:
 
     @property
     def compared_to(self) -> JsonObject:
-        """Its sources as they were declared at the last comparison."""
+        """The Application's sources as they were declared at the last comparison."""
         return table(self._sync, "comparedTo")
 
     @property
@@ -106,12 +118,12 @@ class Application:
 
     @property
     def operation(self) -> JsonObject:
-        """The state of its last operation, which stays until there is another."""
+        """The state of the last sync operation, which Argo CD keeps until the next operation."""
         return table(self.item, "status", "operationState")
 
     @property
     def resources(self) -> list[JsonObject]:
-        """The objects that it manages, each with the result of its comparison."""
+        """The objects that the Application manages, each with its sync status."""
         return tables(table(self.item, "status").get("resources"))
 
     @property
@@ -157,7 +169,8 @@ class Application:
     def is_operation_overtaken(self) -> bool:
         """Whether a failed operation is obsolete: nothing is left to sync, so no new operation will replace it.
 
-        A hook is never compared, so the failure of one counts until the revision or the settings change.
+        Hooks do not affect the sync status, so a failed hook stays relevant until the revision or the settings
+        change.
         """
         if self._is_syncing or not (self._is_synced or self._only_prunes):
             return False
@@ -170,7 +183,10 @@ class Application:
         return bool(failed) and not any(entry.get("hookType") for entry in failed)
 
     def settings(self, entry: JsonObject) -> int:
-        """Return a number that is equal for entries of the status with equal sources; 0 for those of the spec."""
+        """Return a number that identifies the source settings recorded in a status entry.
+
+        Entries with equal settings get the same number. The number is 0 if the settings equal the current spec.
+        """
         if isinstance(number := entry.get(_SETTINGS), int):
             return number
         sections = (table(self.item, "spec"), self.compared_to, self.result, *self.syncs, entry)
@@ -268,13 +284,20 @@ class Application:
 
     @property
     def _was_partial(self) -> bool:
-        """Whether the sync was partial or a dry run. One started with kubectl inherits these fields."""
+        """Whether the last sync was partial or a dry run.
+
+        A sync that is started with kubectl inherits both fields from the previous operation.
+        """
         return bool(self._sync_request.get("dryRun") or self._sync_request.get("resources"))
 
 
 @dataclass(frozen=True, slots=True)
 class GitGenerator:
-    """A generator that creates an Application for each directory or file that matches its patterns."""
+    """An ApplicationSet generator that creates an Application for each matching directory or file in Git.
+
+    `target` is the tracked revision. `of_files` is true if the path patterns in `included` and `excluded` select
+    files rather than directories.
+    """
 
     url: str
     target: str

@@ -9,11 +9,11 @@ from collections.abc import Mapping
 from clusterspec.jsonobjects import JsonObject, part
 
 SCRATCH = re.compile(r"clusterspec-(?:[0-9a-f]{8}-)?[0-9a-f]{4,6}-\w+x\d")
-"""A part of the name of everything that a scenario creates, in the cluster and in applications."""
+"""Matches the generated part of the names of temporary objects that test scenarios create."""
 
 
 def occupies_node(pod: JsonObject) -> bool:
-    """Whether a pod has a node, and has neither ended nor been deleted."""
+    """Whether a pod is scheduled to a node, has not terminated, and is not being deleted."""
     ended = part(pod, "status").get("phase") in {"Succeeded", "Failed"}
     deleted = part(pod, "metadata").get("deletionTimestamp")
     return bool(part(pod, "spec").get("nodeName")) and not ended and not deleted
@@ -41,13 +41,13 @@ def labels_of(item: JsonObject) -> Mapping[str, str]:
 
 
 def place(item: JsonObject) -> tuple[str, str]:
-    """Return the namespace ("" without one) and the name of an object."""
+    """Return an object's namespace and name. The namespace is "" for a cluster-scoped object."""
     metadata = part(item, "metadata")
     return str(metadata.get("namespace") or ""), str(metadata.get("name") or "")
 
 
 def values_of(item: JsonObject) -> dict[str, bytes]:
-    """Return the values of a Secret or a ConfigMap by key. Those of a Secret must not be recorded."""
+    """Return the decoded values of a Secret or ConfigMap by key. Never log or save a Secret's values."""
     if item["kind"] == "Secret":
         return {key: b64decode(value or "") for key, value in part(item, "data").items()}
     binary = {key: b64decode(value or "") for key, value in part(item, "binaryData").items()}

@@ -19,10 +19,10 @@ from clusterspec.kube.gitops import HEADS, AppliedObject, Stage
 
 GROUP = "toolkit.fluxcd.io"
 OWNER = f"kustomize.{GROUP}/name"
-"""The label by which an object names its Kustomization."""
+"""The label that holds the name of the Kustomization that applied an object."""
 OWNER_SPACE = f"kustomize.{GROUP}/namespace"
 RELEASE = f"helm.{GROUP}/name"
-"""The label by which an object names its HelmRelease."""
+"""The label that holds the name of the HelmRelease that applied an object."""
 APPLIERS = ("HelmRelease", "Kustomization")
 _RELEASE_SPACE = f"helm.{GROUP}/namespace"
 _ORIGIN = "org.opencontainers.image.revision"
@@ -68,7 +68,10 @@ def inventory(item: JsonObject) -> list[AppliedObject]:
 
 
 def inventory_entry(timestamp: str) -> AppliedObject:
-    """Read an id such as shop_web_apps_Deployment, which has "__" for a colon of the name."""
+    """Parse an id from `status.inventory`, such as shop_web_apps_Deployment.
+
+    The format is NAMESPACE_NAME_GROUP_KIND. Flux writes a colon in the name as "__".
+    """
     namespace, _, rest = timestamp.partition("_")
     name, group, kind = rest.rsplit("_", 2)
     return AppliedObject(kind, group, namespace, name.replace("__", ":"))
@@ -96,7 +99,7 @@ def branch(spec: JsonObject) -> str:
 
 @dataclass(frozen=True, slots=True, repr=False)
 class Resource:
-    """A Flux resource. `item` is empty if the object is unknown."""
+    """A Flux resource. `item` is the object as the API server returns it, or {} if it is unknown."""
 
     item: JsonObject
 
@@ -107,7 +110,7 @@ class Resource:
 
     @property
     def interval(self) -> timedelta:
-        """How often it is reconciled."""
+        """The reconciliation interval."""
         return duration(table(self.item, "spec").get("interval"))
 
     @property
@@ -117,14 +120,14 @@ class Resource:
 
     @property
     def is_ready(self) -> bool:
-        """Whether it is Ready with its latest specification."""
+        """Whether the resource is Ready at its latest generation."""
         # A HelmRepository of type oci is only an address: it has no conditions.
         is_static = table(self.item, "spec").get("type") == "oci" and not conditions(self.item)
         return is_static or (is_observed(self.item) and self.ready.get("status") == "True")
 
     @property
     def has_failed(self) -> bool:
-        """Whether its last reconciliation has ended without success."""
+        """Whether the Ready condition is False, which means that the last reconciliation failed."""
         return self.ready.get("status") == "False"
 
     @property
@@ -197,7 +200,7 @@ class Source(Resource):
 
     @property
     def origin(self) -> str:
-        """The revision from which an OCI artifact was built; else its own."""
+        """The revision from which an OCI artifact was built, if recorded; otherwise the artifact's revision."""
         return field(self.item, "status", "artifact", "metadata", _ORIGIN) or self.revision
 
     @property
@@ -213,7 +216,14 @@ class Source(Resource):
 
 @dataclass(frozen=True, slots=True)
 class Reconciliation:
-    """A Kustomization history entry. See `Source.origin`; `last` is the last reconciliation time."""
+    """An entry of a Kustomization's `status.history`.
+
+    Attributes:
+        revision: The source revision that was reconciled.
+        origin: The revision from which an OCI artifact was built, if recorded; otherwise equal to `revision`.
+        last: When this revision was last reconciled.
+
+    """
 
     revision: str
     origin: str
@@ -227,7 +237,7 @@ class Kustomization(Resource):
 
     @property
     def source(self) -> Ref:
-        """The repository or artifact that it applies."""
+        """The source from which the Kustomization reads its manifests."""
         return self.resolve_reference(table(self.item, "spec", "sourceRef"))
 
     @property
@@ -237,7 +247,7 @@ class Kustomization(Resource):
 
     @property
     def dependencies(self) -> list[Ref]:
-        """The Kustomizations that must be Ready before it."""
+        """The Kustomizations in `spec.dependsOn`."""
         entries = tables(table(self.item, "spec").get("dependsOn"))
         return [self.resolve_reference(entry, "Kustomization") for entry in entries]
 
@@ -249,7 +259,7 @@ class Kustomization(Resource):
 
     @property
     def substitutes_from(self) -> list[Ref]:
-        """The ConfigMaps and Secrets with its variables."""
+        """The ConfigMaps and Secrets that provide variables for post-build substitution."""
         return [
             *map(self.resolve_reference, tables(table(self.item, "spec", "postBuild").get("substituteFrom")))
         ]
@@ -289,12 +299,12 @@ class Kustomization(Resource):
 
     @property
     def attempted(self) -> str:
-        """The last revision that it has tried, whose objects may be in the cluster although it has failed."""
+        """The last attempted revision. Its objects may be in the cluster even if the attempt failed."""
         return field(self.item, "status", "lastAttemptedRevision")
 
     @property
     def history(self) -> list[Reconciliation]:
-        """The last five revisions that have changed its objects, the latest first; none before Flux 2.7."""
+        """The last five revisions that changed the applied objects, newest first; empty before Flux 2.7."""
         return [
             Reconciliation(
                 field(entry, "metadata", "revision"),
@@ -354,7 +364,7 @@ class HelmRelease(Resource):
 
     @property
     def is_under_way(self) -> bool:
-        """Whether Helm has neither succeeded nor failed with its latest specification."""
+        """Whether the install or upgrade for the latest generation has neither succeeded nor failed yet."""
         return not (self.has_seen_its_spec and self.ready.get("status") in {"True", "False"})
 
     @property
@@ -374,7 +384,7 @@ class HelmRelease(Resource):
 
     @property
     def values_from(self) -> list[tuple[Ref, str]]:
-        """The ConfigMaps and Secrets with its values, each with the key."""
+        """The ConfigMaps and Secrets in `spec.valuesFrom`, each with the key that holds the Helm values."""
         entries = tables(table(self.item, "spec").get("valuesFrom"))
         return [
             (self.resolve_reference(entry), field(entry, "valuesKey") or "values.yaml") for entry in entries
@@ -382,7 +392,7 @@ class HelmRelease(Resource):
 
     @property
     def dependencies(self) -> list[Ref]:
-        """The HelmReleases that must be Ready before it."""
+        """The HelmReleases in `spec.dependsOn`."""
         return [
             self.resolve_reference(entry, "HelmRelease")
             for entry in tables(table(self.item, "spec").get("dependsOn"))
@@ -400,7 +410,7 @@ class HelmRelease(Resource):
 
     @property
     def history(self) -> list[Release]:
-        """Its releases back to the previous one that was deployed, the latest first."""
+        """The Helm releases, newest first. Flux keeps them back to the previous successful release."""
         releases = (
             Release(
                 int(entry["version"]),
@@ -415,13 +425,13 @@ class HelmRelease(Resource):
 
 
 def last_change(item: JsonObject) -> str:
-    """Return when a Kustomization or a HelmRelease has last changed its objects, in ISO 8601; "" if it does not say."""
+    """Return when a Kustomization or HelmRelease last changed its objects, in ISO 8601; "" if unknown."""
     latest = tables(table(item, "status").get("history"))[:1]
     return next((field(entry, "firstReconciled") or field(entry, "lastDeployed") for entry in latest), "")
 
 
 def field(holder: JsonObject, *keys: str) -> str:
-    """Return the text below these keys; "" if there is none."""
+    """Return the value at this key path as a string; "" if it is missing."""
     return str(table(holder, *keys[:-1]).get(keys[-1]) or "")
 
 

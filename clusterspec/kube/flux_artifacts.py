@@ -1,4 +1,7 @@
-"""Reads Flux sources that are built from other sources, and source-watcher 2 ArtifactGenerators."""
+"""Reads Flux sources that are built from other sources, and ArtifactGenerators.
+
+An ArtifactGenerator (Flux source-watcher 2.x) copies files from its input sources into ExternalArtifacts.
+"""
 
 from __future__ import annotations
 
@@ -19,7 +22,7 @@ _CAPTURE = re.compile(r"\{(\w+)\}")
 
 
 class Include(NamedTuple):
-    """A folder of another GitRepository, and where it is put."""
+    """An entry of a GitRepository's `spec.include`: `folder` of the repository `source` is copied to `to`."""
 
     source: Ref
     folder: str
@@ -27,7 +30,7 @@ class Include(NamedTuple):
 
 
 class Derived(flux.Source):
-    """A source that may be made of others: a GitRepository, a HelmChart or an ExternalArtifact."""
+    """A source that may be built from other sources: a GitRepository, a HelmChart or an ExternalArtifact."""
 
     __slots__ = ()
 
@@ -62,7 +65,7 @@ class Derived(flux.Source):
 
     @property
     def chart_files(self) -> tuple[str, ...]:
-        """The folder of a HelmChart in its source, then its files of values."""
+        """The path of a HelmChart's chart in its source, followed by the paths of its values files."""
         values: list[object] = table(self.item, "spec").get("valuesFiles") or []
         return tuple(
             posixpath.normpath(str(path)) for path in (flux.field(self.item, "spec", "chart"), *values)

@@ -7,19 +7,22 @@ from dataclasses import dataclass
 from typing import Literal
 
 Stage = Literal["applied", "checking", "syncing", "under way", "waiting", "behind", "failed", "held"]
-"""The progress of a Kustomization or an Application with a revision.
+"""How far a Flux Kustomization or an Argo CD Application has progressed in applying a revision.
 
-checking: everything is applied, and health checks are running.
-syncing: an Application is applying its sync waves.
-waiting: a Kustomization is waiting for a dependency.
-behind: the revision will be picked up at the next interval.
-held: the object is suspended, is synced manually, or has a dependency that cannot become ready.
+* "applied": the revision is applied.
+* "checking": everything is applied, and health checks are running.
+* "syncing": an Application is applying its sync waves.
+* "under way": the controller has yet to apply the revision or the latest spec.
+* "waiting": a Kustomization is waiting for a dependency.
+* "behind": the revision will be picked up at the next interval.
+* "failed": the revision could not be applied.
+* "held": the object is suspended, is synced manually, or has a dependency that cannot become ready.
 """
 HEADS = "refs/heads/"
 
-# main@sha1:0a1b…, or sha256:0a1b… of a bucket
+# Flux writes "main@sha1:0a1b…" for a Git commit, and "sha256:0a1b…" for a bucket.
 _WITH_ALGORITHM = re.compile(r"(?:(?P<reference>.*)@)?(?P<algorithm>sha\d+|blake3):(?P<digest>\w+)")
-# 0a1b… of Argo CD; before Flux 2.0 main/0a1b…
+# Argo CD writes only the commit hash, "0a1b…". Flux before 2.0 wrote "main/0a1b…".
 _PLAIN = re.compile(r"(?:(?P<reference>[^:]*)/)?(?P<digest>[0-9a-f]{40})")
 # ssh://git@host:22/path, or git@host:path
 _ADDRESS = re.compile(
@@ -30,9 +33,13 @@ _COMMIT = re.compile(r"[0-9a-f]{40}")
 
 @dataclass(frozen=True, slots=True)
 class Revision:
-    """The parts of a revision; all are "" for the version of a chart.
+    """The parts of a revision string. All parts are "" if the revision is a Helm chart version.
 
-    reference: the branch, the tag or another reference of Git. digest: a hash by that algorithm.
+    Attributes:
+        reference: The branch, tag or other Git reference.
+        algorithm: The hash algorithm, such as "sha1".
+        digest: The commit hash or artifact digest.
+
     """
 
     reference: str = ""
@@ -69,7 +76,10 @@ def repository(url: object) -> str:
 
 @dataclass(frozen=True, slots=True)
 class AppliedObject:
-    """An object that an applier lists in its status. group, namespace: "" if it has none."""
+    """An object that a Kustomization, HelmRelease or Application lists in its status as managed.
+
+    `group` is "" for the core API group, and `namespace` is "" for a cluster-scoped object.
+    """
 
     kind: str
     group: str

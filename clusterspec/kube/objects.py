@@ -1,4 +1,4 @@
-"""An index of a cluster's objects at one point in time, by kind and name."""
+"""An index of a cluster's objects at one point in time, keyed by `Ref` (kind, namespace and name)."""
 
 from __future__ import annotations
 
@@ -38,7 +38,11 @@ _DEFAULT_GROUPS: Mapping[str, str] = {
 
 
 def kind_of(kind: str, api_version: str | None) -> str:
-    """Return the kind as a `Ref` has it. api_version: "apps/v1"; None if a reference does not say."""
+    """Return the kind to use in a `Ref`, with the API group appended if it is not the kind's usual group.
+
+    For example, Longhorn's Node becomes "Node.longhorn.io". `api_version` is a value such as "apps/v1", or None if it
+    is unknown.
+    """
     group = (api_version or "").rpartition("/")[0]
     return kind if not api_version or _DEFAULT_GROUPS.get(kind, group) == group else f"{kind}.{group}"
 
@@ -54,10 +58,11 @@ class Objects:
     """Cluster objects that may contain secrets. Only the scrubbed `health.Snapshot` can be saved.
 
     Attributes:
-        taken: the time of the listing, from which ages are calculated.
-        namespace: the namespace that was read; "" for all.
-        complete: for each kind, the fully listed namespaces. Elsewhere, a missing object may still exist.
-        unread: why the API did not list a kind.
+        taken: When the objects were listed. Ages are calculated relative to this time.
+        namespace: The namespace that was read; "" for all namespaces.
+        complete: For each kind, the namespaces that were fully listed. In any other namespace, an object may exist
+            although it is not in this index.
+        unread: For each kind that could not be listed, the reason.
 
     """
 
@@ -73,7 +78,7 @@ class Objects:
         self.taken, self.namespace, self.unread = taken, namespace, dict(unread or {})
         self.complete = {kind: frozenset(namespaces) for kind, namespaces in complete.items()}
         self.objects: dict[Ref, JsonObject] = {}
-        self._kinds = defaultdict[tuple[str, str | None], dict[Ref, JsonObject]](dict)
+        self._by_kind = defaultdict[tuple[str, str | None], dict[Ref, JsonObject]](dict)
         self._derived: dict[object, Any] = {}
         for item in items:
             self._add(ref_of(item), item)
@@ -81,19 +86,19 @@ class Objects:
     def _add(self, ref: Ref, item: JsonObject) -> None:
         if self.objects.get(ref, item).get("apiVersion") != item.get("apiVersion"):
             ref = Ref(f"{ref.kind}.{str(item.get('apiVersion')).rpartition('/')[0]}", ref.namespace, ref.name)
-        self.objects[ref] = self._kinds[ref.kind, None][ref] = item
-        self._kinds[ref.kind, ref.namespace][ref] = item
+        self.objects[ref] = self._by_kind[ref.kind, None][ref] = item
+        self._by_kind[ref.kind, ref.namespace][ref] = item
 
     def __repr__(self) -> str:
         return f"{type(self).__name__}({len(self.objects)} objects)"
 
     def get(self, ref: Ref) -> JsonObject:
-        """Return an object; empty if it is not among them."""
+        """Return the referenced object, or {} if it is not in the index."""
         return self.objects.get(ref) or {}
 
     def of(self, kind: str, namespace: str | None = None) -> Mapping[Ref, JsonObject]:
-        """Return the objects of a kind; namespace: only those in it."""
-        return self._kinds.get((kind, namespace), {})
+        """Return the objects of a kind, optionally only from one namespace."""
+        return self._by_kind.get((kind, namespace), {})
 
     def all(self, kind: str, namespace: str | None = None) -> list[JsonObject]:
         """Return the objects of a kind as a list."""
@@ -115,7 +120,10 @@ class Objects:
 
 
 def without_ours(objects: Objects) -> Objects:
-    """Return the objects without those that scenarios create: `snapshot.derived(without_ours)`."""
+    """Return the index without the temporary objects that test scenarios create.
+
+    Call `snapshot.derived(without_ours)` to cache the result.
+    """
     remaining_items = [item for item in objects.objects.values() if not is_ours(item)]
     if len(remaining_items) == len(objects.objects):
         return objects
@@ -125,5 +133,5 @@ def without_ours(objects: Objects) -> Objects:
 
 
 def running_pods(objects: Objects) -> list[JsonObject]:
-    """Return the pods that occupy a node."""
+    """Return the pods that are scheduled to a node, have not terminated, and are not being deleted."""
     return list(filter(occupies_node, objects.all("Pod")))

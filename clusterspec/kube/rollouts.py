@@ -63,7 +63,7 @@ class RolloutStatus:
 
     @property
     def is_complete(self) -> bool:
-        """Whether it has exactly the pods that it should have, all ready and of the latest template."""
+        """Whether exactly the desired number of pods exist, and all are ready and up to date."""
         return self.is_observed and self.ready == self.updated == self.desired and not self.old
 
     @property
@@ -79,7 +79,7 @@ class RolloutStatus:
 
     @property
     def is_overdue(self) -> bool:
-        """Whether it is a Deployment whose rollout has outlasted its deadline."""
+        """Whether a Deployment's rollout has exceeded `progressDeadlineSeconds`."""
         return condition(self.item, "Progressing").get("reason") == "ProgressDeadlineExceeded"
 
     @property
@@ -89,17 +89,17 @@ class RolloutStatus:
 
     @property
     def partition(self) -> int:
-        """How many pods of a StatefulSet keep their template."""
+        """The number of StatefulSet pods that a partitioned rolling update leaves on the old template."""
         return self._rolling_update.get("partition") or 0
 
     @property
     def max_surge(self) -> int:
-        """On how many nodes a DaemonSet may have an old and a new pod."""
+        """The number of nodes that may run both an old and a new DaemonSet pod during an update."""
         return self._resolve_node_count(self._rolling_update.get("maxSurge", 0))
 
     @property
     def max_unavailable(self) -> int:
-        """How many nodes of a DaemonSet without a surge may lack an available pod."""
+        """The number of nodes that may lack an available DaemonSet pod during an update without surge."""
         return max(1, self._resolve_node_count(self._rolling_update.get("maxUnavailable", 1)))
 
     @property
@@ -121,7 +121,7 @@ class RolloutStatus:
         )
 
     def is_outdated(self, pod: JsonObject, replica_set: JsonObject | None = None) -> bool:
-        """Whether one of its pods is known to have an earlier template."""
+        """Whether a pod of this workload is known to use an older pod template."""
         pod_revision, wanted = self.revision_of(pod, replica_set), self.revision
         return bool(pod_revision and wanted) and pod_revision != wanted
 

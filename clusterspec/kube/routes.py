@@ -28,7 +28,11 @@ class Backend:
 
 @dataclass(frozen=True, slots=True)
 class IngressPath:
-    """One Ingress path. `host` is "" for any, `type` is the pathType, `backend` is None unless a Service."""
+    """One path of an Ingress rule.
+
+    `host` is "" if the rule matches any host. `type` is the pathType. `backend` is None if the backend is not a
+    Service.
+    """
 
     host: str
     path: str = "/"
@@ -43,9 +47,12 @@ class IngressPath:
 
 @dataclass(frozen=True, slots=True)
 class Tls:
-    """The TLS of an Ingress or an IngressRoute.
+    """A TLS entry of an Ingress or an IngressRoute.
 
-    hosts: empty for all of the route's hosts. secret: "" for the controller's default certificate.
+    Attributes:
+        hosts: The hostnames that the entry covers. If empty, it covers all of the route's hosts.
+        secret: The name of the certificate's Secret; "" for the controller's default certificate.
+
     """
 
     hosts: tuple[str, ...]
@@ -56,7 +63,12 @@ class Tls:
 class PathMatch:
     """One way in which a request matches a rule.
 
-    conditional: it also requires a header, a method, a query or a client address. host: only Traefik's rules have one.
+    Attributes:
+        path: The URL path or pattern.
+        match: How the request's path is compared with `path`.
+        conditional: Whether the request must also have a certain header, method, query or client address.
+        host: The required hostname. It is set only for Traefik rules.
+
     """
 
     path: str = "/"
@@ -91,7 +103,7 @@ def includes(pattern: str, host: str) -> bool:
 
 
 def hosts(item: JsonObject) -> list[str]:
-    """Return the hosts that an Ingress or a route names itself."""
+    """Return the hostnames in the spec of an Ingress or route, without any inherited from a Gateway."""
     spec = table(item, "spec")
     matches = (str(route.get("match")) for route in tables(spec.get("routes")))
     return [
@@ -151,7 +163,10 @@ def tls_secrets(item: JsonObject) -> dict[str, str]:
 
 
 def ingress_paths(item: JsonObject, *, with_default: bool = False) -> Iterator[IngressPath]:
-    """Yield the paths of an Ingress. with_default: also "/" of a rule without paths, which the default backend gets."""
+    """Yield the paths of an Ingress.
+
+    If `with_default` is true, a rule without paths yields "/" with the default backend.
+    """
     for rule in tables(table(item, "spec").get("rules")):
         host, entries = str(rule.get("host") or ""), tables(table(rule, "http").get("paths"))
         for entry in entries:
@@ -167,7 +182,7 @@ def default_backend(item: JsonObject) -> Backend | None:
 
 
 def gateway_rules(item: JsonObject) -> Iterator[RouteRule]:
-    """Yield the rules of a route of Gateway API. Without rules or matches, it matches all."""
+    """Yield the rules of a Gateway API route. A route without rules or matches accepts every request."""
     for rule in tables(table(item, "spec").get("rules")) or [{}]:
         references = [entry for entry in tables(rule.get("backendRefs")) if entry.get("weight") != 0]
         matches = (
@@ -220,13 +235,13 @@ def declared_listeners(parent: JsonObject) -> list[JsonObject]:
 
 
 def is_named_by(reference: JsonObject, declared: JsonObject) -> bool:
-    """Whether a parentRef selects a listener."""
+    """Whether a route's parentRef (`reference`) selects a Gateway listener (`declared`)."""
     by_name = reference.get("sectionName") in (None, "", declared.get("name"))
     return by_name and reference.get("port") in (None, declared.get("port"))
 
 
 def certificates(parent: Ref, declared: JsonObject) -> list[Ref]:
-    """Return the Secrets of a listener."""
+    """Return the certificate Secrets of the listener `declared`, which belongs to `parent`."""
     return [
         Ref("Secret", str(reference.get("namespace") or parent.namespace), str(reference.get("name")))
         for reference in tables(table(declared, "tls").get("certificateRefs"))
@@ -240,7 +255,7 @@ def _namespace(item: JsonObject) -> str:
 def _parse_ingress_backend(item: JsonObject, backend: JsonObject) -> Backend | None:
     service = table(backend, "service")
     port = table(service, "port").get("number") or table(service, "port").get("name") or 0
-    # "use-annotation" is the AWS controller's word for a backend that is no Service.
+    # The AWS Load Balancer Controller uses the port name "use-annotation" for a backend that is not a Service.
     if not service or port == "use-annotation":
         return None
     return Backend(Ref("Service", _namespace(item), str(service.get("name"))), port)
@@ -251,7 +266,7 @@ def _parse_service_backends(item: JsonObject, references: Iterable[JsonObject]) 
     for reference in references:
         name, port = str(reference.get("name")), reference.get("port")
         is_service = (reference.get("kind") or "Service") == "Service" and not reference.get("group")
-        # Traefik's api@internal is no object.
+        # A Traefik service name with "@", such as api@internal, does not refer to a Kubernetes Service.
         if is_service and "@" not in name:
             service = Ref("Service", str(reference.get("namespace") or _namespace(item)), name)
             backends.append(Backend(service, port if isinstance(port, int | str) else 0))

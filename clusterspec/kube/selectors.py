@@ -33,7 +33,10 @@ def meets(requirement: JsonObject, labels: Mapping[str, str]) -> bool:
 
 
 def compile_query(labels: str, fields: str) -> Callable[[JsonObject], bool] | None:
-    """Return a predicate for `labelSelector` and `fieldSelector`; None beyond =, != and existence tests."""
+    """Return a predicate that applies a `labelSelector` and a `fieldSelector` string to an object.
+
+    Return None if a selector uses anything other than =, ==, != or a test that a key exists.
+    """
     by_label, by_field = _parse_selector(labels), _parse_selector(fields)
     if by_label is None or by_field is None:
         return None

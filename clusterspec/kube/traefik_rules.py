@@ -18,12 +18,20 @@ _PATH_MATCHERS: Mapping[str, Literal["prefix", "exact", "pattern"]] = {
 _NEGATED = "!"
 _MAX_ALTERNATIVES = 200
 _Terms = tuple[tuple[str, str], ...]
-"""Matchers that must all hold, each with its argument."""
+"""The (matcher, argument) pairs that a request must all satisfy, such as ("PathPrefix", "/api")."""
 
 
 @dataclass(frozen=True, slots=True)
 class Alternative:
-    """One way in which a request matches a rule. conditional: it needs more than this host and path."""
+    """One of the alternatives, joined by ||, by which a request can match a rule.
+
+    Attributes:
+        host: The required hostname.
+        path: The URL path or pattern.
+        how: How the request's path is compared with `path`.
+        conditional: Whether the request must also satisfy another matcher, such as a header.
+
+    """
 
     host: str
     path: str = "/"
