@@ -24,8 +24,8 @@ SET = "ApplicationSet"
 MARKS = (f"argocd.{GROUP}/instance", f"argocd.{GROUP}/tracking-id")
 """The label and the annotation by which an object names its Application."""
 DEFAULT_BRANCH = "HEAD"
-_SETTINGS = "clusterspecSettings"
-_TRUE = frozenset({"1", "t", "true"})
+_SETTINGS_NUMBER_KEY = "clusterspecSettings"
+_TRUE_STRINGS = frozenset({"1", "t", "true"})
 
 
 def is_application(item: JsonObject) -> bool:
@@ -45,7 +45,7 @@ def number_settings(item: JsonObject) -> None:
     """
     application = Application(item)
     for entry in filter(None, (application.compared_to, application.result, *application.syncs)):
-        entry[_SETTINGS] = application.settings(entry)
+        entry[_SETTINGS_NUMBER_KEY] = application.settings(entry)
 
 
 @dataclass(frozen=True, slots=True)
@@ -79,7 +79,7 @@ class Application:
     @property
     def compared(self) -> list[Source]:
         """The sources at the last compared revisions. A failed comparison has no revisions."""
-        return _sources(table(self.item, "spec"), self._sync)
+        return _parse_sources(table(self.item, "spec"), self._sync)
 
     @property
     def applied(self) -> list[Source]:
@@ -94,7 +94,7 @@ class Application:
     @property
     def history(self) -> list[Source]:
         """The sources of past syncs, newest first."""
-        return [source for entry in self.syncs for source in _sources(entry, entry)]
+        return [source for entry in self.syncs for source in _parse_sources(entry, entry)]
 
     @property
     def syncs(self) -> list[JsonObject]:
@@ -140,7 +140,11 @@ class Application:
     @property
     def comparison_error(self) -> JsonObject:
         """The ComparisonError condition if manifest generation failed; otherwise {}."""
-        return {} if any(map(commit_of, _revisions(self._sync))) else condition(self.item, "ComparisonError")
+        return (
+            {}
+            if any(map(commit_of, _list_revisions(self._sync)))
+            else condition(self.item, "ComparisonError")
+        )
 
     @property
     def is_automated(self) -> bool:
@@ -162,8 +166,10 @@ class Application:
     @property
     def has_synced_all(self) -> bool:
         """Whether the last full sync, including hooks, applied the last compared revision."""
-        is_whole = self._phase == "Succeeded" and not self._was_partial
-        return any(map(self._matches_comparison, (*self.syncs[:1], *([self.result] if is_whole else ()))))
+        was_full_sync = self._phase == "Succeeded" and not self._was_partial
+        return any(
+            map(self._matches_comparison, (*self.syncs[:1], *([self.result] if was_full_sync else ())))
+        )
 
     @property
     def is_operation_overtaken(self) -> bool:
@@ -174,9 +180,11 @@ class Application:
         """
         if self._is_syncing or not (self._is_synced or self._only_prunes):
             return False
-        attempted_revisions = _revisions(self.result) if self.result else _revisions(self._sync_request)
+        attempted_revisions = (
+            _list_revisions(self.result) if self.result else _list_revisions(self._sync_request)
+        )
         if any(attempted_revisions) and (
-            attempted_revisions != _revisions(self._sync) or not self._has_same_settings(self.result)
+            attempted_revisions != _list_revisions(self._sync) or not self._has_same_settings(self.result)
         ):
             return True
         failed = [entry for entry in tables(self.result.get("resources")) if _has_failed(entry)]
@@ -187,7 +195,7 @@ class Application:
 
         Entries with equal settings get the same number. The number is 0 if the settings equal the current spec.
         """
-        if isinstance(number := entry.get(_SETTINGS), int):
+        if isinstance(number := entry.get(_SETTINGS_NUMBER_KEY), int):
             return number
         sections = (table(self.item, "spec"), self.compared_to, self.result, *self.syncs, entry)
         return [_without_defaults(_list_declared_sources(section)) for section in sections].index(
@@ -201,8 +209,8 @@ class Application:
             for app_condition in conditions(self.item)
             if str(app_condition.get("type")).endswith("Error")
         ]
-        skips = table(self.item, "metadata", "annotations").get(f"argocd.{GROUP}/skip-reconcile")
-        if str(skips).lower() in _TRUE:
+        skip_annotation = table(self.item, "metadata", "annotations").get(f"argocd.{GROUP}/skip-reconcile")
+        if str(skip_annotation).lower() in _TRUE_STRINGS:
             return "held", "it has the annotation skip-reconcile"
         if self._is_syncing:
             return "syncing", "it is syncing"
@@ -216,15 +224,15 @@ class Application:
         return ("failed", f"it fails with {errors[0]}") if errors else self._stage_of_sync()
 
     def _stage_of_sync(self) -> tuple[Stage, str]:
-        is_tried = self._matches_comparison(self.result)
-        if is_tried and self._phase in {"Failed", "Error"} and not self.is_operation_overtaken:
+        was_attempted = self._matches_comparison(self.result)
+        if was_attempted and self._phase in {"Failed", "Error"} and not self.is_operation_overtaken:
             return "failed", "its sync has failed"
         # Argo CD syncs a revision once. Objects that differ after a full sync were changed by others or await pruning.
         if self._is_synced or self.has_synced_all:
             return "applied", ""
         if self._only_prunes and not self._has_sync_option("prune"):
             return "applied", ""
-        if is_tried and self._was_partial and not self.heals:
+        if was_attempted and self._was_partial and not self.heals:
             return (
                 "held",
                 "its last sync was a dry run or partial, and Argo CD will not sync again automatically",
@@ -234,25 +242,25 @@ class Application:
         return "under way", "it has not been synced yet"
 
     def _select_sources(self, status: JsonObject) -> list[Source]:
-        return self.compared if self._is_synced else _sources(table(self.item, "spec"), status)
+        return self.compared if self._is_synced else _parse_sources(table(self.item, "spec"), status)
 
     def _matches_comparison(self, entry: JsonObject) -> bool:
-        return _revisions(entry) == _revisions(self._sync) and self._has_same_settings(entry)
+        return _list_revisions(entry) == _list_revisions(self._sync) and self._has_same_settings(entry)
 
     def _has_same_settings(self, entry: JsonObject) -> bool:
         """Whether an entry has the compared settings. Chart values can change without a new revision."""
-        known = all(any(_list_declared_sources(section)) for section in (entry, self.compared_to))
-        return not known or self.settings(entry) == self.settings(self.compared_to)
+        both_have_sources = all(any(_list_declared_sources(section)) for section in (entry, self.compared_to))
+        return not both_have_sources or self.settings(entry) == self.settings(self.compared_to)
 
-    def _has_sync_option(self, switch: str) -> bool:
-        return self.is_automated and table(self.item, "spec", "syncPolicy", "automated").get(switch) is True
+    def _has_sync_option(self, option: str) -> bool:
+        return self.is_automated and table(self.item, "spec", "syncPolicy", "automated").get(option) is True
 
     @property
     def _has_new_settings(self) -> bool:
-        known = all(
+        both_have_sources = all(
             any(_list_declared_sources(section)) for section in (table(self.item, "spec"), self.compared_to)
         )
-        return known and self.settings(self.compared_to) != 0
+        return both_have_sources and self.settings(self.compared_to) != 0
 
     @property
     def _sync(self) -> JsonObject:
@@ -313,7 +321,7 @@ def git_generators(node: JsonObject) -> Iterator[GitGenerator]:
             patterns = tables(git.get("directories")) or tables(git.get("files"))
             yield GitGenerator(
                 url=str(git.get("repoURL") or ""),
-                target=_target(git.get("revision")),
+                target=_normalize_target_revision(git.get("revision")),
                 of_files=not git.get("directories"),
                 included=tuple(str(entry.get("path")) for entry in patterns if not entry.get("exclude")),
                 excluded=tuple(str(entry.get("path")) for entry in patterns if entry.get("exclude")),
@@ -335,37 +343,39 @@ def _list_declared_sources(spec: JsonObject) -> list[JsonObject]:
     return tables(spec.get("sources")) or [table(spec, "source")]
 
 
-def _without_defaults(node: object, *, is_value: bool = False) -> object:
+def _without_defaults(node: object, *, in_chart_values: bool = False) -> object:
     """Drop empty values, as Argo CD does when it copies a source. In chart values, drop only nulls."""
     if isinstance(node, list):
-        return [_without_defaults(member, is_value=is_value) for member in cast("list[Any]", node)]
+        return [
+            _without_defaults(member, in_chart_values=in_chart_values) for member in cast("list[Any]", node)
+        ]
     if not isinstance(node, dict):
         return node
     inner = {
-        key: _without_defaults(value, is_value=is_value or key == "valuesObject")
+        key: _without_defaults(value, in_chart_values=in_chart_values or key == "valuesObject")
         for key, value in cast("JsonObject", node).items()
     }
-    return {key: value for key, value in inner.items() if value or (is_value and value is not None)}
+    return {key: value for key, value in inner.items() if value or (in_chart_values and value is not None)}
 
 
-def _target(revision: object) -> str:
+def _normalize_target_revision(revision: object) -> str:
     return str(revision or DEFAULT_BRANCH).removeprefix(HEADS)
 
 
-def _sources(spec: JsonObject, status: JsonObject) -> list[Source]:
+def _parse_sources(spec: JsonObject, status: JsonObject) -> list[Source]:
     return [
         Source(
             url=str(source.get("repoURL") or ""),
-            target=_target(source.get("targetRevision")),
+            target=_normalize_target_revision(source.get("targetRevision")),
             path=str(source.get("path") or ""),
             chart=str(source.get("chart") or ""),
             revision=revision or "",
             fields=source,
         )
-        for source, revision in zip_longest(_list_declared_sources(spec), _revisions(status))
+        for source, revision in zip_longest(_list_declared_sources(spec), _list_revisions(status))
         if source is not None
     ]
 
 
-def _revisions(status: JsonObject) -> list[str]:
+def _list_revisions(status: JsonObject) -> list[str]:
     return [str(revision or "") for revision in status.get("revisions") or [status.get("revision")]]

@@ -14,15 +14,15 @@ SCRATCH = re.compile(r"clusterspec-(?:[0-9a-f]{8}-)?[0-9a-f]{4,6}-\w+x\d")
 
 def occupies_node(pod: JsonObject) -> bool:
     """Whether a pod is scheduled to a node, has not terminated, and is not being deleted."""
-    ended = part(pod, "status").get("phase") in {"Succeeded", "Failed"}
+    has_terminated = part(pod, "status").get("phase") in {"Succeeded", "Failed"}
     deleted = part(pod, "metadata").get("deletionTimestamp")
-    return bool(part(pod, "spec").get("nodeName")) and not ended and not deleted
+    return bool(part(pod, "spec").get("nodeName")) and not has_terminated and not deleted
 
 
 def is_ours(item: JsonObject) -> bool:
     """Whether an object's label or name shows that a scenario created it."""
-    ours = labels_of(item).get("app.kubernetes.io/managed-by") == "clusterspec"
-    return ours or bool(SCRATCH.search(f"{namespace_of(item)}/{name_of(item)}"))
+    has_managed_by_label = labels_of(item).get("app.kubernetes.io/managed-by") == "clusterspec"
+    return has_managed_by_label or bool(SCRATCH.search(f"{namespace_of(item)}/{name_of(item)}"))
 
 
 def name_of(item: JsonObject) -> str:

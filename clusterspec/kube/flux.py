@@ -24,25 +24,25 @@ OWNER_SPACE = f"kustomize.{GROUP}/namespace"
 RELEASE = f"helm.{GROUP}/name"
 """The label that holds the name of the HelmRelease that applied an object."""
 APPLIERS = ("HelmRelease", "Kustomization")
-_RELEASE_SPACE = f"helm.{GROUP}/namespace"
-_ORIGIN = "org.opencontainers.image.revision"
-_MIN_SEPARATORS = 3
+_RELEASE_NAMESPACE_LABEL = f"helm.{GROUP}/namespace"
+_ORIGIN_REVISION_KEY = "org.opencontainers.image.revision"
+_MIN_ID_UNDERSCORES = 3
 _MIN_INTERVAL_FACTOR = 0.95
 """Flux controllers add up to 5% of jitter to each interval."""
-_NEVER_TOUCHED = (("reconcile", "disabled"), ("ssa", "ignore"))
+_COMMON_EXEMPTIONS = (("reconcile", "disabled"), ("ssa", "ignore"))
 _EXEMPTIONS = {
-    "apply": _NEVER_TOUCHED,
-    "update": (*_NEVER_TOUCHED, ("ssa", "ifnotpresent")),
-    "prune": (*_NEVER_TOUCHED, ("prune", "disabled")),
+    "apply": _COMMON_EXEMPTIONS,
+    "update": (*_COMMON_EXEMPTIONS, ("ssa", "ifnotpresent")),
+    "prune": (*_COMMON_EXEMPTIONS, ("prune", "disabled")),
 }
 
 
 def exemption(item: JsonObject, action: Literal["apply", "update", "prune"]) -> str:
     """Return the label or annotation that exempts an object from the action, such as "ssa: Ignore"."""
-    marks = (table(item, "metadata", "labels"), table(item, "metadata", "annotations"))
+    labels_and_annotations = (table(item, "metadata", "labels"), table(item, "metadata", "annotations"))
     candidates = (
         (key, value, str(mapping.get(f"kustomize.{GROUP}/{key}")))
-        for mapping in marks
+        for mapping in labels_and_annotations
         for key, value in _EXEMPTIONS[action]
     )
     return next((f"{key}: {actual}" for key, value, actual in candidates if actual.lower() == value), "")
@@ -57,22 +57,22 @@ def applier(item: JsonObject) -> Ref | None:
     """Return the HelmRelease or Kustomization that applied an object."""
     labels = table(item, "metadata", "labels")
     if RELEASE in labels:
-        return Ref("HelmRelease", labels.get(_RELEASE_SPACE, ""), labels[RELEASE])
+        return Ref("HelmRelease", labels.get(_RELEASE_NAMESPACE_LABEL, ""), labels[RELEASE])
     return kustomization_of(labels)
 
 
 def inventory(item: JsonObject) -> list[AppliedObject]:
     """Return the objects that a Kustomization or a HelmRelease has applied."""
     ids = (str(entry.get("id")) for entry in tables(table(item, "status", "inventory").get("entries")))
-    return [inventory_entry(entry_id) for entry_id in ids if entry_id.count("_") >= _MIN_SEPARATORS]
+    return [inventory_entry(entry_id) for entry_id in ids if entry_id.count("_") >= _MIN_ID_UNDERSCORES]
 
 
-def inventory_entry(timestamp: str) -> AppliedObject:
+def inventory_entry(entry_id: str) -> AppliedObject:
     """Parse an id from `status.inventory`, such as shop_web_apps_Deployment.
 
     The format is NAMESPACE_NAME_GROUP_KIND. Flux writes a colon in the name as "__".
     """
-    namespace, _, rest = timestamp.partition("_")
+    namespace, _, rest = entry_id.partition("_")
     name, group, kind = rest.rsplit("_", 2)
     return AppliedObject(kind, group, namespace, name.replace("__", ":"))
 
@@ -159,10 +159,10 @@ class Resource:
         """Whether reconciliation is waiting for a dependency to become Ready."""
         return self.has_failed and self.ready.get("reason") == "DependencyNotReady"
 
-    def resolve_reference(self, entries: JsonObject, kind: str = "") -> Ref:
+    def resolve_reference(self, reference: JsonObject, kind: str = "") -> Ref:
         """Resolve a reference in the spec. `kind` is the default if the reference has none."""
-        namespace = field(entries, "namespace") or field(self.item, "metadata", "namespace")
-        return Ref(field(entries, "kind") or kind, namespace, field(entries, "name"))
+        namespace = field(reference, "namespace") or field(self.item, "metadata", "namespace")
+        return Ref(field(reference, "kind") or kind, namespace, field(reference, "name"))
 
 
 class Source(Resource):
@@ -201,7 +201,7 @@ class Source(Resource):
     @property
     def origin(self) -> str:
         """The revision from which an OCI artifact was built, if recorded; otherwise the artifact's revision."""
-        return field(self.item, "status", "artifact", "metadata", _ORIGIN) or self.revision
+        return field(self.item, "status", "artifact", "metadata", _ORIGIN_REVISION_KEY) or self.revision
 
     @property
     def artifact(self) -> str:
@@ -318,15 +318,17 @@ class Kustomization(Resource):
         """Return the stage of applying the source's `revision` ("" if unknown), and the reason."""
         item, ready = self.item, self.ready
         reason = ready.get("reason") if self.has_failed else None
-        is_seen = is_observed(item)
-        is_current = is_seen or ready.get("observedGeneration") == item["metadata"].get("generation")
+        is_generation_observed = is_observed(item)
+        is_current = is_generation_observed or ready.get("observedGeneration") == item["metadata"].get(
+            "generation"
+        )
         is_attempted = is_current and self.attempted == revision
         checks_health = condition(item, "Healthy").get("status") == "Unknown" or reason == "HealthCheckFailed"
         # Without permission to list sources, rely on the Kustomization's own status.
         is_applied = (self.applied == revision and self.attempted in {revision, ""}) or (
             not revision and ready.get("status") == "True"
         )
-        if is_applied and is_seen and (revision or not reason):
+        if is_applied and is_generation_observed and (revision or not reason):
             return "applied", ""
         if self.is_suspended:
             return "held", "it is suspended"
@@ -335,13 +337,15 @@ class Kustomization(Resource):
         if is_attempted and checks_health:
             return "checking", "it is waiting for its health checks"
         # If the path or source is missing, Flux fails before it records the attempted revision.
-        ends_early = reason == "ArtifactFailed" or condition(item, "Stalled").get("status") == "True"
-        if reason and (is_attempted or (is_current and ends_early)):
+        failed_before_attempt = (
+            reason == "ArtifactFailed" or condition(item, "Stalled").get("status") == "True"
+        )
+        if reason and (is_attempted or (is_current and failed_before_attempt)):
             return "failed", f"it fails with {reason}"
-        is_busy = checks_health and not reason
+        is_checking_older_revision = checks_health and not reason
         return "under way", (
             "it still waits for the health checks of an earlier revision"
-            if is_busy
+            if is_checking_older_revision
             else "it has not applied the revision of its source yet"
         )
 

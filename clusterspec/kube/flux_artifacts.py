@@ -18,7 +18,7 @@ from clusterspec.kube.gitops import commit_of
 
 GROUP = "source.extensions.fluxcd.io"
 GENERATOR = "ArtifactGenerator"
-_CAPTURE = re.compile(r"\{(\w+)\}")
+_CAPTURE_PLACEHOLDER = re.compile(r"\{(\w+)\}")
 
 
 class Include(NamedTuple):
@@ -112,7 +112,7 @@ class Generator(flux.Resource):
         metadata = table(artifact.item, "metadata")
 
         def substitute_captures(template: object) -> str:
-            return _CAPTURE.sub(
+            return _CAPTURE_PLACEHOLDER.sub(
                 lambda match: table(metadata, "labels").get(match[1], match[0]), str(template)
             )
 
@@ -145,9 +145,9 @@ class Generator(flux.Resource):
 
     def _has_read(self, sources: Mapping[str, flux.Source]) -> bool:
         """Whether the status records the current digest of the sources, which are keyed by alias."""
-        described = sorted(
+        source_descriptions = sorted(
             f"{alias}=[digest={source.digest},revision={source.revision},url={source.artifact}]"
             for alias, source in sources.items()
         )
-        digest = hashlib.sha256("|".join(described).encode()).hexdigest()
+        digest = hashlib.sha256("|".join(source_descriptions).encode()).hexdigest()
         return table(self.item, "status").get("observedSourcesDigest") == f"sha256:{digest}"

@@ -21,11 +21,11 @@ Stage = Literal["applied", "checking", "syncing", "under way", "waiting", "behin
 HEADS = "refs/heads/"
 
 # Flux writes "main@sha1:0a1b…" for a Git commit, and "sha256:0a1b…" for a bucket.
-_WITH_ALGORITHM = re.compile(r"(?:(?P<reference>.*)@)?(?P<algorithm>sha\d+|blake3):(?P<digest>\w+)")
+_REVISION_WITH_ALGORITHM = re.compile(r"(?:(?P<reference>.*)@)?(?P<algorithm>sha\d+|blake3):(?P<digest>\w+)")
 # Argo CD writes only the commit hash, "0a1b…". Flux before 2.0 wrote "main/0a1b…".
-_PLAIN = re.compile(r"(?:(?P<reference>[^:]*)/)?(?P<digest>[0-9a-f]{40})")
+_PLAIN_REVISION = re.compile(r"(?:(?P<reference>[^:]*)/)?(?P<digest>[0-9a-f]{40})")
 # ssh://git@host:22/path, or git@host:path
-_ADDRESS = re.compile(
+_REPOSITORY_URL = re.compile(
     r"(?:[\w+]+://)?(?:[^/]*@)?(?P<host>\[[^\]]*\]|[^/:]+)(?::\d+(?=/|$))?:?(?P<path>[^?#]*)"
 )
 _COMMIT = re.compile(r"[0-9a-f]{40}")
@@ -50,7 +50,7 @@ class Revision:
     def read(cls, written: object) -> Revision:
         """Parse a revision from a status field, which may be missing."""
         text = str(written or "")
-        if not (match := _WITH_ALGORITHM.fullmatch(text) or _PLAIN.fullmatch(text)):
+        if not (match := _REVISION_WITH_ALGORITHM.fullmatch(text) or _PLAIN_REVISION.fullmatch(text)):
             return cls()
         # A source with spec.ref.name has the whole reference in its revisions.
         reference = (match["reference"] or "").removeprefix(HEADS)
@@ -69,7 +69,7 @@ def commit_of(revision: object) -> str:
 
 def repository(url: object) -> str:
     """Normalize an HTTPS or SSH repository URL to "HOST/PATH", without credentials."""
-    match = _ADDRESS.match(str(url or "").strip().lower())
+    match = _REPOSITORY_URL.match(str(url or "").strip().lower())
     path = match["path"].strip("/").removesuffix(".git") if match else ""
     return f"{match['host']}/{path}" if match else ""
 

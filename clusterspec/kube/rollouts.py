@@ -9,7 +9,7 @@ from clusterspec.jsonobjects import JsonObject, table
 from clusterspec.kube.conditions import condition, is_observed
 
 KINDS = ("Deployment", "StatefulSet", "DaemonSet")
-_REVISION = "deployment.kubernetes.io/revision"
+_REVISION_ANNOTATION = "deployment.kubernetes.io/revision"
 _TEMPLATE_GENERATION = "deprecated.daemonset.template.generation"
 
 
@@ -108,22 +108,31 @@ class RolloutStatus:
         annotations, status = table(self.item, "metadata", "annotations"), table(self.item, "status")
         if self.kind in {"Deployment", "DaemonSet"}:
             # A DaemonSet's metadata.generation also increases with changes outside the pod template.
-            return str(annotations.get(_REVISION if self.kind == "Deployment" else _TEMPLATE_GENERATION, ""))
+            return str(
+                annotations.get(
+                    _REVISION_ANNOTATION if self.kind == "Deployment" else _TEMPLATE_GENERATION, ""
+                )
+            )
         return str(status.get("currentPodHash" if self.kind == "Rollout" else "updateRevision") or "")
 
     def revision_of(self, pod: JsonObject, replica_set: JsonObject | None = None) -> str:
         """Return a pod's template revision, or "". For a Deployment, it comes from the ReplicaSet."""
         if self.kind == "Deployment":
-            return str(table(replica_set, "metadata", "annotations").get(_REVISION, ""))
-        by_kind = {"DaemonSet": "pod-template-generation", "Rollout": "rollouts-pod-template-hash"}
+            return str(table(replica_set, "metadata", "annotations").get(_REVISION_ANNOTATION, ""))
+        revision_label_by_kind = {
+            "DaemonSet": "pod-template-generation",
+            "Rollout": "rollouts-pod-template-hash",
+        }
         return str(
-            table(pod, "metadata", "labels").get(by_kind.get(self.kind, "controller-revision-hash"), "")
+            table(pod, "metadata", "labels").get(
+                revision_label_by_kind.get(self.kind, "controller-revision-hash"), ""
+            )
         )
 
     def is_outdated(self, pod: JsonObject, replica_set: JsonObject | None = None) -> bool:
         """Whether a pod of this workload is known to use an older pod template."""
-        pod_revision, wanted = self.revision_of(pod, replica_set), self.revision
-        return bool(pod_revision and wanted) and pod_revision != wanted
+        pod_revision, latest_revision = self.revision_of(pod, replica_set), self.revision
+        return bool(pod_revision and latest_revision) and pod_revision != latest_revision
 
     @property
     def _rolling_update(self) -> JsonObject:

@@ -14,7 +14,7 @@ Match = Literal["prefix", "exact", "pattern"]
 CLASS_ANNOTATION = "kubernetes.io/ingress.class"
 _DEFAULT_CLASS_ANNOTATION = "ingressclass.kubernetes.io/is-default-class"
 _ISSUER_ANNOTATIONS = ("cert-manager.io/cluster-issuer", "cert-manager.io/issuer")
-_MATCHES: Mapping[str, Match] = {"Exact": "exact", "RegularExpression": "pattern"}
+_MATCH_BY_PATH_TYPE: Mapping[str, Match] = {"Exact": "exact", "RegularExpression": "pattern"}
 _PARENT_KINDS = ("Gateway", "ListenerSet", "XListenerSet")
 
 
@@ -42,7 +42,7 @@ class IngressPath:
     @property
     def match(self) -> Match:
         """The match mode of the pathType. Some controllers treat the path as a pattern regardless."""
-        return _MATCHES.get(self.type, "prefix")
+        return _MATCH_BY_PATH_TYPE.get(self.type, "prefix")
 
 
 @dataclass(frozen=True, slots=True)
@@ -156,9 +156,11 @@ def tls_secrets(item: JsonObject) -> dict[str, str]:
     entries = tls(item)
     secret_by_host = {host: entry.secret for entry in entries for host in entry.hosts}
     default_secrets = [entry.secret for entry in entries if not entry.hosts]
-    rest = (host for host in hosts(item) if not any(covers(name, host) for name in secret_by_host))
+    uncovered_hosts = (host for host in hosts(item) if not any(covers(name, host) for name in secret_by_host))
     return (
-        {**secret_by_host, **dict.fromkeys(rest, default_secrets[0])} if default_secrets else secret_by_host
+        {**secret_by_host, **dict.fromkeys(uncovered_hosts, default_secrets[0])}
+        if default_secrets
+        else secret_by_host
     )
 
 
@@ -188,7 +190,7 @@ def gateway_rules(item: JsonObject) -> Iterator[RouteRule]:
         matches = (
             PathMatch(
                 str(table(match, "path").get("value") or "/"),
-                _MATCHES.get(str(table(match, "path").get("type")), "prefix"),
+                _MATCH_BY_PATH_TYPE.get(str(table(match, "path").get("type")), "prefix"),
                 any(match.get(key) for key in ("headers", "queryParams", "method")),
             )
             for match in tables(rule.get("matches")) or [{}]
@@ -248,7 +250,7 @@ def certificates(parent: Ref, declared: JsonObject) -> list[Ref]:
     ]
 
 
-def _namespace(item: JsonObject) -> str:
+def _get_namespace(item: JsonObject) -> str:
     return str(table(item, "metadata").get("namespace") or "")
 
 
@@ -258,7 +260,7 @@ def _parse_ingress_backend(item: JsonObject, backend: JsonObject) -> Backend | N
     # The AWS Load Balancer Controller uses the port name "use-annotation" for a backend that is not a Service.
     if not service or port == "use-annotation":
         return None
-    return Backend(Ref("Service", _namespace(item), str(service.get("name"))), port)
+    return Backend(Ref("Service", _get_namespace(item), str(service.get("name"))), port)
 
 
 def _parse_service_backends(item: JsonObject, references: Iterable[JsonObject]) -> tuple[Backend, ...]:
@@ -268,6 +270,6 @@ def _parse_service_backends(item: JsonObject, references: Iterable[JsonObject]) 
         is_service = (reference.get("kind") or "Service") == "Service" and not reference.get("group")
         # A Traefik service name with "@", such as api@internal, does not refer to a Kubernetes Service.
         if is_service and "@" not in name:
-            service = Ref("Service", str(reference.get("namespace") or _namespace(item)), name)
+            service = Ref("Service", str(reference.get("namespace") or _get_namespace(item)), name)
             backends.append(Backend(service, port if isinstance(port, int | str) else 0))
     return tuple(backends)

@@ -23,13 +23,17 @@ def selects(selector: JsonObject | None, labels: Mapping[str, str]) -> bool:
 def meets(requirement: JsonObject, labels: Mapping[str, str]) -> bool:
     """Whether labels meet one requirement of a label selector or of a node selector."""
     value, operator = labels.get(requirement.get("key", "")), requirement.get("operator")
-    wanted: list[str] = requirement.get("values") or []
+    operands: list[str] = requirement.get("values") or []
     if operator in {"Gt", "Lt"}:
-        if value is None or not wanted or not all(_INTEGER.fullmatch(text) for text in (value, wanted[0])):
+        if (
+            value is None
+            or not operands
+            or not all(_INTEGER.fullmatch(text) for text in (value, operands[0]))
+        ):
             return False
-        return int(value) > int(wanted[0]) if operator == "Gt" else int(value) < int(wanted[0])
-    holds = value in wanted if operator in {"In", "NotIn"} else value is not None
-    return holds == (operator in {"In", "Exists"})
+        return int(value) > int(operands[0]) if operator == "Gt" else int(value) < int(operands[0])
+    is_present = value in operands if operator in {"In", "NotIn"} else value is not None
+    return is_present == (operator in {"In", "Exists"})
 
 
 def compile_query(labels: str, fields: str) -> Callable[[JsonObject], bool] | None:

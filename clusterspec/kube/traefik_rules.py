@@ -48,10 +48,10 @@ def alternatives(rule: str) -> Iterator[Alternative]:
     for terms in branches:
         hosts = {value for matcher, value in terms if matcher in {"Host", "HostHeader"}}
         paths = [(value, matcher) for matcher, value in terms if matcher in _PATH_MATCHERS]
-        others = {matcher for matcher, _ in terms} - {"Host", "HostHeader", _NEGATED, *_PATH_MATCHERS}
+        other_matchers = {matcher for matcher, _ in terms} - {"Host", "HostHeader", _NEGATED, *_PATH_MATCHERS}
         if len(hosts) == 1:
             path, matcher = max(paths, key=lambda entry: len(entry[0]), default=("/", "PathPrefix"))
-            yield Alternative(hosts.pop(), path, _PATH_MATCHERS[matcher], conditional=bool(others))
+            yield Alternative(hosts.pop(), path, _PATH_MATCHERS[matcher], conditional=bool(other_matchers))
 
 
 def _parse_or(tokens: deque[str]) -> list[_Terms]:
