@@ -32,7 +32,14 @@ def main(
     root: Path = ROOT,
     provide: Callable[[Inventory, Options], Provider] = provider_for,
 ) -> int:
-    """Run one command; return its exit status. root: the checkout whose specification runs."""
+    """Run the nightly command and return its exit status.
+
+    Args:
+        arguments: The command-line arguments; by default, `sys.argv`.
+        root: The checkout that contains the scenarios to run.
+        provide: Creates the provider, the object that builds or connects to the inventory's cluster.
+
+    """
     args = _parse_arguments(root, arguments)
     command.prepare_process()
     try:
@@ -63,7 +70,7 @@ def main(
 
 
 def _parse_arguments(root: Path, arguments: list[str] | None) -> argparse.Namespace:
-    """Parse the command line, and select this process's inventory, shard and run folder by its index."""
+    """Parse the command line, and use the `--shard` index to select the inventory, shard and run folder."""
     parser = _build_parser(root)
     args = parser.parse_args(arguments)
     try:

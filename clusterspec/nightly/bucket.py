@@ -39,7 +39,7 @@ def upload_reports(config: NightlyConfig, run_id: str) -> Iterator[str]:
     if bucket is None:
         return
     folder = store.run_folder(config.out, run_id)
-    # Missing reports were already flagged by the publication check.
+    # Skip missing reports: `publication.publish_reports` has already reported them.
     documents = {
         name: (folder / name).read_bytes() for name in publish.DOCUMENTS if (folder / name).is_file()
     }
@@ -51,7 +51,10 @@ def upload_reports(config: NightlyConfig, run_id: str) -> Iterator[str]:
 
 
 def _is_repeat(config: NightlyConfig, run_id: str) -> bool:
-    """Whether a run repeats the same day's previous result. Buckets are never pruned, so repeats add up."""
+    """Whether the previous run was on the same day and had the same verdicts and findings.
+
+    Such a run gets no folder of its own, because nothing deletes old reports from the bucket.
+    """
     target = config.inventory.cluster.name, config.file.stem
     match history.query_index(config.out, lambda index: index.runs(*target, limit=2)):
         case [last, before] if last.id == run_id and store.day(before.id) == store.day(run_id):

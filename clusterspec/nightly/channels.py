@@ -1,4 +1,10 @@
-"""Reports a nightly run through every configured channel. The others report a channel that fails."""
+"""Reports the start and outcome of a nightly run through every configured channel.
+
+The channels are notifications (sent to Apprise URLs, called addresses), an issue tracker, a heartbeat monitor and
+Prometheus metrics. If a channel fails, the remaining channels are still used, and the heartbeat and metrics report
+the failure. The nightly state file (`memory.py`) records what each recipient was sent, so that only changes are
+announced. A finding is a problem that a run detected; `mended` findings have been resolved.
+"""
 
 from __future__ import annotations
 
@@ -28,50 +34,54 @@ _ISSUE = "issue"
 class _Reporter:
     """Sends a run's messages and keeps the nightly state file and metrics up to date.
 
-    ``unread`` holds the errors from reading the state file. If there are any, the file must not be overwritten.
+    ``read_errors`` holds the errors from reading the state file. If there are any, the file must not be overwritten.
     """
 
-    order: NightlyConfig
-    known: NightlyState
-    unread: tuple[str, ...] = ()
+    config: NightlyConfig
+    state: NightlyState
+    read_errors: tuple[str, ...] = ()
 
     @classmethod
     def load(cls, config: NightlyConfig) -> _Reporter:
         states = [NightlyState()]
-        unread = tuple(try_channel("memory", lambda: states.append(memory.read(config.memory))))
+        read_errors = tuple(try_channel("memory", lambda: states.append(memory.read(config.memory))))
         channels = [name for name in _CHANNELS if getattr(config.inventory.nightly, name)]
-        return cls(config, states[-1].keep_channels(channels), unread)
+        return cls(config, states[-1].keep_channels(channels), read_errors)
 
     def save_state(self, nightly_run: NightlyRun | None, due: float = 0.0) -> Iterator[str]:
-        """Write the metrics and the state file, and yield any errors. ``due`` is the running run's deadline."""
-        config, settings = self.order, self.order.inventory.nightly
+        """Write the metrics and the state file, and yield any errors.
+
+        While a run is in progress, `nightly_run` is None and `deadline` is the Unix time by which it must finish.
+        """
+        config, settings = self.config, self.config.inventory.nightly
         if folder := settings.metrics:
             destination = (folder, config.inventory.cluster.name, config.tier)
             yield from try_channel(
-                "metrics", lambda: metrics.write(*destination, self.known, settings.budgets, nightly_run, due)
+                "metrics", lambda: metrics.write(*destination, self.state, settings.budgets, nightly_run, due)
             )
-        yield from self.unread or try_channel("memory", lambda: memory.write(config.memory, self.known))
+        yield from self.read_errors or try_channel("memory", lambda: memory.write(config.memory, self.state))
 
     def deliver(self, channel: str, nightly_run: NightlyRun, send: Callable[[], object]) -> list[str]:
         """Send through a channel, record the delivery in the state, and return any errors."""
         problems = [*try_channel(channel, send)]
-        state = self.known
-        self.known = (
+        state = self.state
+        self.state = (
             state.with_failure(channel) if problems else state.with_delivery(channel, nightly_run.finished)
         )
         return problems
 
     def notify(self, name: str, nightly_run: NightlyRun) -> None:
-        """Notify each address that has not yet received this outcome, these findings or the pins reminder.
+        """Notify each address for which the outcome or the findings have changed.
 
-        Raises ``NotDelivered`` or ``UserError``.
+        A new reminder to update the expected results (`to_pin`) is also sent. The addresses are read from the named
+        credential. Raises ``NotDelivered`` or ``UserError``.
         """
         addresses, outcome = (
-            notifications.parse_addresses(self.order.read_credential(name)),
+            notifications.parse_addresses(self.config.read_credential(name)),
             nightly_run.outcome.word,
         )
         last_outcomes = {
-            address.fingerprint: self.known.get_last_outcome(address.fingerprint) for address in addresses
+            address.fingerprint: self.state.get_last_outcome(address.fingerprint) for address in addresses
         }
         changes = {recipient: self._compare_findings(recipient, nightly_run) for recipient in last_outcomes}
         due: dict[FindingComparison[RunFinding], list[Secret]] = {}
@@ -81,7 +91,7 @@ class _Reporter:
                 due.setdefault(FindingComparison[RunFinding](), []).append(address)
             elif findings.new or findings.mended:
                 due.setdefault(findings, []).append(address)
-            elif nightly_run.to_pin and nightly_run.to_pin != self.known.to_pin:
+            elif nightly_run.to_pin and nightly_run.to_pin != self.state.to_pin:
                 due.setdefault(FindingComparison[RunFinding](), []).append(address)
         failed: dict[Secret, str] = {}
         for findings, recipients in due.items():
@@ -89,17 +99,17 @@ class _Reporter:
         undelivered = {address.fingerprint for address in failed}
         kept_findings = {
             recipient: findings
-            for recipient, findings in self.known.findings.items()
+            for recipient, findings in self.state.findings.items()
             if recipient in {*undelivered, _ISSUE}
         }
-        self.known = replace(
-            self.known,
+        self.state = replace(
+            self.state,
             told={
                 recipient: before if recipient in undelivered else outcome
                 for recipient, before in last_outcomes.items()
             },
-            announced=self.known.announced if failed else outcome,
-            to_pin=self.known.to_pin if failed or not nightly_run.run_id else nightly_run.to_pin,
+            announced=self.state.announced if failed else outcome,
+            to_pin=self.state.to_pin if failed or not nightly_run.run_id else nightly_run.to_pin,
             findings=kept_findings
             | {
                 recipient: news.still_open(changes[recipient])
@@ -113,10 +123,10 @@ class _Reporter:
         """Open, comment on or close the issue. Raises ``NotDelivered`` or ``UserError``."""
         changes = self._compare_findings(_ISSUE, nightly_run)
         comment = news.prepend_changes(nightly_run, changes) if changes.new or changes.mended else None
-        issues.update(tracker, self.order.read_credential(tracker.credential), nightly_run, comment)
+        issues.update(tracker, self.config.read_credential(tracker.credential), nightly_run, comment)
         if nightly_run.outcome in {Outcome.RED, Outcome.GREEN}:
-            self.known = replace(
-                self.known, findings={**self.known.findings, _ISSUE: news.still_open(changes)}
+            self.state = replace(
+                self.state, findings={**self.state.findings, _ISSUE: news.still_open(changes)}
             )
 
     def _compare_findings(self, recipient: str, nightly_run: NightlyRun) -> FindingComparison[RunFinding]:
@@ -124,7 +134,7 @@ class _Reporter:
 
         State files from earlier releases list no findings, so their recipients are assumed to know the current ones.
         """
-        return news.compare_with_known(self.known.findings.get(recipient, nightly_run.findings), nightly_run)
+        return news.compare_with_known(self.state.findings.get(recipient, nightly_run.findings), nightly_run)
 
 
 def report_start(config: NightlyConfig, started: float | None = None) -> Iterator[str]:
@@ -135,7 +145,7 @@ def report_start(config: NightlyConfig, started: float | None = None) -> Iterato
     """
     reporter, settings = _Reporter.load(config), config.inventory.nightly
     now = time.time() if started is None else started
-    reporter.known = reporter.known.with_start(now)
+    reporter.state = reporter.state.with_start(now)
     yield from reporter.save_state(None, now + settings.deadline + session.GRACE)
     if monitor := settings.heartbeat:
         yield from try_channel(
@@ -150,8 +160,8 @@ def report_outcome(config: NightlyConfig, nightly_run: NightlyRun) -> Iterator[s
     A run in a maintenance window is only recorded, and its heartbeat repeats the previous state.
     """
     reporter, settings = _Reporter.load(config), config.inventory.nightly
-    previous_state = reporter.known
-    reporter.known = previous_state.after(nightly_run)
+    previous_state = reporter.state
+    reporter.state = previous_state.after(nightly_run)
     problems = [*reporter.save_state(nightly_run)]
     senders: dict[str, Callable[[], object]] = {}
     if name := settings.notifications:
@@ -162,7 +172,7 @@ def report_outcome(config: NightlyConfig, nightly_run: NightlyRun) -> Iterator[s
         if not nightly_run.maintenance:
             problems += reporter.deliver(channel, nightly_run, send)
         elif previous_state.delivered.get(channel, previous_state.finished) >= previous_state.finished:
-            reporter.known = reporter.known.with_delivery(channel, nightly_run.finished)
+            reporter.state = reporter.state.with_delivery(channel, nightly_run.finished)
     if monitor := settings.heartbeat:
         channel_errors = tuple(problems)
         is_success = (
@@ -170,7 +180,7 @@ def report_outcome(config: NightlyConfig, nightly_run: NightlyRun) -> Iterator[s
             if nightly_run.maintenance
             else heartbeat.is_successful(nightly_run, channel_errors)
         )
-        reporter.known = replace(reporter.known, alarmed=not is_success)
+        reporter.state = replace(reporter.state, alarmed=not is_success)
         problems += reporter.deliver(
             "heartbeat",
             nightly_run,
@@ -220,7 +230,7 @@ def send_first_heartbeat(config: NightlyConfig) -> Mapping[str, str]:
         _Reporter.load(config),
         f"Nightly runs of {config.inventory.cluster.name} are installed.",
     )
-    is_success = not reporter.known.alarmed
+    is_success = not reporter.state.alarmed
     if monitor:
         results["heartbeat"] = _try_channel(
             "heartbeat",
@@ -228,8 +238,8 @@ def send_first_heartbeat(config: NightlyConfig) -> Mapping[str, str]:
                 monitor, config.read_credential(monitor.credential), message, well=is_success
             ),
         )
-    if set(results.values()) == {WORKS} and not reporter.known.finished:
-        reporter.known = reporter.known.with_start(time.time())
+    if set(results.values()) == {WORKS} and not reporter.state.finished:
+        reporter.state = reporter.state.with_start(time.time())
         results["saved runs"] = next(reporter.save_state(None), WORKS)
     return results
 

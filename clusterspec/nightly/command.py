@@ -1,4 +1,9 @@
-"""The implementation shared by ``clusterspec nightly`` and ``python -m nightly``."""
+"""The implementation shared by ``clusterspec nightly`` and ``python -m nightly``.
+
+A nightly run executes the scenarios unattended and reports the outcome through channels such as notifications and a
+heartbeat monitor. A run may be split into shards: processes 1 to N run the scenarios, and process 0 merges and
+reports their results.
+"""
 
 # ruff: noqa: T201 - a command prints
 
@@ -23,7 +28,7 @@ from clusterspec.nightly.outcome import Outcome
 from clusterspec.runner.options import add_tools_to_path
 
 INTERRUPTED = 128 + signal.SIGTERM
-"""The exit status of an interrupted shard or upgrade gate, which has no outcome and may be run again."""
+"""The exit status of an interrupted shard or upgrade check (`--gate`), which may be run again."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -35,7 +40,7 @@ class Result:
 
 
 def parse_shard(written: str) -> Shard:
-    """Parse a shard in the form I/N@NIGHT. Raises ValueError."""
+    """Parse `--shard=I/N@NIGHT`: the index, the shard count and the run's name. Raises ValueError."""
     match = re.fullmatch(r"(\d{1,4})/(\d{1,4})@([\w-]{1,200})", written)
     if match is None or not int(match[2]):
         raise ValueError(f"--shard: {written} is not I/N@NIGHT, such as 1/3@monday")
@@ -45,7 +50,11 @@ def parse_shard(written: str) -> Shard:
 def select_inventory(
     files: Sequence[Path], index: Shard | None, out: Path
 ) -> tuple[Path, Shard | None, Path]:
-    """Select this process's inventory, shard and run folder by its shard index. Raises ValueError."""
+    """Select this process's inventory file, shard and run folder by its `--shard` index.
+
+    With N shards, each file in `files` takes N + 1 consecutive indexes. With several files, each gets its own
+    subfolder of `out`, the folder of saved runs. Raises ValueError for an invalid combination.
+    """
     file_index, own_shard = 0, index
     if index:
         file_index, number = divmod(index.number, index.of + 1)
@@ -92,7 +101,11 @@ def export_credentials() -> None:
 
 
 def run(config: NightlyConfig, *, test: bool = False, first: bool = False) -> Result:
-    """Execute a nightly run or a shard, or only test the channels or send the first heartbeat."""
+    """Execute a nightly run or one of its shards.
+
+    With `test`, only send a test message to each channel. With `first`, only check the cluster and the channels, and
+    send the first heartbeat of a new installation.
+    """
     config = own_pins.configure_pins(config)
 
     def dispatch() -> Result:

@@ -1,4 +1,7 @@
-"""The configuration of a nightly run, and the checks that decide whether it may start."""
+"""The configuration of a nightly run, and the checks that decide whether it may start.
+
+A nightly run tests either an existing cluster or the lab, a disposable cluster that clusterspec builds locally.
+"""
 
 from __future__ import annotations
 
@@ -28,9 +31,13 @@ class Refused(Exception):
 
 @dataclass(frozen=True, slots=True)
 class Shard:
-    """One process of a sharded run. Numbers 1 to ``of`` run scenarios, and number 0 merges the results.
+    """One process of a nightly run that is split across several processes.
 
-    ``night`` is a name that is shared by all processes of one nightly run and is unique to it.
+    Attributes:
+        number: The index of this process. Shard 0 merges the results, and the other shards run scenarios.
+        of: The number of shards that run scenarios.
+        night: The unique name of the nightly run, which all of its processes share.
+
     """
 
     number: int
@@ -51,15 +58,18 @@ class NightlyConfig:
     """The configuration of one nightly run.
 
     Attributes:
-        file: the inventory file.
-        tier: the profile of scenarios.
-        out: the folder of saved runs.
-        root: the project's root folder.
-        confirmed: the name of the cluster that may be disrupted.
-        shard: this process's shard, if the run is sharded.
-        suite: the user's own scenarios, if they are not next to the inventory.
-        own_pins: the automatically created pins file, if the inventory has none.
-        implicit_context: the user did not choose the context, so only read-only scenarios run.
+        inventory: The description of the cluster.
+        file: The file from which the inventory was loaded.
+        tier: The name of the profile that selects the scenarios, such as "conformance".
+        out: The folder of saved runs.
+        root: The project's root folder.
+        provider: The object that builds the lab or connects to the existing cluster.
+        confirmed: The cluster name that the user passed to `--confirm-target` to allow disruption.
+        shard: This process's shard, if the run is sharded.
+        suite: The folder of the user's own scenarios, if it is not next to the inventory.
+        own_pins: The automatically created file of expected results (pins file), if the user provides none.
+        implicit_context: Whether the kubeconfig context was not chosen by the user. If so, only read-only
+            scenarios run.
 
     """
 
@@ -77,7 +87,7 @@ class NightlyConfig:
 
     @property
     def folder(self) -> Path:
-        """Where pytest runs: the ids of the user's own scenarios are relative to their suite."""
+        """The working directory for pytest. A user's suite takes precedence, as its test ids are relative."""
         return self.suite or suites.find_inventory_suite(self.file) or self.root
 
     @property
@@ -87,7 +97,7 @@ class NightlyConfig:
 
     @property
     def plants(self) -> bool:
-        """Whether a fault may be injected."""
+        """Whether the run may inject a fault to verify that the scenarios detect it."""
         return self.is_lab or self.inventory.nightly.plant_faults
 
     @property
@@ -144,7 +154,7 @@ class NightlyConfig:
         except WrongCluster as error:
             raise Refused(error.says) from error
         except UserError as problem:
-            # An unreachable cluster is a finding of the run.
+            # Do not refuse to start: the run must report that the cluster is unreachable.
             return (problem.says,)
         if self.tier == "all" or self.plants:
             try:
@@ -163,9 +173,10 @@ class NightlyConfig:
 
 
 def with_fixed_context(inventory: Inventory, context: str | None = None) -> Inventory:
-    """Fix the inventory's context to the given or current one, so that switching it cannot affect a run.
+    """Return the inventory with an explicit kubeconfig context: `context`, or else the current context.
 
-    Raises ``UserError`` if neither the inventory nor the user has a kubeconfig.
+    A later `kubectl config use-context` then cannot affect the run. Raises ``UserError`` if neither the inventory nor
+    the user has a kubeconfig.
     """
     cluster = inventory.cluster
     if context or cluster.context or cluster.provider == "lab":

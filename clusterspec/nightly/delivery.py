@@ -24,7 +24,7 @@ T = TypeVar("T")
 ATTEMPT_TIMEOUT = 10.0
 """The socket timeout of one attempt, in seconds."""
 DEADLINE = 60.0
-"""The maximum time for a request with all its attempts."""
+"""The maximum time for a request with all its attempts, in seconds."""
 RETRYABLE_STATUSES = frozenset({408, 429, 500, 502, 503, 504})
 """The statuses after which another attempt may succeed."""
 RETRY_POLICY = Retry(
@@ -82,7 +82,7 @@ def run_with_deadline(action: Callable[[], T]) -> T:
     def run() -> None:
         try:
             result.set_result(action())
-        except Exception as error:  # noqa: BLE001 - the caller gets it
+        except Exception as error:  # noqa: BLE001 - raised again in the calling thread
             result.set_exception(error)
 
     threading.Thread(target=run, daemon=True).start()
@@ -116,7 +116,7 @@ def get_ca_bundle() -> str:
 
 
 def convert_network_error(error: Exception) -> NotDelivered:
-    """Convert a requests or urllib3 error, whose message contains the URL, into a safe one."""
+    """Convert a requests or urllib3 error into ``NotDelivered``, omitting the possibly secret URL."""
     if "CERTIFICATE_VERIFY_FAILED" in str(error):
         return NotDelivered(
             "its certificate is not trusted: set cluster.ca_file or REQUESTS_CA_BUNDLE to its CA certificate"
@@ -187,7 +187,7 @@ def _check_status(response: requests.Response) -> None:
         raise NotDelivered(f"{message}, a redirect to {host}: write the final address into the inventory")
     if status in RETRYABLE_STATUSES:
         raise Busy(message, _parse_retry_after(response))
-    if status // 100 != 2:  # noqa: PLR2004 - the class of success
+    if status // 100 != 2:  # noqa: PLR2004 - any 2xx status
         raise Rejected(message, status, response.content)
 
 

@@ -1,6 +1,7 @@
-"""Chooses one fault to inject per nightly run, and checks that its scenarios detect it.
+"""Chooses one fault to inject after a passing nightly run, and checks that the scenarios detect it.
 
-If they still pass, the suite is not observing the cluster, and a green result cannot be trusted.
+A fault is a deliberate breakage that declares which scenarios must fail. If those scenarios still pass, the suite is
+not really observing the cluster, and the passing result cannot be trusted.
 """
 
 from __future__ import annotations
@@ -26,7 +27,14 @@ _NOTICED = frozenset({Verdict.FAIL, Verdict.UNKNOWN})
 
 @dataclass(frozen=True, slots=True)
 class Plan:
-    """A fault, the scenarios that must fail (``turned``), and controls that must pass (``witnesses``)."""
+    """A fault to inject, and the scenarios to run while it is active.
+
+    Attributes:
+        fault: The fault to inject.
+        turned: The scenarios that must detect the fault: their verdict must turn from pass to fail or unknown.
+        witnesses: Unrelated control scenarios, which must still pass.
+
+    """
 
     fault: Fault
     turned: tuple[Scenario, ...]
@@ -34,14 +42,16 @@ class Plan:
 
     @property
     def tests(self) -> tuple[str, ...]:
-        """The tests to run."""
+        """The pytest node ids of the scenarios to run."""
         return tuple(scenario.node for scenario in (*self.turned, *self.witnesses))
 
 
 def plan_injection(faults: Iterable[Fault], day: date, green: RunEvaluation, target: Target) -> Plan | None:
     """Choose the next fault in the daily rotation that can be injected and that a passing scenario covers.
 
-    Only conformance scenarios count, since the others disrupt the cluster themselves.
+    `green` is the evaluation of the run that just passed, and `target` is the cluster. Only conformance scenarios
+    count, since the others disrupt the cluster themselves. A fault that is marked `alone` gets no control scenarios.
+    Return None if no fault qualifies.
     """
     sorted_faults = sorted(faults, key=lambda fault: fault.slug)
     start_index = day.toordinal() % len(sorted_faults) if sorted_faults else 0
@@ -63,7 +73,7 @@ def plan_injection(faults: Iterable[Fault], day: date, green: RunEvaluation, tar
 
 
 def _can_inject(fault: Fault, target: Target) -> bool:
-    """Whether the fault can be injected now; changes nothing."""
+    """Whether the cluster supports the fault and its current state can be read. Changes nothing."""
     try:
         if fault.kind.available(target) is not None:
             return False

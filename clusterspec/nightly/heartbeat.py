@@ -1,6 +1,9 @@
-"""Reports each nightly run to a monitor (Healthchecks or Gatus) that raises an alarm if it receives nothing.
+"""Reports each nightly run to a monitor (Healthchecks or Gatus) that alerts if it receives nothing.
 
-Sources: ``hc/api/views.py`` and the pinging API's manual of Healthchecks; ``api/external_endpoint.go`` of Gatus 5.
+Throughout this module, `key` is the monitor's credential, and `well` is true to report a success and false to report
+a failure.
+The protocols follow Healthchecks' ``hc/api/views.py`` and pinging API manual, and ``api/external_endpoint.go`` of
+Gatus 5.
 """
 
 from __future__ import annotations
@@ -24,7 +27,7 @@ _ERROR_BYTES = 3_000
 _RECORDED = frozenset({(200, "OK"), (201, "Created")})
 _HOUR = 3600
 _SHORT_GRACE = 30
-"""The grace time in minutes for a small profile, whose run waits for timeouts on a broken cluster."""
+"""The grace time in minutes for frequent runs. They are short, but wait for timeouts on a broken cluster."""
 _OTHER_SERVER = "the response is not from Healthchecks: check nightly.heartbeat.url"
 
 

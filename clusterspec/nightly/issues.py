@@ -1,4 +1,8 @@
-"""Keeps one Gitea or Forgejo issue open for as long as the nightly runs are red."""
+"""Keeps one Gitea or Forgejo issue open for as long as the nightly runs fail (are red).
+
+There is one issue for each cluster and profile. A profile (`tier`) is a named set of scenarios. The `issues`
+arguments hold the server and repository from `[nightly.issues]`.
+"""
 
 from __future__ import annotations
 
@@ -21,10 +25,11 @@ _MAX_PAGES = 200
 
 
 def update(issues: Issues, token: Secret, nightly_run: NightlyRun, news: NightlyRun | None = None) -> None:
-    """Open an issue after a red run if none is open, and close it after a green run.
+    """Open an issue after a failed run if none is open, and close it after a passing run.
 
-    A run without a verdict changes nothing. A green run also closes the issues of the profiles that it covers.
-    ``news`` is posted as a comment if an issue is already open. Raises ``NotDelivered``.
+    A run that neither passed nor failed changes nothing. A passing run also closes the issues of the smaller profiles
+    that its profile includes. `news` is a copy of the run whose text begins with the new and resolved problems; it is
+    posted as a comment if an issue is already open. Raises ``NotDelivered``.
     """
     title = _format_title(nightly_run.cluster, nightly_run.tier)
     body = (

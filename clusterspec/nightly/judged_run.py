@@ -1,4 +1,8 @@
-"""Runs scenarios once and evaluates the saved run."""
+"""Runs the scenarios of a nightly run with pytest, and derives the outcome from the saved results.
+
+The outcome is green (passed), red (failed) or unknown. The results are also compared with the pins file, which lists
+the scenarios that are expected to run, so that a missing scenario is noticed.
+"""
 
 from __future__ import annotations
 
@@ -24,10 +28,15 @@ _UNPINNED = "No scenario is pinned, so that a missing one would not be noticed: 
 
 @dataclass(frozen=True, slots=True)
 class RunEvaluation:
-    """The outcome of one run, with its record if one was saved.
+    """The outcome of one pytest run.
 
-    ``reasons`` lists what is wrong, most important first. ``blind`` is the subset that says why the record is
-    unreliable.
+    Attributes:
+        outcome: The overall result.
+        reasons: Sentences that say what is wrong, most important first.
+        run: The record that pytest saved, if any.
+        judged: The verdict of each scenario in that record.
+        blind: The reasons that make the record unreliable, such as an interrupted run. A subset of `reasons`.
+
     """
 
     outcome: Outcome
@@ -57,13 +66,13 @@ class RunEvaluation:
 
     @property
     def short(self) -> Digest | None:
-        """The digest of its run."""
+        """The summary of the run, or None if no record was saved."""
         return digest(self.run, self.judged) if self.run and self.judged else None
 
 
 @dataclass(frozen=True, slots=True)
 class NewRunTracker:
-    """Remembers which runs a folder contained, in order to find the run that is added next."""
+    """Finds the run that is saved next in the folder `out`. `before` holds the ids of the existing runs."""
 
     out: Path
     before: frozenset[str] = field(default_factory=frozenset[str])
@@ -74,7 +83,7 @@ class NewRunTracker:
         return cls(out, frozenset(folder.name for folder in store.folders(out)))
 
     def load_new_run(self) -> Run:
-        """Load the newest run that was added since then. Raises ``store.UnreadableRun``."""
+        """Load the newest run saved since the tracker was created. Raises ``store.UnreadableRun``."""
         new_folders = [folder for folder in store.folders(self.out) if folder.name not in self.before]
         if not new_folders:
             raise store.UnreadableRun("The run left no record.")
@@ -103,7 +112,11 @@ def run_specification(
 def evaluate_session(
     ended: ProcessResult, tracker: NewRunTracker, selection: str, *, needs_pins: bool = True
 ) -> RunEvaluation:
-    """Evaluate the run that pytest just saved. ``selection`` holds the options allowed to narrow it."""
+    """Evaluate the run that pytest just saved.
+
+    `ended` describes how pytest exited. `selection` holds the pytest options that were meant to select the scenarios;
+    a run that was filtered differently does not pass.
+    """
     blind = [ended.why_unknown] if ended.why_unknown else []
     try:
         run = tracker.load_new_run()

@@ -1,4 +1,9 @@
-"""The nightly state file, which carries state from one run to the next and is stored with the saved runs."""
+"""The nightly state file, which carries state from one run to the next and is stored with the saved runs.
+
+The state supplies the timestamps for the metrics and prevents repeated notifications. A channel is a way of
+reporting: notifications, issues or the heartbeat. An address is one notification URL; only its fingerprint is stored,
+because the URL is secret.
+"""
 
 from __future__ import annotations
 
@@ -21,14 +26,16 @@ class NightlyState:
     """The state of the nightly runs for one cluster and profile. Times are Unix timestamps; 0 means never.
 
     Attributes:
-        ended: for each outcome, when the last run with that outcome finished.
-        delivered: for each channel, when it last had nothing left to send.
-        announced: the last outcome that was sent to every address.
-        gate: the id of the run before an upgrade.
-        told: the last outcome sent to each address, keyed by the address's fingerprint.
-        alarmed: whether the last heartbeat reported a failure.
-        findings: the unresolved findings that were sent to each address and to the issue.
-        to_pin: the last reminder to update the pins file that was sent to every address.
+        started: When the last run started.
+        finished: When the last run finished.
+        ended: For each outcome, such as "green", when the last run with that outcome finished.
+        delivered: For each channel, when it last accepted all pending messages.
+        announced: The last outcome that was sent to every address.
+        gate: The id of the run that `--gate` recorded before an upgrade, for comparison afterwards.
+        told: The last outcome sent to each address, keyed by the address's fingerprint.
+        alarmed: Whether the last heartbeat reported a failure.
+        findings: The unresolved problems that were reported to each address and to the issue tracker.
+        to_pin: The last reminder to update the expected results (the pins file) that was sent to every address.
 
     """
 

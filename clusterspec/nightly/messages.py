@@ -1,4 +1,7 @@
-"""Escapes and truncates notifications. They quote the cluster, so no part may be rendered as markup."""
+"""Escapes and truncates the notifications of nightly runs.
+
+Notifications include untrusted text from the cluster, so no part may be rendered as markup.
+"""
 
 from __future__ import annotations
 
@@ -9,7 +12,7 @@ from collections.abc import Callable
 from clusterspec import text
 
 Size = Callable[[str], int]
-"""A function that measures text the way a channel does."""
+"""A function that returns the size of a text in the unit of the receiving service's limit."""
 
 _LINK_TRIGGERS = re.compile(r"[@#](?=[\w&])|<(?=[!@#])|:(?=//)|\](?=[(\[:])|\bwww(?=\.)", re.IGNORECASE)
 _ZERO_WIDTH_SPACE = "\u200b"
@@ -73,5 +76,5 @@ def truncate_line(line: str, limit: int, size: Size = count_bytes) -> str:
 
 
 def _find_largest_fit(highest: int, fits: Callable[[int], bool]) -> int:
-    """The highest number that fits, or 0."""
+    """Return the largest number from 1 to `highest` for which `fits` is true, or 0 if there is none."""
     return bisect_left(range(1, highest + 1), 1, key=lambda number: not fits(number))

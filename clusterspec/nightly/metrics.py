@@ -36,7 +36,15 @@ def write(
 ) -> None:
     """Replace the metrics file of this cluster and profile. Raises OSError.
 
-    ``night`` is the finished run, or None while a run is in progress. ``due`` is the deadline of the run in progress.
+    Args:
+        folder: The directory of the textfile collector.
+        cluster: The name of the cluster.
+        tier: The name of the profile (the set of scenarios that runs).
+        memory: The state saved between nightly runs, which supplies the timestamps.
+        budgets: The expected duration of each phase.
+        night: The finished run, or None while a run is in progress.
+        due: The Unix time by which the run in progress must finish; 0 if there is none.
+
     """
     registry = CollectorRegistry()
 
@@ -86,7 +94,10 @@ def write(
 
 
 def _remove_superseded(folder: Path, cluster: str, profile: str) -> None:
-    """Remove the files of covered or abandoned profiles, which the collector would serve forever."""
+    """Remove the metrics files of profiles that `profile` includes or that are no longer scheduled.
+
+    The collector would otherwise serve their stale values forever.
+    """
     for other in PROFILES.keys() - {profile}:
         file = _get_metrics_file(folder, cluster, other)
         with suppress(FileNotFoundError):

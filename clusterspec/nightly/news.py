@@ -1,4 +1,8 @@
-"""Works out which findings are new or resolved since a recipient was last notified."""
+"""Works out which findings are new or resolved since a recipient was last notified of a nightly run.
+
+A finding is a problem that a run detected in one object. A `FindingComparison` sorts findings into `new`,
+`still_there`, `mended` (resolved) and `unknown` (no longer reported, but the run could not have detected them).
+"""
 
 from __future__ import annotations
 
@@ -16,7 +20,7 @@ _UNEXPLAINED = "fails without a known cause"
 
 
 def findings_of(judged: RunEvaluation) -> tuple[RunFinding, ...]:
-    """Return the findings of a run. A scenario that fails without one is itself a finding."""
+    """Return the findings of an evaluated run, adding one for each failed scenario that has no finding."""
     run_findings = findings.extract_from_results(result for result in judged.results if result.red)
     explained = {scenario for finding in run_findings for scenario in finding.scenarios}
     failed = (

@@ -1,4 +1,8 @@
-"""Executes a nightly run: preflight, scenarios, evaluation, fault injection and report publication."""
+"""Executes a nightly run: preflight, scenarios, evaluation, fault injection and report publication.
+
+After a passing (green) run, a fault is injected, if allowed, to verify that the scenarios can detect it. The first
+passing run also records the expected results (the pins file) if there are none yet.
+"""
 
 from __future__ import annotations
 
@@ -24,16 +28,20 @@ PLANTED = "planted"
 
 @dataclass
 class _PhaseTimer:
-    """Times the phases of a nightly run and tracks the time left until its deadline."""
+    """Times the phases of a nightly run and tracks the time left.
+
+    `deadline` is the total time allowed in seconds, `started` is the Unix start time, and `phases` holds the duration
+    of each phase in seconds.
+    """
 
     deadline: float
     started: float
-    begun: float = field(default_factory=time.monotonic)
+    monotonic_start: float = field(default_factory=time.monotonic)
     phases: dict[str, float] = field(default_factory=dict[str, float])
 
     @property
-    def left(self) -> float:
-        return self.deadline - (time.monotonic() - self.begun)
+    def seconds_left(self) -> float:
+        return self.deadline - (time.monotonic() - self.monotonic_start)
 
     @contextlib.contextmanager
     def phase(self, name: str) -> Generator[None]:
@@ -57,10 +65,10 @@ def run(config: NightlyConfig, started: float | None = None) -> NightlyRun:
                 preflight_errors = config.preflight()
             with timer.phase("run"):
                 evaluation = (
-                    shards.join_shards(config, config.shard, timer.left)
+                    shards.join_shards(config, config.shard, timer.seconds_left)
                     if config.shard
                     else run_specification(
-                        config, timer.left, how=config.build_restore_test_options(str(timer.started))
+                        config, timer.seconds_left, how=config.build_restore_test_options(str(timer.started))
                     )
                 )
             if (
@@ -69,11 +77,11 @@ def run(config: NightlyConfig, started: float | None = None) -> NightlyRun:
                 and not _describe_maintenance(config, timer)
             ):
                 with timer.phase("fault"):
-                    fault, fault_errors = _run_fault_injection(config, evaluation, timer.left)
+                    fault, fault_errors = _run_fault_injection(config, evaluation, timer.seconds_left)
                 evaluation = _add_reasons(evaluation, fault_errors)
             if not _describe_maintenance(config, timer):
                 evaluation = _add_reasons(
-                    evaluation, own_pins.write_first_pins(config, evaluation, timer.left)
+                    evaluation, own_pins.write_first_pins(config, evaluation, timer.seconds_left)
                 )
         if evaluation.outcome is not Outcome.GREEN:
             evaluation = _add_reasons(evaluation, preflight_errors)
@@ -90,7 +98,7 @@ def run(config: NightlyConfig, started: float | None = None) -> NightlyRun:
     except UserError as problem:
         evaluation = _add_reasons(evaluation, (str(problem),))
     except KeyboardInterrupt as interrupt:
-        if config.shard:  # an evicted pod is restarted
+        if config.shard:  # report nothing: an evicted pod is restarted and reports then
             raise
         evaluation = _add_reasons(
             evaluation, (f"The nightly run was interrupted: {str(interrupt) or 'Ctrl-C'}.",)
@@ -163,7 +171,7 @@ def _run_fault_injection(
 
 @contextlib.contextmanager
 def _remove_lab_afterwards(config: NightlyConfig) -> Generator[None]:
-    """Remove the lab at the end, unless one was there before."""
+    """Destroy the lab (the disposable local cluster) on exit, unless it existed before this run."""
     generation = getattr(config.provider, "generation", None)
     should_destroy = generation is not None and not generation()
     try:

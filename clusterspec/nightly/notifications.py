@@ -1,4 +1,8 @@
-"""Sends notifications through apprise, which supports ntfy, Matrix, email, webhooks and more."""
+"""Sends notifications through apprise, which supports ntfy, Matrix, email, webhooks and more.
+
+An address is an apprise URL. Addresses contain tokens, so they are passed as `Secret` objects and errors refer to
+them by number.
+"""
 
 # The types of apprise are incomplete.
 # pyright: basic
@@ -35,7 +39,7 @@ def notify(addresses: Secret, nightly_run: NightlyRun) -> None:
 def send(
     addresses: Secret, title: str, body: str, kind: apprise.NotifyType = apprise.NotifyType.INFO
 ) -> None:
-    """Send a message to every address, one per line. Raises ``NotDelivered`` after it has tried all."""
+    """Send a message to every address in the secret. After trying all, raise ``NotDelivered`` if any failed."""
     raise_for_failures(_send_all(parse_addresses(addresses), title, body, kind))
 
 

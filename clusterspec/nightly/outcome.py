@@ -15,9 +15,9 @@ class Outcome(IntEnum):
     """The outcome of a nightly run. Its value is the exit status."""
 
     GREEN = 0
-    """Every scenario in the pins file ran and passed."""
+    """Every scenario that is expected to run, according to the pins file, ran and passed."""
     RED = 1
-    """A scenario failed, or a scenario in the pins file did not run."""
+    """A scenario failed, or an expected scenario did not run."""
     UNKNOWN = 2
     """The cluster could not be observed completely, or the observations cannot be relied on."""
     REFUSED = 3
@@ -34,15 +34,19 @@ class NightlyRun:
     """A finished nightly run. Times are Unix timestamps, and durations are seconds.
 
     Attributes:
-        reasons: sentences that say what is wrong, most important first.
-        counts: the number of scenarios by verdict.
-        fault: the injected fault, or "".
-        maintenance: a description of the maintenance window that the run overlapped, or "".
-        remarks: warnings, and notes on what was not checked.
-        findings: the run's findings.
-        verdicts: the verdict of each scenario, by id.
-        scope: what the verdict covers, from the run's digest.
-        to_pin: the reminder to update the pins file, from the run's digest.
+        cluster: The name of the cluster.
+        tier: The name of the profile that selected the scenarios, such as "conformance".
+        reasons: Sentences that say what is wrong, most important first.
+        run_id: The id of the saved run, or "" if nothing was saved.
+        counts: The number of scenarios by verdict.
+        phases: The duration of each phase, such as "preflight".
+        fault: The name of the fault that was injected to test the scenarios, or "".
+        maintenance: A description of the maintenance window that the run overlapped, or "".
+        remarks: Warnings, and notes on what was not checked.
+        findings: The problems that the run detected.
+        verdicts: The verdict of each scenario, by id.
+        scope: A phrase that says how much was checked. It completes the title "CLUSTER is green in …".
+        to_pin: A reminder to update the expected results (the pins file), or "".
 
     """
 

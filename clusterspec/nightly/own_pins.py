@@ -1,7 +1,9 @@
-"""Creates a pins file (the expected results) automatically for an inventory that has none.
+"""Creates a pins file automatically for nightly runs whose inventory has none.
 
-The file is stored with the saved runs, the only place where a service or pod can write. Only a green run creates it:
-on a broken cluster, missing scenarios would be recorded as expected.
+A pins file holds the expected results: it lists the scenarios that must run, so that a missing scenario is noticed.
+The automatic file (`config.own_pins`) is stored with the saved runs, the only folder that the systemd service or pod
+can write to. Only a passing (green) run creates it: on a broken cluster, missing scenarios would be recorded as
+expected.
 """
 
 from __future__ import annotations
@@ -16,9 +18,9 @@ from clusterspec.reports import pins
 
 
 def configure_pins(config: NightlyConfig, *, making: bool = True) -> NightlyConfig:
-    """Configure the automatic pins file, unless the inventory has its own.
+    """Return the configuration with `own_pins` set, unless there is a pins file next to the inventory.
 
-    If ``making`` is false, the automatic file is used only if it already exists.
+    `making` says whether this run may create the automatic file. If not, the file is used only if it already exists.
     """
     file = config.memory.with_suffix(".pins")
     if config.file.with_suffix(".pins").exists() or not (making or file.exists()):
@@ -27,7 +29,7 @@ def configure_pins(config: NightlyConfig, *, making: bool = True) -> NightlyConf
 
 
 def write_first_pins(config: NightlyConfig, evaluation: RunEvaluation, within: float) -> tuple[str, ...]:
-    """Write the pins file after the first green run. Return an error message if that fails."""
+    """Write the pins file after the first green run, in at most `within` seconds. Return any error message."""
     if (
         config.own_pins is None
         or evaluation.run is None

@@ -1,4 +1,4 @@
-"""The scenario profiles that a nightly run can use."""
+"""The profiles of a nightly run. A profile is a named set of scenarios, selected by a pytest marker."""
 
 from __future__ import annotations
 

@@ -10,13 +10,13 @@ from clusterspec.reports import publish, store
 from clusterspec.state import atomic
 
 _ENDS = {".html": b"</html>", ".json": b"}", ".svg": b"</svg>", ".xml": b"</testsuites>"}
-"""The last characters of a complete document."""
+"""The bytes with which a complete report ends, by file extension."""
 
 
 def publish_reports(out: Path, run_id: str, pages: Path | None) -> Iterator[str]:
     """Publish a run's reports. Yield an error for each that is missing, truncated or from another run.
 
-    ``pages`` is an additional folder that receives a copy of each report.
+    Each report is copied to the top of `out`, the folder of saved runs, and to the folder `pages` if it is set.
     """
     folder = store.run_folder(out, run_id)
     for name in publish.DOCUMENTS:
@@ -41,7 +41,10 @@ def _read_run_id(content: bytes) -> str:
 
 
 def _copy_and_verify(name: str, content: bytes, folders: list[Path]) -> Iterator[str]:
-    """Write the document where it differs, and read it back: a full disk or share may keep only a part."""
+    """Copy a report to each folder that lacks an identical copy, and yield any errors.
+
+    Each copy is read back, because a full disk or network share may truncate it.
+    """
     for folder in folders:
         file = folder / name
         try:

@@ -28,7 +28,14 @@ _IGNORED_VARIABLES = ("PYTEST_ADDOPTS", "PYTEST_PLUGINS")
 
 @dataclass(frozen=True, slots=True)
 class ProcessResult:
-    """How pytest exited. ``code`` is negative for a signal. ``late`` means that the deadline stopped it."""
+    """How pytest exited.
+
+    Attributes:
+        code: The exit status, or the negated number of the signal that killed the process.
+        late: Whether pytest was stopped because it exceeded its time limit.
+        within: The time limit in seconds. It is set only if `late` is true.
+
+    """
 
     code: int
     late: bool = False
@@ -36,7 +43,7 @@ class ProcessResult:
 
     @property
     def why_unknown(self) -> str:
-        """Why the run has no verdict; "" if it has one."""
+        """Why the run counts as neither passed nor failed; "" if pytest finished normally."""
         if self.late:
             return f"The run had not ended after {text.duration(self.within)}, its deadline."
         if self.code in _VERDICT_EXIT_CODES:
@@ -50,7 +57,7 @@ class ProcessResult:
 def run(arguments: Sequence[str], root: Path, within: float) -> ProcessResult:
     """Run pytest for at most ``within`` seconds, with this process's stdout and stderr.
 
-    root: a checkout, the installed package, or the user's suite.
+    `root` is the working directory: a source checkout, the installed package, or the user's folder of scenarios.
     """
     is_checkout = root != paths.PACKAGE and not suites.is_own(root)
     pytest = (

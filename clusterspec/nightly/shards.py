@@ -1,6 +1,7 @@
 """Runs one shard of a nightly run, or merges the results of all shards.
 
-::
+Shards 1 to N are processes that each run a share of the scenarios. Shard 0, the coordinator, merges their results.
+They communicate through these files, where OUT is the folder of saved runs and NIGHT is the nightly run's name::
 
     OUT/shards/NIGHT/durations.json   the previous run's durations, so that all shards split the scenarios alike
     OUT/shards/NIGHT/2/runs/          shard 2's runs; more than one if it was interrupted and restarted
@@ -43,7 +44,14 @@ FORMAT = Format("result of a shard")
 
 @dataclass(frozen=True, slots=True)
 class ShardResult:
-    """A shard's result: its run id ("" if nothing was saved), and any reasons why the run is unreliable."""
+    """The result that a finished shard writes for the coordinator.
+
+    Attributes:
+        run: The id of the shard's saved run; "" if nothing was saved.
+        blind: The reasons, if any, why that run is unreliable.
+        schema: The version of the file format.
+
+    """
 
     run: str = ""
     blind: tuple[str, ...] = ()
@@ -58,7 +66,7 @@ def run(config: NightlyConfig, shard: Shard) -> RunEvaluation:
     folder = _get_folder(config, shard)
     try:
         config.admit()
-        # These options do not narrow the selection by themselves.
+        # These options only balance the shards, so they are kept apart from the options that select scenarios.
         split_options = (
             f"--durations-path={_prepare_durations(config, shard)}",
             "--splitting-algorithm=least_duration",
@@ -160,7 +168,7 @@ def _build_selection(config: NightlyConfig, shard: Shard) -> tuple[str, ...]:
 
 
 def _prepare_durations(config: NightlyConfig, shard: Shard) -> Path:
-    """The file with the seconds of each test in the last run. The first shard writes it for all."""
+    """Return the file of test durations from the last run. The first shard to get here creates it."""
     shards_dir = _get_folder(config, shard).parent
     file, temporary = shards_dir / "durations.json", shards_dir / f"durations-{shard.number}.json"
     if not file.exists():

@@ -1,4 +1,4 @@
-"""Renders the manifests in ``deploy/kubernetes`` for one inventory and one image."""
+"""Renders the manifests that schedule nightly runs as a CronJob, from ``deploy/kubernetes``."""
 
 from __future__ import annotations
 
@@ -19,16 +19,21 @@ from clusterspec.nightly.install import intervals, pod
 from clusterspec.nightly.install.plan import FIRST_HEARTBEAT, Plan
 
 NAMESPACE = "clusterspec"
-SECRET = "clusterspec-credentials"  # noqa: S105 - its name
+SECRET = "clusterspec-credentials"  # noqa: S105 - the name of the Secret, not a password
 MAX_SHARDS = 20
 Object = dict[str, Any]
 
 
 @dataclass(frozen=True)
 class CronJob:
-    """Nightly runs inside the cluster under test.
+    """Builds the manifests for nightly runs inside the cluster under test.
 
-    ``shards`` is 0 for a single pod. ``wide`` grants roles that are equivalent to root access.
+    Attributes:
+        plan: The inventory, schedule and options of the nightly runs.
+        image: The container image that contains clusterspec.
+        shards: The number of pods that share the scenarios, besides one that merges results; 0 for a single pod.
+        wide: Whether to grant RBAC roles that are equivalent to root access (`--wide-rights`).
+
     """
 
     plan: Plan
@@ -69,7 +74,7 @@ class CronJob:
         volume["spec"]["accessModes"] = ["ReadWriteMany" if self.shards else "ReadWriteOnce"]
         base = paths.DEPLOY / "kubernetes/base"
         client = {name: (base / name).read_bytes() for name in ("kubeconfig", "ssh.conf")}
-        files = {self._keys[name]: content for name, content in self.contents.files.items()}
+        files = {self._config_map_keys[name]: content for name, content in self.contents.files.items()}
         return [
             *self._build_roles("readonly" if self.plan.profile == "readonly" else "conformance"),
             *(wide_rights() if self.wide else []),
@@ -115,12 +120,15 @@ class CronJob:
         for volume in job["template"]["spec"]["volumes"]:
             if volume["name"] == "inventory":
                 volume["configMap"]["items"] = [
-                    {"key": key, "path": name} for name, key in self._keys.items()
+                    {"key": key, "path": name} for name, key in self._config_map_keys.items()
                 ]
         return _set_namespace(manifest)
 
     def trial(self) -> Object:
-        """Build a Job that uses the nightly pod template but only sends the first heartbeat."""
+        """Build a one-off Job that tests the installation.
+
+        The Job uses the CronJob's pod template, but only sends the first heartbeat to the monitoring service.
+        """
         template = copy.deepcopy(self.schedule()["spec"]["jobTemplate"]["spec"]["template"])
         (container,) = template["spec"]["containers"]
         container["args"] = [*_strip_shard_argument(container), FIRST_HEARTBEAT]
@@ -155,7 +163,7 @@ class CronJob:
         ]
 
     @cached_property
-    def _keys(self) -> Mapping[str, str]:
+    def _config_map_keys(self) -> Mapping[str, str]:
         """The ConfigMap key for each file. Keys cannot contain slashes."""
         return {
             name: f"{number}-{re.sub(r'[^A-Za-z0-9_.-]', '-', name)[-200:]}" if "/" in name else name
@@ -164,7 +172,7 @@ class CronJob:
 
 
 def wide_rights() -> list[Object]:
-    """The bindings that the profile conformance needs."""
+    """Return the root-equivalent RBAC manifests that the scenarios of the "conformance" profile need."""
     return _load_template("example/wide-rights.yaml")
 
 

@@ -1,4 +1,8 @@
-"""Installs the nightly CronJob in the cluster."""
+"""Installs the CronJob for nightly runs in the cluster.
+
+Before the CronJob is applied, a one-off Job sends a "first heartbeat" to the configured monitoring service. This
+shows that a pod can reach the cluster and report its results.
+"""
 
 from __future__ import annotations
 
@@ -27,11 +31,14 @@ _SECRET: Object = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": SE
 
 @dataclass(frozen=True, slots=True)
 class _HeartbeatPodState:
-    """The state of the pod that sends the first heartbeat. ``why`` says why it has not succeeded."""
+    """The state of the pod that sends the first heartbeat.
+
+    `ended` is true if the pod has terminated or cannot start. `reason` explains why it has not succeeded.
+    """
 
     succeeded: bool = False
     ended: bool = False
-    why: str = ""
+    reason: str = ""
 
 
 def install(cronjob: CronJob, api: Api) -> Iterator[str]:
@@ -81,7 +88,7 @@ def install(cronjob: CronJob, api: Api) -> Iterator[str]:
 
 def _wait_for_first_heartbeat(cronjob: CronJob, api: Api) -> None:
     job = _create(api, cronjob.trial())
-    states = [_HeartbeatPodState(why="the API server does not answer")]
+    states = [_HeartbeatPodState(reason="the API server does not answer")]
 
     def observe() -> _HeartbeatPodState:
         states.append(_read_pod_state(api, job["metadata"]["name"]))
@@ -96,7 +103,7 @@ def _wait_for_first_heartbeat(cronjob: CronJob, api: Api) -> None:
             _remove(api, job)
     if not (last := states[-1]).succeeded:
         timeout_note = "" if last.ended else f" within {text.duration(timeouts.within)}"
-        error_lines = text.clean(last.why).strip().splitlines()[-20:]
+        error_lines = text.clean(last.reason).strip().splitlines()[-20:]
         raise NoHeartbeat(
             "\n  ".join([f"no heartbeat has arrived{timeout_note}:", *error_lines]),
             "correct this, and install again",
@@ -113,18 +120,18 @@ def _read_pod_state(api: Api, job: str) -> _HeartbeatPodState:
         events = api.list(
             "the Job's events", f"/api/v1/namespaces/{NAMESPACE}/events", fieldSelector=field_selector
         )
-        return _HeartbeatPodState(why=str(events[-1].get("message")) if events else "the Job has no pod")
+        return _HeartbeatPodState(reason=str(events[-1].get("message")) if events else "the Job has no pod")
     status = part(pods[0], "status")
     state = part(next(iter(parts(status, "containerStatuses")), Object()), "state")
     if terminated := part(state, "terminated"):
         code = terminated.get("exitCode")
         return _HeartbeatPodState(
-            succeeded=code == 0, ended=True, why=str(terminated.get("message") or f"exit status {code}")
+            succeeded=code == 0, ended=True, reason=str(terminated.get("message") or f"exit status {code}")
         )
     if waiting := part(state, "waiting"):
         reason = waiting.get("reason")
         return _HeartbeatPodState(
-            ended=reason in _FATAL_WAITING_REASONS, why=f"{reason}: {waiting.get('message', 'the pod waits')}"
+            ended=reason in _FATAL_WAITING_REASONS, reason=f"{reason}: {waiting.get('message', 'the pod waits')}"
         )
     messages = [
         str(condition["message"])
@@ -132,7 +139,7 @@ def _read_pod_state(api: Api, job: str) -> _HeartbeatPodState:
         if condition.get("message")
     ]
     return _HeartbeatPodState(
-        ended=status.get("phase") == "Failed", why="; ".join(messages) or f"the pod is {status.get('phase')}"
+        ended=status.get("phase") == "Failed", reason="; ".join(messages) or f"the pod is {status.get('phase')}"
     )
 
 

@@ -1,4 +1,8 @@
-"""The settings of a nightly installation, and checks that its runs can pass and be reported."""
+"""The settings of `clusterspec nightly install`, and their validation.
+
+Before scheduling anything, the installer starts a trial run. That run tests the cluster connection and the reporting
+channels (such as notifications), and sends a first heartbeat to the monitoring service.
+"""
 
 from __future__ import annotations
 
@@ -28,13 +32,17 @@ class Plan:
     """The schedule and options of an inventory's nightly runs.
 
     Attributes:
-        name: the name of the systemd units.
-        confirmed: the name of the cluster that may be disrupted.
-        at: the start time, in ``zone`` or else in the scheduler's time zone.
-        within: how many seconds to wait for the first heartbeat.
-        suite: the folder of the user's own scenarios.
-        context: the kubeconfig context, if the inventory file does not name it.
-        every: the interval between runs in minutes, which replaces ``at``.
+        inventory: The description of the cluster.
+        file: The file from which the inventory was loaded.
+        name: The instance name of the systemd units.
+        profile: The name of the set of scenarios to run.
+        confirmed: The cluster name that the user passed to `--confirm-target` to allow disruption.
+        at: The daily start time.
+        zone: The time zone of `at`; by default, the scheduler's time zone.
+        within: How many seconds to wait for the first heartbeat.
+        suite: The folder of the user's own scenarios.
+        context: The kubeconfig context, if the inventory file does not name it.
+        every: The interval between runs in minutes. If set, `at` is ignored.
 
     """
 
@@ -82,7 +90,11 @@ class Plan:
         return f"{self.inventory.nightly.channels[0]}: works"
 
     def variables(self, *, needed: bool) -> list[str]:
-        """Return the credentials' environment variables that are, or are not, needed to report a run."""
+        """Return the names of environment variables that hold credentials.
+
+        If `needed` is true, return the variables for the kubeconfig and the reporting channels, which every run
+        requires. Otherwise return the variables of all other credentials.
+        """
         inventory = self.inventory
         required_credentials = {*inventory.nightly.credentials.values(), inventory.cluster.kubeconfig}
         variables = {

@@ -1,4 +1,9 @@
-"""Rewrites an inventory for use in a pod, and collects the files and credentials that it refers to."""
+"""Rewrites an inventory for the nightly CronJob's pods, and collects the files that they mount.
+
+The inventory (the TOML file that describes the cluster) refers to local files and environment variables, which move
+into a Secret. Its `vantages` are the machines from which test requests are sent; the pod itself becomes the one named
+"workstation". The pins file holds the expected result of each scenario.
+"""
 
 from __future__ import annotations
 
@@ -32,8 +37,11 @@ _SUITE = ("*.py", "features/**/*", "steps/**/*")
 class Contents:
     """The files and credentials that a pod mounts.
 
-    ``files`` holds non-secret files by their path relative to the inventory. ``named`` maps Secret keys to the files
-    that the inventory refers to, and ``variables`` maps the other Secret keys to environment variables.
+    Attributes:
+        files: The contents of the non-secret files, by their path relative to the inventory.
+        named: Maps keys of the Secret to the local files that provide their values.
+        variables: Maps the other keys of the Secret to the environment variables that provide their values.
+
     """
 
     files: Mapping[str, bytes]

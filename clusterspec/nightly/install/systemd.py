@@ -1,4 +1,8 @@
-"""Renders and installs the units in ``deploy/systemd`` for this Python interpreter and one inventory."""
+"""Installs a systemd service and timer for nightly runs, from the templates in ``deploy/systemd``.
+
+Before the timer is started, a trial run of the service sends a "first heartbeat" to the configured monitor. This
+shows that the service can reach the cluster and report its results.
+"""
 
 from __future__ import annotations
 
@@ -32,7 +36,14 @@ _ACCOUNT = f'u {USER} - "Nightly runs of the cluster specification" {STATE}\n'
 
 @dataclass(frozen=True, slots=True)
 class Service:
-    """The systemd units for a plan. ``python`` must have the package installed or find it in ``folder``."""
+    """Renders the systemd service and timer for one inventory.
+
+    Attributes:
+        plan: The inventory, schedule and options of the nightly runs.
+        python: The interpreter to run. It must have clusterspec installed, or find the package in `folder`.
+        folder: The working directory of the service.
+
+    """
 
     plan: Plan
     python: Path = Path(sys.executable)
@@ -45,7 +56,7 @@ class Service:
 
     @property
     def credentials(self) -> Path:
-        """The folder with a file for each environment variable."""
+        """The credentials folder. Each file in it provides the environment variable of the same name."""
         return CONFIGURATION / f"{self.plan.name}.credentials"
 
     @property
@@ -57,7 +68,11 @@ class Service:
 
     @property
     def user(self) -> str:
-        """The service user: the inventory's owner, who can read its files, or an unprivileged user for root."""
+        """The user that the service runs as.
+
+        Unless the run needs root, this is the owner of the inventory, who can read the files that it refers to. If
+        that owner is root and no file is in a home directory, the unprivileged `USER` is used instead.
+        """
         if self.needs_root:
             return "root"
         owner = self.plan.file.stat().st_uid
@@ -106,7 +121,10 @@ class Service:
         )
 
     def list_missing_credentials(self, *, needed: bool) -> list[Path]:
-        """Return the credential files that do not exist. ``needed`` is as in ``Plan.variables``."""
+        """Return the credential files that do not exist.
+
+        If `needed` is true, check the credentials that every run requires; otherwise check the optional ones.
+        """
         names = [
             name
             for name in self.plan.variables(needed=needed)
@@ -240,7 +258,10 @@ def _check_prerequisites(service: Service) -> None:
 
 
 def _send_first_heartbeat(service: Service) -> list[str]:
-    """Run a temporary copy of the service and its drop-ins. Edits to the real one could survive a kill."""
+    """Send the first heartbeat from a temporary copy of the service and its drop-ins; return the output.
+
+    The real unit is not edited, because the edit would remain if the installer were killed.
+    """
     name = f"clusterspec-heartbeat@{service.plan.name}.service"
     unit, output = _RUNTIME_UNITS / name, Path("/run", f"{name}.output")
     _run_command("systemctl", "daemon-reload")
