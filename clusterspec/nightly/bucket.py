@@ -30,7 +30,7 @@ from clusterspec.nightly.delivery import (
 )
 from clusterspec.reports import history, publish, store
 
-_OTHER_REGION = frozenset({"AuthorizationHeaderMalformed", "PermanentRedirect"})
+_WRONG_REGION_CODES = frozenset({"AuthorizationHeaderMalformed", "PermanentRedirect"})
 
 
 def upload_reports(config: NightlyConfig, run_id: str) -> Iterator[str]:
@@ -43,14 +43,14 @@ def upload_reports(config: NightlyConfig, run_id: str) -> Iterator[str]:
     documents = {
         name: (folder / name).read_bytes() for name in publish.DOCUMENTS if (folder / name).is_file()
     }
-    prefixes = ("",) if _is_repeat(config, run_id) else (f"runs/{run_id}/", "")
+    prefixes = ("",) if _repeats_previous_run(config, run_id) else (f"runs/{run_id}/", "")
     objects = {
         f"{cluster}/{prefix}{name}": content for prefix in prefixes for name, content in documents.items()
     }
     yield from try_channel("bucket", lambda: _upload_objects(config, bucket, objects))
 
 
-def _is_repeat(config: NightlyConfig, run_id: str) -> bool:
+def _repeats_previous_run(config: NightlyConfig, run_id: str) -> bool:
     """Whether the previous run was on the same day and had the same verdicts and findings.
 
     Such a run gets no folder of its own, because nothing deletes old reports from the bucket.
@@ -99,13 +99,13 @@ def _create_pool(url: str) -> urllib3.PoolManager:
 def _put_object(client: Minio, bucket: Bucket, name: str, content: bytes) -> None:
     content_type = mimetypes.guess_type(name)[0] or "application/octet-stream"
     try:
-        stored = client.put_object(
+        upload_result = client.put_object(
             bucket.name, name, BytesIO(content), len(content), content_type=content_type
         )
     except S3Error as s3_error:
         hint = (
             f": the bucket may be in another region than {bucket.region}"
-            if s3_error.code in _OTHER_REGION
+            if s3_error.code in _WRONG_REGION_CODES
             else ""
         )
         raise NotDelivered(f"the response is {s3_error.code}{hint}") from None
@@ -115,5 +115,5 @@ def _put_object(client: Minio, bucket: Bucket, name: str, content: bytes) -> Non
         raise convert_network_error(error) from None
     except ValueError:
         raise NotDelivered(f"S3 permits no bucket with the name {bucket.name!r}, or no such key") from None
-    if not stored.etag:
+    if not upload_result.etag:
         raise NotDelivered("the response is not from an S3 server: it has no ETag")

@@ -26,7 +26,7 @@ from clusterspec.reports.findings import FindingComparison, RunFinding
 
 WORKS = "works"
 _CHANNELS = ("notifications", "issues", "heartbeat")
-_ISSUE = "issue"
+_ISSUE_RECIPIENT = "issue"
 """The recipient key of the issue tracker. Other recipients are keyed by their address fingerprint."""
 
 
@@ -48,7 +48,7 @@ class _Reporter:
         channels = [name for name in _CHANNELS if getattr(config.inventory.nightly, name)]
         return cls(config, states[-1].keep_channels(channels), read_errors)
 
-    def save_state(self, nightly_run: NightlyRun | None, due: float = 0.0) -> Iterator[str]:
+    def save_state(self, nightly_run: NightlyRun | None, deadline: float = 0.0) -> Iterator[str]:
         """Write the metrics and the state file, and yield any errors.
 
         While a run is in progress, `nightly_run` is None and `deadline` is the Unix time by which it must finish.
@@ -57,7 +57,8 @@ class _Reporter:
         if folder := settings.metrics:
             destination = (folder, config.inventory.cluster.name, config.tier)
             yield from try_channel(
-                "metrics", lambda: metrics.write(*destination, self.state, settings.budgets, nightly_run, due)
+                "metrics",
+                lambda: metrics.write(*destination, self.state, settings.budgets, nightly_run, deadline),
             )
         yield from self.read_errors or try_channel("memory", lambda: memory.write(config.memory, self.state))
 
@@ -70,43 +71,43 @@ class _Reporter:
         )
         return problems
 
-    def notify(self, name: str, nightly_run: NightlyRun) -> None:
+    def notify(self, credential_name: str, nightly_run: NightlyRun) -> None:
         """Notify each address for which the outcome or the findings have changed.
 
         A new reminder to update the expected results (`to_pin`) is also sent. The addresses are read from the named
         credential. Raises ``NotDelivered`` or ``UserError``.
         """
         addresses, outcome = (
-            notifications.parse_addresses(self.config.read_credential(name)),
+            notifications.parse_addresses(self.config.read_credential(credential_name)),
             nightly_run.outcome.word,
         )
         last_outcomes = {
             address.fingerprint: self.state.get_last_outcome(address.fingerprint) for address in addresses
         }
         changes = {recipient: self._compare_findings(recipient, nightly_run) for recipient in last_outcomes}
-        due: dict[FindingComparison[RunFinding], list[Secret]] = {}
+        addresses_by_changes: dict[FindingComparison[RunFinding], list[Secret]] = {}
         for address in addresses:
             findings = changes[address.fingerprint]
             if last_outcomes[address.fingerprint] != outcome:
-                due.setdefault(FindingComparison[RunFinding](), []).append(address)
+                addresses_by_changes.setdefault(FindingComparison[RunFinding](), []).append(address)
             elif findings.new or findings.mended:
-                due.setdefault(findings, []).append(address)
+                addresses_by_changes.setdefault(findings, []).append(address)
             elif nightly_run.to_pin and nightly_run.to_pin != self.state.to_pin:
-                due.setdefault(FindingComparison[RunFinding](), []).append(address)
+                addresses_by_changes.setdefault(FindingComparison[RunFinding](), []).append(address)
         failed: dict[Secret, str] = {}
-        for findings, recipients in due.items():
+        for findings, recipients in addresses_by_changes.items():
             failed |= notifications.announce(recipients, news.prepend_changes(nightly_run, findings))
         undelivered = {address.fingerprint for address in failed}
         kept_findings = {
             recipient: findings
             for recipient, findings in self.state.findings.items()
-            if recipient in {*undelivered, _ISSUE}
+            if recipient in {*undelivered, _ISSUE_RECIPIENT}
         }
         self.state = replace(
             self.state,
             told={
-                recipient: before if recipient in undelivered else outcome
-                for recipient, before in last_outcomes.items()
+                recipient: last_outcome if recipient in undelivered else outcome
+                for recipient, last_outcome in last_outcomes.items()
             },
             announced=self.state.announced if failed else outcome,
             to_pin=self.state.to_pin if failed or not nightly_run.run_id else nightly_run.to_pin,
@@ -121,12 +122,12 @@ class _Reporter:
 
     def update_issue(self, tracker: Issues, nightly_run: NightlyRun) -> None:
         """Open, comment on or close the issue. Raises ``NotDelivered`` or ``UserError``."""
-        changes = self._compare_findings(_ISSUE, nightly_run)
+        changes = self._compare_findings(_ISSUE_RECIPIENT, nightly_run)
         comment = news.prepend_changes(nightly_run, changes) if changes.new or changes.mended else None
         issues.update(tracker, self.config.read_credential(tracker.credential), nightly_run, comment)
         if nightly_run.outcome in {Outcome.RED, Outcome.GREEN}:
             self.state = replace(
-                self.state, findings={**self.state.findings, _ISSUE: news.still_open(changes)}
+                self.state, findings={**self.state.findings, _ISSUE_RECIPIENT: news.still_open(changes)}
             )
 
     def _compare_findings(self, recipient: str, nightly_run: NightlyRun) -> FindingComparison[RunFinding]:
@@ -202,7 +203,7 @@ def test(config: NightlyConfig) -> Mapping[str, str]:
         results["heartbeat"] = (
             "not tried: Gatus counts every message as a result"
             if monitor.kind == "gatus"
-            else _try_channel(
+            else _get_channel_result(
                 "heartbeat", lambda: heartbeat.test(monitor, config.read_credential(monitor.credential))
             )
         )
@@ -217,7 +218,7 @@ def send_first_heartbeat(config: NightlyConfig) -> Mapping[str, str]:
     settings, results = config.inventory.nightly, _test_channels(config)
     folders = {"metrics": settings.metrics, "pages": settings.pages, "saved runs": config.out}
     results |= {
-        name: _try_channel(name, partial(_check_writable, folder))
+        name: _get_channel_result(name, partial(_check_writable, folder))
         for name, folder in folders.items()
         if folder
     }
@@ -232,7 +233,7 @@ def send_first_heartbeat(config: NightlyConfig) -> Mapping[str, str]:
     )
     is_success = not reporter.state.alarmed
     if monitor:
-        results["heartbeat"] = _try_channel(
+        results["heartbeat"] = _get_channel_result(
             "heartbeat",
             lambda: heartbeat.arm(
                 monitor, config.read_credential(monitor.credential), message, well=is_success
@@ -255,10 +256,10 @@ def _test_channels(config: NightlyConfig) -> dict[str, str]:
         tests["issues"] = lambda: issues.test(tracker, config.read_credential(tracker.credential))
     if bucket_config := settings.bucket:
         tests["bucket"] = lambda: bucket.test(config, bucket_config)
-    return {channel: _try_channel(channel, send) for channel, send in tests.items()}
+    return {channel: _get_channel_result(channel, send) for channel, send in tests.items()}
 
 
-def _try_channel(channel: str, send: Callable[[], object]) -> str:
+def _get_channel_result(channel: str, send: Callable[[], object]) -> str:
     return next(try_channel(channel, send), WORKS)
 
 

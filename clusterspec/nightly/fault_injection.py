@@ -22,7 +22,7 @@ MAX_DETECTORS = 8
 """The maximum number of scenarios that must detect the fault. Each one waits for its full timeout."""
 CONTROL_COUNT = 3
 """The number of unrelated control scenarios, which must still pass."""
-_NOTICED = frozenset({Verdict.FAIL, Verdict.UNKNOWN})
+_DETECTION_VERDICTS = frozenset({Verdict.FAIL, Verdict.UNKNOWN})
 
 
 @dataclass(frozen=True, slots=True)
@@ -90,7 +90,9 @@ def _is_passing_conformance(result: Result) -> bool:
 def check_detection(plan: Plan, run: Run) -> Sequence[str]:
     """Return error messages for scenarios that missed the fault and for controls that did not pass."""
     verdicts = {scenario.id: scenario.verdict for scenario in run.scenarios}
-    undetected = [scenario.id for scenario in plan.turned if verdicts.get(scenario.id) not in _NOTICED]
+    undetected = [
+        scenario.id for scenario in plan.turned if verdicts.get(scenario.id) not in _DETECTION_VERDICTS
+    ]
     failed_controls = [
         scenario.id for scenario in plan.witnesses if verdicts.get(scenario.id) is not Verdict.PASS
     ]

@@ -20,15 +20,15 @@ from clusterspec.nightly.delivery import Busy, NotDelivered, Rejected, request, 
 from clusterspec.nightly.outcome import NightlyRun, Outcome
 from clusterspec.provisioning.secret import Secret
 
-_PING_BYTES = 10_000
+_MAX_PING_BYTES = 10_000
 """The number of body bytes that a self-hosted Healthchecks stores by default."""
-_ERROR_BYTES = 3_000
+_MAX_GATUS_ERROR_BYTES = 3_000
 """Gatus takes the error from the query string, and limits request headers to 8 KiB (4 KiB if configured)."""
-_RECORDED = frozenset({(200, "OK"), (201, "Created")})
+_ACCEPTED_PING_RESPONSES = frozenset({(200, "OK"), (201, "Created")})
 _HOUR = 3600
-_SHORT_GRACE = 30
+_SHORT_GRACE_MINUTES = 30
 """The grace time in minutes for frequent runs. They are short, but wait for timeouts on a broken cluster."""
-_OTHER_SERVER = "the response is not from Healthchecks: check nightly.heartbeat.url"
+_WRONG_SERVER_MESSAGE = "the response is not from Healthchecks: check nightly.heartbeat.url"
 
 
 def report_start(heartbeat: Heartbeat, key: Secret, started: float) -> None:
@@ -54,16 +54,16 @@ def report_outcome(
     """
     well = is_successful(nightly_run, problems) if well is None else well
     if heartbeat.kind == "healthchecks":
-        message = _format_message(nightly_run, problems, _PING_BYTES, messages.count_bytes)
+        message = _format_message(nightly_run, problems, _MAX_PING_BYTES, messages.count_bytes)
         _ping_healthchecks(
             heartbeat, key, "" if well else "fail", message, _build_run_query(heartbeat, nightly_run.started)
         )
     else:
         message = _format_message(
-            nightly_run, problems, _ERROR_BYTES, lambda message: len(quote_plus(message))
+            nightly_run, problems, _MAX_GATUS_ERROR_BYTES, lambda message: len(quote_plus(message))
         )
         _post_to_gatus(
-            heartbeat, key, message, max(nightly_run.finished - nightly_run.started, 0.0), well=well
+            heartbeat, key, message, max(nightly_run.finished - nightly_run.started, 0.0), is_success=well
         )
 
 
@@ -80,7 +80,7 @@ def arm(heartbeat: Heartbeat, key: Secret, message: str, *, well: bool = True) -
     if heartbeat.kind == "healthchecks":
         _ping_healthchecks(heartbeat, key, "" if well else "fail", message)
     else:
-        _post_to_gatus(heartbeat, key, message, 0.0, well=well)
+        _post_to_gatus(heartbeat, key, message, 0.0, is_success=well)
 
 
 def test(heartbeat: Heartbeat, key: Secret) -> bool:
@@ -103,7 +103,11 @@ def recommend_settings(heartbeat: Heartbeat, deadline: float, every: int | None 
     hours = math.ceil(deadline / _HOUR) + 1
     period, grace, interval = "1 day", f"{hours} hours", f"{24 + hours}h"
     if every:
-        period, grace, interval = f"{every} minutes", f"{_SHORT_GRACE} minutes", f"{every + _SHORT_GRACE}m"
+        period, grace, interval = (
+            f"{every} minutes",
+            f"{_SHORT_GRACE_MINUTES} minutes",
+            f"{every + _SHORT_GRACE_MINUTES}m",
+        )
     if heartbeat.kind == "healthchecks":
         return f"In Healthchecks, set the period to {period} and the grace time to {grace}."
     return (
@@ -143,7 +147,7 @@ def _ping_healthchecks(
                 raise
             # For a URL that is not a ping URL, Healthchecks returns an HTML page.
             raise NotDelivered(
-                f"{not_found_message if rejected.body == b'not found' else _OTHER_SERVER} (404)"
+                f"{not_found_message if rejected.body == b'not found' else _WRONG_SERVER_MESSAGE} (404)"
             ) from None
         body = response.content.decode(errors="replace").strip()
         # hc-ping.com answers 200 to a ping by UUID that it has not recorded.
@@ -151,17 +155,19 @@ def _ping_healthchecks(
             raise Busy("Healthchecks dropped the ping: it is rate limited")
         if body == "OK (not found)":
             raise NotDelivered(not_found_message)
-        if (response.status_code, body) not in _RECORDED:
-            raise NotDelivered(_OTHER_SERVER)
+        if (response.status_code, body) not in _ACCEPTED_PING_RESPONSES:
+            raise NotDelivered(_WRONG_SERVER_MESSAGE)
 
     run_with_retries(attempt)
 
 
-def _post_to_gatus(heartbeat: Heartbeat, key: Secret, error: str, seconds: float, *, well: bool) -> None:
+def _post_to_gatus(
+    heartbeat: Heartbeat, key: Secret, error: str, seconds: float, *, is_success: bool
+) -> None:
     query = {
-        "success": str(well).lower(),
+        "success": str(is_success).lower(),
         "duration": f"{seconds:.0f}s",
-        **({} if well else {"error": error}),
+        **({} if is_success else {"error": error}),
     }
     headers = {"Authorization": f"Bearer {key.reveal().strip()}"}
     response = request("POST", heartbeat.url, headers=headers, query=query)

@@ -19,7 +19,7 @@ from clusterspec.nightly.outcome import NightlyRun, Outcome
 from clusterspec.nightly.profiles import list_covered_profiles
 from clusterspec.provisioning.secret import Secret
 
-_BODY_BYTES = 60_000
+_MAX_BODY_BYTES = 60_000
 _MAX_PAGES = 200
 """The maximum number of pages to read, with 50 open issues per page."""
 
@@ -33,13 +33,15 @@ def update(issues: Issues, token: Secret, nightly_run: NightlyRun, news: Nightly
     """
     title = _format_title(nightly_run.cluster, nightly_run.tier)
     body = (
-        messages.wrap_in_code_fence(messages.truncate_message(nightly_run.text, _BODY_BYTES))
+        messages.wrap_in_code_fence(messages.truncate_message(nightly_run.text, _MAX_BODY_BYTES))
         if nightly_run.reasons
         else nightly_run.text
     )
     if nightly_run.outcome is Outcome.RED:
         if news and (numbers := find_open_issues(issues, token, title)):
-            comment = {"body": messages.wrap_in_code_fence(messages.truncate_message(news.text, _BODY_BYTES))}
+            comment = {
+                "body": messages.wrap_in_code_fence(messages.truncate_message(news.text, _MAX_BODY_BYTES))
+            }
             _require_created(
                 run_with_retries(lambda: _call_api(issues, token, "POST", f"/{numbers[0]}/comments", comment))
             )

@@ -23,7 +23,9 @@ from clusterspec.reports.roots import list_run_reasons, roots
 from clusterspec.reports.run_evaluation import RunEvaluation as RunVerdicts
 from clusterspec.reports.run_evaluation import evaluate_run
 
-_UNPINNED = "No scenario is pinned, so that a missing one would not be noticed: run `clusterspec report pin`."
+_NO_PINS_MESSAGE = (
+    "No scenario is pinned, so that a missing one would not be noticed: run `clusterspec report pin`."
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -98,15 +100,17 @@ def run_specification(
     ``selection`` replaces the profile's pytest selection options. ``how`` holds extra options that do not affect the
     selection.
     """
-    tracker, selected = (
+    tracker, selection_options = (
         NewRunTracker.now(config.out),
         PROFILES[config.tier] if selection is None else selection,
     )
     worker_count = config.inventory.nightly.workers
     workers = [f"--numprocesses={worker_count}"] if worker_count > 1 else []
-    arguments = ["-q", "--no-header", *config.arguments(config.out), *workers, *selected, *how]
-    ended = session.run(arguments, config.folder, within)
-    return evaluate_session(ended, tracker, " ".join(selected), needs_pins=config.own_pins is None)
+    arguments = ["-q", "--no-header", *config.arguments(config.out), *workers, *selection_options, *how]
+    process_result = session.run(arguments, config.folder, within)
+    return evaluate_session(
+        process_result, tracker, " ".join(selection_options), needs_pins=config.own_pins is None
+    )
 
 
 def evaluate_session(
@@ -117,12 +121,14 @@ def evaluate_session(
     `ended` describes how pytest exited. `selection` holds the pytest options that were meant to select the scenarios;
     a run that was filtered differently does not pass.
     """
-    blind = [ended.why_unknown] if ended.why_unknown else []
+    reliability_errors = [ended.why_unknown] if ended.why_unknown else []
     try:
         run = tracker.load_new_run()
     except store.UnreadableRun as problem:
-        return without_record([*blind, text.sentence(str(problem))])
-    return evaluate_saved_run(run, blind, selection, failed=ended.code == 1, needs_pins=needs_pins)
+        return without_record([*reliability_errors, text.sentence(str(problem))])
+    return evaluate_saved_run(
+        run, reliability_errors, selection, failed=ended.code == 1, needs_pins=needs_pins
+    )
 
 
 def without_record(blind: Sequence[str]) -> RunEvaluation:
@@ -151,18 +157,18 @@ def evaluate_saved_run(
         blind.append("The run did not finish.")
     if failed and not verdicts.red and not coverage_errors:
         blind.append("pytest failed, although no verdict is red.")
-    unpinned = [_UNPINNED] if needs_pins and not run.pins else []
+    missing_pins_errors = [_NO_PINS_MESSAGE] if needs_pins and not run.pins else []
     # Missing pins could hide a failure, but cannot cast doubt on one that was observed.
-    unknown = [*blind, *(() if verdicts.counts[Verdict.FAIL] else unpinned)]
+    unknown_reasons = [*blind, *(() if verdicts.counts[Verdict.FAIL] else missing_pins_errors)]
     reasons = (
-        *unknown,
+        *unknown_reasons,
         *map(summary.sentence, ranked_causes),
         *coverage_errors,
         *list_run_reasons(verdicts, causes),
-        *unpinned,
+        *missing_pins_errors,
     )
     return RunEvaluation(
-        _decide_outcome(verdicts, unknown, coverage_errors),
+        _decide_outcome(verdicts, unknown_reasons, coverage_errors),
         tuple(dict.fromkeys(reasons)),
         run,
         verdicts,
@@ -170,8 +176,8 @@ def evaluate_saved_run(
     )
 
 
-def _decide_outcome(verdicts: RunVerdicts, unknown: list[str], coverage_errors: list[str]) -> Outcome:
-    if unknown:
+def _decide_outcome(verdicts: RunVerdicts, unknown_reasons: list[str], coverage_errors: list[str]) -> Outcome:
+    if unknown_reasons:
         return Outcome.UNKNOWN
     if verdicts.counts[Verdict.FAIL] or coverage_errors:
         return Outcome.RED

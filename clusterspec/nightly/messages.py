@@ -16,7 +16,7 @@ Size = Callable[[str], int]
 
 _LINK_TRIGGERS = re.compile(r"[@#](?=[\w&])|<(?=[!@#])|:(?=//)|\](?=[(\[:])|\bwww(?=\.)", re.IGNORECASE)
 _ZERO_WIDTH_SPACE = "\u200b"
-_SHORTEST_PART = 80
+_MIN_TRUNCATED_LENGTH = 80
 """A line is dropped instead of truncated if fewer than this many characters fit."""
 
 
@@ -63,7 +63,7 @@ def truncate_message(message: str, limit: int, size: Size = count_bytes) -> str:
     character_count = _find_largest_fit(
         len(line), lambda number: size(join_with_footer([*fitting_lines, f"{line[:number]}…"])) <= limit
     )
-    if character_count >= _SHORTEST_PART:
+    if character_count >= _MIN_TRUNCATED_LENGTH:
         return join_with_footer([*fitting_lines, f"{line[:character_count]}…"])
     return join_with_footer(fitting_lines) if fitting_lines else truncate_line(line, limit, size)
 

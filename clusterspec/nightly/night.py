@@ -149,7 +149,7 @@ def _add_reasons(evaluation: RunEvaluation, reasons: tuple[str, ...]) -> RunEval
 
 
 def _run_fault_injection(
-    config: NightlyConfig, evaluation: RunEvaluation, within: float
+    config: NightlyConfig, evaluation: RunEvaluation, timeout_seconds: float
 ) -> tuple[str, tuple[str, ...]]:
     """Inject today's fault. Return its name, and any reasons why the suite cannot be trusted."""
     target = config.provider.attach()
@@ -161,7 +161,7 @@ def _run_fault_injection(
     tracker = NewRunTracker.now(config.out / PLANTED)
     # Use no workers: a worker that attaches after the injection might not reach the cluster.
     arguments = [*config.arguments(tracker.out), f"--fault={plan.fault.slug}", *plan.tests]
-    process_result = session.run(arguments, config.folder, within)
+    process_result = session.run(arguments, config.folder, timeout_seconds)
     try:
         errors = fault_injection.check_detection(plan, tracker.load_new_run())
     except store.UnreadableRun as problem:
@@ -172,8 +172,8 @@ def _run_fault_injection(
 @contextlib.contextmanager
 def _remove_lab_afterwards(config: NightlyConfig) -> Generator[None]:
     """Destroy the lab (the disposable local cluster) on exit, unless it existed before this run."""
-    generation = getattr(config.provider, "generation", None)
-    should_destroy = generation is not None and not generation()
+    get_lab_generation = getattr(config.provider, "generation", None)
+    should_destroy = get_lab_generation is not None and not get_lab_generation()
     try:
         yield
     finally:

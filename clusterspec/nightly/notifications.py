@@ -23,7 +23,7 @@ from clusterspec.nightly.delivery import NotDelivered
 from clusterspec.nightly.outcome import NightlyRun, Outcome
 from clusterspec.provisioning.secret import Secret
 
-_KINDS = {Outcome.GREEN: apprise.NotifyType.SUCCESS, Outcome.RED: apprise.NotifyType.FAILURE}
+_NOTIFY_TYPE_BY_OUTCOME = {Outcome.GREEN: apprise.NotifyType.SUCCESS, Outcome.RED: apprise.NotifyType.FAILURE}
 _MAX_BODY_BYTES = 3_500
 """The maximum message size. ntfy rejects a message above 4,096 bytes or turns it into an attachment."""
 _MAX_TITLE_BYTES = 150
@@ -58,7 +58,7 @@ def announce(addresses: Iterable[Secret], nightly_run: NightlyRun) -> Mapping[Se
         addresses,
         nightly_run.title,
         nightly_run.text,
-        _KINDS.get(nightly_run.outcome, apprise.NotifyType.WARNING),
+        _NOTIFY_TYPE_BY_OUTCOME.get(nightly_run.outcome, apprise.NotifyType.WARNING),
     )
 
 

@@ -9,7 +9,7 @@ from pathlib import Path
 from clusterspec.reports import publish, store
 from clusterspec.state import atomic
 
-_ENDS = {".html": b"</html>", ".json": b"}", ".svg": b"</svg>", ".xml": b"</testsuites>"}
+_EXPECTED_ENDINGS = {".html": b"</html>", ".json": b"}", ".svg": b"</svg>", ".xml": b"</testsuites>"}
 """The bytes with which a complete report ends, by file extension."""
 
 
@@ -25,7 +25,7 @@ def publish_reports(out: Path, run_id: str, pages: Path | None) -> Iterator[str]
         except OSError as problem:
             yield f"The report {name} was not written: {problem.strerror}."
             continue
-        if not content.rstrip().endswith(_ENDS[Path(name).suffix]):
+        if not content.rstrip().endswith(_EXPECTED_ENDINGS[Path(name).suffix]):
             yield f"The report {name} is truncated: it has {len(content)} bytes."
         elif name == store.RESULTS_FILE and (actual_run_id := _read_run_id(content)) != run_id:
             yield f"The report {name} belongs to the run {actual_run_id}."

@@ -16,7 +16,7 @@ from clusterspec import paths, suites, text
 GRACE = 900.0
 """Seconds that a run has after its deadline, to restore what it broke and to write its report."""
 _VERDICT_EXIT_CODES = frozenset({0, 1})
-_REASONS = {
+_REASON_BY_EXIT_CODE = {
     2: "it was interrupted",
     3: "pytest itself failed",
     4: "pytest refused to start; the log has the reason",
@@ -50,7 +50,8 @@ class ProcessResult:
             return ""
         signal_reason = f"it was ended by {signal.Signals(-self.code).name}" if self.code < 0 else ""
         return (
-            f"The run has no verdict: {signal_reason or _REASONS.get(self.code, f'exit status {self.code}')}."
+            "The run has no verdict: "
+            f"{signal_reason or _REASON_BY_EXIT_CODE.get(self.code, f'exit status {self.code}')}."
         )
 
 

@@ -71,13 +71,13 @@ def run(config: NightlyConfig, shard: Shard) -> RunEvaluation:
             f"--durations-path={_prepare_durations(config, shard)}",
             "--splitting-algorithm=least_duration",
         )
-        within, restore_options = (
+        timeout_seconds, restore_options = (
             config.inventory.nightly.deadline,
             config.build_restore_test_options(shard.night),
         )
         evaluation = run_specification(
             replace(config, out=folder),
-            within,
+            timeout_seconds,
             _build_selection(config, shard),
             (*split_options, *restore_options),
         )
@@ -120,7 +120,7 @@ def join_shards(config: NightlyConfig, coordinator: Shard, within: float) -> Run
     return _merge_runs(config, coordinator, results, errors)
 
 
-def _wait_for_shards(config: NightlyConfig, coordinator: Shard, within: float) -> list[Shard]:
+def _wait_for_shards(config: NightlyConfig, coordinator: Shard, timeout_seconds: float) -> list[Shard]:
     """Wait for every shard's result, and return the shards that did not finish in time."""
 
     def list_unfinished() -> list[Shard]:
@@ -133,7 +133,7 @@ def _wait_for_shards(config: NightlyConfig, coordinator: Shard, within: float) -
             list_unfinished,
             lambda unfinished: not unfinished,
             expected="all shards have ended",
-            timeouts=Timeouts(within=max(within, 0.0), every=_POLL_SECONDS),
+            timeouts=Timeouts(within=max(timeout_seconds, 0.0), every=_POLL_SECONDS),
         )
     except NeverHappened:
         return list_unfinished()
@@ -142,23 +142,23 @@ def _wait_for_shards(config: NightlyConfig, coordinator: Shard, within: float) -
 def _merge_runs(
     config: NightlyConfig, coordinator: Shard, results: Mapping[Shard, ShardResult], errors: list[str]
 ) -> RunEvaluation:
-    parts, interrupted_runs = dict[Path, str](), list[Path]()
+    selection_by_run, interrupted_runs = dict[Path, str](), list[Path]()
     for shard in (*coordinator.others, coordinator):
         # For a shard that did not finish, use whatever its last run recorded.
         runs = store.folders(_get_folder(config, shard))
-        last = results[shard].run if shard in results else next((folder.name for folder in runs), "")
+        last_run_id = results[shard].run if shard in results else next((folder.name for folder in runs), "")
         selection = " ".join(_build_selection(config, shard) if shard.number else ("-m", _UNSHARDED_MARKERS))
-        parts |= {folder: selection for folder in runs if folder.name == last}
-        interrupted_runs += [folder for folder in runs if folder.name != last]
-    if not parts:
+        selection_by_run |= {folder: selection for folder in runs if folder.name == last_run_id}
+        interrupted_runs += [folder for folder in runs if folder.name != last_run_id]
+    if not selection_by_run:
         return without_record([*errors, "No shard left a record."])
-    tier = " ".join(PROFILES[config.tier])
+    profile_selection = " ".join(PROFILES[config.tier])
     try:
-        merged = merging.merge(config.out, parts, tier, broken_off=interrupted_runs)
+        merged = merging.merge(config.out, selection_by_run, profile_selection, broken_off=interrupted_runs)
     except store.UnreadableRun as problem:
         return without_record([*errors, text.sentence(str(problem))])
     _remove_old_shards(config, coordinator)
-    return evaluate_saved_run(merged, errors, tier, needs_pins=config.own_pins is None)
+    return evaluate_saved_run(merged, errors, profile_selection, needs_pins=config.own_pins is None)
 
 
 def _build_selection(config: NightlyConfig, shard: Shard) -> tuple[str, ...]:
@@ -174,8 +174,8 @@ def _prepare_durations(config: NightlyConfig, shard: Shard) -> Path:
     if not file.exists():
         seconds: dict[str, float] = {}
         with suppress(store.UnreadableRun):
-            last = store.load(next(iter(store.folders(config.out)), config.out))
-            seconds = {scenario.node: scenario.seconds for scenario in last.scenarios if scenario.seconds}
+            last_run = store.load(next(iter(store.folders(config.out)), config.out))
+            seconds = {scenario.node: scenario.seconds for scenario in last_run.scenarios if scenario.seconds}
         atomic.write(temporary, json.dumps(seconds).encode())
         with suppress(FileExistsError):
             os.link(temporary, file)

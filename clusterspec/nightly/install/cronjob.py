@@ -73,13 +73,13 @@ class CronJob:
         (volume,) = _load_template("base/volume.yaml")
         volume["spec"]["accessModes"] = ["ReadWriteMany" if self.shards else "ReadWriteOnce"]
         base = paths.DEPLOY / "kubernetes/base"
-        client = {name: (base / name).read_bytes() for name in ("kubeconfig", "ssh.conf")}
+        client_files = {name: (base / name).read_bytes() for name in ("kubeconfig", "ssh.conf")}
         files = {self._config_map_keys[name]: content for name, content in self.contents.files.items()}
         return [
             *self._build_roles("readonly" if self.plan.profile == "readonly" else "conformance"),
             *(wide_rights() if self.wide else []),
             _set_namespace(volume),
-            _build_config_map("clusterspec-client", client),
+            _build_config_map("clusterspec-client", client_files),
             _build_config_map("clusterspec-inventory", files),
         ]
 
@@ -112,8 +112,8 @@ class CronJob:
                 "startingDeadlineSeconds": plan.every * 60,
             }
         manifest["spec"] |= {"timeZone": plan.zone} if plan.zone else {}
-        job, pods = manifest["spec"]["jobTemplate"]["spec"], self.shards + 1
-        job |= {"completions": pods, "parallelism": pods, "activeDeadlineSeconds": plan.longest}
+        job, pod_count = manifest["spec"]["jobTemplate"]["spec"], self.shards + 1
+        job |= {"completions": pod_count, "parallelism": pod_count, "activeDeadlineSeconds": plan.longest}
         (container,) = job["template"]["spec"]["containers"]
         shard = [f"--shard=$(JOB_COMPLETION_INDEX)/{self.shards}@$(NIGHT)"] if self.shards else []
         container |= {"image": self.image, "args": [*_strip_shard_argument(container), *plan.options, *shard]}

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from clusterspec import durations
 
-_HOUR = 60
+_MINUTES_PER_HOUR = 60
 ALLOWED = {
     **{f"{minutes}m": minutes for minutes in (5, 6, 10, 12, 15, 20, 30)},
-    **{f"{hours}h": hours * _HOUR for hours in (1, 2, 3, 4, 6, 8, 12)},
+    **{f"{hours}h": hours * _MINUTES_PER_HOUR for hours in (1, 2, 3, 4, 6, 8, 12)},
 }
 """The intervals that divide an hour or a day evenly. Both schedulers restart counting each hour and day."""
 
@@ -22,9 +22,11 @@ def parse(written: str) -> int:
 
 def calendar(minutes: int) -> str:
     """Format an interval as the time part of systemd's ``OnCalendar``."""
-    return f"*:00/{minutes}:00" if minutes < _HOUR else f"00/{minutes // _HOUR}:00:00"
+    return f"*:00/{minutes}:00" if minutes < _MINUTES_PER_HOUR else f"00/{minutes // _MINUTES_PER_HOUR}:00:00"
 
 
 def cron(minutes: int) -> str:
     """Format an interval as a CronJob schedule."""
-    return f"*/{minutes} * * * *" if minutes < _HOUR else f"0 */{minutes // _HOUR} * * *"
+    return (
+        f"*/{minutes} * * * *" if minutes < _MINUTES_PER_HOUR else f"0 */{minutes // _MINUTES_PER_HOUR} * * *"
+    )

@@ -22,11 +22,15 @@ from clusterspec.probes.cluster.kubeapi import Api, parse_json_object, refusal
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.waiting import NeverHappened, Timeouts, eventually
 
-_APPLY = "?fieldManager=clusterspec&force=true"
+_SERVER_SIDE_APPLY_QUERY = "?fieldManager=clusterspec&force=true"
 _FATAL_WAITING_REASONS = frozenset(
     {"CreateContainerConfigError", "ErrImageNeverPull", "ImagePullBackOff", "InvalidImageName"}
 )
-_SECRET: Object = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": SECRET, "namespace": NAMESPACE}}
+_SECRET_MANIFEST: Object = {
+    "apiVersion": "v1",
+    "kind": "Secret",
+    "metadata": {"name": SECRET, "namespace": NAMESPACE},
+}
 
 
 @dataclass(frozen=True, slots=True)
@@ -51,7 +55,7 @@ def install(cronjob: CronJob, api: Api) -> Iterator[str]:
 
     """
     objects, values = cronjob.build_prerequisites(), cronjob.contents.read_secrets()
-    existing_secret = api.get(f"the Secret {SECRET}", _get_object_path(_SECRET), optional=True)
+    existing_secret = api.get(f"the Secret {SECRET}", _get_object_path(_SECRET_MANIFEST), optional=True)
     available_keys = {*values, *part(existing_secret or {}, "data")}
     unset_variables = [name for key, name in cronjob.contents.variables.items() if key not in available_keys]
     if required_variables := [
@@ -69,7 +73,7 @@ def install(cronjob: CronJob, api: Api) -> Iterator[str]:
             _apply(api, manifest)
     for manifest in cronjob.list_obsolete_bindings():
         _remove(api, manifest)
-    secret = {**_SECRET, "data": {key: b64encode(value).decode() for key, value in values.items()}}
+    secret = {**_SECRET_MANIFEST, "data": {key: b64encode(value).decode() for key, value in values.items()}}
     if existing_secret is None:
         _create(api, secret)
     else:  # keep the keys whose variables are not set in this shell
@@ -131,7 +135,8 @@ def _read_pod_state(api: Api, job: str) -> _HeartbeatPodState:
     if waiting := part(state, "waiting"):
         reason = waiting.get("reason")
         return _HeartbeatPodState(
-            ended=reason in _FATAL_WAITING_REASONS, reason=f"{reason}: {waiting.get('message', 'the pod waits')}"
+            ended=reason in _FATAL_WAITING_REASONS,
+            reason=f"{reason}: {waiting.get('message', 'the pod waits')}",
         )
     messages = [
         str(condition["message"])
@@ -139,12 +144,19 @@ def _read_pod_state(api: Api, job: str) -> _HeartbeatPodState:
         if condition.get("message")
     ]
     return _HeartbeatPodState(
-        ended=status.get("phase") == "Failed", reason="; ".join(messages) or f"the pod is {status.get('phase')}"
+        ended=status.get("phase") == "Failed",
+        reason="; ".join(messages) or f"the pod is {status.get('phase')}",
     )
 
 
 def _apply(api: Api, manifest: Object) -> None:
-    _send(api, "PATCH", _get_object_path(manifest) + _APPLY, manifest, "application/apply-patch+yaml")
+    _send(
+        api,
+        "PATCH",
+        _get_object_path(manifest) + _SERVER_SIDE_APPLY_QUERY,
+        manifest,
+        "application/apply-patch+yaml",
+    )
 
 
 def _create(api: Api, manifest: Object) -> Object:
@@ -158,9 +170,9 @@ def _remove(api: Api, manifest: Object) -> None:
         )
 
 
-def _send(api: Api, method: str, path: str, body: Mapping[str, Any], kind: str) -> Object:
+def _send(api: Api, method: str, path: str, body: Mapping[str, Any], content_type: str) -> Object:
     resource_path = path.partition("?")[0]
-    reply = api.request(method, path, what=resource_path, body=body, kind=kind)
+    reply = api.request(method, path, what=resource_path, body=body, kind=content_type)
     if isinstance(reply, NetworkFailure):
         raise CannotObserve(resource_path, api.vantage.name, str(reply))
     if reply.status >= HTTPStatus.MULTIPLE_CHOICES:

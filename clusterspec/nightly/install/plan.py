@@ -20,7 +20,7 @@ from clusterspec.nightly.profiles import FREQUENT, PROFILES
 FIRST_HEARTBEAT = "--first-heartbeat"
 """The option that makes the installed command test the cluster and channels without running scenarios."""
 STATE = Path("/var/lib/clusterspec-nightly")
-_AFTER_THE_DEADLINE = 2 * 3600
+_KILL_DELAY_SECONDS = 2 * 3600
 
 
 class NoHeartbeat(UserError):
@@ -74,7 +74,7 @@ class Plan:
     @property
     def longest(self) -> int:
         """The number of seconds after which the scheduler kills a run that has overrun its own deadline."""
-        return round(self.inventory.nightly.deadline) + _AFTER_THE_DEADLINE
+        return round(self.inventory.nightly.deadline) + _KILL_DELAY_SECONDS
 
     @property
     def advice(self) -> str:

@@ -30,7 +30,7 @@ CREDENTIALS = "/run/secrets/credentials"
 _KUBECONFIG = "kubeconfig"
 _MAX_BYTES = 1_000_000
 """The size limit of a ConfigMap or Secret in bytes, leaving room for the keys."""
-_SUITE = ("*.py", "features/**/*", "steps/**/*")
+_SUITE_FILE_PATTERNS = ("*.py", "features/**/*", "steps/**/*")
 
 
 @dataclass(frozen=True, slots=True)
@@ -153,12 +153,15 @@ def _make_secret_key(dotted_key: str) -> str:
     return re.sub(r"[^\w.-]", "-", dotted_key, flags=re.ASCII).replace("clusterspec_", "clusterspec-")
 
 
-def _rewrite_paths(value: Any, keys: Mapping[str, str]) -> Any:
+def _rewrite_paths(value: Any, secret_key_by_path: Mapping[str, str]) -> Any:
     if isinstance(value, dict):
-        return {key: _rewrite_paths(child, keys) for key, child in cast("dict[str, Any]", value).items()}
+        return {
+            key: _rewrite_paths(child, secret_key_by_path)
+            for key, child in cast("dict[str, Any]", value).items()
+        }
     if isinstance(value, list):
-        return [_rewrite_paths(child, keys) for child in cast("list[Any]", value)]
-    return f"{CREDENTIALS}/{keys[value]}" if value in keys else value
+        return [_rewrite_paths(child, secret_key_by_path) for child in cast("list[Any]", value)]
+    return f"{CREDENTIALS}/{secret_key_by_path[value]}" if value in secret_key_by_path else value
 
 
 def _read_known_host(name: str, vantage: VantageSpec) -> str:
@@ -181,7 +184,7 @@ def _read_known_host(name: str, vantage: VantageSpec) -> str:
 
 def _read_suite(folder: Path) -> dict[str, bytes]:
     """Read the user's own scenarios and the modules that their steps may import."""
-    matches = sorted(match for pattern in _SUITE for match in folder.glob(pattern))
+    matches = sorted(match for pattern in _SUITE_FILE_PATTERNS for match in folder.glob(pattern))
     names = {file.relative_to(folder): file for file in matches if file.is_file()}
     return {
         name.as_posix(): _read_file(file)

@@ -24,14 +24,14 @@ from clusterspec.nightly.install.plan import FIRST_HEARTBEAT, STATE, NoHeartbeat
 
 CONFIGURATION = Path("/etc/clusterspec")
 USER = "clusterspec"
-_UNITS = Path("/etc/systemd/system")
-_RUNTIME_UNITS = Path("/run/systemd/system")
+_UNIT_DIR = Path("/etc/systemd/system")
+_RUNTIME_UNIT_DIR = Path("/run/systemd/system")
 """The runtime unit directory. It exists only if systemd is running, and is emptied on reboot."""
-_HOMES = ("/home", "/root")
-_TEMPORARY = ("/tmp", "/var/tmp")  # noqa: S108 - only to recognise them
+_HOME_DIRS = ("/home", "/root")
+_TEMP_DIRS = ("/tmp", "/var/tmp")  # noqa: S108 - only to recognise them
 _INHERITED_VARIABLES = ("KUBECONFIG", "REQUESTS_CA_BUNDLE", "SSL_CERT_FILE")
 """Path variables that the service inherits from the installer's environment."""
-_ACCOUNT = f'u {USER} - "Nightly runs of the cluster specification" {STATE}\n'
+_SYSUSERS_ENTRY = f'u {USER} - "Nightly runs of the cluster specification" {STATE}\n'
 
 
 @dataclass(frozen=True, slots=True)
@@ -76,7 +76,7 @@ class Service:
         if self.needs_root:
             return "root"
         owner = self.plan.file.stat().st_uid
-        if owner == 0 and not self._reads_from(_HOMES):
+        if owner == 0 and not self._reads_from(_HOME_DIRS):
             return USER
         try:
             return pwd.getpwuid(owner).pw_name
@@ -109,7 +109,7 @@ class Service:
         files = ", ".join(self.plan.variables(needed=True))
         needs = f"{account}the folder {self.credentials}{f' with the files {files}' if files else ''}"
         return [
-            f"Nothing is installed, and no heartbeat was sent. The units belong in {_UNITS}, and need {needs}."
+            f"Nothing is installed, and no heartbeat was sent. The units belong in {_UNIT_DIR}, and need {needs}."
         ]
 
     def trial(self, service: str, output: Path) -> str:
@@ -152,7 +152,7 @@ class Service:
         )
         if self.needs_root:
             return
-        if self._reads_from(_TEMPORARY):
+        if self._reads_from(_TEMP_DIRS):
             yield "PrivateTmp=no"
         if user != USER:
             # systemd gives these folders to the user of the service, so two users cannot share them.
@@ -224,14 +224,14 @@ def install(service: Service) -> Iterator[str]:
     files = service.files()
     _check_prerequisites(service)
     if service.user == USER:
-        _run_command("systemd-sysusers", "-", stdin=_ACCOUNT)
+        _run_command("systemd-sysusers", "-", stdin=_SYSUSERS_ENTRY)
     if (metrics_dir := service.plan.inventory.nightly.metrics) and metrics_dir.is_relative_to(STATE):
         shutil.chown(metrics_dir, service.user)
     CONFIGURATION.mkdir(exist_ok=True)
     service.credentials.mkdir(mode=0o700, exist_ok=True)
     for name, text in files.items():
-        (_UNITS / name).write_text(text, encoding="utf-8")
-        yield f"wrote {_UNITS / name}"
+        (_UNIT_DIR / name).write_text(text, encoding="utf-8")
+        yield f"wrote {_UNIT_DIR / name}"
     yield from (
         f"{path} is missing: scenarios that need it are unknown"
         for path in service.list_missing_credentials(needed=False)
@@ -244,7 +244,7 @@ def install(service: Service) -> Iterator[str]:
 
 
 def _check_prerequisites(service: Service) -> None:
-    if not _RUNTIME_UNITS.is_dir():
+    if not _RUNTIME_UNIT_DIR.is_dir():
         raise UserError(
             "systemd does not run on this machine", "use --scheduler=kubernetes, or --write-to=FOLDER"
         )
@@ -263,7 +263,7 @@ def _send_first_heartbeat(service: Service) -> list[str]:
     The real unit is not edited, because the edit would remain if the installer were killed.
     """
     name = f"clusterspec-heartbeat@{service.plan.name}.service"
-    unit, output = _RUNTIME_UNITS / name, Path("/run", f"{name}.output")
+    unit, output = _RUNTIME_UNIT_DIR / name, Path("/run", f"{name}.output")
     _run_command("systemctl", "daemon-reload")
     try:
         output.unlink(missing_ok=True)
