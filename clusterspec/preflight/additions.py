@@ -1,4 +1,8 @@
-"""Finds the inventory addition that would enable the most scenarios, by parsing the features directly."""
+"""Finds the one missing inventory key or program that would enable the most scenarios.
+
+Scenarios declare their prerequisites with `@needs:` tags. This module reads the tags directly from the feature files,
+without starting pytest, and checks them against the inventory (the description of the cluster).
+"""
 
 from __future__ import annotations
 
@@ -18,10 +22,11 @@ _MISSING_PROGRAM_SUFFIX = "(out_of_reach.programs)"
 
 
 def find_best_addition(inventory: Inventory) -> tuple[str, int] | None:
-    """Return the missing item that alone blocks the most conformance scenarios, and their number.
+    """Find the prerequisite that is the only obstacle for the most conformance scenarios.
 
-    Only inventory keys and programs are considered. The number is an upper bound, because a new table may lack a key
-    that some scenarios need.
+    Return a message that names the prerequisite and the number of those scenarios, or None if there is none. Only
+    inventory keys and programs are considered. The number is an upper bound, because a new table may lack a key that
+    some scenarios need.
     """
     unmet = cache(partial(needs.explain_all_unmet, inventory))
     sole_blockers = Counter(

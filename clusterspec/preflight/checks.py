@@ -1,5 +1,8 @@
 """Tests a run's prerequisites: the API, vantage points, programs, credentials, RBAC and probe pods.
 
+A vantage point is a machine or network namespace from which scenarios send requests. Probe pods are the pods of a
+DaemonSet through which scenarios inspect each node. The RBAC permissions that each scenario needs were recorded in an
+earlier run.
 The checks run in parallel, so that an unresponsive host does not delay the others.
 """
 
@@ -34,15 +37,17 @@ _STAGING = "acme-staging-v02.api.letsencrypt.org"
 
 @dataclass(frozen=True, slots=True, eq=False)
 class Check:
-    """One prerequisite of a run.
+    """One prerequisite of a run, and how to test it.
 
     Attributes:
-        attempt: tests the prerequisite, and raises UserError, CannotObserve or OSError on failure.
-        change: what to do if the check fails.
-        uses: the fixtures and ``@needs`` tags through which scenarios depend on the prerequisite.
-        rights: the API permissions that the check covers, in their recorded form.
-        without: a copy of the inventory without the prerequisite.
-        after: the name of another check that must pass for this result to be meaningful.
+        name: The name of the prerequisite in the output.
+        attempt: A function that tests the prerequisite. It raises UserError, Denied, CannotObserve or OSError on
+            failure.
+        change: Advice on what to do if the check fails.
+        uses: The fixtures and ``@needs`` tags through which scenarios depend on the prerequisite.
+        rights: The RBAC permissions that the check covers.
+        without: A copy of the inventory that lacks the prerequisite, used to find the scenarios that need it.
+        after: The name of another check that must pass for this result to be meaningful.
 
     """
 
@@ -76,7 +81,14 @@ class Denied(Exception):
 
 @dataclass(frozen=True, slots=True)
 class Result:
-    """A check's result. ``wrong`` is the error, or "" on success, and ``change`` says how to fix it."""
+    """The result of one check.
+
+    Attributes:
+        check: The check that ran.
+        wrong: The error message, or "" if the check passed.
+        change: Advice on how to fix the error.
+
+    """
 
     check: Check
     wrong: str = ""

@@ -1,8 +1,4 @@
-"""The external programs that scenarios require.
-
-Each program's ``uses`` lists the fixture names or needs (such as `program=tcpdump`) that depend on it, as exported by
-`fixtures/needs.py`.
-"""
+"""The external programs that scenarios require, which the preflight checks look for before a run."""
 
 from __future__ import annotations
 
@@ -14,7 +10,17 @@ from clusterspec.inventory import Inventory, VantageName
 
 @dataclass(frozen=True, slots=True)
 class Program:
-    """A program required at a vantage point. ``when`` says whether an inventory needs it."""
+    """A program that must be installed on one of the machines from which scenarios test the cluster.
+
+    Attributes:
+        name: The name of the executable.
+        place: The machine's name under `[vantages]` in the inventory. The "workstation" runs clusterspec itself.
+        package: The package to recommend if the program is missing.
+        uses: The fixture names and `@needs:` tags (such as `program=tcpdump`) through which scenarios depend on the
+            program, as exported by `fixtures/needs.py`.
+        when: A function that returns whether a given inventory requires the program.
+
+    """
 
     name: str
     place: VantageName

@@ -23,7 +23,16 @@ from clusterspec.reports.api_permissions import optional
 
 @dataclass(frozen=True, slots=True)
 class Needs:
-    """A scenario's prerequisites, as exported by `fixtures/needs.py`."""
+    """A scenario's prerequisites, as exported by `fixtures/needs.py`.
+
+    Attributes:
+        chapter: The scenario's category, such as "dns".
+        needs: The values of its `@needs:` tags, which the inventory must satisfy.
+        requires: The capabilities that the inventory must grant, such as switching nodes off.
+        uses: The names of the pytest fixtures that it uses.
+        tags: Its Gherkin tags.
+
+    """
 
     chapter: str
     needs: tuple[str, ...]
@@ -67,7 +76,10 @@ class Specification:
         )
 
     def find_by_permissions(self, rights: Collection[str]) -> frozenset[str]:
-        """Return the supported scenarios that required any of these permissions in the recorded run."""
+        """Return the supported scenarios that need any of these RBAC permissions.
+
+        The permissions of each scenario were recorded in an earlier run.
+        """
         recorded = {
             name: needed
             for profile in load_recorded_permissions().values()

@@ -1,4 +1,9 @@
-"""Formats the preflight results: what is missing, which scenarios need it, and how to fix it."""
+"""Formats the results of the preflight checks, which test a run's prerequisites, as a table.
+
+Each row has a status, the problem, the affected scenarios by category, and advice. The status "MISSING" marks a
+failed check, whose `Result` has the error in `wrong` and the advice in `change`. The status "left out" marks
+scenarios that will not run because the inventory (the description of the cluster) does not support them.
+"""
 
 from __future__ import annotations
 
@@ -33,7 +38,7 @@ def filter_relevant(results: Iterable[Result], specification: Specification) -> 
 
 
 def rows(results: Iterable[Result], specification: Specification) -> Iterator[Row]:
-    """Yield a row for each thing that is missing, and for each that the inventory leaves out."""
+    """Yield a row for each failed check, then a row for each reason why scenarios are unsupported."""
     yield from build_missing_rows(results, specification)
     yield from build_unsupported_rows(specification)
 

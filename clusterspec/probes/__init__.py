@@ -1,5 +1,6 @@
-"""Probes observe one part of the platform from one vantage point and return the observation as a value.
+"""Probes are functions that observe one part of the platform and return the observation as a value.
 
+A probe works from a vantage point: the machine, network namespace or pod where its connections and commands start.
 A probe never asserts, waits for a condition or modifies its target. Network failures (refused, timed out, reset ...)
 are returned as values from `probes.outcomes`. If no observation is possible, a probe raises
 `probes.outcomes.CannotObserve`.

@@ -1,1 +1,1 @@
-"""Probes that drive a real browser whose connections originate at a vantage point."""
+"""Tests websites and logins with a real browser, whose traffic is proxied through a chosen machine."""

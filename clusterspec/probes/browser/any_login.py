@@ -42,8 +42,11 @@ _MAX_EXCERPT_LENGTH = 300
 class Account:
     """A user account at an identity provider.
 
-    provider: the host of the login form. in_doubt: the password was submitted but not accepted, so another attempt
-    could count towards a lockout.
+    Attributes:
+        provider: The hostname of the provider's login form.
+        in_doubt: Whether the password was submitted but not accepted. If so, it is not sent again, because another
+            attempt could count towards a lockout.
+
     """
 
     provider: str
@@ -59,13 +62,18 @@ def sign_in(
     is_public: Callable[[str], bool],
     patience: float = PATIENCE_SECONDS,
 ) -> Outcome:
-    """Sign in at a website; about `SECONDS` for each page at most.
+    """Sign in at a website, waiting at most about `SECONDS` for each page.
 
-    is_public: whether anonymous users can open a URL. Reaching a protected page counts as success, even if the
-    website shows its own login form behind the authenticating proxy.
+    Args:
+        visitor: The isolated browser session to use.
+        url: The page of the website at which to start.
+        account: The account to sign in with.
+        is_public: Returns whether anonymous users can open a URL. Reaching a protected page counts as success, even
+            if the website shows its own login form behind the authenticating proxy.
+        patience: How many seconds to wait for an idle page to change.
 
     Raises:
-        CannotObserve: as `Vantage.dial` and `refusals.attempt`.
+        CannotObserve: The login could not be attempted; see `Vantage.dial` and `refusals.attempt`.
 
     """
     credential = refusals.Credential(account.provider, account.password, account.username)
@@ -91,12 +99,12 @@ class _Login:
         self, window: Window, url: str, account: Account, is_public: Callable[[str], bool], patience: float
     ) -> None:
         self._window, self._url, self._account = window, url, account
-        self._is_public, self._patience = is_public, patience
-        self.sent_password = self._sent_name = self._reopened = self._repeated = False
+        self._is_public, self._idle_timeout = is_public, patience
+        self.sent_password = self._sent_username = self._reopened = self._is_second_login = False
         self._visits_before_password = 0
-        self._offered: list[str] = []
-        self._pressed: set[str] = set()
-        self._lines_before: tuple[str, ...] = ()
+        self._clicked_login_buttons: list[str] = []
+        self._clicked_provider_buttons: set[str] = set()
+        self._lines_before_submit: tuple[str, ...] = ()
 
     @property
     def is_accepted(self) -> bool:
@@ -131,21 +139,21 @@ class _Login:
             if screen is None or screen != previous_screen or window.is_changing:
                 previous_screen, changed_at, idle_since = screen, read_at, read_at
                 # Some websites never become idle, which is not an error.
-                if screen is None or not self._is_back(screen) or now < started_at + 2 * self._patience:
+                if screen is None or not self._is_back_at_website(screen) or now < started_at + 2 * self._idle_timeout:
                     continue
                 changed_at = started_at
             if window.is_loading or not screen.lines:
                 idle_since = read_at
             if self._try_action(screen):
                 return None
-            if self._is_back(screen) and not self._is_at_callback(screen):
+            if self._is_back_at_website(screen) and not self._is_at_callback(screen):
                 # A script may render the signed-out page until it has loaded the session.
                 is_clear = screen.lines and not (
-                    window.is_loading or forms.asks_for_login(screen, self._offered)
+                    window.is_loading or forms.asks_for_login(screen, self._clicked_login_buttons)
                 )
-                if now - changed_at >= self._patience * (_ARRIVAL_SHARE if is_clear else 2):
+                if now - changed_at >= self._idle_timeout * (_ARRIVAL_SHARE if is_clear else 2):
                     return self._check_landing_page(screen)
-            elif now - idle_since >= deadlines.scale_timeout(self._patience) or (
+            elif now - idle_since >= deadlines.scale_timeout(self._idle_timeout) or (
                 window.failure and not window.is_loading
             ):
                 return self._explain_stop(screen)
@@ -166,7 +174,7 @@ class _Login:
         # The website and the provider share a host, so only the request and its callback distinguish them.
         return bool(self._callback) and self._callback not in map(strip_query, self._window.visited)
 
-    def _is_back(self, screen: Screen) -> bool:
+    def _is_back_at_website(self, screen: Screen) -> bool:
         at_website = screen.host == host_of(self._url) and not self._is_at_provider(screen)
         return at_website and (self.sent_password or self._callback in map(strip_query, self._window.visited))
 
@@ -178,30 +186,30 @@ class _Login:
 
     def _try_action(self, screen: Screen) -> bool:
         """Perform the action that the page requires, and return whether there was one."""
-        if self._window.status >= HTTPStatus.INTERNAL_SERVER_ERROR or self._is_back(screen):
+        if self._window.status >= HTTPStatus.INTERNAL_SERVER_ERROR or self._is_back_at_website(screen):
             return False
         if not self._is_at_provider(screen):
             is_foreign = bool(self._callback) and screen.host != host_of(self._url)
             offer = (
-                None if self.sent_password or is_foreign else forms.find_login_button(screen, self._offered)
+                None if self.sent_password or is_foreign else forms.find_login_button(screen, self._clicked_login_buttons)
             )
-            self._offered += [forms.get_button_key(offer)] if offer else []
+            self._clicked_login_buttons += [forms.get_button_key(offer)] if offer else []
             return self._try_click(offer)
         fields = forms.classify_fields(screen)
-        if self.is_accepted and (fields.name or fields.password) and not self._repeated:
-            # The website has a login of its own behind the proxy's, and the provider keeps no session.
-            self.sent_password, self._sent_name, self._repeated = False, False, True
+        if self.is_accepted and (fields.name or fields.password) and not self._is_second_login:
+            # The website starts a second login behind the authenticating proxy, and the provider has kept no session.
+            self.sent_password, self._sent_username, self._is_second_login = False, False, True
         if self.sent_password:
-            choice = None if fields.password else forms.find_consent_button(screen, self._pressed)
+            choice = None if fields.password else forms.find_consent_button(screen, self._clicked_provider_buttons)
         elif screen.fields:
             return self._try_credentials(screen, fields)
         else:
-            choice = forms.find_password_button(screen, self._pressed)
-        self._pressed |= {forms.get_button_key(choice)} if choice else set()
+            choice = forms.find_password_button(screen, self._clicked_provider_buttons)
+        self._clicked_provider_buttons |= {forms.get_button_key(choice)} if choice else set()
         return self._try_click(choice)
 
     def _try_credentials(self, screen: Screen, fields: forms.Fields) -> bool:
-        last_field = fields.password or (None if self._sent_name else fields.name)
+        last_field = fields.password or (None if self._sent_username else fields.name)
         if (
             last_field is None
             or fields.further
@@ -210,22 +218,22 @@ class _Login:
         ):
             return False
         try:
-            if fields.name and not (self._sent_name and fields.name.filled):
+            if fields.name and not (self._sent_username and fields.name.filled):
                 self._fill(fields.name, self._account.username)
             if fields.password:
                 self._fill(fields.password, self._account.password)
         except BrowserError:
             return True  # the page was re-rendered, and nothing has been sent
-        self._sent_name, self.sent_password = True, fields.password is not None
-        self._lines_before, self._visits_before_password = screen.lines, len(self._window.visited)
-        self._pressed.clear()
+        self._sent_username, self.sent_password = True, fields.password is not None
+        self._lines_before_submit, self._visits_before_password = screen.lines, len(self._window.visited)
+        self._clicked_provider_buttons.clear()
         self._submit_form(screen, last_field)
         return True
 
     def _fill(self, control: Control, text: str) -> None:
         element = self._window.element(control)
         element.fill(text, timeout=deadlines.scale_timeout(_ACTION_MILLISECONDS))
-        # Some forms enable their button only after a key.
+        # Some forms enable their submit button only after a key press.
         element.press("End", timeout=deadlines.scale_timeout(_ACTION_MILLISECONDS))
 
     def _submit_form(self, screen: Screen, last_field: Control) -> None:
@@ -257,12 +265,12 @@ class _Login:
             return Refused(
                 screen.host, f"HTTP {status} at {strip_query(screen.url)}: {_format_excerpt(screen.lines)}"
             )
-        if forms.asks_for_login(screen, self._offered) and self._is_public(strip_query(screen.url)):
+        if forms.asks_for_login(screen, self._clicked_login_buttons) and self._is_public(strip_query(screen.url)):
             return Refused(
                 screen.host,
                 f"{strip_query(screen.url)} asks for a login again: {_format_excerpt(screen.lines)}",
             )
-        if self._offered and not self._reopened and strip_query(screen.url) != strip_query(self._url):
+        if self._clicked_login_buttons and not self._reopened and strip_query(screen.url) != strip_query(self._url):
             self._reopened = True
             self._window.page.goto(self._url, wait_until="domcontentloaded")
             return None
@@ -281,7 +289,7 @@ class _Login:
             )
         elif self._is_at_provider(screen):
             return self._explain_stop_at_provider(screen)
-        elif self._is_back(screen):
+        elif self._is_back_at_website(screen):
             reason = f"the website stays on its callback page: {_format_excerpt(screen.lines)}"
         elif self.sent_password:
             reason = f"the login does not lead back to {host_of(self._url)}"
@@ -293,14 +301,14 @@ class _Login:
 
     def _explain_stop_at_provider(self, screen: Screen) -> Outcome:
         fields, url = forms.classify_fields(screen), strip_query(screen.url)
-        new_text = _format_excerpt(tuple(line for line in screen.lines if line not in self._lines_before))
+        new_text = _format_excerpt(tuple(line for line in screen.lines if line not in self._lines_before_submit))
         if not screen.url.startswith("https://"):
             return Stuck(url, screen.title, "the page has no TLS, so no password is typed")
         if fields.password and self.sent_password and not fields.new_password:
             return Refused(THE_PROVIDER, new_text or "it asks for the password again")
         if wants := forms.describe_extra_input(screen, after_password=self.sent_password):
             return NeedsPerson(url, wants, self.sent_password)
-        if self._sent_name:
+        if self._sent_username:
             return Refused(THE_PROVIDER, new_text or "it asks for the name again")
         return Stuck(
             url,

@@ -42,7 +42,16 @@ _MAX_LABEL_LENGTH = 60
 
 @dataclass(frozen=True, slots=True)
 class Fields:
-    """The input fields of a page, classified by purpose. further: any other required fields."""
+    """The input fields of a page, classified by purpose.
+
+    Attributes:
+        name: The username or email field.
+        password: The first password field.
+        code: The field for a one-time code.
+        new_password: Whether the page asks the user to choose a new password.
+        further: Any other required fields that are still empty.
+
+    """
 
     name: Control | None = None
     password: Control | None = None
@@ -79,7 +88,10 @@ def submit_button(screen: Screen, last: Control) -> Control | None:
 
 
 def find_login_button(screen: Screen, pressed: Collection[str]) -> Control | None:
-    """Return a website's login button, preferring SSO. pressed: the keys of buttons to skip."""
+    """Return a website's login button, preferring SSO.
+
+    Buttons that were already clicked are skipped; `pressed` holds their keys (see `get_button_key`).
+    """
     has_password = classify_fields(screen).password is not None
     min_rank = offers.SINGLE_SIGN_ON if has_password else offers.ANY_LOGIN
     ranked = [
@@ -92,7 +104,10 @@ def find_login_button(screen: Screen, pressed: Collection[str]) -> Control | Non
 
 
 def asks_for_login(screen: Screen, offered: Collection[str]) -> bool:
-    """Return whether a page is a signed-out page. offered: the login buttons seen before signing in."""
+    """Return whether a page looks as if the user is signed out.
+
+    `offered` holds the keys of the website's login buttons that were used to start the login.
+    """
     if any(offers.is_sign_out(button.label, button.url) for button in screen.buttons):
         return False
     return classify_fields(screen).password is not None or any(

@@ -1,4 +1,9 @@
-"""Sign in to an application through its identity provider in a browser, and sign out again."""
+"""Sign in to an application through its identity provider in a browser, and sign out again.
+
+`visitor` is an isolated browser session. `application` and `provider` drive the pages of the two products, and `site`
+is the application's address. A login results in `Landed` (success), `Refused` (an explicit rejection), `Stuck` (an
+unexpected page) or a network failure.
+"""
 
 from __future__ import annotations
 
@@ -21,10 +26,13 @@ Outcome = Landed | Refused | Stuck | NetworkFailure
 
 @dataclass(frozen=True, slots=True)
 class SignedOut:
-    """The state after a sign-out.
+    """The state after a sign-out. All fields describe what was observed afterwards.
 
-    known: the application still has a session for the window; good: it still accepts the old session's cookies or
-    token; asked: the identity provider asks for the password again.
+    Attributes:
+        known: Whether the browser is still signed in to the application.
+        good: Whether the application still accepts the cookies or token of the old session.
+        asked: Whether the identity provider asks for the password at the next login.
+
     """
 
     known: bool
@@ -41,9 +49,9 @@ class SignedOut:
 def sign_in(
     visitor: Visitor, application: Pages, provider: Provider, site: Site, username: str, password: str
 ) -> Outcome:
-    """Sign in to an application; about `SECONDS` for each page at most.
+    """Sign in to an application, waiting at most about `SECONDS` for each page.
 
-    Raises CannotObserve as `Vantage.dial`.
+    Raises CannotObserve if the machine through which the browser connects is unavailable.
     """
     started_at = time.monotonic()
     try:
@@ -78,7 +86,7 @@ def sign_out(
 ) -> SignedOut | Stuck | NetworkFailure:
     """Sign out of an application and of the identity provider, and check that both sessions have ended.
 
-    The old cookies or token are sent again afterwards: a window that deletes them does not end a session.
+    The old cookies or token are sent again afterwards: deleting them in the browser does not invalidate them.
     """
     try:
         was_signed_in = application.signed_in(visitor.page, site)

@@ -7,7 +7,12 @@ from dataclasses import dataclass, field
 
 @dataclass(frozen=True, slots=True)
 class SignedIn:
-    """The identity provider signed the user in. asked: it prompted for the password instead of using a session."""
+    """The identity provider signed the user in.
+
+    Attributes:
+        asked: Whether the provider prompted for the password, rather than reusing a session.
+
+    """
 
     asked: bool
 
@@ -17,9 +22,13 @@ class SignedIn:
 
 @dataclass(frozen=True, slots=True)
 class Refused:
-    """A refusal. by: "the identity provider", or the application; message: its error.
+    """The login was explicitly rejected.
 
-    retry_after: the seconds until a rate limit admits another login; 0 for any other refusal.
+    Attributes:
+        by: Who rejected the login: "the identity provider", or the application.
+        message: The error message that was shown.
+        retry_after: The seconds until a rate limit allows another login; 0 for any other rejection.
+
     """
 
     by: str
@@ -32,7 +41,10 @@ class Refused:
 
 @dataclass(frozen=True, slots=True)
 class Stuck:
-    """The login stopped without a refusal: at which page, with which title, and why."""
+    """The login stopped without succeeding or being rejected.
+
+    `url` and `title` identify the last page, and `because` explains why the login could not continue.
+    """
 
     url: str
     title: str
@@ -44,7 +56,7 @@ class Stuck:
 
 @dataclass(frozen=True, slots=True)
 class Greeted:
-    """The application shows the signed-in user. email: "" where it does not show it."""
+    """The application shows who is signed in. `email` is "" if the application does not show it."""
 
     username: str
     email: str = ""
@@ -52,7 +64,14 @@ class Greeted:
 
 @dataclass(frozen=True, slots=True)
 class Landed:
-    """The user is signed in. asked: the identity provider asked for the password; seconds: of the whole login."""
+    """A login to an application with a dedicated page driver succeeded.
+
+    Attributes:
+        administrator: Whether the user has administrator access in the application.
+        asked: Whether the identity provider prompted for the password.
+        seconds: The duration of the whole login.
+
+    """
 
     username: str
     email: str
@@ -68,7 +87,7 @@ class Landed:
 
 @dataclass(frozen=True, slots=True)
 class Arrived:
-    """A website shows a page to the signed-in user. url: without its query."""
+    """A login to an arbitrary website succeeded. `url` is the final page, without its query string."""
 
     url: str
     title: str = field(default="", compare=False)
@@ -79,7 +98,14 @@ class Arrived:
 
 @dataclass(frozen=True, slots=True)
 class NeedsPerson:
-    """The provider requires more than a username and password. wants: for example "a passkey"."""
+    """The login cannot be automated, because the provider requires more than a username and password.
+
+    Attributes:
+        url: The page that asks for the extra input.
+        wants: A description of that input, such as "a passkey".
+        after_password: Whether the password had already been submitted.
+
+    """
 
     url: str
     wants: str

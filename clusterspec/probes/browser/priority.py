@@ -1,7 +1,7 @@
 """Raise the browser's CPU priority if the process has CAP_SYS_NICE.
 
-On two CPUs shared with a lab and five other scenarios, a Vault login took up to 77 s, but its authorization code
-expires after 60 s.
+The browser may compete for CPU with the lab (the local test cluster). On two CPUs shared with the lab and five other
+scenarios, a Vault login took up to 77 s, but its OIDC authorization code expires after 60 s.
 """
 
 from __future__ import annotations
@@ -19,7 +19,10 @@ if TYPE_CHECKING:
     from playwright.sync_api import Browser
 
 NICE = -7
-"""About 5 times the default CPU weight. A lab gets 8 times, because its leases must not expire."""
+"""The browser's nice value, which gives about 5 times the default CPU weight.
+
+The lab gets 8 times the default, because its Kubernetes Leases must be renewed in time.
+"""
 
 
 @contextmanager

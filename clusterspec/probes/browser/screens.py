@@ -79,10 +79,17 @@ _LONGEST_REQUEST_SECONDS = 20.0
 
 @dataclass(frozen=True, slots=True)
 class Control:
-    """A visible field, link or button.
+    """A visible input field, link or button.
 
-    type: "button", or the input type. hints: its name, id, `autocomplete` and `inputmode`.
-    submits: a button sends its form; a field's form has such a button, so that Enter sends it.
+    Attributes:
+        index: The position among the page's controls.
+        type: The type of an input field, or "button" for a button or link.
+        hints: The element's `name`, `id`, `autocomplete` and `inputmode` attributes, joined by spaces.
+        url: The target of a link.
+        filled: Whether a field has a value.
+        submits: For a button, whether it submits its form. For a field, whether its form has a submit button, so
+            that pressing Enter submits the form.
+
     """
 
     index: int
@@ -97,7 +104,14 @@ class Control:
 
 @dataclass(frozen=True, slots=True)
 class Screen:
-    """A snapshot of a page. lines: the visible text. passkey: whether the page requested a passkey."""
+    """A snapshot of a page.
+
+    Attributes:
+        lines: The visible text.
+        controls: The visible fields, links and buttons.
+        passkey: Whether the page has requested a passkey.
+
+    """
 
     url: str = field(repr=False)
     title: str = field(default="", compare=False)
@@ -122,7 +136,15 @@ class Screen:
 
 
 class Window:
-    """Tracks a visitor's window and its popups. visited: all page URLs, including redirects."""
+    """Tracks the navigations and requests of a browser window and its popups.
+
+    Attributes:
+        visitor: The isolated browser session that owns the window.
+        visited: The URLs of all pages requested so far, including redirects.
+        status: The HTTP status of the latest page; 0 before the first response.
+        failure: Why the latest page failed to load, or "".
+
+    """
 
     def __init__(self, visitor: Visitor) -> None:
         self.visitor = visitor
@@ -130,7 +152,7 @@ class Window:
         self.status = 0
         self.failure = ""
         self._pending: dict[Request, float] = {}
-        self._read: JSHandle | None = None
+        self._snapshot_handle: JSHandle | None = None
         context = visitor.context
         context.add_init_script(_NOTE_PASSKEYS)
         context.on("request", self._on_request)
@@ -162,8 +184,8 @@ class Window:
         """Wait briefly and return a snapshot of the page, or None during a navigation."""
         try:
             self.page.wait_for_timeout(_POLL_MILLISECONDS)
-            self._read = self.page.evaluate_handle(_READ_PAGE_SCRIPT)
-            facts = cast("dict[str, Any]", self._read.evaluate("read => read.facts"))
+            self._snapshot_handle = self.page.evaluate_handle(_READ_PAGE_SCRIPT)
+            facts = cast("dict[str, Any]", self._snapshot_handle.evaluate("read => read.facts"))
         except BrowserError:
             if self.visitor.page.is_closed():
                 raise
@@ -176,7 +198,7 @@ class Window:
 
         The handle is bound to that page, so input cannot reach a later page.
         """
-        read = cast("JSHandle", self._read)
+        read = cast("JSHandle", self._snapshot_handle)
         return cast("ElementHandle", read.evaluate_handle("(read, at) => read.elements[at]", control.index))
 
     def _list_pending_requests(self) -> list[Request]:
@@ -190,7 +212,7 @@ class Window:
     def _on_request(self, request: Request) -> None:
         if _is_page(request):
             self.visited.append(request.url)
-            # The requests of a page that is left may never end.
+            # Requests from the previous page may never finish after a navigation.
             self._pending.clear()
         if _is_page(request) or request.resource_type in {"script", "xhr", "fetch"}:
             self._pending[request] = time.monotonic()

@@ -1,7 +1,8 @@
 """Manage a Chromium process and the isolated browser sessions (visitors) in it.
 
-Each visitor has its own context (cookies, storage) and vantage point. The browser keeps all its files in one
-directory.
+Each visitor has its own cookies and storage. Its traffic goes through a local SOCKS proxy (a `Relay`) and leaves from
+a vantage point: the machine or network namespace from which the website is tested. The browser keeps all its files in
+one directory.
 """
 
 from __future__ import annotations
@@ -39,9 +40,9 @@ if TYPE_CHECKING:
     from clusterspec.probes.vantage import Vantage
 
 SECONDS = 60.0
-"""How long a page may take to load, and an element to appear. Vault's took over 20 s while a lab started pods."""
+"""The timeout for a page to load or an element to appear. The Vault UI took over 20 s on a busy machine."""
 _LAUNCH_SECONDS = 90.0
-"""How long Chromium itself may take to start: several may do so at once, each for the first time."""
+"""The timeout for starting Chromium. It allows for several cold starts at the same time."""
 FLAGS = (
     "--no-sandbox",  # required when running as root
     "--disable-gpu",
@@ -68,10 +69,14 @@ _VIEWPORT = {"width": 1200, "height": 900}
 
 @dataclass(frozen=True, slots=True)
 class Visit:
-    """The page in a window.
+    """A snapshot of the page in a browser window.
 
-    url: without query and fragment, which may hold codes and tokens. status: of the page's answer; None if unknown.
-    text: truncated. console: errors and warnings of scripts. Title, text and console do not count in a comparison.
+    Attributes:
+        url: The URL without its query and fragment, which may hold codes and tokens.
+        status: The HTTP status of the page; None if unknown.
+        text: The beginning of the visible text.
+        console: The errors and warnings in the JavaScript console.
+
     """
 
     url: str
@@ -86,7 +91,7 @@ class Visit:
 
 
 class Visitor:
-    """A browser window with its own cookies. page: the current one."""
+    """An isolated browser session with its own cookies. `page` is its current Playwright page."""
 
     def __init__(self, context: BrowserContext, relay: Relay, vantage: Vantage, roots: Path | None) -> None:
         self.context, self.vantage = context, vantage
@@ -95,7 +100,8 @@ class Visitor:
         self._verified_hosts: set[str] = set()
         self._scale_timeout()
         if deadlines.is_compensating():
-            # Playwright fixes an action's timeout when the action begins, so follow the load from request to request.
+            # Timeouts grow with this machine's load. Playwright fixes an action's timeout when the action begins, so
+            # update the default on every request.
             context.on("request", lambda _request: self._scale_timeout())
         context.on("console", self._on_console_message)
         self.page: Page = context.new_page()
@@ -127,7 +133,7 @@ class Visitor:
         return Visit(strip_query(self.page.url), title, status, text, tuple(self._console))
 
     def check_tls_trust(self, url: str) -> NetworkFailure | None:
-        """Return why no secret may be entered at this URL; None if it may."""
+        """Return None if the URL uses trusted TLS, so that a password may be entered; otherwise the failure."""
         url_parts = urlsplit(url)
         if url_parts.scheme != "https":
             return Untrusted(f"{strip_query(url)} has none")
@@ -193,7 +199,10 @@ class Browser:
     """A Chromium process that starts with the first visitor. `close` stops it and all its relays."""
 
     def __init__(self, folder: Path, roots: Path | None) -> None:
-        """folder: an empty directory for the browser. roots: a PEM file of the CAs to trust; None for the system's."""
+        """Prepare a browser that keeps its files in the empty directory `folder`.
+
+        `roots` is a PEM file of the CAs to trust, or None to trust the system's CAs.
+        """
         self.folder, self.roots = folder, roots
         self._playwright: Playwright | None = None
         self._chromium: Chromium | None = None
@@ -228,7 +237,7 @@ class Browser:
                 context.close()
 
     def close(self) -> None:
-        """End the browser and the relays; the folder stays."""
+        """Stop the browser and its proxies. The browser's directory is not deleted."""
         if self._chromium is not None:
             with suppress(BrowserError):
                 self._chromium.close()
@@ -254,7 +263,7 @@ class Browser:
             raise CannotObserve("anything in a browser", "this machine", line)
         from playwright.sync_api import sync_playwright  # noqa: PLC0415 - an optional dependency
 
-        # The shell is the same engine without the browser's own user interface, which each window would load.
+        # Prefer the headless shell: it has the same engine, but does not load the browser UI for each window.
         program = shutil.which("chromium-headless-shell") or shutil.which("chromium")
         if program is None:
             raise CannotObserve("anything in a browser", "this machine", "chromium is not installed")
@@ -293,7 +302,7 @@ def host_of(url: str) -> str:
 
 @contextmanager
 def _override_tmpdir(folder: Path) -> Generator[None]:
-    """Make processes that start inside use a folder for their temporary files."""
+    """Set TMPDIR to `folder` for processes that are started inside the block."""
     previous_tmpdir = os.environ.get("TMPDIR")
     os.environ["TMPDIR"] = str(folder)
     try:

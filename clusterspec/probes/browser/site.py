@@ -1,4 +1,7 @@
-"""The interface and shared helpers for driving an application's web UI in a browser."""
+"""The interface and shared helpers for driving an application's web UI in SSO tests.
+
+Functions return a `Stuck` value if the browser reaches an unexpected page and cannot continue.
+"""
 
 from __future__ import annotations
 
@@ -31,7 +34,13 @@ _NO_HEADERS: Mapping[str, str] = {}
 
 @dataclass(frozen=True, slots=True)
 class Site:
-    """An application's address. login_start: the URL that starts a login; role: Vault's, "" elsewhere."""
+    """Where to sign in to an application.
+
+    Attributes:
+        login_start: The URL that starts a login.
+        role: The role for Vault's OIDC auth method; "" for other applications.
+
+    """
 
     login_start: str
     role: str = ""
@@ -79,10 +88,10 @@ class Held:
 
 
 class Pages(Protocol):
-    """An application's pages. Each call ends in bounded time; a page that breaks raises playwright's Error."""
+    """A driver for one application's pages. Every call has a timeout, and may raise Playwright's Error."""
 
     def begin(self, page: Page, site: Site) -> Page | Stuck:
-        """Open the front page without a session and choose the identity provider; return the window of the login."""
+        """Open the front page while signed out and start an SSO login. Return the page or popup with the login."""
         ...
 
     def landed(self, page: Page, site: Site) -> Greeted | Refused | Stuck:
@@ -98,7 +107,7 @@ class Pages(Protocol):
         ...
 
     def held(self, page: Page, site: Site) -> Held:
-        """Return the window's session."""
+        """Return the browser's current session cookies or token for the application."""
         ...
 
     def signed_in(self, page: Page, site: Site) -> bool | Stuck:
@@ -106,7 +115,7 @@ class Pages(Protocol):
         ...
 
     def accepts(self, page: Page, site: Site, held: Held) -> bool | Stuck:
-        """Whether the application still accepts an old session; the window does not keep it."""
+        """Whether the application still accepts the old credentials `held`. They are removed again afterwards."""
         ...
 
 
@@ -129,7 +138,10 @@ def restore_cookies(page: Page, held: Held) -> Generator[None]:
 
 
 def interpret_access_status(page: Page, what: str, status: int, refused: int) -> bool | Stuck:
-    """Return True for 200, False for the documented refusal, `Stuck` for any other status."""
+    """Return True for HTTP 200, False for the status `refused`, and `Stuck` for any other status.
+
+    `what` describes the request in the error message.
+    """
     if status in {OK, refused}:
         return status == OK
     return report_stuck(page, f"{what}: HTTP {status}, expected {OK} or {refused}")
@@ -141,7 +153,7 @@ def report_stuck(page: Page, because: str) -> Stuck:
 
 
 def follow(page: Page, selector: str, called: str) -> Stuck | None:
-    """Click a link to another page; return `Stuck` if it does not exist."""
+    """Click a link and wait for the next page. If it is missing, return `Stuck` with the link name `called`."""
     link = page.locator(selector).filter(visible=True)
     if not link.count():
         return report_stuck(page, f"there is no link {called}")
@@ -158,6 +170,6 @@ def fetch_json(
     headers: Mapping[str, str] = _NO_HEADERS,
     body: str | None = None,
 ) -> tuple[int, JsonObject | list[Any] | None]:
-    """Send a request by a script in the page, with its cookies; return status and JSON, None if it is not JSON."""
+    """Call `fetch` in the page, with its cookies. Return the status and the JSON body (None if not JSON)."""
     status, document = cast("tuple[int, Any]", page.evaluate(_FETCH, [path, method, dict(headers), body]))
     return status, document

@@ -1,8 +1,8 @@
-"""A SOCKS5 proxy on this machine's loopback that opens every connection by the vantage point's `dial`.
+"""A local SOCKS5 proxy that lets a browser connect from another machine or network namespace.
 
-A local browser thus connects from the vantage point, where names are resolved too (RFC 1928, CONNECT with a domain
-name). Only this process' browser uses it: it listens on loopback for at most `CONNECTIONS` at a time until `close`,
-and no thread outlives it.
+That origin is called a vantage point, and `Vantage.dial` opens a TCP connection from it. Hostnames are resolved there
+too (RFC 1928, CONNECT with a domain name). The proxy is meant only for this process's browser, so it listens on
+loopback. `close` stops the proxy and its threads.
 """
 
 from __future__ import annotations
@@ -49,10 +49,10 @@ class _NotSocks(Exception):
 
 
 class Relay:
-    """The proxy, open until `close`."""
+    """The SOCKS5 proxy server. It runs until `close` is called."""
 
     def __init__(self, vantage: Vantage, *, timeout: float = 5.0) -> None:
-        """Listen. timeout: seconds for each dial."""
+        """Start listening on a free port. `timeout` is the time to open each outgoing connection, in seconds."""
         self._vantage, self._timeout = vantage, timeout
         self._listener = socket.create_server((LOOPBACK, 0), backlog=CONNECTIONS)
         self._open: set[socket.socket] = set()
@@ -180,7 +180,7 @@ def _receive_exactly(sock: socket.socket, count: int) -> bytes:
 
 
 def _send_reply(client: socket.socket, code: int) -> None:
-    # The address that follows is the one the connection comes from, which no browser reads.
+    # Send zeros for the bound address and port, which browsers ignore.
     client.sendall(bytes((_VERSION, code, 0, _IPV4)) + bytes(6))
 
 
@@ -197,7 +197,7 @@ def _get_reply_code(failure: NetworkFailure | CannotObserve | None) -> int:
 
 
 def _relay_bytes(client: socket.socket, server: socket.socket) -> None:
-    """Copy bytes both ways until both sides have ended; the end of one side is signalled to the other."""
+    """Copy bytes both ways until both sides close or the connection is idle. A half-close is passed on."""
     with selectors.DefaultSelector() as selector:
         for source, destination in ((client, server), (server, client)):
             source.settimeout(deadlines.compute_cap(_IDLE_SECONDS))

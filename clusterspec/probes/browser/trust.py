@@ -1,8 +1,7 @@
-"""The root certificates that a browser trusts: an NSS database, as Chromium on Linux reads it.
+"""Sets up the root CAs that the test browser trusts, in the NSS database that Chromium reads on Linux.
 
-Chromium also trusts its built-in roots, which cannot be removed. `verify_host_certificate` therefore checks a
-host's certificate against
-the given roots only, by a TLS handshake of its own.
+Chromium also trusts its built-in roots, which cannot be removed. `verify_host_certificate` therefore makes a separate
+TLS handshake to check a host's certificate against the given roots only.
 """
 
 from __future__ import annotations
@@ -21,15 +20,15 @@ if TYPE_CHECKING:
     from clusterspec.probes.vantage import Vantage
 
 STORES = (Path(".pki/nssdb"), Path(".local/share/pki/nssdb"))
-"""Chromium's databases below its HOME: the first is the old one, and has precedence."""
+"""The NSS database paths relative to Chromium's HOME. The first is the legacy path and takes precedence."""
 _SECONDS = 20.0
 _HTTPS_PORT = 443
 
 
 def create_trust_store(home: Path, roots: Path | None) -> None:
-    """Create the database below a browser's HOME; it trusts every certificate in `roots` (PEM) for servers.
+    """Create an NSS database under `home` that trusts the CAs in the PEM file `roots` for TLS servers.
 
-    None: no database, so that only the built-in roots are trusted.
+    If `roots` is None, no database is created, and only Chromium's built-in roots are trusted.
 
     Raises:
         CannotObserve: there is no certutil (Debian: libnss3-tools), or it rejects a certificate.
@@ -68,7 +67,7 @@ def require_private_cas() -> None:
 def verify_host_certificate(
     vantage: Vantage, host: str, roots: Path, *, timeout: float = 5.0
 ) -> NetworkFailure | None:
-    """Return why a host's certificate is not trusted by these roots; None if it is."""
+    """Connect to a host from the machine `vantage`. Return None if `roots` verify it, otherwise the failure."""
     handshake = tls.handshake(vantage, host, _HTTPS_PORT, host, roots, timeout=timeout)
     if isinstance(handshake, NetworkFailure):
         return handshake

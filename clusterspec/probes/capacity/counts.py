@@ -1,4 +1,8 @@
-"""Limits visible in the API: quotas, pods per node, IP addresses, node ports and ConfigMap sizes."""
+"""Measures usage against limits: quotas, pods per node, IP addresses, node ports, ConfigMaps and etcd.
+
+Each measurement is a `Level`: the object, the resource, the amount used, the limit, and the rule and advice to report
+if the resource is nearly exhausted.
+"""
 
 from __future__ import annotations
 
@@ -43,7 +47,7 @@ _ETCD_QUOTA = 2 * 2**30
 
 
 def quotas(objects: Objects) -> Iterator[Level]:
-    """Yield each resource of each ResourceQuota."""
+    """Yield the usage of each resource of each ResourceQuota."""
     for item in objects.all("ResourceQuota"):
         for key, hard in part(item, "status", "hard").items():
             used, unit = (
@@ -90,7 +94,7 @@ def measure_nodes(objects: Objects, ranges: Ranges | None = None) -> Iterator[Le
 def measure_networks(
     objects: Objects, pods: IPv4Network | None, services: IPv4Network | None, ranges: Ranges | None = None
 ) -> Iterator[Level]:
-    """Yield the ranges of the pod network, the addresses of the Service network, and the node ports."""
+    """Yield the usage of node CIDRs in the pod network, of Service IPs, and of node ports."""
     node_cidrs = [
         ip_network(cidr) for cidrs in _resolve_pod_cidrs(objects, ranges).values() for cidr in cidrs
     ]
@@ -121,7 +125,7 @@ def measure_networks(
 
 
 def measure_pools(objects: Objects) -> Iterator[Level]:
-    """Yield MetalLB's pools that assign addresses by themselves; one with a single address is meant to be full."""
+    """Yield the usage of MetalLB pools with `autoAssign`. Single-address pools are meant to be full and are skipped."""
     ingresses = (
         ingress
         for service in objects.all("Service")
@@ -153,7 +157,7 @@ def notable_size(config_map: JsonObject) -> int:
 
 
 def measure_config_maps(objects: Objects) -> Iterator[Level]:
-    """Yield the ConfigMaps that have more than a quarter of the size that the API accepts."""
+    """Yield the size of each ConfigMap that exceeds a quarter of the API's size limit."""
     for item in objects.all("ConfigMap"):
         if size := item.get(SIZE_FIELD) or notable_size(item):
             yield Level(
@@ -168,7 +172,10 @@ def measure_config_maps(objects: Objects) -> Iterator[Level]:
 
 
 def measure_etcd(states: Mapping[str, Status | NetworkFailure], vantage: str) -> Iterator[Level]:
-    """Yield the database size of each etcd member. Raises CannotObserve if a member has no status."""
+    """Yield the database size of each etcd member, from its status by node name.
+
+    Raises CannotObserve if a member has no status. `vantage` names the machine that queried etcd, for that error.
+    """
     for node, status in states.items():
         if isinstance(status, NetworkFailure) or not status.database_bytes:
             raise CannotObserve(f"the size of etcd on {node}", vantage, str(status))

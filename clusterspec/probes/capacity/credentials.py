@@ -43,11 +43,11 @@ KINDS = ("Certificate", "Secret", "ConfigMap")
 def list_object_expiries(
     objects: Objects, window: timedelta, rotated: Collection[str] = ()
 ) -> Iterator[Expiry]:
-    """Yield the expiry dates of certificates and JWTs.
+    """Yield the expiry dates of the certificates and JWTs in Secrets and ConfigMaps.
 
-    Secrets of Certificates are skipped, because other scenarios cover their renewal. So are unexpired,
-    controller-owned credentials with a lifetime shorter than `window`. Objects in `rotated` count as
-    controller-owned.
+    Secrets of cert-manager Certificates are skipped, because other scenarios test their renewal. An unexpired
+    credential is also skipped if a controller rotates it and its whole lifetime is shorter than `window`, the warning
+    period. An object counts as rotated if it has an owner or is listed in `rotated`.
     """
     renewed = {
         (namespace_of(certificate), certificate["spec"]["secretName"])
@@ -158,6 +158,6 @@ def _list_scheduled_deletions(vault: Reader, mount: str, folder: str) -> Iterato
             continue
         details = vault.get(f"{mount}/metadata/{path}")
         when = part(details, "versions", str(details.get("current_version"))).get("deletion_time")
-        # A time in the past may be a deletion by hand.
+        # Ignore past deletion times: the value may have been deleted on purpose.
         if when and (ends := datetime.fromisoformat(when).astimezone(UTC)) > datetime.now(UTC):
             yield Expiry(Ref("Vault", "", f"secret {mount}/{path}"), "its value (delete_version_after)", ends)

@@ -30,7 +30,7 @@ EXPIRES_SOON = Rule(
 
 
 Series = list[tuple[float, float]]
-"""Pairs of Unix time and use, oldest first."""
+"""Samples of one resource as (Unix time, amount used), oldest first."""
 DAY = 86400.0
 _RETENTION, _MIN_INTERVAL = 30 * DAY, DAY / 4
 """The retention period of samples and the minimum interval between them, in seconds."""
@@ -43,10 +43,16 @@ BYTES = "bytes"
 
 @dataclass(frozen=True, slots=True)
 class Level:
-    """The usage of a limited resource.
+    """The current usage of a limited resource.
 
-    what: the resource, such as "space" or "inodes". object, rule, remediation: used in the finding. full: the
-    fraction of the limit at which current usage is reported.
+    Attributes:
+        object: The object that has the resource, such as a node or a PVC.
+        what: The name of the resource, such as "space" or "inodes".
+        rule: The rule under which a nearly exhausted resource is reported.
+        remediation: The advice to include in that report.
+        unit: The unit of `used` and `limit`: `BYTES`, or "" for a plain number.
+        full: The fraction of the limit from which the resource counts as nearly full.
+
     """
 
     object: Ref
@@ -146,7 +152,14 @@ def forecast_exhaustion(
 
 @dataclass(frozen=True, slots=True)
 class Expiry:
-    """The expiry of a credential. what: such as "the token in its key a". ends: the time in UTC."""
+    """The expiry date of a credential.
+
+    Attributes:
+        object: The object that holds the credential, such as a Secret.
+        what: A description of the credential for messages, such as "the JWT in its key token".
+        ends: When the credential expires, in UTC.
+
+    """
 
     object: Ref
     what: str

@@ -1,5 +1,6 @@
-"""Disk space, inode, process and memory usage of nodes, volumes and pods.
+"""Measures disk space, inode, process and memory usage of nodes, volumes and pods.
 
+Each measurement is a `Level`: the amount used, the limit, and the rule and advice to report near that limit.
 Most figures come from the kubelet's stats summary. The summary omits hostPath volumes, so those are measured on the
 node: both the file system's usage and the directory size against the volume's capacity.
 """
@@ -75,7 +76,7 @@ KINDS = ("Node", "Pod", "PersistentVolumeClaim", "PersistentVolume", *WORKLOADS)
 
 
 def read_kubelet_levels(api: Api, objects: Objects, node: str) -> list[Level]:
-    """Return the levels in the summary of a node's kubelet. Raises CannotObserve."""
+    """Return the usage figures from the stats summary of a node's kubelet. Raises CannotObserve."""
     proxy = f"/api/v1/nodes/{node}/proxy"
     summary = api.get(f"the summary of {node}", f"{proxy}/stats/summary") or {}
     settings = part(api.get(f"the kubelet's settings of {node}", f"{proxy}/configz") or {}, "kubeletconfig")
@@ -96,7 +97,7 @@ def _measure_node(node: Ref, stats: JsonObject, eviction: Mapping[str, str]) -> 
         if size := disk.get("capacityBytes"):
             threshold = eviction.get(f"{name}.available", _EVICTION[name])
             reserve = size * float(threshold[:-1]) / 100 if threshold.endswith("%") else quantity(threshold)
-            # Of a disk with images, "used" counts only those.
+            # For imagefs, `usedBytes` counts only the images, so derive the usage from the free space.
             used = disk.get("usedBytes", 0) if name == "nodefs" else size - disk.get("availableBytes", 0)
             usable, what = max(used + disk.get("availableBytes", 0) - reserve, 1), f"{name} until eviction"
             yield Level(node, what, used, usable, DISK_NEARLY_FULL, _ENLARGE, BYTES, _BEFORE_EVICTION)
@@ -148,7 +149,7 @@ def _measure_pod(owner: Ref, pod: JsonObject, stats: JsonObject) -> Iterator[Lev
             MEMORY_NEAR_LIMIT.remediation,
         )
         if "memory" in limit:
-            # The page cache is left out: the kernel takes it back.
+            # Use RSS, which excludes the page cache, because the kernel can reclaim that cache.
             used, limit_bytes = part(container, "memory").get("rssBytes", 0), quantity(limit["memory"])
             yield Level(
                 owner,
@@ -181,7 +182,10 @@ def folders(objects: Objects) -> dict[str, dict[Ref, JsonObject]]:
 
 
 def measure_host_paths(node: Vantage, volumes: Mapping[Ref, JsonObject]) -> list[Level]:
-    """Measure the `folders` of one node, each in 20 seconds at most. Raises CannotObserve."""
+    """Measure one node's hostPath volumes, as returned by `folders`, by running a script on the node.
+
+    Each directory scan is limited to 20 seconds. Raises CannotObserve.
+    """
     paths = [volume["hostPath"]["path"] for volume in volumes.values()]
     process = node.run(("/bin/sh", "-c", _MEASURE, "sh", *paths), timeout=30.0 + 20 * len(paths))
     lines = process.stdout.splitlines()

@@ -1,6 +1,7 @@
 """Test whether an identity is authorized for a Kubernetes API request, using impersonation and dry runs.
 
-The operator needs the impersonate permission. A dry run includes authorization and admission, and changes nothing.
+"The operator" is the user of the kubeconfig, who needs the impersonate permission. A dry run includes authorization
+and admission, and changes nothing.
 """
 
 from __future__ import annotations
@@ -51,7 +52,13 @@ class Identity:
 
 @dataclass(frozen=True, slots=True)
 class Allowed:
-    """The request is allowed. identity: None for the operator; path: of the request. Both are not compared."""
+    """The request was allowed. All instances compare equal.
+
+    Attributes:
+        identity: The impersonated identity, or None for the kubeconfig's user.
+        path: The API path of the request.
+
+    """
 
     identity: Identity | None = field(default=None, compare=False)
     path: str = field(default="", compare=False)
@@ -62,7 +69,7 @@ class Allowed:
 
 @dataclass(frozen=True, slots=True)
 class Denied:
-    """The request is refused with 401 or 403. The reason is not compared."""
+    """The request was denied with HTTP 401 or 403."""
 
     status: int
     reason: str = field(default="", compare=False)
@@ -75,8 +82,12 @@ class Denied:
 class BootstrapToken:
     """A bootstrap token for joining nodes.
 
-    secret: the name of its Secret. ends: the expiry in UTC; None for never. groups: its extra groups. name: a copy of
-    `secret`, because evidence redacts fields with that name.
+    Attributes:
+        secret: The name of the token's Secret.
+        ends: When the token expires, in UTC; None if it never expires.
+        groups: The value of `auth-extra-groups`.
+        name: The same value as `secret`, for reports, which redact every field that is called "secret".
+
     """
 
     secret: str
@@ -100,9 +111,10 @@ def may_annotate_node(api: Api, identity: Identity, node: str) -> Allowed | Deni
 
 
 def can_perform(api: Api, verb: str, resource: str, group: str = "", namespace: str = "") -> bool:
-    """Tell whether the operator may do this: ("create", "pods/exec"). namespace: "" for all.
+    """Return whether the kubeconfig's user has a permission, like `kubectl auth can-i create pods/exec`.
 
-    The API server keeps no object of this review. Raises CannotObserve without an answer.
+    An empty `namespace` means all namespaces. The SelfSubjectAccessReview is not stored by the API server. Raises
+    CannotObserve if there is no valid response.
     """
     plural, _, subresource = resource.partition("/")
     attributes = {
@@ -167,7 +179,7 @@ def _request_as(
     """Send one request as an identity, or else as the operator.
 
     Raises:
-        CannotObserve: there was no answer, or one of another status; also when the operator may not impersonate.
+        CannotObserve: The response is missing or is neither a success nor a denial, or impersonation is forbidden.
 
     """
     headers: dict[str, str] = {}

@@ -19,7 +19,10 @@ _DISCOVERY = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryLi
 
 
 def get_with_media_type(api: Api, what: str, path: str, accept: str) -> tuple[bytes, Mapping[str, str]]:
-    """Request a path in a given media type and return the body and headers. Raises CannotObserve."""
+    """GET a path in the media type `accept`, and return the body and headers.
+
+    If the request fails, raise CannotObserve, whose message describes the requested data as `what`.
+    """
     reply = api.request("GET", path, what=what, extra={"Accept": accept})
     if isinstance(reply, NetworkFailure):
         raise CannotObserve(what, api.vantage.name, f"{reply} ({api.server})")

@@ -25,14 +25,14 @@ _ANNOTATION = "clusterspec/last-write"
 _GRACE_SECONDS = 3.0
 """Extra seconds to wait for a busy server's error response before reporting a timeout."""
 _TRIES = 3
-"""How often a write is sent while the server closes the connection. At the time limit, the request's handler and the
+"""The maximum number of attempts if the server aborts a write. At the time limit, the request's handler and the
 timeout filter race; if the handler has begun its 504, the filter aborts the connection (k8s.io/apiserver,
 pkg/server/filters/timeout.go). That is neither a refusal nor a success."""
 
 
 @dataclass(frozen=True, slots=True)
 class HttpStatus:
-    """The HTTP status of an API server. The text is not compared."""
+    """The HTTP status and text of an API server's response."""
 
     status: int
     text: str = field(default="", compare=False)
@@ -43,7 +43,14 @@ class HttpStatus:
 
 @dataclass(frozen=True, slots=True)
 class ApiHealth:
-    """Whether an API server is ready. outcome: its answer to /readyz. `seconds` is not compared."""
+    """The result of a request to an API server's /readyz endpoint.
+
+    Attributes:
+        answering: Whether the server reported that it is ready.
+        outcome: The response, or the network failure.
+        seconds: The duration of the request.
+
+    """
 
     answering: bool
     outcome: HttpStatus | NetworkFailure
@@ -59,7 +66,7 @@ class ApiHealth:
 
 @dataclass(frozen=True, slots=True)
 class Written:
-    """A write was accepted. `seconds` is not compared."""
+    """A write was accepted. `seconds` is how long it took."""
 
     seconds: float = field(default=0.0, compare=False)
 
@@ -69,7 +76,7 @@ class Written:
 
 @dataclass(frozen=True, slots=True)
 class WriteRefused:
-    """The API server answered with an error; 500 or 504 without a quorum. The reason is not compared."""
+    """The API server rejected a write. The status is 500 or 504 if etcd has no quorum."""
 
     status: int
     reason: str = field(default="", compare=False)
@@ -81,18 +88,18 @@ class WriteRefused:
 def api_health(
     vantage: Vantage, kubeconfig: Path, address: str | None = None, timeout: float = 5.0
 ) -> ApiHealth:
-    """Ask an API server for /readyz; in about 2 x `timeout` seconds at most.
+    """Request /readyz from an API server. This takes at most about twice `timeout`.
 
     Ready means that this server reaches its etcd member, not that it accepts writes (see `can_write`).
 
     Args:
-        vantage: the source of the connection.
+        vantage: the machine or network namespace to connect from.
         kubeconfig: the credentials.
         address: "HOST" or "HOST:PORT"; None for the kubeconfig's server.
         timeout: seconds to connect, and again to wait for the answer.
 
     Raises:
-        CannotObserve: there is no kubeconfig, or no such vantage point. Failures of the API are values.
+        CannotObserve: the kubeconfig or `vantage` is unavailable. API failures are returned, not raised.
 
     """
     api = Api(kubeconfig, vantage, address=address, timeout=timeout)
@@ -120,13 +127,13 @@ def can_write(
     name: str,
     timeout: float = 10.0,
 ) -> Written | WriteRefused | NetworkFailure:
-    """Write an annotation with a new value to a Lease, and compare it with the answer.
+    """Write an annotation with a new value to a Lease, and check that the response contains the value.
 
     This is the only probe that changes an object. Only a write shows that etcd has a quorum: /readyz may answer from
     a server's memory, and a dry run does not reach etcd.
 
     Args:
-        vantage: the source of the connection.
+        vantage: the machine or network namespace to connect from.
         kubeconfig: credentials with permission to patch the Lease.
         address: "HOST" or "HOST:PORT"; None for the kubeconfig's server.
         namespace: the Lease's namespace.
@@ -134,7 +141,7 @@ def can_write(
         timeout: the server's time limit in seconds; each of up to three tries takes at most 8 s more.
 
     Raises:
-        CannotObserve: the Lease does not exist, or the credentials lack permission; or as `api_health`.
+        CannotObserve: the Lease is missing, permission is denied, or the kubeconfig or `vantage` is unavailable.
 
     """
     api = Api(kubeconfig, vantage, address=address, timeout=timeout + _GRACE_SECONDS)

@@ -1,4 +1,8 @@
-"""Snapshots of etcd and Vault: their CronJobs, their files, and an etcd restored from one."""
+"""Inspects the backups of etcd and Vault: their CronJobs, their snapshot files, and a restored etcd.
+
+A `Vantage` argument is a handle for running commands in a pod or on a node. Functions raise CannotObserve if the data
+cannot be read.
+"""
 
 from __future__ import annotations
 
@@ -34,7 +38,14 @@ ENDPOINT = "http://127.0.0.1:12379"
 
 @dataclass(frozen=True, slots=True)
 class Snapshot:
-    """A snapshot file. file: its path; size: in bytes; taken: the time of the last write, UTC."""
+    """A snapshot file.
+
+    Attributes:
+        file: The path of the file.
+        size: The size in bytes.
+        taken: The modification time, in UTC.
+
+    """
 
     file: str
     size: int
@@ -46,7 +57,7 @@ class Snapshot:
 
 @dataclass(frozen=True, slots=True)
 class Revision:
-    """The revision of an etcd, or of a snapshot of one. An etcd without any write is at 1."""
+    """The revision of an etcd database or snapshot. A database that was never written to is at revision 1."""
 
     number: int
 
@@ -65,7 +76,7 @@ class NotRestored(CannotObserve):
 
 @dataclass(frozen=True, slots=True)
 class CronJob:
-    """A CronJob. schedule: in cron syntax; last: the time of the last success, UTC; None for never."""
+    """The state of a CronJob. `last` is the time of its last success in UTC, or None if it never succeeded."""
 
     schedule: str
     suspended: bool
@@ -76,7 +87,7 @@ class CronJob:
         return f"schedule {self.schedule!r}{', suspended' if self.suspended else ''}, {last}"
 
     def next_run(self, after: datetime) -> datetime | None:
-        """Return the first time in its schedule after this one; None without one in the next years."""
+        """Return the first scheduled time after `after`; None if the schedule is invalid or never matches."""
         try:
             return next(CronSim(_MACROS.get(self.schedule, self.schedule), after), None)
         except CronSimError:
@@ -85,7 +96,7 @@ class CronJob:
 
 @dataclass(frozen=True, slots=True)
 class Folder:
-    """A volume in a folder of a node. path: on the node."""
+    """The node and the directory on that node that back a hostPath or local volume."""
 
     node: str
     path: str
@@ -96,7 +107,14 @@ class Folder:
 
 @dataclass(frozen=True, slots=True)
 class Job:
-    """A Job. succeeded, failed: pod counts. over: the reason for a permanent failure, or ""."""
+    """The state of a Job.
+
+    Attributes:
+        succeeded: The number of pods that succeeded.
+        failed: The number of pods that failed.
+        over: Why the Job has failed permanently; "" if it has not.
+
+    """
 
     name: str
     succeeded: int = 0
@@ -123,10 +141,10 @@ def cron_job(api: Api, namespace: str, name: str) -> CronJob | None:
 
 
 def folder(api: Api, namespace: str, name: str) -> Folder | None:
-    """Return the folder behind the volume that a CronJob's pods mount at `FOLDER`; None if no node has it.
+    """Return the node directory of the volume that a CronJob mounts at `FOLDER`; None if it is not node-local.
 
     Raises:
-        CannotObserve: also if there is no such CronJob or volume.
+        CannotObserve: The API request failed, or the CronJob or its volume does not exist.
 
     """
     what, path = f"CronJob {namespace}/{name}", f"/apis/batch/v1/namespaces/{namespace}/cronjobs/{name}"
@@ -159,7 +177,7 @@ def _get_affinity_nodes(volume: JsonObject) -> list[str]:
 
 
 def job(api: Api, namespace: str, name: str) -> Job:
-    """Return a Job. Raises CannotObserve also if it does not exist."""
+    """Return the state of a Job. Raises CannotObserve if it cannot be read or does not exist."""
     manifest = api.get(f"Job {namespace}/{name}", f"/apis/batch/v1/namespaces/{namespace}/jobs/{name}") or {}
     status = part(manifest, "status")
     failed = (
@@ -187,7 +205,7 @@ def snapshots(pod: Vantage, where: str = FOLDER) -> tuple[Snapshot, ...]:
 
 
 def snapshots_on(node: Vantage, path: str) -> tuple[Snapshot, ...]:
-    """Return the finished snapshots in a node directory. node: a vantage point that sees the node's processes."""
+    """Return the finished snapshots in a directory of a node. `node` must run in the host's PID namespace."""
     # The root of PID 1 is the node's file system.
     return snapshots(node, f"/proc/1/root{path}")
 
@@ -205,13 +223,13 @@ def etcd_revision(pod: Vantage) -> Revision:
 
 
 def etcd_value(pod: Vantage, key: str) -> str:
-    """Return the value of a key in the etcd in a pod, protobuf as text; "" without the key."""
+    """Return a key's value from the restored etcd in a pod, as raw protobuf text; "" if the key is missing."""
     argv = ("etcdctl", f"--endpoints={ENDPOINT}", "get", key, "--print-value-only")
     return _run_command(pod, f"etcd's {key}", *argv).strip()
 
 
 def _read_revision(pod: Vantage, what: str, argv: tuple[str, ...], *within: str) -> Revision:
-    """Return the revision in a program's JSON, inside the objects `within`."""
+    """Run a command and return the `revision` field that its JSON output has under `key_path`."""
     text = _run_command(pod, what, *argv)
     revision = part(parse_json_object(text.encode()) or {}, *within).get("revision")
     if not revision:

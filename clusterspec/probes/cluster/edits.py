@@ -1,7 +1,7 @@
-"""When each declared object of a cluster was last changed, and by which client. Only metadata is read, of Secrets too.
+"""Finds when each object of a cluster was last changed, and by which client.
 
-The API server records for each client which fields it wrote and when (managedFields). A write that changes nothing
-leaves that time as it is.
+The source is `metadata.managedFields`, where the API server records which fields each client wrote and when. A write
+that changes nothing does not update that time. Only metadata is requested, so Secret data is never read.
 """
 
 from __future__ import annotations
@@ -30,11 +30,12 @@ _UNDECLARED = frozenset({"f:metadata", "f:status"})
 
 
 def edits(api: Api, *, secrets: bool = True) -> Mapping[str, str]:
-    """Return the last change of each object, as "CLIENT, TIME", by "KIND NAMESPACE/NAME".
+    """Return a mapping from "KIND NAMESPACE/NAME" to the object's last change, as "CLIENT, TIME".
 
-    Left out are objects with an owner, except Secrets, or with a generated name; and kinds that the user may not list,
-    or that have more than 500 objects. Sends one request for each kind; secrets: also for Secrets. Raises CannotObserve
-    without a list of kinds.
+    Objects that controllers create are omitted: those with a generated name, and those with an owner (except
+    Secrets). Kinds that the user may not list, or that have more than 500 objects, are also omitted.
+    One request is sent for each kind. Secrets are skipped if `secrets` is false. Raises CannotObserve if API
+    discovery fails.
     """
     excluded_kinds = _CONTROLLER_CREATED_KINDS if secrets else _CONTROLLER_CREATED_KINDS | {_SECRET}
     with api.burst:
@@ -62,7 +63,7 @@ def _list_edits(api: Api, kind: Kind) -> dict[str, str]:
 
 
 def _describe_last_edit(metadata: JsonObject) -> str:
-    """Return the client and the time of the last change beyond metadata and status, or of the creation."""
+    """Return the client and time of the last change outside metadata and status, or else the creation time."""
     changes = [
         (str(entry.get("time", "")), str(entry.get("manager", "")))
         for entry in parts(metadata, "managedFields")

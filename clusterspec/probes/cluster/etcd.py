@@ -1,4 +1,7 @@
-"""Read etcd member status through the HTTP/JSON gateway of the v3 API."""
+"""Read etcd member status through the HTTP/JSON gateway of the v3 API.
+
+The `vantage` argument is the machine or network namespace from which the request is sent.
+"""
 
 from __future__ import annotations
 
@@ -44,7 +47,14 @@ class EtcdRefused(NetworkFailure):
 
 @dataclass(frozen=True, slots=True)
 class Status:
-    """The status of one member. ids in hex; leader: "" without one; size in bytes."""
+    """The status of one etcd member.
+
+    Attributes:
+        member: The member's id in hexadecimal.
+        leader: The leader's id in hexadecimal; "" if the member knows no leader.
+        quota_bytes: The database size limit; 0 if etcd does not report it.
+
+    """
 
     member: str
     leader: str
@@ -69,7 +79,7 @@ class Status:
 
 @dataclass(frozen=True, slots=True)
 class Member:
-    """A member of etcd as another one lists it. id: in hex; name: "" before its first start."""
+    """An entry of etcd's member list. `id` is hexadecimal, and `name` is "" until the member first starts."""
 
     id: str
     name: str
@@ -106,7 +116,7 @@ def status(vantage: Vantage, url: str, certs: Certificates, timeout: float = 5.0
 def members(
     vantage: Vantage, url: str, certs: Certificates, timeout: float = 5.0
 ) -> tuple[Member, ...] | NetworkFailure:
-    """Return all members of the cluster, sorted by name, as the member at an endpoint lists them. It needs a leader."""
+    """Return the member list from the endpoint `url`, sorted by name. The request fails without a leader."""
     reply = _post_json(vantage, url, certs, "/v3/cluster/member/list", {}, timeout=timeout)
     if isinstance(reply, NetworkFailure):
         return reply

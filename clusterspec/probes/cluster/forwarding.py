@@ -28,16 +28,18 @@ if TYPE_CHECKING:
 
 _PROTOCOL = "v4.channel.k8s.io"
 _DATA, _ERROR = b"\x00", b"\x01"
-"""The first byte of a message is its channel. The first message of each has only the number of the port."""
+"""Each WebSocket message starts with its channel byte. A channel's first message holds only the port number."""
 _CHUNK_BYTES = 65536
 
 
 @dataclass(frozen=True, slots=True)
 class Forwarded:
-    """A vantage point on a pod's loopback interface.
+    """Opens TCP connections to one pod. Implements `Vantage`, the interface through which probes connect.
 
-    errors: the container runtime's connection errors. recorded: whether to record port forwarding as a permission
-    that the scenario needs.
+    Attributes:
+        errors: The connection errors that the container runtime has reported so far.
+        recorded: Whether to add port forwarding to the RBAC permissions recorded for the running scenario.
+
     """
 
     api: Api
@@ -48,15 +50,15 @@ class Forwarded:
 
     @property
     def name(self) -> str:
-        """See `Vantage.name`."""
+        """The name of the machine that connects to the API server, for error messages."""
         return self.api.vantage.name
 
     def run(self, argv: Sequence[str], *, timeout: float = 30.0, stdin: bytes | None = None) -> Completed:
-        """See `Vantage.run`. Programs run where the connections to the API start."""
+        """Run a command on the machine that connects to the API server, not in the pod."""
         return self.api.vantage.run(argv, timeout=timeout, stdin=stdin)
 
     def dial(self, host: str, port: int, *, timeout: float = 5.0) -> socket.socket:
-        """Connect to a port of the pod, whatever the host. A closed port reads as a connection that ends at once.
+        """Connect to a port of the pod, ignoring `host`. If the port is closed, the socket reports EOF at once.
 
         Raises:
             CannotObserve: the API server does not answer, or refuses.

@@ -1,7 +1,10 @@
-"""Access to a Kubernetes API from a vantage point, with the credentials of a kubeconfig; responses are plain JSON.
+"""A Kubernetes API client that uses the credentials of a kubeconfig and returns plain JSON.
 
-The official client makes the connections. Its models are not used, because they refuse invalid objects, which probes
-must be able to see; nor is its dynamic client, which would add the requests of discovery to every connection.
+Connections start at a vantage point: this machine, a network namespace or a remote host. A failed read raises
+CannotObserve, and the `what` argument of each method describes the requested data for that error, as in "the nodes".
+The official client makes the connections. Its models are not used, because they reject invalid objects, which the
+checks must be able to see. Its dynamic client is not used either, because it would add discovery requests to every
+connection.
 """
 
 from __future__ import annotations
@@ -36,7 +39,7 @@ if TYPE_CHECKING:
 PAGE = 500
 """Objects per page of a list."""
 OURS, NOT_OURS = "app.kubernetes.io/managed-by=clusterspec", "app.kubernetes.io/managed-by!=clusterspec"
-"""Label selectors for the objects that scenarios create, and for those of the platform."""
+"""Label selectors for the temporary objects that scenarios create, and for all other objects."""
 RUN = "clusterspec/run"
 """The label with the ID of the run whose scenario has created an object."""
 _MAX_PAGES = 200
@@ -55,16 +58,16 @@ _STATUS_DESCRIPTIONS = {401: "not authenticated", 403: "forbidden", 404: "not fo
 class Api:
     """A Kubernetes API with one set of credentials, from a vantage point.
 
-    Each request opens a new connection, because a kept one may belong to a server that is gone. Only within
+    Each request opens a new connection, because an idle one may lead to a server that is down. Only within
     ``with api.burst:``, for example when listing every kind, do requests share connections.
 
     Attributes:
-        vantage: the source of the connections.
-        client: the official client, which connects from there too.
+        vantage: the machine or network namespace to connect from.
+        client: the official client, which connects from `vantage` too.
 
     """
 
-    burst = Burst()  # for a subclass without connections
+    burst = Burst()  # the default for subclasses that open no connections
     _cache: ListCache | None = None
 
     def __init__(
@@ -79,15 +82,15 @@ class Api:
         """Read the kubeconfig.
 
         Args:
-            kubeconfig: the file, of which the current context counts; for a whole run, a `Kubeconfig.path`.
-            vantage: the source of the connections.
+            kubeconfig: the file whose current context is used. Pass `Kubeconfig.path` to keep one context for a run.
+            vantage: the machine or network namespace to connect from.
             address: "HOST" or "HOST:PORT" instead of the kubeconfig's server.
             timeout: the read timeout in seconds.
             recorded: whether to record the permissions that these requests need (see `probes.cluster.rights`).
 
         Raises:
             CannotObserve: the kubeconfig does not exist, is invalid, or yields no credential.
-            OutsideTheLab: the kubeconfig belongs to a lab, but the vantage point is not in that lab.
+            OutsideTheLab: the kubeconfig belongs to a lab (a local test cluster), but `vantage` is outside its network.
 
         """
         self.vantage = vantage
@@ -130,13 +133,13 @@ class Api:
     def unrecorded(self) -> Api:
         """Return a copy whose requests are not recorded as permissions that a scenario needs."""
         clone = copy.copy(self)
-        clone._recorded = False  # noqa: SLF001 - of this class
+        clone._recorded = False  # noqa: SLF001 - same class
         return clone
 
     def caching(self, cache: ListCache) -> Api:
         """Return a copy that serves lists from a cache. Single objects still come from the server."""
         clone = copy.copy(self)
-        clone._cache = cache  # noqa: SLF001 - of this class
+        clone._cache = cache  # noqa: SLF001 - same class
         return clone
 
     @property
@@ -147,16 +150,20 @@ class Api:
     def get(
         self, what: str, path: str, *, optional: bool = False, metadata: bool = False
     ) -> JsonObject | None:
-        """Return one object. what: its name in errors; optional: return None if it does not exist.
+        """Return the object at an API path.
 
-        metadata: of each object, the server sends only the metadata.
+        Args:
+            what: A description of the object for error messages.
+            path: The API path.
+            optional: Whether to return None, instead of raising, if the object does not exist.
+            metadata: For a list, whether to request only the metadata of each item.
 
         Raises:
-            CannotObserve: there was no answer, or an error.
+            CannotObserve: There was no response, or the response is an error.
 
         """
         reply = self._get_response(what, path, metadata=metadata)
-        # For a group that it does not serve, the API server has no Status, only the page of Go's router.
+        # For an unknown API group, the server returns Go's plain 404 page instead of a Status object.
         is_group = path.rpartition("/")[0] == "/apis"
         if (
             optional
@@ -208,11 +215,14 @@ class Api:
         raise CannotObserve(what, self.vantage.name, f"the list did not end within {_MAX_PAGES} pages")
 
     def list(self, what: str, path: str, *, metadata: bool = False, **selectors: str) -> list[JsonObject]:
-        """Return all objects of a collection, page by page. Raises as `get`; metadata: as there."""
+        """Return all objects of a collection, following pagination. Raises CannotObserve.
+
+        If `metadata` is true, only the metadata of each object is returned.
+        """
         if self._cache is not None:
             if self._recorded:
                 rights.need(*rights.list_request_permissions("GET", path, {}))
-            list_all = partial(self.unrecorded()._pages, what)  # noqa: SLF001 - of this class
+            list_all = partial(self.unrecorded()._pages, what)  # noqa: SLF001 - same class
             if (cached_items := self._cache.answer(path, selectors, list_all, metadata=metadata)) is not None:
                 return cached_items
         return self._pages(what, path, metadata=metadata, **selectors)
@@ -227,11 +237,10 @@ class Api:
         kind: str = "",
         extra: Mapping[str, str] | None = None,
     ) -> urllib3.BaseHTTPResponse | NetworkFailure:
-        """Send one request and return the complete response, with any status.
+        """Send one request and return the complete response, whatever its status, or the network failure.
 
-        kind: the content type of `body`; extra: more headers.
-        A 429 response with Retry-After is retried, waiting at most the timeout in total.
-        Raises CannotObserve as `Vantage.dial`.
+        `kind` is the content type of `body`, and `extra` holds additional headers. A 429 response with Retry-After is
+        retried, waiting at most the timeout in total. Raises CannotObserve if the vantage point is unavailable.
         """
         headers = {"Accept": "application/json", **(extra or {})}
         if kind:
@@ -274,7 +283,7 @@ class Api:
             return self._send_once(method, path, what, body, {"Connection": "close", **headers})
         reply = self._send_once(method, path, what, body, headers)
         if method == "GET" and isinstance(reply, Reset | Truncated):
-            # A server may end a kept connection at any time, and then probably has ended the others too.
+            # A server may close an idle connection at any time, and has then probably closed the others too.
             self._pools.clear()
             return self._send_once(method, path, what, body, headers)
         return reply

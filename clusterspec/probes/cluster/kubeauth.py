@@ -1,7 +1,7 @@
-"""The credentials of a kubeconfig's user, for one request, as client-go obtains them.
+"""Obtains the credentials of a kubeconfig's user for each request, in the same way as client-go.
 
-The Python client would wait for a plugin without a limit, start it for each request, go on without credentials when it
-fails, read a token's file only once, and drop impersonation.
+The official Python client is not used for this. It runs an exec credential plugin for every request and without a
+timeout, continues anonymously if the plugin fails, reads `tokenFile` only once, and ignores impersonation.
 """
 
 from __future__ import annotations
@@ -51,7 +51,7 @@ _config: Any = kubernetes.config
 
 
 class NoCredential(Exception):
-    """The user's credential cannot be obtained. The message says why, and does not contain it."""
+    """The user's credential cannot be obtained. The message says why, and never contains a secret."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -64,7 +64,7 @@ class Credential:
 
 
 def credential(config: Kubeconfig, seconds: float) -> Credential:
-    """Return the user's credential now. seconds: how long to wait for a plugin. Raises NoCredential."""
+    """Return the user's current credential, waiting up to `seconds` for a plugin. Raises NoCredential."""
     user = config.user
     static = Credential(
         _build_authorization(config),
@@ -83,7 +83,7 @@ def invalidate_credential(config: Kubeconfig) -> None:
 
 
 def impersonation(config: Kubeconfig) -> list[tuple[str, str]]:
-    """Return the headers for `as` and its companions; a name may occur several times."""
+    """Return the Impersonate-* headers for the user's `as` and `as-*` settings. Header names may repeat."""
     user = config.user
     extra = part(user, "as-user-extra")
     headers = [
@@ -97,7 +97,10 @@ def impersonation(config: Kubeconfig) -> list[tuple[str, str]]:
 
 
 def in_memory(content: str | bytes, *_: object, **__: object) -> str:
-    """Return the path of a file in memory. On disk, a killed process would leave its keys."""
+    """Store content in an in-memory file and return its path.
+
+    A temporary file on disk would leave private keys behind if the process were killed.
+    """
     data = content.encode() if isinstance(content, str) else content
     if b"PRIVATE KEY" in data:
         sent.announce("the client's private key", data.decode(errors="replace"))
@@ -168,7 +171,7 @@ def _get_provider_token(config: Kubeconfig) -> str:
                 _providers[provider] = _config.kube_config.KubeConfigLoader(document, "it")
             settings = cast("Any", kubernetes.client).Configuration()
             _providers[provider].load_and_set(settings)
-        except Exception as error:  # noqa: BLE001 - of the client, OAuth and the network; they may quote a token
+        except Exception as error:  # noqa: BLE001 - any error message here may quote a token
             raise NoCredential(f"the auth-provider {name} failed: {type(error).__name__}") from None
     if "BearerToken" not in settings.api_key:
         raise NoCredential(f"the auth-provider {name} returned no token")
@@ -181,20 +184,23 @@ def _get_plugin(config: Kubeconfig) -> _Plugin:
 
 
 class _Plugin:
-    """A credential plugin. It runs once at a time, in a thread, so that each caller keeps its own time limit."""
+    """Runs an exec credential plugin and caches its result.
+
+    Concurrent callers share one run in a background thread, so that each caller can apply its own timeout.
+    """
 
     def __init__(self, config: Kubeconfig) -> None:
         self._spec, self._cluster = part(config.user, "exec"), config.cluster
         self._name = f"the credential plugin `{self._spec.get('command')}`"
         self._lock = threading.Lock()
         self._running: threading.Thread | None = None
-        self._answer: Credential | str = ""
-        self._answered = self._until = 0.0
+        self._credential_or_error: Credential | str = ""
+        self._obtained_at = self._renew_at = 0.0
 
     def credential(self, seconds: float) -> Credential:
         terminal = self._spec.get("interactiveMode") != "Never" and _has_terminal()
         with self._lock:
-            if self._running is None and time.time() >= self._until:
+            if self._running is None and time.time() >= self._renew_at:
                 self._running = threading.Thread(target=self._renew, args=(terminal,), daemon=True)
                 self._running.start()
             running = self._running
@@ -204,13 +210,13 @@ class _Plugin:
                 raise NoCredential(
                     f"{self._name} did not respond within {seconds:g} s; sign in with kubectl first"
                 )
-        if isinstance(self._answer, str):
-            raise NoCredential(self._answer)
-        return self._answer
+        if isinstance(self._credential_or_error, str):
+            raise NoCredential(self._credential_or_error)
+        return self._credential_or_error
 
     def invalidate(self) -> None:
         with self._lock:
-            self._until = min(self._until, self._answered + _MIN_CACHE_SECONDS)
+            self._renew_at = min(self._renew_at, self._obtained_at + _MIN_CACHE_SECONDS)
 
     def _renew(self, terminal: bool) -> None:  # noqa: FBT001 - the argument of a thread
         try:
@@ -223,7 +229,7 @@ class _Plugin:
                 time.time() + _MIN_CACHE_SECONDS,
             )
         with self._lock:
-            self._answer, self._answered, self._until, self._running = answer, time.time(), renew_at, None
+            self._credential_or_error, self._obtained_at, self._renew_at, self._running = answer, time.time(), renew_at, None
 
     def _parse_credential(self, output: bytes) -> tuple[Credential, float]:
         """Return the credential of an ExecCredential, and the Unix time at which to renew it."""

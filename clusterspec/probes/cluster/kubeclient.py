@@ -31,7 +31,12 @@ _POOL_SIZE = 16
 def create_client(
     access: Kubeconfig, vantage: Vantage, address: str | None, *, reuse: bool | Burst = False
 ) -> Any:
-    """Return an `ApiClient` without credentials. address: instead of the server. Raises Unusable, NoCredential."""
+    """Return an `ApiClient` that has no credentials yet. Raises Unusable or NoCredential for a bad kubeconfig.
+
+    `access` is the kubeconfig context, and `vantage` is the machine or network namespace to connect from. `address`
+    ("HOST" or "HOST:PORT") overrides the kubeconfig's server. `reuse` controls whether connections are kept for later
+    requests.
+    """
     configuration = _client.Configuration()
     _configure(configuration, access, address)
     client = _client.ApiClient(configuration)
@@ -53,7 +58,7 @@ def _configure(configuration: Any, access: Kubeconfig, address: str | None) -> N
     configuration.proxy, configuration.no_proxy = (
         None,
         "",
-    )  # the environment's proxy is not at the vantage point
+    )  # ignore proxy variables: connections may start on another machine
     proxy = urlsplit(cluster.get("proxy-url") or "")
     if proxy.scheme in {"http", "https"}:
         configuration.proxy = f"{proxy.scheme}://{proxy.netloc.rpartition('@')[2]}"
@@ -68,7 +73,10 @@ def _configure(configuration: Any, access: Kubeconfig, address: str | None) -> N
 
 
 def _add_to_requests(pools: Any, extra_headers: list[tuple[str, str]]) -> None:
-    """Add headers to every request, also to those of the official client, which cannot repeat a header."""
+    """Add headers to every request of a connection pool.
+
+    The official client cannot send a header twice, which Impersonate-Group requires.
+    """
     urlopen = pools.urlopen
 
     def urlopen_with_headers(*request: Any, **kwargs: Any) -> Any:

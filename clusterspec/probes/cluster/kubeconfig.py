@@ -1,7 +1,9 @@
-"""Load a kubeconfig context by kubectl's rules, and keep an in-memory copy that is pinned to its cluster.
+"""Load a kubeconfig context by kubectl's rules, and keep an in-memory copy of it.
 
-The rules are those of client-go (`tools/clientcmd`): of several files, the first that has a name or a current context
-wins, and a relative path starts at the file that contains it. The Python client takes the last current context.
+The copy ensures that a run keeps using the same cluster even if the user edits the files or switches context.
+Files are merged as in client-go (`tools/clientcmd`): the first file that defines an entry or sets `current-context`
+wins, and a relative path is resolved against the file that contains it. The official Python client would use the last
+`current-context` instead.
 """
 
 from __future__ import annotations
@@ -36,7 +38,7 @@ class Kubeconfig:
     files: tuple[Path, ...]
     context: str
     names: JsonObject
-    """The entry of the context: `cluster`, `user`, `namespace`."""
+    """The names of the `cluster`, `user` and `namespace` that the context refers to."""
     cluster: JsonObject = field(repr=False)
     user: JsonObject = field(repr=False)
 
@@ -94,11 +96,14 @@ class Kubeconfig:
 
 @dataclass(slots=True)
 class _Copy:
-    """The file behind `Kubeconfig.path`. seen: the state of the original files when they were last read."""
+    """The in-memory file behind `Kubeconfig.path`.
+
+    `file_versions` holds the inode, modification time and size of each original file when it was last read.
+    """
 
     config: Kubeconfig
     file: memory.File
-    seen: object = None
+    file_versions: object = None
 
     def update_credentials(self, latest: Kubeconfig) -> None:
         """Take over the credentials of a context that has the same destination."""
@@ -107,12 +112,12 @@ class _Copy:
             self.file.replace(latest.document())
 
     def renew(self) -> None:
-        # A file that is gone, or half written, changes nothing. A pipe can be read only once.
+        # Keep the old credentials if a file is missing or half written, or is a pipe, which can be read only once.
         with contextlib.suppress(OSError, Unusable):
             states = [file.stat() for file in self.config.files if file.is_file()]
             file_versions = [(stat.st_ino, stat.st_mtime_ns, stat.st_size) for stat in states]
-            if file_versions != self.seen and len(file_versions) == len(self.config.files):
-                self.seen = file_versions
+            if file_versions != self.file_versions and len(file_versions) == len(self.config.files):
+                self.file_versions = file_versions
                 self.update_credentials(read(self.config.files, self.config.context))
 
 
@@ -124,8 +129,8 @@ os.register_at_fork(after_in_child=_copies.clear)
 def load_context(path: Path) -> Kubeconfig:
     """Return the context behind a `Kubeconfig.path`, or the current context of any other file. Raises Unusable.
 
-    A copy takes over credentials that were renewed in its files, as long as their context still has the same server,
-    CA and user there.
+    An in-memory copy picks up renewed credentials from the original files, provided that the context in those files
+    still has the same server, CA and user.
     """
     with _lock:
         if copy := _find_copy(path):
@@ -140,7 +145,7 @@ def is_copy(path: Path) -> bool:
 
 
 def name_of(path: Path) -> str:
-    """Return how messages name a kubeconfig: a copy by the files that it was made from."""
+    """Return a kubeconfig's path for messages. For an in-memory copy, return the paths of the original files."""
     copy = _find_copy(path)
     return str(copy.config if copy else path)
 
@@ -163,7 +168,7 @@ def _find_copy(path: Path) -> _Copy | None:
 
 
 def read(files: Sequence[Path], context: str | None = None) -> Kubeconfig:
-    """Return a context of the merged files; None: the current one. Raises Unusable."""
+    """Merge the files and return the named context, by default the current one. Raises Unusable."""
     return Contexts(files).select_context(context)
 
 
@@ -178,7 +183,7 @@ class Contexts:
 
     def __init__(self, files: Sequence[Path], documents: Iterable[JsonObject] | None = None) -> None:
         self._files = tuple(path.absolute() for path in files)
-        self._named = os.pathsep.join(map(str, self._files))
+        self._display_name = os.pathsep.join(map(str, self._files))
         self.current = ""
         merged: dict[str, dict[str, JsonObject]] = {section: {} for section in kubefiles.SECTIONS}
         for file, document in zip(
@@ -190,7 +195,7 @@ class Contexts:
                     section_entries.setdefault(name, entry)
         self.clusters, self.contexts, self.users = merged.values()
         if not (self.contexts or self.current):
-            raise kubefiles.build_invalid_file_error(self._named)
+            raise kubefiles.build_invalid_file_error(self._display_name)
 
     def find_by_server(self, server: str) -> list[str]:
         """The names of the contexts with this API server, in the order of the files."""
@@ -200,25 +205,25 @@ class Contexts:
         return [name for name, entry in self.contexts.items() if entry.get("cluster") in clusters]
 
     def select_context(self, context: str | None) -> Kubeconfig:
-        """Return one context; None: the current one."""
+        """Return the named context, or the current context if `context` is None."""
         name = context or self.current
         if name not in self.contexts:
             message = f'has no context "{name}"' if name else "has no current context"
             available = ", ".join(self.contexts) or "it has none"
             raise Unusable(
-                f"{self._named} {message}", f"select one with --context or cluster.context: {available}"
+                f"{self._display_name} {message}", f"select one with --context or cluster.context: {available}"
             )
         names = {key: str(self.contexts[name].get(key) or "") for key in ("cluster", "user", "namespace")}
         cluster = self.clusters.get(names["cluster"], {})
         if not cluster.get("server"):
             problem = "has no server" if names["cluster"] in self.clusters else "does not exist"
             message = (
-                f'the context "{name}" of {self._named} has the cluster "{names["cluster"]}", which {problem}'
+                f'the context "{name}" of {self._display_name} has the cluster "{names["cluster"]}", which {problem}'
             )
             raise Unusable(message, "correct the context, or add the file with its cluster to KUBECONFIG")
         if names["user"] and names["user"] not in self.users and self.users:
             message = (
-                f'the context "{name}" of {self._named} has the user "{names["user"]}", which does not exist'
+                f'the context "{name}" of {self._display_name} has the user "{names["user"]}", which does not exist'
             )
             raise Unusable(message, "correct the context, or add the file with its user to KUBECONFIG")
         return Kubeconfig(self._files, name, names, _inline_ca(cluster), self.users.get(names["user"], {}))

@@ -23,7 +23,13 @@ _PATHS = ("certificate-authority", "client-certificate", "client-key", "tokenFil
 
 
 class Unusable(Exception):
-    """The kubeconfig is unusable. says: the problem. change: the fix. Neither contains credentials."""
+    """The kubeconfig is unusable. The error never contains credentials.
+
+    Attributes:
+        says: The message that states the problem.
+        change: Advice on how to fix the problem.
+
+    """
 
     def __init__(self, says: str, change: str) -> None:
         super().__init__(f"{says}: {change}")
@@ -59,12 +65,12 @@ def _resolve_paths(entry: dict[str, Any], folder: Path) -> JsonObject:
 
 
 def parse_file(file: Path) -> JsonObject:
-    """Return the content of a file; an empty one has none. Raises Unusable."""
+    """Parse a kubeconfig file as YAML; an empty file gives {}. Raises Unusable."""
     text = ""
     try:
         text = userfiles.text(file, limit=MAX_FILE_BYTES)
         _check_yaml_limits(text)
-        # The client's own parser is in Python, and takes longer than a request.
+        # Use the C parser: the Kubernetes client's pure-Python parser takes longer than an API request.
         document: object = yaml.load(text, Loader=yaml.CSafeLoader)
     except OSError as error:
         message = f"kubeconfig {file} cannot be read: {error.strerror}"
@@ -72,7 +78,7 @@ def parse_file(file: Path) -> JsonObject:
     except userfiles.Unreadable as error:
         raise build_invalid_file_error(file, f"it is {error}") from None
     except (yaml.YAMLError, ValueError) as error:
-        # Its own message quotes the file, which contains credentials.
+        # Omit the parser's message, because it quotes the file, which contains credentials.
         mark: Any = getattr(error, "problem_mark", None)
         position = f" at line {mark.line + 1}, column {mark.column + 1}" if mark else ""
         line = "".join(text.split("\n")[mark.line : mark.line + 1]) if mark else ""
@@ -91,7 +97,7 @@ def _check_yaml_limits(text: str) -> None:
     for event in cast("Iterable[Any]", cast("Any", yaml).parse(text, Loader=yaml.CSafeLoader)):
         if isinstance(event, yaml.CollectionStartEvent):
             open_collections.append((event.anchor, values))
-            sizes[event.anchor] = _MAX_VALUES  # for an alias inside itself
+            sizes[event.anchor] = _MAX_VALUES  # a recursive alias then exceeds the limit
         elif isinstance(event, yaml.CollectionEndEvent):
             anchor, before = open_collections.pop()
             sizes[anchor] = values - before

@@ -1,4 +1,7 @@
-"""Nodes, pods, workloads and services. See `probes.kubernetes`."""
+"""Reads nodes, pods, workloads and Services from the Kubernetes API as small, comparable dataclasses.
+
+The list functions read all namespaces if `namespace` is "". See also `probes.kubernetes`.
+"""
 
 from __future__ import annotations
 
@@ -34,13 +37,19 @@ class Condition:
 
 @dataclass(frozen=True, slots=True)
 class Node:
-    """A node in the API.
+    """A summary of a Node.
 
-    ready: the condition Ready is "True"; reason: that condition as text.
-    internal_addresses: in the API's order. roles: the names behind `node-role.kubernetes.io/`, and
-    a control plane role in `kubernetes.io/role`.
-    pod_cidr: the IPv4 range on a dual-stack node.
-    taints: as "KEY=VALUE:EFFECT", sorted. schedulable: not cordoned. balanced: not excluded from load balancing.
+    Attributes:
+        ready: Whether the Ready condition is "True".
+        reason: The Ready condition, formatted as text.
+        internal_addresses: The InternalIP addresses, in the API's order.
+        roles: The suffixes of the `node-role.kubernetes.io/` labels, plus a control-plane role from the label
+            `kubernetes.io/role`.
+        pod_cidr: The pod CIDR; on a dual-stack node, the IPv4 one.
+        taints: The taints as sorted "KEY=VALUE:EFFECT" strings.
+        schedulable: False if the node is cordoned.
+        balanced: False if a label excludes the node from external load balancers.
+
     """
 
     name: str
@@ -67,9 +76,13 @@ class Node:
 
 @dataclass(frozen=True, slots=True)
 class Pod:
-    """A pod. ready: its condition Ready is "True". reason: why a container waits or ended.
+    """A summary of a Pod.
 
-    sysctls: the names in its security context, sorted.
+    Attributes:
+        ready: Whether the Ready condition is "True".
+        reason: Why containers are waiting or have terminated, such as "CrashLoopBackOff".
+        sysctls: The sorted names of the sysctls in the pod's security context.
+
     """
 
     name: str
@@ -93,10 +106,12 @@ class Pod:
 
 @dataclass(frozen=True, slots=True)
 class Workload:
-    """A Deployment, DaemonSet or StatefulSet, counted in pods.
+    """The pod counts of a Deployment, DaemonSet or StatefulSet.
 
-    current: the counts are those of the latest specification (observedGeneration).
-    surge: pods beyond the desired number. In a stuck rollout, the ready pods may all be old ones.
+    Attributes:
+        current: Whether the counts reflect the latest spec, according to `observedGeneration`.
+        surge: The number of pods beyond the desired number. In a stuck rollout, the ready pods may all be old ones.
+
     """
 
     kind: str
@@ -122,7 +137,7 @@ class Workload:
 
 @dataclass(frozen=True, slots=True)
 class Port:
-    """A port of a Service; node_port: 0 without one."""
+    """A port of a Service. `target` is the targetPort, and `node_port` is 0 if there is no node port."""
 
     port: int
     protocol: str = "TCP"
@@ -136,7 +151,7 @@ class Port:
 
 @dataclass(frozen=True, slots=True)
 class Service:
-    """A Service. external_addresses: those of its load balancer (IP addresses or host names), sorted."""
+    """A summary of a Service. `external_addresses` are its load balancer's IPs or hostnames, sorted."""
 
     name: str
     namespace: str
@@ -160,14 +175,14 @@ def nodes(api: Api) -> tuple[Node, ...]:
 
 
 def pods(api: Api, namespace: str = "", selector: str = "") -> tuple[Pod, ...]:
-    """Return the pods of a namespace ("": of all), sorted; `selector` is a label selector."""
+    """Return the pods of a namespace, sorted; `selector` is a label selector."""
     what = f"the pods of {namespace or 'all namespaces'}" + (f" with {selector}" if selector else "")
     items = api.list(what, _build_path("/api/v1", namespace, "pods"), labelSelector=selector)
     return tuple(sorted(map(_parse_pod, items), key=lambda pod: (pod.namespace, pod.name)))
 
 
 def services(api: Api, namespace: str = "") -> tuple[Service, ...]:
-    """Return the services of a namespace ("": of all), sorted."""
+    """Return the services of a namespace, sorted."""
     items = api.list(
         f"the services of {namespace or 'all namespaces'}", _build_path("/api/v1", namespace, "services")
     )
@@ -182,7 +197,7 @@ def service(api: Api, namespace: str, name: str) -> Service | None:
 
 
 def workloads(api: Api, namespace: str = "") -> tuple[Workload, ...]:
-    """Return the Deployments, DaemonSets and StatefulSets of a namespace ("": of all), sorted."""
+    """Return the Deployments, DaemonSets and StatefulSets of a namespace, sorted."""
     scope = namespace or "all namespaces"
     all_workloads = [
         _parse_workload(kind, item)

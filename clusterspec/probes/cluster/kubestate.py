@@ -1,4 +1,4 @@
-"""Events, leases, metrics and the identity of a cluster. See `probes.kubernetes`."""
+"""Reads Events, Leases, node metrics and the cluster's unique id. See also `probes.kubernetes`."""
 
 from __future__ import annotations
 
@@ -21,7 +21,13 @@ _NEVER = datetime.min.replace(tzinfo=UTC)
 
 @dataclass(frozen=True, slots=True)
 class Event:
-    """An Event of the core group. subject: "KIND/NAME"; last: the time of its latest occurrence, in UTC."""
+    """A core/v1 Event.
+
+    Attributes:
+        subject: The involved object, as "KIND/NAME".
+        last: When the event last occurred, in UTC.
+
+    """
 
     type: str
     reason: str
@@ -37,7 +43,7 @@ class Event:
 
 @dataclass(frozen=True, slots=True)
 class NodeMetrics:
-    """The resource use of a node by metrics-server, in cores and in bytes, at `measured` (UTC)."""
+    """A node's CPU and memory usage according to metrics-server. `measured` is the sample time in UTC."""
 
     name: str
     cpu_cores: float
@@ -49,7 +55,10 @@ class NodeMetrics:
 
 
 def events(api: Api, namespace: str = "") -> tuple[Event, ...]:
-    """Return the events of a namespace ("": of all), the oldest first. The API server deletes them after an hour."""
+    """Return the events of one namespace, or by default of all namespaces, oldest first.
+
+    The API server deletes events after an hour.
+    """
     path = f"/api/v1/namespaces/{namespace}/events" if namespace else "/api/v1/events"
     all_events = map(_parse_event, api.list(f"the events of {namespace or 'all namespaces'}", path))
     return tuple(sorted(all_events, key=lambda event: event.last))
@@ -67,9 +76,9 @@ def identity(api: Api) -> str:
 
 
 def lease_holder(api: Api, namespace: str, name: str) -> str | None:
-    """Return the holder of a lease; "" without one, None if there is no such lease.
+    """Return the holder of a Lease: "" if it has no holder, or None if the Lease does not exist.
 
-    The lease of a dead holder stays; only a live one renews it.
+    A Lease still names a holder that has died; it is just no longer renewed.
     """
     path = f"/apis/coordination.k8s.io/v1/namespaces/{namespace}/leases/{name}"
     lease = api.get(f"lease {namespace}/{name}", path, optional=True)
@@ -79,7 +88,7 @@ def lease_holder(api: Api, namespace: str, name: str) -> str | None:
 def node_metrics(api: Api) -> tuple[NodeMetrics, ...]:
     """Return the resource use of the nodes, sorted by name; nodes without metrics are missing.
 
-    Raises CannotObserve also without a metrics-server (404, 503).
+    Raises CannotObserve if the request fails, for example because metrics-server is unavailable (404 or 503).
     """
     items = api.list("the metrics of the nodes", "/apis/metrics.k8s.io/v1beta1/nodes")
     return tuple(sorted(map(_parse_node_metrics, items), key=lambda metrics: metrics.name))

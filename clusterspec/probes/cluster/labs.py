@@ -1,7 +1,10 @@
-"""Prevent the use of a lab's kubeconfig outside the lab, where its addresses belong to the real platform.
+"""Prevents the use of a lab's kubeconfig outside the lab's network.
 
-A lab is identified by its cluster CA, because a real cluster shares its addresses and names. The CA is in every copy
-of the kubeconfig, for any user, and in every file that it is merged into.
+A lab is a local test cluster in network namespaces. It uses the same IP addresses and hostnames as the real platform,
+so a request from outside those namespaces could reach the real cluster. A `Vantage` (vantage point) is the machine,
+namespace or pod from which a request is sent.
+A lab is therefore recognized by its cluster CA. The CA is in every copy of the kubeconfig, for any user, and in every
+file that the kubeconfig is merged into.
 """
 
 from __future__ import annotations
@@ -38,7 +41,10 @@ _IN_CLUSTER = re.compile(r"https://kubernetes\.default(\.svc[\w.-]*)?(:443)?")
 
 
 class OutsideTheLab(CannotObserve):
-    """Nothing was sent, because it would have gone to a real network. change: what to do."""
+    """A request was blocked because it would have gone to a real network.
+
+    `what` describes the requested data, `because` explains the refusal, and `change` advises the user what to do.
+    """
 
     def __init__(self, what: str, vantage: str, because: str, change: str = "") -> None:
         super().__init__(what, vantage, because)
@@ -119,7 +125,7 @@ def _is_inside(vantage: Vantage, lab: str) -> bool:
         isinstance(vantage, ExecVantage) and "ssh" in vantage.prefix[:1]
     ):
         return _is_in_lab_namespace(lab) or _is_on_lab_machine(lab) or _is_in_lab_pod(lab)
-    return True  # such as a pod, which is reached by the API from a place that was admitted
+    return True  # for example a pod, which is reached through an API client that has passed this check
 
 
 def _is_in_lab_namespace(lab: str) -> bool:

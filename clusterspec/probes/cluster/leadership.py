@@ -1,4 +1,4 @@
-"""Leader election by leases."""
+"""Reads the current leader of a component, such as kube-scheduler, from its leader election Lease."""
 
 from __future__ import annotations
 
@@ -12,7 +12,13 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Leadership:
-    """A lease. holder: the leader's name for itself, "HOST_UUID"; renewed: the time of the latest renewal."""
+    """The state of a leader election Lease.
+
+    Attributes:
+        holder: The leader's `holderIdentity`, in the form "HOST_UUID"; "" if there is no leader.
+        renewed: When the Lease was last renewed; None if it never was.
+
+    """
 
     holder: str
     renewed: datetime | None
@@ -28,10 +34,10 @@ class Leadership:
 
 
 def get_leadership(api: Api, component: str, namespace: str = "kube-system") -> Leadership | None:
-    """Return the lease of a component; None if there is none.
+    """Return the state of a component's Lease, or None if the Lease does not exist.
 
-    The lease of a dead leader stays; only a live one renews it.
-    Raises CannotObserve as every reader of `probes.kubernetes`.
+    A Lease still names a leader that has died, so only an advancing renewal time shows that the leader is alive.
+    Raises CannotObserve if the API request fails.
     """
     path = f"/apis/coordination.k8s.io/v1/namespaces/{namespace}/leases/{component}"
     lease = api.get(f"lease {namespace}/{component}", path, optional=True)

@@ -1,7 +1,8 @@
-"""Cache one list per kind, so that all readers see the same snapshot of the cluster.
+"""Caches Kubernetes list responses, so that all readers see the same snapshot of the cluster.
 
-Objects are cached unredacted and only in memory. Secrets are never cached, and a request for Secrets is never widened
-to more namespaces.
+The first request for a kind lists all of its objects. Namespaces and selectors are then applied locally. Objects are
+cached unredacted and only in memory. Requests for Secrets bypass the cache, so no more Secrets are read than were
+requested.
 """
 
 from __future__ import annotations
@@ -23,7 +24,11 @@ COLLECTION = re.compile(
 
 
 class ListCache:
-    """For `Api.caching`. namespace: lists are widened only to this one. only: the plurals to keep, if not all."""
+    """A cache of object lists, to be passed to `Api.caching`.
+
+    If `namespace` is set, a request for one namespace loads only that namespace, instead of the whole cluster. If
+    `only` is not empty, only the resources with those plural names are cached.
+    """
 
     def __init__(self, namespace: str = "", only: Collection[str] = ()) -> None:
         self._namespace, self._only = namespace, only
@@ -34,9 +39,10 @@ class ListCache:
     def answer(
         self, path: str, query: Mapping[str, str], whole: Callable[[str], list[JsonObject]], *, metadata: bool
     ) -> list[JsonObject] | None:
-        """Return copies of the objects that a request selects; None if the server must be asked.
+        """Return copies of the objects that a list request selects, or None if the cache cannot serve it.
 
-        whole: lists a collection without a selector. If it raises CannotObserve, the error is cached too.
+        On a cache miss, `whole` is called with a collection path and must return all objects there. If it raises
+        CannotObserve, the error is cached too. If `metadata` is true, only each object's metadata is returned.
         """
         match = COLLECTION.fullmatch(path)
         is_selected = selectors.compile_query(query.get("labelSelector", ""), query.get("fieldSelector", ""))
@@ -48,7 +54,7 @@ class ListCache:
         cache_path = f"{match['group']}/{plural}" if namespace and not self._namespace else path
         cached = self._get_or_load(cache_path, whole)
         if isinstance(cached, CannotObserve):
-            # A role may permit one namespace, or one name.
+            # RBAC may still allow the original request, which is limited to one namespace or name.
             if cached.because.startswith("forbidden") and (cache_path != path or query.get("fieldSelector")):
                 return None
             raise CannotObserve(cached.what, cached.vantage, cached.because)

@@ -33,7 +33,14 @@ _HEARTBEATS = ("control-plane.alpha.kubernetes.io/leader",)
 
 
 class Kind(NamedTuple):
-    """A kind of objects. group: the path of its API group, "/apis/apps/v1". name: "Deployment"."""
+    """A kind of object that the API serves.
+
+    Attributes:
+        group: The path of the API group and version, such as "/apis/apps/v1".
+        plural: The resource name, such as "deployments".
+        name: The name of the kind, such as "Deployment".
+
+    """
 
     group: str
     plural: str
@@ -42,11 +49,15 @@ class Kind(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Object:
-    """One object.
+    """A summary of one object that is sufficient to detect changes.
 
-    kind: "PLURAL.GROUP", or "PLURAL" in the core group. uid: changes when the object is replaced.
-    content: SHA-256 of the object without its status and the metadata of the API server.
-    generation: 0 for kinds without one. Not compared. labels: also the annotations of GitOps tools.
+    Attributes:
+        kind: The resource as "PLURAL.GROUP", or "PLURAL" in the core group.
+        uid: The UID, which changes when the object is recreated.
+        content: The SHA-256 digest of the object, excluding its status and volatile metadata.
+        generation: The value of `metadata.generation`; 0 for kinds that have none.
+        labels: The object's labels, plus any annotations of GitOps tools.
+
     """
 
     kind: str
@@ -98,7 +109,7 @@ def snapshot_objects(api: Api) -> Mapping[str, Object]:
     """Return all objects by their keys, except the Jobs of CronJobs and their pods.
 
     Raises:
-        CannotObserve: also when a single kind could not be listed.
+        CannotObserve: Any kind could not be listed, or the API returned no objects.
 
     """
     summaries: list[Object] = []
@@ -122,9 +133,10 @@ def snapshot_objects(api: Api) -> Mapping[str, Object]:
 
 
 def items(api: Api, only: Container[str] | None = None) -> Iterator[tuple[str, JsonObject]]:
-    """Yield all objects, each with its kind ("PLURAL.GROUP"). only: of these kinds. Raises as `snapshot_objects`.
+    """Yield all objects, each with its kind as "PLURAL.GROUP". If set, `only` restricts the kinds.
 
-    They include the data of Secrets, which must not be recorded.
+    The objects include Secret data, which must not be logged or saved. Raises CannotObserve if any kind cannot be
+    listed.
     """
     with api.burst:
         for group, plural, _ in kinds(api):
@@ -150,7 +162,10 @@ def changes(before: Mapping[str, Object], after: Mapping[str, Object]) -> Change
 
 
 def kinds(api: Api, only: str | None = None) -> list[Kind]:
-    """Return all kinds that etcd holds and that can be listed. only: of this API group. Raises CannotObserve."""
+    """Return the listable, non-volatile kinds that are stored in etcd. Raises CannotObserve.
+
+    If `only` is set, return just the kinds of that API group.
+    """
     computed = {_COMPUTED, *(api_service.group for api_service in rollouts.api_services(api))}
     paths = [
         path
@@ -173,9 +188,10 @@ def kinds(api: Api, only: str | None = None) -> list[Kind]:
 
 
 def versions(api: Api) -> Mapping[str, tuple[str, ...]]:
-    """Return the paths of each API group's versions, the preferred one first; "" is the core. Raises CannotObserve.
+    """Return the version paths of each API group, preferred version first. The core group is named "".
 
-    No version needs to have every kind of its group: MetalLB's preferred one has no IPAddressPool.
+    All versions matter, because a version may lack some kinds: MetalLB's preferred version has no IPAddressPool.
+    Raises CannotObserve.
     """
     groups = parts(api.get("the API groups", "/apis") or {}, "groups")
     versions_by_group = {

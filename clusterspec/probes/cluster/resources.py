@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Served:
-    """A kind that the API serves. path: of its group's version, "/apis/apps/v1"."""
+    """A kind that the API serves. `path` is the path of its API group and version, such as "/apis/apps/v1"."""
 
     kind: str
     group: str
@@ -34,18 +34,21 @@ class Served:
 
     @property
     def name(self) -> str:
-        """The name of the kind as used in a `Ref`."""
+        """The kind's name in object references. A kind that shadows a well-known one has its group appended."""
         return kind_of(self.kind, self.version)
 
     def collection(self, namespace: str = "") -> str:
-        """Return the path of its objects in a namespace; "" for all."""
+        """Return the API path that lists this kind in one namespace, or by default in all namespaces."""
         namespace_path = f"/namespaces/{namespace}" if namespace and self.namespaced else ""
         return f"{self.path}{namespace_path}/{self.plural}"
 
 
 @dataclass(frozen=True, slots=True)
 class Resource:
-    """An object. outdated: the types of its conditions that are about an older specification."""
+    """An object and its status conditions.
+
+    `outdated` holds the types of the conditions that describe an earlier generation of the object.
+    """
 
     kind: str
     name: str
@@ -66,10 +69,12 @@ class Resource:
 
 
 def find_served_kinds(api: Api, name: str) -> tuple[Served, ...]:
-    """Return the kinds of this name, "Certificate" or "Certificate.cert-manager.io": one of each API group.
+    """Return the kinds that match a name such as "Certificate" or "Certificate.cert-manager.io".
+
+    The result has at most one kind for each API group.
 
     Raises:
-        CannotObserve: the API does not answer, or no group has the kind and one does not answer.
+        CannotObserve: The API does not respond, or the kind was not found and discovery failed for some group.
 
     """
     kind, _, group_filter = name.partition(".")
@@ -113,9 +118,9 @@ def resource(api: Api, kind: Served, namespace: str, name: str) -> Resource | No
 
 
 def list_resources(api: Api, name: str) -> tuple[Resource, ...]:
-    """Return the objects of a kind as `find_served_kinds` names it; none if the cluster lacks the kind.
+    """Return all objects of the kind `name`, which may include the API group. Raises CannotObserve.
 
-    Raises CannotObserve.
+    The result is empty if the cluster does not have the kind.
     """
     return tuple(
         _parse_resource(

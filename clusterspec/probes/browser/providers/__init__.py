@@ -26,9 +26,10 @@ class Provider(Protocol):
         ...
 
     def sign_out(self, page: Page, issuer: str, client_id: str, back: str) -> None:
-        """End the provider's session of this window; the application may have redirected the window there for it.
+        """Sign the browser out of the identity provider.
 
-        back: the application's URL, for providers that redirect to it.
+        The application may already have redirected `page` to the provider's logout page. `back` is the application
+        URL to return to, for providers that redirect after the logout.
         """
         ...
 

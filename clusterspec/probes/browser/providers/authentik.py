@@ -1,10 +1,16 @@
-"""Authentik's pages: one page that runs a flow of stages, each a web component with a shadow tree.
+"""Drives authentik's login and logout pages with Playwright.
 
-Playwright's selectors look into open shadow trees, as Lit makes them. Names of the components and of their fields
-are those of authentik's source (web/src/flow/stages/*): ak-stage-identification with `uidField`, and with `password`
-too where its stage is set up so; ak-stage-password with `password`; ak-stage-consent; ak-stage-access-denied;
-ak-stage-user-login, which asks whether to stay signed in. A refused application is a page of the server
-(authentik/policies/templates/policies/denied.html), which newer releases draw with the same component.
+authentik runs a login as a "flow" of "stages" on a single page. Each stage is a Lit web component with an open shadow
+DOM, which Playwright's selectors can search. The names come from authentik's source (web/src/flow/stages/*):
+
+* ak-stage-identification asks for the username (`uidField`) and, if so configured, the `password`.
+* ak-stage-password asks for the `password`.
+* ak-stage-consent asks for consent.
+* ak-stage-user-login asks whether to stay signed in.
+* ak-stage-access-denied shows a rejection.
+
+If the user may not access the application, the server renders authentik/policies/templates/policies/denied.html.
+Newer releases use ak-stage-access-denied on that page too.
 """
 
 from __future__ import annotations
@@ -19,9 +25,9 @@ from clusterspec.probes.browser.session import SECONDS, BrowserTimedOut, host_of
 if TYPE_CHECKING:
     from playwright.sync_api import Locator, Page
 
-# The input of each stage: the component itself may have no visible size.
+# Select a control inside each stage, because the component itself may have no visible size.
 _IDENTIFICATION = "ak-stage-identification input[name=uidField]"
-_PASSWORD = "ak-stage-password input[name=password]"  # noqa: S105 - where it is typed
+_PASSWORD = "ak-stage-password input[name=password]"  # noqa: S105 - a CSS selector
 _CONSENT = "ak-stage-consent button[type=submit]"
 _STAY = "ak-stage-user-login button[type=submit]"
 _ERROR_MESSAGES = ".pf-m-error, .pf-c-alert.pf-m-danger .pf-c-alert__title, ak-form-element .pf-m-error"
@@ -35,7 +41,7 @@ _POLL_MILLISECONDS = 250.0
 
 
 def sign_in(page: Page, username: str, password: str) -> SignedIn | Refused | Stuck:
-    """See `Provider.sign_in`."""
+    """Complete the login stages until authentik redirects to the application or rejects the login."""
     provider, was_prompted, completed_stages = host_of(page.url), False, set[str]()
     if not _is_in_flow(page, provider):
         return SignedIn(asked=False)
@@ -70,7 +76,10 @@ def _submit_identification(page: Page, username: str, password: str) -> bool:
 
 
 def _detect_next_stage(page: Page, provider: str, completed_stages: set[str]) -> str:
-    """Return the next uncompleted stage, "refused", "gone" after a redirect, or "" for nothing yet."""
+    """Return the selector of the next visible stage that has not been completed.
+
+    Otherwise return "refused" if an error is shown, "gone" if the browser has left the flow, or "" to keep waiting.
+    """
     stages = [
         selector
         for selector in (_PASSWORD, _CONSENT, _STAY, _IDENTIFICATION)
@@ -104,7 +113,7 @@ def _read_error_message(page: Page) -> str:
 
 
 def asks(page: Page) -> bool:
-    """See `Provider.asks`."""
+    """Return whether authentik asks the user to sign in."""
     if not any(part in page.url for part in _FLOWS):
         return False
     _locate_visible(page, f"{_IDENTIFICATION}, {_PASSWORD}").first.wait_for()
@@ -112,7 +121,7 @@ def asks(page: Page) -> bool:
 
 
 def sign_out(page: Page, issuer: str, client_id: str, back: str) -> None:
-    """See `Provider.sign_out`. Uses the default invalidation flow, which needs no confirmation.
+    """Sign out with authentik's default invalidation flow, which needs no confirmation.
 
     The issuer's …/end-session/ endpoint only ends the application's part of the session, and does nothing on a second
     visit.
@@ -121,5 +130,5 @@ def sign_out(page: Page, issuer: str, client_id: str, back: str) -> None:
     base = issuer.partition("/application/")[0]
     response = page.goto(f"{base}/flows/-/default/invalidation/", wait_until="domcontentloaded")
     flow = response.url if response else page.url
-    # The page is a shell: its script runs the flow, and then opens another page.
+    # A script on the page runs the logout flow and then navigates away, so wait for that navigation.
     page.wait_for_url(lambda url: urlsplit(url).path != urlsplit(flow).path, wait_until="commit")

@@ -1,7 +1,8 @@
-"""Keycloak's pages (theme `keycloak.v2` and the older `keycloak`: both have the same field names).
+"""Drives Keycloak's login and logout pages with Playwright.
 
-The server renders them: every submission is a navigation, to the application or to the same form with an error.
-Source: themes/src/main/resources/theme/base/login/*.ftl.
+The themes `keycloak.v2` and `keycloak` have the same field names (see Keycloak's
+themes/src/main/resources/theme/base/login/*.ftl). The pages are rendered by the server, so submitting a form always
+navigates: to the application, or to the same form with an error.
 """
 
 from __future__ import annotations
@@ -19,14 +20,14 @@ _ERROR_MESSAGES = (
     "#input-error, #input-error-username, #input-error-password, .kc-feedback-text, .pf-v5-c-alert__title, "
     "#kc-error-message .instruction, .alert-error"
 )
-_PASSWORD = "#password"  # noqa: S105 - where it is typed
+_PASSWORD = "#password"  # noqa: S105 - a CSS selector
 _TRIES = 2
 _CONFIRM = "#kc-logout"
 _REALM_PATH = "/realms/"
 
 
 def sign_in(page: Page, username: str, password: str) -> SignedIn | Refused | Stuck:
-    """See `Provider.sign_in`."""
+    """Submit the login form, unless an existing session has already returned the browser to the application."""
     if _REALM_PATH not in page.url:
         return SignedIn(asked=False)
     provider = host_of(page.url)
@@ -38,7 +39,7 @@ def sign_in(page: Page, username: str, password: str) -> SignedIn | Refused | St
         try:
             _submit(page, username, password)
         except BrowserError:
-            # A window that the application opened for the login closes after it.
+            # A login popup closes itself after the login, which is not an error.
             if not page.is_closed():
                 raise
         if page.is_closed() or host_of(page.url) != provider or _REALM_PATH not in page.url:
@@ -70,12 +71,12 @@ def _read_failure(page: Page) -> Refused | Stuck:
 
 
 def asks(page: Page) -> bool:
-    """See `Provider.asks`."""
+    """Return whether Keycloak asks for a password."""
     return _REALM_PATH in page.url and page.locator(_PASSWORD).count() > 0
 
 
 def sign_out(page: Page, issuer: str, client_id: str, back: str) -> None:
-    """See `Provider.sign_out`."""
+    """Sign out of Keycloak. `back` is the application URL to redirect to afterwards."""
     if not _confirm_logout(page):
         query = urlencode({"client_id": client_id, "post_logout_redirect_uri": back})
         page.goto(f"{issuer}/protocol/openid-connect/logout?{query}", wait_until="domcontentloaded")
