@@ -28,15 +28,15 @@ def find_best_addition(inventory: Inventory) -> tuple[str, int] | None:
     inventory keys and programs are considered. The number is an upper bound, because a new table may lack a key that
     some scenarios need.
     """
-    unmet = cache(partial(needs.explain_all_unmet, inventory))
+    explain_unmet = cache(partial(needs.explain_all_unmet, inventory))
     sole_blockers = Counter(
         reasons[0]
         for requirements in _iter_requirements(inventory)
-        if len(reasons := unmet(requirements)) == 1
+        if len(reasons := explain_unmet(requirements)) == 1
     )
-    for reason, number in sole_blockers.most_common():
+    for reason, scenario_count in sole_blockers.most_common():
         if reason.startswith(HAS_NO) or reason.endswith(_MISSING_PROGRAM_SUFFIX):
-            return reason.removesuffix("."), number
+            return reason.removesuffix("."), scenario_count
     return None
 
 

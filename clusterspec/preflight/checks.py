@@ -31,8 +31,8 @@ from clusterspec.rbac import Right
 from clusterspec.text import join_with_and
 
 _TIMEOUT_SECONDS = 8.0
-_API = "the Kubernetes API"
-_STAGING = "acme-staging-v02.api.letsencrypt.org"
+_API_CHECK_NAME = "the Kubernetes API"
+_ACME_STAGING_HOST = "acme-staging-v02.api.letsencrypt.org"
 
 
 @dataclass(frozen=True, slots=True, eq=False)
@@ -98,8 +98,8 @@ class Result:
 def run(inventory: Inventory) -> tuple[Result, ...]:
     """Run all checks. Omit the results of checks that depend on a failed one."""
     results = map_concurrently(_run_check, tuple(_build_checks(inventory)))
-    broken = {check.name for check, result in results.items() if result.wrong}
-    return tuple(result for check, result in results.items() if check.after not in broken)
+    failed_names = {check.name for check, result in results.items() if result.wrong}
+    return tuple(result for check, result in results.items() if check.after not in failed_names)
 
 
 def _run_check(check: Check) -> Result:
@@ -118,9 +118,13 @@ def _run_check(check: Check) -> Result:
 
 def _build_checks(inventory: Inventory) -> Iterator[Check]:
     vantage_points = vantages.open_all(inventory)
-    yield Check(_API, ExistingProvider(inventory).check, uses=frozenset({"api", "target"}))
+    yield Check(_API_CHECK_NAME, ExistingProvider(inventory).check, uses=frozenset({"api", "target"}))
     yield from _build_vantage_checks(inventory, vantage_points)
-    if inventory.acme and inventory.acme.chosen.host == _STAGING and not inventory.acme.chosen.roots:
+    if (
+        inventory.acme
+        and inventory.acme.chosen.host == _ACME_STAGING_HOST
+        and not inventory.acme.chosen.roots
+    ):
         yield Check(
             "the root CAs of the staging environment",
             _require_staging_ca,
@@ -137,13 +141,13 @@ def _build_checks(inventory: Inventory) -> Iterator[Check]:
     except (UserError, CannotObserve):
         return  # the first check already reports this
     yield from _build_credential_checks(inventory, api)
-    for (manifest, role), permissions in _group_permissions().items():
+    for (profile, role), permissions in _group_permissions().items():
         yield Check(
-            f"the permissions of {role} for -m {manifest}",
+            f"the permissions of {role} for -m {profile}",
             partial(_require_permissions, api, permissions),
-            f"bind this role to the kubeconfig's user: `clusterspec report rights --profile={manifest}` prints it",
+            f"bind this role to the kubeconfig's user: `clusterspec report rights --profile={profile}` prints it",
             rights=permissions,
-            after=_API,
+            after=_API_CHECK_NAME,
         )
     if inventory.probe:
         yield Check(
@@ -151,7 +155,7 @@ def _build_checks(inventory: Inventory) -> Iterator[Check]:
             partial(_require_probe_pods, inventory, api),
             "install the DaemonSet of [probe]: its manifest is in inventories/README.md",
             without=replace(inventory, probe=None),
-            after=_API,
+            after=_API_CHECK_NAME,
         )
     if inventory.nodes and (power := CommandPower.of(inventory)):
         yield Check(
@@ -189,7 +193,7 @@ def _test_vantage(vantage: Vantage, *, forwards: bool) -> None:
 
 
 def _build_program_check(program: Program, vantage: Vantage) -> Check:
-    def find() -> None:
+    def require_program() -> None:
         process = vantage.run(
             ["sh", "-c", f"command -v {shlex.quote(program.name)}"], timeout=_TIMEOUT_SECONDS
         )
@@ -198,7 +202,7 @@ def _build_program_check(program: Program, vantage: Vantage) -> Check:
 
     return Check(
         f"{program.name} on {vantage.name}",
-        find,
+        require_program,
         uses=program.uses,
         after=vantage.name,
     )
@@ -213,7 +217,7 @@ def _build_credential_checks(inventory: Inventory, api: Api) -> Iterator[Check]:
                 partial(credentials.secret, inventory, name, partial(credentials.read_secret, api)),
                 f"correct [credentials.{name}], or let the kubeconfig's user read the Secret",
                 without=replace(inventory, credentials=others),
-                after=_API if credential.kubernetes_secret else "",
+                after=_API_CHECK_NAME if credential.kubernetes_secret else "",
             )
 
 
@@ -225,20 +229,20 @@ def _group_permissions() -> Mapping[tuple[str, str], frozenset[str]]:
     """
     recorded, by_role = rights.load_recorded_permissions(), dict[tuple[str, str], frozenset[str]]()
     already_covered = frozenset[str]()
-    for manifest in rights.PROFILES:
-        for permission in sorted(rights.get_profile_permissions(recorded, manifest) - already_covered):
-            right = Right.of(permission)
-            if right.role != rights.SECRETS and not right.resource.startswith("/"):
-                key = manifest, right.role
+    for profile in rights.PROFILES:
+        for permission in sorted(rights.get_profile_permissions(recorded, profile) - already_covered):
+            parsed_permission = Right.of(permission)
+            if parsed_permission.role != rights.SECRETS and not parsed_permission.resource.startswith("/"):
+                key = profile, parsed_permission.role
                 by_role[key] = by_role.get(key, frozenset()) | {permission}
-        already_covered |= rights.get_profile_permissions(recorded, manifest)
+        already_covered |= rights.get_profile_permissions(recorded, profile)
     return by_role
 
 
 def _require_permissions(api: Api, permissions: frozenset[str]) -> None:
     def is_allowed(permission: str) -> bool:
-        right = Right.of(permission)
-        return can_perform(api, right.verb, right.resource, right.group)
+        parsed_permission = Right.of(permission)
+        return can_perform(api, parsed_permission.verb, parsed_permission.resource, parsed_permission.group)
 
     if denied := {
         permission for permission, granted in map_concurrently(is_allowed, permissions).items() if not granted

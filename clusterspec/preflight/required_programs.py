@@ -31,15 +31,15 @@ class Program:
 
 def _define_program(
     name: str,
-    place: VantageName,
-    uses: str,
+    vantage_name: VantageName,
+    used_by: str,
     package: str = "",
     when: Callable[[Inventory], bool] = lambda _inventory: True,
 ) -> Program:
-    return Program(name, place, package or name, frozenset(uses.split()), when)
+    return Program(name, vantage_name, package or name, frozenset(used_by.split()), when)
 
 
-_BROWSERS = "_browsers"
+_BROWSER_FIXTURE = "_browsers"
 PROGRAMS = (
     _define_program("kubectl", "workstation", "in_pod on_node at_node pod_on program=kubectl"),
     _define_program(
@@ -48,11 +48,11 @@ PROGRAMS = (
         "services_on talos-nodes",
         when=lambda inventory: inventory.node.services == "talos",
     ),
-    _define_program("chromium", "workstation", _BROWSERS),
+    _define_program("chromium", "workstation", _BROWSER_FIXTURE),
     _define_program(
         "certutil",
         "workstation",
-        _BROWSERS,
+        _BROWSER_FIXTURE,
         "libnss3-tools",
         lambda inventory: inventory.public_roots is not None,
     ),

@@ -65,8 +65,8 @@ def summarize_unsupported(specification: Specification) -> list[str]:
 def build_unsupported_rows(specification: Specification) -> Iterator[Row]:
     """Yield a row for each reason for which the inventory does not support scenarios."""
     for reason, names in _group_by_reason(specification.unsupported).items():
-        change = next((change for start, change in _ADVICE.items() if reason.startswith(start)), "")
-        yield "left out", reason, specification.chapters(names), change
+        advice = next((advice for prefix, advice in _ADVICE.items() if reason.startswith(prefix)), "")
+        yield "left out", reason, specification.chapters(names), advice
 
 
 def _group_by_reason(unsupported: Mapping[str, str]) -> Mapping[str, list[str]]:

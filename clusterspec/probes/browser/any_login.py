@@ -31,7 +31,7 @@ Outcome = Arrived | NeedsPerson | Refused | Stuck | NetworkFailure
 THE_PROVIDER = "the identity provider"
 PATIENCE_SECONDS = 5.0
 """Seconds to wait for an idle page with no pending requests to change."""
-_ARRIVAL_SHARE = 0.2
+_LANDING_WAIT_FRACTION = 0.2
 """Fraction of PATIENCE_SECONDS that the final page must stay open, since a script may redirect to the login."""
 _MAX_ACTIONS = 12
 _ACTION_MILLISECONDS = 15_000
@@ -96,10 +96,15 @@ class _Login:
     """State machine for one login. Each poll of the page leads to an action, an outcome or another poll."""
 
     def __init__(
-        self, window: Window, url: str, account: Account, is_public: Callable[[str], bool], patience: float
+        self,
+        window: Window,
+        url: str,
+        account: Account,
+        is_public: Callable[[str], bool],
+        idle_timeout: float,
     ) -> None:
         self._window, self._url, self._account = window, url, account
-        self._is_public, self._idle_timeout = is_public, patience
+        self._is_public, self._idle_timeout = is_public, idle_timeout
         self.sent_password = self._sent_username = self._reopened = self._is_second_login = False
         self._visits_before_password = 0
         self._clicked_login_buttons: list[str] = []
@@ -139,7 +144,11 @@ class _Login:
             if screen is None or screen != previous_screen or window.is_changing:
                 previous_screen, changed_at, idle_since = screen, read_at, read_at
                 # Some websites never become idle, which is not an error.
-                if screen is None or not self._is_back_at_website(screen) or now < started_at + 2 * self._idle_timeout:
+                if (
+                    screen is None
+                    or not self._is_back_at_website(screen)
+                    or now < started_at + 2 * self._idle_timeout
+                ):
                     continue
                 changed_at = started_at
             if window.is_loading or not screen.lines:
@@ -148,10 +157,12 @@ class _Login:
                 return None
             if self._is_back_at_website(screen) and not self._is_at_callback(screen):
                 # A script may render the signed-out page until it has loaded the session.
-                is_clear = screen.lines and not (
+                looks_signed_in = screen.lines and not (
                     window.is_loading or forms.asks_for_login(screen, self._clicked_login_buttons)
                 )
-                if now - changed_at >= self._idle_timeout * (_ARRIVAL_SHARE if is_clear else 2):
+                if now - changed_at >= self._idle_timeout * (
+                    _LANDING_WAIT_FRACTION if looks_signed_in else 2
+                ):
                     return self._check_landing_page(screen)
             elif now - idle_since >= deadlines.scale_timeout(self._idle_timeout) or (
                 window.failure and not window.is_loading
@@ -180,27 +191,31 @@ class _Login:
 
     def _is_at_callback(self, screen: Screen) -> bool:
         """Return whether the browser is on a callback page where a script may still redeem the code."""
-        has_answer = not {"code", "error"}.isdisjoint(parse_qs(urlsplit(screen.url).query))
+        has_oauth_response = not {"code", "error"}.isdisjoint(parse_qs(urlsplit(screen.url).query))
         is_root = urlsplit(self._callback).path in {"", "/"}
-        return has_answer and not is_root and self._window.status < HTTPStatus.BAD_REQUEST
+        return has_oauth_response and not is_root and self._window.status < HTTPStatus.BAD_REQUEST
 
     def _try_action(self, screen: Screen) -> bool:
         """Perform the action that the page requires, and return whether there was one."""
         if self._window.status >= HTTPStatus.INTERNAL_SERVER_ERROR or self._is_back_at_website(screen):
             return False
         if not self._is_at_provider(screen):
-            is_foreign = bool(self._callback) and screen.host != host_of(self._url)
-            offer = (
-                None if self.sent_password or is_foreign else forms.find_login_button(screen, self._clicked_login_buttons)
+            is_other_host = bool(self._callback) and screen.host != host_of(self._url)
+            login_button = (
+                None
+                if self.sent_password or is_other_host
+                else forms.find_login_button(screen, self._clicked_login_buttons)
             )
-            self._clicked_login_buttons += [forms.get_button_key(offer)] if offer else []
-            return self._try_click(offer)
+            self._clicked_login_buttons += [forms.get_button_key(login_button)] if login_button else []
+            return self._try_click(login_button)
         fields = forms.classify_fields(screen)
         if self.is_accepted and (fields.name or fields.password) and not self._is_second_login:
             # The website starts a second login behind the authenticating proxy, and the provider has kept no session.
             self.sent_password, self._sent_username, self._is_second_login = False, False, True
         if self.sent_password:
-            choice = None if fields.password else forms.find_consent_button(screen, self._clicked_provider_buttons)
+            choice = (
+                None if fields.password else forms.find_consent_button(screen, self._clicked_provider_buttons)
+            )
         elif screen.fields:
             return self._try_credentials(screen, fields)
         else:
@@ -265,12 +280,18 @@ class _Login:
             return Refused(
                 screen.host, f"HTTP {status} at {strip_query(screen.url)}: {_format_excerpt(screen.lines)}"
             )
-        if forms.asks_for_login(screen, self._clicked_login_buttons) and self._is_public(strip_query(screen.url)):
+        if forms.asks_for_login(screen, self._clicked_login_buttons) and self._is_public(
+            strip_query(screen.url)
+        ):
             return Refused(
                 screen.host,
                 f"{strip_query(screen.url)} asks for a login again: {_format_excerpt(screen.lines)}",
             )
-        if self._clicked_login_buttons and not self._reopened and strip_query(screen.url) != strip_query(self._url):
+        if (
+            self._clicked_login_buttons
+            and not self._reopened
+            and strip_query(screen.url) != strip_query(self._url)
+        ):
             self._reopened = True
             self._window.page.goto(self._url, wait_until="domcontentloaded")
             return None
@@ -301,13 +322,15 @@ class _Login:
 
     def _explain_stop_at_provider(self, screen: Screen) -> Outcome:
         fields, url = forms.classify_fields(screen), strip_query(screen.url)
-        new_text = _format_excerpt(tuple(line for line in screen.lines if line not in self._lines_before_submit))
+        new_text = _format_excerpt(
+            tuple(line for line in screen.lines if line not in self._lines_before_submit)
+        )
         if not screen.url.startswith("https://"):
             return Stuck(url, screen.title, "the page has no TLS, so no password is typed")
         if fields.password and self.sent_password and not fields.new_password:
             return Refused(THE_PROVIDER, new_text or "it asks for the password again")
-        if wants := forms.describe_extra_input(screen, after_password=self.sent_password):
-            return NeedsPerson(url, wants, self.sent_password)
+        if extra_input := forms.describe_extra_input(screen, after_password=self.sent_password):
+            return NeedsPerson(url, extra_input, self.sent_password)
         if self._sent_username:
             return Refused(THE_PROVIDER, new_text or "it asks for the name again")
         return Stuck(

@@ -21,13 +21,13 @@ def _compile_words(pattern: str) -> re.Pattern[str]:
     return re.compile(rf"(?<![a-z])(?:{pattern})(?![a-z])", re.IGNORECASE)
 
 
-_NAME = _compile_words(r"user\w*|login\w*|e-?mail|account|identifier|uid\w*")
-_CODE = _compile_words(r"one-time-code|t?otp|2fa|mfa|code|passcode|token|numeric")
+_USERNAME_WORDS = _compile_words(r"user\w*|login\w*|e-?mail|account|identifier|uid\w*")
+_ONE_TIME_CODE_WORDS = _compile_words(r"one-time-code|t?otp|2fa|mfa|code|passcode|token|numeric")
 _PASSKEY = _compile_words(r"passkeys?|security keys?|webauthn|fido2?")
 _SECOND_FACTOR = _compile_words(
     r"(?:two|2|second|multi)[ -](?:factor|step)|2fa|mfa|t?otp|one-time (?:password|code)|authenticator"
 )
-_BY_PASSWORD = _compile_words(r"password|e-?mail|username|ldap|local")
+_LOCAL_LOGIN_LABELS = _compile_words(r"password|e-?mail|username|ldap|local")
 _SKIP_LABELS = _compile_words(r"skip|not now|later")
 _CONTINUE_LABELS = _compile_words(
     r"accept|allow|approve|authori[sz]e|grant|agree|confirm|proceed|continue|next|yes|ok|submit|(?:sign|log) ?in"
@@ -63,16 +63,18 @@ class Fields:
 def classify_fields(screen: Screen) -> Fields:
     """Classify the input fields of a page."""
     masked_fields = [control for control in screen.fields if control.type == "password"]
-    codes = [control for control in screen.fields if _is_code(control)]
+    codes = [control for control in screen.fields if _is_one_time_code_field(control)]
     passwords = [control for control in masked_fields if control not in codes]
     password = passwords[0] if passwords else None
-    texts = [control for control in screen.fields if control not in masked_fields and control not in codes]
-    name = _find_username_field(texts, password)
+    text_fields = [
+        control for control in screen.fields if control not in masked_fields and control not in codes
+    ]
+    name = _find_username_field(text_fields, password)
     others = (control for control in screen.fields if control not in (name, *passwords))
-    further = tuple(control for control in others if control.required and not control.filled)
+    other_required = tuple(control for control in others if control.required and not control.filled)
     # Some login forms say "new-password" only to keep a browser from filling them.
-    repeated = len(passwords) > 1 and any("new" in control.hints.lower() for control in passwords)
-    return Fields(name, password, codes[0] if codes else None, repeated, further)
+    asks_new_password = len(passwords) > 1 and any("new" in control.hints.lower() for control in passwords)
+    return Fields(name, password, codes[0] if codes else None, asks_new_password, other_required)
 
 
 def submit_button(screen: Screen, last: Control) -> Control | None:
@@ -119,9 +121,9 @@ def asks_for_login(screen: Screen, offered: Collection[str]) -> bool:
 def find_password_button(screen: Screen, pressed: Collection[str]) -> Control | None:
     """Return the button that selects password login on a page without fields."""
     buttons = [button for button in _list_safe_buttons(screen) if get_button_key(button) not in pressed]
-    plain = [button for button in buttons if not _is_other_login_method(button)]
-    password_buttons = [button for button in plain if _BY_PASSWORD.search(button.label)]
-    return next(iter(password_buttons), None) or _find_continue_button(plain, buttons)
+    candidates = [button for button in buttons if not _is_other_login_method(button)]
+    password_buttons = [button for button in candidates if _LOCAL_LOGIN_LABELS.search(button.label)]
+    return next(iter(password_buttons), None) or _find_continue_button(candidates, buttons)
 
 
 def find_consent_button(screen: Screen, pressed: Collection[str]) -> Control | None:
@@ -131,10 +133,10 @@ def find_consent_button(screen: Screen, pressed: Collection[str]) -> Control | N
         return skip_button
     if screen.fields or _detect_second_factor(screen):
         return None
-    harmless = [button for button in _list_safe_buttons(screen) if button in buttons]
+    safe_buttons = [button for button in _list_safe_buttons(screen) if button in buttons]
     return _find_continue_button(
-        [button for button in harmless if not button.url], buttons
-    ) or _find_continue_button(harmless, [])
+        [button for button in safe_buttons if not button.url], buttons
+    ) or _find_continue_button(safe_buttons, [])
 
 
 def describe_extra_input(screen: Screen, *, after_password: bool) -> str:
@@ -142,11 +144,11 @@ def describe_extra_input(screen: Screen, *, after_password: bool) -> str:
     fields = classify_fields(screen)
     if fields.new_password:
         return "a new password"
-    unknown = (
+    extra_fields = (
         [control for control in screen.fields if not control.filled] if after_password else fields.further
     )
-    if unknown and not fields.code:
-        labels = ", ".join(repr(control.label or control.hints) for control in unknown)
+    if extra_fields and not fields.code:
+        labels = ", ".join(repr(control.label or control.hints) for control in extra_fields)
         # A provider that starts again after a wrong password asks for the name.
         return "" if screen.fields == [fields.name] else f"more than a name and a password ({labels})"
     return "" if fields.name and not fields.code else _detect_second_factor(screen)
@@ -166,21 +168,21 @@ def get_button_key(button: Control) -> str:
     return f"{button.label} {offers.path_of(button.url)}".strip()
 
 
-def _is_code(control: Control) -> bool:
+def _is_one_time_code_field(control: Control) -> bool:
     description = f"{control.hints} {control.label}"
     if control.type == "password":
         return "one-time-code" in control.hints
-    return bool(_CODE.search(description)) and not _NAME.search(control.hints)
+    return bool(_ONE_TIME_CODE_WORDS.search(description)) and not _USERNAME_WORDS.search(control.hints)
 
 
-def _find_username_field(texts: Sequence[Control], password: Control | None) -> Control | None:
+def _find_username_field(text_fields: Sequence[Control], password: Control | None) -> Control | None:
     """Return the field labelled as a username, else the field before the password, else the only field."""
-    for control in texts:
-        if control.type == "email" or _NAME.search(f"{control.hints} {control.label}"):
+    for control in text_fields:
+        if control.type == "email" or _USERNAME_WORDS.search(f"{control.hints} {control.label}"):
             return control
     if password is None:
-        return texts[0] if len(texts) == 1 else None
-    return next((control for control in reversed(texts) if control.index < password.index), None)
+        return text_fields[0] if len(text_fields) == 1 else None
+    return next((control for control in reversed(text_fields) if control.index < password.index), None)
 
 
 def _list_safe_buttons(screen: Screen) -> list[Control]:

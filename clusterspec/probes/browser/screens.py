@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
     from clusterspec.probes.browser.session import Visitor
 
-_NOTE_PASSKEYS = """(() => {
+_WEBAUTHN_DETECTION_SCRIPT = """(() => {
     for (const method of navigator.credentials ? ["get", "create"] : []) {
         const original = navigator.credentials[method].bind(navigator.credentials);
         navigator.credentials[method] = options => {
@@ -154,7 +154,7 @@ class Window:
         self._pending: dict[Request, float] = {}
         self._snapshot_handle: JSHandle | None = None
         context = visitor.context
-        context.add_init_script(_NOTE_PASSKEYS)
+        context.add_init_script(_WEBAUTHN_DETECTION_SCRIPT)
         context.on("request", self._on_request)
         context.on("response", self._on_response)
         context.on("requestfinished", self._on_request_finished)
@@ -185,40 +185,44 @@ class Window:
         try:
             self.page.wait_for_timeout(_POLL_MILLISECONDS)
             self._snapshot_handle = self.page.evaluate_handle(_READ_PAGE_SCRIPT)
-            facts = cast("dict[str, Any]", self._snapshot_handle.evaluate("read => read.facts"))
+            page_data = cast("dict[str, Any]", self._snapshot_handle.evaluate("read => read.facts"))
         except BrowserError:
             if self.visitor.page.is_closed():
                 raise
             return None
-        controls = tuple(Control(index, **control) for index, control in enumerate(facts["controls"]))
-        return Screen(facts["url"], facts["title"], tuple(facts["lines"]), controls, facts["passkey"])
+        controls = tuple(Control(index, **control) for index, control in enumerate(page_data["controls"]))
+        return Screen(
+            page_data["url"], page_data["title"], tuple(page_data["lines"]), controls, page_data["passkey"]
+        )
 
     def element(self, control: Control) -> ElementHandle:
         """Return the element for a control in the last snapshot.
 
         The handle is bound to that page, so input cannot reach a later page.
         """
-        read = cast("JSHandle", self._snapshot_handle)
-        return cast("ElementHandle", read.evaluate_handle("(read, at) => read.elements[at]", control.index))
+        snapshot_handle = cast("JSHandle", self._snapshot_handle)
+        return cast(
+            "ElementHandle", snapshot_handle.evaluate_handle("(read, at) => read.elements[at]", control.index)
+        )
 
     def _list_pending_requests(self) -> list[Request]:
         oldest = time.monotonic() - _LONGEST_REQUEST_SECONDS
         return [
             request
             for request, started_at in self._pending.items()
-            if started_at > oldest or _is_page(request)
+            if started_at > oldest or _is_page_navigation(request)
         ]
 
     def _on_request(self, request: Request) -> None:
-        if _is_page(request):
+        if _is_page_navigation(request):
             self.visited.append(request.url)
             # Requests from the previous page may never finish after a navigation.
             self._pending.clear()
-        if _is_page(request) or request.resource_type in {"script", "xhr", "fetch"}:
+        if _is_page_navigation(request) or request.resource_type in {"script", "xhr", "fetch"}:
             self._pending[request] = time.monotonic()
 
     def _on_response(self, response: Response) -> None:
-        if _is_page(response.request):
+        if _is_page_navigation(response.request):
             self.status, self.failure = response.status, ""
 
     def _on_request_finished(self, request: Request) -> None:
@@ -226,11 +230,11 @@ class Window:
 
     def _on_request_failed(self, request: Request) -> None:
         self._on_request_finished(request)
-        if _is_page(request) and "ERR_ABORTED" not in (request.failure or ""):
+        if _is_page_navigation(request) and "ERR_ABORTED" not in (request.failure or ""):
             self.failure = f"{strip_query(request.url)} does not load: {request.failure}"
 
 
-def _is_page(request: Request) -> bool:
+def _is_page_navigation(request: Request) -> bool:
     """Return whether a request is a top-level navigation. A new window's first request has no frame yet."""
     if not request.is_navigation_request():
         return False

@@ -259,8 +259,8 @@ class Browser:
     def _ensure_started(self) -> Chromium:
         if self._chromium is not None and self._chromium.is_connected():
             return self._chromium
-        if line := extras.describe_missing("browser"):
-            raise CannotObserve("anything in a browser", "this machine", line)
+        if missing_extra_message := extras.describe_missing("browser"):
+            raise CannotObserve("anything in a browser", "this machine", missing_extra_message)
         from playwright.sync_api import sync_playwright  # noqa: PLC0415 - an optional dependency
 
         # Prefer the headless shell: it has the same engine, but does not load the browser UI for each window.

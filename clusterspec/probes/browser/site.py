@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from clusterspec.probes.browser.outcomes import Greeted, Refused
 
 OK, UNAUTHORIZED, FORBIDDEN = 200, 401, 403
-_FETCH = """async ([url, method, headers, body]) => {
+_FETCH_SCRIPT = """async ([url, method, headers, body]) => {
     const reply = await fetch(url, {method, headers, body, credentials: "same-origin"});
     const text = await reply.text();
     let json = null;
@@ -171,5 +171,7 @@ def fetch_json(
     body: str | None = None,
 ) -> tuple[int, JsonObject | list[Any] | None]:
     """Call `fetch` in the page, with its cookies. Return the status and the JSON body (None if not JSON)."""
-    status, document = cast("tuple[int, Any]", page.evaluate(_FETCH, [path, method, dict(headers), body]))
+    status, document = cast(
+        "tuple[int, Any]", page.evaluate(_FETCH_SCRIPT, [path, method, dict(headers), body])
+    )
     return status, document

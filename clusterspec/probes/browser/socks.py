@@ -33,15 +33,23 @@ if TYPE_CHECKING:
 LOOPBACK = "127.0.0.1"
 CONNECTIONS = 64
 """The maximum number of concurrent connections. Further clients wait in the listen queue."""
-_CHUNK = 64 * 1024
+_CHUNK_BYTES = 64 * 1024
 _IDLE_SECONDS = 60.0
 """Seconds until an idle connection is closed."""
 _HANDSHAKE_SECONDS = 5.0
 _JOIN_SECONDS = 3.0
 _VERSION = 5
 _CONNECT = 1
-_IPV4, _NAME, _IPV6 = 1, 3, 4
-_GRANTED, _GENERAL, _UNREACHABLE, _REFUSED, _EXPIRED, _NO_COMMAND, _NO_ADDRESS = 0, 1, 4, 5, 6, 7, 8
+_IPV4, _DOMAIN_NAME, _IPV6 = 1, 3, 4
+_GRANTED, _GENERAL_FAILURE, _UNREACHABLE, _REFUSED, _EXPIRED, _UNSUPPORTED_COMMAND, _UNSUPPORTED_ADDRESS = (
+    0,
+    1,
+    4,
+    5,
+    6,
+    7,
+    8,
+)
 
 
 class _NotSocks(Exception):
@@ -149,21 +157,21 @@ class Relay:
 
 def _read_connect_request(client: socket.socket) -> tuple[str, int]:
     """Perform the SOCKS handshake and return the requested host and port."""
-    version, methods = _receive_exactly(client, 2)
+    version, method_count = _receive_exactly(client, 2)
     if version != _VERSION:
         raise _NotSocks
-    _receive_exactly(client, methods)
+    _receive_exactly(client, method_count)
     client.sendall(bytes((_VERSION, 0)))
-    version, command, _, kind = _receive_exactly(client, 4)
+    version, command, _, address_type = _receive_exactly(client, 4)
     if version != _VERSION or command != _CONNECT:
-        _send_reply(client, _NO_COMMAND)
+        _send_reply(client, _UNSUPPORTED_COMMAND)
         raise _NotSocks
-    if kind == _NAME:
+    if address_type == _DOMAIN_NAME:
         host = _receive_exactly(client, _receive_exactly(client, 1)[0]).decode("ascii", "replace")
-    elif kind in {_IPV4, _IPV6}:
-        host = str(ipaddress.ip_address(_receive_exactly(client, 4 if kind == _IPV4 else 16)))
+    elif address_type in {_IPV4, _IPV6}:
+        host = str(ipaddress.ip_address(_receive_exactly(client, 4 if address_type == _IPV4 else 16)))
     else:
-        _send_reply(client, _NO_ADDRESS)
+        _send_reply(client, _UNSUPPORTED_ADDRESS)
         raise _NotSocks
     (port,) = struct.unpack("!H", _receive_exactly(client, 2))
     return host, port
@@ -193,7 +201,7 @@ def _get_reply_code(failure: NetworkFailure | CannotObserve | None) -> int:
         case NetworkFailure():
             return _UNREACHABLE
         case _:
-            return _GENERAL
+            return _GENERAL_FAILURE
 
 
 def _relay_bytes(client: socket.socket, server: socket.socket) -> None:
@@ -208,7 +216,7 @@ def _relay_bytes(client: socket.socket, server: socket.socket) -> None:
                 return
             for key, _ in ready:
                 source, destination = cast("socket.socket", key.fileobj), cast("socket.socket", key.data)
-                data = source.recv(_CHUNK)
+                data = source.recv(_CHUNK_BYTES)
                 if data:
                     destination.sendall(data)
                     continue

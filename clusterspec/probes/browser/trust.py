@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 STORES = (Path(".pki/nssdb"), Path(".local/share/pki/nssdb"))
 """The NSS database paths relative to Chromium's HOME. The first is the legacy path and takes precedence."""
-_SECONDS = 20.0
+_CERTUTIL_TIMEOUT_SECONDS = 20.0
 _HTTPS_PORT = 443
 
 
@@ -50,11 +50,11 @@ def export_private_cas(folder: Path) -> Path | None:
 
     Chromium reads neither the system CA bundle nor SSL_CERT_FILE. CAs can only be added with certutil.
     """
-    added = authorities.read_extra_cas()
-    if not added or shutil.which("certutil") is None:
+    private_cas = authorities.read_extra_cas()
+    if not private_cas or shutil.which("certutil") is None:
         return None
     file = folder / "machine-roots.pem"
-    file.write_bytes(added)
+    file.write_bytes(private_cas)
     return file
 
 
@@ -91,7 +91,7 @@ def _run_certutil(store: Path, *arguments: str, stdin: str = "") -> None:
         input=stdin,
         capture_output=True,
         text=True,
-        timeout=deadlines.compute_cap(_SECONDS),
+        timeout=deadlines.compute_cap(_CERTUTIL_TIMEOUT_SECONDS),
         check=False,
     )
     if process.returncode:

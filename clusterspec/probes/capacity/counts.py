@@ -36,9 +36,9 @@ ETCD_NEARLY_FULL = Rule(
     harmless="The database uses 1.8 GiB, and the quota was raised to 8 GiB.",
 )
 
-_RESERVED = 3
+_RESERVED_ADDRESS_COUNT = 3
 """Addresses of a node's range that no pod gets: the network, the gateway and the broadcast address."""
-_NODE_PORTS = 32767 - 30000 + 1
+_NODE_PORT_COUNT = 32767 - 30000 + 1
 _MAX_CONFIG_MAP_BYTES = 2**20
 SIZE_FIELD = "bytesInData"
 """The snapshot key that stores a ConfigMap's `notable_size`, since snapshots omit its values."""
@@ -73,7 +73,7 @@ def measure_nodes(objects: Objects, ranges: Ranges | None = None) -> Iterator[Le
     """Yield each node's pod count and pod CIDR usage."""
     ranges = _resolve_pod_cidrs(objects, ranges)
     pods = Counter(pod["spec"]["nodeName"] for pod in running_pods(objects))
-    addressed = Counter(
+    pod_ip_counts = Counter(
         pod["spec"]["nodeName"] for pod in running_pods(objects) if not pod["spec"].get("hostNetwork")
     )
     for node in objects.all("Node"):
@@ -83,11 +83,16 @@ def measure_nodes(objects: Objects, ranges: Ranges | None = None) -> Iterator[Le
         )
         if cidrs := ", ".join(ranges.get(name, ())):
             size, advice = (
-                sum(ip_network(cidr).num_addresses - _RESERVED for cidr in ranges[name]),
+                sum(ip_network(cidr).num_addresses - _RESERVED_ADDRESS_COUNT for cidr in ranges[name]),
                 "Give nodes larger ranges, or add a node.",
             )
             yield Level(
-                ref_of(node), f"addresses of {cidrs}", addressed[name], size, POD_RANGE_NEARLY_FULL, advice
+                ref_of(node),
+                f"addresses of {cidrs}",
+                pod_ip_counts[name],
+                size,
+                POD_RANGE_NEARLY_FULL,
+                advice,
             )
 
 
@@ -98,8 +103,8 @@ def measure_networks(
     node_cidrs = [
         ip_network(cidr) for cidrs in _resolve_pod_cidrs(objects, ranges).values() for cidr in cidrs
     ]
-    if pods is not None and (inside := [cidr.num_addresses for cidr in node_cidrs if cidr[0] in pods]):
-        used, limit = len(inside), pods.num_addresses // max(inside)
+    if pods is not None and (cidr_sizes := [cidr.num_addresses for cidr in node_cidrs if cidr[0] in pods]):
+        used, limit = len(cidr_sizes), pods.num_addresses // max(cidr_sizes)
         yield Level(
             Ref("Network", "", str(pods)),
             "ranges for nodes",
@@ -121,7 +126,9 @@ def measure_networks(
         )
     ports = {port.get("nodePort") for spec in specs for port in parts(spec, "ports")} - {None}
     advice = "Widen --service-node-port-range."
-    yield Level(Ref("Network", "", "nodes"), "node ports", len(ports), _NODE_PORTS, POOL_NEARLY_FULL, advice)
+    yield Level(
+        Ref("Network", "", "nodes"), "node ports", len(ports), _NODE_PORT_COUNT, POOL_NEARLY_FULL, advice
+    )
 
 
 def measure_pools(objects: Objects) -> Iterator[Level]:
@@ -131,20 +138,20 @@ def measure_pools(objects: Objects) -> Iterator[Level]:
         for service in objects.all("Service")
         for ingress in parts(service, "status", "loadBalancer", "ingress")
     )
-    taken = {ip_address(ingress["ip"]) for ingress in ingresses if ingress.get("ip")}
+    assigned_addresses = {ip_address(ingress["ip"]) for ingress in ingresses if ingress.get("ip")}
     for pool in objects.all("IPAddressPool"):
         spec = part(pool, "spec")
         try:
-            ends = AddressPool(name_of(pool), tuple(spec.get("addresses") or ())).ranges
+            address_ranges = AddressPool(name_of(pool), tuple(spec.get("addresses") or ())).ranges
         except ValueError:
             continue  # MetalLB assigns nothing from it
-        numbers = [(first.version, range(int(first), int(last) + 1)) for first, last in ends]
-        size = sum(block.stop - block.start for _, block in numbers)
+        integer_ranges = [(first.version, range(int(first), int(last) + 1)) for first, last in address_ranges]
+        size = sum(block.stop - block.start for _, block in integer_ranges)
         if spec.get("autoAssign", True) and size > 1:
             used = sum(
                 address.version == version and int(address) in block
-                for address in taken
-                for version, block in numbers
+                for address in assigned_addresses
+                for version, block in integer_ranges
             )
             yield Level(ref_of(pool), "addresses", used, size, POOL_NEARLY_FULL, "Add addresses to the pool.")
 

@@ -32,10 +32,10 @@ TOKEN_INVALID = Rule(
 
 
 _PEM = re.compile(rb"-----BEGIN CERTIFICATE-----[A-Za-z0-9+/=\s]+-----END CERTIFICATE-----")
-_CLIENT = re.compile(rb"""client-certificate-data"?:\s*"?([A-Za-z0-9+/=]+)""")
+_KUBECONFIG_CLIENT_CERT = re.compile(rb"""client-certificate-data"?:\s*"?([A-Za-z0-9+/=]+)""")
 _JWT = re.compile(rb"\beyJ[\w-]+\.(eyJ[\w-]+)\.[\w-]+")
-_TOKEN = re.compile(rb"(?<![\w.])(hv[sb]\.[\w-]{24,}|s\.[A-Za-z0-9]{24})(?![\w.-])")
-_MAX_DEPTH = 8
+_VAULT_TOKEN_PATTERN = re.compile(rb"(?<![\w.])(hv[sb]\.[\w-]{24,}|s\.[A-Za-z0-9]{24})(?![\w.-])")
+_MAX_VAULT_PATH_DEPTH = 8
 KINDS = ("Certificate", "Secret", "ConfigMap")
 """The kinds that `list_object_expiries` reads."""
 
@@ -49,24 +49,24 @@ def list_object_expiries(
     credential is also skipped if a controller rotates it and its whole lifetime is shorter than `window`, the warning
     period. An object counts as rotated if it has an owner or is listed in `rotated`.
     """
-    renewed = {
+    cert_manager_secrets = {
         (namespace_of(certificate), certificate["spec"]["secretName"])
         for certificate in objects.all("Certificate")
     }
     now = datetime.now(UTC)
     for item in (*objects.all("Secret"), *objects.all("ConfigMap")):
-        if item["kind"] == "Secret" and (namespace_of(item), name_of(item)) in renewed:
+        if item["kind"] == "Secret" and (namespace_of(item), name_of(item)) in cert_manager_secrets:
             continue
-        owned = bool(parts(item, "metadata", "ownerReferences")) or ref_of(item) in rotated
+        is_rotated = bool(parts(item, "metadata", "ownerReferences")) or ref_of(item) in rotated
         for key, value in values_of(item).items():
-            for description, begins, ends in _parse_lifetimes(value):
-                if not (owned and ends - begins < window and ends > now):
-                    yield Expiry(ref_of(item), f"{description} in its key {key}", ends)
+            for description, valid_from, expires_at in _parse_lifetimes(value):
+                if not (is_rotated and expires_at - valid_from < window and expires_at > now):
+                    yield Expiry(ref_of(item), f"{description} in its key {key}", expires_at)
 
 
 def _parse_lifetimes(value: bytes) -> Iterator[tuple[str, datetime, datetime]]:
     yield from _parse_certificate_lifetime(value)
-    for encoded in _CLIENT.findall(value):
+    for encoded in _KUBECONFIG_CLIENT_CERT.findall(value):
         with suppress(ValueError):
             yield from _parse_certificate_lifetime(b64decode(encoded))
     for payload in _JWT.findall(value):
@@ -105,14 +105,14 @@ def vault_tokens(api: Api, vault: Reader) -> tuple[list[Expiry], list[Finding]]:
     The lookup uses the administrator's token, so it consumes none of a token's uses. Raises CannotObserve.
     """
     objects = snapshots.take(api, "Secret")
-    ends, invalid = list[Expiry](), list[Finding]()
+    expiries, invalid = list[Expiry](), list[Finding]()
     for item in objects.all("Secret"):
         for key, value in values_of(item).items():
-            for token in set(_TOKEN.findall(value)):
+            for token in set(_VAULT_TOKEN_PATTERN.findall(value)):
                 reply = vault.send("POST", "auth/token/lookup", {"token": token.decode()})
                 body = parse_json_object(reply.content) or {}
                 if reply.status_code == HTTPStatus.OK:
-                    ends += _get_token_expiry(ref_of(item), key, part(body, "data"))
+                    expiries += _get_token_expiry(ref_of(item), key, part(body, "data"))
                 elif re.search(r"(bad|invalid) token", str(body.get("errors"))) and vault.get(
                     "auth/token/lookup-self"
                 ):
@@ -120,12 +120,12 @@ def vault_tokens(api: Api, vault: Reader) -> tuple[list[Expiry], list[Finding]]:
                     invalid.append(Finding.of(TOKEN_INVALID, ref_of(item), message))
                 else:
                     raise vault.unseen("auth/token/lookup", f"HTTP {reply.status_code}")
-    return ends, invalid
+    return expiries, invalid
 
 
 def _get_token_expiry(secret: Ref, key: str, details: JsonObject) -> Iterator[Expiry]:
     if details.get("expire_time"):
-        ends = datetime.fromisoformat(details["expire_time"]).astimezone(UTC)
+        expires_at = datetime.fromisoformat(details["expire_time"]).astimezone(UTC)
         # A periodic token counts as being renewed while more than a quarter of its period remains.
         period = details.get("period") or 0
         if not (
@@ -134,17 +134,17 @@ def _get_token_expiry(secret: Ref, key: str, details: JsonObject) -> Iterator[Ex
             and not details.get("explicit_max_ttl")
             and details["ttl"] > period / 4
         ):
-            yield Expiry(secret, f"the token of Vault in its key {key}", ends)
+            yield Expiry(secret, f"the token of Vault in its key {key}", expires_at)
 
 
 def list_vault_expiries(vault: Reader) -> Iterator[Expiry]:
     """Yield the expiry dates of default PKI issuers and of values subject to `delete_version_after`."""
     for mount, details in vault.mounts("sys/mounts").items():
         if details["type"] == "pki" and vault.names(f"{mount}/issuers"):
-            for description, _, ends in _parse_certificate_lifetime(
+            for description, _, expires_at in _parse_certificate_lifetime(
                 str(vault.get(f"{mount}/cert/ca").get("certificate")).encode()
             ):
-                yield Expiry(Ref("Vault", "", f"engine {mount}"), description, ends)
+                yield Expiry(Ref("Vault", "", f"engine {mount}"), description, expires_at)
         elif details["type"] == "kv" and part(details, "options").get("version") == "2":
             yield from _list_scheduled_deletions(vault, mount, "")
 
@@ -153,11 +153,15 @@ def _list_scheduled_deletions(vault: Reader, mount: str, folder: str) -> Iterato
     for name in vault.names(f"{mount}/metadata/{folder}"):
         path = folder + name
         if name.endswith("/"):
-            if path != "clusterspec/" and path.count("/") <= _MAX_DEPTH:
+            if path != "clusterspec/" and path.count("/") <= _MAX_VAULT_PATH_DEPTH:
                 yield from _list_scheduled_deletions(vault, mount, path)
             continue
         details = vault.get(f"{mount}/metadata/{path}")
-        when = part(details, "versions", str(details.get("current_version"))).get("deletion_time")
+        deletion_time = part(details, "versions", str(details.get("current_version"))).get("deletion_time")
         # Ignore past deletion times: the value may have been deleted on purpose.
-        if when and (ends := datetime.fromisoformat(when).astimezone(UTC)) > datetime.now(UTC):
-            yield Expiry(Ref("Vault", "", f"secret {mount}/{path}"), "its value (delete_version_after)", ends)
+        if deletion_time and (
+            expires_at := datetime.fromisoformat(deletion_time).astimezone(UTC)
+        ) > datetime.now(UTC):
+            yield Expiry(
+                Ref("Vault", "", f"secret {mount}/{path}"), "its value (delete_version_after)", expires_at
+            )

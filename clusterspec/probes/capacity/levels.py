@@ -34,7 +34,7 @@ Series = list[tuple[float, float]]
 DAY = 86400.0
 _RETENTION, _MIN_INTERVAL = 30 * DAY, DAY / 4
 """The retention period of samples and the minimum interval between them, in seconds."""
-_SAMPLES, _SPAN = 3, 1.5 * DAY
+_MIN_TREND_SAMPLES, _MIN_TREND_SECONDS = 3, 1.5 * DAY
 """The minimum sample count and time span for a trend: three nightly runs."""
 _CLEANUP_RATIO = 0.9
 """A sample below this fraction of the previous one indicates a cleanup and starts a new trend."""
@@ -111,11 +111,11 @@ def growth(series: Series) -> float:
     Uses the Theil-Sen estimator, the median slope between all samples. A single jump, or growth that has stopped, is
     not a trend.
     """
-    starts = (
+    cleanup_indexes = (
         index for index in range(1, len(series)) if series[index][1] < _CLEANUP_RATIO * series[index - 1][1]
     )
-    recent = series[max(starts, default=0) :]
-    if len(recent) < _SAMPLES or recent[-1][0] - recent[0][0] < _SPAN:
+    recent = series[max(cleanup_indexes, default=0) :]
+    if len(recent) < _MIN_TREND_SAMPLES or recent[-1][0] - recent[0][0] < _MIN_TREND_SECONDS:
         return 0.0
     slopes = [(later[1] - earlier[1]) / (later[0] - earlier[0]) for earlier, later in combinations(recent, 2)]
     rises = [later[1] > earlier[1] for earlier, later in pairwise(recent)]
@@ -142,11 +142,13 @@ def forecast_exhaustion(
         if level.used < level.limit and days_left < 10 * 365:
             day = datetime.fromtimestamp(now, UTC) + timedelta(days=days_left)
             message += f", {level.amount(rate * DAY)} more each day: full on {day:%Y-%m-%d}"
-        past = (
-            f"{datetime.fromtimestamp(at, UTC):%Y-%m-%d %H:%M}: {level.amount(used)}"
-            for at, used in series[-7:]
+        recent_samples = (
+            f"{datetime.fromtimestamp(timestamp, UTC):%Y-%m-%d %H:%M}: {level.amount(used)}"
+            for timestamp, used in series[-7:]
         )
-        findings.append(Finding.of(level.rule, level.object, message, *past, remediation=level.remediation))
+        findings.append(
+            Finding.of(level.rule, level.object, message, *recent_samples, remediation=level.remediation)
+        )
     return in_order(findings)
 
 

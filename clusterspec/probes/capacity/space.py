@@ -59,12 +59,12 @@ MEMORY_NEAR_LIMIT = Rule(
 )
 
 
-_EVICTION = {"nodefs": "10%", "imagefs": "15%"}
+_DEFAULT_EVICTION_THRESHOLDS = {"nodefs": "10%", "imagefs": "15%"}
 """A kubelet's defaults for the free space below which it evicts pods."""
-_BEFORE_EVICTION = 0.95
-_ENLARGE = VOLUME_NEARLY_FULL.remediation
-_MEASURED = re.compile(r"absent||(\d+ +){5,}\d+ *")
-_MEASURE = """
+_NEARLY_FULL_FRACTION = 0.95
+_EXPAND_ADVICE = VOLUME_NEARLY_FULL.remediation
+_MEASUREMENT_LINE = re.compile(r"absent||(\d+ +){5,}\d+ *")
+_MEASURE_SCRIPT = """
 for folder; do
   cd "/proc/1/root$folder" 2>/dev/null || { echo absent; continue; }
   set -- $(stat -f -c '%S %b %f %a %c %d' .) $(timeout 20 du -skx . 2>/dev/null | cut -f1)
@@ -95,12 +95,24 @@ def _measure_node(node: Ref, stats: JsonObject, eviction: Mapping[str, str]) -> 
         del disks["imagefs"]
     for name, disk in disks.items():
         if size := disk.get("capacityBytes"):
-            threshold = eviction.get(f"{name}.available", _EVICTION[name])
+            threshold = eviction.get(f"{name}.available", _DEFAULT_EVICTION_THRESHOLDS[name])
             reserve = size * float(threshold[:-1]) / 100 if threshold.endswith("%") else quantity(threshold)
             # For imagefs, `usedBytes` counts only the images, so derive the usage from the free space.
             used = disk.get("usedBytes", 0) if name == "nodefs" else size - disk.get("availableBytes", 0)
-            usable, what = max(used + disk.get("availableBytes", 0) - reserve, 1), f"{name} until eviction"
-            yield Level(node, what, used, usable, DISK_NEARLY_FULL, _ENLARGE, BYTES, _BEFORE_EVICTION)
+            usable, resource_name = (
+                max(used + disk.get("availableBytes", 0) - reserve, 1),
+                f"{name} until eviction",
+            )
+            yield Level(
+                node,
+                resource_name,
+                used,
+                usable,
+                DISK_NEARLY_FULL,
+                _EXPAND_ADVICE,
+                BYTES,
+                _NEARLY_FULL_FRACTION,
+            )
             yield from _measure_inodes(node, f"inodes of {name}", disk)
     if max_pids := part(stats, "rlimit").get("maxpid"):
         advice = TOO_MANY_PROCESSES.remediation
@@ -109,33 +121,35 @@ def _measure_node(node: Ref, stats: JsonObject, eviction: Mapping[str, str]) -> 
         )
 
 
-def _measure_inodes(owner: Ref, what: str, stats: JsonObject) -> Iterator[Level]:
+def _measure_inodes(owner: Ref, resource_name: str, stats: JsonObject) -> Iterator[Level]:
     if total := stats.get("inodes"):
         used = total - stats.get("inodesFree", total)
-        yield Level(owner, what, used, total, INODES_NEARLY_USED_UP, INODES_NEARLY_USED_UP.remediation)
+        yield Level(
+            owner, resource_name, used, total, INODES_NEARLY_USED_UP, INODES_NEARLY_USED_UP.remediation
+        )
 
 
 def _measure_pod(owner: Ref, pod: JsonObject, stats: JsonObject) -> Iterator[Level]:
-    bounds = {
+    size_limits = {
         volume["name"]: part(volume, "emptyDir").get("sizeLimit") for volume in parts(pod, "spec", "volumes")
     }
     for volume in parts(stats, "volume"):
         used = volume.get("usedBytes", 0)
-        if claim := part(volume, "pvcRef"):
+        if pvc := part(volume, "pvcRef"):
             name, size = (
-                Ref("PersistentVolumeClaim", claim["namespace"], claim["name"]),
+                Ref("PersistentVolumeClaim", pvc["namespace"], pvc["name"]),
                 used + volume.get("availableBytes", 0),
             )
-            yield Level(name, "space", used, size, VOLUME_NEARLY_FULL, _ENLARGE, BYTES)
+            yield Level(name, "space", used, size, VOLUME_NEARLY_FULL, _EXPAND_ADVICE, BYTES)
             yield from _measure_inodes(name, "inodes", volume)
-        elif bound := bounds.get(volume["name"]):
+        elif size_limit := size_limits.get(volume["name"]):
             yield Level(
                 owner,
                 f"emptyDir {volume['name']}",
                 used,
-                quantity(bound),
+                quantity(size_limit),
                 VOLUME_NEARLY_FULL,
-                _ENLARGE,
+                _EXPAND_ADVICE,
                 BYTES,
             )
     limits = {
@@ -159,7 +173,7 @@ def _measure_pod(owner: Ref, pod: JsonObject, stats: JsonObject) -> Iterator[Lev
                 MEMORY_NEAR_LIMIT,
                 advice,
                 BYTES,
-                _BEFORE_EVICTION,
+                _NEARLY_FULL_FRACTION,
             )
         if "ephemeral-storage" in limit:
             used = part(container, "rootfs").get("usedBytes", 0) + part(container, "logs").get("usedBytes", 0)
@@ -174,10 +188,10 @@ def folders(objects: Objects) -> dict[str, dict[Ref, JsonObject]]:
     volumes_by_node: dict[str, dict[Ref, JsonObject]] = {}
     for pod in objects.all("Pod"):
         for name in claims_of(pod["spec"]):
-            claim = objects.get(Ref("PersistentVolumeClaim", namespace_of(pod), name))
-            volume = objects.get(Ref("PersistentVolume", "", part(claim, "spec").get("volumeName", "")))
+            pvc = objects.get(Ref("PersistentVolumeClaim", namespace_of(pod), name))
+            volume = objects.get(Ref("PersistentVolume", "", part(pvc, "spec").get("volumeName", "")))
             if part(volume, "spec", "hostPath") and (node := pod["spec"].get("nodeName")):
-                volumes_by_node.setdefault(node, {})[ref_of(claim)] = volume["spec"]
+                volumes_by_node.setdefault(node, {})[ref_of(pvc)] = volume["spec"]
     return volumes_by_node
 
 
@@ -187,25 +201,27 @@ def measure_host_paths(node: Vantage, volumes: Mapping[Ref, JsonObject]) -> list
     Each directory scan is limited to 20 seconds. Raises CannotObserve.
     """
     paths = [volume["hostPath"]["path"] for volume in volumes.values()]
-    process = node.run(("/bin/sh", "-c", _MEASURE, "sh", *paths), timeout=30.0 + 20 * len(paths))
+    process = node.run(("/bin/sh", "-c", _MEASURE_SCRIPT, "sh", *paths), timeout=30.0 + 20 * len(paths))
     lines = process.stdout.splitlines()
-    if process.returncode or len(lines) != len(paths) or not all(map(_MEASURED.fullmatch, lines)):
+    if process.returncode or len(lines) != len(paths) or not all(map(_MEASUREMENT_LINE.fullmatch, lines)):
         raise CannotObserve(
             "the volumes", node.name, process.stderr.strip() or "some volumes were not measured"
         )
     levels: list[Level] = []
-    for (claim, volume), line in zip(volumes.items(), lines, strict=True):
+    for (pvc, volume), line in zip(volumes.items(), lines, strict=True):
         if line in {"absent", ""}:
             continue
-        block, blocks, free, available, inodes, free_inodes, *kibibytes = map(int, line.split())
-        used = (blocks - free) * block
+        block_size, blocks, free, available, inodes, free_inodes, *kibibytes = map(int, line.split())
+        used = (blocks - free) * block_size
         levels.append(
-            Level(claim, "space", used, used + available * block, VOLUME_NEARLY_FULL, _ENLARGE, BYTES)
+            Level(
+                pvc, "space", used, used + available * block_size, VOLUME_NEARLY_FULL, _EXPAND_ADVICE, BYTES
+            )
         )
-        levels += _measure_inodes(claim, "inodes", {"inodes": inodes, "inodesFree": free_inodes})
-        claimed = quantity(part(volume, "capacity").get("storage"))
+        levels += _measure_inodes(pvc, "inodes", {"inodes": inodes, "inodesFree": free_inodes})
+        capacity_bytes = quantity(part(volume, "capacity").get("storage"))
         levels += (
-            Level(claim, "content", size_kib * 1024, claimed, VOLUME_NEARLY_FULL, _ENLARGE, BYTES)
+            Level(pvc, "content", size_kib * 1024, capacity_bytes, VOLUME_NEARLY_FULL, _EXPAND_ADVICE, BYTES)
             for size_kib in kibibytes
         )
     return levels

@@ -22,8 +22,8 @@ if TYPE_CHECKING:
 
 _OK = range(200, 300)
 _DENIALS = (401, 403)
-_MERGE = "application/merge-patch+json"
-_NODES = "system:nodes"
+_MERGE_PATCH_TYPE = "application/merge-patch+json"
+_NODES_GROUP = "system:nodes"
 _ANNOTATION = "clusterspec/dry-run"
 
 
@@ -37,12 +37,12 @@ class Identity:
     @property
     def is_node(self) -> bool:
         """Whether this is the identity of a kubelet."""
-        return self.group == _NODES
+        return self.group == _NODES_GROUP
 
     @classmethod
     def of_node(cls, name: str) -> Identity:
         """Return the identity of a node's kubelet."""
-        return cls(f"system:node:{name}", _NODES)
+        return cls(f"system:node:{name}", _NODES_GROUP)
 
     @classmethod
     def of_account(cls, namespace: str, name: str) -> Identity:
@@ -129,23 +129,23 @@ def can_perform(api: Api, verb: str, resource: str, group: str = "", namespace: 
         **kind,
         "spec": {"resourceAttributes": {key: value for key, value in attributes.items() if value}},
     }
-    what = f"whether the operator may {verb} {resource}"
+    description = f"whether the operator may {verb} {resource}"
     path = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews"
-    reply = api.request("POST", path, what=what, body=body, kind="application/json")
+    reply = api.request("POST", path, what=description, body=body, kind="application/json")
     if isinstance(reply, NetworkFailure):
-        raise CannotObserve(what, api.vantage.name, str(reply))
+        raise CannotObserve(description, api.vantage.name, str(reply))
     if reply.status not in _OK:
-        raise CannotObserve(what, api.vantage.name, refusal(reply))
+        raise CannotObserve(description, api.vantage.name, refusal(reply))
     allowed = part(parse_json_object(reply.data) or {}, "status").get("allowed")
     if not isinstance(allowed, bool):
-        raise CannotObserve(what, api.vantage.name, "the response is not a SelfSubjectAccessReview")
+        raise CannotObserve(description, api.vantage.name, "the response is not a SelfSubjectAccessReview")
     return allowed
 
 
 def bootstrap_tokens(api: Api) -> tuple[BootstrapToken, ...]:
     """Return the tokens by which nodes join the cluster."""
-    what, path = "the bootstrap tokens", "/api/v1/namespaces/kube-system/secrets"
-    secrets = api.list(what, path, fieldSelector="type=bootstrap.kubernetes.io/token")
+    description, path = "the bootstrap tokens", "/api/v1/namespaces/kube-system/secrets"
+    secrets = api.list(description, path, fieldSelector="type=bootstrap.kubernetes.io/token")
     return tuple(map(_parse_token, secrets))
 
 
@@ -173,7 +173,7 @@ def _request_as(
     identity: Identity | None,
     method: str,
     path: str,
-    what: str,
+    resource_description: str,
     body: Mapping[str, Any] | None = None,
 ) -> Allowed | Denied:
     """Send one request as an identity, or else as the operator.
@@ -187,8 +187,8 @@ def _request_as(
         headers["Impersonate-User"] = identity.user
         if identity.group:
             headers["Impersonate-Group"] = identity.group
-    description = f"what {identity.user if identity else 'the operator'} may do with {what}"
-    reply = api.request(method, path, what=description, body=body, kind=_MERGE, extra=headers)
+    description = f"what {identity.user if identity else 'the operator'} may do with {resource_description}"
+    reply = api.request(method, path, what=description, body=body, kind=_MERGE_PATCH_TYPE, extra=headers)
     if isinstance(reply, NetworkFailure):
         raise CannotObserve(description, api.vantage.name, str(reply))
     if reply.status in _OK and b'"kind"' in reply.data:  # a proxy's page has no kind

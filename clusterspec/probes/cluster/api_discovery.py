@@ -15,7 +15,9 @@ from clusterspec.probes.cluster.resources import Served
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.together import map_concurrently
 
-_DISCOVERY = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList,application/json"
+_AGGREGATED_DISCOVERY_TYPE = (
+    "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList,application/json"
+)
 
 
 def get_with_media_type(api: Api, what: str, path: str, accept: str) -> tuple[bytes, Mapping[str, str]]:
@@ -36,7 +38,7 @@ def discover_listable_kinds(api: Api) -> tuple[list[Served], datetime]:
     served_kinds: dict[tuple[str, str], Served] = {}
     now = datetime.now(UTC)
     for root in ("/api", "/apis"):
-        data, headers = get_with_media_type(api, "the kinds of the API", root, _DISCOVERY)
+        data, headers = get_with_media_type(api, "the kinds of the API", root, _AGGREGATED_DISCOVERY_TYPE)
         with suppress(ValueError):
             now = parsedate_to_datetime(headers.get("Date", ""))
         document = parse_json_object(data) or {}
@@ -57,18 +59,20 @@ def discover_listable_kinds(api: Api) -> tuple[list[Served], datetime]:
 def _discover_by_group(api: Api) -> list[Served]:
     """Query each API group separately, for Kubernetes before 1.30, which lacks aggregated discovery."""
 
-    def kinds(path: str) -> list[JsonObject]:
+    def fetch_resources(path: str) -> list[JsonObject]:
         try:
             return parts(api.get(f"the kinds of {path}", path) or {}, "resources")
         except CannotObserve:
             return []
 
-    groups = {path: group for group, paths in objects.versions(api).items() for path in paths}
+    group_by_path = {path: group for group, paths in objects.versions(api).items() for path in paths}
     served_kinds: dict[tuple[str, str], Served] = {}
-    for path, resources in map_concurrently(kinds, groups, most=objects.MAX_CONCURRENT_REQUESTS).items():
+    for path, resources in map_concurrently(
+        fetch_resources, group_by_path, most=objects.MAX_CONCURRENT_REQUESTS
+    ).items():
         for resource in resources:
             name, namespaced = resource["name"], bool(resource.get("namespaced"))
             if "/" not in name and "list" in (resource.get("verbs") or ()):
-                served = Served(resource["kind"], groups[path], path, name, namespaced)
+                served = Served(resource["kind"], group_by_path[path], path, name, namespaced)
                 served_kinds.setdefault((served.group, served.kind), served)
     return list(served_kinds.values())

@@ -18,13 +18,13 @@ if TYPE_CHECKING:
     from clusterspec.probes.vantage import Vantage
 
 _OK = 200
-_READY = "ok"
+_READY_BODY = "ok"
 """The expected body of /readyz. The status is not enough, because a proxy's page may also return 200."""
 _DENIED = (401, 403)
 _ANNOTATION = "clusterspec/last-write"
 _GRACE_SECONDS = 3.0
 """Extra seconds to wait for a busy server's error response before reporting a timeout."""
-_TRIES = 3
+_MAX_WRITE_ATTEMPTS = 3
 """The maximum number of attempts if the server aborts a write. At the time limit, the request's handler and the
 timeout filter race; if the handler has begun its 504, the filter aborts the connection (k8s.io/apiserver,
 pkg/server/filters/timeout.go). That is neither a refusal nor a success."""
@@ -111,7 +111,7 @@ def api_health(
     text = (
         refusal(reply) if reply.status in _DENIED else " ".join(reply.data.decode(errors="replace").split())
     )
-    if reply.status == _OK and text != _READY:
+    if reply.status == _OK and text != _READY_BODY:
         return ApiHealth(
             answering=False, outcome=Malformed(f"not an API server's: {text[:100]!r}"), seconds=seconds
         )
@@ -146,20 +146,22 @@ def can_write(
     """
     api = Api(kubeconfig, vantage, address=address, timeout=timeout + _GRACE_SECONDS)
     nonce = uuid.uuid4().hex
-    what = f"whether the API at {api.server} can write"
+    description = f"whether the API at {api.server} can write"
     lease = f"/apis/coordination.k8s.io/v1/namespaces/{namespace}/leases/{name}"
     path = f"{lease}?timeout={max(1, int(timeout) - 1)}s"
     body = {"metadata": {"annotations": {_ANNOTATION: nonce}}}
     started_at = time.monotonic()
-    send = partial(api.request, "PATCH", path, what=what, body=body, kind="application/merge-patch+json")
+    send = partial(
+        api.request, "PATCH", path, what=description, body=body, kind="application/merge-patch+json"
+    )
     reply = send()
-    for _ in range(_TRIES - 1):
+    for _ in range(_MAX_WRITE_ATTEMPTS - 1):
         if isinstance(reply, Truncated):
             reply = send()
     if isinstance(reply, NetworkFailure):
         return reply
     if reply.status in (*_DENIED, 404):
-        raise CannotObserve(what, vantage.name, refusal(reply))
+        raise CannotObserve(description, vantage.name, refusal(reply))
     if reply.status != _OK:
         return WriteRefused(reply.status, refusal(reply))
     try:

@@ -22,8 +22,8 @@ if TYPE_CHECKING:
 
 FOLDER = "/snapshots"
 """The folder of the snapshots in the pods of the CronJobs. File names sort by time."""
-_HOST_NAME = "kubernetes.io/hostname"
-_MACROS = {
+_HOSTNAME_LABEL = "kubernetes.io/hostname"
+_CRON_MACROS = {
     "@hourly": "0 * * * *",
     "@daily": "0 0 * * *",
     "@midnight": "0 0 * * *",
@@ -89,7 +89,7 @@ class CronJob:
     def next_run(self, after: datetime) -> datetime | None:
         """Return the first scheduled time after `after`; None if the schedule is invalid or never matches."""
         try:
-            return next(CronSim(_MACROS.get(self.schedule, self.schedule), after), None)
+            return next(CronSim(_CRON_MACROS.get(self.schedule, self.schedule), after), None)
         except CronSimError:
             return None
 
@@ -147,8 +147,11 @@ def folder(api: Api, namespace: str, name: str) -> Folder | None:
         CannotObserve: The API request failed, or the CronJob or its volume does not exist.
 
     """
-    what, path = f"CronJob {namespace}/{name}", f"/apis/batch/v1/namespaces/{namespace}/cronjobs/{name}"
-    manifest = api.get(what, path) or {}
+    description, path = (
+        f"CronJob {namespace}/{name}",
+        f"/apis/batch/v1/namespaces/{namespace}/cronjobs/{name}",
+    )
+    manifest = api.get(description, path) or {}
     pod = part(manifest, "spec", "jobTemplate", "spec", "template", "spec")
     mounts = (mount for container in parts(pod, "containers") for mount in parts(container, "volumeMounts"))
     names = {mount["name"] for mount in mounts if mount["mountPath"] == FOLDER}
@@ -161,7 +164,7 @@ def folder(api: Api, namespace: str, name: str) -> Folder | None:
         if owner.get("namespace") == namespace and owner.get("name") in pvc_names:
             nodes = _get_affinity_nodes(spec)
             return Folder(nodes[0], source["path"]) if source and nodes else None
-    raise CannotObserve(what, api.vantage.name, f"it has no bound volume at {FOLDER}")
+    raise CannotObserve(description, api.vantage.name, f"it has no bound volume at {FOLDER}")
 
 
 def _get_affinity_nodes(volume: JsonObject) -> list[str]:
@@ -171,7 +174,7 @@ def _get_affinity_nodes(volume: JsonObject) -> list[str]:
     return [
         name
         for expression in expressions
-        if expression.get("key") == _HOST_NAME
+        if expression.get("key") == _HOSTNAME_LABEL
         for name in expression.get("values") or ()
     ]
 
@@ -197,8 +200,8 @@ def snapshots(pod: Vantage, where: str = FOLDER) -> tuple[Snapshot, ...]:
     text = _run_command(pod, "the snapshots", "/bin/sh", "-c", script)
     try:
         return tuple(
-            Snapshot(f"{where}/{name}", int(size), datetime.fromtimestamp(int(written), UTC))
-            for name, size, written in sorted(line.split() for line in text.splitlines())
+            Snapshot(f"{where}/{name}", int(size), datetime.fromtimestamp(int(modified_at), UTC))
+            for name, size, modified_at in sorted(line.split() for line in text.splitlines())
         )
     except ValueError as error:
         raise CannotObserve("the snapshots", pod.name, str(error)) from error
@@ -228,18 +231,18 @@ def etcd_value(pod: Vantage, key: str) -> str:
     return _run_command(pod, f"etcd's {key}", *argv).strip()
 
 
-def _read_revision(pod: Vantage, what: str, argv: tuple[str, ...], *within: str) -> Revision:
+def _read_revision(pod: Vantage, description: str, argv: tuple[str, ...], *key_path: str) -> Revision:
     """Run a command and return the `revision` field that its JSON output has under `key_path`."""
-    text = _run_command(pod, what, *argv)
-    revision = part(parse_json_object(text.encode()) or {}, *within).get("revision")
+    text = _run_command(pod, description, *argv)
+    revision = part(parse_json_object(text.encode()) or {}, *key_path).get("revision")
     if not revision:
-        raise CannotObserve(what, pod.name, f"it is not in {text[:100]!r}")
+        raise CannotObserve(description, pod.name, f"it is not in {text[:100]!r}")
     return Revision(int(revision))
 
 
-def _run_command(pod: Vantage, what: str, *argv: str) -> str:
+def _run_command(pod: Vantage, description: str, *argv: str) -> str:
     process = pod.run(argv, timeout=60.0)
     if process.returncode:
         reason = process.stderr.strip() or f"`{shlex.join(argv)}` exited with {process.returncode}"
-        raise CannotObserve(what, pod.name, reason)
+        raise CannotObserve(description, pod.name, reason)
     return process.stdout

@@ -26,7 +26,7 @@ _CONTROLLER_CREATED_KINDS = frozenset(
 )
 """Kinds whose objects are created by controllers but have neither an owner nor a generateName."""
 _SECRET = "Secret"  # noqa: S105 - the name of the kind
-_UNDECLARED = frozenset({"f:metadata", "f:status"})
+_IGNORED_FIELDS = frozenset({"f:metadata", "f:status"})
 
 
 def edits(api: Api, *, secrets: bool = True) -> Mapping[str, str]:
@@ -67,7 +67,7 @@ def _describe_last_edit(metadata: JsonObject) -> str:
     changes = [
         (str(entry.get("time", "")), str(entry.get("manager", "")))
         for entry in parts(metadata, "managedFields")
-        if not entry.get("subresource") and part(entry, "fieldsV1").keys() - _UNDECLARED
+        if not entry.get("subresource") and part(entry, "fieldsV1").keys() - _IGNORED_FIELDS
     ]
     time, client = max(changes, default=(str(metadata.get("creationTimestamp", "")), ""))
     return ", ".join(filter(None, (client, time)))

@@ -65,21 +65,21 @@ class Forwarded:
 
         """
         del host
-        what = f"port {port} of the pod {self.namespace}/{self.pod}"
+        description = f"port {port} of the pod {self.namespace}/{self.pod}"
         if self.recorded:
             rights.need(*list_required_permissions(self.namespace))
         path = f"/api/v1/namespaces/{self.namespace}/pods/{self.pod}/portforward?ports={port}"
         try:
-            tunnel = self._open_websocket(what, path, timeout)
+            tunnel = self._open_websocket(description, path, timeout)
         except (websocket.WebSocketException, OSError) as error:
-            raise CannotObserve(what, self.name, _describe_error(error)) from None
+            raise CannotObserve(description, self.name, _describe_error(error)) from None
         client_socket, relay_socket = socket.socketpair()
         client_socket.settimeout(deadlines.scale_timeout(timeout))
         threading.Thread(target=self._relay, args=(tunnel, relay_socket), daemon=True).start()
         return client_socket
 
-    def _open_websocket(self, what: str, path: str, timeout: float) -> websocket.WebSocket:
-        sock, headers = self.api.connect(what)
+    def _open_websocket(self, description: str, path: str, timeout: float) -> websocket.WebSocket:
+        sock, headers = self.api.connect(description)
         try:
             sock.settimeout(deadlines.scale_timeout(timeout))
             tunnel: Any = websocket.WebSocket(skip_utf8_validation=True)
@@ -111,11 +111,11 @@ class Forwarded:
                         return
                     tunnel.send_binary(_DATA + data)
                     continue
-                kind, message = tunnel.recv_data(control_frame=True)
+                opcode, message = tunnel.recv_data(control_frame=True)
                 channel, data = bytes(message[:1]), message[1:]
-                if kind == websocket.ABNF.OPCODE_CLOSE:
+                if opcode == websocket.ABNF.OPCODE_CLOSE:
                     return
-                if kind != websocket.ABNF.OPCODE_BINARY:
+                if opcode != websocket.ABNF.OPCODE_BINARY:
                     continue
                 if channel not in opened_channels:
                     opened_channels.add(channel)

@@ -43,7 +43,7 @@ OURS, NOT_OURS = "app.kubernetes.io/managed-by=clusterspec", "app.kubernetes.io/
 RUN = "clusterspec/run"
 """The label with the ID of the run whose scenario has created an object."""
 _MAX_PAGES = 200
-_RESTARTS = 2
+_MAX_LIST_RESTARTS = 2
 _CONNECT_TIMEOUT = 5.0
 _TOTAL_TIMEOUT_FACTOR = 3
 """Timeout for a complete response, as a multiple of the read timeout."""
@@ -51,7 +51,7 @@ _RETRIES = 10
 """The maximum number of retries after a Retry-After response, as in client-go."""
 _API = "the Kubernetes API"
 _OK = range(200, 300)
-_METADATA = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1"
+_METADATA_MEDIA_TYPE = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1"
 _STATUS_DESCRIPTIONS = {401: "not authenticated", 403: "forbidden", 404: "not found"}
 
 
@@ -174,7 +174,9 @@ class Api:
         return self._parse_object(what, reply, optional=optional)
 
     def _get_response(self, what: str, path: str, *, metadata: bool) -> urllib3.BaseHTTPResponse:
-        reply = self.request("GET", path, what=what, extra={"Accept": _METADATA} if metadata else None)
+        reply = self.request(
+            "GET", path, what=what, extra={"Accept": _METADATA_MEDIA_TYPE} if metadata else None
+        )
         if isinstance(reply, NetworkFailure):
             proxy = urlsplit(self._access.cluster.get("proxy-url") or "").netloc.rpartition("@")[2]
             reason = f"{reply} ({self.server}{proxy and f' through the proxy {proxy}'}, {self._access})"
@@ -196,7 +198,7 @@ class Api:
 
     def _pages(self, what: str, path: str, *, metadata: bool = False, **selectors: str) -> list[JsonObject]:
         items: list[JsonObject] = []
-        continue_token, restarts = "", _RESTARTS
+        continue_token, restarts = "", _MAX_LIST_RESTARTS
         for _page in range(_MAX_PAGES):
             parameters = {"limit": str(PAGE), "continue": continue_token, **selectors}
             query = urlencode({key: value for key, value in parameters.items() if value})

@@ -220,16 +220,21 @@ class _Plugin:
 
     def _renew(self, terminal: bool) -> None:  # noqa: FBT001 - the argument of a thread
         try:
-            answer, renew_at = self._parse_credential(self._run_plugin(terminal=terminal))
+            credential_or_error, renew_at = self._parse_credential(self._run_plugin(terminal=terminal))
         except NoCredential as error:
-            answer, renew_at = f"{self._name} {error}", time.time() + _MIN_CACHE_SECONDS
+            credential_or_error, renew_at = f"{self._name} {error}", time.time() + _MIN_CACHE_SECONDS
         except (AttributeError, KeyError, TypeError, ValueError) as error:
-            answer, renew_at = (
+            credential_or_error, renew_at = (
                 f"{self._name} or its output is malformed ({type(error).__name__})",
                 time.time() + _MIN_CACHE_SECONDS,
             )
         with self._lock:
-            self._credential_or_error, self._obtained_at, self._renew_at, self._running = answer, time.time(), renew_at, None
+            self._credential_or_error, self._obtained_at, self._renew_at, self._running = (
+                credential_or_error,
+                time.time(),
+                renew_at,
+                None,
+            )
 
     def _parse_credential(self, output: bytes) -> tuple[Credential, float]:
         """Return the credential of an ExecCredential, and the Unix time at which to renew it."""
@@ -261,21 +266,21 @@ class _Plugin:
             hint = " ".join(str(self._spec.get("installHint") or "").split())
             raise NoCredential(f"cannot be started: {error.strerror}. {hint}".rstrip(". ")) from None
 
-        def end() -> None:
+        def kill_plugin() -> None:
             with contextlib.suppress(ProcessLookupError, PermissionError):
                 (os.kill if terminal else os.killpg)(process.pid, signal.SIGKILL)
 
-        atexit.register(end)
+        atexit.register(kill_plugin)
         with process:
             try:
                 output, stderr = process.communicate(timeout=PLUGIN_SECONDS)
             except subprocess.TimeoutExpired as expired:
-                end()
+                kill_plugin()
                 raise NoCredential(
                     f"timed out after {PLUGIN_SECONDS:g} s{_format_stderr(expired.stderr)}"
                 ) from None
             finally:
-                atexit.unregister(end)
+                atexit.unregister(kill_plugin)
         if process.returncode:
             raise NoCredential(f"exited with status {process.returncode}{_format_stderr(stderr)}")
         return output

@@ -46,10 +46,10 @@ def create_client(
     return client
 
 
-def _configure(configuration: Any, access: Kubeconfig, address: str | None) -> None:
-    cluster = access.cluster
-    scheme = access.server.partition("://")[0]
-    configuration.host = access.server if address is None else f"{scheme}://{_add_default_port(address)}"
+def _configure(configuration: Any, kubeconfig: Kubeconfig, address: str | None) -> None:
+    cluster = kubeconfig.cluster
+    scheme = kubeconfig.server.partition("://")[0]
+    configuration.host = kubeconfig.server if address is None else f"{scheme}://{_add_default_port(address)}"
     configuration.retries = False
     configuration.connection_pool_maxsize = _POOL_SIZE
     configuration.verify_ssl = cluster.get("insecure-skip-tls-verify") is not True
@@ -69,7 +69,7 @@ def _configure(configuration: Any, access: Kubeconfig, address: str | None) -> N
             configuration.proxy_ssl_context = ssl_context = disable_strict_x509(ssl.create_default_context())
             ssl_context.load_verify_locations(cadata=memory.read(Path(configuration.ssl_ca_cert)).decode())
     elif cluster.get("proxy-url") and proxy.scheme != "socks5":
-        raise Unusable(f"the proxy-url of {access} has no known scheme", "use http, https or socks5")
+        raise Unusable(f"the proxy-url of {kubeconfig} has no known scheme", "use http, https or socks5")
 
 
 def _add_to_requests(pools: Any, extra_headers: list[tuple[str, str]]) -> None:

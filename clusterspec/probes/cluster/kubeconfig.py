@@ -26,8 +26,8 @@ from clusterspec.probes.cluster.kubefiles import Unusable
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
-_IMPERSONATION = ("as", "as-uid", "as-groups", "as-user-extra")
-_ORIGIN = "clusterspec"
+_IMPERSONATION_KEYS = ("as", "as-uid", "as-groups", "as-user-extra")
+_ORIGIN_EXTENSION = "clusterspec"
 """The name of the extension in which a copy lists the files that it was made from."""
 
 
@@ -72,7 +72,7 @@ class Kubeconfig:
     @property
     def destination(self) -> str:
         """A key made of all settings that determine the target server and the acting user."""
-        impersonation = [self.user.get(key) for key in _IMPERSONATION]
+        impersonation = [self.user.get(key) for key in _IMPERSONATION_KEYS]
         # Extensions are notes of other programs, such as the time of the last start.
         cluster = {key: value for key, value in self.cluster.items() if key != "extensions"}
         return repr(
@@ -89,7 +89,7 @@ class Kubeconfig:
             "contexts": [{"name": self.context, "context": self.names}],
             "clusters": [{"name": self.names["cluster"], "cluster": self.cluster}],
             "users": [{"name": user, "user": self.user}] if user else [],
-            "extensions": [{"name": _ORIGIN, "extension": {"files": self.files}}],
+            "extensions": [{"name": _ORIGIN_EXTENSION, "extension": {"files": self.files}}],
         }
         return json.dumps(document, default=str, ensure_ascii=False).encode(errors="backslashreplace")
 
@@ -155,7 +155,7 @@ def load_from_process(path: Path) -> Kubeconfig:
     try:
         document = cast("JsonObject", json.loads(memory.read(path)))
         origin = next(
-            extension for extension in parts(document, "extensions") if extension["name"] == _ORIGIN
+            extension for extension in parts(document, "extensions") if extension["name"] == _ORIGIN_EXTENSION
         )
     except (OSError, ValueError, StopIteration):
         raise Unusable(f"{path} is not a copy of a kubeconfig", "start the run again") from None
@@ -211,20 +211,17 @@ class Contexts:
             message = f'has no context "{name}"' if name else "has no current context"
             available = ", ".join(self.contexts) or "it has none"
             raise Unusable(
-                f"{self._display_name} {message}", f"select one with --context or cluster.context: {available}"
+                f"{self._display_name} {message}",
+                f"select one with --context or cluster.context: {available}",
             )
         names = {key: str(self.contexts[name].get(key) or "") for key in ("cluster", "user", "namespace")}
         cluster = self.clusters.get(names["cluster"], {})
         if not cluster.get("server"):
             problem = "has no server" if names["cluster"] in self.clusters else "does not exist"
-            message = (
-                f'the context "{name}" of {self._display_name} has the cluster "{names["cluster"]}", which {problem}'
-            )
+            message = f'the context "{name}" of {self._display_name} has the cluster "{names["cluster"]}", which {problem}'
             raise Unusable(message, "correct the context, or add the file with its cluster to KUBECONFIG")
         if names["user"] and names["user"] not in self.users and self.users:
-            message = (
-                f'the context "{name}" of {self._display_name} has the user "{names["user"]}", which does not exist'
-            )
+            message = f'the context "{name}" of {self._display_name} has the user "{names["user"]}", which does not exist'
             raise Unusable(message, "correct the context, or add the file with its user to KUBECONFIG")
         return Kubeconfig(self._files, name, names, _inline_ca(cluster), self.users.get(names["user"], {}))
 

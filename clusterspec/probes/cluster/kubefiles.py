@@ -19,7 +19,7 @@ MAX_FILE_BYTES = 16 * 2**20
 _MAX_VALUES = 1_000_000
 """The maximum number of YAML values in a file after expanding aliases."""
 SECTIONS = {"clusters": "cluster", "contexts": "context", "users": "user"}
-_PATHS = ("certificate-authority", "client-certificate", "client-key", "tokenFile")
+_FILE_PATH_KEYS = ("certificate-authority", "client-certificate", "client-key", "tokenFile")
 
 
 class Unusable(Exception):
@@ -56,7 +56,7 @@ def entries(file: Path, document: JsonObject, section: str) -> dict[str, JsonObj
 
 
 def _resolve_paths(entry: dict[str, Any], folder: Path) -> JsonObject:
-    paths = {key: str(folder / entry[key]) for key in _PATHS if entry.get(key)}
+    paths = {key: str(folder / entry[key]) for key in _FILE_PATH_KEYS if entry.get(key)}
     plugin = part(entry, "exec")
     # A command without a slash is searched in PATH.
     if os.sep in str(plugin.get("command")):
@@ -91,20 +91,20 @@ def parse_file(file: Path) -> JsonObject:
 
 def _check_yaml_limits(text: str) -> None:
     """Raise Unreadable for YAML that would overflow the parser's stack, or whose aliases would fill the memory."""
-    sizes: dict[str | None, int] = {}
+    size_by_anchor: dict[str | None, int] = {}
     open_collections: list[tuple[str | None, int]] = []
-    values = 0
+    value_count = 0
     for event in cast("Iterable[Any]", cast("Any", yaml).parse(text, Loader=yaml.CSafeLoader)):
         if isinstance(event, yaml.CollectionStartEvent):
-            open_collections.append((event.anchor, values))
-            sizes[event.anchor] = _MAX_VALUES  # a recursive alias then exceeds the limit
+            open_collections.append((event.anchor, value_count))
+            size_by_anchor[event.anchor] = _MAX_VALUES  # a recursive alias then exceeds the limit
         elif isinstance(event, yaml.CollectionEndEvent):
-            anchor, before = open_collections.pop()
-            sizes[anchor] = values - before
-        values += sizes.get(event.anchor, 1) if isinstance(event, yaml.AliasEvent) else 1
+            anchor, count_at_start = open_collections.pop()
+            size_by_anchor[anchor] = value_count - count_at_start
+        value_count += size_by_anchor.get(event.anchor, 1) if isinstance(event, yaml.AliasEvent) else 1
         if len(open_collections) > userfiles.MAX_NESTING_DEPTH:
             raise userfiles.Unreadable(f"nested too deeply (more than {userfiles.MAX_NESTING_DEPTH} levels)")
-        if values > _MAX_VALUES:
+        if value_count > _MAX_VALUES:
             raise userfiles.Unreadable(
                 f"above the limit of {_MAX_VALUES:,} values, counting what its aliases repeat"
             )

@@ -16,8 +16,8 @@ from clusterspec.kube.rollouts import RolloutStatus
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api
 
-_ROLE = "node-role.kubernetes.io/"
-_EXCLUDED = "node.kubernetes.io/exclude-from-external-load-balancers"
+_ROLE_LABEL_PREFIX = "node-role.kubernetes.io/"
+_EXCLUDE_FROM_LB_LABEL = "node.kubernetes.io/exclude-from-external-load-balancers"
 _PLURAL = {"Deployment": "deployments", "DaemonSet": "daemonsets", "StatefulSet": "statefulsets"}
 
 
@@ -176,8 +176,8 @@ def nodes(api: Api) -> tuple[Node, ...]:
 
 def pods(api: Api, namespace: str = "", selector: str = "") -> tuple[Pod, ...]:
     """Return the pods of a namespace, sorted; `selector` is a label selector."""
-    what = f"the pods of {namespace or 'all namespaces'}" + (f" with {selector}" if selector else "")
-    items = api.list(what, _build_path("/api/v1", namespace, "pods"), labelSelector=selector)
+    description = f"the pods of {namespace or 'all namespaces'}" + (f" with {selector}" if selector else "")
+    items = api.list(description, _build_path("/api/v1", namespace, "pods"), labelSelector=selector)
     return tuple(sorted(map(_parse_pod, items), key=lambda pod: (pod.namespace, pod.name)))
 
 
@@ -271,7 +271,7 @@ def _parse_node(item: JsonObject) -> Node:
             )
         ),
         schedulable=not spec.get("unschedulable"),
-        balanced=_EXCLUDED not in part(item, "metadata", "labels"),
+        balanced=_EXCLUDE_FROM_LB_LABEL not in part(item, "metadata", "labels"),
     )
 
 
@@ -335,5 +335,7 @@ def _parse_port(item: JsonObject) -> Port:
 
 
 def _parse_roles(labels: JsonObject) -> frozenset[str]:
-    role_names = {key.removeprefix(_ROLE) for key in labels if key.startswith(_ROLE)}
+    role_names = {
+        key.removeprefix(_ROLE_LABEL_PREFIX) for key in labels if key.startswith(_ROLE_LABEL_PREFIX)
+    }
     return frozenset(role_names | ({labels.get("kubernetes.io/role", "")} & {"master", "control-plane"}))

@@ -66,12 +66,12 @@ def events(api: Api, namespace: str = "") -> tuple[Event, ...]:
 
 def identity(api: Api) -> str:
     """Return the UID of the namespace kube-system, which is unique to a cluster; a rebuilt one has a new UID."""
-    what = "the identity of the cluster"
-    namespace = api.get(what, "/api/v1/namespaces/kube-system") or {}
+    description = "the identity of the cluster"
+    namespace = api.get(description, "/api/v1/namespaces/kube-system") or {}
     uid = part(namespace, "metadata").get("uid")
     if not uid:
         reason = "the namespace kube-system has no UID in the response"
-        raise CannotObserve(what, api.vantage.name, reason)
+        raise CannotObserve(description, api.vantage.name, reason)
     return str(uid)
 
 

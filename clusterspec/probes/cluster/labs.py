@@ -30,7 +30,7 @@ if TYPE_CHECKING:
 
 ORGANIZATION = "clusterspec lab"
 """The organization in the subject of a lab's CA. The organizational unit is the lab's name."""
-_NAME = re.compile(r"[a-z][a-z0-9-]+")
+_LAB_NAME_PATTERN = re.compile(r"[a-z][a-z0-9-]+")
 _CERTIFICATE = re.compile(rb"-----BEGIN CERTIFICATE-----([^-]+)")
 _HOME = Path("/var/lib/clusterspec")
 _NETNS = Path("/run/netns")
@@ -78,15 +78,15 @@ def is_local_lab(identity: str) -> bool:
     return False
 
 
-def _identify_lab(access: Kubeconfig) -> str:
+def _identify_lab(kubeconfig: Kubeconfig) -> str:
     """Return the lab's name, or "" for any other cluster. Malformed values are reported later, on use."""
     with contextlib.suppress(OSError, TypeError, ValueError):
-        if authority := access.cluster.get("certificate-authority-data"):
-            return _find_issuing_lab(b64decode(authority)) or _find_lab_by_ca(b64decode(authority))
+        if ca_data := kubeconfig.cluster.get("certificate-authority-data"):
+            return _find_issuing_lab(b64decode(ca_data)) or _find_lab_by_ca(b64decode(ca_data))
         # With insecure-skip-tls-verify, only the user's certificate is left.
-        if data := access.user.get("client-certificate-data"):
+        if data := kubeconfig.user.get("client-certificate-data"):
             return _find_issuing_lab(b64decode(data))
-        if (file := access.user.get("client-certificate")) and Path(file).is_file():
+        if (file := kubeconfig.user.get("client-certificate")) and Path(file).is_file():
             return _find_issuing_lab(Path(file).read_bytes())
     return ""
 
@@ -107,13 +107,13 @@ def _read_lab_name(der: bytes) -> str:
         " ".join(str(attribute.value) for attribute in issuer.get_attributes_for_oid(oid))
         for oid in (NameOID.ORGANIZATION_NAME, NameOID.ORGANIZATIONAL_UNIT_NAME)
     )
-    return unit if organization == ORGANIZATION and _NAME.fullmatch(unit) else ""
+    return unit if organization == ORGANIZATION and _LAB_NAME_PATTERN.fullmatch(unit) else ""
 
 
-def _find_lab_by_ca(authority: bytes) -> str:
+def _find_lab_by_ca(ca_data: bytes) -> str:
     """Find an existing lab by its CA file. CAs created by earlier releases do not contain the lab's name."""
     files = _HOME.glob("*/pki/shared/ca.crt")
-    return next((file.parents[2].name for file in files if file.read_bytes() == authority), "")
+    return next((file.parents[2].name for file in files if file.read_bytes() == ca_data), "")
 
 
 def _is_inside(vantage: Vantage, lab: str) -> bool:

@@ -64,14 +64,14 @@ class ListCache:
         )
 
     def _get_or_load(
-        self, path: str, whole: Callable[[str], list[JsonObject]]
+        self, path: str, list_all: Callable[[str], list[JsonObject]]
     ) -> list[JsonObject] | CannotObserve:
         with self._lock:
             path_lock = self._path_locks[path]
         with path_lock:
             if path not in self._lists:
                 try:
-                    self._lists[path] = whole(path)
+                    self._lists[path] = list_all(path)
                 except CannotObserve as error:
                     self._lists[path] = error
             return self._lists[path]

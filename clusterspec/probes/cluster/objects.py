@@ -23,13 +23,13 @@ if TYPE_CHECKING:
 _VOLATILE_RESOURCES = frozenset(
     {"events", "leases", "endpoints", "endpointslices", "componentstatuses", "bindings"}
 )
-_COMPUTED = "events.k8s.io"
+_EVENTS_GROUP = "events.k8s.io"
 MAX_CONCURRENT_REQUESTS = 8
 """The maximum number of concurrent requests, so that listing every kind does not overload the API server."""
 _VOLATILE_METADATA = ("resourceVersion", "managedFields", "generation")
-_GITOPS = ("argocd.argoproj.io", "fluxcd.io")
+_GITOPS_DOMAINS = ("argocd.argoproj.io", "fluxcd.io")
 """Domains of the labels by which GitOps tools mark their objects."""
-_HEARTBEATS = ("control-plane.alpha.kubernetes.io/leader",)
+_VOLATILE_ANNOTATIONS = ("control-plane.alpha.kubernetes.io/leader",)
 
 
 class Kind(NamedTuple):
@@ -71,7 +71,7 @@ class Object:
     @property
     def gitops(self) -> tuple[str, ...]:
         """The object's labels and annotations that belong to GitOps tools."""
-        return tuple(label for label in self.labels if label.partition("/")[0].endswith(_GITOPS))
+        return tuple(label for label in self.labels if label.partition("/")[0].endswith(_GITOPS_DOMAINS))
 
     @property
     def key(self) -> str:
@@ -127,8 +127,8 @@ def snapshot_objects(api: Api) -> Mapping[str, Object]:
         if summary.uid not in cron_run_uids and cron_run_uids.isdisjoint(owners[summary.key])
     }
     if not objects_by_key:
-        what, reason = "the objects of the cluster", "the API lists no object of any kind"
-        raise CannotObserve(what, api.vantage.name, reason)
+        description, reason = "the objects of the cluster", "the API lists no object of any kind"
+        raise CannotObserve(description, api.vantage.name, reason)
     return objects_by_key
 
 
@@ -166,21 +166,21 @@ def kinds(api: Api, only: str | None = None) -> list[Kind]:
 
     If `only` is set, return just the kinds of that API group.
     """
-    computed = {_COMPUTED, *(api_service.group for api_service in rollouts.api_services(api))}
+    skipped_groups = {_EVENTS_GROUP, *(api_service.group for api_service in rollouts.api_services(api))}
     paths = [
         path
         for group, version_paths in versions(api).items()
-        if group not in computed and only in {None, group}
+        if group not in skipped_groups and only in {None, group}
         for path in version_paths
     ]
     with api.burst:
-        served = map_concurrently(
+        resources_by_path = map_concurrently(
             lambda path: parts(api.get(f"the kinds of {path}", path) or {}, "resources"),
             paths,
             most=MAX_CONCURRENT_REQUESTS,
         )
     kinds_by_key: dict[tuple[str, str], Kind] = {}
-    for path, kind in ((path, kind) for path, resources in served.items() for kind in resources):
+    for path, kind in ((path, kind) for path, resources in resources_by_path.items() for kind in resources):
         if "/" not in kind["name"] and "list" in kind["verbs"] and kind["name"] not in _VOLATILE_RESOURCES:
             listable_kind = Kind(path, kind["name"], kind.get("kind", kind["name"]))
             kinds_by_key.setdefault((path.rpartition("/")[0], listable_kind.plural), listable_kind)
@@ -222,14 +222,18 @@ def _summarize_object(item: JsonObject, kind: str) -> Object:
 def _get_gitops_annotations(metadata: JsonObject) -> dict[str, str]:
     """Return the annotations by which GitOps tools mark their objects: Argo CD 3 uses no label by default."""
     annotation_values: dict[str, str] = metadata.get("annotations") or {}
-    return {key: value for key, value in annotation_values.items() if key.partition("/")[0].endswith(_GITOPS)}
+    return {
+        key: value
+        for key, value in annotation_values.items()
+        if key.partition("/")[0].endswith(_GITOPS_DOMAINS)
+    }
 
 
 def _compute_digest(item: JsonObject) -> str:
     metadata = {key: value for key, value in item["metadata"].items() if key not in _VOLATILE_METADATA}
     annotation_values = part(metadata, "annotations")
     metadata["annotations"] = {
-        key: value for key, value in annotation_values.items() if key not in _HEARTBEATS
+        key: value for key, value in annotation_values.items() if key not in _VOLATILE_ANNOTATIONS
     }
     without_status: dict[str, Any] = {key: value for key, value in item.items() if key != "status"}
     text = json.dumps({**without_status, "metadata": metadata}, sort_keys=True)

@@ -57,7 +57,11 @@ class Resource:
 
     def meets(self, condition: str) -> bool:
         """Return whether a condition is True for the current generation and, for a route, for every parent."""
-        statuses = {stated.status for stated in self.conditions if stated.type == condition}
+        statuses = {
+            reported_condition.status
+            for reported_condition in self.conditions
+            if reported_condition.type == condition
+        }
         return statuses == {"True"} and condition not in self.outdated
 
     def __str__(self) -> str:
@@ -85,13 +89,13 @@ def find_served_kinds(api: Api, name: str) -> tuple[Served, ...]:
         if group_filter in {"", group}
     }
 
-    def kinds(path: str) -> list[JsonObject] | CannotObserve:
+    def fetch_resources(path: str) -> list[JsonObject] | CannotObserve:
         try:
             return parts(api.get(f"the kinds of {path}", path) or {}, "resources")
         except CannotObserve as error:
             return error
 
-    responses = map_concurrently(kinds, list(groups), most=objects.MAX_CONCURRENT_REQUESTS)
+    responses = map_concurrently(fetch_resources, list(groups), most=objects.MAX_CONCURRENT_REQUESTS)
     kinds_by_group: dict[str, Served] = {}
     for path, group in groups.items():
         response = responses[path]

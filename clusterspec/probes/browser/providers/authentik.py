@@ -29,25 +29,25 @@ if TYPE_CHECKING:
 _IDENTIFICATION = "ak-stage-identification input[name=uidField]"
 _PASSWORD = "ak-stage-password input[name=password]"  # noqa: S105 - a CSS selector
 _CONSENT = "ak-stage-consent button[type=submit]"
-_STAY = "ak-stage-user-login button[type=submit]"
+_STAY_SIGNED_IN = "ak-stage-user-login button[type=submit]"
 _ERROR_MESSAGES = ".pf-m-error, .pf-c-alert.pf-m-danger .pf-c-alert__title, ak-form-element .pf-m-error"
 _DENIED = (
     "ak-stage-access-denied ak-empty-state span, ak-stage-access-denied p, "
     ".pf-c-login__main-body p:has(.pf-icon-error-circle-o)"
 )
-_FLOWS = ("/if/flow/", "/application/o/authorize", "/flows/")
+_FLOW_PATHS = ("/if/flow/", "/application/o/authorize", "/flows/")
 _POLL_MILLISECONDS = 250.0
 """Milliseconds between checks for a redirect, which no element of the page shows."""
 
 
 def sign_in(page: Page, username: str, password: str) -> SignedIn | Refused | Stuck:
     """Complete the login stages until authentik redirects to the application or rejects the login."""
-    provider, was_prompted, completed_stages = host_of(page.url), False, set[str]()
-    if not _is_in_flow(page, provider):
+    provider_host, was_prompted, completed_stages = host_of(page.url), False, set[str]()
+    if not _is_in_flow(page, provider_host):
         return SignedIn(asked=False)
     deadline = time.monotonic() + SECONDS
     while time.monotonic() < deadline:
-        stage = _detect_next_stage(page, provider, completed_stages)
+        stage = _detect_next_stage(page, provider_host, completed_stages)
         if stage == "gone":
             return SignedIn(asked=was_prompted)
         if stage == "refused":
@@ -75,24 +75,24 @@ def _submit_identification(page: Page, username: str, password: str) -> bool:
     return has_password
 
 
-def _detect_next_stage(page: Page, provider: str, completed_stages: set[str]) -> str:
+def _detect_next_stage(page: Page, provider_host: str, completed_stages: set[str]) -> str:
     """Return the selector of the next visible stage that has not been completed.
 
     Otherwise return "refused" if an error is shown, "gone" if the browser has left the flow, or "" to keep waiting.
     """
     stages = [
         selector
-        for selector in (_PASSWORD, _CONSENT, _STAY, _IDENTIFICATION)
+        for selector in (_PASSWORD, _CONSENT, _STAY_SIGNED_IN, _IDENTIFICATION)
         if selector not in completed_stages
     ]
-    if not _is_in_flow(page, provider):
+    if not _is_in_flow(page, provider_host):
         return "gone"
     try:
         _locate_visible(page, ", ".join((*stages, _ERROR_MESSAGES, _DENIED))).first.wait_for(
             timeout=_POLL_MILLISECONDS
         )
     except BrowserTimedOut:
-        return "" if _is_in_flow(page, provider) else "gone"
+        return "" if _is_in_flow(page, provider_host) else "gone"
     if _locate_visible(page, f"{_ERROR_MESSAGES}, {_DENIED}").count():
         return "refused"
     return next((selector for selector in stages if _locate_visible(page, selector).count()), "")
@@ -102,8 +102,12 @@ def _locate_visible(page: Page, selector: str) -> Locator:
     return page.locator(selector).filter(visible=True)
 
 
-def _is_in_flow(page: Page, provider: str) -> bool:
-    return not page.is_closed() and host_of(page.url) == provider and any(part in page.url for part in _FLOWS)
+def _is_in_flow(page: Page, provider_host: str) -> bool:
+    return (
+        not page.is_closed()
+        and host_of(page.url) == provider_host
+        and any(part in page.url for part in _FLOW_PATHS)
+    )
 
 
 def _read_error_message(page: Page) -> str:
@@ -114,7 +118,7 @@ def _read_error_message(page: Page) -> str:
 
 def asks(page: Page) -> bool:
     """Return whether authentik asks the user to sign in."""
-    if not any(part in page.url for part in _FLOWS):
+    if not any(part in page.url for part in _FLOW_PATHS):
         return False
     _locate_visible(page, f"{_IDENTIFICATION}, {_PASSWORD}").first.wait_for()
     return True

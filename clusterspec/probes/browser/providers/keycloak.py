@@ -21,8 +21,8 @@ _ERROR_MESSAGES = (
     "#kc-error-message .instruction, .alert-error"
 )
 _PASSWORD = "#password"  # noqa: S105 - a CSS selector
-_TRIES = 2
-_CONFIRM = "#kc-logout"
+_MAX_SUBMIT_ATTEMPTS = 2
+_LOGOUT_BUTTON = "#kc-logout"
 _REALM_PATH = "/realms/"
 
 
@@ -30,19 +30,19 @@ def sign_in(page: Page, username: str, password: str) -> SignedIn | Refused | St
     """Submit the login form, unless an existing session has already returned the browser to the application."""
     if _REALM_PATH not in page.url:
         return SignedIn(asked=False)
-    provider = host_of(page.url)
+    provider_host = host_of(page.url)
     if page.locator(_PASSWORD).count() == 0:
         return _read_failure(page)
     # Retry if the form reappears empty and without an error. The Vault UI may open its popup a second time while the
     # form is being filled.
-    for _ in range(_TRIES):
+    for _ in range(_MAX_SUBMIT_ATTEMPTS):
         try:
             _submit(page, username, password)
         except BrowserError:
             # A login popup closes itself after the login, which is not an error.
             if not page.is_closed():
                 raise
-        if page.is_closed() or host_of(page.url) != provider or _REALM_PATH not in page.url:
+        if page.is_closed() or host_of(page.url) != provider_host or _REALM_PATH not in page.url:
             return SignedIn(asked=True)
         if page.locator(_PASSWORD).count() == 0 or page.locator(_ERROR_MESSAGES).count():
             break
@@ -85,7 +85,7 @@ def sign_out(page: Page, issuer: str, client_id: str, back: str) -> None:
 
 def _confirm_logout(page: Page) -> bool:
     """Confirm the end of the session if the page asks; return whether it asked."""
-    button = page.locator(_CONFIRM)
+    button = page.locator(_LOGOUT_BUTTON)
     if _REALM_PATH not in page.url or button.count() == 0:
         return False
     with page.expect_navigation(wait_until="domcontentloaded"):
