@@ -88,7 +88,7 @@ _BROWSER = "browser"
 _VANTAGE_LABELS = {"internet": "the public internet", "vps": "the VPS"}
 
 Test = Callable[[Inventory], object]
-"""A function that raises ``LeftOut`` or ``_UnmetNeed`` if the inventory does not meet a need."""
+"""A function that raises ``LeftOut`` or ``_Lacks`` if the inventory does not meet a need."""
 
 
 class UnknownNeed(ValueError):

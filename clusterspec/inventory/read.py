@@ -35,7 +35,7 @@ from clusterspec.inventory.kinds import Origin
 from clusterspec.inventory.mistake import Mistake
 from clusterspec.inventory.model import Inventory
 
-_ALLOWED_SECRET_SOURCES = "a reference in [credentials]: file, environment, kubernetes_secret or command"
+_ALLOWED_CREDENTIAL_SOURCES = "a reference in [credentials]: file, environment, kubernetes_secret or command"
 MAX_ERRORS = 100
 """The maximum number of errors to report."""
 UNKNOWN_KEY = "an unknown key"
@@ -163,7 +163,7 @@ def _explain_invalid_value(document: Mapping[str, Any], detail: ErrorDetails) ->
 
 
 def _report_literal_secret(key: str) -> Mistake:
-    return Mistake(key, "a literal secret (not shown)", _ALLOWED_SECRET_SOURCES)
+    return Mistake(key, "a literal secret (not shown)", _ALLOWED_CREDENTIAL_SOURCES)
 
 
 def _find_duplicate_names(document: Mapping[str, Any]) -> Iterator[Mistake]:

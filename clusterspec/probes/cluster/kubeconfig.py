@@ -183,7 +183,7 @@ class Contexts:
 
     def __init__(self, files: Sequence[Path], documents: Iterable[JsonObject] | None = None) -> None:
         self._files = tuple(path.absolute() for path in files)
-        self._display_name = os.pathsep.join(map(str, self._files))
+        self._file_list = os.pathsep.join(map(str, self._files))
         self.current = ""
         merged: dict[str, dict[str, JsonObject]] = {section: {} for section in kubefiles.SECTIONS}
         for file, document in zip(
@@ -195,7 +195,7 @@ class Contexts:
                     section_entries.setdefault(name, entry)
         self.clusters, self.contexts, self.users = merged.values()
         if not (self.contexts or self.current):
-            raise kubefiles.build_invalid_file_error(self._display_name)
+            raise kubefiles.build_invalid_file_error(self._file_list)
 
     def find_by_server(self, server: str) -> list[str]:
         """The names of the contexts with this API server, in the order of the files."""
@@ -211,17 +211,17 @@ class Contexts:
             message = f'has no context "{name}"' if name else "has no current context"
             available = ", ".join(self.contexts) or "it has none"
             raise Unusable(
-                f"{self._display_name} {message}",
+                f"{self._file_list} {message}",
                 f"select one with --context or cluster.context: {available}",
             )
         names = {key: str(self.contexts[name].get(key) or "") for key in ("cluster", "user", "namespace")}
         cluster = self.clusters.get(names["cluster"], {})
         if not cluster.get("server"):
             problem = "has no server" if names["cluster"] in self.clusters else "does not exist"
-            message = f'the context "{name}" of {self._display_name} has the cluster "{names["cluster"]}", which {problem}'
+            message = f'the context "{name}" of {self._file_list} has the cluster "{names["cluster"]}", which {problem}'
             raise Unusable(message, "correct the context, or add the file with its cluster to KUBECONFIG")
         if names["user"] and names["user"] not in self.users and self.users:
-            message = f'the context "{name}" of {self._display_name} has the user "{names["user"]}", which does not exist'
+            message = f'the context "{name}" of {self._file_list} has the user "{names["user"]}", which does not exist'
             raise Unusable(message, "correct the context, or add the file with its user to KUBECONFIG")
         return Kubeconfig(self._files, name, names, _inline_ca(cluster), self.users.get(names["user"], {}))
 
