@@ -11,12 +11,12 @@ from pydantic import BeforeValidator, Field
 from clusterspec.inventory import kinds
 from clusterspec.inventory.cluster import Table
 
-_SLUG = 'an owner and a repository, for example "ops/cluster"'
-Slug = Annotated[str, Field(strict=True, pattern=r"^[\w.-]+/[\w.-]+$", description=_SLUG)]
+_SLUG_DESCRIPTION = 'an owner and a repository, for example "ops/cluster"'
+Slug = Annotated[str, Field(strict=True, pattern=r"^[\w.-]+/[\w.-]+$", description=_SLUG_DESCRIPTION)]
 CHANNELS = ("heartbeat", "notifications", "issues", "metrics")
 """The keys that configure a reporting channel for nightly runs."""
 UNNAMED = "unnamed"
-"""The name of the cluster in a file without `cluster.name`, until a kubeconfig gives it one."""
+"""The placeholder cluster name if `cluster.name` is omitted, until the name is read from a kubeconfig."""
 LONGEST_WINDOW = timedelta(days=14)
 
 
@@ -28,8 +28,8 @@ def _parse_timestamp(raw: object) -> datetime:
     return moment
 
 
-_MOMENT = "a time with its offset from UTC, for example 2027-01-09T18:00:00+01:00"
-Moment = Annotated[datetime, BeforeValidator(_parse_timestamp), Field(description=_MOMENT)]
+_TIMESTAMP_DESCRIPTION = "a time with its offset from UTC, for example 2027-01-09T18:00:00+01:00"
+Moment = Annotated[datetime, BeforeValidator(_parse_timestamp), Field(description=_TIMESTAMP_DESCRIPTION)]
 
 
 @dataclass(frozen=True, slots=True)
@@ -139,7 +139,7 @@ class Nightly(Table):
 
     @property
     def credentials(self) -> dict[str, str]:
-        """The names of the credentials by the keys that refer to them."""
+        """The credential names that this table refers to, by dotted key, such as `heartbeat.credential`."""
         names_by_key = {
             "notifications": self.notifications,
             "heartbeat.credential": self.heartbeat and self.heartbeat.credential,

@@ -1,4 +1,9 @@
-"""The `[rebuild]` tables, which tell `provisioning/rebuild/` how to destroy and rebuild the cluster."""
+"""The `[rebuild]` inventory tables, which tell `clusterspec rebuild` how to destroy and rebuild the cluster.
+
+A layer is one Terraform root module. The procedure is the user's command that builds the cluster. A sentinel is a
+test value that is written before the rebuild and read back afterwards, to show that data was restored. Field
+docstrings become the key reference. The implementation is in `provisioning/rebuild/`.
+"""
 
 from __future__ import annotations
 
@@ -14,8 +19,8 @@ from clusterspec.inventory import commands, kinds
 from clusterspec.inventory.cluster import Table
 
 SentinelName = Literal["volume", "database", "vault", "git", "sealed-secret"]
-_GLOBS = 'an address of a resource, in which "*" stands for any text: "module.nodes.*"'
-Glob = Annotated[str, Field(strict=True, pattern=r"\S", description=_GLOBS)]
+_GLOB_DESCRIPTION = 'an address of a resource, in which "*" stands for any text: "module.nodes.*"'
+Glob = Annotated[str, Field(strict=True, pattern=r"\S", description=_GLOB_DESCRIPTION)]
 
 
 def _validate_relative_path(text: str) -> str:
@@ -25,8 +30,10 @@ def _validate_relative_path(text: str) -> str:
     return text
 
 
-_INSIDE = 'a path below `rebuild.root`, without ".."'
-Inside = Annotated[kinds.Text, AfterValidator(_validate_relative_path), Field(description=_INSIDE)]
+_RELATIVE_PATH_DESCRIPTION = 'a path below `rebuild.root`, without ".."'
+Inside = Annotated[
+    kinds.Text, AfterValidator(_validate_relative_path), Field(description=_RELATIVE_PATH_DESCRIPTION)
+]
 
 
 @dataclass(frozen=True, slots=True)
@@ -132,5 +139,5 @@ class Rebuild(Table):
 
     @property
     def persistent(self) -> tuple[RebuildLayer, ...]:
-        """The layers that survive."""
+        """The layers that a rebuild does not destroy."""
         return tuple(layer for layer in self.layers if layer.lifecycle == "persistent")

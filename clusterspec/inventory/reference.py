@@ -1,4 +1,7 @@
-"""Generate the tables of keys in `inventories/README.md`, and the JSON schema beside it, from the types."""
+"""Generates the inventory reference: the key tables in `inventories/README.md`, and `schema.json`.
+
+Both are derived from the inventory's dataclasses, each of which represents one TOML table. Run `make reference`.
+"""
 
 from __future__ import annotations
 
@@ -32,7 +35,7 @@ from clusterspec.inventory.model import Inventory
 from clusterspec.inventory.spellings import FIELD, TIMEOUTS
 
 FOLDER = paths.INVENTORIES
-_BLOCK = re.compile(r"(<!-- keys of (\w+), by `make reference` -->\n).*?(<!-- end -->)", re.DOTALL)
+_GENERATED_BLOCK = re.compile(r"(<!-- keys of (\w+), by `make reference` -->\n).*?(<!-- end -->)", re.DOTALL)
 
 
 def generate_files() -> dict[Path, str]:
@@ -44,7 +47,7 @@ def generate_files() -> dict[Path, str]:
     """
     readme = FOLDER / "README.md"
     tables_by_name = {table.__name__: table for table in tables()}
-    text = _BLOCK.sub(
+    text = _GENERATED_BLOCK.sub(
         lambda block: f"{block[1]}{format_rows(tables_by_name[block[2]])}\n{block[3]}",
         readme.read_text(encoding="utf-8"),
     )
@@ -55,7 +58,7 @@ def generate_files() -> dict[Path, str]:
 
 
 def tables(hint: Any = Inventory) -> Iterator[type[Any]]:
-    """Yield the classes of all tables, starting with the root."""
+    """Yield the dataclass of every TOML table within the type annotation `hint`, outermost first."""
     kind = unwrap_type(hint)
     if is_table(kind):
         yield kind
@@ -71,11 +74,15 @@ def format_rows(table: type[Any]) -> str:
     lines = ["| key | | allowed | meaning |", "|---|---|---|---|"]
     for name, key in keys(table).items():
         toml_name = TIMEOUTS if (table, name) == (Inventory, FIELD) else name
-        mark = "●" if key.default is REQUIRED else f"`{default}`" if (default := _format_default(key)) else ""
-        mark = "`1`" if name == "schema" else mark
-        mark = "" if (table.__name__, name) in {("Inventory", "cluster"), ("Cluster", "name")} else mark
+        default_cell = (
+            "●" if key.default is REQUIRED else f"`{default}`" if (default := _format_default(key)) else ""
+        )
+        default_cell = "`1`" if name == "schema" else default_cell
+        default_cell = (
+            "" if (table.__name__, name) in {("Inventory", "cluster"), ("Cluster", "name")} else default_cell
+        )
         allowed = "" if is_table(key.hint) or is_named(key.hint) else describe(key.hint)
-        lines.append(f"| `{toml_name}` | {mark} | {allowed} | {descriptions[name]} |")
+        lines.append(f"| `{toml_name}` | {default_cell} | {allowed} | {descriptions[name]} |")
     return "\n".join(lines)
 
 
@@ -92,7 +99,7 @@ def read_field_docs(table: type[Any]) -> Mapping[str, str]:
 
 
 def _format_default(key: Key) -> str:
-    """A default as TOML; "" for an empty one."""
+    """Format a key's default value as TOML. Return "" if the default is empty or a table."""
     if key.default in ((), {}, None) or is_table(key.hint):
         return ""
     return json.dumps(adapter(key.hint).dump_python(key.default, mode="json"))

@@ -1,5 +1,8 @@
 """Reads the Applications and ApplicationSets of Argo CD.
 
+Argo CD first compares the live objects with the manifests of a revision (a refresh), and then applies the differences
+(a sync operation). The "settings" of a source are its declared fields, such as the path and the Helm values. They can
+change without a new revision.
 Status handling follows Argo CD 3.1: `autoSync` in controller/appcontroller.go, and controller/{state,sync}.go.
 """
 
@@ -16,13 +19,13 @@ from clusterspec.kube.gitops import HEADS, AppliedObject, Stage, commit_of
 
 GROUP = "argoproj.io"
 KINDS = ("Application", f"Application.{GROUP}")
-"""The `Ref` kinds of an Application. The group is added if another product's Application collides."""
+"""The kinds by which an Application is referenced. The group is added if another CRD has the same kind."""
 SET = "ApplicationSet"
 MARKS = (f"argocd.{GROUP}/instance", f"argocd.{GROUP}/tracking-id")
 """The label and the annotation by which an object names its Application."""
 DEFAULT_BRANCH = "HEAD"
-_SETTINGS = "clusterspecSettings"
-_TRUE = frozenset({"1", "t", "true"})
+_SETTINGS_NUMBER_KEY = "clusterspecSettings"
+_TRUE_STRINGS = frozenset({"1", "t", "true"})
 
 
 def is_application(item: JsonObject) -> bool:
@@ -36,18 +39,27 @@ def resources(item: JsonObject) -> list[AppliedObject]:
 
 
 def number_settings(item: JsonObject) -> None:
-    """Number the source settings in the status, so that they can still be compared after scrubbing."""
+    """Store the result of `Application.settings` in each status entry that records source settings.
+
+    The numbers show which entries had equal settings, even after possibly secret values are removed from the object.
+    """
     application = Application(item)
     for entry in filter(None, (application.compared_to, application.result, *application.syncs)):
-        entry[_SETTINGS] = application.settings(entry)
+        entry[_SETTINGS_NUMBER_KEY] = application.settings(entry)
 
 
 @dataclass(frozen=True, slots=True)
 class Source:
     """A source of an Application at one revision.
 
-    `url` may contain credentials. `target` is the tracked branch, tag or version. `chart` is "" for a Git source.
-    `revision` is a commit, a chart version or "". `fields` is the raw source.
+    Attributes:
+        url: The repository URL, which may contain credentials.
+        target: The tracked branch, tag or version (`targetRevision`).
+        path: The directory in the repository.
+        chart: The name of the Helm chart; "" for a Git source.
+        revision: The resolved commit or chart version; "" if unknown.
+        fields: The source as it appears in the Application.
+
     """
 
     url: str
@@ -60,14 +72,14 @@ class Source:
 
 @dataclass(frozen=True, slots=True, repr=False)
 class Application:
-    """An Application."""
+    """Accessors for an Argo CD Application. `item` is the object as the API server returns it."""
 
     item: JsonObject
 
     @property
     def compared(self) -> list[Source]:
         """The sources at the last compared revisions. A failed comparison has no revisions."""
-        return _sources(table(self.item, "spec"), self._sync)
+        return _parse_sources(table(self.item, "spec"), self._sync)
 
     @property
     def applied(self) -> list[Source]:
@@ -81,8 +93,8 @@ class Application:
 
     @property
     def history(self) -> list[Source]:
-        """The sources that it has synced, the latest first."""
-        return [source for entry in self.syncs for source in _sources(entry, entry)]
+        """The sources of past syncs, newest first."""
+        return [source for entry in self.syncs for source in _parse_sources(entry, entry)]
 
     @property
     def syncs(self) -> list[JsonObject]:
@@ -91,7 +103,7 @@ class Application:
 
     @property
     def compared_to(self) -> JsonObject:
-        """Its sources as they were declared at the last comparison."""
+        """The Application's sources as they were declared at the last comparison."""
         return table(self._sync, "comparedTo")
 
     @property
@@ -106,12 +118,12 @@ class Application:
 
     @property
     def operation(self) -> JsonObject:
-        """The state of its last operation, which stays until there is another."""
+        """The state of the last sync operation, which Argo CD keeps until the next operation."""
         return table(self.item, "status", "operationState")
 
     @property
     def resources(self) -> list[JsonObject]:
-        """The objects that it manages, each with the result of its comparison."""
+        """The objects that the Application manages, each with its sync status."""
         return tables(table(self.item, "status").get("resources"))
 
     @property
@@ -128,7 +140,11 @@ class Application:
     @property
     def comparison_error(self) -> JsonObject:
         """The ComparisonError condition if manifest generation failed; otherwise {}."""
-        return {} if any(map(commit_of, _revisions(self._sync))) else condition(self.item, "ComparisonError")
+        return (
+            {}
+            if any(map(commit_of, _list_revisions(self._sync)))
+            else condition(self.item, "ComparisonError")
+        )
 
     @property
     def is_automated(self) -> bool:
@@ -150,28 +166,36 @@ class Application:
     @property
     def has_synced_all(self) -> bool:
         """Whether the last full sync, including hooks, applied the last compared revision."""
-        is_whole = self._phase == "Succeeded" and not self._was_partial
-        return any(map(self._matches_comparison, (*self.syncs[:1], *([self.result] if is_whole else ()))))
+        was_full_sync = self._phase == "Succeeded" and not self._was_partial
+        return any(
+            map(self._matches_comparison, (*self.syncs[:1], *([self.result] if was_full_sync else ())))
+        )
 
     @property
     def is_operation_overtaken(self) -> bool:
         """Whether a failed operation is obsolete: nothing is left to sync, so no new operation will replace it.
 
-        A hook is never compared, so the failure of one counts until the revision or the settings change.
+        Hooks do not affect the sync status, so a failed hook stays relevant until the revision or the settings
+        change.
         """
         if self._is_syncing or not (self._is_synced or self._only_prunes):
             return False
-        attempted_revisions = _revisions(self.result) if self.result else _revisions(self._sync_request)
+        attempted_revisions = (
+            _list_revisions(self.result) if self.result else _list_revisions(self._sync_request)
+        )
         if any(attempted_revisions) and (
-            attempted_revisions != _revisions(self._sync) or not self._has_same_settings(self.result)
+            attempted_revisions != _list_revisions(self._sync) or not self._has_same_settings(self.result)
         ):
             return True
         failed = [entry for entry in tables(self.result.get("resources")) if _has_failed(entry)]
         return bool(failed) and not any(entry.get("hookType") for entry in failed)
 
     def settings(self, entry: JsonObject) -> int:
-        """Return a number that is equal for entries of the status with equal sources; 0 for those of the spec."""
-        if isinstance(number := entry.get(_SETTINGS), int):
+        """Return a number that identifies the source settings recorded in a status entry.
+
+        Entries with equal settings get the same number. The number is 0 if the settings equal the current spec.
+        """
+        if isinstance(number := entry.get(_SETTINGS_NUMBER_KEY), int):
             return number
         sections = (table(self.item, "spec"), self.compared_to, self.result, *self.syncs, entry)
         return [_without_defaults(_list_declared_sources(section)) for section in sections].index(
@@ -185,8 +209,8 @@ class Application:
             for app_condition in conditions(self.item)
             if str(app_condition.get("type")).endswith("Error")
         ]
-        skips = table(self.item, "metadata", "annotations").get(f"argocd.{GROUP}/skip-reconcile")
-        if str(skips).lower() in _TRUE:
+        skip_annotation = table(self.item, "metadata", "annotations").get(f"argocd.{GROUP}/skip-reconcile")
+        if str(skip_annotation).lower() in _TRUE_STRINGS:
             return "held", "it has the annotation skip-reconcile"
         if self._is_syncing:
             return "syncing", "it is syncing"
@@ -200,15 +224,15 @@ class Application:
         return ("failed", f"it fails with {errors[0]}") if errors else self._stage_of_sync()
 
     def _stage_of_sync(self) -> tuple[Stage, str]:
-        is_tried = self._matches_comparison(self.result)
-        if is_tried and self._phase in {"Failed", "Error"} and not self.is_operation_overtaken:
+        was_attempted = self._matches_comparison(self.result)
+        if was_attempted and self._phase in {"Failed", "Error"} and not self.is_operation_overtaken:
             return "failed", "its sync has failed"
         # Argo CD syncs a revision once. Objects that differ after a full sync were changed by others or await pruning.
         if self._is_synced or self.has_synced_all:
             return "applied", ""
         if self._only_prunes and not self._has_sync_option("prune"):
             return "applied", ""
-        if is_tried and self._was_partial and not self.heals:
+        if was_attempted and self._was_partial and not self.heals:
             return (
                 "held",
                 "its last sync was a dry run or partial, and Argo CD will not sync again automatically",
@@ -218,25 +242,25 @@ class Application:
         return "under way", "it has not been synced yet"
 
     def _select_sources(self, status: JsonObject) -> list[Source]:
-        return self.compared if self._is_synced else _sources(table(self.item, "spec"), status)
+        return self.compared if self._is_synced else _parse_sources(table(self.item, "spec"), status)
 
     def _matches_comparison(self, entry: JsonObject) -> bool:
-        return _revisions(entry) == _revisions(self._sync) and self._has_same_settings(entry)
+        return _list_revisions(entry) == _list_revisions(self._sync) and self._has_same_settings(entry)
 
     def _has_same_settings(self, entry: JsonObject) -> bool:
         """Whether an entry has the compared settings. Chart values can change without a new revision."""
-        known = all(any(_list_declared_sources(section)) for section in (entry, self.compared_to))
-        return not known or self.settings(entry) == self.settings(self.compared_to)
+        both_have_sources = all(any(_list_declared_sources(section)) for section in (entry, self.compared_to))
+        return not both_have_sources or self.settings(entry) == self.settings(self.compared_to)
 
-    def _has_sync_option(self, switch: str) -> bool:
-        return self.is_automated and table(self.item, "spec", "syncPolicy", "automated").get(switch) is True
+    def _has_sync_option(self, option: str) -> bool:
+        return self.is_automated and table(self.item, "spec", "syncPolicy", "automated").get(option) is True
 
     @property
     def _has_new_settings(self) -> bool:
-        known = all(
+        both_have_sources = all(
             any(_list_declared_sources(section)) for section in (table(self.item, "spec"), self.compared_to)
         )
-        return known and self.settings(self.compared_to) != 0
+        return both_have_sources and self.settings(self.compared_to) != 0
 
     @property
     def _sync(self) -> JsonObject:
@@ -268,13 +292,20 @@ class Application:
 
     @property
     def _was_partial(self) -> bool:
-        """Whether the sync was partial or a dry run. One started with kubectl inherits these fields."""
+        """Whether the last sync was partial or a dry run.
+
+        A sync that is started with kubectl inherits both fields from the previous operation.
+        """
         return bool(self._sync_request.get("dryRun") or self._sync_request.get("resources"))
 
 
 @dataclass(frozen=True, slots=True)
 class GitGenerator:
-    """A generator that creates an Application for each directory or file that matches its patterns."""
+    """An ApplicationSet generator that creates an Application for each matching directory or file in Git.
+
+    `target` is the tracked revision. `of_files` is true if the path patterns in `included` and `excluded` select
+    files rather than directories.
+    """
 
     url: str
     target: str
@@ -290,7 +321,7 @@ def git_generators(node: JsonObject) -> Iterator[GitGenerator]:
             patterns = tables(git.get("directories")) or tables(git.get("files"))
             yield GitGenerator(
                 url=str(git.get("repoURL") or ""),
-                target=_target(git.get("revision")),
+                target=_normalize_target_revision(git.get("revision")),
                 of_files=not git.get("directories"),
                 included=tuple(str(entry.get("path")) for entry in patterns if not entry.get("exclude")),
                 excluded=tuple(str(entry.get("path")) for entry in patterns if entry.get("exclude")),
@@ -312,37 +343,39 @@ def _list_declared_sources(spec: JsonObject) -> list[JsonObject]:
     return tables(spec.get("sources")) or [table(spec, "source")]
 
 
-def _without_defaults(node: object, *, is_value: bool = False) -> object:
+def _without_defaults(node: object, *, in_chart_values: bool = False) -> object:
     """Drop empty values, as Argo CD does when it copies a source. In chart values, drop only nulls."""
     if isinstance(node, list):
-        return [_without_defaults(member, is_value=is_value) for member in cast("list[Any]", node)]
+        return [
+            _without_defaults(member, in_chart_values=in_chart_values) for member in cast("list[Any]", node)
+        ]
     if not isinstance(node, dict):
         return node
     inner = {
-        key: _without_defaults(value, is_value=is_value or key == "valuesObject")
+        key: _without_defaults(value, in_chart_values=in_chart_values or key == "valuesObject")
         for key, value in cast("JsonObject", node).items()
     }
-    return {key: value for key, value in inner.items() if value or (is_value and value is not None)}
+    return {key: value for key, value in inner.items() if value or (in_chart_values and value is not None)}
 
 
-def _target(revision: object) -> str:
+def _normalize_target_revision(revision: object) -> str:
     return str(revision or DEFAULT_BRANCH).removeprefix(HEADS)
 
 
-def _sources(spec: JsonObject, status: JsonObject) -> list[Source]:
+def _parse_sources(spec: JsonObject, status: JsonObject) -> list[Source]:
     return [
         Source(
             url=str(source.get("repoURL") or ""),
-            target=_target(source.get("targetRevision")),
+            target=_normalize_target_revision(source.get("targetRevision")),
             path=str(source.get("path") or ""),
             chart=str(source.get("chart") or ""),
             revision=revision or "",
             fields=source,
         )
-        for source, revision in zip_longest(_list_declared_sources(spec), _revisions(status))
+        for source, revision in zip_longest(_list_declared_sources(spec), _list_revisions(status))
         if source is not None
     ]
 
 
-def _revisions(status: JsonObject) -> list[str]:
+def _list_revisions(status: JsonObject) -> list[str]:
     return [str(revision or "") for revision in status.get("revisions") or [status.get("revision")]]

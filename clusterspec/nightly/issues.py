@@ -1,4 +1,8 @@
-"""Keeps one Gitea or Forgejo issue open for as long as the nightly runs are red."""
+"""Keeps one Gitea or Forgejo issue open for as long as the nightly runs fail (are red).
+
+There is one issue for each cluster and profile. A profile (`tier`) is a named set of scenarios. The `issues`
+arguments hold the server and repository from `[nightly.issues]`.
+"""
 
 from __future__ import annotations
 
@@ -15,26 +19,29 @@ from clusterspec.nightly.outcome import NightlyRun, Outcome
 from clusterspec.nightly.profiles import list_covered_profiles
 from clusterspec.provisioning.secret import Secret
 
-_BODY_BYTES = 60_000
+_MAX_BODY_BYTES = 60_000
 _MAX_PAGES = 200
 """The maximum number of pages to read, with 50 open issues per page."""
 
 
 def update(issues: Issues, token: Secret, nightly_run: NightlyRun, news: NightlyRun | None = None) -> None:
-    """Open an issue after a red run if none is open, and close it after a green run.
+    """Open an issue after a failed run if none is open, and close it after a passing run.
 
-    A run without a verdict changes nothing. A green run also closes the issues of the profiles that it covers.
-    ``news`` is posted as a comment if an issue is already open. Raises ``NotDelivered``.
+    A run that neither passed nor failed changes nothing. A passing run also closes the issues of the smaller profiles
+    that its profile includes. `news` is a copy of the run whose text begins with the new and resolved problems; it is
+    posted as a comment if an issue is already open. Raises ``NotDelivered``.
     """
     title = _format_title(nightly_run.cluster, nightly_run.tier)
     body = (
-        messages.wrap_in_code_fence(messages.truncate_message(nightly_run.text, _BODY_BYTES))
+        messages.wrap_in_code_fence(messages.truncate_message(nightly_run.text, _MAX_BODY_BYTES))
         if nightly_run.reasons
         else nightly_run.text
     )
     if nightly_run.outcome is Outcome.RED:
         if news and (numbers := find_open_issues(issues, token, title)):
-            comment = {"body": messages.wrap_in_code_fence(messages.truncate_message(news.text, _BODY_BYTES))}
+            comment = {
+                "body": messages.wrap_in_code_fence(messages.truncate_message(news.text, _MAX_BODY_BYTES))
+            }
             _require_created(
                 run_with_retries(lambda: _call_api(issues, token, "POST", f"/{numbers[0]}/comments", comment))
             )

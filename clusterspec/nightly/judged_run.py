@@ -1,4 +1,8 @@
-"""Runs scenarios once and evaluates the saved run."""
+"""Runs the scenarios of a nightly run with pytest, and derives the outcome from the saved results.
+
+The outcome is green (passed), red (failed) or unknown. The results are also compared with the pins file, which lists
+the scenarios that are expected to run, so that a missing scenario is noticed.
+"""
 
 from __future__ import annotations
 
@@ -19,15 +23,22 @@ from clusterspec.reports.roots import list_run_reasons, roots
 from clusterspec.reports.run_evaluation import RunEvaluation as RunVerdicts
 from clusterspec.reports.run_evaluation import evaluate_run
 
-_UNPINNED = "No scenario is pinned, so that a missing one would not be noticed: run `clusterspec report pin`."
+_NO_PINS_MESSAGE = (
+    "No scenario is pinned, so that a missing one would not be noticed: run `clusterspec report pin`."
+)
 
 
 @dataclass(frozen=True, slots=True)
 class RunEvaluation:
-    """The outcome of one run, with its record if one was saved.
+    """The outcome of one pytest run.
 
-    ``reasons`` lists what is wrong, most important first. ``blind`` is the subset that says why the record is
-    unreliable.
+    Attributes:
+        outcome: The overall result.
+        reasons: Sentences that say what is wrong, most important first.
+        run: The record that pytest saved, if any.
+        judged: The verdict of each scenario in that record.
+        blind: The reasons that make the record unreliable, such as an interrupted run. A subset of `reasons`.
+
     """
 
     outcome: Outcome
@@ -57,13 +68,13 @@ class RunEvaluation:
 
     @property
     def short(self) -> Digest | None:
-        """The digest of its run."""
+        """The summary of the run, or None if no record was saved."""
         return digest(self.run, self.judged) if self.run and self.judged else None
 
 
 @dataclass(frozen=True, slots=True)
 class NewRunTracker:
-    """Remembers which runs a folder contained, in order to find the run that is added next."""
+    """Finds the run that is saved next in the folder `out`. `before` holds the ids of the existing runs."""
 
     out: Path
     before: frozenset[str] = field(default_factory=frozenset[str])
@@ -74,7 +85,7 @@ class NewRunTracker:
         return cls(out, frozenset(folder.name for folder in store.folders(out)))
 
     def load_new_run(self) -> Run:
-        """Load the newest run that was added since then. Raises ``store.UnreadableRun``."""
+        """Load the newest run saved since the tracker was created. Raises ``store.UnreadableRun``."""
         new_folders = [folder for folder in store.folders(self.out) if folder.name not in self.before]
         if not new_folders:
             raise store.UnreadableRun("The run left no record.")
@@ -89,27 +100,35 @@ def run_specification(
     ``selection`` replaces the profile's pytest selection options. ``how`` holds extra options that do not affect the
     selection.
     """
-    tracker, selected = (
+    tracker, selection_options = (
         NewRunTracker.now(config.out),
         PROFILES[config.tier] if selection is None else selection,
     )
     worker_count = config.inventory.nightly.workers
     workers = [f"--numprocesses={worker_count}"] if worker_count > 1 else []
-    arguments = ["-q", "--no-header", *config.arguments(config.out), *workers, *selected, *how]
-    ended = session.run(arguments, config.folder, within)
-    return evaluate_session(ended, tracker, " ".join(selected), needs_pins=config.own_pins is None)
+    arguments = ["-q", "--no-header", *config.arguments(config.out), *workers, *selection_options, *how]
+    process_result = session.run(arguments, config.folder, within)
+    return evaluate_session(
+        process_result, tracker, " ".join(selection_options), needs_pins=config.own_pins is None
+    )
 
 
 def evaluate_session(
     ended: ProcessResult, tracker: NewRunTracker, selection: str, *, needs_pins: bool = True
 ) -> RunEvaluation:
-    """Evaluate the run that pytest just saved. ``selection`` holds the options allowed to narrow it."""
-    blind = [ended.why_unknown] if ended.why_unknown else []
+    """Evaluate the run that pytest just saved.
+
+    `ended` describes how pytest exited. `selection` holds the pytest options that were meant to select the scenarios;
+    a run that was filtered differently does not pass.
+    """
+    reliability_errors = [ended.why_unknown] if ended.why_unknown else []
     try:
         run = tracker.load_new_run()
     except store.UnreadableRun as problem:
-        return without_record([*blind, text.sentence(str(problem))])
-    return evaluate_saved_run(run, blind, selection, failed=ended.code == 1, needs_pins=needs_pins)
+        return without_record([*reliability_errors, text.sentence(str(problem))])
+    return evaluate_saved_run(
+        run, reliability_errors, selection, failed=ended.code == 1, needs_pins=needs_pins
+    )
 
 
 def without_record(blind: Sequence[str]) -> RunEvaluation:
@@ -138,18 +157,18 @@ def evaluate_saved_run(
         blind.append("The run did not finish.")
     if failed and not verdicts.red and not coverage_errors:
         blind.append("pytest failed, although no verdict is red.")
-    unpinned = [_UNPINNED] if needs_pins and not run.pins else []
+    missing_pins_errors = [_NO_PINS_MESSAGE] if needs_pins and not run.pins else []
     # Missing pins could hide a failure, but cannot cast doubt on one that was observed.
-    unknown = [*blind, *(() if verdicts.counts[Verdict.FAIL] else unpinned)]
+    unknown_reasons = [*blind, *(() if verdicts.counts[Verdict.FAIL] else missing_pins_errors)]
     reasons = (
-        *unknown,
+        *unknown_reasons,
         *map(summary.sentence, ranked_causes),
         *coverage_errors,
         *list_run_reasons(verdicts, causes),
-        *unpinned,
+        *missing_pins_errors,
     )
     return RunEvaluation(
-        _decide_outcome(verdicts, unknown, coverage_errors),
+        _decide_outcome(verdicts, unknown_reasons, coverage_errors),
         tuple(dict.fromkeys(reasons)),
         run,
         verdicts,
@@ -157,8 +176,8 @@ def evaluate_saved_run(
     )
 
 
-def _decide_outcome(verdicts: RunVerdicts, unknown: list[str], coverage_errors: list[str]) -> Outcome:
-    if unknown:
+def _decide_outcome(verdicts: RunVerdicts, unknown_reasons: list[str], coverage_errors: list[str]) -> Outcome:
+    if unknown_reasons:
         return Outcome.UNKNOWN
     if verdicts.counts[Verdict.FAIL] or coverage_errors:
         return Outcome.RED

@@ -1,4 +1,8 @@
-"""Sends notifications through apprise, which supports ntfy, Matrix, email, webhooks and more."""
+"""Sends notifications through apprise, which supports ntfy, Matrix, email, webhooks and more.
+
+An address is an apprise URL. Addresses contain tokens, so they are passed as `Secret` objects and errors refer to
+them by number.
+"""
 
 # The types of apprise are incomplete.
 # pyright: basic
@@ -19,7 +23,7 @@ from clusterspec.nightly.delivery import NotDelivered
 from clusterspec.nightly.outcome import NightlyRun, Outcome
 from clusterspec.provisioning.secret import Secret
 
-_KINDS = {Outcome.GREEN: apprise.NotifyType.SUCCESS, Outcome.RED: apprise.NotifyType.FAILURE}
+_NOTIFY_TYPE_BY_OUTCOME = {Outcome.GREEN: apprise.NotifyType.SUCCESS, Outcome.RED: apprise.NotifyType.FAILURE}
 _MAX_BODY_BYTES = 3_500
 """The maximum message size. ntfy rejects a message above 4,096 bytes or turns it into an attachment."""
 _MAX_TITLE_BYTES = 150
@@ -35,7 +39,7 @@ def notify(addresses: Secret, nightly_run: NightlyRun) -> None:
 def send(
     addresses: Secret, title: str, body: str, kind: apprise.NotifyType = apprise.NotifyType.INFO
 ) -> None:
-    """Send a message to every address, one per line. Raises ``NotDelivered`` after it has tried all."""
+    """Send a message to every address in the secret. After trying all, raise ``NotDelivered`` if any failed."""
     raise_for_failures(_send_all(parse_addresses(addresses), title, body, kind))
 
 
@@ -54,7 +58,7 @@ def announce(addresses: Iterable[Secret], nightly_run: NightlyRun) -> Mapping[Se
         addresses,
         nightly_run.title,
         nightly_run.text,
-        _KINDS.get(nightly_run.outcome, apprise.NotifyType.WARNING),
+        _NOTIFY_TYPE_BY_OUTCOME.get(nightly_run.outcome, apprise.NotifyType.WARNING),
     )
 
 

@@ -1,6 +1,7 @@
 """Runs one shard of a nightly run, or merges the results of all shards.
 
-::
+Shards 1 to N are processes that each run a share of the scenarios. Shard 0, the coordinator, merges their results.
+They communicate through these files, where OUT is the folder of saved runs and NIGHT is the nightly run's name::
 
     OUT/shards/NIGHT/durations.json   the previous run's durations, so that all shards split the scenarios alike
     OUT/shards/NIGHT/2/runs/          shard 2's runs; more than one if it was interrupted and restarted
@@ -43,7 +44,14 @@ FORMAT = Format("result of a shard")
 
 @dataclass(frozen=True, slots=True)
 class ShardResult:
-    """A shard's result: its run id ("" if nothing was saved), and any reasons why the run is unreliable."""
+    """The result that a finished shard writes for the coordinator.
+
+    Attributes:
+        run: The id of the shard's saved run; "" if nothing was saved.
+        blind: The reasons, if any, why that run is unreliable.
+        schema: The version of the file format.
+
+    """
 
     run: str = ""
     blind: tuple[str, ...] = ()
@@ -58,18 +66,18 @@ def run(config: NightlyConfig, shard: Shard) -> RunEvaluation:
     folder = _get_folder(config, shard)
     try:
         config.admit()
-        # These options do not narrow the selection by themselves.
+        # These options only balance the shards, so they are kept apart from the options that select scenarios.
         split_options = (
             f"--durations-path={_prepare_durations(config, shard)}",
             "--splitting-algorithm=least_duration",
         )
-        within, restore_options = (
+        timeout_seconds, restore_options = (
             config.inventory.nightly.deadline,
             config.build_restore_test_options(shard.night),
         )
         evaluation = run_specification(
             replace(config, out=folder),
-            within,
+            timeout_seconds,
             _build_selection(config, shard),
             (*split_options, *restore_options),
         )
@@ -112,7 +120,7 @@ def join_shards(config: NightlyConfig, coordinator: Shard, within: float) -> Run
     return _merge_runs(config, coordinator, results, errors)
 
 
-def _wait_for_shards(config: NightlyConfig, coordinator: Shard, within: float) -> list[Shard]:
+def _wait_for_shards(config: NightlyConfig, coordinator: Shard, timeout_seconds: float) -> list[Shard]:
     """Wait for every shard's result, and return the shards that did not finish in time."""
 
     def list_unfinished() -> list[Shard]:
@@ -125,7 +133,7 @@ def _wait_for_shards(config: NightlyConfig, coordinator: Shard, within: float) -
             list_unfinished,
             lambda unfinished: not unfinished,
             expected="all shards have ended",
-            timeouts=Timeouts(within=max(within, 0.0), every=_POLL_SECONDS),
+            timeouts=Timeouts(within=max(timeout_seconds, 0.0), every=_POLL_SECONDS),
         )
     except NeverHappened:
         return list_unfinished()
@@ -134,23 +142,23 @@ def _wait_for_shards(config: NightlyConfig, coordinator: Shard, within: float) -
 def _merge_runs(
     config: NightlyConfig, coordinator: Shard, results: Mapping[Shard, ShardResult], errors: list[str]
 ) -> RunEvaluation:
-    parts, interrupted_runs = dict[Path, str](), list[Path]()
+    selection_by_run, interrupted_runs = dict[Path, str](), list[Path]()
     for shard in (*coordinator.others, coordinator):
         # For a shard that did not finish, use whatever its last run recorded.
         runs = store.folders(_get_folder(config, shard))
-        last = results[shard].run if shard in results else next((folder.name for folder in runs), "")
+        last_run_id = results[shard].run if shard in results else next((folder.name for folder in runs), "")
         selection = " ".join(_build_selection(config, shard) if shard.number else ("-m", _UNSHARDED_MARKERS))
-        parts |= {folder: selection for folder in runs if folder.name == last}
-        interrupted_runs += [folder for folder in runs if folder.name != last]
-    if not parts:
+        selection_by_run |= {folder: selection for folder in runs if folder.name == last_run_id}
+        interrupted_runs += [folder for folder in runs if folder.name != last_run_id]
+    if not selection_by_run:
         return without_record([*errors, "No shard left a record."])
-    tier = " ".join(PROFILES[config.tier])
+    profile_selection = " ".join(PROFILES[config.tier])
     try:
-        merged = merging.merge(config.out, parts, tier, broken_off=interrupted_runs)
+        merged = merging.merge(config.out, selection_by_run, profile_selection, broken_off=interrupted_runs)
     except store.UnreadableRun as problem:
         return without_record([*errors, text.sentence(str(problem))])
     _remove_old_shards(config, coordinator)
-    return evaluate_saved_run(merged, errors, tier, needs_pins=config.own_pins is None)
+    return evaluate_saved_run(merged, errors, profile_selection, needs_pins=config.own_pins is None)
 
 
 def _build_selection(config: NightlyConfig, shard: Shard) -> tuple[str, ...]:
@@ -160,14 +168,14 @@ def _build_selection(config: NightlyConfig, shard: Shard) -> tuple[str, ...]:
 
 
 def _prepare_durations(config: NightlyConfig, shard: Shard) -> Path:
-    """The file with the seconds of each test in the last run. The first shard writes it for all."""
+    """Return the file of test durations from the last run. The first shard to get here creates it."""
     shards_dir = _get_folder(config, shard).parent
     file, temporary = shards_dir / "durations.json", shards_dir / f"durations-{shard.number}.json"
     if not file.exists():
         seconds: dict[str, float] = {}
         with suppress(store.UnreadableRun):
-            last = store.load(next(iter(store.folders(config.out)), config.out))
-            seconds = {scenario.node: scenario.seconds for scenario in last.scenarios if scenario.seconds}
+            last_run = store.load(next(iter(store.folders(config.out)), config.out))
+            seconds = {scenario.node: scenario.seconds for scenario in last_run.scenarios if scenario.seconds}
         atomic.write(temporary, json.dumps(seconds).encode())
         with suppress(FileExistsError):
             os.link(temporary, file)

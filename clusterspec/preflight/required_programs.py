@@ -1,8 +1,4 @@
-"""The external programs that scenarios require.
-
-Each program's ``uses`` lists the fixture names or needs (such as `program=tcpdump`) that depend on it, as exported by
-`fixtures/needs.py`.
-"""
+"""The external programs that scenarios require, which the preflight checks look for before a run."""
 
 from __future__ import annotations
 
@@ -14,7 +10,17 @@ from clusterspec.inventory import Inventory, VantageName
 
 @dataclass(frozen=True, slots=True)
 class Program:
-    """A program required at a vantage point. ``when`` says whether an inventory needs it."""
+    """A program that must be installed on one of the machines from which scenarios test the cluster.
+
+    Attributes:
+        name: The name of the executable.
+        place: The machine's name under `[vantages]` in the inventory. The "workstation" runs clusterspec itself.
+        package: The package to recommend if the program is missing.
+        uses: The fixture names and `@needs:` tags (such as `program=tcpdump`) through which scenarios depend on the
+            program, as exported by `fixtures/needs.py`.
+        when: A function that returns whether a given inventory requires the program.
+
+    """
 
     name: str
     place: VantageName
@@ -25,15 +31,15 @@ class Program:
 
 def _define_program(
     name: str,
-    place: VantageName,
-    uses: str,
+    vantage_name: VantageName,
+    used_by: str,
     package: str = "",
     when: Callable[[Inventory], bool] = lambda _inventory: True,
 ) -> Program:
-    return Program(name, place, package or name, frozenset(uses.split()), when)
+    return Program(name, vantage_name, package or name, frozenset(used_by.split()), when)
 
 
-_BROWSERS = "_browsers"
+_BROWSER_FIXTURE = "_browsers"
 PROGRAMS = (
     _define_program("kubectl", "workstation", "in_pod on_node at_node pod_on program=kubectl"),
     _define_program(
@@ -42,11 +48,11 @@ PROGRAMS = (
         "services_on talos-nodes",
         when=lambda inventory: inventory.node.services == "talos",
     ),
-    _define_program("chromium", "workstation", _BROWSERS),
+    _define_program("chromium", "workstation", _BROWSER_FIXTURE),
     _define_program(
         "certutil",
         "workstation",
-        _BROWSERS,
+        _BROWSER_FIXTURE,
         "libnss3-tools",
         lambda inventory: inventory.public_roots is not None,
     ),

@@ -1,4 +1,8 @@
-"""Installs the nightly CronJob in the cluster."""
+"""Installs the CronJob for nightly runs in the cluster.
+
+Before the CronJob is applied, a one-off Job sends a "first heartbeat" to the configured monitoring service. This
+shows that a pod can reach the cluster and report its results.
+"""
 
 from __future__ import annotations
 
@@ -18,20 +22,27 @@ from clusterspec.probes.cluster.kubeapi import Api, parse_json_object, refusal
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.waiting import NeverHappened, Timeouts, eventually
 
-_APPLY = "?fieldManager=clusterspec&force=true"
+_SERVER_SIDE_APPLY_QUERY = "?fieldManager=clusterspec&force=true"
 _FATAL_WAITING_REASONS = frozenset(
     {"CreateContainerConfigError", "ErrImageNeverPull", "ImagePullBackOff", "InvalidImageName"}
 )
-_SECRET: Object = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": SECRET, "namespace": NAMESPACE}}
+_SECRET_MANIFEST: Object = {
+    "apiVersion": "v1",
+    "kind": "Secret",
+    "metadata": {"name": SECRET, "namespace": NAMESPACE},
+}
 
 
 @dataclass(frozen=True, slots=True)
 class _HeartbeatPodState:
-    """The state of the pod that sends the first heartbeat. ``why`` says why it has not succeeded."""
+    """The state of the pod that sends the first heartbeat.
+
+    `ended` is true if the pod has terminated or cannot start. `reason` explains why it has not succeeded.
+    """
 
     succeeded: bool = False
     ended: bool = False
-    why: str = ""
+    reason: str = ""
 
 
 def install(cronjob: CronJob, api: Api) -> Iterator[str]:
@@ -44,7 +55,7 @@ def install(cronjob: CronJob, api: Api) -> Iterator[str]:
 
     """
     objects, values = cronjob.build_prerequisites(), cronjob.contents.read_secrets()
-    existing_secret = api.get(f"the Secret {SECRET}", _get_object_path(_SECRET), optional=True)
+    existing_secret = api.get(f"the Secret {SECRET}", _get_object_path(_SECRET_MANIFEST), optional=True)
     available_keys = {*values, *part(existing_secret or {}, "data")}
     unset_variables = [name for key, name in cronjob.contents.variables.items() if key not in available_keys]
     if required_variables := [
@@ -62,7 +73,7 @@ def install(cronjob: CronJob, api: Api) -> Iterator[str]:
             _apply(api, manifest)
     for manifest in cronjob.list_obsolete_bindings():
         _remove(api, manifest)
-    secret = {**_SECRET, "data": {key: b64encode(value).decode() for key, value in values.items()}}
+    secret = {**_SECRET_MANIFEST, "data": {key: b64encode(value).decode() for key, value in values.items()}}
     if existing_secret is None:
         _create(api, secret)
     else:  # keep the keys whose variables are not set in this shell
@@ -81,7 +92,7 @@ def install(cronjob: CronJob, api: Api) -> Iterator[str]:
 
 def _wait_for_first_heartbeat(cronjob: CronJob, api: Api) -> None:
     job = _create(api, cronjob.trial())
-    states = [_HeartbeatPodState(why="the API server does not answer")]
+    states = [_HeartbeatPodState(reason="the API server does not answer")]
 
     def observe() -> _HeartbeatPodState:
         states.append(_read_pod_state(api, job["metadata"]["name"]))
@@ -96,7 +107,7 @@ def _wait_for_first_heartbeat(cronjob: CronJob, api: Api) -> None:
             _remove(api, job)
     if not (last := states[-1]).succeeded:
         timeout_note = "" if last.ended else f" within {text.duration(timeouts.within)}"
-        error_lines = text.clean(last.why).strip().splitlines()[-20:]
+        error_lines = text.clean(last.reason).strip().splitlines()[-20:]
         raise NoHeartbeat(
             "\n  ".join([f"no heartbeat has arrived{timeout_note}:", *error_lines]),
             "correct this, and install again",
@@ -113,18 +124,19 @@ def _read_pod_state(api: Api, job: str) -> _HeartbeatPodState:
         events = api.list(
             "the Job's events", f"/api/v1/namespaces/{NAMESPACE}/events", fieldSelector=field_selector
         )
-        return _HeartbeatPodState(why=str(events[-1].get("message")) if events else "the Job has no pod")
+        return _HeartbeatPodState(reason=str(events[-1].get("message")) if events else "the Job has no pod")
     status = part(pods[0], "status")
     state = part(next(iter(parts(status, "containerStatuses")), Object()), "state")
     if terminated := part(state, "terminated"):
         code = terminated.get("exitCode")
         return _HeartbeatPodState(
-            succeeded=code == 0, ended=True, why=str(terminated.get("message") or f"exit status {code}")
+            succeeded=code == 0, ended=True, reason=str(terminated.get("message") or f"exit status {code}")
         )
     if waiting := part(state, "waiting"):
         reason = waiting.get("reason")
         return _HeartbeatPodState(
-            ended=reason in _FATAL_WAITING_REASONS, why=f"{reason}: {waiting.get('message', 'the pod waits')}"
+            ended=reason in _FATAL_WAITING_REASONS,
+            reason=f"{reason}: {waiting.get('message', 'the pod waits')}",
         )
     messages = [
         str(condition["message"])
@@ -132,12 +144,19 @@ def _read_pod_state(api: Api, job: str) -> _HeartbeatPodState:
         if condition.get("message")
     ]
     return _HeartbeatPodState(
-        ended=status.get("phase") == "Failed", why="; ".join(messages) or f"the pod is {status.get('phase')}"
+        ended=status.get("phase") == "Failed",
+        reason="; ".join(messages) or f"the pod is {status.get('phase')}",
     )
 
 
 def _apply(api: Api, manifest: Object) -> None:
-    _send(api, "PATCH", _get_object_path(manifest) + _APPLY, manifest, "application/apply-patch+yaml")
+    _send(
+        api,
+        "PATCH",
+        _get_object_path(manifest) + _SERVER_SIDE_APPLY_QUERY,
+        manifest,
+        "application/apply-patch+yaml",
+    )
 
 
 def _create(api: Api, manifest: Object) -> Object:
@@ -151,9 +170,9 @@ def _remove(api: Api, manifest: Object) -> None:
         )
 
 
-def _send(api: Api, method: str, path: str, body: Mapping[str, Any], kind: str) -> Object:
+def _send(api: Api, method: str, path: str, body: Mapping[str, Any], content_type: str) -> Object:
     resource_path = path.partition("?")[0]
-    reply = api.request(method, path, what=resource_path, body=body, kind=kind)
+    reply = api.request(method, path, what=resource_path, body=body, kind=content_type)
     if isinstance(reply, NetworkFailure):
         raise CannotObserve(resource_path, api.vantage.name, str(reply))
     if reply.status >= HTTPStatus.MULTIPLE_CHOICES:

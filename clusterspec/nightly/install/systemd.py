@@ -1,4 +1,8 @@
-"""Renders and installs the units in ``deploy/systemd`` for this Python interpreter and one inventory."""
+"""Installs a systemd service and timer for nightly runs, from the templates in ``deploy/systemd``.
+
+Before the timer is started, a trial run of the service sends a "first heartbeat" to the configured monitor. This
+shows that the service can reach the cluster and report its results.
+"""
 
 from __future__ import annotations
 
@@ -20,19 +24,26 @@ from clusterspec.nightly.install.plan import FIRST_HEARTBEAT, STATE, NoHeartbeat
 
 CONFIGURATION = Path("/etc/clusterspec")
 USER = "clusterspec"
-_UNITS = Path("/etc/systemd/system")
-_RUNTIME_UNITS = Path("/run/systemd/system")
+_UNIT_DIR = Path("/etc/systemd/system")
+_RUNTIME_UNIT_DIR = Path("/run/systemd/system")
 """The runtime unit directory. It exists only if systemd is running, and is emptied on reboot."""
-_HOMES = ("/home", "/root")
-_TEMPORARY = ("/tmp", "/var/tmp")  # noqa: S108 - only to recognise them
+_HOME_DIRS = ("/home", "/root")
+_TEMP_DIRS = ("/tmp", "/var/tmp")  # noqa: S108 - only to recognise them
 _INHERITED_VARIABLES = ("KUBECONFIG", "REQUESTS_CA_BUNDLE", "SSL_CERT_FILE")
 """Path variables that the service inherits from the installer's environment."""
-_ACCOUNT = f'u {USER} - "Nightly runs of the cluster specification" {STATE}\n'
+_SYSUSERS_ENTRY = f'u {USER} - "Nightly runs of the cluster specification" {STATE}\n'
 
 
 @dataclass(frozen=True, slots=True)
 class Service:
-    """The systemd units for a plan. ``python`` must have the package installed or find it in ``folder``."""
+    """Renders the systemd service and timer for one inventory.
+
+    Attributes:
+        plan: The inventory, schedule and options of the nightly runs.
+        python: The interpreter to run. It must have clusterspec installed, or find the package in `folder`.
+        folder: The working directory of the service.
+
+    """
 
     plan: Plan
     python: Path = Path(sys.executable)
@@ -45,7 +56,7 @@ class Service:
 
     @property
     def credentials(self) -> Path:
-        """The folder with a file for each environment variable."""
+        """The credentials folder. Each file in it provides the environment variable of the same name."""
         return CONFIGURATION / f"{self.plan.name}.credentials"
 
     @property
@@ -57,11 +68,15 @@ class Service:
 
     @property
     def user(self) -> str:
-        """The service user: the inventory's owner, who can read its files, or an unprivileged user for root."""
+        """The user that the service runs as.
+
+        Unless the run needs root, this is the owner of the inventory, who can read the files that it refers to. If
+        that owner is root and no file is in a home directory, the unprivileged `USER` is used instead.
+        """
         if self.needs_root:
             return "root"
         owner = self.plan.file.stat().st_uid
-        if owner == 0 and not self._reads_from(_HOMES):
+        if owner == 0 and not self._reads_from(_HOME_DIRS):
             return USER
         try:
             return pwd.getpwuid(owner).pw_name
@@ -94,7 +109,7 @@ class Service:
         files = ", ".join(self.plan.variables(needed=True))
         needs = f"{account}the folder {self.credentials}{f' with the files {files}' if files else ''}"
         return [
-            f"Nothing is installed, and no heartbeat was sent. The units belong in {_UNITS}, and need {needs}."
+            f"Nothing is installed, and no heartbeat was sent. The units belong in {_UNIT_DIR}, and need {needs}."
         ]
 
     def trial(self, service: str, output: Path) -> str:
@@ -106,7 +121,10 @@ class Service:
         )
 
     def list_missing_credentials(self, *, needed: bool) -> list[Path]:
-        """Return the credential files that do not exist. ``needed`` is as in ``Plan.variables``."""
+        """Return the credential files that do not exist.
+
+        If `needed` is true, check the credentials that every run requires; otherwise check the optional ones.
+        """
         names = [
             name
             for name in self.plan.variables(needed=needed)
@@ -134,7 +152,7 @@ class Service:
         )
         if self.needs_root:
             return
-        if self._reads_from(_TEMPORARY):
+        if self._reads_from(_TEMP_DIRS):
             yield "PrivateTmp=no"
         if user != USER:
             # systemd gives these folders to the user of the service, so two users cannot share them.
@@ -206,14 +224,14 @@ def install(service: Service) -> Iterator[str]:
     files = service.files()
     _check_prerequisites(service)
     if service.user == USER:
-        _run_command("systemd-sysusers", "-", stdin=_ACCOUNT)
+        _run_command("systemd-sysusers", "-", stdin=_SYSUSERS_ENTRY)
     if (metrics_dir := service.plan.inventory.nightly.metrics) and metrics_dir.is_relative_to(STATE):
         shutil.chown(metrics_dir, service.user)
     CONFIGURATION.mkdir(exist_ok=True)
     service.credentials.mkdir(mode=0o700, exist_ok=True)
     for name, text in files.items():
-        (_UNITS / name).write_text(text, encoding="utf-8")
-        yield f"wrote {_UNITS / name}"
+        (_UNIT_DIR / name).write_text(text, encoding="utf-8")
+        yield f"wrote {_UNIT_DIR / name}"
     yield from (
         f"{path} is missing: scenarios that need it are unknown"
         for path in service.list_missing_credentials(needed=False)
@@ -226,7 +244,7 @@ def install(service: Service) -> Iterator[str]:
 
 
 def _check_prerequisites(service: Service) -> None:
-    if not _RUNTIME_UNITS.is_dir():
+    if not _RUNTIME_UNIT_DIR.is_dir():
         raise UserError(
             "systemd does not run on this machine", "use --scheduler=kubernetes, or --write-to=FOLDER"
         )
@@ -240,9 +258,12 @@ def _check_prerequisites(service: Service) -> None:
 
 
 def _send_first_heartbeat(service: Service) -> list[str]:
-    """Run a temporary copy of the service and its drop-ins. Edits to the real one could survive a kill."""
+    """Send the first heartbeat from a temporary copy of the service and its drop-ins; return the output.
+
+    The real unit is not edited, because the edit would remain if the installer were killed.
+    """
     name = f"clusterspec-heartbeat@{service.plan.name}.service"
-    unit, output = _RUNTIME_UNITS / name, Path("/run", f"{name}.output")
+    unit, output = _RUNTIME_UNIT_DIR / name, Path("/run", f"{name}.output")
     _run_command("systemctl", "daemon-reload")
     try:
         output.unlink(missing_ok=True)

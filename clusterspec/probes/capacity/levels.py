@@ -30,11 +30,11 @@ EXPIRES_SOON = Rule(
 
 
 Series = list[tuple[float, float]]
-"""Pairs of Unix time and use, oldest first."""
+"""Samples of one resource as (Unix time, amount used), oldest first."""
 DAY = 86400.0
 _RETENTION, _MIN_INTERVAL = 30 * DAY, DAY / 4
 """The retention period of samples and the minimum interval between them, in seconds."""
-_SAMPLES, _SPAN = 3, 1.5 * DAY
+_MIN_TREND_SAMPLES, _MIN_TREND_SECONDS = 3, 1.5 * DAY
 """The minimum sample count and time span for a trend: three nightly runs."""
 _CLEANUP_RATIO = 0.9
 """A sample below this fraction of the previous one indicates a cleanup and starts a new trend."""
@@ -43,10 +43,16 @@ BYTES = "bytes"
 
 @dataclass(frozen=True, slots=True)
 class Level:
-    """The usage of a limited resource.
+    """The current usage of a limited resource.
 
-    what: the resource, such as "space" or "inodes". object, rule, remediation: used in the finding. full: the
-    fraction of the limit at which current usage is reported.
+    Attributes:
+        object: The object that has the resource, such as a node or a PVC.
+        what: The name of the resource, such as "space" or "inodes".
+        rule: The rule under which a nearly exhausted resource is reported.
+        remediation: The advice to include in that report.
+        unit: The unit of `used` and `limit`: `BYTES`, or "" for a plain number.
+        full: The fraction of the limit from which the resource counts as nearly full.
+
     """
 
     object: Ref
@@ -105,11 +111,11 @@ def growth(series: Series) -> float:
     Uses the Theil-Sen estimator, the median slope between all samples. A single jump, or growth that has stopped, is
     not a trend.
     """
-    starts = (
+    cleanup_indexes = (
         index for index in range(1, len(series)) if series[index][1] < _CLEANUP_RATIO * series[index - 1][1]
     )
-    recent = series[max(starts, default=0) :]
-    if len(recent) < _SAMPLES or recent[-1][0] - recent[0][0] < _SPAN:
+    recent = series[max(cleanup_indexes, default=0) :]
+    if len(recent) < _MIN_TREND_SAMPLES or recent[-1][0] - recent[0][0] < _MIN_TREND_SECONDS:
         return 0.0
     slopes = [(later[1] - earlier[1]) / (later[0] - earlier[0]) for earlier, later in combinations(recent, 2)]
     rises = [later[1] > earlier[1] for earlier, later in pairwise(recent)]
@@ -136,17 +142,26 @@ def forecast_exhaustion(
         if level.used < level.limit and days_left < 10 * 365:
             day = datetime.fromtimestamp(now, UTC) + timedelta(days=days_left)
             message += f", {level.amount(rate * DAY)} more each day: full on {day:%Y-%m-%d}"
-        past = (
-            f"{datetime.fromtimestamp(at, UTC):%Y-%m-%d %H:%M}: {level.amount(used)}"
-            for at, used in series[-7:]
+        recent_samples = (
+            f"{datetime.fromtimestamp(timestamp, UTC):%Y-%m-%d %H:%M}: {level.amount(used)}"
+            for timestamp, used in series[-7:]
         )
-        findings.append(Finding.of(level.rule, level.object, message, *past, remediation=level.remediation))
+        findings.append(
+            Finding.of(level.rule, level.object, message, *recent_samples, remediation=level.remediation)
+        )
     return in_order(findings)
 
 
 @dataclass(frozen=True, slots=True)
 class Expiry:
-    """The expiry of a credential. what: such as "the token in its key a". ends: the time in UTC."""
+    """The expiry date of a credential.
+
+    Attributes:
+        object: The object that holds the credential, such as a Secret.
+        what: A description of the credential for messages, such as "the JWT in its key token".
+        ends: When the credential expires, in UTC.
+
+    """
 
     object: Ref
     what: str

@@ -1,5 +1,6 @@
-"""Disk space, inode, process and memory usage of nodes, volumes and pods.
+"""Measures disk space, inode, process and memory usage of nodes, volumes and pods.
 
+Each measurement is a `Level`: the amount used, the limit, and the rule and advice to report near that limit.
 Most figures come from the kubelet's stats summary. The summary omits hostPath volumes, so those are measured on the
 node: both the file system's usage and the directory size against the volume's capacity.
 """
@@ -58,12 +59,12 @@ MEMORY_NEAR_LIMIT = Rule(
 )
 
 
-_EVICTION = {"nodefs": "10%", "imagefs": "15%"}
+_DEFAULT_EVICTION_THRESHOLDS = {"nodefs": "10%", "imagefs": "15%"}
 """A kubelet's defaults for the free space below which it evicts pods."""
-_BEFORE_EVICTION = 0.95
-_ENLARGE = VOLUME_NEARLY_FULL.remediation
-_MEASURED = re.compile(r"absent||(\d+ +){5,}\d+ *")
-_MEASURE = """
+_NEARLY_FULL_FRACTION = 0.95
+_EXPAND_ADVICE = VOLUME_NEARLY_FULL.remediation
+_MEASUREMENT_LINE = re.compile(r"absent||(\d+ +){5,}\d+ *")
+_MEASURE_SCRIPT = """
 for folder; do
   cd "/proc/1/root$folder" 2>/dev/null || { echo absent; continue; }
   set -- $(stat -f -c '%S %b %f %a %c %d' .) $(timeout 20 du -skx . 2>/dev/null | cut -f1)
@@ -75,7 +76,7 @@ KINDS = ("Node", "Pod", "PersistentVolumeClaim", "PersistentVolume", *WORKLOADS)
 
 
 def read_kubelet_levels(api: Api, objects: Objects, node: str) -> list[Level]:
-    """Return the levels in the summary of a node's kubelet. Raises CannotObserve."""
+    """Return the usage figures from the stats summary of a node's kubelet. Raises CannotObserve."""
     proxy = f"/api/v1/nodes/{node}/proxy"
     summary = api.get(f"the summary of {node}", f"{proxy}/stats/summary") or {}
     settings = part(api.get(f"the kubelet's settings of {node}", f"{proxy}/configz") or {}, "kubeletconfig")
@@ -94,12 +95,24 @@ def _measure_node(node: Ref, stats: JsonObject, eviction: Mapping[str, str]) -> 
         del disks["imagefs"]
     for name, disk in disks.items():
         if size := disk.get("capacityBytes"):
-            threshold = eviction.get(f"{name}.available", _EVICTION[name])
+            threshold = eviction.get(f"{name}.available", _DEFAULT_EVICTION_THRESHOLDS[name])
             reserve = size * float(threshold[:-1]) / 100 if threshold.endswith("%") else quantity(threshold)
-            # Of a disk with images, "used" counts only those.
+            # For imagefs, `usedBytes` counts only the images, so derive the usage from the free space.
             used = disk.get("usedBytes", 0) if name == "nodefs" else size - disk.get("availableBytes", 0)
-            usable, what = max(used + disk.get("availableBytes", 0) - reserve, 1), f"{name} until eviction"
-            yield Level(node, what, used, usable, DISK_NEARLY_FULL, _ENLARGE, BYTES, _BEFORE_EVICTION)
+            usable, resource_name = (
+                max(used + disk.get("availableBytes", 0) - reserve, 1),
+                f"{name} until eviction",
+            )
+            yield Level(
+                node,
+                resource_name,
+                used,
+                usable,
+                DISK_NEARLY_FULL,
+                _EXPAND_ADVICE,
+                BYTES,
+                _NEARLY_FULL_FRACTION,
+            )
             yield from _measure_inodes(node, f"inodes of {name}", disk)
     if max_pids := part(stats, "rlimit").get("maxpid"):
         advice = TOO_MANY_PROCESSES.remediation
@@ -108,33 +121,35 @@ def _measure_node(node: Ref, stats: JsonObject, eviction: Mapping[str, str]) -> 
         )
 
 
-def _measure_inodes(owner: Ref, what: str, stats: JsonObject) -> Iterator[Level]:
+def _measure_inodes(owner: Ref, resource_name: str, stats: JsonObject) -> Iterator[Level]:
     if total := stats.get("inodes"):
         used = total - stats.get("inodesFree", total)
-        yield Level(owner, what, used, total, INODES_NEARLY_USED_UP, INODES_NEARLY_USED_UP.remediation)
+        yield Level(
+            owner, resource_name, used, total, INODES_NEARLY_USED_UP, INODES_NEARLY_USED_UP.remediation
+        )
 
 
 def _measure_pod(owner: Ref, pod: JsonObject, stats: JsonObject) -> Iterator[Level]:
-    bounds = {
+    size_limits = {
         volume["name"]: part(volume, "emptyDir").get("sizeLimit") for volume in parts(pod, "spec", "volumes")
     }
     for volume in parts(stats, "volume"):
         used = volume.get("usedBytes", 0)
-        if claim := part(volume, "pvcRef"):
+        if pvc := part(volume, "pvcRef"):
             name, size = (
-                Ref("PersistentVolumeClaim", claim["namespace"], claim["name"]),
+                Ref("PersistentVolumeClaim", pvc["namespace"], pvc["name"]),
                 used + volume.get("availableBytes", 0),
             )
-            yield Level(name, "space", used, size, VOLUME_NEARLY_FULL, _ENLARGE, BYTES)
+            yield Level(name, "space", used, size, VOLUME_NEARLY_FULL, _EXPAND_ADVICE, BYTES)
             yield from _measure_inodes(name, "inodes", volume)
-        elif bound := bounds.get(volume["name"]):
+        elif size_limit := size_limits.get(volume["name"]):
             yield Level(
                 owner,
                 f"emptyDir {volume['name']}",
                 used,
-                quantity(bound),
+                quantity(size_limit),
                 VOLUME_NEARLY_FULL,
-                _ENLARGE,
+                _EXPAND_ADVICE,
                 BYTES,
             )
     limits = {
@@ -148,7 +163,7 @@ def _measure_pod(owner: Ref, pod: JsonObject, stats: JsonObject) -> Iterator[Lev
             MEMORY_NEAR_LIMIT.remediation,
         )
         if "memory" in limit:
-            # The page cache is left out: the kernel takes it back.
+            # Use RSS, which excludes the page cache, because the kernel can reclaim that cache.
             used, limit_bytes = part(container, "memory").get("rssBytes", 0), quantity(limit["memory"])
             yield Level(
                 owner,
@@ -158,7 +173,7 @@ def _measure_pod(owner: Ref, pod: JsonObject, stats: JsonObject) -> Iterator[Lev
                 MEMORY_NEAR_LIMIT,
                 advice,
                 BYTES,
-                _BEFORE_EVICTION,
+                _NEARLY_FULL_FRACTION,
             )
         if "ephemeral-storage" in limit:
             used = part(container, "rootfs").get("usedBytes", 0) + part(container, "logs").get("usedBytes", 0)
@@ -173,35 +188,40 @@ def folders(objects: Objects) -> dict[str, dict[Ref, JsonObject]]:
     volumes_by_node: dict[str, dict[Ref, JsonObject]] = {}
     for pod in objects.all("Pod"):
         for name in claims_of(pod["spec"]):
-            claim = objects.get(Ref("PersistentVolumeClaim", namespace_of(pod), name))
-            volume = objects.get(Ref("PersistentVolume", "", part(claim, "spec").get("volumeName", "")))
+            pvc = objects.get(Ref("PersistentVolumeClaim", namespace_of(pod), name))
+            volume = objects.get(Ref("PersistentVolume", "", part(pvc, "spec").get("volumeName", "")))
             if part(volume, "spec", "hostPath") and (node := pod["spec"].get("nodeName")):
-                volumes_by_node.setdefault(node, {})[ref_of(claim)] = volume["spec"]
+                volumes_by_node.setdefault(node, {})[ref_of(pvc)] = volume["spec"]
     return volumes_by_node
 
 
 def measure_host_paths(node: Vantage, volumes: Mapping[Ref, JsonObject]) -> list[Level]:
-    """Measure the `folders` of one node, each in 20 seconds at most. Raises CannotObserve."""
+    """Measure one node's hostPath volumes, as returned by `folders`, by running a script on the node.
+
+    Each directory scan is limited to 20 seconds. Raises CannotObserve.
+    """
     paths = [volume["hostPath"]["path"] for volume in volumes.values()]
-    process = node.run(("/bin/sh", "-c", _MEASURE, "sh", *paths), timeout=30.0 + 20 * len(paths))
+    process = node.run(("/bin/sh", "-c", _MEASURE_SCRIPT, "sh", *paths), timeout=30.0 + 20 * len(paths))
     lines = process.stdout.splitlines()
-    if process.returncode or len(lines) != len(paths) or not all(map(_MEASURED.fullmatch, lines)):
+    if process.returncode or len(lines) != len(paths) or not all(map(_MEASUREMENT_LINE.fullmatch, lines)):
         raise CannotObserve(
             "the volumes", node.name, process.stderr.strip() or "some volumes were not measured"
         )
     levels: list[Level] = []
-    for (claim, volume), line in zip(volumes.items(), lines, strict=True):
+    for (pvc, volume), line in zip(volumes.items(), lines, strict=True):
         if line in {"absent", ""}:
             continue
-        block, blocks, free, available, inodes, free_inodes, *kibibytes = map(int, line.split())
-        used = (blocks - free) * block
+        block_size, blocks, free, available, inodes, free_inodes, *kibibytes = map(int, line.split())
+        used = (blocks - free) * block_size
         levels.append(
-            Level(claim, "space", used, used + available * block, VOLUME_NEARLY_FULL, _ENLARGE, BYTES)
+            Level(
+                pvc, "space", used, used + available * block_size, VOLUME_NEARLY_FULL, _EXPAND_ADVICE, BYTES
+            )
         )
-        levels += _measure_inodes(claim, "inodes", {"inodes": inodes, "inodesFree": free_inodes})
-        claimed = quantity(part(volume, "capacity").get("storage"))
+        levels += _measure_inodes(pvc, "inodes", {"inodes": inodes, "inodesFree": free_inodes})
+        capacity_bytes = quantity(part(volume, "capacity").get("storage"))
         levels += (
-            Level(claim, "content", size_kib * 1024, claimed, VOLUME_NEARLY_FULL, _ENLARGE, BYTES)
+            Level(pvc, "content", size_kib * 1024, capacity_bytes, VOLUME_NEARLY_FULL, _EXPAND_ADVICE, BYTES)
             for size_kib in kibibytes
         )
     return levels

@@ -1,6 +1,7 @@
 """Test whether an identity is authorized for a Kubernetes API request, using impersonation and dry runs.
 
-The operator needs the impersonate permission. A dry run includes authorization and admission, and changes nothing.
+"The operator" is the user of the kubeconfig, who needs the impersonate permission. A dry run includes authorization
+and admission, and changes nothing.
 """
 
 from __future__ import annotations
@@ -21,8 +22,8 @@ if TYPE_CHECKING:
 
 _OK = range(200, 300)
 _DENIALS = (401, 403)
-_MERGE = "application/merge-patch+json"
-_NODES = "system:nodes"
+_MERGE_PATCH_TYPE = "application/merge-patch+json"
+_NODES_GROUP = "system:nodes"
 _ANNOTATION = "clusterspec/dry-run"
 
 
@@ -36,12 +37,12 @@ class Identity:
     @property
     def is_node(self) -> bool:
         """Whether this is the identity of a kubelet."""
-        return self.group == _NODES
+        return self.group == _NODES_GROUP
 
     @classmethod
     def of_node(cls, name: str) -> Identity:
         """Return the identity of a node's kubelet."""
-        return cls(f"system:node:{name}", _NODES)
+        return cls(f"system:node:{name}", _NODES_GROUP)
 
     @classmethod
     def of_account(cls, namespace: str, name: str) -> Identity:
@@ -51,7 +52,13 @@ class Identity:
 
 @dataclass(frozen=True, slots=True)
 class Allowed:
-    """The request is allowed. identity: None for the operator; path: of the request. Both are not compared."""
+    """The request was allowed. All instances compare equal.
+
+    Attributes:
+        identity: The impersonated identity, or None for the kubeconfig's user.
+        path: The API path of the request.
+
+    """
 
     identity: Identity | None = field(default=None, compare=False)
     path: str = field(default="", compare=False)
@@ -62,7 +69,7 @@ class Allowed:
 
 @dataclass(frozen=True, slots=True)
 class Denied:
-    """The request is refused with 401 or 403. The reason is not compared."""
+    """The request was denied with HTTP 401 or 403."""
 
     status: int
     reason: str = field(default="", compare=False)
@@ -75,8 +82,12 @@ class Denied:
 class BootstrapToken:
     """A bootstrap token for joining nodes.
 
-    secret: the name of its Secret. ends: the expiry in UTC; None for never. groups: its extra groups. name: a copy of
-    `secret`, because evidence redacts fields with that name.
+    Attributes:
+        secret: The name of the token's Secret.
+        ends: When the token expires, in UTC; None if it never expires.
+        groups: The value of `auth-extra-groups`.
+        name: The same value as `secret`, for reports, which redact every field that is called "secret".
+
     """
 
     secret: str
@@ -100,9 +111,10 @@ def may_annotate_node(api: Api, identity: Identity, node: str) -> Allowed | Deni
 
 
 def can_perform(api: Api, verb: str, resource: str, group: str = "", namespace: str = "") -> bool:
-    """Tell whether the operator may do this: ("create", "pods/exec"). namespace: "" for all.
+    """Return whether the kubeconfig's user has a permission, like `kubectl auth can-i create pods/exec`.
 
-    The API server keeps no object of this review. Raises CannotObserve without an answer.
+    An empty `namespace` means all namespaces. The SelfSubjectAccessReview is not stored by the API server. Raises
+    CannotObserve if there is no valid response.
     """
     plural, _, subresource = resource.partition("/")
     attributes = {
@@ -117,23 +129,23 @@ def can_perform(api: Api, verb: str, resource: str, group: str = "", namespace: 
         **kind,
         "spec": {"resourceAttributes": {key: value for key, value in attributes.items() if value}},
     }
-    what = f"whether the operator may {verb} {resource}"
+    description = f"whether the operator may {verb} {resource}"
     path = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews"
-    reply = api.request("POST", path, what=what, body=body, kind="application/json")
+    reply = api.request("POST", path, what=description, body=body, kind="application/json")
     if isinstance(reply, NetworkFailure):
-        raise CannotObserve(what, api.vantage.name, str(reply))
+        raise CannotObserve(description, api.vantage.name, str(reply))
     if reply.status not in _OK:
-        raise CannotObserve(what, api.vantage.name, refusal(reply))
+        raise CannotObserve(description, api.vantage.name, refusal(reply))
     allowed = part(parse_json_object(reply.data) or {}, "status").get("allowed")
     if not isinstance(allowed, bool):
-        raise CannotObserve(what, api.vantage.name, "the response is not a SelfSubjectAccessReview")
+        raise CannotObserve(description, api.vantage.name, "the response is not a SelfSubjectAccessReview")
     return allowed
 
 
 def bootstrap_tokens(api: Api) -> tuple[BootstrapToken, ...]:
     """Return the tokens by which nodes join the cluster."""
-    what, path = "the bootstrap tokens", "/api/v1/namespaces/kube-system/secrets"
-    secrets = api.list(what, path, fieldSelector="type=bootstrap.kubernetes.io/token")
+    description, path = "the bootstrap tokens", "/api/v1/namespaces/kube-system/secrets"
+    secrets = api.list(description, path, fieldSelector="type=bootstrap.kubernetes.io/token")
     return tuple(map(_parse_token, secrets))
 
 
@@ -161,13 +173,13 @@ def _request_as(
     identity: Identity | None,
     method: str,
     path: str,
-    what: str,
+    resource_description: str,
     body: Mapping[str, Any] | None = None,
 ) -> Allowed | Denied:
     """Send one request as an identity, or else as the operator.
 
     Raises:
-        CannotObserve: there was no answer, or one of another status; also when the operator may not impersonate.
+        CannotObserve: The response is missing or is neither a success nor a denial, or impersonation is forbidden.
 
     """
     headers: dict[str, str] = {}
@@ -175,8 +187,8 @@ def _request_as(
         headers["Impersonate-User"] = identity.user
         if identity.group:
             headers["Impersonate-Group"] = identity.group
-    description = f"what {identity.user if identity else 'the operator'} may do with {what}"
-    reply = api.request(method, path, what=description, body=body, kind=_MERGE, extra=headers)
+    description = f"what {identity.user if identity else 'the operator'} may do with {resource_description}"
+    reply = api.request(method, path, what=description, body=body, kind=_MERGE_PATCH_TYPE, extra=headers)
     if isinstance(reply, NetworkFailure):
         raise CannotObserve(description, api.vantage.name, str(reply))
     if reply.status in _OK and b'"kind"' in reply.data:  # a proxy's page has no kind

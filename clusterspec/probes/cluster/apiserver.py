@@ -18,21 +18,21 @@ if TYPE_CHECKING:
     from clusterspec.probes.vantage import Vantage
 
 _OK = 200
-_READY = "ok"
+_READY_BODY = "ok"
 """The expected body of /readyz. The status is not enough, because a proxy's page may also return 200."""
 _DENIED = (401, 403)
 _ANNOTATION = "clusterspec/last-write"
 _GRACE_SECONDS = 3.0
 """Extra seconds to wait for a busy server's error response before reporting a timeout."""
-_TRIES = 3
-"""How often a write is sent while the server closes the connection. At the time limit, the request's handler and the
+_MAX_WRITE_ATTEMPTS = 3
+"""The maximum number of attempts if the server aborts a write. At the time limit, the request's handler and the
 timeout filter race; if the handler has begun its 504, the filter aborts the connection (k8s.io/apiserver,
 pkg/server/filters/timeout.go). That is neither a refusal nor a success."""
 
 
 @dataclass(frozen=True, slots=True)
 class HttpStatus:
-    """The HTTP status of an API server. The text is not compared."""
+    """The HTTP status and text of an API server's response."""
 
     status: int
     text: str = field(default="", compare=False)
@@ -43,7 +43,14 @@ class HttpStatus:
 
 @dataclass(frozen=True, slots=True)
 class ApiHealth:
-    """Whether an API server is ready. outcome: its answer to /readyz. `seconds` is not compared."""
+    """The result of a request to an API server's /readyz endpoint.
+
+    Attributes:
+        answering: Whether the server reported that it is ready.
+        outcome: The response, or the network failure.
+        seconds: The duration of the request.
+
+    """
 
     answering: bool
     outcome: HttpStatus | NetworkFailure
@@ -59,7 +66,7 @@ class ApiHealth:
 
 @dataclass(frozen=True, slots=True)
 class Written:
-    """A write was accepted. `seconds` is not compared."""
+    """A write was accepted. `seconds` is how long it took."""
 
     seconds: float = field(default=0.0, compare=False)
 
@@ -69,7 +76,7 @@ class Written:
 
 @dataclass(frozen=True, slots=True)
 class WriteRefused:
-    """The API server answered with an error; 500 or 504 without a quorum. The reason is not compared."""
+    """The API server rejected a write. The status is 500 or 504 if etcd has no quorum."""
 
     status: int
     reason: str = field(default="", compare=False)
@@ -81,18 +88,18 @@ class WriteRefused:
 def api_health(
     vantage: Vantage, kubeconfig: Path, address: str | None = None, timeout: float = 5.0
 ) -> ApiHealth:
-    """Ask an API server for /readyz; in about 2 x `timeout` seconds at most.
+    """Request /readyz from an API server. This takes at most about twice `timeout`.
 
     Ready means that this server reaches its etcd member, not that it accepts writes (see `can_write`).
 
     Args:
-        vantage: the source of the connection.
+        vantage: the machine or network namespace to connect from.
         kubeconfig: the credentials.
         address: "HOST" or "HOST:PORT"; None for the kubeconfig's server.
         timeout: seconds to connect, and again to wait for the answer.
 
     Raises:
-        CannotObserve: there is no kubeconfig, or no such vantage point. Failures of the API are values.
+        CannotObserve: the kubeconfig or `vantage` is unavailable. API failures are returned, not raised.
 
     """
     api = Api(kubeconfig, vantage, address=address, timeout=timeout)
@@ -104,7 +111,7 @@ def api_health(
     text = (
         refusal(reply) if reply.status in _DENIED else " ".join(reply.data.decode(errors="replace").split())
     )
-    if reply.status == _OK and text != _READY:
+    if reply.status == _OK and text != _READY_BODY:
         return ApiHealth(
             answering=False, outcome=Malformed(f"not an API server's: {text[:100]!r}"), seconds=seconds
         )
@@ -120,13 +127,13 @@ def can_write(
     name: str,
     timeout: float = 10.0,
 ) -> Written | WriteRefused | NetworkFailure:
-    """Write an annotation with a new value to a Lease, and compare it with the answer.
+    """Write an annotation with a new value to a Lease, and check that the response contains the value.
 
     This is the only probe that changes an object. Only a write shows that etcd has a quorum: /readyz may answer from
     a server's memory, and a dry run does not reach etcd.
 
     Args:
-        vantage: the source of the connection.
+        vantage: the machine or network namespace to connect from.
         kubeconfig: credentials with permission to patch the Lease.
         address: "HOST" or "HOST:PORT"; None for the kubeconfig's server.
         namespace: the Lease's namespace.
@@ -134,25 +141,27 @@ def can_write(
         timeout: the server's time limit in seconds; each of up to three tries takes at most 8 s more.
 
     Raises:
-        CannotObserve: the Lease does not exist, or the credentials lack permission; or as `api_health`.
+        CannotObserve: the Lease is missing, permission is denied, or the kubeconfig or `vantage` is unavailable.
 
     """
     api = Api(kubeconfig, vantage, address=address, timeout=timeout + _GRACE_SECONDS)
     nonce = uuid.uuid4().hex
-    what = f"whether the API at {api.server} can write"
+    description = f"whether the API at {api.server} can write"
     lease = f"/apis/coordination.k8s.io/v1/namespaces/{namespace}/leases/{name}"
     path = f"{lease}?timeout={max(1, int(timeout) - 1)}s"
     body = {"metadata": {"annotations": {_ANNOTATION: nonce}}}
     started_at = time.monotonic()
-    send = partial(api.request, "PATCH", path, what=what, body=body, kind="application/merge-patch+json")
+    send = partial(
+        api.request, "PATCH", path, what=description, body=body, kind="application/merge-patch+json"
+    )
     reply = send()
-    for _ in range(_TRIES - 1):
+    for _ in range(_MAX_WRITE_ATTEMPTS - 1):
         if isinstance(reply, Truncated):
             reply = send()
     if isinstance(reply, NetworkFailure):
         return reply
     if reply.status in (*_DENIED, 404):
-        raise CannotObserve(what, vantage.name, refusal(reply))
+        raise CannotObserve(description, vantage.name, refusal(reply))
     if reply.status != _OK:
         return WriteRefused(reply.status, refusal(reply))
     try:

@@ -28,16 +28,18 @@ if TYPE_CHECKING:
 
 _PROTOCOL = "v4.channel.k8s.io"
 _DATA, _ERROR = b"\x00", b"\x01"
-"""The first byte of a message is its channel. The first message of each has only the number of the port."""
+"""Each WebSocket message starts with its channel byte. A channel's first message holds only the port number."""
 _CHUNK_BYTES = 65536
 
 
 @dataclass(frozen=True, slots=True)
 class Forwarded:
-    """A vantage point on a pod's loopback interface.
+    """Opens TCP connections to one pod. Implements `Vantage`, the interface through which probes connect.
 
-    errors: the container runtime's connection errors. recorded: whether to record port forwarding as a permission
-    that the scenario needs.
+    Attributes:
+        errors: The connection errors that the container runtime has reported so far.
+        recorded: Whether to add port forwarding to the RBAC permissions recorded for the running scenario.
+
     """
 
     api: Api
@@ -48,36 +50,36 @@ class Forwarded:
 
     @property
     def name(self) -> str:
-        """See `Vantage.name`."""
+        """The name of the machine that connects to the API server, for error messages."""
         return self.api.vantage.name
 
     def run(self, argv: Sequence[str], *, timeout: float = 30.0, stdin: bytes | None = None) -> Completed:
-        """See `Vantage.run`. Programs run where the connections to the API start."""
+        """Run a command on the machine that connects to the API server, not in the pod."""
         return self.api.vantage.run(argv, timeout=timeout, stdin=stdin)
 
     def dial(self, host: str, port: int, *, timeout: float = 5.0) -> socket.socket:
-        """Connect to a port of the pod, whatever the host. A closed port reads as a connection that ends at once.
+        """Connect to a port of the pod, ignoring `host`. If the port is closed, the socket reports EOF at once.
 
         Raises:
             CannotObserve: the API server does not answer, or refuses.
 
         """
         del host
-        what = f"port {port} of the pod {self.namespace}/{self.pod}"
+        description = f"port {port} of the pod {self.namespace}/{self.pod}"
         if self.recorded:
             rights.need(*list_required_permissions(self.namespace))
         path = f"/api/v1/namespaces/{self.namespace}/pods/{self.pod}/portforward?ports={port}"
         try:
-            tunnel = self._open_websocket(what, path, timeout)
+            tunnel = self._open_websocket(description, path, timeout)
         except (websocket.WebSocketException, OSError) as error:
-            raise CannotObserve(what, self.name, _describe_error(error)) from None
+            raise CannotObserve(description, self.name, _describe_error(error)) from None
         client_socket, relay_socket = socket.socketpair()
         client_socket.settimeout(deadlines.scale_timeout(timeout))
         threading.Thread(target=self._relay, args=(tunnel, relay_socket), daemon=True).start()
         return client_socket
 
-    def _open_websocket(self, what: str, path: str, timeout: float) -> websocket.WebSocket:
-        sock, headers = self.api.connect(what)
+    def _open_websocket(self, description: str, path: str, timeout: float) -> websocket.WebSocket:
+        sock, headers = self.api.connect(description)
         try:
             sock.settimeout(deadlines.scale_timeout(timeout))
             tunnel: Any = websocket.WebSocket(skip_utf8_validation=True)
@@ -109,11 +111,11 @@ class Forwarded:
                         return
                     tunnel.send_binary(_DATA + data)
                     continue
-                kind, message = tunnel.recv_data(control_frame=True)
+                opcode, message = tunnel.recv_data(control_frame=True)
                 channel, data = bytes(message[:1]), message[1:]
-                if kind == websocket.ABNF.OPCODE_CLOSE:
+                if opcode == websocket.ABNF.OPCODE_CLOSE:
                     return
-                if kind != websocket.ABNF.OPCODE_BINARY:
+                if opcode != websocket.ABNF.OPCODE_BINARY:
                     continue
                 if channel not in opened_channels:
                     opened_channels.add(channel)

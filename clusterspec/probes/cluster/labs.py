@@ -1,7 +1,10 @@
-"""Prevent the use of a lab's kubeconfig outside the lab, where its addresses belong to the real platform.
+"""Prevents the use of a lab's kubeconfig outside the lab's network.
 
-A lab is identified by its cluster CA, because a real cluster shares its addresses and names. The CA is in every copy
-of the kubeconfig, for any user, and in every file that it is merged into.
+A lab is a local test cluster in network namespaces. It uses the same IP addresses and hostnames as the real platform,
+so a request from outside those namespaces could reach the real cluster. A `Vantage` (vantage point) is the machine,
+namespace or pod from which a request is sent.
+A lab is therefore recognized by its cluster CA. The CA is in every copy of the kubeconfig, for any user, and in every
+file that the kubeconfig is merged into.
 """
 
 from __future__ import annotations
@@ -27,7 +30,7 @@ if TYPE_CHECKING:
 
 ORGANIZATION = "clusterspec lab"
 """The organization in the subject of a lab's CA. The organizational unit is the lab's name."""
-_NAME = re.compile(r"[a-z][a-z0-9-]+")
+_LAB_NAME_PATTERN = re.compile(r"[a-z][a-z0-9-]+")
 _CERTIFICATE = re.compile(rb"-----BEGIN CERTIFICATE-----([^-]+)")
 _HOME = Path("/var/lib/clusterspec")
 _NETNS = Path("/run/netns")
@@ -38,7 +41,10 @@ _IN_CLUSTER = re.compile(r"https://kubernetes\.default(\.svc[\w.-]*)?(:443)?")
 
 
 class OutsideTheLab(CannotObserve):
-    """Nothing was sent, because it would have gone to a real network. change: what to do."""
+    """A request was blocked because it would have gone to a real network.
+
+    `what` describes the requested data, `because` explains the refusal, and `change` advises the user what to do.
+    """
 
     def __init__(self, what: str, vantage: str, because: str, change: str = "") -> None:
         super().__init__(what, vantage, because)
@@ -72,15 +78,15 @@ def is_local_lab(identity: str) -> bool:
     return False
 
 
-def _identify_lab(access: Kubeconfig) -> str:
+def _identify_lab(kubeconfig: Kubeconfig) -> str:
     """Return the lab's name, or "" for any other cluster. Malformed values are reported later, on use."""
     with contextlib.suppress(OSError, TypeError, ValueError):
-        if authority := access.cluster.get("certificate-authority-data"):
-            return _find_issuing_lab(b64decode(authority)) or _find_lab_by_ca(b64decode(authority))
+        if ca_data := kubeconfig.cluster.get("certificate-authority-data"):
+            return _find_issuing_lab(b64decode(ca_data)) or _find_lab_by_ca(b64decode(ca_data))
         # With insecure-skip-tls-verify, only the user's certificate is left.
-        if data := access.user.get("client-certificate-data"):
+        if data := kubeconfig.user.get("client-certificate-data"):
             return _find_issuing_lab(b64decode(data))
-        if (file := access.user.get("client-certificate")) and Path(file).is_file():
+        if (file := kubeconfig.user.get("client-certificate")) and Path(file).is_file():
             return _find_issuing_lab(Path(file).read_bytes())
     return ""
 
@@ -101,13 +107,13 @@ def _read_lab_name(der: bytes) -> str:
         " ".join(str(attribute.value) for attribute in issuer.get_attributes_for_oid(oid))
         for oid in (NameOID.ORGANIZATION_NAME, NameOID.ORGANIZATIONAL_UNIT_NAME)
     )
-    return unit if organization == ORGANIZATION and _NAME.fullmatch(unit) else ""
+    return unit if organization == ORGANIZATION and _LAB_NAME_PATTERN.fullmatch(unit) else ""
 
 
-def _find_lab_by_ca(authority: bytes) -> str:
+def _find_lab_by_ca(ca_data: bytes) -> str:
     """Find an existing lab by its CA file. CAs created by earlier releases do not contain the lab's name."""
     files = _HOME.glob("*/pki/shared/ca.crt")
-    return next((file.parents[2].name for file in files if file.read_bytes() == authority), "")
+    return next((file.parents[2].name for file in files if file.read_bytes() == ca_data), "")
 
 
 def _is_inside(vantage: Vantage, lab: str) -> bool:
@@ -119,7 +125,7 @@ def _is_inside(vantage: Vantage, lab: str) -> bool:
         isinstance(vantage, ExecVantage) and "ssh" in vantage.prefix[:1]
     ):
         return _is_in_lab_namespace(lab) or _is_on_lab_machine(lab) or _is_in_lab_pod(lab)
-    return True  # such as a pod, which is reached by the API from a place that was admitted
+    return True  # for example a pod, which is reached through an API client that has passed this check
 
 
 def _is_in_lab_namespace(lab: str) -> bool:

@@ -23,17 +23,24 @@ if TYPE_CHECKING:
 _VOLATILE_RESOURCES = frozenset(
     {"events", "leases", "endpoints", "endpointslices", "componentstatuses", "bindings"}
 )
-_COMPUTED = "events.k8s.io"
+_EVENTS_GROUP = "events.k8s.io"
 MAX_CONCURRENT_REQUESTS = 8
 """The maximum number of concurrent requests, so that listing every kind does not overload the API server."""
 _VOLATILE_METADATA = ("resourceVersion", "managedFields", "generation")
-_GITOPS = ("argocd.argoproj.io", "fluxcd.io")
+_GITOPS_DOMAINS = ("argocd.argoproj.io", "fluxcd.io")
 """Domains of the labels by which GitOps tools mark their objects."""
-_HEARTBEATS = ("control-plane.alpha.kubernetes.io/leader",)
+_VOLATILE_ANNOTATIONS = ("control-plane.alpha.kubernetes.io/leader",)
 
 
 class Kind(NamedTuple):
-    """A kind of objects. group: the path of its API group, "/apis/apps/v1". name: "Deployment"."""
+    """A kind of object that the API serves.
+
+    Attributes:
+        group: The path of the API group and version, such as "/apis/apps/v1".
+        plural: The resource name, such as "deployments".
+        name: The name of the kind, such as "Deployment".
+
+    """
 
     group: str
     plural: str
@@ -42,11 +49,15 @@ class Kind(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Object:
-    """One object.
+    """A summary of one object that is sufficient to detect changes.
 
-    kind: "PLURAL.GROUP", or "PLURAL" in the core group. uid: changes when the object is replaced.
-    content: SHA-256 of the object without its status and the metadata of the API server.
-    generation: 0 for kinds without one. Not compared. labels: also the annotations of GitOps tools.
+    Attributes:
+        kind: The resource as "PLURAL.GROUP", or "PLURAL" in the core group.
+        uid: The UID, which changes when the object is recreated.
+        content: The SHA-256 digest of the object, excluding its status and volatile metadata.
+        generation: The value of `metadata.generation`; 0 for kinds that have none.
+        labels: The object's labels, plus any annotations of GitOps tools.
+
     """
 
     kind: str
@@ -60,7 +71,7 @@ class Object:
     @property
     def gitops(self) -> tuple[str, ...]:
         """The object's labels and annotations that belong to GitOps tools."""
-        return tuple(label for label in self.labels if label.partition("/")[0].endswith(_GITOPS))
+        return tuple(label for label in self.labels if label.partition("/")[0].endswith(_GITOPS_DOMAINS))
 
     @property
     def key(self) -> str:
@@ -98,7 +109,7 @@ def snapshot_objects(api: Api) -> Mapping[str, Object]:
     """Return all objects by their keys, except the Jobs of CronJobs and their pods.
 
     Raises:
-        CannotObserve: also when a single kind could not be listed.
+        CannotObserve: Any kind could not be listed, or the API returned no objects.
 
     """
     summaries: list[Object] = []
@@ -116,15 +127,16 @@ def snapshot_objects(api: Api) -> Mapping[str, Object]:
         if summary.uid not in cron_run_uids and cron_run_uids.isdisjoint(owners[summary.key])
     }
     if not objects_by_key:
-        what, reason = "the objects of the cluster", "the API lists no object of any kind"
-        raise CannotObserve(what, api.vantage.name, reason)
+        description, reason = "the objects of the cluster", "the API lists no object of any kind"
+        raise CannotObserve(description, api.vantage.name, reason)
     return objects_by_key
 
 
 def items(api: Api, only: Container[str] | None = None) -> Iterator[tuple[str, JsonObject]]:
-    """Yield all objects, each with its kind ("PLURAL.GROUP"). only: of these kinds. Raises as `snapshot_objects`.
+    """Yield all objects, each with its kind as "PLURAL.GROUP". If set, `only` restricts the kinds.
 
-    They include the data of Secrets, which must not be recorded.
+    The objects include Secret data, which must not be logged or saved. Raises CannotObserve if any kind cannot be
+    listed.
     """
     with api.burst:
         for group, plural, _ in kinds(api):
@@ -150,22 +162,25 @@ def changes(before: Mapping[str, Object], after: Mapping[str, Object]) -> Change
 
 
 def kinds(api: Api, only: str | None = None) -> list[Kind]:
-    """Return all kinds that etcd holds and that can be listed. only: of this API group. Raises CannotObserve."""
-    computed = {_COMPUTED, *(api_service.group for api_service in rollouts.api_services(api))}
+    """Return the listable, non-volatile kinds that are stored in etcd. Raises CannotObserve.
+
+    If `only` is set, return just the kinds of that API group.
+    """
+    skipped_groups = {_EVENTS_GROUP, *(api_service.group for api_service in rollouts.api_services(api))}
     paths = [
         path
         for group, version_paths in versions(api).items()
-        if group not in computed and only in {None, group}
+        if group not in skipped_groups and only in {None, group}
         for path in version_paths
     ]
     with api.burst:
-        served = map_concurrently(
+        resources_by_path = map_concurrently(
             lambda path: parts(api.get(f"the kinds of {path}", path) or {}, "resources"),
             paths,
             most=MAX_CONCURRENT_REQUESTS,
         )
     kinds_by_key: dict[tuple[str, str], Kind] = {}
-    for path, kind in ((path, kind) for path, resources in served.items() for kind in resources):
+    for path, kind in ((path, kind) for path, resources in resources_by_path.items() for kind in resources):
         if "/" not in kind["name"] and "list" in kind["verbs"] and kind["name"] not in _VOLATILE_RESOURCES:
             listable_kind = Kind(path, kind["name"], kind.get("kind", kind["name"]))
             kinds_by_key.setdefault((path.rpartition("/")[0], listable_kind.plural), listable_kind)
@@ -173,9 +188,10 @@ def kinds(api: Api, only: str | None = None) -> list[Kind]:
 
 
 def versions(api: Api) -> Mapping[str, tuple[str, ...]]:
-    """Return the paths of each API group's versions, the preferred one first; "" is the core. Raises CannotObserve.
+    """Return the version paths of each API group, preferred version first. The core group is named "".
 
-    No version needs to have every kind of its group: MetalLB's preferred one has no IPAddressPool.
+    All versions matter, because a version may lack some kinds: MetalLB's preferred version has no IPAddressPool.
+    Raises CannotObserve.
     """
     groups = parts(api.get("the API groups", "/apis") or {}, "groups")
     versions_by_group = {
@@ -206,14 +222,18 @@ def _summarize_object(item: JsonObject, kind: str) -> Object:
 def _get_gitops_annotations(metadata: JsonObject) -> dict[str, str]:
     """Return the annotations by which GitOps tools mark their objects: Argo CD 3 uses no label by default."""
     annotation_values: dict[str, str] = metadata.get("annotations") or {}
-    return {key: value for key, value in annotation_values.items() if key.partition("/")[0].endswith(_GITOPS)}
+    return {
+        key: value
+        for key, value in annotation_values.items()
+        if key.partition("/")[0].endswith(_GITOPS_DOMAINS)
+    }
 
 
 def _compute_digest(item: JsonObject) -> str:
     metadata = {key: value for key, value in item["metadata"].items() if key not in _VOLATILE_METADATA}
     annotation_values = part(metadata, "annotations")
     metadata["annotations"] = {
-        key: value for key, value in annotation_values.items() if key not in _HEARTBEATS
+        key: value for key, value in annotation_values.items() if key not in _VOLATILE_ANNOTATIONS
     }
     without_status: dict[str, Any] = {key: value for key, value in item.items() if key != "status"}
     text = json.dumps({**without_status, "metadata": metadata}, sort_keys=True)

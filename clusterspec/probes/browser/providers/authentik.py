@@ -1,10 +1,16 @@
-"""Authentik's pages: one page that runs a flow of stages, each a web component with a shadow tree.
+"""Drives authentik's login and logout pages with Playwright.
 
-Playwright's selectors look into open shadow trees, as Lit makes them. Names of the components and of their fields
-are those of authentik's source (web/src/flow/stages/*): ak-stage-identification with `uidField`, and with `password`
-too where its stage is set up so; ak-stage-password with `password`; ak-stage-consent; ak-stage-access-denied;
-ak-stage-user-login, which asks whether to stay signed in. A refused application is a page of the server
-(authentik/policies/templates/policies/denied.html), which newer releases draw with the same component.
+authentik runs a login as a "flow" of "stages" on a single page. Each stage is a Lit web component with an open shadow
+DOM, which Playwright's selectors can search. The names come from authentik's source (web/src/flow/stages/*):
+
+* ak-stage-identification asks for the username (`uidField`) and, if so configured, the `password`.
+* ak-stage-password asks for the `password`.
+* ak-stage-consent asks for consent.
+* ak-stage-user-login asks whether to stay signed in.
+* ak-stage-access-denied shows a rejection.
+
+If the user may not access the application, the server renders authentik/policies/templates/policies/denied.html.
+Newer releases use ak-stage-access-denied on that page too.
 """
 
 from __future__ import annotations
@@ -19,29 +25,29 @@ from clusterspec.probes.browser.session import SECONDS, BrowserTimedOut, host_of
 if TYPE_CHECKING:
     from playwright.sync_api import Locator, Page
 
-# The input of each stage: the component itself may have no visible size.
+# Select a control inside each stage, because the component itself may have no visible size.
 _IDENTIFICATION = "ak-stage-identification input[name=uidField]"
-_PASSWORD = "ak-stage-password input[name=password]"  # noqa: S105 - where it is typed
+_PASSWORD = "ak-stage-password input[name=password]"  # noqa: S105 - a CSS selector
 _CONSENT = "ak-stage-consent button[type=submit]"
-_STAY = "ak-stage-user-login button[type=submit]"
+_STAY_SIGNED_IN = "ak-stage-user-login button[type=submit]"
 _ERROR_MESSAGES = ".pf-m-error, .pf-c-alert.pf-m-danger .pf-c-alert__title, ak-form-element .pf-m-error"
 _DENIED = (
     "ak-stage-access-denied ak-empty-state span, ak-stage-access-denied p, "
     ".pf-c-login__main-body p:has(.pf-icon-error-circle-o)"
 )
-_FLOWS = ("/if/flow/", "/application/o/authorize", "/flows/")
+_FLOW_PATHS = ("/if/flow/", "/application/o/authorize", "/flows/")
 _POLL_MILLISECONDS = 250.0
 """Milliseconds between checks for a redirect, which no element of the page shows."""
 
 
 def sign_in(page: Page, username: str, password: str) -> SignedIn | Refused | Stuck:
-    """See `Provider.sign_in`."""
-    provider, was_prompted, completed_stages = host_of(page.url), False, set[str]()
-    if not _is_in_flow(page, provider):
+    """Complete the login stages until authentik redirects to the application or rejects the login."""
+    provider_host, was_prompted, completed_stages = host_of(page.url), False, set[str]()
+    if not _is_in_flow(page, provider_host):
         return SignedIn(asked=False)
     deadline = time.monotonic() + SECONDS
     while time.monotonic() < deadline:
-        stage = _detect_next_stage(page, provider, completed_stages)
+        stage = _detect_next_stage(page, provider_host, completed_stages)
         if stage == "gone":
             return SignedIn(asked=was_prompted)
         if stage == "refused":
@@ -69,21 +75,24 @@ def _submit_identification(page: Page, username: str, password: str) -> bool:
     return has_password
 
 
-def _detect_next_stage(page: Page, provider: str, completed_stages: set[str]) -> str:
-    """Return the next uncompleted stage, "refused", "gone" after a redirect, or "" for nothing yet."""
+def _detect_next_stage(page: Page, provider_host: str, completed_stages: set[str]) -> str:
+    """Return the selector of the next visible stage that has not been completed.
+
+    Otherwise return "refused" if an error is shown, "gone" if the browser has left the flow, or "" to keep waiting.
+    """
     stages = [
         selector
-        for selector in (_PASSWORD, _CONSENT, _STAY, _IDENTIFICATION)
+        for selector in (_PASSWORD, _CONSENT, _STAY_SIGNED_IN, _IDENTIFICATION)
         if selector not in completed_stages
     ]
-    if not _is_in_flow(page, provider):
+    if not _is_in_flow(page, provider_host):
         return "gone"
     try:
         _locate_visible(page, ", ".join((*stages, _ERROR_MESSAGES, _DENIED))).first.wait_for(
             timeout=_POLL_MILLISECONDS
         )
     except BrowserTimedOut:
-        return "" if _is_in_flow(page, provider) else "gone"
+        return "" if _is_in_flow(page, provider_host) else "gone"
     if _locate_visible(page, f"{_ERROR_MESSAGES}, {_DENIED}").count():
         return "refused"
     return next((selector for selector in stages if _locate_visible(page, selector).count()), "")
@@ -93,8 +102,12 @@ def _locate_visible(page: Page, selector: str) -> Locator:
     return page.locator(selector).filter(visible=True)
 
 
-def _is_in_flow(page: Page, provider: str) -> bool:
-    return not page.is_closed() and host_of(page.url) == provider and any(part in page.url for part in _FLOWS)
+def _is_in_flow(page: Page, provider_host: str) -> bool:
+    return (
+        not page.is_closed()
+        and host_of(page.url) == provider_host
+        and any(part in page.url for part in _FLOW_PATHS)
+    )
 
 
 def _read_error_message(page: Page) -> str:
@@ -104,15 +117,15 @@ def _read_error_message(page: Page) -> str:
 
 
 def asks(page: Page) -> bool:
-    """See `Provider.asks`."""
-    if not any(part in page.url for part in _FLOWS):
+    """Return whether authentik asks the user to sign in."""
+    if not any(part in page.url for part in _FLOW_PATHS):
         return False
     _locate_visible(page, f"{_IDENTIFICATION}, {_PASSWORD}").first.wait_for()
     return True
 
 
 def sign_out(page: Page, issuer: str, client_id: str, back: str) -> None:
-    """See `Provider.sign_out`. Uses the default invalidation flow, which needs no confirmation.
+    """Sign out with authentik's default invalidation flow, which needs no confirmation.
 
     The issuer's …/end-session/ endpoint only ends the application's part of the session, and does nothing on a second
     visit.
@@ -121,5 +134,5 @@ def sign_out(page: Page, issuer: str, client_id: str, back: str) -> None:
     base = issuer.partition("/application/")[0]
     response = page.goto(f"{base}/flows/-/default/invalidation/", wait_until="domcontentloaded")
     flow = response.url if response else page.url
-    # The page is a shell: its script runs the flow, and then opens another page.
+    # A script on the page runs the logout flow and then navigates away, so wait for that navigation.
     page.wait_for_url(lambda url: urlsplit(url).path != urlsplit(flow).path, wait_until="commit")
