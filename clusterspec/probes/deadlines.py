@@ -1,8 +1,10 @@
 """Timeouts that do not count the time lost to CPU starvation, up to a cap.
 
-A lab shares its CPUs with the test runner and all else on the host, so a slow response may say nothing about the
-application. A timeout that has had its full budget of unstarved time is an ordinary failure. One that reaches the cap
-first is recorded as an `Overload`, which makes a failed scenario *unknown*.
+A lab is the disposable test cluster that clusterspec builds on this host. It shares its CPUs with the test runner and
+all other processes, so a slow response may say nothing about the application. Timeouts are therefore extended by the
+time spent waiting for a CPU; this is called compensation. If a fully compensated timeout expires, that is an ordinary
+failure. If the extension reaches the cap first, an `Overload` is recorded, and a failed scenario is reported as
+*unknown*.
 
 Compensation is off unless the target is a lab on this host. While it is off, every timeout is plain wall-clock time.
 """
@@ -21,7 +23,7 @@ from clusterspec.probes.host_load import NORMAL_TASKS_PER_CPU, LoadMonitor
 MAX_FACTOR = 5.0
 """A timeout is extended to at most this multiple of itself, or to `MIN_CAP_SECONDS` if that is longer."""
 MIN_CAP_SECONDS = 120.0
-"""Without it, the burst of load at the start of a run would exhaust short timeouts, and hide real failures."""
+"""The lowest cap. Otherwise the load at the start of a run would exhaust short timeouts and hide real failures."""
 _FORECAST_WINDOWS = (2.0, 30.0)
 """Seconds of history that predict the load: the worse of a burst that has just begun and the longer trend."""
 _MIN_SLEEP_SECONDS = 0.01
@@ -37,7 +39,7 @@ HOST_OVERLOADED = Rule(
 
 @dataclass(frozen=True, slots=True)
 class Overload:
-    """A timeout of so many seconds that expired while starvation slowed the host by this factor."""
+    """A timeout of `timeout` seconds that expired while CPU starvation slowed the host by the factor `slowdown`."""
 
     timeout: float
     slowdown: float
@@ -99,7 +101,7 @@ def scale_timeout(timeout: float) -> float:
 
 
 def record_expiry(timeout: float) -> None:
-    """Note that a scaled timeout has expired. That is an overload if the host has long been beyond `MAX_FACTOR`."""
+    """Handle the expiry of a scaled timeout: record an overload if the recent slowdown exceeds `MAX_FACTOR`."""
     if timeout and (slowdown := measure_slowdown(compute_cap(timeout))) > MAX_FACTOR:
         _state.overload = Overload(timeout, slowdown)
 
@@ -111,7 +113,7 @@ def take_overload() -> Overload | None:
 
 
 class Deadline:
-    """A timeout that starts now, and moves back by the time that is lost while it runs."""
+    """A timeout that starts now and is extended by the time lost to CPU starvation while it runs."""
 
     def __init__(self, timeout: float) -> None:
         self._timeout, self._cap, self._monitor = timeout, compute_cap(timeout), _state.monitor
@@ -130,7 +132,7 @@ class Deadline:
         return max(left, _MIN_SLEEP_SECONDS) if left > 0 else 0.0
 
     def record_expiry(self) -> Overload | None:
-        """Note that it has expired. Return the overload if the cap cut it short of its unstarved time."""
+        """Handle the deadline's expiry: record and return an overload if the cap prevented full compensation."""
         now = self._now()
         elapsed, lost = now - self._start, self._count_lost_seconds(now)
         if self._timeout + lost <= max(self._cap, elapsed):
@@ -139,7 +141,7 @@ class Deadline:
         return overload
 
     def call_on_expiry(self, callback: Callable[[], None], cancelled: threading.Event) -> None:
-        """Block until it expires and then call the callback, unless the event is set first."""
+        """Block until the deadline expires and then call `callback`, unless `cancelled` is set first."""
         while not cancelled.wait(self.remaining):
             if not self.remaining:
                 self.record_expiry()

@@ -2,6 +2,9 @@
 
 The measure is the length of the run queue. Pressure stall information cannot serve: it is near 100 % whenever a lab
 uses every CPU, however long the queue is. The load average lags by a minute, and counts tasks that wait for a disk.
+
+A lab is the disposable test cluster that clusterspec builds on this host. `probes.deadlines` extends timeouts by the
+lost time.
 """
 
 from __future__ import annotations
@@ -35,7 +38,13 @@ def read_tasks_per_cpu(loadavg: Path = Path("/proc/loadavg")) -> float:
 
 
 class _Sample(NamedTuple):
-    """lost_seconds: the total up to this sample. loss_rate: the share of each second that is lost after it."""
+    """One measurement of the host's load.
+
+    Attributes:
+        lost_seconds: The total time lost up to this sample.
+        loss_rate: The fraction of each second that is lost from this sample until the next.
+
+    """
 
     time: float
     lost_seconds: float

@@ -1,4 +1,8 @@
-"""Find the processes, namespaces, mounts and files that a lab left on this machine. Needs root to see them all."""
+"""Find the processes, namespaces, mounts and files that a lab left on this machine. Needs root to see them all.
+
+A lab is the disposable test cluster that clusterspec builds on this host. Nothing should remain after it is
+destroyed.
+"""
 
 from __future__ import annotations
 
@@ -27,7 +31,7 @@ _OCTAL = re.compile(r"\\([0-7]{3})")
 
 @dataclass(frozen=True, slots=True)
 class Process:
-    """A process of the lab. known_by: "environment" or "cgroup"."""
+    """A process of the lab. `known_by` says how it was identified: by its "environment" or its "cgroup"."""
 
     pid: int
     command: str
@@ -39,12 +43,19 @@ class Process:
 
 @dataclass(frozen=True, slots=True)
 class Leftovers:
-    """The remains of a lab.
+    """The resources that a lab left behind.
 
-    processes: by PID. namespaces: names below /run/netns. mounts: mount points in the caller's mount namespace.
-    cgroups: directories. links: network interfaces in the caller's network namespace. rules: lines of its nftables
-    rule set, iptables-nft included. files: the state folder and at most 99 files in it; more_files: there are more.
-    unreadable: what could not be read, so that the other fields may be incomplete.
+    Attributes:
+        processes: The lab's processes, sorted by PID.
+        namespaces: The names of network namespaces under /run/netns.
+        mounts: Mount points in the caller's mount namespace.
+        cgroups: The cgroup directories.
+        links: Network interfaces in the caller's network namespace.
+        rules: Lines of the nftables rule set in that namespace, including iptables-nft rules.
+        files: The lab's state directory and at most 99 files in it.
+        more_files: Whether `files` was truncated.
+        unreadable: Read errors. If there are any, the other fields may be incomplete.
+
     """
 
     lab: str
@@ -99,11 +110,11 @@ def leftovers(
     """Return everything that belongs to a lab.
 
     Args:
-        lab: its name. Another lab whose name starts with this one and a hyphen would be included.
-        state: its state folder, which does not contain layer 00.
+        lab: the lab's name. Another lab whose name starts with this one and a hyphen would be included.
+        state: the lab's state directory, which excludes the persistent data that survives a rebuild.
         proc: the mount point of the proc file system.
         netns: the folder with the names of network namespaces.
-        vantage: the place of the network interfaces and rules; by default this machine.
+        vantage: where to list network interfaces and firewall rules; by default this machine.
 
     """
     scanner = _LeftoverScanner(lab, state, proc, netns, vantage or LocalVantage("this machine"))
@@ -135,10 +146,10 @@ class _LeftoverScanner:
 
     def processes(self) -> Iterator[Process]:
         mark = f"{MARK}={self.lab}".encode()
-        # Only a process that has ended can be in a deleted group; cgroup v2 lists it there until its parent reaps it.
+        # Only a process that has exited can be in a deleted group; cgroup v2 lists it there until its parent reaps it.
         group = re.compile(rf"/clusterspec/{re.escape(self.lab)}(/.*)?(?<! \(deleted\))$", re.MULTILINE)
         pids = sorted(int(entry.name) for entry in self.proc.iterdir() if entry.name.isdigit())
-        # Without this process, and PID 1: a container may not read its environment.
+        # Skip this process, and PID 1, whose environment may be unreadable in a container.
         for pid in (candidate for candidate in pids if candidate not in {1, os.getpid()}):
             environment = self._read(self.proc / str(pid) / "environ")
             groups = self._read(self.proc / str(pid) / "cgroup").decode(errors="replace")
@@ -217,7 +228,7 @@ class _LeftoverScanner:
         try:
             return file.read_bytes()
         except (FileNotFoundError, ProcessLookupError):
-            return b""  # the process has ended
+            return b""  # the process has exited
         except OSError as error:
             self._record_read_error(error)
             return b""

@@ -27,7 +27,10 @@ _pipes: dict[str, _Pipe] = {}
 
 
 class File:
-    """A file that only this user can read, in any process and any network namespace. name: for messages."""
+    """An in-memory file that only this user can read, from any process and network namespace.
+
+    `name` is only a label for messages.
+    """
 
     def __init__(self, name: str, content: bytes) -> None:
         self._name = name
@@ -63,7 +66,10 @@ def available() -> bool:
 
 
 def file(name: str, content: bytes) -> int:
-    """Return the descriptor of a new file that only this user can read; on Linux. name: for messages; not unique."""
+    """Create an in-memory file that only this user can read, and return its descriptor (Linux only).
+
+    `name` is only a label for messages and need not be unique.
+    """
     descriptor = os.memfd_create(name)
     os.fchmod(descriptor, _PRIVATE)
     with open(descriptor, "wb", closefd=False) as stream:
@@ -77,7 +83,7 @@ def path(descriptor: int) -> Path:
 
 
 def read(place: Path) -> bytes:
-    """Return the content of any file, also of a `File` that others read at the same time. Raises OSError."""
+    """Return the content of a regular file or a `File`, safely even with concurrent readers. Raises OSError."""
     if pipe := _pipes.get(str(place)):
         return pipe.content
     if not place.parent.name.startswith(_PIPES):
@@ -126,7 +132,7 @@ class _Pipe:
                         reader.write(self.content)
 
     def _replace_pipe(self) -> bool:
-        """Put a new pipe at the path, so that this reader sees an end and the next one the beginning."""
+        """Put a new pipe at the path, so that the current reader gets EOF and the next reader the whole content."""
         with self._lock:
             if self._open:
                 next_pipe = self.path.with_suffix(".next")
@@ -153,7 +159,7 @@ def _create_pipe_directory(pid: int) -> Path:
             os.kill(_get_owner_pid(leftover), 0)
         except ProcessLookupError:
             shutil.rmtree(leftover, ignore_errors=True)
-        except (PermissionError, ValueError):  # of another user, or not ours
+        except (PermissionError, ValueError):  # another user or program created the directory
             continue
     directory = Path(tempfile.mkdtemp(prefix=f"{_PIPES}{pid}-"))
     atexit.register(shutil.rmtree, directory, ignore_errors=True)

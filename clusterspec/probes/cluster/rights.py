@@ -23,9 +23,14 @@ _ACCOUNT = "system:serviceaccount:"
 
 @dataclass(frozen=True, slots=True, order=True)
 class Right:
-    """An RBAC permission. resource: "pods/exec", "deployments.apps", or a non-resource URL: "/readyz".
+    """An RBAC permission.
 
-    namespace: "" for the whole cluster; name: "" for all objects.
+    Attributes:
+        verb: The RBAC verb, such as "list".
+        resource: A resource such as "pods/exec" or "deployments.apps", or a non-resource URL such as "/readyz".
+        namespace: The namespace, or "" for the whole cluster.
+        name: The name of one object, or "" for all objects.
+
     """
 
     verb: str
@@ -34,9 +39,10 @@ class Right:
     name: str = ""
 
     def without_names(self, credentials: Mapping[tuple[str, str], str]) -> str:
-        """Format as text: "list pods", "get deployments.apps in *", "get secrets in credentials.vault-root".
+        """Format the permission without cluster-specific namespace and object names.
 
-        "*" is some namespace. credentials: the inventory's names of Secrets, by namespace and name.
+        Examples are "list pods", "get deployments.apps in *" and "get secrets in credentials.vault-root", where "*"
+        replaces the namespace. `credentials` maps a Secret's namespace and name to its name in the inventory.
         """
         credential = credentials.get((self.namespace, self.name)) if self.resource == "secrets" else None
         scope = f" in {f'credentials.{credential}' if credential else '*'}" if self.namespace else ""

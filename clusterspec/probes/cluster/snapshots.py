@@ -1,4 +1,7 @@
-"""Take an unredacted snapshot of selected kinds, for scenarios that need fresh data or fields that `health` strips."""
+"""List the complete objects of selected Kubernetes kinds as a snapshot.
+
+Scenarios use this when they need fresh data, or fields that are redacted in the snapshot of the `health` package.
+"""
 
 from __future__ import annotations
 
@@ -69,7 +72,7 @@ _CUSTOM = frozenset(
     }
 )
 _SELECTORS = {"Secret": {"fieldSelector": "type!=helm.sh/release.v1"}}
-"""Helm's records are large, and nothing refers to them."""
+"""Excludes Helm's release Secrets, which are large and which no other object refers to."""
 
 
 def take(api: Api, *kinds: str) -> Objects:
@@ -95,7 +98,7 @@ def _list_kind(api: Api, kind: str) -> list[JsonObject]:
 def snapshot_served_kinds(api: Api, kinds: Mapping[str, Collection[str]]) -> Objects:
     """Take a snapshot in whichever API versions the cluster serves. Failed lists are recorded in `unread`.
 
-    kinds: kind names by API group. Raises CannotObserve if the API does not respond.
+    `kinds` maps each API group to the kinds to list. Raises CannotObserve if the API does not respond.
     """
 
     def try_list(kind: Served) -> list[JsonObject] | CannotObserve:

@@ -15,14 +15,14 @@ _LEASES = "kube-node-lease"
 
 
 def find_stale_status(api: Api, node: str, cut: datetime) -> tuple[str, ...]:
-    """Describe a node's lease and pod statuses that have not been updated since the power cut (UTC).
+    """Describe a node's lease and pod statuses that have not been updated since the power cut at `cut` (UTC).
 
     A node that returns quickly never becomes NotReady, nor do its pods: until its kubelet reports them again, they are
     Ready with containers from before the cut. The clocks of the nodes and of this machine must differ by less than the
     length of the outage.
 
     Raises:
-        CannotObserve: as every reader of `probes.kubernetes`.
+        CannotObserve: The API is unreachable or returned an error.
 
     """
     lease = leadership.get_leadership(api, node, _LEASES)
@@ -41,7 +41,7 @@ def ready_since(api: Api) -> dict[str, datetime]:
     """Return for each namespace when (UTC) the last of its ready pods became ready with its present containers.
 
     Raises:
-        CannotObserve: as every reader of `probes.kubernetes`.
+        CannotObserve: The API is unreachable or returned an error.
 
     """
     ready_times = (

@@ -22,7 +22,7 @@ _DEFAULT = (
 
 @dataclass(frozen=True, slots=True)
 class StorageClass:
-    """A StorageClass. reclaim_policy: of new volumes, "Retain" or "Delete"."""
+    """A StorageClass. Its `reclaim_policy`, "Retain" or "Delete", applies to newly provisioned volumes."""
 
     name: str
     provisioner: str
@@ -42,9 +42,13 @@ class StorageClass:
 
 @dataclass(frozen=True, slots=True)
 class Volume:
-    """A PersistentVolume. phase: "Available", "Bound", "Released", "Failed". claim: "NAMESPACE/NAME", or "".
+    """A PersistentVolume.
 
-    node: the only one that can mount it, if it is that node's own disk; otherwise "".
+    Attributes:
+        phase: "Available", "Bound", "Released" or "Failed".
+        claim: The "NAMESPACE/NAME" of the PVC that the volume is reserved for, or "".
+        node: For a local volume, the only node that can mount it; otherwise "".
+
     """
 
     name: str
@@ -62,9 +66,13 @@ class Volume:
 
 @dataclass(frozen=True, slots=True)
 class Claim:
-    """A PersistentVolumeClaim. phase: "Pending", "Bound", "Lost". volume: the bound one, or "".
+    """A PersistentVolumeClaim (PVC).
 
-    deleting: it is deleted as soon as no pod mounts it; its phase remains "Bound" until then.
+    Attributes:
+        phase: "Pending", "Bound" or "Lost".
+        volume: The name of the bound PersistentVolume, or "".
+        deleting: Whether deletion was requested. The PVC stays "Bound" until no pod mounts it.
+
     """
 
     namespace: str
@@ -85,7 +93,13 @@ class Claim:
 
 @dataclass(frozen=True, slots=True)
 class Deployment:
-    """A Deployment. claims: mounted by its pods. strategy: "Recreate" or "RollingUpdate"."""
+    """The storage-related settings of a Deployment.
+
+    Attributes:
+        strategy: "Recreate" or "RollingUpdate".
+        claims: The names of the PVCs that its pods mount.
+
+    """
 
     namespace: str
     name: str
@@ -115,7 +129,7 @@ def classes(api: Api) -> tuple[StorageClass, ...]:
 
 
 def volumes(api: Api, selector: str = "") -> tuple[Volume, ...]:
-    """Return the volumes, sorted by name. selector: by labels."""
+    """Return the PersistentVolumes that match a label selector, sorted by name."""
     manifests = api.list("the volumes", "/api/v1/persistentvolumes", labelSelector=selector)
     return tuple(sorted(map(_parse_volume, manifests), key=lambda pv: pv.name))
 
@@ -127,7 +141,7 @@ def volume(api: Api, name: str) -> Volume | None:
 
 
 def claims(api: Api, namespace: str = "", selector: str = "") -> tuple[Claim, ...]:
-    """Return the sorted PVCs of a namespace, or of all namespaces for "". selector: a label selector."""
+    """Return the sorted PVCs that match a label selector, in one namespace or, for "", in all namespaces."""
     namespace_path = f"namespaces/{namespace}/" if namespace else ""
     manifests = api.list(
         f"the PVCs of {namespace or 'all namespaces'}",
@@ -138,7 +152,7 @@ def claims(api: Api, namespace: str = "", selector: str = "") -> tuple[Claim, ..
 
 
 def find_unbound_pvcs(api: Api, selector: str = "") -> tuple[Claim, ...]:
-    """Return the PVCs that are not Bound, except those waiting for a first consumer. selector: a label selector."""
+    """Return the unbound PVCs that match a label selector, except those in WaitForFirstConsumer without a pod."""
     late_binding_classes = {entry.name for entry in classes(api) if entry.waits_for_pod}
     mounted_pvcs = {
         (part(item, "metadata")["namespace"], name)

@@ -34,7 +34,7 @@ class PodUsage:
 def list_pod_usage(api: Api, namespace: str) -> tuple[PodUsage, ...]:
     """Return the resource use of the pods of a namespace, sorted; pods without metrics are missing.
 
-    Raises CannotObserve also without a metrics-server (404, 503).
+    Raises CannotObserve if the request fails, for example because metrics-server is missing (HTTP 404 or 503).
     """
     path = f"/apis/metrics.k8s.io/v1beta1/namespaces/{namespace}/pods"
     metrics = api.list(f"the metrics of the pods of {namespace}", path)

@@ -1,4 +1,7 @@
-"""The objects that Flux applied for a scenario, and the notifications sent to its web server."""
+"""Observe the test objects that Flux applied for a scenario, and the notifications that Flux sent about them.
+
+The notifications go to a test web server in a pod, which records them.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +23,13 @@ PORT = 8080
 
 @dataclass(frozen=True, slots=True)
 class Applied:
-    """A ConfigMap with its text, or a pod. since: the creation or the readiness, in UTC; None: not ready yet."""
+    """A ConfigMap or pod that Flux applied.
+
+    Attributes:
+        text: The value of a ConfigMap's `text` key.
+        since: When the ConfigMap was created or the pod became ready, in UTC. None if the pod is not ready.
+
+    """
 
     kind: str
     name: str
@@ -34,7 +43,13 @@ class Applied:
 
 @dataclass(frozen=True, slots=True)
 class Message:
-    """A message of notification-controller. about: "KIND NAMESPACE/NAME". reason: of the object's condition."""
+    """A notification from Flux's notification-controller.
+
+    Attributes:
+        about: The object that the notification concerns, as "KIND NAMESPACE/NAME".
+        reason: The reason in that object's status condition.
+
+    """
 
     about: str
     severity: str

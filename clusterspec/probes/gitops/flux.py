@@ -32,11 +32,16 @@ _SUCCEEDED = frozenset({"deployed", "superseded"})
 
 @dataclass(frozen=True, slots=True)
 class Reconciled:
-    """An object that a controller of Flux reconciles.
+    """The status of an object that a Flux controller reconciles.
 
-    kind: "GitRepository". revision: "main@sha1:COMMIT", fetched by a source or applied from it; "" for none yet.
-    ready: the condition Ready is true, for the latest specification. trouble: why not, as `probes.gitops.flux_troubles`
-    classifies it, else "". reason, said: of the condition; not compared.
+    Attributes:
+        kind: The Kubernetes kind, such as "GitRepository".
+        ready: Whether the Ready condition is true for the latest spec.
+        revision: The fetched or applied revision, such as "main@sha1:COMMIT", or "" if there is none yet.
+        trouble: Why the object is not ready, as a category from `probes.gitops.flux_troubles`; otherwise "".
+        reason: The reason of the Ready condition.
+        said: The message of the Ready condition.
+
     """
 
     kind: str
@@ -68,9 +73,14 @@ class Reconciled:
 
 @dataclass(frozen=True, slots=True)
 class Source(Reconciled):
-    """A source. artifact: the URL inside the cluster of what was fetched, at `fetched` (UTC; not compared).
+    """A Flux source, such as a GitRepository.
 
-    branch: of a GitRepository. asked: the latest request to reconcile that it has served, as a Receiver sends it.
+    Attributes:
+        branch: The branch that a GitRepository tracks.
+        artifact: The in-cluster URL of the fetched content.
+        fetched: When the content was fetched, in UTC.
+        asked: The token of the last reconcile request that the controller handled, for example from a Receiver.
+
     """
 
     url: str = ""
@@ -82,9 +92,13 @@ class Source(Reconciled):
 
 @dataclass(frozen=True, slots=True)
 class Kustomization(Reconciled):
-    """A Kustomization. source: "KIND NAMESPACE/NAME". needs: its dependencies, as "NAMESPACE/NAME".
+    """A Flux Kustomization.
 
-    objects: its inventory, with keys such as "Deployment.apps NAMESPACE/NAME" (`object_key`).
+    Attributes:
+        source: Its source, as "KIND NAMESPACE/NAME".
+        needs: The Kustomizations in `dependsOn`, as "NAMESPACE/NAME".
+        objects: The objects in its inventory, such as "Deployment.apps NAMESPACE/NAME" (see `object_key`).
+
     """
 
     source: str = ""
@@ -95,7 +109,14 @@ class Kustomization(Reconciled):
 
 @dataclass(frozen=True, slots=True)
 class Upgrade:
-    """One revision of a Helm release. status: Helm's, as "deployed" or "pending-upgrade"; deployed: in UTC."""
+    """One revision of a Helm release.
+
+    Attributes:
+        status: The Helm status, such as "deployed" or "pending-upgrade".
+        values: The digest of the Helm values.
+        deployed: When the revision was deployed, in UTC.
+
+    """
 
     number: int
     status: str
@@ -106,9 +127,12 @@ class Upgrade:
 
 @dataclass(frozen=True, slots=True)
 class HelmRelease(Reconciled):
-    """A HelmRelease. upgrades: its revisions back to the previous one that was deployed; the latest first.
+    """A Flux HelmRelease.
 
-    edited: when its specification was last changed, in UTC; None if never.
+    Attributes:
+        upgrades: The Helm revisions, newest first, back to the previous successful deployment.
+        edited: When the spec last changed, in UTC, or None if it never changed.
+
     """
 
     upgrades: tuple[Upgrade, ...] = ()
@@ -128,9 +152,12 @@ class HelmRelease(Reconciled):
         )
 
     def has_upgrade_loop(self, commit: datetime, since: datetime | None = None) -> bool:
-        """Return whether the release was upgraded twice since the commit was fetched, or once for no change.
+        """Return whether the release was upgraded twice for one commit, or once although nothing changed.
 
-        Upgrades before `since` are ignored, because only another upgrade would remove them from the history.
+        Args:
+            commit: When the latest commit was fetched.
+            since: Upgrades before this time are ignored, because they stay in the history until the next upgrade.
+
         """
         if since and not any(upgrade.deployed > since for upgrade in self.upgrades):
             return False
@@ -149,7 +176,7 @@ class HelmRelease(Reconciled):
 
 @dataclass(frozen=True, slots=True)
 class Alert:
-    """An Alert. failure: why its provider did not get a message within the last hour, or ""; not compared in detail."""
+    """A Flux Alert. `failure` is the error of a notification that failed within the last hour, or ""."""
 
     namespace: str
     name: str
@@ -162,9 +189,12 @@ class Alert:
 
 @dataclass(frozen=True, slots=True)
 class Download:
-    """An attempt to download what a source has fetched. failure: "" if it succeeded.
+    """An attempt to download the artifact of a Flux source.
 
-    blocked: the API server did not reach source-controller, which Flux' default NetworkPolicies prevent.
+    Attributes:
+        failure: The error, or "" if the download succeeded.
+        blocked: Whether the API server could not reach source-controller, as with Flux's default NetworkPolicies.
+
     """
 
     source: str
@@ -199,7 +229,7 @@ def serves_alerts(api: Api) -> bool:
 
 
 def alerts(api: Api) -> tuple[Alert, ...]:
-    """Return all Alerts that are not suspended, sorted, by the events that notification-controller writes for them."""
+    """Return the sorted Alerts that are not suspended, with the delivery failures reported in their events."""
     items = [
         alert
         for alert in _list_objects(api, "notification", ("alerts",))
@@ -234,12 +264,12 @@ def download(api: Api, source: Source) -> Download:
         raise CannotObserve(f"the artifact of {source.key}", api.vantage.name, reason)
     if reply.status in _GATEWAY_ERRORS and b"no endpoints available" not in reply.data:
         return Download(source.key, refusal(reply), blocked=True)
-    # A proxy's page has more bytes than were asked for.
+    # A body longer than the requested byte is a proxy's own page, not the artifact.
     return Download(source.key, "" if reply.status in _OK and len(reply.data) == 1 else refusal(reply))
 
 
 def repository(api: Api, namespace: str, name: str) -> Source | None:
-    """Return a GitRepository; None if it does not exist. Raises as ``sources``."""
+    """Return a GitRepository; None if it does not exist. Raises CannotObserve."""
     wanted = ("GitRepository", namespace, name)
     return next(
         (source for source in sources(api) if (source.kind, source.namespace, source.name) == wanted), None
@@ -247,7 +277,10 @@ def repository(api: Api, namespace: str, name: str) -> Source | None:
 
 
 def version(api: Api, group: str, plural: str) -> str:
-    """Return the preferred "GROUP/VERSION" of a kind. group: "source". Raises CannotObserve if it is not served."""
+    """Return the preferred "GROUP/VERSION" of a Flux kind.
+
+    `group` is the first label of the API group, such as "source". Raises CannotObserve if the kind is not served.
+    """
     return _discover_versions(api, group, (plural,))[plural]
 
 

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True, order=True)
 class AppliedCommit:
-    """A commit that a Kustomization has applied. kept: the commit is still in its branch's history."""
+    """A commit that a Kustomization has applied. `kept` is true if the commit is still in its branch's history."""
 
     branch: str
     commit: str
@@ -32,10 +32,10 @@ class AppliedCommit:
 
 
 def revisions(api: Api, url: str, since: datetime) -> frozenset[str]:
-    """Return the revisions applied from the followed branches of a repository, as "BRANCH@sha1:COMMIT".
+    """Return the revisions that Flux applied from the tracked branches of a repository, as "BRANCH@sha1:COMMIT".
 
-    That is the current revision of each Kustomization, and those of its status.history (Flux 2.7) since a time. The
-    history has the last five revisions that changed its objects. Raises as `flux.sources`.
+    The result has each Kustomization's current revision, and the revisions in its status.history (Flux 2.7) after
+    `since`. That history holds the last five revisions that changed any object. Raises CannotObserve.
     """
     branches = {
         f"{source.kind} {source.key}": source.branch for source in flux.sources(api) if source.url == url
@@ -60,7 +60,10 @@ def revisions(api: Api, url: str, since: datetime) -> frozenset[str]:
 def look_up_commits(
     vantage: Vantage, remote: git.Remote, applied: Collection[str]
 ) -> tuple[AppliedCommit, ...]:
-    """Look revisions up on the Git server; sorted. Raises as `git.commits`, and without a revision."""
+    """Check on the Git server whether each applied revision is still on its branch, and return the sorted results.
+
+    `vantage` is where git runs. Raises CannotObserve if git fails, `applied` is empty or a revision has no branch.
+    """
     pairs = sorted(
         (revision.reference, revision.digest)
         for revision in map(Revision.read, applied)

@@ -1,4 +1,4 @@
-"""The Flux settings that a scenario's source must share with the platform's source."""
+"""Read the Flux settings that a scenario needs to create a test GitRepository that works like the platform's own."""
 
 from __future__ import annotations
 

@@ -53,7 +53,7 @@ _BY_REASON = (
 
 
 def trouble(reason: str, message: str) -> str:
-    """Classify a condition that is not True; "" during the first reconciliation."""
+    """Return the failure category for a Ready condition that is not True, or "" if reconciliation is in progress."""
     if reason in {"Progressing", "ProgressingWithRetry", "never reconciled"}:
         return ""
     if _FETCHING.fullmatch(reason):

@@ -1,6 +1,9 @@
-"""A Git server, as `git` sees it from a vantage point. No file is checked out.
+"""Query a Git server with the `git` command, without checking out any files.
 
-Private keys and tokens reach `git` as files, and never its command line.
+Private keys and tokens are passed to `git` as files, never on its command line.
+
+A vantage point (`Vantage`) is the machine, network namespace or pod from which a command runs or a connection is
+opened.
 """
 
 from __future__ import annotations
@@ -29,16 +32,20 @@ _HASHES = re.compile(r"([0-9a-f]{40,64}\n)+")
 _HELPER = 'f() { test "$1" = get && printf "username=git\\npassword=%s\\n" "$(cat {file})"; }; f'
 """A credential helper, which git runs in a shell. GitHub, GitLab and Gitea accept a token with any user name."""
 _REFUSED = re.compile(r"Authentication failed|Permission denied \(publickey")
-"""As in "fatal: Authentication failed for 'https://…'" and "git@host: Permission denied (publickey)."."""
+"""Matches git's errors for rejected HTTPS credentials and for a rejected SSH key."""
 
 
 @dataclass(frozen=True, slots=True)
 class Remote:
-    """A repository on a server, and how to log in there.
+    """A remote repository and its credentials.
 
-    url: "ssh://git@host/path" or "https://host/path". key: file of the private key, for ssh. known_hosts: file with the
-    server's host keys; None: the user's own. token: file of a password or token, for https. roots: as for
-    `authorities.trusted`.
+    Attributes:
+        url: "ssh://git@host/path" or "https://host/path".
+        key: The private key file, for SSH.
+        known_hosts: A file with the server's SSH host keys, or None to use the user's own file.
+        token: A file with a password or token, for HTTPS.
+        roots: A file with trusted CA certificates, for HTTPS (see `authorities.trusted`).
+
     """
 
     url: str
@@ -87,7 +94,7 @@ def run(vantage: Vantage, remote: Remote, *arguments: str, timeout: float) -> Co
 def branches(
     vantage: Vantage, remote: Remote, pattern: str = "*", *, timeout: float = 30.0
 ) -> dict[str, str]:
-    """Return the latest commit of each branch on the server, by name. pattern: as in "clusterspec-*".
+    """Return the latest commit of each branch that matches a glob such as "clusterspec-*", keyed by branch name.
 
     Raises:
         CannotObserve: the server did not answer, or refused; with git's message.
@@ -103,7 +110,10 @@ def branches(
 
 
 def commits(vantage: Vantage, remote: Remote, branch: str, *, timeout: float = 60.0) -> frozenset[str]:
-    """Return the hashes of a branch's history. vantage: has the files of this machine. Raises as `branches`."""
+    """Return the hashes of all commits in a branch's history.
+
+    `vantage` must share this machine's file system. Raises CannotObserve if git fails.
+    """
     with tempfile.TemporaryDirectory(prefix="clusterspec-") as folder:
         options = ("--quiet", "--bare", "--single-branch", "--filter=tree:0", f"--branch={branch}")
         process = run(vantage, remote, "clone", *options, remote.url, folder, timeout=timeout)
@@ -123,7 +133,7 @@ def unknown_key() -> str:
 
 
 def other_host() -> str:
-    """Return a file of known hosts that lacks every real server."""
+    """Return the content of a known_hosts file that matches no real server."""
     form = (serialization.Encoding.OpenSSH, serialization.PublicFormat.OpenSSH)
     return f"git.invalid {Ed25519PrivateKey.generate().public_key().public_bytes(*form).decode()}\n"
 

@@ -43,10 +43,15 @@ _CNI_RELEASE = re.compile(r"calico|cilium|(kube-)?flannel|tigera-operator")
 class Held:
     """An object that has drifted from Git.
 
-    key: as of `probes.gitops.flux.object_key`. owner: the Kustomization that its labels name, "NAMESPACE/NAME", or "".
-    tools: with which a person wrote fields of it. tracked: its owner has it in its inventory.
-    pruned: its owner has deleted it, and a finalizer keeps it.
-    certificate, hosts: of a Secret that cert-manager writes and a person has edited, its Certificate and their names.
+    Attributes:
+        key: The object, as "KIND.GROUP NAMESPACE/NAME".
+        owner: The "NAMESPACE/NAME" of the Kustomization that applied the object or is named in its labels, or "".
+        tools: The interactive tools, such as kubectl, that wrote any of its fields.
+        tracked: Whether the object is in the owner's inventory.
+        pruned: Whether the owner has deleted the object, but a finalizer blocks the removal.
+        certificate: For a manually edited Secret that cert-manager issued, the name of its Certificate.
+        hosts: The DNS names of that Certificate.
+
     """
 
     key: str
@@ -68,7 +73,7 @@ class Held:
 
 @dataclass(frozen=True, slots=True)
 class Shared:
-    """An object that several Kustomizations have applied. owners: "NAMESPACE/NAME", sorted."""
+    """An object that several Kustomizations have applied. `owners` lists them as "NAMESPACE/NAME", sorted."""
 
     key: str
     owners: tuple[str, ...]
@@ -79,7 +84,13 @@ class Shared:
 
 @dataclass(frozen=True, slots=True)
 class Holdings:
-    """The result of a drift search. objects: the number searched. found: the objects that drifted."""
+    """The result of a search for drift.
+
+    Attributes:
+        objects: The number of objects that were searched.
+        found: The objects that have drifted.
+
+    """
 
     objects: int
     found: tuple[Held, ...] = ()
@@ -139,7 +150,7 @@ def find_shared_objects(kustomizations: Collection[Kustomization]) -> tuple[Shar
 
 
 def place(api: Api, key: str) -> str:
-    """Return the path of an object in the API. key: as of `probes.gitops.flux.object_key`. Raises CannotObserve."""
+    """Return the API path of an object given as "KIND.GROUP NAMESPACE/NAME". Raises CannotObserve."""
     qualified_kind, _, rest = key.partition(" ")
     kind, _, group = qualified_kind.partition(".")
     namespace, _, name = rest.rpartition("/")
@@ -195,7 +206,10 @@ def _find_drifted(all_objects: Collection[tuple[Kind, JsonObject]], owners: dict
 
 
 def _parse_issued_secret(key: str, metadata: JsonObject, tools: tuple[str, ...]) -> Held | None:
-    """Return a Secret that cert-manager writes. A copy of one has its annotations too, but not this manager."""
+    """Return the drift record of a Secret that cert-manager issued, or None for any other object.
+
+    The field manager is checked too, because a copied Secret has the same annotations as the original.
+    """
     annotations = part(metadata, "annotations")
     certificate = annotations.get("cert-manager.io/certificate-name", "")
     managers = (entry.get("manager") for entry in parts(metadata, "managedFields"))

@@ -1,4 +1,8 @@
-"""Read the configuration of cluster DNS (CoreDNS) and find which upstream servers responded to it."""
+"""Read the configuration of cluster DNS (CoreDNS) and find which upstream servers responded to it.
+
+A vantage point (`Vantage`) is the machine, network namespace or pod from which a command runs or a connection is
+opened.
+"""
 
 from __future__ import annotations
 
@@ -21,7 +25,7 @@ _METRICS = f"\n\nclusterspec.invalid:53 {{\n    prometheus :{METRICS_PORT}\n}}\n
 _ANSWERED = re.compile(
     r'^coredns_(?:proxy|forward)_request_duration_seconds_count\{[^}]*\bto="([^"]+):\d+"', re.MULTILINE
 )
-"""Queries without an answer are not counted."""
+"""Extracts upstream addresses from a CoreDNS metric that counts only the queries that got a response."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -34,7 +38,7 @@ class ClusterDns:
 
     @property
     def measured(self) -> str:
-        """The configuration with metrics at `METRICS_PORT`."""
+        """The Corefile with an extra block that exposes Prometheus metrics on `METRICS_PORT`."""
         return self.corefile + _METRICS
 
     def __str__(self) -> str:
@@ -54,7 +58,10 @@ def cluster_dns(api: Api, namespace: str) -> ClusterDns:
 
 
 def list_responding_upstreams(vantage: Vantage, address: str) -> frozenset[str]:
-    """Return the addresses of the name servers that answered a pod with `ClusterDns.measured`. Raises CannotObserve."""
+    """Return the addresses of the upstream servers that have responded to the CoreDNS pod at `address`.
+
+    The pod must run with the Corefile from `ClusterDns.measured`. Raises CannotObserve.
+    """
     reply = http.get(vantage, f"http://{address}:{METRICS_PORT}/metrics")
     if not isinstance(reply, Response) or not reply.text.startswith("# HELP"):
         raise CannotObserve("the metrics of the cluster DNS", vantage.name, str(reply))

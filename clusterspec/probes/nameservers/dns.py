@@ -1,4 +1,8 @@
-"""A DNS query to one name server, and its answer."""
+"""Send DNS queries to a specific name server and parse its responses.
+
+A vantage point (`Vantage`) is the machine, network namespace or pod from which a command runs or a connection is
+opened. Network failures are returned as values. CannotObserve is raised only if the vantage point itself is unusable.
+"""
 
 from __future__ import annotations
 
@@ -34,15 +38,21 @@ PORT = 53
 
 @dataclass(frozen=True, slots=True)
 class Answer:
-    """A name server's reply.
+    """A name server's response. Records are sorted and have the form "NAME TYPE DATA", without a TTL.
 
-    rcode: as text: "NOERROR", "NXDOMAIN", "REFUSED" ...
-    records, authority, additional: the records of these sections as "NAME TYPE DATA", sorted; without TTL.
-    authoritative, truncated: the AA and TC flags. A truncated reply is not repeated over TCP.
-    transport: "udp" or "tcp", as used.
-    ttl: the smallest of the answer section, in seconds. size: of the message, in bytes.
-    opcode: "QUERY" or "UPDATE".
-    additional, ttl, size and seconds are not compared.
+    Attributes:
+        rcode: The response code, such as "NOERROR", "NXDOMAIN" or "REFUSED".
+        records: The records of the answer section.
+        authority: The records of the authority section.
+        authoritative: The AA flag.
+        truncated: The TC flag. A truncated response is not retried over TCP.
+        transport: The transport that was used, "udp" or "tcp".
+        opcode: "QUERY" or "UPDATE".
+        additional: The records of the additional section.
+        size: The message size in bytes.
+        ttl: The smallest TTL in the answer section, in seconds.
+        seconds: How long the query took.
+
     """
 
     rcode: str
@@ -90,11 +100,10 @@ def query(
     recurse: bool = True,
     takes: int | None = None,
 ) -> Answer | NetworkFailure:
-    """Send one query to a name server, in about `timeout` seconds at most.
+    """Send one query to a name server, and wait at most about `timeout` seconds.
 
-    UDP, unless `tcp` or the vantage point has TCP only (then `Answer.transport` says so).
-    takes: the EDNS buffer size in bytes; without it no EDNS is sent, and an answer over UDP has at most 512.
-    Raises CannotObserve as `Vantage.dial`.
+    The query uses UDP unless `tcp` is set or the vantage point supports only TCP. `takes` is the EDNS buffer size in
+    bytes. If it is None, EDNS is not used, which limits a UDP response to 512 bytes.
     """
     edns = -1 if takes is None else 0
     question = dns.message.make_query(name, rdtype, use_edns=edns, payload=takes or 0)
@@ -114,7 +123,7 @@ def queries(
 ) -> dict[tuple[str, str], Answer | NetworkFailure]:
     """Send a `query` for each pair of name and type, each in about twice `timeout` seconds at most.
 
-    Where the vantage point has TCP only, they share a connection (RFC 7766): each would be a login by ssh.
+    If the vantage point supports only TCP, the queries share a connection (RFC 7766) to avoid an SSH login for each.
     """
     pending, answers = deque(questions), dict[tuple[str, str], Answer | NetworkFailure]()
     flags = dns.flags.RD if recurse else 0
@@ -150,7 +159,7 @@ def unsigned_update(
     """Send a dynamic update (RFC 2136) without a TSIG key; it never changes the zone.
 
     Its prerequisite is a name that does not exist: a server that accepts unsigned updates answers NXDOMAIN, one that
-    does not answers REFUSED first. Raises CannotObserve as `Vantage.dial`.
+    does not answers REFUSED first.
     """
     update = dns.update.UpdateMessage(zone)
     update.present(f"{secrets.token_hex(8)}-absent")
@@ -161,7 +170,7 @@ def unsigned_update(
 def exchange(
     vantage: Vantage, server: str, question: dns.message.Message, *, tcp: bool, timeout: float, port: int
 ) -> Answer | NetworkFailure:
-    """Send any message, and return the reply. Raises CannotObserve as `Vantage.dial`."""
+    """Send any DNS message and return the response."""
     started_at = time.monotonic()
     try:
         if tcp or not isinstance(vantage, DatagramVantage):

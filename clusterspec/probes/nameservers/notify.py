@@ -1,4 +1,8 @@
-"""NOTIFY messages (RFC 1996) among the DNS packets of a host, captured with tcpdump and decoded by dnspython."""
+"""NOTIFY messages (RFC 1996) among the DNS packets of a host, captured with tcpdump and decoded by dnspython.
+
+A vantage point (`Vantage`) is the machine, network namespace or pod from which a command runs or a connection is
+opened.
+"""
 
 from __future__ import annotations
 
@@ -41,7 +45,7 @@ _END = 'kill "$(cat "$1")"'
 
 @dataclass(frozen=True, slots=True)
 class Notification:
-    """A NOTIFY. source, destination: IPv4 addresses."""
+    """A NOTIFY message with its source and destination IPv4 addresses."""
 
     source: str
     destination: str
@@ -52,7 +56,7 @@ class Notification:
 
 @dataclass(frozen=True, slots=True)
 class Traffic:
-    """The DNS packets of a capture. others: the number without the NOTIFY messages; not compared."""
+    """The captured DNS packets: the NOTIFY messages, and the number of other packets (`others`)."""
 
     notifications: tuple[Notification, ...] = ()
     others: int = field(default=0, compare=False)
@@ -67,7 +71,7 @@ class Capture:
 
     def __init__(self, vantage: Vantage, seconds: float) -> None:
         self._vantage, self._seconds = vantage, seconds
-        self._file = f"/tmp/clusterspec-capture-{secrets.token_hex(4)}"  # noqa: S108 - it has a process ID
+        self._file = f"/tmp/clusterspec-capture-{secrets.token_hex(4)}"  # noqa: S108 - only a PID file
         self._done: Completed | None = None
         self._failed: BaseException | None = None
         self._thread = threading.Thread(target=self._run, daemon=True, name="capture of DNS packets")

@@ -1,6 +1,9 @@
 """Read the settings, database, counters and Services of PowerDNS, using the tools in its pod.
 
 No setting with a secret is returned.
+
+A vantage point (`Vantage`) is the machine, network namespace or pod from which a command runs or a connection is
+opened. The parameter `powerdns_pod` is the vantage point inside the PowerDNS pod.
 """
 
 from __future__ import annotations
@@ -38,7 +41,7 @@ SETTINGS = (
     "slave-cycle-interval",
     "xfr-cycle-interval",
 )
-"""The settings that are read; others have passwords."""
+"""The only settings that are returned, because other settings may contain passwords."""
 _COMMAND_SECONDS = 60.0
 _DEFAULT_CYCLE_SECONDS = 60
 """PowerDNS' default for the interval at which it looks for changed zones, in seconds."""
@@ -70,7 +73,14 @@ class Pod:
 
 @dataclass(frozen=True, slots=True)
 class Service:
-    """A Service. kind: its type. traffic_policy: externalTrafficPolicy. ports: as "53/UDP", sorted."""
+    """A Kubernetes Service.
+
+    Attributes:
+        kind: The Service type, such as "LoadBalancer".
+        traffic_policy: The externalTrafficPolicy.
+        ports: The sorted ports, in the form "53/UDP".
+
+    """
 
     name: str
     kind: str
@@ -85,7 +95,7 @@ class Service:
 
 
 def pod(api: Api, namespace: str, vip: str) -> Pod:
-    """Return the Ready pod of the Service with the DNS VIP; of several the first by name.
+    """Return the first Ready pod, by name, behind the Service that has the DNS VIP.
 
     Raises:
         CannotObserve: there is no such Service, or it has no Ready pod.
@@ -127,7 +137,7 @@ def pod_security_level(api: Api, namespace: str) -> str:
 
 
 def settings(inside: Vantage) -> Mapping[str, str]:
-    """Return the `SETTINGS` of the running server, by name; `inside` is its pod. Raises CannotObserve."""
+    """Return the running server's values for `SETTINGS`, keyed by name. Raises CannotObserve."""
     what = "the settings of PowerDNS"
     output = _run_command(inside, what, ("pdns_control", "current-config"))
     values = {name: value.strip() for name, value in _SETTING.findall(output) if name in SETTINGS}
@@ -160,7 +170,7 @@ def sysctl(inside: Vantage, setting: str) -> str:
 
 
 def records(inside: Vantage, name: str) -> frozenset[Record]:
-    """Return the records of a zone in the database. Raises CannotObserve also without any: every zone has an SOA."""
+    """Return a zone's records from the database. Raises CannotObserve if there are none, not even an SOA."""
     what = f"the records of {name} in PowerDNS"
     try:
         zone_records = zone.parse(_run_command(inside, what, ("pdnsutil", "list-zone", name)))

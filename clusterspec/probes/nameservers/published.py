@@ -44,9 +44,13 @@ class Host:
 
 @dataclass(frozen=True, slots=True, order=True)
 class OwnershipRecord:
-    """An ownership TXT record. name: its own, absolute.
+    """A TXT record with which external-dns marks a DNS record as its own.
 
-    owner: external-dns' `--txt-owner-id`. resource: the owning object, as "ingress/NAMESPACE/NAME".
+    Attributes:
+        name: The fully qualified name of the TXT record.
+        owner: The `--txt-owner-id` of the external-dns instance.
+        resource: The Kubernetes object that requested the record, as "ingress/NAMESPACE/NAME".
+
     """
 
     name: str

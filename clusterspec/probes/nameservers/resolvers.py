@@ -52,9 +52,13 @@ def _is_local(address: str) -> bool:
 
 
 def resolvers(node: Vantage, name: str, upstream: Iterable[str] | None = None) -> tuple[Resolver, ...]:
-    """Ask each resolver of a node for a name. node: a vantage point in its network that sees its processes.
+    """Query each DNS resolver of a node for a hostname.
 
-    upstream: the resolvers behind a cache on the node, which are asked too; default: those of systemd-resolved.
+    Args:
+        node: Runs commands and opens connections in the node's network and PID namespaces.
+        name: The hostname to resolve.
+        upstream: The resolvers behind a DNS cache on the node, which are queried too. The default is the upstream
+            servers of systemd-resolved.
 
     Raises:
         CannotObserve: the node has no readable resolv.conf.

@@ -1,4 +1,8 @@
-"""Resolve hostnames with a pod's resolv.conf search list, and detect wildcard records that hijack lookups."""
+"""Resolve hostnames with a pod's resolv.conf search list, and detect wildcard records that hijack lookups.
+
+A vantage point (`Vantage`) is the machine, network namespace or pod from which a command runs or a connection is
+opened.
+"""
 
 from __future__ import annotations
 
@@ -41,7 +45,7 @@ _NDOTS = re.compile(r"ndots:(\d+)")
 
 @dataclass(frozen=True, slots=True)
 class ResolvConf:
-    """A parsed resolv.conf(5). ndots: names with fewer dots are tried with each `search` domain first."""
+    """A parsed resolv.conf(5). A name with fewer than `ndots` dots is tried with each `search` domain first."""
 
     servers: tuple[str, ...]
     search: tuple[str, ...] = ()
@@ -65,7 +69,7 @@ class ResolvConf:
         return config
 
     def order(self, name: str) -> tuple[str, ...]:
-        """Return the domains below which a name is tried, in turn; "" for the name itself."""
+        """Return the search domains to append to a name, in the order they are tried; "" is the unchanged name."""
         if name.endswith("."):
             return ("",)
         return ("", *self.search) if name.count(".") >= self.ndots else (*self.search, "")
@@ -75,9 +79,11 @@ class ResolvConf:
 class Lookup:
     """The result of resolving a hostname with the search list.
 
-    domain: the search domain below which it was answered; "" for none.
-    by_wildcard: a made-up name is answered there too.
-    as_written: the addresses of the name itself, without the search list.
+    Attributes:
+        domain: The search domain that was appended to get the response, or "" if none was.
+        by_wildcard: Whether a random hostname in that domain resolves too, which indicates a wildcard record.
+        as_written: The addresses of the exact hostname, without the search list.
+
     """
 
     name: str

@@ -1,4 +1,7 @@
-"""How far a secondary is behind its primary, by their SOA serials (RFC 1982: they wrap around)."""
+"""Compare SOA serials to find how far a secondary name server is behind its primary.
+
+Serials wrap around (RFC 1982). In the result classes, `primary` and `secondary` are the serials of the two servers.
+"""
 
 from __future__ import annotations
 
@@ -14,7 +17,7 @@ _BITS = 32
 
 @dataclass(frozen=True, slots=True)
 class Soa:
-    """The data of an SOA; names absolute, times in seconds."""
+    """The fields of an SOA record. Names are fully qualified and times are in seconds."""
 
     mname: str
     rname: str
@@ -31,7 +34,7 @@ class Soa:
 
 @dataclass(frozen=True, slots=True)
 class InStep:
-    """The secondary has the primary's serial, or a later one of the primary."""
+    """The secondary is up to date: it has the expected serial, or a newer serial that the primary has also reached."""
 
     serial: int
 
@@ -41,7 +44,7 @@ class InStep:
 
 @dataclass(frozen=True, slots=True)
 class Lag:
-    """The secondary is behind, within its refresh interval. over_in: seconds until the interval ends."""
+    """The secondary is behind, but its refresh interval has another `over_in` seconds to run."""
 
     primary: int
     secondary: int
@@ -65,7 +68,7 @@ class Late:
 
 @dataclass(frozen=True, slots=True)
 class Broken:
-    """The secondary is behind for longer than refresh and retry. since: in seconds."""
+    """The secondary has been behind for `since` seconds, longer than the refresh and retry intervals together."""
 
     primary: int
     secondary: int
@@ -114,7 +117,7 @@ def lag(
         refresh: the refresh interval in seconds.
         retry: seconds between a failed refresh and the next.
         first_seen: when the difference was first observed, in seconds.
-        now: on the same clock.
+        now: the current time, on the same clock as `first_seen`.
         latest: the primary's serial now, if it has changed since.
 
     """

@@ -2,6 +2,9 @@
 
 Refusal, timeout, and interruption after the opening SOA or later are separate outcomes, as their causes differ.
 A complete transfer of an old zone is recognised by its serial (`probes.nameservers.serials`).
+
+A vantage point (`Vantage`) is the machine, network namespace or pod from which a command runs or a connection is
+opened.
 """
 
 from __future__ import annotations
@@ -30,7 +33,7 @@ if TYPE_CHECKING:
 
 PORT = 53
 IDLE = 12.0
-"""Seconds of silence after which a transfer is stalled; longer than the 10 s after which Cilium's proxy closes."""
+"""Seconds of silence after which a transfer counts as stalled. This exceeds the 10 s timeout of Cilium's DNS proxy."""
 _HEADER, _LENGTH = 12, 2
 _CHUNK = 1 << 16
 
@@ -40,10 +43,11 @@ def _format_type(kind: int) -> str:
 
 
 How = Literal["closed", "reset", "silent"]
+"""How a transfer was interrupted: the peer closed the connection, reset it, or stopped sending."""
 
 
 class Record(NamedTuple):
-    """One record. name: absolute, in lower case. data: as in a zone file. ttl: in seconds."""
+    """A DNS record with a fully qualified lower-case name, a TTL in seconds, and data in zone file format."""
 
     name: str
     rdtype: str
@@ -56,10 +60,15 @@ class Record(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Transferred:
-    """A complete transfer. Only the records and the serial are compared.
+    """A complete zone transfer.
 
-    records: without the closing SOA. bytes: of the messages with their length prefixes.
-    first_message_records: PowerDNS sends the opening SOA alone, others fill the message.
+    Attributes:
+        records: The zone's records, without the closing SOA.
+        messages: The number of DNS messages.
+        bytes: The total size of the messages, including their length prefixes.
+        first_message_records: The number of records in the first message. PowerDNS sends the opening SOA alone,
+            whereas other servers fill the message.
+
     """
 
     records: frozenset[Record]
@@ -86,7 +95,7 @@ class RefusedTransfer:
 
 @dataclass(frozen=True, slots=True)
 class CutAfterOpening:
-    """Only the opening SOA arrived. idle: seconds of silence before the end; not compared."""
+    """The transfer was interrupted after the opening SOA record, following `idle` seconds of silence."""
 
     how: How
     idle: float = field(default=0.0, compare=False)
@@ -97,7 +106,7 @@ class CutAfterOpening:
 
 @dataclass(frozen=True, slots=True)
 class Stalled:
-    """Only a part arrived. records, bytes: received; not compared."""
+    """The transfer was interrupted after `records` records and `bytes` bytes, following `idle` seconds of silence."""
 
     how: How
     records: int = field(default=0, compare=False)
@@ -126,7 +135,14 @@ class _Refused(Exception):
 
 @dataclass(slots=True)
 class _Received:
-    """The transfer so far."""
+    """The progress of a running transfer.
+
+    Attributes:
+        opening: The SOA record that starts the transfer.
+        closed: Whether the closing SOA record has arrived.
+        first: The number of records in the first message.
+
+    """
 
     records: list[Record] = field(default_factory=list[Record])
     opening: dns.rdata.Rdata | None = None
@@ -146,18 +162,18 @@ def fetch(
     within: float = 60.0,
     port: int = PORT,
 ) -> Transfer:
-    """Request a zone transfer, in about `within` seconds at most; `timeout` without an answer.
+    """Request a zone transfer and return its outcome.
 
     Args:
-        vantage: the client.
+        vantage: where the request is sent from.
         server: address of the name server.
         zone: name of the zone.
         timeout: seconds for the connection and for the first message.
         idle: seconds of silence after which the transfer is stalled.
-        within: seconds in total.
-        port: of the name server.
+        within: the time limit for the whole transfer, in seconds.
+        port: the name server's port.
 
-    Raises CannotObserve as `Vantage.dial`.
+    Raises CannotObserve if the vantage point itself is unusable.
 
     """
     question = dns.message.make_query(zone, "AXFR")

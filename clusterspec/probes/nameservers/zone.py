@@ -35,15 +35,18 @@ PRIVATE = tuple(
         ),
     )
 )
-"""Networks that the public internet does not route; without the documentation networks, which the lab uses for it."""
+"""Networks that the internet does not route. Documentation ranges are omitted: the test lab uses them as public IPs."""
 
 
 @dataclass(frozen=True, slots=True)
 class Difference:
-    """The difference between the expected and the found records of a zone; false when there is none.
+    """The difference between the expected and the actual records of a zone. It is falsy if they match.
 
-    missing, extra: records whose name and type only one side has.
-    different: ("NAME TYPE", expected, found) where both have records of that name and type.
+    Attributes:
+        missing: Expected records that are absent and have no replacement of the same name and type.
+        extra: Unexpected records that do not replace an expected record.
+        different: ("NAME TYPE", expected values, actual values) for records whose data or TTL differs.
+
     """
 
     missing: tuple[Record, ...] = ()

@@ -1,4 +1,8 @@
-"""Test the delegation of a domain with zonemaster-cli."""
+"""Test the delegation of a domain with zonemaster-cli.
+
+A vantage point (`Vantage`) is the machine, network namespace or pod from which a command runs or a connection is
+opened.
+"""
 
 from __future__ import annotations
 
@@ -21,7 +25,7 @@ _RESULTS = "results"
 
 @dataclass(frozen=True, slots=True)
 class Message:
-    """A Zonemaster log entry. tag: its identifier, and the only field that is compared."""
+    """A Zonemaster log entry. Entries are equal if they have the same `tag`, Zonemaster's message identifier."""
 
     tag: str
     level: str = field(compare=False)
@@ -34,7 +38,7 @@ class Message:
 
 @dataclass(frozen=True, slots=True)
 class Report:
-    """The findings of `LEVELS`. entries: the number of findings of all levels; not compared."""
+    """A Zonemaster result. `findings` has the messages at one of `LEVELS`; `entries` counts those of all levels."""
 
     findings: tuple[Message, ...]
     entries: int = field(default=0, compare=False)
@@ -46,9 +50,9 @@ class Report:
 
 
 def examine(vantage: Vantage, domain: str, *, root: str | None = None) -> Report:
-    """Test a domain from a vantage point, over IPv4, in at most `SECONDS`.
+    """Run Zonemaster for a domain over IPv4, with a timeout of 150 seconds.
 
-    root: the address of a root server; None for the public ones.
+    `root` is the address of the root name server to use, or None for the public root servers.
 
     Raises:
         CannotObserve: the program is missing, did not end, or had no result.

@@ -15,7 +15,13 @@ _PREFIXES = ("metallb.io", "metallb.universe.tf")
 
 @dataclass(frozen=True, slots=True)
 class Holder:
-    """A Service of type LoadBalancer. assigned: its addresses; requested: the pools and addresses it asked for."""
+    """A Service of type LoadBalancer.
+
+    Attributes:
+        assigned: The IP addresses that the Service holds.
+        requested: The pool names and IP addresses that the Service requests in its annotations and spec.
+
+    """
 
     namespace: str
     name: str
@@ -28,7 +34,7 @@ class Holder:
 
 
 def holders(api: Api) -> tuple[Holder, ...]:
-    """Return the Services of all namespaces, sorted. Raises CannotObserve as `probes.kubernetes.services`."""
+    """Return the sorted LoadBalancer Services of all namespaces. Raises CannotObserve if the API request fails."""
     services: list[Holder] = []
     for item in api.list("the Services of all namespaces", "/api/v1/services"):
         metadata, spec = item["metadata"], item.get("spec", {})
@@ -53,7 +59,7 @@ def holders(api: Api) -> tuple[Holder, ...]:
 
 
 def list_terminating_holders(api: Api) -> tuple[Holder, ...]:
-    """Return the Services in terminating namespaces, whose addresses become free soon. Raises as `holders`."""
+    """Return the Services in terminating namespaces, whose addresses become free soon. Raises CannotObserve."""
     namespaces = api.list("the namespaces", "/api/v1/namespaces")
     names = {
         namespace["metadata"]["name"]

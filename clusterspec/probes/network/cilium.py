@@ -1,6 +1,7 @@
-"""Cilium: its agents and its operator, the endpoints of pods, and the Services that the agents translate.
+"""Check Cilium's agents and operator, CiliumEndpoints of pods, and the Services in the agents' load balancer maps.
 
-Every function raises CannotObserve as `Api.get`; a command in an agent takes at most 60 s.
+An agent "translates" a Service if its map has the Service's address and port. Every function raises CannotObserve if
+an API request fails. Commands in an agent time out after 60 s.
 """
 
 from __future__ import annotations
@@ -113,7 +114,13 @@ _MAX_CONCURRENT_COMMANDS = 8
 
 @dataclass(frozen=True, slots=True)
 class Agents:
-    """The pods of a DaemonSet. enter: takes a namespace, a pod and a container; returns the vantage point there."""
+    """The Cilium agent pods of one DaemonSet.
+
+    Attributes:
+        name: The name of the DaemonSet.
+        enter: Takes a namespace, pod name and container name, and returns a `Vantage` that runs commands there.
+
+    """
 
     api: Api
     namespace: str
@@ -191,7 +198,7 @@ def _find_status_problems(status: JsonObject) -> Iterator[tuple[Rule, str]]:
 
 
 def check_operator(api: Api, namespace: str, name: str) -> Iterator[Finding]:
-    """Yield the operator if none of its pods is ready. One is enough: the others only wait for its Lease."""
+    """Yield a finding if no operator pod is ready. One pod is enough, because the others only wait for its Lease."""
     deployment = kubernetes.deployment(api, namespace, name)
     if deployment is None or not deployment.ready:
         message = f"{deployment or 'it does not exist'}; no new node gets addresses, and identities are not collected"
@@ -219,7 +226,7 @@ def has_endpoints(api: Api) -> bool:
 
 def find_unmanaged_pods(api: Api) -> Iterator[Finding]:
     """Yield the running pods without a ready CiliumEndpoint that has their address."""
-    # The pods first: an endpoint is older than its running pod.
+    # List the pods first: an endpoint is created before its pod runs, so a new pod cannot cause a false alarm.
     pods = networked_pods(api)
     endpoints = {
         _get_qualified_name(manifest): manifest
@@ -264,7 +271,7 @@ def _get_qualified_name(item: JsonObject) -> str:
 
 
 def check_kube_proxy_replacement(agents: Agents) -> Iterator[Finding]:
-    """Yield each kube-proxy that runs, and each node whose agent is absent or leaves Services to it."""
+    """Yield a finding for each running kube-proxy pod, and each node where Cilium does not replace kube-proxy."""
     dependent_nodes = [*agents.find_missing_agents(), *_find_kube_proxy_users(agents)]
     advice = (
         "Keep kube-proxy until Cilium replaces it on every node: Services would stop without it."
@@ -291,7 +298,7 @@ def _find_kube_proxy_users(agents: Agents) -> Iterator[Finding]:
 
 
 def frontends(api: Api) -> dict[tuple[str, int], str]:
-    """Return the Service of each cluster IP and load balancer address, with each port."""
+    """Map the (address, port) of every cluster IP and load balancer IP to its Service's "NAMESPACE/NAME"."""
     services_by_frontend: dict[tuple[str, int], str] = {}
     for service in api.list("the Services", "/api/v1/services"):
         if _OTHER_PROXY in part(service, "metadata", "labels") or service["metadata"].get(
@@ -312,7 +319,7 @@ def frontends(api: Api) -> dict[tuple[str, int], str]:
 
 
 def find_untranslated_services(agents: Agents, wanted: Mapping[tuple[str, int], str]) -> Iterator[Finding]:
-    """Yield the nodes whose agent lacks one of these `frontends`."""
+    """Yield a finding for each node whose agent lacks any of the `wanted` entries, which come from `frontends`."""
     for pod, services in agents.run_debug_command("service", "list").items():
         realized = (part(service, "status", "realized", "frontend-address") for service in services or ())
         missing = sorted(

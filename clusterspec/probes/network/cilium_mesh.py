@@ -2,6 +2,9 @@
 
 Each node has one responder in the host network and one in the pod network. The agents poll them only every few
 minutes, so this probe queries them directly.
+
+A vantage point (`Vantage`) is the machine, network namespace or pod from which a command runs or a connection is
+opened.
 """
 
 from __future__ import annotations
@@ -54,7 +57,7 @@ done; wait"""
 
 @dataclass(frozen=True, slots=True)
 class Responder:
-    """A Cilium health responder. of_pods: whether it is in the pod network rather than the host network."""
+    """A Cilium health responder. `of_pods` is true if it is in the pod network rather than the host network."""
 
     node: str
     address: str
@@ -65,7 +68,7 @@ class Responder:
 
 
 def responders(api: Api) -> tuple[Responder, ...]:
-    """Return the IPv4 health responders of all nodes. Raises CannotObserve as `Api.get`."""
+    """Return the IPv4 health responders of all nodes. Raises CannotObserve if the API request fails."""
     all_responders: list[Responder] = []
     for item in api.list("the nodes of Cilium", f"{API}/ciliumnodes"):
         name, addresses = item["metadata"]["name"], parts(item, "spec", "addresses")
@@ -121,7 +124,7 @@ def check_node_mesh(
 def attribute_failures(failures: Mapping[str, Mapping[Responder, str]]) -> Iterator[Finding]:
     """Report the target node if all of several peers fail to reach it, and otherwise each source node.
 
-    failures: the unreachable responders and their errors, by source node.
+    `failures` maps each source node to the responders that it cannot reach, with their errors.
     """
     for responder in dict.fromkeys(target for errors in failures.values() for target in errors):
         errors_by_node = {node: errors[responder] for node, errors in failures.items() if responder in errors}

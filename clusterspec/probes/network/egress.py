@@ -22,7 +22,13 @@ echo end
 
 @dataclass(frozen=True, slots=True)
 class Egress:
-    """The result of an egress test. request: an HTTP request succeeded. lookup: a public hostname resolved."""
+    """The result of an egress test.
+
+    Attributes:
+        request: Whether the HTTP request succeeded.
+        lookup: Whether the public hostname resolved.
+
+    """
 
     request: bool
     lookup: bool
@@ -35,9 +41,10 @@ class Egress:
 
 
 def egress(container: Vantage, url: str, name: str, *, without: str = "") -> Egress:
-    """Request a URL and resolve a name, in about 8 s at most. without: an interface that must be down meanwhile.
+    """Request a URL and resolve a hostname from inside a container, within about 8 seconds.
 
-    Raises CannotObserve, also if that interface is up again.
+    `without` optionally names a network interface that must stay down during the test. Raises CannotObserve if the
+    test cannot run, or if that interface is up at the end.
     """
     process = container.run(["sh", "-c", _SCRIPT, "sh", url, f"{name}.", without])
     words = process.stdout.split()

@@ -1,4 +1,8 @@
-"""Query test pods, each of which returns its own name over HTTP."""
+"""Query test pods, each of which returns its own name over HTTP.
+
+That response is called a greeting. It shows which pod a request reached. A vantage point (`Vantage`) is the machine,
+network namespace or pod from which a command runs or a connection is opened.
+"""
 
 from __future__ import annotations
 

@@ -28,7 +28,7 @@ def programs(machine: Vantage) -> frozenset[str]:
 
 
 def _read_proc_files(machine: Vantage, what: str, pattern: str) -> str:
-    # A process may end meanwhile, and a kernel may lack IPv6.
+    # Ignore read errors: a process may exit during the read, and a kernel may lack IPv6.
     process = machine.run(["sh", "-c", f"cat {pattern} 2>/dev/null; echo {_END}"])
     content = process.stdout.removesuffix(f"{_END}\n")
     if process.returncode or content in {"", process.stdout}:

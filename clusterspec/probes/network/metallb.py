@@ -23,7 +23,13 @@ _ANNOUNCING = re.compile(r'announcing from node "([^"]+)"')
 
 @dataclass(frozen=True, slots=True)
 class AddressPool:
-    """An IPAddressPool. addresses: CIDRs or ranges "FIRST-LAST". auto_assign: also without a request."""
+    """A MetalLB IPAddressPool.
+
+    Attributes:
+        addresses: CIDRs, or ranges in the form "FIRST-LAST".
+        auto_assign: Whether Services that do not request this pool can get addresses from it.
+
+    """
 
     name: str
     addresses: tuple[str, ...]
@@ -50,7 +56,7 @@ class AddressPool:
 
 @dataclass(frozen=True, slots=True)
 class Advertisement:
-    """An L2Advertisement. interfaces: where it announces; none for all."""
+    """An L2Advertisement. `interfaces` lists the network interfaces to announce on; empty means all."""
 
     name: str
     interfaces: tuple[str, ...] = ()
@@ -60,13 +66,13 @@ class Advertisement:
 
 
 def address_pools(api: Api) -> tuple[AddressPool, ...]:
-    """Return the address pools, sorted by name. Raises CannotObserve also without MetalLB's CRDs."""
+    """Return the address pools, sorted by name. Raises CannotObserve if, for example, the CRD is missing."""
     manifests = api.list("MetalLB's address pools", f"{_GROUP}/ipaddresspools")
     return tuple(sorted(map(_parse_pool, manifests), key=lambda pool: pool.name))
 
 
 def advertisements(api: Api) -> tuple[Advertisement, ...]:
-    """Return the L2Advertisements, sorted by name. Raises CannotObserve also without MetalLB's CRDs."""
+    """Return the L2Advertisements, sorted by name. Raises CannotObserve if, for example, the CRD is missing."""
     manifests = api.list("MetalLB's advertisements", f"{_GROUP}/l2advertisements")
     l2_advertisements = (
         Advertisement(manifest["metadata"]["name"], tuple(part(manifest, "spec").get("interfaces") or ()))

@@ -1,7 +1,7 @@
-"""Sockets in another network namespace of this machine.
+"""Open sockets in another network namespace of this machine.
 
-A socket stays in the namespace in which it was created. A short-lived thread enters the namespace, creates the socket
-and ends; the calling thread never leaves its own namespace, in which an interruption (Ctrl-C) could else leave it.
+A socket stays in the namespace in which it was created, so a short-lived thread enters the namespace, creates the
+socket and exits. The calling thread never switches namespaces, so Ctrl-C cannot leave it in the wrong one.
 """
 
 from __future__ import annotations
@@ -45,7 +45,7 @@ _libc = ctypes.CDLL(None, use_errno=True)
 
 
 def first_process(place: Path) -> int | None:
-    """Return the host's PID of the machine's PID 1 in this network namespace; None without a machine."""
+    """Return the host PID of the init process of the container in this network namespace, or None if there is none."""
     try:
         namespace_stat = place.stat()
     except OSError:
@@ -82,10 +82,11 @@ def dial(
     nameservers: Sequence[str] = (),
     cgroup: Path | None = None,
 ) -> socket.socket:
-    """Return a socket connected from the namespace, or else from this process's own.
+    """Return a socket connected from a network namespace, or from this process's namespace if `namespace` is None.
 
-    The addresses of the host are tried one after another within `timeout` seconds, which is also the timeout of later
-    calls on the socket. cgroup: the folder of a group of cgroup v2, whose BPF programs then see the socket.
+    The host's addresses are tried in turn within `timeout` seconds, which is also the timeout of later calls on the
+    socket. If `cgroup` is a cgroup v2 directory, the socket is created in that cgroup, so that its BPF programs
+    apply.
 
     Raises:
         OSError: the connection to the last address failed; `CannotResolve` without an address.
@@ -196,7 +197,7 @@ def _connect_socket(
 def addresses(
     namespace: Path | None, host: str, timeout: float, nameservers: Sequence[str], cgroup: Path | None = None
 ) -> list[str]:
-    """Return the addresses that `dial` would try. Raises as `dial`."""
+    """Return the addresses that `dial` would try. Raises CannotResolve or CannotEnter."""
     try:
         return [str(ipaddress.ip_address(host))]
     except ValueError:

@@ -1,4 +1,8 @@
-"""Connections to one address for any host name, to test one particular server."""
+"""Connections to one address for any host name, to test one particular server.
+
+This works like `curl --resolve`. A vantage point (`Vantage`) is the machine, network namespace or pod from which a
+command runs or a connection is opened.
+"""
 
 from __future__ import annotations
 
@@ -25,10 +29,10 @@ class Pinned:
         return self.vantage.name
 
     def run(self, argv: Sequence[str], *, timeout: float = 30.0, stdin: bytes | None = None) -> Completed:
-        """See `Vantage.run`. Programs use DNS."""
+        """Run a command unchanged. The command still resolves hostnames with DNS."""
         return self.vantage.run(argv, timeout=timeout, stdin=stdin)
 
     def dial(self, host: str, port: int, *, timeout: float = 5.0) -> socket.socket:
-        """See `Vantage.dial`."""
+        """Open a TCP connection to `address`, ignoring `host`."""
         del host
         return self.vantage.dial(self.address, port, timeout=timeout)

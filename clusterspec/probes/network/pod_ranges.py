@@ -23,7 +23,8 @@ def pod_ranges(api: Api) -> dict[str, tuple[str, ...]]:
     ranges_by_node: dict[str, tuple[str, ...]] = {
         node.name: (node.pod_cidr,) if "." in node.pod_cidr else () for node in kubernetes.nodes(api)
     }
-    # Always record this permission, because roles are derived from lab runs, which may have no Cilium.
+    # Record this permission even without Cilium: clusterspec's RBAC roles are generated from the permissions recorded
+    # on test clusters, which may use another CNI plugin.
     rights.need(*rights.list_request_permissions("GET", _CILIUM, {}))
     if api.get("the API of Cilium", _GROUP, optional=True):
         for item in api.list("the nodes of Cilium", _CILIUM):

@@ -1,4 +1,8 @@
-"""urllib3 connections from a vantage point, for requests and the Kubernetes client."""
+"""Make urllib3 connect from a vantage point, for the `requests` library and the Kubernetes client.
+
+A vantage point (`Vantage`) is the machine, network namespace or pod from which a command runs or a connection is
+opened.
+"""
 
 from __future__ import annotations
 
@@ -35,7 +39,10 @@ _limit: ContextVar[Bounded | None] = ContextVar("limit", default=None)
 
 
 class Burst:
-    """A flag that is true inside its ``with`` blocks, which may overlap. Leaving the last one calls ``close``."""
+    """A context manager that allows connections to be reused during a burst of requests.
+
+    The object is truthy inside its ``with`` blocks, which may overlap. Leaving the last block calls ``close``.
+    """
 
     def __init__(self) -> None:
         self.close: Callable[[], None] = lambda: None
@@ -57,7 +64,7 @@ class Burst:
 
 
 def dial_from(pools: urllib3.PoolManager, vantage: Vantage, *, reuse: bool | Burst) -> None:
-    """Make a pool manager connect from a vantage point. reuse: keep connections for several requests."""
+    """Make a pool manager connect from a vantage point. Connections are reused only while `reuse` is truthy."""
     if isinstance(reuse, Burst):
         reuse.close = pools.clear
 
@@ -154,8 +161,8 @@ def _load_tls_context(*files: tuple[str, bytes] | None, verify: bool) -> ssl.SSL
             context.load_default_certs()
         if certificate:
             context.load_cert_chain(certificate, key or None)
-    # urllib3 sets them for each connection. That frees the list from which another thread may be building its
-    # ClientHello, and the server answers with the alert decode_error.
+    # urllib3 sets the ALPN protocols for each connection. That frees the list from which another thread may be
+    # building its ClientHello, and the server responds with a decode_error alert. So set them only once.
     context.set_alpn_protocols(["http/1.1"])
     cast("Any", context).set_alpn_protocols = _ignore_alpn_change
     return context
@@ -166,7 +173,7 @@ def _ignore_alpn_change(_protocols: object) -> None:
 
 
 class _AnnounceCredentialsMixin:
-    """Announces each credential before it is sent."""
+    """Passes each request to the `sent` module, which is told about credentials before they are transmitted."""
 
     def urlopen(self, *request: Any, **kwargs: Any) -> Any:
         sent.announce_request(kwargs.get("headers") or {}, kwargs.get("body"))
@@ -174,10 +181,10 @@ class _AnnounceCredentialsMixin:
 
 
 class _TimeLimitMixin:
-    """Puts a kept connection under the time limit of the request that uses it."""
+    """Applies the current request's time limit to a reused connection."""
 
     def _get_conn(self, timeout: float | None = None) -> Any:
-        connection = cast("Any", super())._get_conn(timeout)  # noqa: SLF001 - of the class that it is mixed with
+        connection = cast("Any", super())._get_conn(timeout)  # noqa: SLF001 - a method of the urllib3 pool
         if connection.sock is not None and (limit := _limit.get()) is not None:
             limit.guard(connection.sock)
         return connection
@@ -261,7 +268,7 @@ class Bounded:
         return sock
 
     def guard(self, sock: socket.socket) -> None:
-        """Shut down this connection too after the time limit."""
+        """Register a connection to be shut down when the time limit expires."""
         with self._lock:
             # TLS detaches `sock`; the duplicate still refers to the connection.
             self._guards.append(socket.socket(fileno=os.dup(sock.fileno())))
