@@ -208,8 +208,8 @@ class _LeftoverScanner:
         return name == self.lab or name.startswith(f"{self.lab}-")
 
     def _is_lab_mount(self, mount: _Mount) -> bool:
-        places = (mount.point, mount.root, mount.source)
-        inside = any(f"{place}/".find(f"{self.state}/") >= 0 for place in places)
+        paths = (mount.point, mount.root, mount.source)
+        inside = any(f"{path}/".find(f"{self.state}/") >= 0 for path in paths)
         return inside or f"{self.state}/" in mount.options
 
     def _mountinfo(self) -> list[_Mount]:

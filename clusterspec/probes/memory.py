@@ -20,8 +20,8 @@ from typing import TYPE_CHECKING
 if TYPE_CHECKING:
     from collections.abc import Generator, Sequence
 
-_PRIVATE = 0o600
-_PIPES = "clusterspec-pipes-"
+_OWNER_ONLY_MODE = 0o600
+_PIPE_DIRECTORY_PREFIX = "clusterspec-pipes-"
 _pipes: dict[str, _Pipe] = {}
 """The open pipes of this process, by their paths."""
 
@@ -71,7 +71,7 @@ def file(name: str, content: bytes) -> int:
     `name` is only a label for messages and need not be unique.
     """
     descriptor = os.memfd_create(name)
-    os.fchmod(descriptor, _PRIVATE)
+    os.fchmod(descriptor, _OWNER_ONLY_MODE)
     with open(descriptor, "wb", closefd=False) as stream:
         stream.write(content)
     return descriptor
@@ -82,27 +82,27 @@ def path(descriptor: int) -> Path:
     return Path(f"/proc/{os.getpid()}/fd/{descriptor}")
 
 
-def read(place: Path) -> bytes:
+def read(file_path: Path) -> bytes:
     """Return the content of a regular file or a `File`, safely even with concurrent readers. Raises OSError."""
-    if pipe := _pipes.get(str(place)):
+    if pipe := _pipes.get(str(file_path)):
         return pipe.content
-    if not place.parent.name.startswith(_PIPES):
-        return place.read_bytes()
-    with (place.parent / "reading").open("a") as lock_file:
+    if not file_path.parent.name.startswith(_PIPE_DIRECTORY_PREFIX):
+        return file_path.read_bytes()
+    with (file_path.parent / "reading").open("a") as lock_file:
         fcntl.flock(lock_file, fcntl.LOCK_EX)
         # Fail if the owning process has exited, because the read would block forever.
-        os.kill(_get_owner_pid(place.parent), 0)
-        return place.read_bytes()
+        os.kill(_get_owner_pid(file_path.parent), 0)
+        return file_path.read_bytes()
 
 
 @contextlib.contextmanager
-def use_private_pipes(words: Sequence[str]) -> Generator[list[str]]:
+def use_private_pipes(argv: Sequence[str]) -> Generator[list[str]]:
     """Yield a command line that uses private copies of the pipes. Two readers of one pipe would split its data."""
-    arguments = list(words)
+    arguments = list(argv)
     with contextlib.ExitStack() as stack:
         for name, pipe in tuple(_pipes.items()):
             if any(name in str(word) for word in arguments):
-                copy = stack.enter_context(contextlib.closing(_Pipe(pipe.content, listed=False)))
+                copy = stack.enter_context(contextlib.closing(_Pipe(pipe.content, register=False)))
                 arguments = [str(word).replace(name, str(copy.path)) for word in arguments]
         yield arguments
 
@@ -110,13 +110,13 @@ def use_private_pipes(words: Sequence[str]) -> Generator[list[str]]:
 class _Pipe:
     """A named pipe that gives its content to one reader after the other."""
 
-    def __init__(self, content: bytes, *, listed: bool = True) -> None:
+    def __init__(self, content: bytes, *, register: bool = True) -> None:
         self.content = content
         self.path = _create_pipe_directory(os.getpid()) / secrets.token_hex(8)
         self._lock = threading.Lock()
         self._open = True
-        os.mkfifo(self.path, _PRIVATE)
-        if listed:
+        os.mkfifo(self.path, _OWNER_ONLY_MODE)
+        if register:
             _pipes[str(self.path)] = self
         self._thread = threading.Thread(target=self._serve, daemon=True, name="file in memory")
         self._thread.start()
@@ -136,7 +136,7 @@ class _Pipe:
         with self._lock:
             if self._open:
                 next_pipe = self.path.with_suffix(".next")
-                os.mkfifo(next_pipe, _PRIVATE)
+                os.mkfifo(next_pipe, _OWNER_ONLY_MODE)
                 next_pipe.replace(self.path)
             return self._open
 
@@ -154,17 +154,17 @@ class _Pipe:
 @functools.cache
 def _create_pipe_directory(pid: int) -> Path:
     """Create the folder of a process' pipes, and remove those that killed processes of this user left."""
-    for leftover in Path(tempfile.gettempdir()).glob(f"{_PIPES}*-*"):
+    for leftover in Path(tempfile.gettempdir()).glob(f"{_PIPE_DIRECTORY_PREFIX}*-*"):
         try:
             os.kill(_get_owner_pid(leftover), 0)
         except ProcessLookupError:
             shutil.rmtree(leftover, ignore_errors=True)
         except (PermissionError, ValueError):  # another user or program created the directory
             continue
-    directory = Path(tempfile.mkdtemp(prefix=f"{_PIPES}{pid}-"))
+    directory = Path(tempfile.mkdtemp(prefix=f"{_PIPE_DIRECTORY_PREFIX}{pid}-"))
     atexit.register(shutil.rmtree, directory, ignore_errors=True)
     return directory
 
 
 def _get_owner_pid(folder: Path) -> int:
-    return int(folder.name.removeprefix(_PIPES).partition("-")[0])
+    return int(folder.name.removeprefix(_PIPE_DIRECTORY_PREFIX).partition("-")[0])

@@ -18,7 +18,7 @@ APPLY = "application/apply-patch+yaml"
 _VERBS = {"PUT": "update", "PATCH": "patch", "POST": "create"}
 _NAMESPACE_SUBRESOURCES = frozenset({"status", "finalize"})
 """Subresources of a namespace; anything else after its name is a resource inside it."""
-_ACCOUNT = "system:serviceaccount:"
+_SERVICE_ACCOUNT_PREFIX = "system:serviceaccount:"
 
 
 @dataclass(frozen=True, slots=True, order=True)
@@ -78,7 +78,7 @@ def list_request_permissions(method: str, path: str, headers: Mapping[str, str])
     For an impersonated request, the operator only needs permission to impersonate.
     """
     if user := headers.get("Impersonate-User"):
-        is_service_account = user.startswith(_ACCOUNT)
+        is_service_account = user.startswith(_SERVICE_ACCOUNT_PREFIX)
         yield Right("impersonate", "serviceaccounts" if is_service_account else "users")
         if "Impersonate-Group" in headers:
             yield Right("impersonate", "groups")

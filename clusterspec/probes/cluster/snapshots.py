@@ -60,7 +60,7 @@ _PATHS = {
     "StorageClass": "/apis/storage.k8s.io/v1/storageclasses",
     "ValidatingWebhookConfiguration": f"{_ADMISSION}/validatingwebhookconfigurations",
 }
-_CUSTOM = frozenset(
+_CUSTOM_RESOURCE_KINDS = frozenset(
     {
         "Certificate",
         "CiliumNode",
@@ -89,7 +89,7 @@ def _list_kind(api: Api, kind: str) -> list[JsonObject]:
         manifests = api.list(f"every {kind}", _PATHS[kind], **cast("Any", _SELECTORS.get(kind, {})))
     except CannotObserve as error:
         # Built-in kinds always exist, so a 404 for one did not come from an API server.
-        if kind not in _CUSTOM or not error.because.startswith("not found"):
+        if kind not in _CUSTOM_RESOURCE_KINDS or not error.because.startswith("not found"):
             raise
         return []
     return [{**item, "kind": kind, "apiVersion": api_version(kind)} for item in manifests]

@@ -11,7 +11,7 @@ from clusterspec.probes.cluster import leadership
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api
 
-_LEASES = "kube-node-lease"
+_NODE_LEASE_NAMESPACE = "kube-node-lease"
 
 
 def find_stale_status(api: Api, node: str, cut: datetime) -> tuple[str, ...]:
@@ -25,7 +25,7 @@ def find_stale_status(api: Api, node: str, cut: datetime) -> tuple[str, ...]:
         CannotObserve: The API is unreachable or returned an error.
 
     """
-    lease = leadership.get_leadership(api, node, _LEASES)
+    lease = leadership.get_leadership(api, node, _NODE_LEASE_NAMESPACE)
     renewed = lease.renewed if lease else None
     stale_lease = (
         () if renewed and renewed > cut else (f"{node} has not renewed its lease since {cut:%H:%M:%S}",)
@@ -55,8 +55,10 @@ def ready_since(api: Api) -> dict[str, datetime]:
     return {namespace: since for since, namespace in sorted(ready_times)}
 
 
-def _is_stale(pod: JsonObject, cut: datetime) -> bool:
-    return bool(_get_ready_conditions(pod)) and any(started_at <= cut for started_at in _get_start_times(pod))
+def _is_stale(pod: JsonObject, power_cut_at: datetime) -> bool:
+    return bool(_get_ready_conditions(pod)) and any(
+        started_at <= power_cut_at for started_at in _get_start_times(pod)
+    )
 
 
 def _get_ready_conditions(pod: JsonObject) -> list[JsonObject]:

@@ -12,9 +12,9 @@ if TYPE_CHECKING:
 
     from clusterspec.probes.cluster.kubeapi import Api
 
-_ONE_NODE = {"ReadWriteOnce", "ReadWriteOncePod"}
-_CLASSES = "/apis/storage.k8s.io/v1/storageclasses"
-_DEFAULT = (
+_SINGLE_NODE_ACCESS_MODES = {"ReadWriteOnce", "ReadWriteOncePod"}
+_STORAGE_CLASSES_PATH = "/apis/storage.k8s.io/v1/storageclasses"
+_DEFAULT_CLASS_ANNOTATIONS = (
     "storageclass.kubernetes.io/is-default-class",
     "storageclass.beta.kubernetes.io/is-default-class",
 )
@@ -117,14 +117,14 @@ class Deployment:
         return f"{self.namespace}/{self.name}, {self.replicas} replicas, {self.strategy}, mounts {mounted}"
 
 
-def is_rwo(one: Volume | Claim) -> bool:
+def is_rwo(pv_or_pvc: Volume | Claim) -> bool:
     """Return whether a PV or PVC can be mounted by only one node at a time."""
-    return set(one.access_modes) <= _ONE_NODE
+    return set(pv_or_pvc.access_modes) <= _SINGLE_NODE_ACCESS_MODES
 
 
 def classes(api: Api) -> tuple[StorageClass, ...]:
     """Return the StorageClasses, sorted by name."""
-    manifests = api.list("the StorageClasses", _CLASSES)
+    manifests = api.list("the StorageClasses", _STORAGE_CLASSES_PATH)
     return tuple(sorted(map(storage_class, manifests), key=lambda entry: entry.name))
 
 
@@ -194,7 +194,7 @@ def storage_class(item: JsonObject) -> StorageClass:
     return StorageClass(
         name=metadata["name"],
         provisioner=item.get("provisioner", ""),
-        default=any(class_annotations.get(key) == "true" for key in _DEFAULT),
+        default=any(class_annotations.get(key) == "true" for key in _DEFAULT_CLASS_ANNOTATIONS),
         reclaim_policy=item.get("reclaimPolicy") or "Delete",
         binding_mode=item.get("volumeBindingMode") or "Immediate",
     )

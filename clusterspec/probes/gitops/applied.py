@@ -60,7 +60,7 @@ class Message:
 def applied(api: Api, namespace: str) -> dict[str, Applied]:
     """Return a namespace's ConfigMaps and pods by name, except those that Kubernetes creates."""
     path = f"/api/v1/namespaces/{namespace}"
-    maps = [
+    config_maps = [
         Applied(
             "ConfigMap",
             config_map["metadata"]["name"],
@@ -74,7 +74,7 @@ def applied(api: Api, namespace: str) -> dict[str, Applied]:
         Applied("Pod", pod["metadata"]["name"], since=_get_ready_time(parts(pod, "status", "conditions")))
         for pod in api.list(f"the pods of {namespace}", f"{path}/pods")
     ]
-    return {resource.name: resource for resource in (*maps, *pods)}
+    return {resource.name: resource for resource in (*config_maps, *pods)}
 
 
 def messages(api: Api, namespace: str, pod: str) -> tuple[Message, ...]:
@@ -95,8 +95,8 @@ def _parse_message(event: dict[str, str | dict[str, str]]) -> Message:
     involved = event["involvedObject"]
     if not isinstance(involved, dict):
         raise TypeError("involvedObject is not an object")
-    place = f"{involved['kind']} {involved['namespace']}/{involved['name']}"
-    return Message(place, str(event["severity"]), str(event["reason"]), str(event.get("message", "")))
+    object_ref = f"{involved['kind']} {involved['namespace']}/{involved['name']}"
+    return Message(object_ref, str(event["severity"]), str(event["reason"]), str(event.get("message", "")))
 
 
 def _get_creation_time(item: dict[str, dict[str, str]]) -> datetime:

@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api
 
 SOURCES = ("gitrepositories", "ocirepositories", "helmrepositories", "helmcharts", "buckets")
-_ARTIFACT = re.compile(r"http://([^./:]+)\.([^./:]+)\.svc[^/:]*(:\d+)?(/.+)")
+_ARTIFACT_URL = re.compile(r"http://([^./:]+)\.([^./:]+)\.svc[^/:]*(:\d+)?(/.+)")
 _OK = range(200, 300)
 _GATEWAY_ERRORS = range(502, 505)
 _SUCCEEDED = frozenset({"deployed", "superseded"})
@@ -251,7 +251,7 @@ def alerts(api: Api) -> tuple[Alert, ...]:
 
 def download(api: Api, source: Source) -> Download:
     """Request the first byte of a source's artifact, through the API server's proxy. Raises CannotObserve."""
-    match = _ARTIFACT.fullmatch(source.artifact)
+    match = _ARTIFACT_URL.fullmatch(source.artifact)
     if match is None:
         return Download(source.key, "it has no artifact inside the cluster")
     service, namespace, port, path = match.groups()

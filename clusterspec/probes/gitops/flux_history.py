@@ -40,13 +40,13 @@ def revisions(api: Api, url: str, since: datetime) -> frozenset[str]:
     branches = {
         f"{source.kind} {source.key}": source.branch for source in flux.sources(api) if source.url == url
     }
-    followed = {
+    branch_by_kustomization = {
         kustomization.key: branches.get(kustomization.source) for kustomization in flux.kustomizations(api)
     }
     path = f"/apis/{flux.version(api, 'kustomize', 'kustomizations')}/kustomizations"
     applied_revisions: set[str] = set()
     for item in api.list("the kustomizations of Flux", path, labelSelector=NOT_OURS):
-        branch = followed.get(f"{item['metadata']['namespace']}/{item['metadata']['name']}")
+        branch = branch_by_kustomization.get(f"{item['metadata']['namespace']}/{item['metadata']['name']}")
         kustomization = Kustomization(item)
         earlier = (entry.revision for entry in kustomization.history if entry.last and entry.last > since)
         # A source with spec.ref.name has the whole reference in its revisions.
@@ -72,5 +72,7 @@ def look_up_commits(
     if not pairs or len(pairs) != len(applied):
         reason = f"Flux names no commit of a followed branch: {sorted(applied)}"
         raise CannotObserve("the applied commits", vantage.name, reason)
-    known = {branch: git.commits(vantage, remote, branch) for branch in dict(pairs)}
-    return tuple(AppliedCommit(branch, commit, commit in known[branch]) for branch, commit in pairs)
+    commits_by_branch = {branch: git.commits(vantage, remote, branch) for branch in dict(pairs)}
+    return tuple(
+        AppliedCommit(branch, commit, commit in commits_by_branch[branch]) for branch, commit in pairs
+    )

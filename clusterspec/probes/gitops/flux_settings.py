@@ -10,8 +10,8 @@ from clusterspec.probes.gitops import flux
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api
 
-_ACCESS = ("secretRef", "proxySecretRef", "provider", "serviceAccountName")
-_ISOLATED = frozenset({"--no-cross-namespace-refs", "--no-cross-namespace-refs=true"})
+_AUTHENTICATION_FIELDS = ("secretRef", "proxySecretRef", "provider", "serviceAccountName")
+_NO_CROSS_NAMESPACE_FLAGS = frozenset({"--no-cross-namespace-refs", "--no-cross-namespace-refs=true"})
 
 
 def access(api: Api, source: flux.Source) -> JsonObject:
@@ -19,14 +19,14 @@ def access(api: Api, source: flux.Source) -> JsonObject:
     version = flux.version(api, "source", "gitrepositories")
     path = f"/apis/{version}/namespaces/{source.namespace}/gitrepositories/{source.name}"
     spec = part(api.get(f"GitRepository {source.key}", path) or {}, "spec")
-    return {name: spec[name] for name in _ACCESS if spec.get(name) not in (None, "generic")}
+    return {name: spec[name] for name in _AUTHENTICATION_FIELDS if spec.get(name) not in (None, "generic")}
 
 
 def isolates_namespaces(api: Api, namespace: str) -> bool:
     """Tell whether a Kustomization may use only sources of its own namespace. Raises CannotObserve."""
     deployments = api.list("the Deployments of Flux", f"/apis/apps/v1/namespaces/{namespace}/deployments")
     return any(
-        not _ISOLATED.isdisjoint(container.get("args") or ())
+        not _NO_CROSS_NAMESPACE_FLAGS.isdisjoint(container.get("args") or ())
         for deployment in deployments
         if deployment["metadata"]["name"] == "kustomize-controller"
         for container in parts(deployment, "spec", "template", "spec", "containers")

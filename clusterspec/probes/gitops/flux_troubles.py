@@ -35,7 +35,7 @@ _BY_MESSAGE = (
     ),
 )
 """Patterns for reasons such as GitOperationFailed, whose message ends with a network or Git error."""
-_FETCHING = re.compile(
+_FETCH_FAILURE_REASONS = re.compile(
     r"GitOperationFailed|FetchFailed|AuthenticationFailed|IndexationFailed|OCI\w*Failed|BucketOp\w+"
 )
 _BY_REASON = (
@@ -56,14 +56,15 @@ def trouble(reason: str, message: str) -> str:
     """Return the failure category for a Ready condition that is not True, or "" if reconciliation is in progress."""
     if reason in {"Progressing", "ProgressingWithRetry", "never reconciled"}:
         return ""
-    if _FETCHING.fullmatch(reason):
+    if _FETCH_FAILURE_REASONS.fullmatch(reason):
         return next(
-            (kind for kind, message_pattern in _BY_MESSAGE if re.search(message_pattern, message)), OTHER
+            (category for category, message_pattern in _BY_MESSAGE if re.search(message_pattern, message)),
+            OTHER,
         )
     return next(
         (
-            kind
-            for kind, reason_pattern, message_pattern in _BY_REASON
+            category
+            for category, reason_pattern, message_pattern in _BY_REASON
             if re.fullmatch(reason_pattern, reason) and re.search(message_pattern, message)
         ),
         OTHER,

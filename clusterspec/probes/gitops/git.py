@@ -29,9 +29,9 @@ if TYPE_CHECKING:
 
 _COMMIT = re.compile(r"([0-9a-f]{40,64})\trefs/heads/(.+)")
 _HASHES = re.compile(r"([0-9a-f]{40,64}\n)+")
-_HELPER = 'f() { test "$1" = get && printf "username=git\\npassword=%s\\n" "$(cat {file})"; }; f'
+_CREDENTIAL_HELPER = 'f() { test "$1" = get && printf "username=git\\npassword=%s\\n" "$(cat {file})"; }; f'
 """A credential helper, which git runs in a shell. GitHub, GitLab and Gitea accept a token with any user name."""
-_REFUSED = re.compile(r"Authentication failed|Permission denied \(publickey")
+_AUTHENTICATION_FAILED = re.compile(r"Authentication failed|Permission denied \(publickey")
 """Matches git's errors for rejected HTTPS credentials and for a rejected SSH key."""
 
 
@@ -62,7 +62,11 @@ class Remote:
         if self.known_hosts is not None:
             # Without the quotes, ssh reads a path with a space as two files.
             ssh += ["-o", "StrictHostKeyChecking=yes", "-o", f'UserKnownHostsFile="{self.known_hosts}"']
-        helper = "" if self.token is None else f"!{_HELPER.replace('{file}', shlex.quote(str(self.token)))}"
+        helper = (
+            ""
+            if self.token is None
+            else f"!{_CREDENTIAL_HELPER.replace('{file}', shlex.quote(str(self.token)))}"
+        )
         trust = authorities.build_git_env(self.roots) if self.url.startswith("https:") else ()
         return (
             *("env", "GIT_TERMINAL_PROMPT=0", *trust, f"GIT_SSH_COMMAND={shlex.join(ssh)}"),
@@ -86,7 +90,7 @@ def run(vantage: Vantage, remote: Remote, *arguments: str, timeout: float) -> Co
             )
         process = vantage.run(argv, timeout=timeout)
         attempt.accepted = not process.returncode
-        if process.returncode and _REFUSED.search(process.stderr):
+        if process.returncode and _AUTHENTICATION_FAILED.search(process.stderr):
             attempt.refusal = refusals.Refusal(process.returncode)
         return process
 
@@ -128,16 +132,20 @@ def commits(vantage: Vantage, remote: Remote, branch: str, *, timeout: float = 6
 
 def unknown_key() -> str:
     """Return a new private key for ssh, which no server knows."""
-    form = (serialization.Encoding.PEM, serialization.PrivateFormat.OpenSSH, serialization.NoEncryption())
-    return Ed25519PrivateKey.generate().private_bytes(*form).decode()
+    key_format = (
+        serialization.Encoding.PEM,
+        serialization.PrivateFormat.OpenSSH,
+        serialization.NoEncryption(),
+    )
+    return Ed25519PrivateKey.generate().private_bytes(*key_format).decode()
 
 
 def other_host() -> str:
     """Return the content of a known_hosts file that matches no real server."""
-    form = (serialization.Encoding.OpenSSH, serialization.PublicFormat.OpenSSH)
-    return f"git.invalid {Ed25519PrivateKey.generate().public_key().public_bytes(*form).decode()}\n"
+    key_format = (serialization.Encoding.OpenSSH, serialization.PublicFormat.OpenSSH)
+    return f"git.invalid {Ed25519PrivateKey.generate().public_key().public_bytes(*key_format).decode()}\n"
 
 
-def get_error_message(done: Completed) -> str:
+def get_error_message(process: Completed) -> str:
     """Return a git command's error message, without the command line."""
-    return (done.stderr or done.stdout).strip() or f"git exited with code {done.returncode}"
+    return (process.stderr or process.stdout).strip() or f"git exited with code {process.returncode}"

@@ -26,15 +26,15 @@ if TYPE_CHECKING:
     from clusterspec.probes.cluster.objects import Kind
     from clusterspec.probes.gitops.flux import Kustomization
 
-_TOOLS = re.compile(r"helm(\.exe)?|(kubectl|k9s|Lens|Mozilla|curl)\b.*")
+_INTERACTIVE_TOOLS = re.compile(r"helm(\.exe)?|(kubectl|k9s|Lens|Mozilla|curl)\b.*")
 """The field manager names of interactive tools.
 
 Terraform, Pulumi and their providers are excluded: they are declarative and run again in a rebuild.
 """
 _CLUSTERSPEC_NAME = re.compile(r"clusterspec(-.+)?")
 """Names of objects that users apply for clusterspec: roles, nightly Jobs and the probe namespace."""
-_OURS = ("app.kubernetes.io/managed-by", "clusterspec")
-_HELM_RECORD = ("owner", "helm")
+_CLUSTERSPEC_LABEL = ("app.kubernetes.io/managed-by", "clusterspec")
+_HELM_RELEASE_LABEL = ("owner", "helm")
 _CNI_RELEASE = re.compile(r"calico|cilium|(kube-)?flannel|tigera-operator")
 """Common Helm release names of CNI plugins. Flux needs the pod network, so it cannot install them."""
 
@@ -185,7 +185,7 @@ def _find_drifted(all_objects: Collection[tuple[Kind, JsonObject]], owners: dict
         if (
             metadata.get("ownerReferences")
             or flux.RELEASE in labels
-            or {_OURS, _HELM_RECORD} & labels.items()
+            or {_CLUSTERSPEC_LABEL, _HELM_RELEASE_LABEL} & labels.items()
         ):
             continue
         key = object_key(kind.name, _get_api_group(kind), metadata.get("namespace", ""), metadata["name"])
@@ -223,5 +223,5 @@ def _list_manual_tools(metadata: JsonObject) -> Iterator[str]:
     """Yield the interactive tools that wrote fields other than the status."""
     for entry in parts(metadata, "managedFields"):
         name = str(entry.get("manager", ""))
-        if not entry.get("subresource") and _TOOLS.fullmatch(name):
+        if not entry.get("subresource") and _INTERACTIVE_TOOLS.fullmatch(name):
             yield name

@@ -20,9 +20,9 @@ if TYPE_CHECKING:
     from clusterspec.probes.vantage import Vantage
 
 METRICS_PORT = 9154
-_PATH = "/api/v1/namespaces/kube-system/configmaps/coredns"
-_METRICS = f"\n\nclusterspec.invalid:53 {{\n    prometheus :{METRICS_PORT}\n}}\n"
-_ANSWERED = re.compile(
+_CONFIG_MAP_PATH = "/api/v1/namespaces/kube-system/configmaps/coredns"
+_METRICS_BLOCK = f"\n\nclusterspec.invalid:53 {{\n    prometheus :{METRICS_PORT}\n}}\n"
+_UPSTREAM_METRIC = re.compile(
     r'^coredns_(?:proxy|forward)_request_duration_seconds_count\{[^}]*\bto="([^"]+):\d+"', re.MULTILINE
 )
 """Extracts upstream addresses from a CoreDNS metric that counts only the queries that got a response."""
@@ -39,7 +39,7 @@ class ClusterDns:
     @property
     def measured(self) -> str:
         """The Corefile with an extra block that exposes Prometheus metrics on `METRICS_PORT`."""
-        return self.corefile + _METRICS
+        return self.corefile + _METRICS_BLOCK
 
     def __str__(self) -> str:
         return f"{self.image} on {self.node}"
@@ -65,7 +65,7 @@ def list_responding_upstreams(vantage: Vantage, address: str) -> frozenset[str]:
     reply = http.get(vantage, f"http://{address}:{METRICS_PORT}/metrics")
     if not isinstance(reply, Response) or not reply.text.startswith("# HELP"):
         raise CannotObserve("the metrics of the cluster DNS", vantage.name, str(reply))
-    return frozenset(_ANSWERED.findall(reply.text))
+    return frozenset(_UPSTREAM_METRIC.findall(reply.text))
 
 
 def get_forward_address(api: Api, zone: str) -> str:
@@ -81,5 +81,5 @@ def has_forwarding_loop(api: Api) -> bool:
 
 
 def _read_corefile(api: Api) -> str:
-    config_map = api.get("the configuration of CoreDNS", _PATH) or {}
+    config_map = api.get("the configuration of CoreDNS", _CONFIG_MAP_PATH) or {}
     return str(part(config_map, "data").get("Corefile", ""))

@@ -25,22 +25,22 @@ if TYPE_CHECKING:
 
     from clusterspec.probes.vantage import Completed, Vantage
 
-_LINE = re.compile(r"^\s+0x[0-9a-f]{4}:\s+((?:[0-9a-f]{2,4} ?)+)", re.MULTILINE)
-_PACKET = re.compile(r"^(?=\d+\.\d+ )", re.MULTILINE)
+_HEX_DUMP_LINE = re.compile(r"^\s+0x[0-9a-f]{4}:\s+((?:[0-9a-f]{2,4} ?)+)", re.MULTILINE)
+_PACKET_START = re.compile(r"^(?=\d+\.\d+ )", re.MULTILINE)
 _UDP, _TCP, _IPV4 = 17, 6, 4
 _UDP_HEADER, _DNS_HEADER = 8, 12
 _DNS_PORT = (53).to_bytes(2)
-_GRACE = 10.0
+_GRACE_SECONDS = 10.0
 _TIMED_OUT = 124
 """The exit status of `timeout` when the time limit is reached."""
-_CAPTURE = """
+_CAPTURE_SCRIPT = """
 trap 'rm -f "$1" "$1.log"' EXIT
 timeout -s TERM "$2" tcpdump -Z root -i any -n -x -tt -l --immediate-mode -s 600 'port 53' 2>"$1.log" &
 echo $! >"$1"
 wait $!
 """
-_LISTENS = 'test -s "$1" && grep -q "listening on" "$1.log"'
-_END = 'kill "$(cat "$1")"'
+_IS_LISTENING_SCRIPT = 'test -s "$1" && grep -q "listening on" "$1.log"'
+_STOP_SCRIPT = 'kill "$(cat "$1")"'
 
 
 @dataclass(frozen=True, slots=True)
@@ -85,7 +85,7 @@ class Capture:
     @property
     def listens(self) -> bool:
         """Whether tcpdump has opened the interfaces: it does not see a packet that passes earlier."""
-        return self._vantage.run(("sh", "-c", _LISTENS, "sh", self._file)).returncode == 0
+        return self._vantage.run(("sh", "-c", _IS_LISTENING_SCRIPT, "sh", self._file)).returncode == 0
 
     def traffic(self) -> Traffic:
         """Stop the capture and return the packets.
@@ -95,8 +95,8 @@ class Capture:
 
         """
         if not self.is_over:
-            self._vantage.run(("sh", "-c", _END, "sh", self._file))
-        self._thread.join(2 * _GRACE)
+            self._vantage.run(("sh", "-c", _STOP_SCRIPT, "sh", self._file))
+        self._thread.join(2 * _GRACE_SECONDS)
         what = "DNS packets"
         if self._failed is not None:
             raise self._failed
@@ -105,9 +105,9 @@ class Capture:
         return parse(self._done.stdout)
 
     def _run(self) -> None:
-        argv = ("sh", "-c", _CAPTURE, "sh", self._file, f"{self._seconds:g}")
+        argv = ("sh", "-c", _CAPTURE_SCRIPT, "sh", self._file, f"{self._seconds:g}")
         try:
-            self._done = self._vantage.run(argv, timeout=self._seconds + _GRACE)
+            self._done = self._vantage.run(argv, timeout=self._seconds + _GRACE_SECONDS)
         except BaseException as error:  # noqa: BLE001 - traffic() raises it
             self._failed = error
 
@@ -155,7 +155,7 @@ def _is_notify(wire: bytes) -> bool:
 
 
 def _parse_packets(text: str) -> Iterator[bytes]:
-    for part in _PACKET.split(text):
-        data = bytes.fromhex("".join(line.replace(" ", "") for line in _LINE.findall(part)))
+    for part in _PACKET_START.split(text):
+        data = bytes.fromhex("".join(line.replace(" ", "") for line in _HEX_DUMP_LINE.findall(part)))
         if len(data) >= 20 + _UDP_HEADER:
             yield data

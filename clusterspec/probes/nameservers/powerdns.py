@@ -45,8 +45,8 @@ SETTINGS = (
 _COMMAND_SECONDS = 60.0
 _DEFAULT_CYCLE_SECONDS = 60
 """PowerDNS' default for the interval at which it looks for changed zones, in seconds."""
-_SETTING = re.compile(r"^(?:# )?([a-z0-9-]+)=(.*)$", re.MULTILINE)
-_KIND = re.compile(r"^This is a (\w+) zone", re.MULTILINE)
+_SETTING_LINE = re.compile(r"^(?:# )?([a-z0-9-]+)=(.*)$", re.MULTILINE)
+_ZONE_KIND_LINE = re.compile(r"^This is a (\w+) zone", re.MULTILINE)
 _METADATA = re.compile(r"^([A-Z][A-Z0-9-]+) = (.*)$", re.MULTILINE)
 _COUNTER = re.compile(r"^pdns_auth_(\w+)(?:\{[^}]*\})? (\d+)$", re.MULTILINE)
 _OK = 200
@@ -136,19 +136,19 @@ def pod_security_level(api: Api, namespace: str) -> str:
     return str(part(manifest, "metadata", "labels").get("pod-security.kubernetes.io/enforce", ""))
 
 
-def settings(inside: Vantage) -> Mapping[str, str]:
+def settings(powerdns_pod: Vantage) -> Mapping[str, str]:
     """Return the running server's values for `SETTINGS`, keyed by name. Raises CannotObserve."""
     what = "the settings of PowerDNS"
-    output = _run_command(inside, what, ("pdns_control", "current-config"))
-    values = {name: value.strip() for name, value in _SETTING.findall(output) if name in SETTINGS}
+    output = _run_command(powerdns_pod, what, ("pdns_control", "current-config"))
+    values = {name: value.strip() for name, value in _SETTING_LINE.findall(output) if name in SETTINGS}
     if not values:
-        raise CannotObserve(what, inside.name, "pdns_control lists none of the expected settings")
+        raise CannotObserve(what, powerdns_pod.name, "pdns_control lists none of the expected settings")
     return values
 
 
-def notify_interval(inside: Vantage) -> float:
+def notify_interval(powerdns_pod: Vantage) -> float:
     """Return the seconds between two checks for changed zones, for which a primary sends NOTIFY."""
-    server_settings = settings(inside)
+    server_settings = settings(powerdns_pod)
     return float(
         server_settings.get("xfr-cycle-interval")
         or server_settings.get("slave-cycle-interval")
@@ -164,32 +164,32 @@ def networks(setting: str) -> frozenset[str]:
     )
 
 
-def sysctl(inside: Vantage, setting: str) -> str:
+def sysctl(powerdns_pod: Vantage, setting: str) -> str:
     """Return the value of a sysctl in the pod. Raises CannotObserve."""
-    return _run_command(inside, setting, ("cat", f"/proc/sys/{setting.replace('.', '/')}")).strip()
+    return _run_command(powerdns_pod, setting, ("cat", f"/proc/sys/{setting.replace('.', '/')}")).strip()
 
 
-def records(inside: Vantage, name: str) -> frozenset[Record]:
+def records(powerdns_pod: Vantage, name: str) -> frozenset[Record]:
     """Return a zone's records from the database. Raises CannotObserve if there are none, not even an SOA."""
     what = f"the records of {name} in PowerDNS"
     try:
-        zone_records = zone.parse(_run_command(inside, what, ("pdnsutil", "list-zone", name)))
+        zone_records = zone.parse(_run_command(powerdns_pod, what, ("pdnsutil", "list-zone", name)))
     except ValueError as error:
-        raise CannotObserve(what, inside.name, str(error)) from error
+        raise CannotObserve(what, powerdns_pod.name, str(error)) from error
     if not zone_records:
-        raise CannotObserve(what, inside.name, "the zone has no records")
+        raise CannotObserve(what, powerdns_pod.name, "the zone has no records")
     return zone_records
 
 
-def zone_kind(inside: Vantage, name: str) -> str:
+def zone_kind(powerdns_pod: Vantage, name: str) -> str:
     """Return the kind of a zone: "Native", "Master" or "Slave" (newer releases: "Primary", "Secondary").
 
     Raises CannotObserve.
     """
-    output = _run_command(inside, f"the zone {name}", ("pdnsutil", "show-zone", name))
-    match = _KIND.search(output)
+    output = _run_command(powerdns_pod, f"the zone {name}", ("pdnsutil", "show-zone", name))
+    match = _ZONE_KIND_LINE.search(output)
     if match is None:
-        raise CannotObserve(f"the zone {name}", inside.name, output[:200])
+        raise CannotObserve(f"the zone {name}", powerdns_pod.name, output[:200])
     return match[1]
 
 
@@ -209,13 +209,13 @@ def counters(vantage: Vantage, port: int) -> Mapping[str, int]:
     return values
 
 
-def _run_command(inside: Vantage, what: str, argv: tuple[str, ...]) -> str:
-    process: Completed = inside.run(argv, timeout=_COMMAND_SECONDS)
+def _run_command(powerdns_pod: Vantage, what: str, argv: tuple[str, ...]) -> str:
+    process: Completed = powerdns_pod.run(argv, timeout=_COMMAND_SECONDS)
     if process.returncode:
         # Its output is left out: it may have a password.
         raise CannotObserve(
             what,
-            inside.name,
+            powerdns_pod.name,
             f"`{' '.join(argv)}` exited with status {process.returncode}: {process.stderr[:200]}",
         )
     return process.stdout
@@ -243,20 +243,20 @@ def _is_ready(item: JsonObject) -> bool:
     return any(condition["type"] == "Ready" and condition["status"] == "True" for condition in conditions)
 
 
-def update_keys(inside: Vantage) -> Mapping[str, str]:
+def update_keys(powerdns_pod: Vantage) -> Mapping[str, str]:
     """Return the digests of the TSIG keys, by their names. Raises CannotObserve."""
     what = "the TSIG keys"
     lines = [
         line.split()
-        for line in _run_command(inside, what, ("pdnsutil", "list-tsig-keys")).splitlines()
+        for line in _run_command(powerdns_pod, what, ("pdnsutil", "list-tsig-keys")).splitlines()
         if line.strip()
     ]
     if any(len(line) != len(("name", "algorithm", "key")) for line in lines):
-        raise CannotObserve(what, inside.name, "pdnsutil printed no list of keys")
+        raise CannotObserve(what, powerdns_pod.name, "pdnsutil printed no list of keys")
     return {name.rstrip("."): digest(key) for name, _, key in lines}
 
 
-def zone_settings(inside: Vantage, name: str) -> Mapping[str, str]:
+def zone_settings(powerdns_pod: Vantage, name: str) -> Mapping[str, str]:
     """Return the kind of a zone, and its metadata such as ALLOW-AXFR-FROM. Raises CannotObserve."""
-    output = _run_command(inside, f"the metadata of {name}", ("pdnsutil", "get-meta", name))
-    return {"kind": zone_kind(inside, name), **dict(_METADATA.findall(output))}
+    output = _run_command(powerdns_pod, f"the metadata of {name}", ("pdnsutil", "get-meta", name))
+    return {"kind": zone_kind(powerdns_pod, name), **dict(_METADATA.findall(output))}

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from clusterspec.probes.web.ingresses import Ingress
 
 _LABEL = re.compile(r"([\w./-]+)=([^,\"]*)")
-_TYPES = ("", "a-", "aaaa-", "cname-")
+_RECORD_TYPE_PREFIXES = ("", "a-", "aaaa-", "cname-")
 """Since 0.12 external-dns puts the record's type before the name; until 0.17 it wrote one without the type too."""
 
 
@@ -59,7 +59,7 @@ class OwnershipRecord:
 
     def is_for(self, host: str) -> bool:
         """Return whether this record marks the ownership of a host."""
-        return self.name in {f"{kind}{host}." for kind in _TYPES}
+        return self.name in {f"{kind}{host}." for kind in _RECORD_TYPE_PREFIXES}
 
     def __str__(self) -> str:
         return f"{self.name} belongs to {self.owner}, for {self.resource}"

@@ -16,9 +16,9 @@ if TYPE_CHECKING:
 
     from clusterspec.probes.vantage import Vantage
 
-_FILE = "/proc/1/root/etc/resolv.conf"
+_NODE_RESOLV_CONF = "/proc/1/root/etc/resolv.conf"
 """The root of PID 1 is the node's file system."""
-_BEHIND_RESOLVED = "/proc/1/root/run/systemd/resolve/resolv.conf"
+_SYSTEMD_UPSTREAM_RESOLV_CONF = "/proc/1/root/run/systemd/resolve/resolv.conf"
 _SERVER = re.compile(r"^\s*nameserver\s+(\S+)", re.MULTILINE)
 
 
@@ -64,12 +64,14 @@ def resolvers(node: Vantage, name: str, upstream: Iterable[str] | None = None) -
         CannotObserve: the node has no readable resolv.conf.
 
     """
-    process = node.run(["cat", _FILE])
+    process = node.run(["cat", _NODE_RESOLV_CONF])
     if process.returncode:
         raise CannotObserve("the resolvers of the node", node.name, process.stderr.strip())
     servers: list[str] = _SERVER.findall(process.stdout)
     if any(map(_is_local, servers)):
         servers += (
-            _SERVER.findall(node.run(["cat", _BEHIND_RESOLVED]).stdout) if upstream is None else upstream
+            _SERVER.findall(node.run(["cat", _SYSTEMD_UPSTREAM_RESOLV_CONF]).stdout)
+            if upstream is None
+            else upstream
         )
     return tuple(Resolver(server, dns.query(node, server, name, "A", tcp=True)) for server in servers)

@@ -165,19 +165,19 @@ def generate_unknown_hostname(domain: str) -> str:
 
 
 def find_search_wildcards(
-    lookups: Mapping[str, Lookup], at_node: Mapping[str, tuple[str, ...]]
+    lookups: Mapping[str, Lookup], node_addresses: Mapping[str, tuple[str, ...]]
 ) -> Iterator[Finding]:
     """Yield each wildcard that makes pods resolve a hostname differently from their node.
 
     Both arguments are keyed by node. If the node has no answer, the cluster DNS answer for the exact name is used. A
     name with neither is assumed to rely on the search list.
     """
-    misled: dict[str, dict[str, tuple[str, ...]]] = {}
+    affected_nodes: dict[str, dict[str, tuple[str, ...]]] = {}
     for node, lookup in sorted(lookups.items()):
-        expected = at_node.get(node) or lookup.as_written
+        expected = node_addresses.get(node) or lookup.as_written
         if lookup.by_wildcard and expected and set(expected).isdisjoint(lookup.addresses):
-            misled.setdefault(lookup.domain, {})[node] = expected
-    for domain, nodes in misled.items():
+            affected_nodes.setdefault(lookup.domain, {})[node] = expected
+    for domain, nodes in affected_nodes.items():
         node = next(iter(nodes))
         lookup, node_names = (
             lookups[node],

@@ -94,9 +94,9 @@ class Ahead:
 Standing = InStep | Lag | Late | Broken | Ahead
 
 
-def is_newer(one: int, other: int) -> bool:
+def is_newer(serial: int, other: int) -> bool:
     """Tell whether one serial comes after another (RFC 1982)."""
-    return dns.serial.Serial(one, _BITS) > dns.serial.Serial(other, _BITS)
+    return dns.serial.Serial(serial, _BITS) > dns.serial.Serial(other, _BITS)
 
 
 def lag(

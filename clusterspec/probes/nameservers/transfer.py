@@ -34,7 +34,7 @@ if TYPE_CHECKING:
 PORT = 53
 IDLE = 12.0
 """Seconds of silence after which a transfer counts as stalled. This exceeds the 10 s timeout of Cilium's DNS proxy."""
-_HEADER, _LENGTH = 12, 2
+_HEADER_BYTES, _LENGTH_PREFIX_BYTES = 12, 2
 _CHUNK = 1 << 16
 
 
@@ -182,13 +182,13 @@ def fetch(
     received, started_at = _Received(), time.monotonic()
     try:
         with vantage.dial(server, port, timeout=timeout) as sock:
-            sock.sendall(len(wire).to_bytes(_LENGTH, "big") + wire)
+            sock.sendall(len(wire).to_bytes(_LENGTH_PREFIX_BYTES, "big") + wire)
             first_timeout, idle_timeout, total_timeout = map(deadlines.scale_timeout, (timeout, idle, within))
             _receive(sock, question, received, (first_timeout, idle_timeout, started_at + total_timeout))
     except _Refused as refused:
         return RefusedTransfer(str(refused))
-    except _Cut as cut:
-        return _classify_interruption(received, cut, timeout)
+    except _Cut as interruption:
+        return _classify_interruption(received, interruption, timeout)
     except dns.exception.DNSException as error:
         return Malformed(f"{type(error).__name__}: {error}")
     except OSError as error:
@@ -202,24 +202,27 @@ def fetch(
     return Transferred(records, serial, received.messages, received.bytes, elapsed, received.first)
 
 
-def _classify_interruption(received: _Received, cut: _Cut, timeout: float) -> Transfer:
-    if not received.bytes and cut.how == "silent":
+def _classify_interruption(received: _Received, interruption: _Cut, timeout: float) -> Transfer:
+    if not received.bytes and interruption.how == "silent":
         return TimedOut(timeout)
     if not received.records:
-        return Truncated(f"the connection was {cut.how} before the opening SOA was complete")
+        return Truncated(f"the connection was {interruption.how} before the opening SOA was complete")
     if len(received.records) == 1:
-        return CutAfterOpening(cut.how, cut.idle)
-    return Stalled(cut.how, len(received.records), received.bytes, cut.idle)
+        return CutAfterOpening(interruption.how, interruption.idle)
+    return Stalled(interruption.how, len(received.records), received.bytes, interruption.idle)
 
 
 def _receive(
-    sock: socket.socket, question: dns.message.Message, received: _Received, times: tuple[float, float, float]
+    sock: socket.socket,
+    question: dns.message.Message,
+    received: _Received,
+    time_limits: tuple[float, float, float],
 ) -> None:
     """Read messages until the closing SOA."""
-    for message in _read_messages(sock, received, times):
+    for message in _read_messages(sock, received, time_limits):
         parser = dns.wire.Parser(message)
         message_id, flags, questions, answers = _unpack_fields(parser, "!HHHH")
-        parser.seek(_HEADER)
+        parser.seek(_HEADER_BYTES)
         code = dns.rcode.from_flags(flags, 0)
         if message_id != question.id:
             raise dns.exception.FormError(f"the response has an unexpected ID: {message_id}")
@@ -268,21 +271,21 @@ def _unpack_fields(parser: dns.wire.Parser, layout: str) -> tuple[int, ...]:
 
 
 def _read_messages(
-    sock: socket.socket, received: _Received, times: tuple[float, float, float]
+    sock: socket.socket, received: _Received, time_limits: tuple[float, float, float]
 ) -> Iterator[bytes]:
     """Yield the messages. Raises _Cut when the connection ends or is silent."""
-    timeout, idle, deadline = times
+    timeout, idle, deadline = time_limits
     buffer, read_timeout = bytearray(), timeout
     while True:
-        while len(buffer) < _LENGTH or len(buffer) < _LENGTH + (
-            size := int.from_bytes(buffer[:_LENGTH], "big")
+        while len(buffer) < _LENGTH_PREFIX_BYTES or len(buffer) < _LENGTH_PREFIX_BYTES + (
+            size := int.from_bytes(buffer[:_LENGTH_PREFIX_BYTES], "big")
         ):
             buffer += _receive_chunk(
                 sock, min(read_timeout, max(deadline - time.monotonic(), 0.001)), received
             )
             read_timeout = idle
-        yield bytes(buffer[_LENGTH : _LENGTH + size])
-        del buffer[: _LENGTH + size]
+        yield bytes(buffer[_LENGTH_PREFIX_BYTES : _LENGTH_PREFIX_BYTES + size])
+        del buffer[: _LENGTH_PREFIX_BYTES + size]
 
 
 def _receive_chunk(sock: socket.socket, read_timeout: float, received: _Received) -> bytes:

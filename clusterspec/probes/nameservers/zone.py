@@ -77,14 +77,14 @@ class Difference:
         return "\n".join([head, *lines])
 
 
-def compare(expected: Iterable[Record], found: Iterable[Record]) -> Difference:
+def compare(expected: Iterable[Record], actual: Iterable[Record]) -> Difference:
     """Compare the records of two zones, with their TTLs."""
-    wanted, present = set(expected), set(found)
+    wanted, present = set(expected), set(actual)
     lost, added = _group_by_name_and_type(wanted - present), _group_by_name_and_type(present - wanted)
     common_keys = sorted(lost.keys() & added.keys())
     return Difference(
-        missing=_flatten_records(lost, but=common_keys),
-        extra=_flatten_records(added, but=common_keys),
+        missing=_flatten_records(lost, exclude=common_keys),
+        extra=_flatten_records(added, exclude=common_keys),
         different=tuple(
             (f"{name} {kind}", _format_values(lost[name, kind]), _format_values(added[name, kind]))
             for name, kind in common_keys
@@ -141,9 +141,9 @@ def _group_by_name_and_type(records: Iterable[Record]) -> dict[tuple[str, str], 
 
 
 def _flatten_records(
-    sets: dict[tuple[str, str], list[Record]], *, but: list[tuple[str, str]]
+    sets: dict[tuple[str, str], list[Record]], *, exclude: list[tuple[str, str]]
 ) -> tuple[Record, ...]:
-    return tuple(record for key, records in sorted(sets.items()) if key not in but for record in records)
+    return tuple(record for key, records in sorted(sets.items()) if key not in exclude for record in records)
 
 
 def _format_values(records: list[Record]) -> str:

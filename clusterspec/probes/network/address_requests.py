@@ -10,7 +10,7 @@ from clusterspec.jsonobjects import part, parts
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api
 
-_PREFIXES = ("metallb.io", "metallb.universe.tf")
+_ANNOTATION_PREFIXES = ("metallb.io", "metallb.universe.tf")
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,7 +43,7 @@ def holders(api: Api) -> tuple[Holder, ...]:
         annotations = part(metadata, "annotations")
         requests = [
             annotations.get(f"{prefix}/{key}")
-            for prefix in _PREFIXES
+            for prefix in _ANNOTATION_PREFIXES
             for key in ("address-pool", "loadBalancerIPs")
         ]
         ingress = parts(item, "status", "loadBalancer", "ingress")

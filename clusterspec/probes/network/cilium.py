@@ -108,7 +108,7 @@ CONTAINER = "cilium-agent"
 _FAILING_STATES = frozenset({"Warning", "Failure"})
 _MIN_CONSECUTIVE_FAILURES = 3
 """Failures in a row. A controller fails once or twice whenever a pod is deleted during its work."""
-_OTHER_PROXY = "service.kubernetes.io/service-proxy-name"
+_OTHER_PROXY_LABEL = "service.kubernetes.io/service-proxy-name"
 _MAX_CONCURRENT_COMMANDS = 8
 
 
@@ -301,7 +301,7 @@ def frontends(api: Api) -> dict[tuple[str, int], str]:
     """Map the (address, port) of every cluster IP and load balancer IP to its Service's "NAMESPACE/NAME"."""
     services_by_frontend: dict[tuple[str, int], str] = {}
     for service in api.list("the Services", "/api/v1/services"):
-        if _OTHER_PROXY in part(service, "metadata", "labels") or service["metadata"].get(
+        if _OTHER_PROXY_LABEL in part(service, "metadata", "labels") or service["metadata"].get(
             "deletionTimestamp"
         ):
             continue

@@ -49,7 +49,7 @@ PEER_UNREACHABLE = Rule(
 
 
 PORT = 4240
-_CALL_ALL = """port=$1; shift
+_PROBE_SCRIPT = """port=$1; shift
 for at; do
   { why=$(timeout 5 wget -qO /dev/null "http://$at:$port/hello" 2>&1) && why=ok; echo "$at" ${why:-no answer}; } &
 done; wait"""
@@ -82,36 +82,41 @@ def responders(api: Api) -> tuple[Responder, ...]:
 
 
 def find_unreachable_responders(
-    vantage: Vantage, asked: Sequence[Responder], port: int = PORT
+    vantage: Vantage, targets: Sequence[Responder], port: int = PORT
 ) -> dict[Responder, str]:
     """Return the error for each responder that a vantage point cannot reach.
 
     Needs BusyBox and takes at most 60 s. Raises CannotObserve.
     """
     process = vantage.run(
-        ["sh", "-c", _CALL_ALL, "call", str(port), *(responder.address for responder in asked)], timeout=60.0
+        ["sh", "-c", _PROBE_SCRIPT, "call", str(port), *(responder.address for responder in targets)],
+        timeout=60.0,
     )
     replies = {
         address: reply for address, _, reply in (line.partition(" ") for line in process.stdout.splitlines())
     }
-    if any(responder.address not in replies for responder in asked):
+    if any(responder.address not in replies for responder in targets):
         raise CannotObserve("Cilium's responders", vantage.name, str(process))
     return {
-        responder: replies[responder.address] for responder in asked if replies[responder.address] != "ok"
+        responder: replies[responder.address] for responder in targets if replies[responder.address] != "ok"
     }
 
 
 def check_node_mesh(
-    every: Sequence[Responder], nodes: Iterable[str], at: Callable[[str], Vantage]
+    all_responders: Sequence[Responder], nodes: Iterable[str], get_node_vantage: Callable[[str], Vantage]
 ) -> Iterator[Finding]:
     """Yield findings for nodes without a pod network responder and for failed connections between nodes."""
-    vantages = {node: at(node) for node in nodes}
-    for node in sorted(vantages.keys() - {responder.node for responder in every if responder.of_pods}):
+    vantages = {node: get_node_vantage(node) for node in nodes}
+    for node in sorted(
+        vantages.keys() - {responder.node for responder in all_responders if responder.of_pods}
+    ):
         yield Finding.of(
             NO_HEALTH_ENDPOINT, Ref("Node", "", node), "no CiliumNode has a health address for it"
         )
     peers = {
-        node: [responder for responder in every if responder.node != node and responder.node in vantages]
+        node: [
+            responder for responder in all_responders if responder.node != node and responder.node in vantages
+        ]
         for node in vantages
     }
     yield from attribute_failures(

@@ -9,8 +9,8 @@ from clusterspec.probes.outcomes import CannotObserve
 if TYPE_CHECKING:
     from clusterspec.probes.vantage import Vantage
 
-_LISTEN = "0A"
-_END = "clusterspec-read"
+_TCP_LISTEN_STATE = "0A"
+_END_MARKER = "clusterspec-read"
 
 
 def ports(machine: Vantage) -> tuple[int, ...]:
@@ -19,7 +19,9 @@ def ports(machine: Vantage) -> tuple[int, ...]:
         line.split()
         for line in _read_proc_files(machine, "the listening ports", "/proc/net/tcp*").splitlines()
     )
-    return tuple(sorted({int(row[1].rpartition(":")[2], 16) for row in rows if row[3:4] == [_LISTEN]}))
+    return tuple(
+        sorted({int(row[1].rpartition(":")[2], 16) for row in rows if row[3:4] == [_TCP_LISTEN_STATE]})
+    )
 
 
 def programs(machine: Vantage) -> frozenset[str]:
@@ -29,8 +31,8 @@ def programs(machine: Vantage) -> frozenset[str]:
 
 def _read_proc_files(machine: Vantage, what: str, pattern: str) -> str:
     # Ignore read errors: a process may exit during the read, and a kernel may lack IPv6.
-    process = machine.run(["sh", "-c", f"cat {pattern} 2>/dev/null; echo {_END}"])
-    content = process.stdout.removesuffix(f"{_END}\n")
+    process = machine.run(["sh", "-c", f"cat {pattern} 2>/dev/null; echo {_END_MARKER}"])
+    content = process.stdout.removesuffix(f"{_END_MARKER}\n")
     if process.returncode or content in {"", process.stdout}:
         raise CannotObserve(what, machine.name, str(process))
     return content

@@ -90,7 +90,7 @@ def l2_announcer(api: Api, service: Service) -> str | None:
     """
     what = f"the announcer of {service.namespace}/{service.name}"
     announcements = [
-        *(_read_status_announcements(api, what, service) if _has_status(api, what) else ()),
+        *(_read_status_announcements(api, what, service) if _serves_l2_status(api, what) else ()),
         *_read_event_announcements(api, service),
     ]
     return max(announcements, key=lambda announcement: announcement[0])[1] if announcements else None
@@ -118,7 +118,7 @@ def _read_event_announcements(api: Api, service: Service) -> Iterator[tuple[date
             yield event.last, match[1]
 
 
-def _has_status(api: Api, what: str) -> bool:
+def _serves_l2_status(api: Api, what: str) -> bool:
     api_group = api.get(what, _GROUP) or {}
     return any(resource.get("name") == "servicel2statuses" for resource in parts(api_group, "resources"))
 

@@ -44,10 +44,10 @@ socket.send_fds(socket.socket(fileno=channel), [b"."], [made.fileno()])
 _libc = ctypes.CDLL(None, use_errno=True)
 
 
-def first_process(place: Path) -> int | None:
+def first_process(namespace: Path) -> int | None:
     """Return the host PID of the init process of the container in this network namespace, or None if there is none."""
     try:
-        namespace_stat = place.stat()
+        namespace_stat = namespace.stat()
     except OSError:
         return None
     for entry in Path("/proc").iterdir():

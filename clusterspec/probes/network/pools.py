@@ -151,12 +151,12 @@ def _load_tls_context(*files: tuple[str, bytes] | None, verify: bool) -> ssl.SSL
     """Return a TLS context for a CA file, a certificate and a key. Cached, as loading costs as much as a request."""
     context = disable_strict_x509(create_urllib3_context(cert_reqs=None if verify else ssl.CERT_NONE))
     with memory.use_private_pipes([file[0] if file else "" for file in files]) as (
-        authorities,
+        ca_file,
         certificate,
         key,
     ):
-        if authorities:
-            context.load_verify_locations(authorities)
+        if ca_file:
+            context.load_verify_locations(ca_file)
         elif verify:
             context.load_default_certs()
         if certificate:
