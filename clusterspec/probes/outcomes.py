@@ -1,4 +1,11 @@
-"""Network failures as values, and the one exception of the probes."""
+"""The ways in which a probe, a function that observes the cluster, can fail.
+
+A network failure says something about the target, so probes return it as a `NetworkFailure` value. They raise
+`CannotObserve` if they could not make the observation at all.
+
+A vantage point (`Vantage`) is the machine, network namespace or pod from which a command runs or a connection is
+opened.
+"""
 
 from __future__ import annotations
 
@@ -17,9 +24,15 @@ if TYPE_CHECKING:
 
 
 class CannotObserve(Exception):
-    """The state of the target is unknown, neither good nor bad (verdict `unknown`).
+    """The state of the target could not be observed, so the verdict is `unknown`.
 
-    Exceptions with the same arguments are equal, so that a wait records a lasting one once.
+    Exceptions with the same arguments are equal, so that a polling loop records a persistent error only once.
+
+    Attributes:
+        what: A description of the thing that was to be observed.
+        vantage: The name of the vantage point.
+        because: The reason for the failure.
+
     """
 
     def __init__(self, what: str, vantage: str, because: str) -> None:
@@ -163,7 +176,7 @@ def classify(exc: BaseException, *, after: float = 0.0) -> NetworkFailure | None
     """Return the network failure that an exception is or wraps; None if it has another cause.
 
     Libraries wrap the exception of a socket: urllib3 in `reason`, requests in `args`, others by `from`.
-    after: the timeout in seconds, for `TimedOut`.
+    `after` is the timeout in seconds that a `TimedOut` result reports.
     """
     for link in _walk_causes(exc):
         failure = _classify_exception(link, after)

@@ -173,7 +173,7 @@ def _ignore_alpn_change(_protocols: object) -> None:
 
 
 class _AnnounceCredentialsMixin:
-    """Passes each request to the `sent` module, which is told about credentials before they are transmitted."""
+    """Reports a request's credentials before it is sent, so that they can be redacted from responses and errors."""
 
     def urlopen(self, *request: Any, **kwargs: Any) -> Any:
         sent.announce_request(kwargs.get("headers") or {}, kwargs.get("body"))

@@ -1,4 +1,9 @@
-"""Connect from a remote vantage point by relaying a local socket through `ssh -W` or `nc`."""
+"""Open connections from a remote machine or pod by relaying a local socket through `ssh -W` or `nc`.
+
+The remote machine or pod is called the vantage point; `vantage` is its name for error messages. `prefix` is the start
+of a command line that runs a program there, such as `ssh HOST` or `kubectl exec POD --`. The peer is the server to
+connect to.
+"""
 
 from __future__ import annotations
 
@@ -66,8 +71,11 @@ _GRACE = 10.0  # seconds for the start of the prefix (kubectl, ssh) on a busy ma
 class _Dialler:
     """A relay command and the progress markers that it prints to standard error.
 
-    started: the command now waits indefinitely for the peer; b"" if it has its own timeout. failed: later errors
-    concern the peer rather than the connection to the vantage point.
+    Attributes:
+        connected: Printed when the connection to the peer is open.
+        failed: Errors after this marker concern the peer, not the connection to the vantage point.
+        started: Printed when the command starts to wait indefinitely for the peer. Empty if it has its own timeout.
+
     """
 
     argv: tuple[str, ...]
@@ -86,7 +94,10 @@ class _Dialler:
 
 
 def wrap_command(prefix: Sequence[str], argv: Sequence[str], *, joined: bool) -> tuple[str, ...]:
-    """Return a command that runs a program through the prefix and prints a marker to prove that it ran."""
+    """Return a command that runs a program through the prefix and prints a marker to prove that it ran.
+
+    With `joined`, the program is passed as one shell-quoted string, as `ssh` expects.
+    """
     command = ("sh", "-c", _RUN, "sh", *argv)
     return (*prefix, shlex.join(command)) if joined else (*prefix, *command)
 
@@ -95,7 +106,7 @@ def unwrap_stderr(code: int, stderr: str, argv: Sequence[str], vantage: str) -> 
     """Return the standard error of a wrapped program itself.
 
     Raises:
-        CannotObserve: it was not run.
+        CannotObserve: the program did not run.
 
     """
     marker = _ENDED.search(stderr)
@@ -112,11 +123,11 @@ def unwrap_stderr(code: int, stderr: str, argv: Sequence[str], vantage: str) -> 
 def dial(vantage: str, prefix: Sequence[str], host: str, port: int, timeout: float) -> socket.socket:
     """Return a socket that is connected through a program: OpenSSH itself, or `nc` started by another `prefix`.
 
-    Closing the socket ends the program; the end of the program reads as the end of the connection.
+    Closing the socket stops the program. If the program exits, the socket reads EOF.
 
     Raises:
-        OSError: the peer could not be reached from there.
-        CannotObserve: the program did not get there, or did not report why it failed.
+        OSError: the peer could not be reached from the vantage point.
+        CannotObserve: the program did not reach the vantage point, or did not report why it failed.
 
     """
     # Once it is connected, the program has read its credentials.
@@ -147,7 +158,7 @@ def _dial(vantage: str, prefix: Sequence[str], host: str, port: int, timeout: fl
         client_socket.close()
         _stop_relay(process, relay_socket)
         raise
-    # This thread ends and reaps the program when the returned socket is closed.
+    # This thread stops and reaps the program when the returned socket is closed.
     threading.Thread(
         target=_relay_output, args=(process, relay_socket), daemon=True, name=f"relay to {host}"
     ).start()
@@ -175,7 +186,7 @@ def _connect(
 
 
 def _read_stderr(process: subprocess.Popen[bytes], dialler: _Dialler, timeout: float) -> tuple[bytes, bool]:
-    """Return the standard error until the program is connected, has ended (True), or the time is up."""
+    """Read standard error until the program connects, exits or times out. Return the text and whether it exited."""
     stderr, deadline = b"", time.monotonic() + timeout + _GRACE
     pipe = process.stderr
     if pipe is None:
@@ -204,7 +215,7 @@ def _classify_error(stderr: str, peer: str, vantage: str) -> OSError | CannotObs
 
 
 def _relay_output(process: subprocess.Popen[bytes], relay_socket: socket.socket) -> None:
-    """Pass on what the program prints until the returned socket is closed or the program has ended, and clean up."""
+    """Forward the program's output until the caller closes its socket or the program exits, then clean up."""
     exit_descriptor = _open_exit_descriptor(process)
     try:
         poller = select.poll()
@@ -222,7 +233,7 @@ def _relay_output(process: subprocess.Popen[bytes], relay_socket: socket.socket)
                 relay_socket.shutdown(socket.SHUT_WR)
         if exit_descriptor not in ready:
             poller.unregister(relay_socket)
-            poller.poll(_LINGER_MS)  # nc mostly ends at the end of its input
+            poller.poll(_LINGER_MS)  # nc usually exits when its input is closed
     except (ConnectionError, TimeoutError):
         pass  # the returned socket was closed or abandoned before all was read
     finally:
@@ -231,7 +242,7 @@ def _relay_output(process: subprocess.Popen[bytes], relay_socket: socket.socket)
 
 
 def _open_exit_descriptor(process: subprocess.Popen[bytes]) -> int:
-    """Return a descriptor that becomes readable when the program has ended."""
+    """Return a descriptor that becomes readable when the program exits."""
     with contextlib.suppress(AttributeError, OSError):  # only Linux has it, and not in every sandbox
         return os.pidfd_open(process.pid)
     exit_descriptor, write_descriptor = os.pipe()
@@ -246,7 +257,7 @@ def _open_exit_descriptor(process: subprocess.Popen[bytes]) -> int:
 
 def _stop_relay(process: subprocess.Popen[bytes], relay_socket: socket.socket) -> None:
     if process.poll() is None:
-        with contextlib.suppress(ProcessLookupError, PermissionError):  # it has just ended
+        with contextlib.suppress(ProcessLookupError, PermissionError):  # it has just exited
             os.killpg(process.pid, signal.SIGKILL)
     process.wait()
     relay_socket.close()

@@ -1,4 +1,8 @@
-"""Routes of a vantage point, from `ip route get` of iproute2 or BusyBox."""
+"""Routes of a vantage point, from `ip route get` of iproute2 or BusyBox.
+
+A vantage point (`Vantage`) is the machine, network namespace or pod from which a command runs or a connection is
+opened.
+"""
 
 from __future__ import annotations
 
@@ -20,8 +24,11 @@ if TYPE_CHECKING:
 class NetworkPath:
     """The route to an address.
 
-    source: the source address of its packets. gateway: None if the address is on the interface's network.
-    mtu: in bytes, of the route or else of the interface.
+    Attributes:
+        source: The source address of outgoing packets.
+        gateway: The next router, or None if the address is on the interface's own network.
+        mtu: The MTU in bytes. It is the route's MTU if one is set, and otherwise the interface's.
+
     """
 
     interface: str
@@ -36,7 +43,7 @@ class NetworkPath:
 
 @dataclass(frozen=True, slots=True)
 class NoRoute:
-    """The kernel has no usable route to the address. reason: its error message."""
+    """The kernel has no usable route to the address. `reason` is the kernel's error message."""
 
     reason: str
 
@@ -46,7 +53,7 @@ class NoRoute:
 
 @dataclass(frozen=True, slots=True)
 class Hop:
-    """The first hop to an address. gateway: None if the address is on the interface's network."""
+    """The first hop to an address. `gateway` is None if the address is on the interface's network."""
 
     interface: str
     gateway: str | None

@@ -45,13 +45,19 @@ for id; do
 done 2>/dev/null
 """
 _STARTUP_GRACE = timedelta(minutes=1)
-"""A pod without a probe is ready before it listens."""
+"""The time that a pod gets to open its port, because a pod without a readiness probe is Ready before it listens."""
 Socket = tuple[IPv4Address | IPv6Address, int]
 
 
 @dataclass(frozen=True, slots=True)
 class Backend:
-    """A ready pod behind a Service. ports: the Service's TCP target ports. new: the pod only just became ready."""
+    """A ready pod behind a Service.
+
+    Attributes:
+        ports: The Service's TCP target ports.
+        new: Whether the pod became ready less than `_STARTUP_GRACE` ago.
+
+    """
 
     service: Ref
     pod: Ref
@@ -135,7 +141,7 @@ def _parse_socket(text: str) -> Socket:
 
 
 def find_unreachable_services(sockets: Mapping[Backend, Sequence[Socket]]) -> list[Finding]:
-    """Return findings for Services with no listening pod. One is enough, since only a leader may listen."""
+    """Return findings for Services with no listening pod. One pod suffices, as some apps listen only on the leader."""
     by_service = defaultdict[Ref, list[Finding | None]](list)
     for backend, pod_sockets in sockets.items():
         by_service[backend.service].append(_check_backend(backend, pod_sockets))

@@ -1,6 +1,8 @@
-"""A vantage point behind a SOCKS5 proxy, such as `ssh -D` (RFC 1928, RFC 1929).
+"""Open connections through a SOCKS5 proxy, such as `ssh -D` (RFC 1928, RFC 1929).
 
-The libraries for it open the connection to the proxy themselves, and so cannot start from another vantage point.
+A vantage point (`Vantage`) is the machine, network namespace or pod from which a command runs or a connection is
+opened. Existing SOCKS libraries open the connection to the proxy themselves, so they cannot connect from another
+vantage point.
 """
 
 from __future__ import annotations
@@ -28,7 +30,13 @@ _FAILURES = {3: errno.ENETUNREACH, 4: errno.EHOSTUNREACH, 5: errno.ECONNREFUSED,
 
 @dataclass(frozen=True, slots=True)
 class Proxied:
-    """Another vantage point, whose connections go through a proxy. url: "socks5://[USER:PASSWORD@]HOST[:PORT]"."""
+    """A vantage point whose connections go through a SOCKS5 proxy.
+
+    Attributes:
+        place: The underlying vantage point, which connects to the proxy.
+        url: The proxy, as "socks5://[USER:PASSWORD@]HOST[:PORT]".
+
+    """
 
     place: Vantage
     url: str = field(repr=False)
@@ -39,11 +47,11 @@ class Proxied:
         return self.place.name
 
     def run(self, argv: Sequence[str], *, timeout: float = 30.0, stdin: bytes | None = None) -> Completed:
-        """See `Vantage.run`."""
+        """Run a command at the underlying vantage point, without the proxy."""
         return self.place.run(argv, timeout=timeout, stdin=stdin)
 
     def dial(self, host: str, port: int, *, timeout: float = 5.0) -> socket.socket:
-        """See `Vantage.dial`. The proxy resolves the host. Raises CannotObserve if the proxy rejects the request."""
+        """Connect through the proxy, which resolves `host`. Raises CannotObserve if the proxy rejects the request."""
         proxy = urlsplit(self.url)
         sock = self.place.dial(proxy.hostname or "", proxy.port or _PORT, timeout=timeout)
         try:

@@ -1,4 +1,8 @@
-"""Whether a port accepts connections."""
+"""Test whether a TCP port accepts connections.
+
+A vantage point (`Vantage`) is the machine, network namespace or pod from which a command runs or a connection is
+opened.
+"""
 
 from __future__ import annotations
 
@@ -14,9 +18,9 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Connected:
-    """A TCP connection was accepted, and closed again. `seconds` is not compared.
+    """A TCP connection was accepted after `seconds`, and then closed.
 
-    The kernel accepts connections also for a process that hangs.
+    This does not prove that the server works: the kernel accepts connections even for a process that hangs.
     """
 
     seconds: float = field(default=0.0, compare=False)
@@ -26,7 +30,7 @@ class Connected:
 
 
 def connect(vantage: Vantage, host: str, port: int, timeout: float = 5.0) -> Connected | NetworkFailure:
-    """Open a connection and close it, in `timeout` seconds. Raises CannotObserve as `Vantage.dial`."""
+    """Open and close a connection within `timeout` seconds. Raises CannotObserve if the vantage point is unusable."""
     started_at = time.monotonic()
     try:
         vantage.dial(host, port, timeout=timeout).close()

@@ -1,4 +1,8 @@
-"""Test traffic that originates in test pods: full-size packets between nodes, and egress from the cluster."""
+"""Test traffic that originates in test pods: full-size packets between nodes, and egress from the cluster.
+
+There is one test pod on each node. The `pods` arguments map each node name to a `Vantage`, which runs commands in
+that node's test pod. The "next node" is the next in alphabetical order, wrapping around.
+"""
 
 from __future__ import annotations
 
@@ -66,7 +70,7 @@ Lookups = Mapping[str, Lookup | NetworkFailure]
 
 
 def serve_large_file(pods: Mapping[str, Vantage], size: int) -> None:
-    """Make each test pod serve a file of `size` bytes. pods: by node. Raises CannotObserve."""
+    """Make each test pod serve a file of `size` bytes. Raises CannotObserve."""
     written = map_concurrently(lambda node: pods[node].run(["sh", "-c", _WRITES, "sh", str(size)]), pods)
     for node, process in written.items():
         if process.returncode:
@@ -108,7 +112,7 @@ def find_stalled_downloads(
 def find_egress_failures(
     pods: Mapping[str, Vantage], host: str, port: int, lookups: Lookups | None = None
 ) -> Iterator[Finding]:
-    """Yield each node whose pod cannot connect to a server. lookups: each pod's DNS result for the host."""
+    """Yield each node whose pod cannot connect to a server. `lookups` has each pod's DNS result for the host."""
     seconds = deadlines.scale_timeout(_SILENT_SECONDS)
     connect_command = ["sh", "-c", f'nc -w {seconds:.0f} "$1" "$2" </dev/null', "sh", host, str(port)]
     dns_failures, findings = _collect_dns_failures(lookups or {}, host), dict[str, Finding]()

@@ -47,7 +47,7 @@ class Mirror:
 def mirrors(node: Vantage, timeout: float = 30.0) -> tuple[Mirror, ...]:
     """Return the mirrors of a node, sorted by registry. Raises CannotObserve if they cannot be read or parsed.
 
-    node: a vantage point that sees the node's processes. timeout: in seconds.
+    `node` must run commands in the node's PID namespace. `timeout` is in seconds.
     """
     process = node.run(["/bin/sh", "-c", _SCRIPT], timeout=timeout)
     if process.returncode:

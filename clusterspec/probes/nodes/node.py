@@ -1,7 +1,11 @@
-"""Interfaces and services of a node, through a pod of the probe DaemonSet or another shell; and its clock.
+"""Read a node's network interfaces, system services, clock offset and allowed sysctls.
 
-The pod is privileged and shares the network and process namespaces of its node: PID 1 is the node's init, and
-/proc/1/root its file system. The image is BusyBox. All modules of testinfra work on these hosts.
+Commands run through testinfra, usually in a pod of clusterspec's probe DaemonSet. That BusyBox pod is privileged and
+shares its node's network and PID namespaces: PID 1 is the node's init process, and /proc/1/root is the node's file
+system. All testinfra modules work on these hosts.
+
+A vantage point (`Vantage`) is the machine, network namespace or pod from which a command runs or a connection is
+opened.
 """
 
 from __future__ import annotations
@@ -48,7 +52,7 @@ _END = "--end-of-probe--"
 _LINK = re.compile(r"^\d+: ([^:@]+)(?:@[^:]*)?: <([^>]*)> mtu (\d+)", re.MULTILINE)
 _ADDRESS = re.compile(r"^\d+: (\S+?)(?:@\S*)? +inet6? (\S+)", re.MULTILINE)
 _COMMAND = re.compile(r"\?command=[^\s\"]*")
-"""The API server quotes the whole script in a URL, before the reason for which it cannot reach the kubelet."""
+"""Matches the script that the API server quotes in its error when it cannot reach the kubelet."""
 _OK = 200
 _DATE_CHANGE_SECONDS = 3.0
 """Seconds within which a `Date` header must change."""
@@ -56,7 +60,7 @@ _DATE_CHANGE_SECONDS = 3.0
 
 @dataclass(frozen=True, slots=True)
 class Interface:
-    """A network interface. addresses: as "10.0.1.1/16", IPv4 first, sorted. mtu in bytes."""
+    """A network interface. `addresses` are sorted CIDRs such as "10.0.1.1/16", IPv4 first. `mtu` is in bytes."""
 
     name: str
     addresses: tuple[str, ...] = ()
@@ -92,10 +96,10 @@ class _PodBackend(KubectlBackend):
         self, vantage: Vantage, kubectl: tuple[str, ...], timeout: float, pod: str, **place: str | None
     ) -> None:
         super().__init__(pod, **place)
-        self._through = vantage, kubectl, timeout
+        self._run_settings = vantage, kubectl, timeout
 
     def run_local(self, command: str, *args: str) -> CommandResult:
-        vantage, kubectl, timeout = self._through
+        vantage, kubectl, timeout = self._run_settings
         command_line = shlex.join(kubectl) + self.quote(command, *args).removeprefix("kubectl")
         return _run(self, vantage, command_line, timeout)
 
@@ -107,10 +111,10 @@ class _ShellBackend(BaseBackend):
 
     def __init__(self, vantage: Vantage, timeout: float) -> None:
         super().__init__(vantage.name)
-        self._through = vantage, timeout
+        self._run_settings = vantage, timeout
 
     def run(self, command: str, *args: str, **_ignored: Any) -> CommandResult:
-        vantage, timeout = self._through
+        vantage, timeout = self._run_settings
         return _run(self, vantage, self.get_command(command, *args), timeout)
 
 
@@ -124,7 +128,7 @@ def pod_host(
     kubectl: str = "kubectl",
     timeout: float = 20.0,
 ) -> Host:
-    """Return a testinfra host for the node of a probe pod. timeout: seconds for each command."""
+    """Return a testinfra host for the node of a probe pod. Each command may take `timeout` seconds."""
     # Testinfra's own argument for the kubeconfig quotes the path twice.
     kubectl_argv = (kubectl, f"--kubeconfig={kubeconfig}")
     rights.need_exec(namespace)
@@ -134,7 +138,7 @@ def pod_host(
 
 
 def shell_host(vantage: Vantage, *, timeout: float = 20.0) -> Host:
-    """Return a testinfra host for a vantage point with a shell. timeout: seconds for each command."""
+    """Return a testinfra host for a vantage point with a shell. Each command may take `timeout` seconds."""
     return _create_host(_ShellBackend(vantage, timeout))
 
 
@@ -142,7 +146,7 @@ def interfaces(host: Host) -> tuple[Interface, ...]:
     """Return the node's network interfaces, sorted by name.
 
     Raises:
-        CannotObserve: as all readers here do; also without any, because every node has a loopback interface.
+        CannotObserve: the command failed or listed no interface, not even loopback.
 
     """
     what = "the network interfaces"
@@ -175,12 +179,12 @@ def clock(api: Api, name: str) -> ClockOffset:
     """
     deadline = time.time() + _DATE_CHANGE_SECONDS
     previous, latest = _sample_clock(api, name), float("inf")
-    while previous.ended < deadline:
+    while previous.received_at < deadline:
         sample = _sample_clock(api, name)
-        # The header has whole seconds: the node's time was less than the next one, and is at least this one.
-        latest = min(latest, previous.shown + 1 - previous.began)
-        if sample.shown > previous.shown:
-            earliest = sample.shown - sample.ended
+        # The header is rounded down to whole seconds, which gives an upper and a lower bound for the offset.
+        latest = min(latest, previous.node_time + 1 - previous.sent_at)
+        if sample.node_time > previous.node_time:
+            earliest = sample.node_time - sample.received_at
             return ClockOffset((earliest + latest) / 2, abs(latest - earliest) / 2)
         previous = sample
     raise CannotObserve(f"the clock of {name}", api.vantage.name, "its Date header does not change")
@@ -189,7 +193,7 @@ def clock(api: Api, name: str) -> ClockOffset:
 def estimate_clock_offset(api: Api, name: str) -> ClockOffset:
     """Estimate a node's clock offset from one request, with over 0.5 s of uncertainty. Raises as `clock`."""
     sample = _sample_clock(api, name)
-    earliest, latest = sample.shown - sample.ended, sample.shown + 1 - sample.began
+    earliest, latest = sample.node_time - sample.received_at, sample.node_time + 1 - sample.sent_at
     return ClockOffset((earliest + latest) / 2, (latest - earliest) / 2)
 
 
@@ -214,12 +218,12 @@ def services(
 
     Args:
         host: for "s6" the node, by `pod_host`; for "talos" the workstation, by `shell_host`.
-        dialect: the kind of the node's init.
+        dialect: the node's init system.
         node: for "talos": the address of the node.
         talosconfig: for "talos": the configuration of talosctl on the workstation.
 
     Raises:
-        CannotObserve: also when the list is empty, because every node has services.
+        CannotObserve: the command failed or listed no services.
 
     """
     what = f"the services of {node or 'the node'}"
@@ -237,11 +241,18 @@ def services(
 
 
 class _Tick(NamedTuple):
-    """One answer. shown: its `Date`; began, ended: when it was requested and received, on this machine's clock."""
+    """One sample of a node's clock. All values are Unix times.
 
-    shown: float
-    began: float
-    ended: float
+    Attributes:
+        node_time: The `Date` header of the kubelet's response.
+        sent_at: When the request was sent, on this machine's clock.
+        received_at: When the response arrived, on this machine's clock.
+
+    """
+
+    node_time: float
+    sent_at: float
+    received_at: float
 
 
 def _sample_clock(api: Api, name: str) -> _Tick:

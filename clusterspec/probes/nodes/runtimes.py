@@ -27,7 +27,7 @@ def kernel_of_node(api: Api, name: str) -> str:
 
 
 def kernel_at(place: Vantage) -> str:
-    """Return the release of the kernel that a program sees there. Raises CannotObserve."""
+    """Return the kernel release that `uname -r` prints in a pod or on a machine. Raises CannotObserve."""
     process = place.run(["uname", "-r"])
     if process.returncode or not process.stdout.strip():
         raise CannotObserve("the kernel", place.name, str(process))

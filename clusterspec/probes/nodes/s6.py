@@ -12,7 +12,7 @@ from clusterspec.probes.nodes.supervised import NodeService, ServiceState
 if TYPE_CHECKING:
     from datetime import datetime
 
-# Three lines per service: its name, its state (or the error of s6-svstat), and its number of deaths.
+# Three lines per service: its name, its state (or the error of s6-svstat), and how often it has exited.
 _ON_NODE = """\
 cd /run/service || exit 1
 command -v s6-svstat >/dev/null || { echo 's6-svstat is not installed on the node' >&2; exit 1; }
@@ -42,7 +42,7 @@ def parse(text: str, now: datetime) -> tuple[NodeService, ...]:
 def _parse_service(name: str, state: str, deaths: int, now: datetime) -> NodeService:
     match = _STATE.match(state)
     if match is None:
-        # Without s6-supervise it would not be restarted.
+        # s6-svstat failed, so no s6-supervise process is running that would restart the service.
         return NodeService(name, ServiceState.FAILED, None, deaths, state)
     up, wanted, paused = (word == "true" for word in match.group(1, 2, 3))
     exit_code, signal_name = int(match[4]), match[5]

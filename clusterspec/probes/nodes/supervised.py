@@ -1,4 +1,4 @@
-"""The services that a node's init supervises, with the same states for every init."""
+"""A common representation of the system services on a node, independent of the init system (s6 or Talos)."""
 
 from __future__ import annotations
 
@@ -23,11 +23,13 @@ class ServiceState(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class NodeService:
-    """A supervised service.
+    """A service that a node's init system supervises.
 
-    since: the start of its state, in UTC by this machine's clock; not compared.
-    restarts: its deaths since the start of its supervisor; None if unknown.
-    detail: the init's message.
+    Attributes:
+        since: When the service entered its current state, in UTC on this machine's clock.
+        restarts: How often the service has exited since its supervisor started, or None if unknown.
+        detail: The init system's status message.
+
     """
 
     name: str

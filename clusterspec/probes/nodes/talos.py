@@ -2,6 +2,8 @@
 
 `talosctl get services -o json` leaves out services that do not run, also failed ones. `talosctl services` lists every
 service with its state, but only as a table; so do the commands for etcd.
+
+In every function, `vantage` is the machine that runs talosctl and `node` is the node's address.
 """
 
 from __future__ import annotations
@@ -123,7 +125,7 @@ def extensions(
 
 @dataclass(frozen=True, slots=True)
 class Alarm:
-    """An alarm of etcd. member: its id in hex; kind: "NOSPACE" or "CORRUPT"."""
+    """An etcd alarm. `member` is the member's hexadecimal ID, and `kind` is "NOSPACE" or "CORRUPT"."""
 
     member: str
     kind: str
@@ -134,10 +136,10 @@ def etcd_status(
 ) -> Status | NetworkFailure:
     """Return the status of the member of etcd on a control-plane node.
 
-    timeout: of the connection to the node, and again of the command, in seconds.
+    The connection to the node and the talosctl command may each take `timeout` seconds.
 
     Raises:
-        CannotObserve: as `_query_etcd`.
+        CannotObserve: talosctl is missing or lacks permission.
 
     """
     rows = _query_etcd(vantage, node, talosconfig, ("status",), _STATUS, timeout)
@@ -225,7 +227,7 @@ def _query_etcd(
 
 
 def table(text: str, columns: tuple[str, ...]) -> tuple[Mapping[str, str], ...]:
-    """Return the rows of a table by the names of its columns, each of which begins below its name.
+    """Parse a table with left-aligned columns into one dictionary per row, keyed by column heading.
 
     An empty list of alarms or members has no header. Raises ValueError if one of `columns` is missing.
     """

@@ -2,6 +2,8 @@
 
 The resources follow `pkg/machinery/resources/runtime` in Talos 1.11. Each function takes at most `timeout` seconds,
 and raises CannotObserve if talosctl is missing, lacks permission or prints unexpected output.
+
+`vantage` is the machine that runs talosctl or opens the connection, and `node` is the node's address.
 """
 
 from __future__ import annotations
@@ -29,7 +31,7 @@ CLIENT_AUTH_ERROR = re.compile(
 _NO_ANSWER = re.compile(r"code = (?:Unavailable|DeadlineExceeded) desc = (.+)")
 _TAG = re.compile(r"^Server:\n(?:\t.*\n)*?\tTag: +(v\S+)$", re.MULTILINE)
 _VIRTUAL = frozenset({"schematic", "modules.dep"})
-"""Listed as extensions: the id of the Image Factory's recipe, and the index of the extensions' kernel modules."""
+"""Entries that Talos lists as extensions but that are not: the Image Factory schematic and the kernel module index."""
 _SECONDS = 30.0
 """More than the 20 s after which talosctl gives up a connection."""
 _SETTINGS = 4
@@ -48,7 +50,13 @@ class Unanswered(NetworkFailure):
 
 @dataclass(frozen=True, slots=True)
 class Machine:
-    """A node's machine status. stage: such as "booting" or "running". unmet: (condition, reason) pairs."""
+    """A node's machine status.
+
+    Attributes:
+        stage: The boot stage, such as "booting" or "running".
+        unmet: The readiness conditions that are not met, as (condition, reason) pairs.
+
+    """
 
     stage: str
     unmet: tuple[tuple[str, str], ...] = ()
@@ -56,7 +64,7 @@ class Machine:
 
 @dataclass(frozen=True, slots=True)
 class Diagnostic:
-    """A problem that Talos detected itself. id: such as "address-overlap" or "kubelet-csr"."""
+    """A problem that Talos detected itself, with an `id` such as "address-overlap" or "kubelet-csr"."""
 
     id: str
     message: str
@@ -65,7 +73,7 @@ class Diagnostic:
 
 @dataclass(frozen=True, slots=True)
 class Stranger:
-    """Whether the Talos API admitted a client without a certificate, or sent a "certificate required" alert."""
+    """The result of an anonymous connection: the Talos API either admitted it or required a client certificate."""
 
     admitted: bool
 
@@ -74,14 +82,14 @@ class Stranger:
 
 
 def talosctl(talosconfig: Path | None, *words: str) -> list[str]:
-    """Return a command line. talosconfig: None for talosctl's own default."""
+    """Return a talosctl command line. If `talosconfig` is None, talosctl uses its default configuration."""
     return ["talosctl", *([] if talosconfig is None else ["--talosconfig", str(talosconfig)]), *words]
 
 
 def version(
     vantage: Vantage, node: str, talosconfig: Path | None, timeout: float = _SECONDS, *, direct: bool = False
 ) -> str | Unanswered:
-    """Return the version of the node with this address: "v1.11.5". direct: by no other endpoint than the node."""
+    """Return a node's Talos version, such as "v1.11.5". With `direct`, use the node itself as the API endpoint."""
     endpoint = ("--endpoints", node) if direct else ()
     process = vantage.run(talosctl(talosconfig, "--nodes", node, *endpoint, "version"), timeout=timeout)
     if not process.returncode and (tag := _TAG.search(process.stdout)):
@@ -133,7 +141,7 @@ def extensions(
 
 
 def reboot(vantage: Vantage, node: str, talosconfig: Path | None, timeout: float = _SECONDS) -> None:
-    """Ask a node to reboot, and do not wait for it. Only its next boot shows that it has obeyed."""
+    """Request a reboot without waiting for it. Success does not prove that the node actually reboots."""
     process = vantage.run(talosctl(talosconfig, "--nodes", node, "reboot", "--wait=false"), timeout=timeout)
     if process.returncode or process.stdout.strip():
         raise CannotObserve(f"a reboot of {node}", vantage.name, str(process))

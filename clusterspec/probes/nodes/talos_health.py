@@ -173,7 +173,11 @@ _GRACE = 30.0
 class Health:
     """The result of `talosctl health`.
 
-    passed: the checks that passed or do not apply. failed: the first failed check, or "". because: its error.
+    Attributes:
+        passed: The checks that passed or were skipped.
+        failed: The first check that failed, or "".
+        because: The error message of the failed check.
+
     """
 
     passed: tuple[str, ...]
@@ -181,7 +185,7 @@ class Health:
     because: str = ""
 
     def findings(self, nodes: Mapping[str, str]) -> list[Finding]:
-        """Return a finding for each node that the failed check names. nodes: the addresses by name."""
+        """Return a finding for each node that the failed check names. `nodes` maps node names to addresses."""
         if not self.failed:
             return []
         rule = RULES.get(self.failed, TALOS_CHECK_FAILED)
@@ -215,13 +219,15 @@ def health(
     workers: Sequence[str] = (),
     within: float = 60.0,
 ) -> Health:
-    """Run the checks in talosctl itself, for `within` + 30 seconds at most. addresses: of the control-plane nodes.
+    """Run `talosctl health` client-side on the machine `vantage`, for at most `within` + 30 seconds.
+
+    `addresses` are the addresses of the control-plane nodes, and `workers` those of the worker nodes.
 
     The nodes are passed explicitly, so that a missing node is detected and discovery is not required.
 
     Raises:
         CannotObserve: there is no talosctl, its role is not os:admin, it does not reach Kubernetes' API, or the time
-            ended before a check did.
+            limit expired before a check had a result.
 
     """
     control_planes = ",".join(addresses)

@@ -1,4 +1,7 @@
-"""Alertmanager's routes, alerts and silences, by its API v2."""
+"""Check Alertmanager's routes, alerts, silences and replicas through its v2 API.
+
+In every function, `server` is an HTTP client for Alertmanager and `prometheus` is one for Prometheus.
+"""
 
 from __future__ import annotations
 
@@ -171,7 +174,7 @@ def check_route(
 
 def _possible_labels(rule: rules.AlertingRule, of_pod: Mapping[str, str]) -> dict[str, set[str]]:
     """Return the label values known before the alert fires. Alerts also inherit series labels like `job`."""
-    # An expression may sum over all but the namespace.
+    # An expression may aggregate away every label except the namespace; "" stands for a missing label.
     values = {label: {value} if label == "namespace" else {value, ""} for label, value in of_pod.items()}
     for label, value in rule.labels.items():
         if "{{" in value:  # a template
@@ -241,6 +244,7 @@ def _parse_matcher(item: JsonObject) -> Matcher:
 
 
 def _is_specific(matcher: Matcher) -> bool:
+    """Return whether a matcher limits a silence to particular alerts or objects."""
     return matcher.label not in _GENERIC_LABELS and not matcher.accepts("") and not matcher.accepts(_ANYTHING)
 
 

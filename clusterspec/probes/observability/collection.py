@@ -1,4 +1,8 @@
-"""Compare the log store with the kubelets' logs to check that container output is collected."""
+"""Compare the log store with the kubelets' logs to check that container output is collected.
+
+A `Pipeline` is the log store (Loki or VictoriaLogs) together with the collector that ships logs to it. `SCENARIOS`
+matches the temporary namespaces of test scenarios, which are ignored because failures there are deliberate.
+"""
 
 from __future__ import annotations
 
@@ -15,9 +19,9 @@ from clusterspec.probes.together import map_concurrently
 
 _RECENT_SECONDS, _HOUR_SECONDS = 60, 3600
 _EARLIER_SECONDS, _LATER_SECONDS = 30, 600
-"""A store may take the time from a line's text, and a node's clock may be ahead."""
+"""Margins around a query's time window: a store may parse the time from a line's text, and node clocks may be ahead."""
 _LAST_LINES = 5
-"""One of these suffices, since a collector may drop single lines on purpose."""
+"""How many of a container's last lines are considered. One stored line suffices, as collectors may filter lines."""
 _EXCLUDING = {"fluentbit.io/exclude": "true", "vector.dev/exclude": "true"}
 _STAMPED = re.compile(r"^(\d{4}-\S+) +\S", re.MULTILINE)
 _COLLECTOR_ADVICE = "Read the collector's log on that node."
@@ -25,7 +29,7 @@ _MAX_LISTED, _CONCURRENCY = 5, 4
 
 
 def has_pod_label(pipeline: Pipeline, now: float) -> bool:
-    """Return whether lines of the last hour have the label that the inventory names for their pod."""
+    """Return whether any log line of the last hour has the pod label that the inventory configures."""
     return any(pipeline.store.values(pipeline.labels.pod, now - _HOUR_SECONDS, now + _LATER_SECONDS))
 
 
@@ -53,7 +57,10 @@ def find_uncollected(pipeline: Pipeline, running: Collection[JsonObject], now: f
 
 
 def _sample_pods(pipeline: Pipeline, running: Iterable[JsonObject]) -> dict[tuple[str, str], JsonObject]:
-    """Return one pod of each workload and node, by namespace and name. A collector may leave out its own lines."""
+    """Choose one pod per workload and node, keyed by (namespace, name).
+
+    The collector's pods are skipped, because a collector may exclude its own logs.
+    """
     chosen = dict[tuple[str, ...], JsonObject]()
     for pod in running:
         metadata = pod["metadata"]

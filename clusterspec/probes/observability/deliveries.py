@@ -57,11 +57,15 @@ def inbox(vantage: Vantage, url: str) -> Server:
 
 @dataclass(slots=True)
 class Followed:
-    """An alert, identified by name and labels, that must reach a receiver.
+    """A tracked alert, identified by name and labels, that must reach a receiver.
 
-    inbox: a server that lists the receiver's notifications. Without an inbox, the alert counts as delivered if
-    Alertmanager's counters show a success and no failure since the alert was last seen in its previous state
-    (`before`).
+    Attributes:
+        prometheus: Returns an HTTP client for Prometheus.
+        alertmanagers: Returns an HTTP client for each Alertmanager replica.
+        inbox: A server that lists the notifications that the receiver got. Without an inbox, the alert counts as
+            delivered if Alertmanager's counters show a success and no failure since `before`.
+        before: The notification counters when the alert was last seen in its previous state.
+
     """
 
     prometheus: Callable[[], Server]

@@ -2,6 +2,8 @@
 
 The labels go through Prometheus relabelling, then Alertmanager's inhibit rules, silences, routes and time intervals.
 Nothing is sent.
+
+The `metrics` parameter is an HTTP client for Prometheus, and the `alerts` parameter is one for Alertmanager.
 """
 
 from __future__ import annotations
@@ -55,7 +57,13 @@ _MAX_EXAMPLES, _MAX_LISTED = 200, 5
 class Obstacle:
     """A reason why an alert is not sent.
 
-    does: a message with an {alerts} placeholder. chosen: the obstacle deliberately targets this alert.
+    Attributes:
+        object: The object that blocks the alert, such as a silence or a receiver.
+        rule: The clusterspec rule under which the obstacle is reported.
+        does: A message that describes the effect, with an {alerts} placeholder.
+        minutes: The minutes of the coming week in which the obstacle applies.
+        chosen: Whether the obstacle deliberately targets this alert by name.
+
     """
 
     object: Ref
@@ -69,7 +77,7 @@ class Obstacle:
 def find_unsent_critical(metrics: Server, alerts: Server, now: float) -> Iterator[Finding]:
     """Yield findings for obstacles that keep critical alerts from every receiver at some time of the week.
 
-    It is a warning if the rule's alerts about other objects are sent, or if a silence names the alert.
+    The finding is only a warning if the rule's alerts about other objects are sent, or if a silence names the alert.
     """
     if not (critical := rules.list_by_severity(metrics, rules.CRITICAL)):
         yield rules.report_no_critical_rule(metrics)
@@ -123,9 +131,15 @@ def _build_findings(
 
 @dataclass(frozen=True, slots=True)
 class _Way:
-    """The alerting pipeline.
+    """A model of the path that an alert takes from Prometheus through Alertmanager to a receiver.
 
-    relabellings: the steps for each Alertmanager group. firing: the alerts now in Alertmanager.
+    Attributes:
+        metrics: The Prometheus server.
+        relabellings: The alert relabelling steps for each group of Alertmanagers.
+        configuration: Alertmanager's configuration.
+        intervals: The minutes of the week that each named time interval covers.
+        firing: The labels of the alerts that are now in Alertmanager.
+
     """
 
     metrics: Server

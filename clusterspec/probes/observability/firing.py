@@ -1,4 +1,8 @@
-"""List firing alerts without an inventory, by discovering the Alertmanager or Prometheus pods."""
+"""List firing alerts without an inventory, by discovering the Alertmanager or Prometheus pods.
+
+`SCENARIOS` matches the temporary namespaces of test scenarios, which are ignored because failures there are
+deliberate.
+"""
 
 from __future__ import annotations
 
@@ -35,7 +39,13 @@ class Refused(CannotObserve):
 
 @dataclass(frozen=True, slots=True)
 class Firing:
-    """Firing alerts. sources: the queried pods. findings: problems if urgent, otherwise warnings."""
+    """The alerts that are firing in a cluster.
+
+    Attributes:
+        sources: The pods that were queried.
+        findings: One finding per alert: a problem if its severity is urgent, and otherwise a warning.
+
+    """
 
     sources: tuple[str, ...]
     findings: tuple[Finding, ...]
@@ -43,7 +53,13 @@ class Firing:
 
 @dataclass(frozen=True, slots=True)
 class _Pod:
-    """A pod of Alertmanager or Prometheus. owner: the same for its replicas. prefix: of its paths."""
+    """An Alertmanager or Prometheus pod.
+
+    Attributes:
+        owner: The name of the owning workload, which is the same for all replicas.
+        prefix: The URL path prefix of its HTTP API.
+
+    """
 
     namespace: str
     name: str
@@ -104,7 +120,7 @@ def _find_pods(program: str, pods: Iterable[JsonObject]) -> list[_Pod]:
         for container in parts(pod, "spec", "containers"):
             image = str(container.get("image", "")).partition("@")[0].rpartition("/")[2].partition(":")[0]
             flags = _parse_flags(container)
-            # An agent evaluates no rule.
+            # Prometheus in agent mode evaluates no rules.
             is_agent = "agent" in flags or "agent" in flags.get("enable-feature", "").split(",")
             is_program = image == program or (image.endswith(f"-{program}") and "config.file" in flags)
             if is_program and not is_agent:

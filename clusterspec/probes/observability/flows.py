@@ -1,4 +1,9 @@
-"""Detect series, log lines and notifications whose volume has collapsed or surged."""
+"""Detect series, log lines and notifications whose volume has collapsed or surged.
+
+A flow is one such volume over time, for example the log lines per second of one namespace. A reading holds the values
+of all flows at one time, and `Past` supplies the earlier readings. `SCENARIOS` matches the temporary namespaces of
+test scenarios, which are ignored because failures there are deliberate.
+"""
 
 from __future__ import annotations
 
@@ -44,11 +49,11 @@ _NOTIFICATIONS_SECONDS, _MANY_NOTIFICATIONS_PER_SECOND, _NOTIFICATIONS_FACTOR = 
 _STILL_SECONDS = 60
 """A surge is no longer reported once the rate has been normal for this long."""
 _EVENTS = ("_total", "_count", "_sum", "_bucket")
-"""A program may offer such a metric only after the first event since its start."""
+"""Suffixes of counters and histograms, which a program may expose only after the first event since it started."""
 
 
 def check_series(server: Server, past: Past, running: Iterable[JsonObject], now: float) -> Iterator[Finding]:
-    """Yield jobs whose series collapse or multiply, pods that are no longer scraped, and metrics that alerts lost."""
+    """Yield findings for jobs whose series count changed sharply, unscraped pods, and lost metrics that alerts use."""
     readers = dict[str, set[str]]()
     for selector, alerts in series.read(server).items():
         if not selector.metric.endswith(_EVENTS) and selector.metric not in {"up", "ALERTS"}:
@@ -83,7 +88,7 @@ def check_series(server: Server, past: Past, running: Iterable[JsonObject], now:
             metric, _, job = subject.partition(" ")
             is_moved = any(other.startswith(f"metric {metric} ") for other in history.present)
             is_lost = metric in readers and f"job {job}" in history.present and not is_moved
-            # A program that still offers the metric has nothing to report in it.
+            # If a target still declares the metric, the metric is merely empty, not lost.
             if (
                 is_lost
                 and (change := history.count(name).detect_collapse(1))
@@ -141,7 +146,7 @@ def _check_job(history: History, job: str, monitor: Ref) -> Iterator[Finding]:
 def check_log_lines(
     store: Store, label: str, past: Past, running: Iterable[JsonObject], now: float
 ) -> Iterator[Finding]:
-    """Yield the namespaces that have fallen silent, or flood the store. label: the one with a line's namespace."""
+    """Yield findings for namespaces whose logs stopped or surged. `label` is the log label with the namespace."""
 
     def rates(end: float, seconds: float = _LINES_SECONDS) -> Reading:
         counts = store.counts((label,), end - seconds, end)
@@ -180,7 +185,7 @@ def check_log_lines(
 
 
 def check_notifications(metrics: Server, alerts: Ref, past: Past, now: float) -> Iterator[Finding]:
-    """Yield findings if steady notifications have stopped or surged. alerts: the Alertmanager object."""
+    """Yield findings about the Alertmanager `alerts` if its notifications have stopped or surged."""
 
     def rates(end: float, seconds: int = _NOTIFICATIONS_SECONDS) -> Reading:
         sent = f"sum by (integration) (rate(alertmanager_notifications_total[{seconds}s]))"

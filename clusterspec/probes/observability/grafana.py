@@ -1,4 +1,7 @@
-"""Grafana data sources and dashboards. Based on the HTTP API documentation; the lab has no Grafana."""
+"""Check that Grafana's data sources work and that node dashboards show data for every node.
+
+The code follows Grafana's HTTP API documentation; the project's test cluster has no Grafana.
+"""
 
 from __future__ import annotations
 
@@ -81,7 +84,7 @@ def find_dashboards(server: Server, title: str) -> list[JsonObject]:
 def check_dashboards(
     server: Server, titles: Iterable[str], nodes: Mapping[str, str], now: float
 ) -> Iterator[Finding]:
-    """Yield each of these dashboards that lacks a node, or has an empty panel for one. nodes: addresses by name."""
+    """Yield findings for dashboards that lack a node or have empty panels for it. `nodes` maps names to addresses."""
     sources: list[JsonObject] = server.json("/api/datasources")
     for title in titles:
         name = Ref("Dashboard", "", title)
@@ -111,7 +114,11 @@ class _Dashboard:
     now: float
 
     def variables(self, names: set[str]) -> dict[str, str] | None:
-        """Return each variable's value for the node with this name or address, else its first; None if none has it."""
+        """Select a node in the dashboard's variables, and return the value of each variable.
+
+        `names` holds the node's name and address. A variable that offers neither gets its first value. Returns None
+        if no variable offers the node.
+        """
         chosen, offered = dict[str, str](), False
         for variable in parts(self.model, "templating", "list"):
             values = self._values(variable, chosen)

@@ -1,4 +1,8 @@
-"""Detect changes in series, log and notification volume, using earlier runs and the store's history."""
+"""Detect changes in series, log and notification volume, using earlier runs and the store's history.
+
+A flow is one named volume over time, such as the log lines per second of one namespace. A reading holds the values of
+all flows at one time. The store is Prometheus or the log database.
+"""
 
 from __future__ import annotations
 
@@ -12,18 +16,25 @@ from clusterspec.probes.observability.servers import span
 Reading: TypeAlias = dict[str, float]
 """The amount of each flow at one time; empty if the store has nothing of that time."""
 Remember: TypeAlias = Callable[[Callable[[dict[str, Reading]], dict[str, Reading]]], dict[str, Reading]]
-"""Passes the readings of earlier runs, by Unix time, to a function, and keeps its result for later runs."""
+"""Updates the saved readings: it applies a function to them (keyed by Unix time), and saves and returns the result."""
 
 _LOOK_BACK_SECONDS = tuple(60 * 2**power for power in range(11))
 """The ages at which the store's history is sampled, from one minute to 17 hours."""
 _KEPT_SECONDS, _NEW_SECONDS = 9 * DAY, 3 * DAY
-"""A change is the usual state once it has lasted for three days."""
+"""Readings are kept for nine days. A change that has lasted for three days is the new normal and is not reported."""
 _FEWEST_READINGS = 3
 
 
 @dataclass(frozen=True, slots=True)
 class Change:
-    """A change in volume first seen `age` seconds ago. usual: the closest earlier amount."""
+    """A change in a flow's volume.
+
+    Attributes:
+        usual: The baseline before the change: its minimum for a drop, and its maximum for a surge.
+        present: The current volume.
+        age: How many seconds ago the change was first seen.
+
+    """
 
     usual: float
     present: float
@@ -37,7 +48,7 @@ class Change:
 
 @dataclass(frozen=True, slots=True)
 class Flow:
-    """The amounts of one flow, with the age of each in seconds; the last is the present one."""
+    """One volume over time. `amounts` holds (age in seconds, volume) pairs, from the oldest to the current one."""
 
     amounts: tuple[tuple[float, float], ...]
 
@@ -59,6 +70,7 @@ class Flow:
         return self._change(lambda before, after: max(before) if min(after) > max(before) * factor else None)
 
     def _change(self, usual_of: Callable[[list[float], list[float]], float | None]) -> Change | None:
+        """Find the earliest recent point at which `get_baseline(values_before, values_after)` detects a change."""
         values = [amount for _, amount in self.amounts]
         for first in range(_FEWEST_READINGS, len(values)):
             age = self.amounts[first][0]
@@ -73,7 +85,7 @@ def _detect_drop(before: list[float], after: list[float], factor: float) -> floa
 
 @dataclass(frozen=True, slots=True)
 class History:
-    """Readings by their age in seconds, the oldest first, and the present one."""
+    """The current reading (`present`) and the `earlier` readings, keyed by age in seconds, oldest first."""
 
     earlier: Mapping[float, Reading]
     present: Reading
@@ -102,7 +114,7 @@ class Past:
         self._readings: dict[float, Reading] | None = None
 
     def history(self, read: Callable[[float], Reading], now: float) -> History:
-        """Return the earlier and current readings. read: returns the reading at a Unix time."""
+        """Return the earlier and current readings. `read` returns the reading at a Unix time."""
         if self._readings is None:
             new = {f"{now - age:.0f}": read(now - age) for age in _LOOK_BACK_SECONDS}
             stored_readings = self._remember(lambda before: _downsample(before | new, now))

@@ -24,7 +24,16 @@ _RANGE = "/loki/api/v1/query_range"
 
 @dataclass(frozen=True, slots=True)
 class Question:
-    """A log query. labels: None matches any value. start, end: Unix times, end exclusive. most: line limit."""
+    """A log query.
+
+    Attributes:
+        labels: The required label values. None matches any value.
+        start: The start of the time window, as Unix time.
+        end: The exclusive end of the time window, as Unix time.
+        text: A substring that the lines must contain.
+        most: The maximum number of lines to return.
+
+    """
 
     labels: Mapping[str, str | None]
     start: float
@@ -35,7 +44,7 @@ class Question:
 
 @dataclass(frozen=True, slots=True)
 class Line:
-    """A log line. at: Unix time in nanoseconds."""
+    """A log line. `at` is its Unix time in nanoseconds."""
 
     at: int
     text: str
@@ -90,7 +99,10 @@ class Loki:
     server: Server
 
     def lines(self, question: Question) -> list[Line]:
-        """See `Store.lines`. A page begins at the time of the last line, which more lines may have."""
+        """Return the matching lines, oldest first, fetching them page by page.
+
+        Each page starts at the timestamp of the previous page's last line, because several lines may share it.
+        """
         lines, size, start = list[Line](), min(_PAGE, question.most), int(question.start * _NANO)
         while len(lines) < question.most:
             page, size = self._fetch_page(question, start, size)
@@ -141,7 +153,7 @@ class Loki:
         }
 
     def retention(self) -> float | None:
-        """See `Store.retention`: the shortest of its limits. Those of single tenants and streams are not read."""
+        """Return the shortest global retention or lookback limit in seconds, ignoring tenant and stream overrides."""
         return self._get_shortest_retention(only_deleting=False)
 
     def deletes_after(self) -> float | None:
@@ -154,7 +166,8 @@ class Loki:
     def _get_shortest_retention(self, *, only_deleting: bool) -> float | None:
         config = parse_yaml_config(self.server.text("/config"))
         limits, tables = part(config, "limits_config"), part(config, "table_manager")
-        # The target "all" runs no table manager, whatever is configured for one. Beside other targets, a pod may.
+        # Loki with the target "all" runs no table manager, even if one is configured. With other targets, a separate
+        # pod may run it.
         targets = str(config.get("target", "")).split(",")
         managed = "all" not in targets or "table-manager" in targets
         deleting = (

@@ -1,4 +1,7 @@
-"""Whether receivers accept the notifications of real alerts, by Alertmanager's counters in Prometheus."""
+"""Whether receivers accept the notifications of real alerts, by Alertmanager's counters in Prometheus.
+
+`metrics` is an HTTP client for Prometheus. `alerts` is the Alertmanager object that findings are reported for.
+"""
 
 from __future__ import annotations
 
@@ -53,6 +56,7 @@ def find_failing_integrations(metrics: Server, alerts: Ref, now: float) -> Itera
 
 
 def _is_recurring(times: Sequence[float], now: float) -> bool:
+    """Return whether the latest failures are as close together as retries, and are still going on."""
     gap = max((later - earlier for earlier, later in pairwise(times[-_REPEATED:])), default=0.0)
     return (
         len(times) >= _REPEATED

@@ -1,4 +1,8 @@
-"""Prometheus' targets, samples and configuration, by its HTTP API."""
+"""Prometheus' targets, samples and configuration, by its HTTP API.
+
+A monitor is a Prometheus Operator resource that declares scrape targets, such as a ServiceMonitor. `SCENARIOS`
+matches the temporary namespaces of test scenarios, which are ignored because failures there are deliberate.
+"""
 
 from __future__ import annotations
 
@@ -92,7 +96,16 @@ _NODE = (
 
 @dataclass(frozen=True, slots=True)
 class Target:
-    """A scrape target. health: "up", "down" or "unknown". node, pod: "" if it has none. interval: seconds."""
+    """A scrape target.
+
+    Attributes:
+        pool: The name of its scrape pool.
+        health: "up", "down" or "unknown".
+        node: The node that the target runs on, or "".
+        pod: The target's pod, or "".
+        interval: The scrape interval in seconds.
+
+    """
 
     pool: str
     job: str
@@ -130,7 +143,7 @@ class Target:
 
 
 def query(server: Server, expression: str, at: float | None = None) -> list[Sample]:
-    """Return the result of an expression that gives a vector. at: Unix time; by default the server's now."""
+    """Evaluate a PromQL instant vector query at the Unix time `at`, by default at the server's current time."""
     response = server.json("/api/v1/query", query=expression, **({} if at is None else {"time": at}))
     return [
         Sample(series["metric"], float(series["value"][1])) for series in parts(response, "data", "result")
@@ -174,7 +187,7 @@ def find_down_targets(server: Server) -> Iterator[Finding]:
 
 
 def check_node_targets(server: Server, nodes: Mapping[str, str], jobs: Iterable[str]) -> Iterator[Finding]:
-    """Yield findings for nodes where a job's target is missing or down. nodes: addresses by name."""
+    """Yield findings for nodes where a job's target is missing or down. `nodes` maps names to addresses."""
     active_targets = targets(server)
     for job in jobs:
         for node, address in nodes.items():

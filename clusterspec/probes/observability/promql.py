@@ -21,7 +21,7 @@ _JOB = re.compile(r'[{,]\s*job\s*=\s*"([^"\\]+)"')
 
 @dataclass(frozen=True, slots=True)
 class Selector:
-    """A metric that is read by its name. job: the one that it is limited to by `job="…"`; "" without."""
+    """A PromQL selector with a metric name. `job` is the value of its `job="…"` matcher, or "" if it has none."""
 
     metric: str
     job: str = ""

@@ -59,11 +59,17 @@ _SIZE = re.compile(r"([0-9.]+(?:e[0-9]+)?)(?:([kKMGTP])(i?))?B?")
 
 @dataclass(frozen=True, slots=True)
 class Usage:
-    """A store's disk usage, in bytes.
+    """A store's disk usage. All sizes are in bytes.
 
-    held: current data size. growth: bytes per second. working: space needed in addition to the data. kept: retention
-    in seconds, or None if unlimited. limit: the size at which the oldest data is deleted. volume: the total space
-    available to the store.
+    Attributes:
+        held: The current size of the data.
+        growth: The growth in bytes per second.
+        working: The space needed in addition to the retained data, for example for the write-ahead log.
+        kept: The configured retention in seconds, or None if it is unlimited.
+        limit: The size at which the store deletes its oldest data, if configured.
+        volume: The total space available to the store, if known.
+        refusing: Whether the store rejects new data.
+
     """
 
     object: Ref
@@ -95,7 +101,7 @@ def metrics_lost(server: Server, promised: float, now: float) -> Iterator[Findin
 
 
 def logs_lost(store: Store, label: str, promised: float, now: float) -> Iterator[Finding]:
-    """Yield findings if log retention is under `promised` seconds, or old or overnight lines are missing."""
+    """Yield findings if log retention is too short, or if old or overnight lines are missing."""
     yield from _check_retention(store.server, store.retention(), promised)
     for age in sorted({min(DAY / 2 + HOUR, promised), promised}):
         at = oldest(store.server, age, now)
@@ -219,6 +225,7 @@ def size(count: float) -> str:
 
 
 def _volumes(metrics: Server | None, server: Server, which: str) -> float | None:
+    """Return the "used" or "available" bytes of a server's PVCs from kubelet metrics, or None if unknown."""
     if metrics is None or not server.claims:
         return None
     selector = f'namespace="{server.namespace}",persistentvolumeclaim=~"{"|".join(server.claims)}"'

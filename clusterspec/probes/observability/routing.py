@@ -1,4 +1,7 @@
-"""Resolve an alert's labels to Alertmanager receivers, like `amtool config routes test`."""
+"""Resolve an alert's labels to Alertmanager receivers, like `amtool config routes test`.
+
+`configuration` is always the parsed configuration that Alertmanager's API returns.
+"""
 
 from __future__ import annotations
 
@@ -22,7 +25,7 @@ _CLASSES = {
 
 
 def compile_go_regex(expression: str, what: str = "") -> re.Pattern[str]:
-    """Compile a Go regular expression. what: its name in errors. Raises CannotObserve."""
+    """Compile a Go regular expression. `what` describes it in error messages. Raises CannotObserve."""
     pattern = re.sub(r"\[:(\w+):\]", lambda name: _CLASSES.get(name[1], name[0]), expression)
     try:
         return re.compile(pattern)
@@ -53,7 +56,13 @@ class Matcher:
 
 @dataclass(frozen=True, slots=True)
 class Receiver:
-    """A receiver. integrations: such as "webhook"; empty if it drops alerts. resolves: has send_resolved."""
+    """An Alertmanager receiver.
+
+    Attributes:
+        integrations: The configured integrations, such as "webhook". A receiver without any discards its alerts.
+        resolves: Whether any integration has `send_resolved` enabled.
+
+    """
 
     name: str
     integrations: frozenset[str]
@@ -62,7 +71,14 @@ class Receiver:
 
 @dataclass(frozen=True, slots=True)
 class Route:
-    """A route at which an alert ends. muted, active: the names of its time intervals. wait: its group_wait."""
+    """The final route that an alert matches.
+
+    Attributes:
+        muted: The names in `mute_time_intervals`.
+        active: The names in `active_time_intervals`.
+        wait: The `group_wait` duration.
+
+    """
 
     receiver: Receiver
     muted: tuple[str, ...]
@@ -71,7 +87,7 @@ class Route:
 
 
 def routes(configuration: JsonObject, labels: Mapping[str, str]) -> tuple[Route, ...]:
-    """Return the routes of an alert. configuration: as Alertmanager prints it."""
+    """Return the routes of an alert with these labels."""
     known = {item["name"]: _parse_receiver(item) for item in parts(configuration, "receivers")}
     return tuple(
         Route(
@@ -85,7 +101,7 @@ def routes(configuration: JsonObject, labels: Mapping[str, str]) -> tuple[Route,
 
 
 def list_matched_labels(route: JsonObject) -> set[str]:
-    """Return the labels on which a route, or one below it, decides."""
+    """Return the label names in the matchers of a route and of all its child routes."""
     return {matcher.label for matcher in matchers(route)}.union(
         *map(list_matched_labels, parts(route, "routes"))
     )
@@ -97,16 +113,17 @@ def accept(conditions: Iterable[Matcher], labels: Mapping[str, str]) -> bool:
 
 
 def receivers(configuration: JsonObject, labels: Mapping[str, str]) -> tuple[Receiver, ...]:
-    """Return the receivers of an alert. configuration: as Alertmanager prints it."""
+    """Return the receivers of an alert with these labels."""
     return tuple(route.receiver for route in routes(configuration, labels))
 
 
 def possible_receivers(
     configuration: JsonObject, values: Mapping[str, Collection[str]]
 ) -> dict[Receiver, frozenset[str]]:
-    """Return every receiver that an alert may reach, each with the labels on whose unknown values that depends.
+    """Return every receiver that an alert may reach when its labels are only partly known.
 
-    values: those that a label may have, "" for its absence. Any other label may have any value.
+    `values` gives the possible values of each known label, where "" means absent. Other labels may have any value.
+    The result maps each receiver to the uncertain labels that decide whether the alert reaches it.
     """
     known = {item["name"]: _parse_receiver(item) for item in parts(configuration, "receivers")}
     reachable: dict[Receiver, frozenset[str]] = {}

@@ -1,4 +1,8 @@
-"""Prometheus' rules, and the alerts that fire."""
+"""Prometheus' rules, and the alerts that fire.
+
+`SCENARIOS` matches the temporary namespaces of test scenarios, which are ignored because failures there are
+deliberate.
+"""
 
 from __future__ import annotations
 
@@ -68,12 +72,12 @@ _NAMESPACED = {
     "pod": "Pod",
 }
 _OTHERS = {"node": "Node", "namespace": "Namespace", "instance": "Instance", "job": "ScrapeJob"}
-"""The labels that name the object of an alert, the most telling first."""
+"""The labels that name the object of an alert, the most specific first."""
 
 
 @dataclass(frozen=True, slots=True)
 class Alert:
-    """An alert that fires. says: its description."""
+    """A firing alert. `says` is its description or summary annotation."""
 
     labels: Mapping[str, str]
     says: str = ""
@@ -100,10 +104,12 @@ class Alert:
 
 @dataclass(frozen=True, slots=True)
 class AlertingRule:
-    """An alerting rule.
+    """A Prometheus alerting rule.
 
-    labels: the labels on all its alerts when they leave Prometheus. external: the names of the external labels among
-    them, which series labels override.
+    Attributes:
+        labels: The labels that all its alerts have when they leave Prometheus.
+        external: The names of the labels that come from `external_labels`. A series' own labels override these.
+
     """
 
     labels: Mapping[str, str]

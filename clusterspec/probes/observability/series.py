@@ -1,4 +1,7 @@
-"""Whether Prometheus stores the series that alerts and dashboards read. A target that is up says nothing about that."""
+"""Check that Prometheus stores the series that alerts and dashboards use.
+
+A scrape target can be up while its series are dropped or missing. `nodes` arguments map node names to addresses.
+"""
 
 from __future__ import annotations
 
@@ -78,7 +81,7 @@ def read(server: Server) -> dict[Selector, set[str]]:
 
 
 def list_exposing_targets(server: Server, metric: str) -> set[tuple[str, str]]:
-    """Return job and instance of the targets that offer a metric. Prometheus notes that before it relabels."""
+    """Return the (job, instance) of each target that exposes a metric, even if relabelling then drops it."""
     targets = (
         item["target"]
         for family in {metric, _SUFFIX.sub("", metric)}
@@ -114,7 +117,7 @@ def jobs_for_nodes(server: Server, nodes: Mapping[str, str], usual: Collection[s
 
 
 def check_node_series(server: Server, nodes: Mapping[str, str], jobs: Collection[str]) -> Iterator[Finding]:
-    """Yield each of these jobs that stores nothing, or lacks host metrics. nodes: addresses by name."""
+    """Yield findings for per-node jobs that lack a working target, store no samples or lack host metrics."""
     yield from prometheus.check_node_targets(server, nodes, jobs)
     targets = [
         target for target in prometheus.targets(server) if target.job in jobs and target.health == "up"

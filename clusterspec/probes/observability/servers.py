@@ -1,4 +1,7 @@
-"""The HTTP servers behind a Service, reached by port forwarding. A server that does not answer is a finding."""
+"""HTTP clients for monitoring servers such as Prometheus and Loki, reached by port forwarding to a Service's pods.
+
+If a server gives no usable response, `Failed` is raised with a finding that can be reported.
+"""
 
 from __future__ import annotations
 
@@ -87,10 +90,15 @@ class Sample:
 
 @dataclass(frozen=True, slots=True)
 class Server:
-    """One server. Each request takes at most 30 s, and raises `Failed` without a usable response.
+    """An HTTP client for one server. A request takes at most 30 s, and raises `Failed` without a usable response.
 
-    object: in findings. created: the Unix time of its installation, which a loss of its data does not change.
-    claims: the PersistentVolumeClaims of its pod, in `namespace`. public_host: as in `Backend`.
+    Attributes:
+        object: The object that findings about the server are reported for.
+        vantage: Opens the connections, usually by port forwarding.
+        created: When the server was installed, as Unix time. Data loss does not change this time.
+        claims: The names of the PVCs that the server's pod mounts, in `namespace`.
+        public_host: The server's public hostname, if any (see `Backend`).
+
     """
 
     object: Ref
@@ -155,9 +163,14 @@ class Server:
 
 @dataclass(frozen=True, slots=True)
 class Backend:
-    """A port of a Service, "NAMESPACE/NAME". path: the prefix of all requests.
+    """A Service port behind which a monitoring server runs.
 
-    public_host: by which other scenarios reach the same server, so that a refused credential is not sent both ways.
+    Attributes:
+        service: The Service, as "NAMESPACE/NAME".
+        path: The URL path prefix of all requests.
+        public_host: The hostname under which other scenarios reach the same server. It identifies the server, so that
+            a credential rejected on one path is not retried on the other.
+
     """
 
     api: Api
@@ -214,7 +227,7 @@ class Backend:
         return servers
 
     def found(self) -> JsonObject:
-        """Return the Service. Raises as `servers`."""
+        """Fetch the Service. Raises `Failed` if it does not exist, or CannotObserve if the API request fails."""
         name = self.object
         service = self.api.get(
             str(name), f"/api/v1/namespaces/{name.namespace}/services/{name.name}", optional=True

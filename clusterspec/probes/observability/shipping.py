@@ -94,7 +94,7 @@ LONG = "".join(f"{number:05}" for number in range(1, 20_001))
 PRINTS_LONG = (
     f"printf '{''.join(f'{line}{chr(92)}n' for line in TRACE)}' >&2; seq -w 1 20000 | tr -d '\\n'; echo"
 )
-"""The trace goes to standard error, as a real one does."""
+"""A shell command that prints `TRACE` to standard error, like a real stack trace, and `LONG` to standard output."""
 _NUMBERED = re.compile(r"numbered line (\d+) ends")
 _SKEW = 600.0
 """Seconds by which a window is widened, for a node whose clock is off."""
@@ -121,9 +121,13 @@ class Labels:
 
 @dataclass(frozen=True, slots=True)
 class Printed:
-    """Pods that printed test lines.
+    """The test pods that printed known log lines.
 
-    pods: pod names by node. since: the start, as Unix time. dropped: `Store.dropped` at the start.
+    Attributes:
+        pods: The pod name on each node, keyed by node name.
+        since: When the test started, as Unix time.
+        dropped: The store's counts of rejected lines at that time, keyed by reason.
+
     """
 
     namespace: str
@@ -134,7 +138,7 @@ class Printed:
 
 @dataclass(frozen=True, slots=True)
 class Pipeline:
-    """A log store and its collector. collector: the DaemonSet's "NAMESPACE/NAME", if known."""
+    """A log store and its collector. `collector` is the DaemonSet's "NAMESPACE/NAME", if known."""
 
     api: Api
     store: Store

@@ -1,4 +1,8 @@
-"""Check for unauthenticated access to the stores at every address that their namespaces expose."""
+"""Check whether metrics, log and trace stores serve data to unauthenticated clients.
+
+Every address that a store's namespace exposes through an Ingress, HTTPRoute or Service is tried. Such an address is
+called an entrance.
+"""
 
 from __future__ import annotations
 
@@ -41,12 +45,18 @@ QUESTIONS: Mapping[str, tuple[str, str]] = {
 }
 """For each product, a data query and a text that a successful response contains."""
 _TENANT = frozenset({"X-Scope-OrgID", "AccountID", "ProjectID"})
-"""Headers that anyone can send."""
+"""Headers that select a tenant. They are not credentials, because anyone can send them."""
 
 
 @dataclass(frozen=True, slots=True)
 class Entrance:
-    """An address that an object publishes. public: it has a host name, and is tried from the internet."""
+    """An address that an Ingress, HTTPRoute or Service exposes.
+
+    Attributes:
+        public: True for an Ingress or HTTPRoute host, which is tried from the internet. Service addresses are tried
+            from the LAN.
+
+    """
 
     object: Ref
     url: str
@@ -54,7 +64,10 @@ class Entrance:
 
 
 def entrances(api: Api, namespace: str, node: str) -> tuple[Entrance, ...]:
-    """Return every address that a namespace exposes, since a proxy may front the store. node: a node IP."""
+    """Return every address that a namespace exposes, because any of them may be a proxy for the store.
+
+    `node` is the IP address of a node, which is used for NodePorts.
+    """
     ingresses = api.list("the ingresses", f"/apis/networking.k8s.io/v1/namespaces/{namespace}/ingresses")
     http_routes = list_custom_resources(api, "gateway.networking.k8s.io/v1", "httproutes")
     services = api.list("the services", f"/api/v1/namespaces/{namespace}/services")

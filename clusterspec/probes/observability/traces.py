@@ -61,7 +61,15 @@ _NOTE = "clusterspec.note"
 
 @dataclass(frozen=True, slots=True)
 class Span:
-    """A span. id, parent: hexadecimal; "" for no parent. duration: microseconds. note: the value of one attribute."""
+    """A span of a test trace.
+
+    Attributes:
+        id: The hexadecimal span ID.
+        parent: The ID of the parent span, or "" for the root span.
+        duration: The duration in microseconds.
+        note: The value of a test attribute, which shows whether attributes are preserved.
+
+    """
 
     id: str
     parent: str
@@ -72,7 +80,7 @@ class Span:
 
 @dataclass(frozen=True, slots=True)
 class Trace:
-    """A trace. began: Unix time in nanoseconds."""
+    """A test trace. `began` is its start, as Unix time in nanoseconds."""
 
     id: str
     began: int
@@ -81,7 +89,7 @@ class Trace:
     @classmethod
     def new(cls) -> Trace:
         """Return a trace of three spans, each a child of the one before."""
-        # Stores print an ID without leading zeros.
+        # IDs start with "c" because stores strip leading zeros.
         ids = [f"c{secrets.token_hex(8)[1:]}" for _ in range(3)]
         spans = (
             Span(span_id, parent, f"step {number}", 1000 * (3 - number), f"note {number}")
@@ -94,7 +102,7 @@ class Trace:
 
 
 def send_trace(vantage: Vantage, collector: Ref, url: str, trace: Trace) -> Iterator[Finding]:
-    """Send a trace, and yield a finding unless all spans are accepted. collector: the object at `url`."""
+    """Send a trace from the client `vantage` to the collector at `url`. Yield a finding unless it is fully accepted."""
     service = {"key": "service.name", "value": {"stringValue": "clusterspec"}}
     spans = [_encode_span(trace, span) for span in trace.spans]
     body = json.dumps(

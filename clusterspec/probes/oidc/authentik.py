@@ -2,6 +2,9 @@
 
 Written from its documentation ("Flow executor (backend)") and API schema. The type of a challenge is its `component`;
 the state of a flow is in the cookies of the session.
+
+This module implements the `signin.Pages` protocol. A `Walker` is an HTTP client that keeps cookies, like a browser
+session.
 """
 
 from __future__ import annotations
@@ -40,7 +43,7 @@ _REASONS_BY_MESSAGE: Mapping[str, str] = {
 
 
 def asks(walker: Walker, page: Page) -> bool | NetworkFailure:
-    """See `Pages.asks`. The page is the same for every stage; the executor returns the current one."""
+    """Return whether a page asks for credentials. All stages share one page, so the flow executor is queried."""
     if not _FLOW.search(urlsplit(page.url).path):
         return False
     challenge = _fetch_challenge(walker, page.url)
@@ -50,7 +53,7 @@ def asks(walker: Walker, page: Page) -> bool | NetworkFailure:
 
 
 def submit(walker: Walker, page: Page, username: str, password: str) -> Page | Denied | NetworkFailure:
-    """See `Pages.submit`: answer every stage of every flow, until a redirect leaves the provider."""
+    """Log in by completing every stage of every flow, until a redirect leaves Authentik."""
     url, challenge = page.url, _fetch_challenge(walker, page.url)
     for _ in range(_STAGES):
         if isinstance(challenge, NetworkFailure):
@@ -73,7 +76,7 @@ def submit(walker: Walker, page: Page, username: str, password: str) -> Page | D
 
 
 def refusal(page: Page) -> Denied:
-    """See `Pages.refusal`."""
+    """Parse an error page into the reason why the login was denied."""
     message = extract_text(page.text, *_MESSAGE_ELEMENTS)
     return Denied(
         _classify_error(message) or (FORBIDDEN if page.status in _DENIED_STATUS else ""), page.status, message

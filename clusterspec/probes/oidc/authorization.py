@@ -1,6 +1,9 @@
 """Send authorization requests to any OIDC provider, with valid and foreign redirect URIs.
 
 The provider's pages are unknown, so only the status, OAuth's `error` parameter and the redirect target are evaluated.
+
+A foreign redirect URI points to a host that does not belong to the client, so the provider must reject it. A
+`Stranger` is an anonymous HTTP visitor. A portal is the login page of an authenticating proxy.
 """
 
 from __future__ import annotations
@@ -45,9 +48,12 @@ _INTERACTION_ERRORS = frozenset({"login_required", "interaction_required", "cons
 
 @dataclass(frozen=True, slots=True)
 class Reply:
-    """The provider's final response.
+    """The provider's final response to an authorization request.
 
-    error: the OAuth error code in a redirect, if any. leaves_to: the redirect target outside the provider, or "".
+    Attributes:
+        error: The OAuth error code in a redirect, or "".
+        leaves_to: The target of a redirect that leaves the provider, or "".
+
     """
 
     page: Page | NetworkFailure
@@ -87,8 +93,10 @@ class Reply:
 class ForeignRedirect:
     """The result of trying foreign redirect URIs for one client.
 
-    accepted: a URI to which the provider redirected, or "". undecided: why the test was inconclusive, or "" if all
-    URIs were rejected.
+    Attributes:
+        accepted: A foreign URI to which the provider redirected, or "".
+        undecided: Why the test was inconclusive, or "" if it was conclusive.
+
     """
 
     client_id: str
@@ -117,10 +125,10 @@ class ForeignRedirect:
 def reply(stranger: Stranger, login: str, session: Mapping[str, str] | None = None) -> Reply:
     """Open an authorization request or a portal, and follow the redirects until they leave the provider.
 
-    session: the headers of somebody who is signed in there.
+    `login` is the URL to open. `session` optionally holds the request headers of a signed-in user.
 
     Raises:
-        CannotObserve: as `Vantage.dial`; or a filter in front of the provider turns programs away.
+        CannotObserve: the request could not be sent, or a rate limit or bot filter blocked it.
 
     """
     walker, redirect_uri = stranger.walker(), strip_query(parse_authorization_request(login).redirect_uri)
@@ -156,10 +164,10 @@ def foreign_redirect(
 
     The client's own URI is sent first: a provider may register the first URI it gets. With `prompt=none`, a provider
     has to redirect at once to a URI that it accepts. One that ignores this shows its form for the client's own URI,
-    and must show something else for the foreign ones. session: as for `reply`.
+    and must show something else for the foreign ones. The arguments are the same as for `reply`.
 
     Raises:
-        CannotObserve: as `reply`; or the client's own request fails, so that a refusal would show nothing.
+        CannotObserve: a request was blocked or unanswered, or the valid request fails too, so rejections prove nothing.
 
     """
     request = parse_authorization_request(login)
@@ -199,7 +207,7 @@ def _foreign_uris(client_uri: str) -> tuple[str, ...]:
 
 
 def _is_unanswered(foreign: Reply) -> bool:
-    """Some providers send their own error page with 500; a higher status is a proxy's."""
+    """Return whether the provider was not reached. HTTP 500 may be its own error page; higher codes are a proxy's."""
     return isinstance(foreign.page, NetworkFailure) or foreign.page.status > HTTPStatus.INTERNAL_SERVER_ERROR
 
 

@@ -1,4 +1,8 @@
-"""Authorization codes (RFC 6749 4.1.1, 4.1.2): requested as a relying party, with a user's login."""
+"""Obtain an OAuth authorization code by signing a user in at the identity provider (RFC 6749 4.1.1, 4.1.2).
+
+A `Walker` is an HTTP client that keeps cookies, like a browser session. `kind` selects the provider's product in
+`PROVIDERS`.
+"""
 
 from __future__ import annotations
 
@@ -19,9 +23,9 @@ if TYPE_CHECKING:
     from clusterspec.probes.oidc.walk import Walker
 
 PROVIDERS: Mapping[str, Pages] = {"authentik": authentik, "keycloak": keycloak}
-"""The login pages that can be answered, by the inventory's `identity.kind`."""
+"""The login page handler for each supported provider, keyed by the inventory's `identity.kind`."""
 REPORTED_AS: Mapping[tuple[str, str], str] = {("authentik", DISABLED): CREDENTIALS}
-"""The reason that a kind of provider shows instead of the real one, to hide which accounts exist."""
+"""Maps (provider, real denial reason) to the reason that the provider shows in order to hide which accounts exist."""
 
 
 @dataclass(frozen=True, slots=True)

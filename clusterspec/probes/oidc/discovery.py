@@ -1,4 +1,8 @@
-"""Discovery documents (OpenID Connect Discovery 1.0)."""
+"""Fetch and read an OIDC provider's discovery document (OpenID Connect Discovery 1.0).
+
+A vantage point (`Vantage`) is the machine, network namespace or pod from which a command runs or a connection is
+opened. `roots` is a PEM file of trusted CAs, or None for the default CAs.
+"""
 
 from __future__ import annotations
 
@@ -39,7 +43,7 @@ _OK = 200
 
 @dataclass(frozen=True, slots=True)
 class Discovery:
-    """A discovery document. asked: the issuer whose document was requested."""
+    """A discovery document. `asked` is the issuer URL whose document was requested."""
 
     asked: str
     document: JsonObject = field(repr=False)

@@ -1,6 +1,10 @@
 """Find a website's login by following its redirects and links as an anonymous visitor.
 
 No knowledge of the website, proxy or provider is assumed. Only GET requests are sent.
+
+The result for one website is called its entrance. A login leads either to an OIDC authorization request or to a
+portal, which is the login page of an authenticating proxy. A `Walker` is an HTTP client that keeps cookies, like a
+browser session. An `Offer` is a link or button on a page.
 """
 
 from __future__ import annotations
@@ -40,9 +44,13 @@ _INTERNAL_HOST = re.compile(r"[^.]*|.*\.svc(?:\.cluster\.local)?\.?|.*\.localhos
 class Entrance:
     """The login that an anonymous visitor finds at a URL.
 
-    answer: the final response after redirects. login: the authorization request or proxy portal URL, or "" if none
-    was found. dead_end: the failure that a link to a provider led to. needs_browser: any login requires JavaScript or
-    a POST. cookies: the names of the cookies that were set.
+    Attributes:
+        answer: The final response after redirects.
+        login: The URL of the authorization request or portal, or "" if none was found.
+        dead_end: The error that an SSO link led to, if any.
+        needs_browser: Whether a login on the page requires JavaScript or a POST request.
+        cookies: The names of the cookies that the website set.
+
     """
 
     url: str
@@ -85,10 +93,13 @@ class Entrance:
 
 @dataclass(frozen=True, slots=True)
 class Stranger:
-    """An anonymous visitor. Methods raise CannotObserve like `Vantage.dial`.
+    """An anonymous visitor.
 
-    named_roots: a PEM file of trusted CAs; None for this machine's. hosts: the hostnames that the cluster publishes
-    or the inventory lists.
+    Attributes:
+        vantage: The machine or network from which requests are sent. Methods raise CannotObserve if it is unusable.
+        named_roots: A PEM file of trusted CAs, or None for this machine's CAs.
+        hosts: The hostnames that the cluster publishes or the inventory lists.
+
     """
 
     vantage: Vantage
@@ -116,7 +127,7 @@ class Stranger:
         return _follow_within_host(self.walker(), url, headers or {})
 
     def is_served(self, url: str) -> bool:
-        """Whether a visitor without a cookie gets a page of this host, be it the website's own login."""
+        """Whether a visitor without a cookie gets a page of this host, even if it is only a login page."""
         answer = self.page(url)
         return (
             isinstance(answer, Page)
@@ -125,7 +136,7 @@ class Stranger:
         )
 
     def entrance(self, url: str) -> Entrance:
-        """Follow the login of a website, by a dozen requests at most for each of its links."""
+        """Find a website's login, with at most about a dozen requests for each link that is followed."""
         walker = self.walker()
         entrance = self._follow(walker, url, _MAX_CLICKS, {strip_query(url)})
         cookies = {
@@ -162,9 +173,9 @@ class Stranger:
         return entrance
 
     def _follow_redirects(self, walker: Walker, url: str) -> tuple[Page | NetworkFailure, str]:
-        """Return the last answer, and the address of the portal that was on the way; "" for none.
+        """Return the last response, and the URL of the portal that the website redirected to, or "".
 
-        A redirect to another host that is no login, such as that of a former name, is not followed.
+        Other redirects to a different host, such as from an old hostname to a new one, are not followed.
         """
         answer = _follow_within_host(walker, url, {})
         portal = get_redirect_target(answer) if isinstance(answer, Page) else ""
@@ -191,7 +202,7 @@ def is_authorization_request(url: str) -> bool:
 def is_portal(url: str, website: str) -> bool:
     """Return whether a redirect goes to a login portal: it has a return URL or a login-like path."""
     query = unquote(urlsplit(url).query)
-    # Some portals get the address in Base64, whose last group depends on what follows.
+    # Some portals get the return URL in Base64. Drop the last four characters, which depend on the rest of the URL.
     encoded = b64encode(f"https://{website}/".encode()).decode()[:-4]
     return f"//{website}" in query or encoded in query or bool(offers.rank("", url))
 

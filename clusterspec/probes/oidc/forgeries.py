@@ -2,6 +2,8 @@
 
 A forgery opens a page only if the same request without it does not get that page. Only GET is sent, and only to the
 website's own host.
+
+A `Stranger` is an anonymous HTTP visitor. An `Entrance` describes the login that such a visitor found on a website.
 """
 
 from __future__ import annotations
@@ -49,7 +51,13 @@ _NO_ANSWER = frozenset({HTTPStatus.TOO_MANY_REQUESTS, *range(HTTPStatus.NOT_IMPL
 
 @dataclass(frozen=True, slots=True)
 class Tried:
-    """The result of a request with an identity. opens: it returned a page that anonymous users cannot see."""
+    """The result of requesting a page with an identity.
+
+    Attributes:
+        identity: A description of the credential that was sent, such as `COOKIE`.
+        opens: Whether the response has content that anonymous users cannot see.
+
+    """
 
     url: str
     identity: str
@@ -66,7 +74,7 @@ class Tried:
 
 
 def is_closed(entrance: Entrance) -> bool:
-    """Return whether a website has shown that it wants a login. A mere 403 may be about the address or the path."""
+    """Return whether a website requires a login. HTTP 403 alone does not count: it may be an IP or path restriction."""
     response = entrance.answer
     if not isinstance(response, Page) or entrances.is_outage(response):
         return False
@@ -74,7 +82,7 @@ def is_closed(entrance: Entrance) -> bool:
 
 
 def build_forged_headers(entrance: Entrance, username: str) -> Mapping[str, Mapping[str, str]]:
-    """Return the headers of each forgery, by its name. They are sent apart, since a bad token ends a request early."""
+    """Return the headers of each forgery, by its name. Send them separately: a bad token masks the others."""
     email = username if "@" in username else f"{username}@{entrance.host.partition('.')[2]}"
     token = _unsigned_token(entrance, username, email)
     session_names = (_LOGIN_SUFFIX.sub("", name) for name in entrance.cookies)
@@ -109,7 +117,7 @@ def try_identity(stranger: Stranger, url: str, identity: str, headers: Mapping[s
     """Request a page with an identity, and if that succeeds, again anonymously as a control.
 
     Raises:
-        CannotObserve: a request is not answered, which is no refusal.
+        CannotObserve: a request got no response, which does not prove a rejection.
 
     """
     response = _fetch_page(stranger, url, headers)
@@ -118,7 +126,7 @@ def try_identity(stranger: Stranger, url: str, identity: str, headers: Mapping[s
     anonymous = _fetch_page(stranger, response.url, {})
     if not isinstance(anonymous, Page):
         return Tried(url, identity, response, opens=False)
-    # A page for everybody has more for those who are signed in.
+    # A public page reveals an accepted identity by showing a sign-out link.
     signed_in = _offers_sign_out(response) and not _offers_sign_out(anonymous)
     return Tried(url, identity, response, signed_in or _is_withheld(anonymous))
 

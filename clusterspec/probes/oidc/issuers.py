@@ -1,4 +1,8 @@
-"""The discovery document of any provider, found from an authorization request, and the keys that it names."""
+"""Find an OIDC provider's discovery document from a website's login, and check the document and its signing keys.
+
+A `Stranger` is an anonymous HTTP visitor. An `Entrance` describes the login that such a visitor found on a website:
+either an authorization request or a portal, which is the login page of an authenticating proxy.
+"""
 
 from __future__ import annotations
 
@@ -74,16 +78,21 @@ KEYS_NOT_SERVED = Rule(
 CLIENT = "{client}"
 """The placeholder for the client ID in an issuer URL."""
 _PER_CLIENT_PATHS = ("/application/o/{client}/", "/oauth2/openid/{client}")
-"""Issuers that are not above the authorization endpoint: authentik's and Kanidm's."""
+"""The issuer paths of authentik and Kanidm, which are not a prefix of their authorization endpoints."""
 _SECRET_MEMBERS = frozenset({"d", "k"})
 """JWK members that hold private or symmetric key material (RFC 7518, 6)."""
 
 
 @dataclass(frozen=True, slots=True)
 class Provider:
-    """An issuer's responses, as seen from a vantage point.
+    """The responses of an OIDC issuer.
 
-    named: the issuer is in the inventory. keys: the response from `jwks_uri`; None if it was not requested.
+    Attributes:
+        vantage: The name of the machine or network from which the requests were sent.
+        document: The discovery document, or the response or failure that came instead.
+        named: Whether the issuer is configured in the inventory, rather than discovered.
+        keys: The response from `jwks_uri`, or None if it was not requested.
+
     """
 
     issuer: str
@@ -110,7 +119,7 @@ class Provider:
         """Whether the discovery document lists a login's endpoint or, for a portal, has the same host."""
         if not isinstance(self.document, Discovery) or entrance.request is None:
             return entrance.provider == host_of(self.issuer)
-        # A provider with a wrong address of its own is still this one.
+        # Match by path, so that a provider that advertises a wrong hostname is still recognised.
         endpoint = self.document.url("authorization_endpoint")
         same_path = offers.path_of(endpoint).rstrip("/") == offers.path_of(entrance.login).rstrip("/")
         return same_path and entrance.provider in {host_of(self.issuer), _host(endpoint)}
@@ -144,9 +153,9 @@ def fetch_provider(stranger: Stranger, issuer: str) -> Provider:
 
 
 def search(stranger: Stranger, entrance: Entrance, likely: str = "") -> Provider | None:
-    """Return the provider to which a login leads, with its keys; None if no document is where they usually are.
+    """Return the provider to which a login leads, with its keys, or None if no usual URL has a discovery document.
 
-    likely: an issuer to try first. A host that does not answer ends the search, and is returned.
+    `likely` is an issuer URL to try first. If the provider is down, the search stops and returns that result.
     """
     for issuer in _candidates(entrance, likely):
         provider = fetch_provider(stranger, issuer)

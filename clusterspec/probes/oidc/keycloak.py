@@ -1,4 +1,8 @@
-"""The pages of Keycloak 26 (its login themes `keycloak` and `keycloak.v2`), in English."""
+"""Log in through the English pages of Keycloak 26, with the login theme `keycloak` or `keycloak.v2`.
+
+This module implements the `signin.Pages` protocol. A `Walker` is an HTTP client that keeps cookies, like a browser
+session.
+"""
 
 from __future__ import annotations
 
@@ -30,13 +34,13 @@ _REASONS_BY_MESSAGE: Mapping[str, str] = {
 
 
 def asks(walker: Walker, page: Page) -> bool | NetworkFailure:
-    """See `Pages.asks`."""
+    """Return whether a page has Keycloak's login form."""
     del walker
     return form(page.text, page.url, _FORM) is not None
 
 
 def submit(walker: Walker, page: Page, username: str, password: str) -> Page | Denied | NetworkFailure:
-    """See `Pages.submit`. A refusal is the same form with an error above it."""
+    """Submit the login form and return the next page. A failed login returns the same form with an error."""
     login = form(page.text, page.url, _FORM)
     if login is None:
         return refusal(page)
@@ -45,7 +49,7 @@ def submit(walker: Walker, page: Page, username: str, password: str) -> Page | D
 
 
 def refusal(page: Page) -> Denied:
-    """See `Pages.refusal`. A correct password of a user without permission is answered with 401 or 403."""
+    """Parse why a login was denied. A user with a correct password but no permission gets HTTP 401 or 403."""
     message = extract_text(page.text, *_MESSAGE_ELEMENTS, *_TITLES)
     reason = next((reason for words, reason in _REASONS_BY_MESSAGE.items() if words in message.lower()), "")
     return Denied(reason or (FORBIDDEN if page.status in _DENIED else ""), page.status, message)

@@ -1,4 +1,8 @@
-"""A provider's signing keys (RFC 7517), and the verification of a token's signature."""
+"""A provider's signing keys (RFC 7517), and the verification of a token's signature.
+
+A vantage point (`Vantage`) is the machine, network namespace or pod from which a command runs or a connection is
+opened. `roots` is a PEM file of trusted CAs, or None for the default CAs.
+"""
 
 from __future__ import annotations
 
@@ -28,7 +32,7 @@ ASYMMETRIC = ("RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES
 
 @dataclass(frozen=True, slots=True)
 class Key:
-    """A public key. kid: its name in the header of a token; use: "sig", "enc" or ""."""
+    """A public JWK: its key ID (`kid`), key type (`kty`), algorithm (`alg`) and `use` ("sig", "enc" or "")."""
 
     kid: str
     kty: str
@@ -41,7 +45,7 @@ class Key:
 
 @dataclass(frozen=True, slots=True)
 class Keys:
-    """The key set that a provider publishes."""
+    """The key set that a provider publishes. `found` holds the parsed keys, and `document` the raw JWKS."""
 
     found: tuple[Key, ...]
     document: JsonObject = field(repr=False, compare=False)
@@ -57,7 +61,13 @@ class Keys:
 
 @dataclass(frozen=True, slots=True)
 class Signed:
-    """A parsed token. why_not: why the signature is not valid; "" if it is. Only the names of its claims are shown."""
+    """A parsed JWT and the result of verifying its signature.
+
+    Attributes:
+        claims: The token's claims. Only their names are ever printed.
+        why_not: Why the signature is invalid, or "" if it is valid.
+
+    """
 
     alg: str
     kid: str

@@ -28,7 +28,7 @@ _LONGEST_LABEL = 60
 
 @dataclass(frozen=True, slots=True)
 class Offer:
-    """A login link or button. url: its GET target; "" if it needs a script or a POST."""
+    """A link or button (a "control") on a page. `url` is its GET target, or "" if it needs a script or a POST."""
 
     label: str
     url: str = field(repr=False)
@@ -36,7 +36,14 @@ class Offer:
 
 @dataclass(slots=True)
 class Outline:
-    """The static content of a page. refresh: the target of its `<meta>` refresh, or ""."""
+    """The parts of a page's static HTML that matter for finding a login.
+
+    Attributes:
+        controls: The links and buttons.
+        refresh: The target of a `<meta>` refresh, or "".
+        has_field: Whether the page has a text, email or password input.
+
+    """
 
     controls: list[Offer] = field(default_factory=list[Offer])
     refresh: str = field(default="", repr=False)
@@ -46,7 +53,7 @@ class Outline:
 
     @property
     def logins(self) -> list[Offer]:
-        """The controls that may start a login, those of a provider first."""
+        """The controls that may start a login, SSO logins first."""
         offers = (offer for offer in dict.fromkeys(self.controls) if rank(offer.label, offer.url))
         return sorted(offers, key=lambda offer: -rank(offer.label, offer.url))
 
@@ -57,7 +64,10 @@ class Outline:
 
 
 def rank(label: str, url: str) -> int:
-    """Return `SINGLE_SIGN_ON`, `ANY_LOGIN`, or 0 for a control that starts no login. The path tells in any language."""
+    """Return a control's priority: `SINGLE_SIGN_ON`, `ANY_LOGIN`, or 0 if it does not start a login.
+
+    The URL path is checked as well as the label, because the path does not depend on the page's language.
+    """
     path = path_of(url)
     if len(label) > _LONGEST_LABEL or is_sign_out(label, url) or _SIGN_UP.search(f"{label} {path}"):
         return 0
@@ -79,7 +89,7 @@ def path_of(url: str) -> str:
 
 
 def outline(html: str, url: str) -> Outline:
-    """Read a page; broken HTML is read as far as possible. url: of the page."""
+    """Parse the HTML of the page at `url`. Broken HTML is parsed as far as possible."""
     reader = _Reader(url)
     # The parser of Python 3.11 raises an error at a marked section that it does not know.
     reader.feed(html[:_MAX_CHARACTERS].replace("<![", "<! ["))
@@ -89,7 +99,7 @@ def outline(html: str, url: str) -> Outline:
 
 @dataclass(slots=True)
 class _Form:
-    """An HTML form. action: "" unless the method is GET. has_field: the form needs user input."""
+    """An HTML form. `action` is "" unless the method is GET. `has_field` is true if the form needs user input."""
 
     action: str
     hidden: dict[str, str] = field(default_factory=dict[str, str])
@@ -141,7 +151,7 @@ class _Reader(HTMLParser):
             form, self._form = self._form, None
             query = f"?{urlencode(form.hidden)}" if form.hidden else ""
             url = f"{form.action.partition('?')[0]}{query}" if form.action else ""
-            # The button below a name and a password is the website's own login.
+            # Skip forms with input fields: their button submits the website's local login, not SSO.
             self.outline.controls += [Offer(label, url) for label in form.labels if not form.has_field]
 
     def _input(self, attributes: dict[str, str]) -> None:

@@ -15,7 +15,7 @@ _UNSEEN = frozenset({"script", "style", "template"})
 
 @dataclass(frozen=True, slots=True)
 class Element:
-    """An element. text: its whole text in one line."""
+    """An HTML element. `text` is all its visible text, including that of its children, on one line."""
 
     tag: str
     attributes: Mapping[str, str]
@@ -24,7 +24,7 @@ class Element:
 
 @dataclass(frozen=True, slots=True)
 class Form:
-    """A form. action: its absolute URL. fields: the values that it has; they may hold secrets."""
+    """An HTML form with its absolute `action` URL and its prefilled `fields`, which may hold secrets."""
 
     action: str
     fields: Mapping[str, str] = field(repr=False)
@@ -33,8 +33,8 @@ class Form:
 class _Reader(HTMLParser):
     def __init__(self) -> None:
         super().__init__(convert_charrefs=True)
-        self.found: list[tuple[str, dict[str, str], list[str]]] = []
-        self.open: list[tuple[str, dict[str, str], list[str]]] = []
+        self.all_elements: list[tuple[str, dict[str, str], list[str]]] = []
+        self.open_elements: list[tuple[str, dict[str, str], list[str]]] = []
 
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
         element: tuple[str, dict[str, str], list[str]] = (
@@ -42,22 +42,22 @@ class _Reader(HTMLParser):
             {name: value or "" for name, value in attrs},
             [],
         )
-        self.found.append(element)
+        self.all_elements.append(element)
         if tag not in _VOID:
-            self.open.append(element)
+            self.open_elements.append(element)
 
     def handle_startendtag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
-        self.found.append((tag, {name: value or "" for name, value in attrs}, []))
+        self.all_elements.append((tag, {name: value or "" for name, value in attrs}, []))
 
     def handle_endtag(self, tag: str) -> None:
-        for index in range(len(self.open) - 1, -1, -1):
-            if self.open[index][0] == tag:
-                del self.open[index:]
+        for index in range(len(self.open_elements) - 1, -1, -1):
+            if self.open_elements[index][0] == tag:
+                del self.open_elements[index:]
                 return
 
     def handle_data(self, data: str) -> None:
-        if not any(tag in _UNSEEN for tag, _attributes, _text in self.open):
-            for _tag, _attributes, text in self.open:
+        if not any(tag in _UNSEEN for tag, _attributes, _text in self.open_elements):
+            for _tag, _attributes, text in self.open_elements:
                 text.append(data)
 
 
@@ -68,7 +68,7 @@ def elements(html: str) -> tuple[Element, ...]:
     reader.feed(html.replace("<![", "<! ["))
     reader.close()
     return tuple(
-        Element(tag, attributes, " ".join("".join(text).split())) for tag, attributes, text in reader.found
+        Element(tag, attributes, " ".join("".join(text).split())) for tag, attributes, text in reader.all_elements
     )
 
 
@@ -88,7 +88,7 @@ def extract_text(html: str, *marks: str) -> str:
 
 
 def form(html: str, url: str, identifier: str) -> Form | None:
-    """Return the form with this id; None if there is none. url: of the page."""
+    """Return the form with this ID, or None. `url` is the page's URL, used to resolve a relative action."""
     page = elements(html)
     for index, element in enumerate(page):
         if element.tag == "form" and element.attributes.get("id") == identifier:

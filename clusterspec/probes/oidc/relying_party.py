@@ -1,4 +1,10 @@
-"""Relying parties: the login that each starts, the session and the account that follow, or its refusal."""
+"""Shared types and response parsers for testing SSO logins at relying parties.
+
+A relying party is an application, such as Gitea or Vault, that signs users in through an OIDC provider.
+
+A vantage point (`Vantage`) is the machine, network namespace or pod from which a command runs or a connection is
+opened.
+"""
 
 from __future__ import annotations
 
@@ -53,7 +59,7 @@ class Party(Protocol):
 
 @dataclass(frozen=True, slots=True)
 class Access:
-    """The credential of an administrator. name: the account; "" with a token."""
+    """An administrator's credential. `name` is the username, or "" if `secret` is a token."""
 
     name: str
     secret: Revealed
@@ -61,10 +67,13 @@ class Access:
 
 @dataclass(frozen=True, slots=True)
 class Start:
-    """The authorization request that a login start redirects to (OpenID Connect Core 3.1.2.1).
+    """The authorization request with which an application starts a login (OpenID Connect Core 3.1.2.1).
 
-    location: the whole URL; not shown, because it holds the state. host: where users enter their password.
-    challenge_method: of PKCE (RFC 7636 4.3); "" without.
+    Attributes:
+        location: The full URL. It is never printed, because it contains the state.
+        host: The provider's host, where users enter their password.
+        challenge_method: The PKCE challenge method (RFC 7636 4.3), or "" without PKCE.
+
     """
 
     location: str = field(repr=False, compare=False)
@@ -90,7 +99,7 @@ class Start:
 
 @dataclass(frozen=True, slots=True)
 class Account:
-    """An account at a relying party. source: the login source that created it, in the party's own words."""
+    """A user account at a relying party. `source` is the application's name for the login method that created it."""
 
     username: str
     email: str
@@ -106,7 +115,7 @@ class Account:
 
 @dataclass(frozen=True, slots=True)
 class SignedIn:
-    """The relying party has a session for the user. name: the username there."""
+    """The relying party has a session for the user with the username `name`."""
 
     name: str
 
@@ -116,11 +125,15 @@ class SignedIn:
 
 @dataclass(frozen=True, slots=True)
 class Refusal:
-    """The relying party refuses a callback.
+    """The relying party rejected an OIDC callback.
 
-    message: its own error; session: the username of the session that exists nevertheless. why: `STATE`, `CODE`,
-    `AUDIENCE`; "" if the error can also have another reason, as the network or the client secret.
-    retry_after: the seconds until a rate limit admits another login; 0 for any other refusal.
+    Attributes:
+        message: The relying party's error message.
+        session: The username, if a session exists despite the rejection.
+        why: The value that was rejected: `STATE`, `CODE` or `AUDIENCE`. It is "" if the error could have another
+            cause, such as the network or the client secret.
+        retry_after: The seconds until a rate limit allows another login, or 0 for any other rejection.
+
     """
 
     status: int
@@ -193,7 +206,7 @@ def parse_username(
 ) -> str | NetworkFailure:
     """Return the username from a current-user API response; "" for HTTP 401 or 403.
 
-    key: the username's key, nested inside `within`. Raises CannotObserve for any other response, such as a proxy's.
+    The username is at `key` under the JSON path `within`. Raises CannotObserve for other responses, such as a proxy's.
     """
     if not isinstance(page, Page):
         return page

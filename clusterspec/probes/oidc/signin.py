@@ -1,4 +1,7 @@
-"""The results of a login at an identity provider, and the interface to its login pages."""
+"""The results of a login at an identity provider, and the interface to its login pages.
+
+A `Walker` is an HTTP client that keeps cookies, like a browser session.
+"""
 
 from __future__ import annotations
 
@@ -68,9 +71,12 @@ class Callback:
 
 @dataclass(frozen=True, slots=True)
 class Denied:
-    """The provider refuses a login and does not redirect back.
+    """The provider denied a login and did not redirect back to the application.
 
-    why: `CREDENTIALS`, `DISABLED`, `FORBIDDEN`, `REDIRECT_URI`; "" for any other reason. message: its error.
+    Attributes:
+        why: `CREDENTIALS`, `DISABLED`, `FORBIDDEN` or `REDIRECT_URI`, or "" for any other reason.
+        message: The provider's error message.
+
     """
 
     why: str
@@ -85,7 +91,7 @@ class Pages(Protocol):
     """The login pages of one kind of provider."""
 
     def asks(self, walker: Walker, page: Page) -> bool | NetworkFailure:
-        """Whether this is the login page."""
+        """Return whether a page asks for the user's credentials."""
         ...
 
     def submit(
@@ -95,5 +101,5 @@ class Pages(Protocol):
         ...
 
     def refusal(self, page: Page) -> Denied:
-        """Read a page that is neither the login page nor a redirect."""
+        """Parse the reason for a denial from a page that is neither the login page nor a redirect."""
         ...

@@ -1,4 +1,8 @@
-"""The token endpoint (RFC 6749 4.1.3) and the userinfo endpoint, as a relying party's server uses them."""
+"""The token endpoint (RFC 6749 4.1.3) and the userinfo endpoint, as a relying party's server uses them.
+
+A vantage point (`Vantage`) is the machine, network namespace or pod from which a command runs or a connection is
+opened. `roots` is a PEM file of trusted CAs, or None for the default CAs.
+"""
 
 from __future__ import annotations
 
@@ -33,7 +37,7 @@ class Revealed(Protocol):
 
 @dataclass(frozen=True, slots=True)
 class Client:
-    """A relying party's server. secret: None for a public client."""
+    """An OAuth client's registration. `secret` is None for a public client."""
 
     client_id: str
     secret: Revealed | None
@@ -54,7 +58,7 @@ class Verifier:
 
 @dataclass(frozen=True, slots=True)
 class Tokens:
-    """The tokens for an authorization code. Only which of them exist is shown."""
+    """The tokens issued for an authorization code. Their values are never printed."""
 
     id_token: str = field(repr=False)
     access_token: str = field(repr=False)
@@ -71,7 +75,7 @@ class Tokens:
 
 @dataclass(frozen=True, slots=True)
 class RefusedExchange:
-    """An error of the token endpoint (RFC 6749 5.2). error: its code, such as "invalid_grant"; "" if none."""
+    """An error from the token endpoint (RFC 6749 5.2). `error` is a code such as "invalid_grant", or ""."""
 
     status: int
     error: str

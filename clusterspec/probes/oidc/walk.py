@@ -1,4 +1,8 @@
-"""An HTTP client with cookies that sends forms and follows redirects up to a given one."""
+"""An HTTP client that steps through a login like a browser: it keeps cookies, submits forms and follows redirects.
+
+A vantage point (`Vantage`) is the machine, network namespace or pod from which a command runs or a connection is
+opened.
+"""
 
 from __future__ import annotations
 
@@ -27,9 +31,9 @@ _HOPS = 12
 
 @dataclass(frozen=True, slots=True)
 class Page:
-    """An HTTP response. headers: names in lower case.
+    """An HTTP response, with header names in lower case.
 
-    URL, body and redirect may hold codes, states and tokens, and are not shown.
+    The URL, headers and body are omitted from its repr, because they may hold authorization codes, states and tokens.
     """
 
     url: str = field(repr=False)
@@ -70,9 +74,9 @@ def host_of(url: str) -> str:
 
 
 class Walker:
-    """Requests pages from a vantage point, each within `timeout` seconds.
+    """An HTTP session with its own cookies. Each request may take `timeout` seconds.
 
-    roots: PEM file of the trusted CAs; None for this machine's.
+    `roots` is a PEM file of trusted CAs, or None for the default CAs.
     """
 
     def __init__(self, vantage: Vantage, roots: Path | None, *, timeout: float = 15.0) -> None:
@@ -100,7 +104,7 @@ class Walker:
         return self._send("POST", url, all_headers, json.dumps(document).encode())
 
     def follow(self, page: Page | NetworkFailure, stop: Callable[[str], bool]) -> Page | NetworkFailure:
-        """Follow redirects; one whose URL `stop` accepts is returned, not followed."""
+        """Follow redirects until `stop` returns true for a target URL, and return the last response."""
         if isinstance(page, NetworkFailure) or not page.location or stop(page.location):
             return page
         last = redirects.follow(

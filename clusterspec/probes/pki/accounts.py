@@ -26,12 +26,15 @@ ACCOUNT_NOT_REGISTERED = Rule(
 
 
 def settings(api: Api, name: str) -> JsonObject:
-    """Return `spec.acme`, which names Secrets and contains none. Raises CannotObserve."""
+    """Return a ClusterIssuer's `spec.acme`, which refers to Secrets but holds no secret. Raises CannotObserve."""
     return part(_get_issuer(api, name), "spec", "acme")
 
 
 def check_registration(api: Api, name: str, directory: str, shown_as: str) -> tuple[Finding, ...]:
-    """Return why an issuer is not Ready with an account at this directory. shown_as: its name in the finding."""
+    """Return a finding unless a ClusterIssuer is Ready and has an account at the ACME `directory` URL.
+
+    `shown_as` is the issuer name to use in the finding.
+    """
     issuer = _get_issuer(api, name)
     ready = part(
         {condition["type"]: condition for condition in parts(issuer, "status", "conditions")}, "Ready"

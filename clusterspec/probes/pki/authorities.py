@@ -15,7 +15,10 @@ import certifi
 from clusterspec.probes import memory
 
 _CA_FILE_VARIABLE = "CLUSTERSPEC_AUTHORITIES"
-"""Passes the CA file to a run's processes. SSL_CERT_FILE would also affect the command under `verify`."""
+"""The environment variable that passes the CA file to child processes.
+
+SSL_CERT_FILE is not used, because it would also affect the user's command that `clusterspec verify` runs.
+"""
 _CERTIFICATE = re.compile(rb"-----BEGIN CERTIFICATE-----.+?-----END CERTIFICATE-----", re.DOTALL)
 _HASHED = re.compile(r"[0-9a-f]{8}\.\d+")
 """The only names that OpenSSL looks up in a folder of certificates."""
@@ -75,6 +78,7 @@ def build_git_env(roots: Path | None = None) -> tuple[str, ...]:
 
 @lru_cache(maxsize=4)
 def _build_system_bundle(file: str | None, folder: str | None, _changed: tuple[int, ...]) -> Path:
+    """Return one PEM file with the system's CAs. The modification times only serve to invalidate the cache."""
     in_file, in_folder = certificates(Path(file)) if file else {}, Certificates()
     for entry in sorted(Path(folder).glob("*")) if folder else ():
         # Like OpenSSL, skip dangling links to removed certificates.

@@ -28,9 +28,12 @@ _PRESENTED = re.compile(r"Presented challenge using (\S+) challenge mechanism")
 
 @dataclass(frozen=True, slots=True)
 class Solver:
-    """A solver of an ACME issuer. kind: "DNS-01 by rfc2136", "HTTP-01 by ingress".
+    """A challenge solver of an ACME issuer.
 
-    zones: the zones or names that its selector has; without any, it is for every name.
+    Attributes:
+        kind: The challenge type and provider, such as "DNS-01 by rfc2136" or "HTTP-01 by ingress".
+        zones: The DNS zones and names in its selector. If empty, the solver applies to every name.
+
     """
 
     kind: str
@@ -51,9 +54,12 @@ class Solver:
 
 @dataclass(frozen=True, slots=True)
 class Issuer:
-    """A ClusterIssuer, or an Issuer with its namespace.
+    """A ClusterIssuer, or an Issuer if `namespace` is set.
 
-    directory: the ACME directory URL, "" for other kinds; reason: of its condition Ready.
+    Attributes:
+        reason: The reason and message of its Ready condition.
+        directory: The ACME directory URL, or "" if it is not an ACME issuer.
+
     """
 
     name: str
@@ -71,10 +77,16 @@ class Issuer:
 
 @dataclass(frozen=True, slots=True)
 class CertificateResource:
-    """A Certificate object; `probes.pki.certificates.Certificate` is the X.509 certificate.
+    """A cert-manager Certificate resource. The X.509 certificate itself is `probes.pki.certificates.Certificate`.
 
-    secret: the name of its Secret. issuer: "KIND/NAME". revision: the number of issuances.
-    not_after, renewal: expiry of the last certificate, and when the next is due, in UTC; None before the first.
+    Attributes:
+        secret: The name of the Secret that stores the certificate.
+        names: The requested DNS names and IP addresses.
+        issuer: The issuer, as "KIND/NAME".
+        revision: How many times the certificate has been issued.
+        not_after: When the current certificate expires, in UTC. None before the first issuance.
+        renewal: When renewal is due, in UTC. None before the first issuance.
+
     """
 
     namespace: str
@@ -89,7 +101,10 @@ class CertificateResource:
     renewal: datetime | None = None
 
     def names_one_of(self, issuers: Iterable[Issuer]) -> bool:
-        """Tell whether its issuer is among these, an Issuer in its own namespace; issuers of other kinds always are."""
+        """Return whether the Certificate's issuer is one of `issuers`.
+
+        An Issuer must be in the Certificate's namespace. External issuer kinds are assumed to exist.
+        """
         known = {
             ("Issuer" if issuer.namespace else "ClusterIssuer", issuer.namespace, issuer.name)
             for issuer in issuers
@@ -108,10 +123,14 @@ class CertificateResource:
 
 @dataclass(frozen=True, slots=True)
 class IssuanceStep:
-    """A CertificateRequest, Order or Challenge. of: the Certificate, or the name that the challenge proves.
+    """A CertificateRequest, Order or Challenge.
 
-    state: of an Order or Challenge ("valid", "pending", "errored"); "Ready" or "not Ready" for a request.
-    kind: "CertificateRequest", "Order", or the type of the challenge: "DNS-01", "HTTP-01".
+    Attributes:
+        kind: "CertificateRequest", "Order", or the type of a Challenge ("DNS-01" or "HTTP-01").
+        of: The name of the Certificate or, for a Challenge, the DNS name being validated.
+        state: "Ready" or "not Ready" for a CertificateRequest. Otherwise the ACME state, such as "valid", "pending"
+            or "errored".
+
     """
 
     kind: str
@@ -127,7 +146,7 @@ class IssuanceStep:
 
 
 def issuers(api: Api) -> tuple[Issuer, ...]:
-    """Return the ClusterIssuers, and the Issuers of all namespaces, sorted; without those of scenarios."""
+    """Return all ClusterIssuers and Issuers, sorted, except those that test scenarios created."""
     resources = [
         *api.list("the ClusterIssuers", f"{_GROUP}/clusterissuers", labelSelector=NOT_OURS),
         *api.list("the Issuers", f"{_GROUP}/issuers", labelSelector=NOT_OURS),
@@ -138,7 +157,7 @@ def issuers(api: Api) -> tuple[Issuer, ...]:
 def certificate_resources(
     api: Api, namespace: str = "", selector: str = ""
 ) -> tuple[CertificateResource, ...]:
-    """Return the Certificate objects of a namespace ("": of all), sorted. selector: by labels."""
+    """Return the sorted Certificates that match a label selector, in one namespace or, for "", in all."""
     resources = api.list(
         f"the Certificates of {namespace or 'all namespaces'}",
         _path(_GROUP, namespace, "certificates"),
@@ -153,7 +172,7 @@ def certificate_resources(
 
 
 def issuance_steps(api: Api, namespace: str = "") -> tuple[IssuanceStep, ...]:
-    """Return the CertificateRequests, Orders and Challenges of a namespace ("": of all), in this order."""
+    """Return the CertificateRequests, Orders and Challenges, in that order, in one namespace or, for "", in all."""
     return (*_list_requests(api, namespace), *_list_orders(api, namespace), *challenges(api, namespace))
 
 
@@ -164,7 +183,7 @@ def challenges(api: Api, namespace: str = "") -> tuple[IssuanceStep, ...]:
 
 
 def list_presented_challenges(api: Api) -> frozenset[str]:
-    """Return the types of challenge ("DNS-01") of the last hour, by their events."""
+    """Return the challenge types, such as "DNS-01", that were presented according to the last hour's events."""
     matches = (_PRESENTED.search(event.message) for event in events(api))
     return frozenset(match[1] for match in matches if match)
 
@@ -190,7 +209,10 @@ def bundles(api: Api, name: str, key: str) -> Mapping[str, tuple[Certificate, ..
 
 
 def update_keys(api: Api, namespace: str, issuer: str = "") -> Mapping[str, str]:
-    """Return the digests of the TSIG keys of one ClusterIssuer or all, by their names. namespace: cert-manager's."""
+    """Return the digests of the TSIG keys used for RFC 2136 DNS updates, keyed by key name.
+
+    `namespace` is cert-manager's namespace. `issuer` limits the result to one ClusterIssuer.
+    """
     solvers = (
         part(solver, "dns01", "rfc2136")
         for item in api.list("the ClusterIssuers", f"{_GROUP}/clusterissuers")

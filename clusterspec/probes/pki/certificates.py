@@ -21,13 +21,17 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Certificate:
-    """An X.509 certificate.
+    """An X.509 certificate. Times are in UTC.
 
-    key: type and length of its public key, as "RSA 4096" or "EC 256".
-    fingerprint: SHA-256 of the whole certificate, in lower-case hex.
-    public_key: SHA-256 of its public key (SubjectPublicKeyInfo), in lower-case hex.
-    not_before, not_after: in UTC.
-    subject, issuer: as RFC 4514 texts. serial: lower-case hex. sans: alternative names as plain texts, sorted.
+    Attributes:
+        subject: The subject, as an RFC 4514 string.
+        key: The type and size of the public key, such as "RSA 4096" or "EC 256".
+        fingerprint: The SHA-256 digest of the whole certificate, in lower-case hex.
+        public_key: The SHA-256 digest of the public key (SubjectPublicKeyInfo), in lower-case hex.
+        issuer: The issuer, as an RFC 4514 string.
+        serial: The serial number, in lower-case hex.
+        sans: The sorted subject alternative names.
+
     """
 
     subject: str
@@ -47,7 +51,13 @@ class Certificate:
 
 @dataclass(frozen=True, slots=True)
 class Pair:
-    """A certificate and a private key. private: the key's public half, as `Certificate.public_key`."""
+    """A certificate and the private key that is expected to match it.
+
+    Attributes:
+        private: Identifies the private key without revealing it: the SHA-256 digest of the public key derived from
+            it. If the key matches the certificate, this equals `certificate.public_key`.
+
+    """
 
     certificate: Certificate
     private: str
@@ -62,12 +72,12 @@ class Pair:
 
 
 def pair(certificate: Path, key: Path) -> Pair:
-    """Read a certificate and a private key from two files. Raises OSError, and as `read` and `public_key_of`."""
+    """Read a certificate file and a private key file. Raises OSError, or CannotObserve for invalid content."""
     return Pair(read(certificate.read_bytes(), str(certificate)), public_key_of(key.read_bytes(), str(key)))
 
 
 def read(pem: bytes, origin: str) -> Certificate:
-    """Read the first certificate in PEM. origin: where it is from, for errors. Raises CannotObserve."""
+    """Parse the first certificate in PEM data. `origin` names the data's source in a CannotObserve error."""
     try:
         certificate = x509.load_pem_x509_certificate(pem)
     except ValueError as error:
@@ -112,12 +122,12 @@ def _parse_certificate(certificate: x509.Certificate) -> Certificate:
 
 @lru_cache(maxsize=4)
 def private_key(pem: bytes) -> PrivateKeyTypes:
-    """Read a private key, once: to validate a long RSA key takes seconds. Raises TypeError and ValueError."""
+    """Parse a private key. Cached, as validating a long RSA key takes seconds. Raises TypeError or ValueError."""
     return serialization.load_pem_private_key(pem, password=None)
 
 
 def public_key_of(private_pem: bytes, origin: str) -> str:
-    """Return the SHA-256 of a private key's public half, as `Certificate.public_key`.
+    """Derive the public key from a private key, and return its SHA-256 digest in lower-case hex.
 
     Raises:
         CannotObserve: there is no private key, or it needs a password.

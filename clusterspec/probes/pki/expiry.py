@@ -28,7 +28,13 @@ _APIS = "/apis/apiregistration.k8s.io/v1/apiservices"
 
 @dataclass(frozen=True, slots=True)
 class Validity:
-    """A certificate. owner: what presents or trusts it; days: until it expires."""
+    """The remaining validity of a certificate.
+
+    Attributes:
+        owner: The name of the server or configuration that presents or trusts the certificate.
+        days: The number of whole days until the certificate expires.
+
+    """
 
     owner: str
     days: int
@@ -45,7 +51,7 @@ class Validity:
 def read_server_validity(
     vantage: Vantage, places: Mapping[str, str], port: int
 ) -> tuple[Validity | NetworkFailure, ...]:
-    """Return the certificate that each server presents. places: addresses by the servers' names."""
+    """Connect to each server from the machine `vantage`, and return the validity of the certificate it presents."""
 
     def read_validity(name: str) -> Validity | NetworkFailure:
         handshake = tls.handshake(vantage, places[name], port, None)
@@ -55,13 +61,13 @@ def read_server_validity(
 
 
 def read_kubeconfig_validity(api: Api) -> tuple[Validity, ...]:
-    """Return the client certificate of the kubeconfig; none if it authenticates otherwise."""
+    """Return the validity of the kubeconfig's client certificate; empty if it has none."""
     file: Any = api.client.configuration.cert_file
     return _parse_validities("the kubeconfig", memory.read(Path(file))) if file else ()
 
 
 def read_ca_validity(api: Api) -> tuple[Validity, ...]:
-    """Return the CAs that the API server trusts for clients and for its front proxy."""
+    """Return the validity of the CAs that the API server trusts for clients and for its front proxy."""
     config = part(api.get("the CAs of the API server", _AUTHENTICATION, optional=True) or {}, "data")
     return tuple(
         validity
@@ -72,7 +78,7 @@ def read_ca_validity(api: Api) -> tuple[Validity, ...]:
 
 
 def read_webhook_validity(api: Api) -> tuple[Validity, ...]:
-    """Return the CAs by which the API server verifies webhooks and aggregated APIs."""
+    """Return the validity of the CAs by which the API server verifies webhooks and aggregated APIs."""
     return tuple(
         validity
         for owner, client in _list_client_configs(api)

@@ -1,4 +1,4 @@
-"""The internal certificate authority, for servers that only pods reach."""
+"""Read the certificate of the internal CA, which signs the certificates of cluster-internal servers."""
 
 from __future__ import annotations
 
@@ -15,10 +15,10 @@ _ISSUERS = "/apis/cert-manager.io/v1/clusterissuers"
 
 
 def roots(api: Api, namespace: str, issuer: str) -> bytes:
-    """Return the CA's certificate, PEM, from the Secret of its ClusterIssuer.
+    """Return the CA certificate in PEM format, from the Secret of a CA ClusterIssuer.
 
-    namespace: cert-manager's, which has that Secret. The Secret of a server's certificate cannot be trusted for this:
-    a wrong certificate has its own CA beside it.
+    `namespace` is cert-manager's namespace, which holds that Secret. The CA in a server's own TLS Secret is not used:
+    a certificate from the wrong issuer is stored with that issuer's CA, so it would always verify.
 
     Raises:
         CannotObserve: the ClusterIssuer is not of kind CA, or its Secret is not readable.

@@ -1,4 +1,8 @@
-"""A scan of a website's TLS by testssl.sh (3.0, https://testssl.sh), run at the vantage point."""
+"""A scan of a website's TLS by testssl.sh (3.0, https://testssl.sh), run at the vantage point.
+
+A vantage point (`Vantage`) is the machine, network namespace or pod from which a command runs or a connection is
+opened.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +24,7 @@ SEVERITIES = ("DEBUG", "INFO", "WARN", "OK", "LOW", "MEDIUM", "HIGH", "CRITICAL"
 SECONDS = 480.0
 """A scan takes a minute on an idle machine, and several on a busy one."""
 
-# The vantage point may be another machine: the roots go there by stdin, the report file is printed and removed.
+# The script may run on another machine, so it reads the CA certificates from stdin and prints the report to stdout.
 _SCRIPT = """
 folder=$(mktemp -d) || exit 2
 trap 'rm -rf "$folder"' EXIT
@@ -36,7 +40,7 @@ cat "$folder/out.json" || { tail -n 5 "$folder/log" >&2; exit 2; }
 
 @dataclass(frozen=True, slots=True)
 class Result:
-    """The result of a check. id: testssl.sh's name of the check; severity: one of `SEVERITIES`."""
+    """The result of one testssl.sh check. `id` names the check, and `severity` is one of `SEVERITIES`."""
 
     id: str
     severity: str
@@ -80,10 +84,10 @@ def scan(
 ) -> Report:
     """Scan port 443 of an address for a host.
 
-    roots: as for `authorities.read_extra_cas`.
+    `roots` is a PEM file of CAs to trust besides the public ones. The default is the private CAs already trusted.
 
     Raises:
-        CannotObserve: the program is missing, did not end, or had no result.
+        CannotObserve: the program is missing, timed out, or had no result.
 
     """
     what = f"the TLS of {host} with testssl.sh"

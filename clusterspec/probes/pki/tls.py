@@ -26,16 +26,21 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Handshake:
-    """A completed handshake, and the certificates that the server sent.
+    """A completed TLS handshake and the certificates that the server sent. Times are in UTC.
 
-    fingerprints: SHA-256 of the sent certificates, the server's own first, in lower-case hex.
-    serial: of the server's own certificate, in lower-case hex.
-    chain: the sent certificates in DER; not compared.
-    subject, issuer, sans, not_before, not_after: of the server's own certificate; names as RFC 4514 texts,
-        alternative names as plain texts (DNS names and addresses), sorted; times in UTC.
-    verified: the chain leads to a trusted root, is valid now and names the requested server.
-    why_not: the reason if not; else empty.
-    version: "TLSv1.3" ...
+    Attributes:
+        fingerprints: The SHA-256 digest of each certificate, leaf first, in lower-case hex.
+        subject: The leaf certificate's subject, as an RFC 4514 string.
+        issuer: The leaf certificate's issuer, as an RFC 4514 string.
+        sans: The leaf certificate's subject alternative names (DNS names and IP addresses), sorted.
+        not_before: When the leaf certificate becomes valid.
+        not_after: When the leaf certificate expires.
+        verified: Whether the chain leads to a trusted CA, is currently valid and matches the requested server name.
+        why_not: The verification error, or "" if `verified` is true.
+        serial: The leaf certificate's serial number, in lower-case hex.
+        version: The protocol version, such as "TLSv1.3".
+        chain: The certificates in DER format.
+
     """
 
     fingerprints: tuple[str, ...]
@@ -77,7 +82,7 @@ def handshake(
     False. (Behind a load balancer the two may reach different servers.)
 
     Args:
-        vantage: the client.
+        vantage: the machine, network namespace or pod to connect from.
         host: address to connect to.
         port: port to connect to.
         server_name: sent as SNI, and verified; None for neither.
@@ -113,7 +118,10 @@ def handshake(
 
 
 def trusting(ca: Path | None, *, named: bool = True) -> ssl.SSLContext:
-    """Return a client's context, which the caller must not change. ca: as for `handshake`; named: verify the name."""
+    """Return a shared TLS client context, which the caller must not modify.
+
+    `ca` is a PEM file of trusted CAs, or None for the default CAs. `named` enables hostname verification.
+    """
     file = authorities.trusted(ca)
     with _loading:
         return _create_context(file, memory.read(file), named=named)
