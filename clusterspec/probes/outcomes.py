@@ -178,8 +178,8 @@ def classify(exc: BaseException, *, after: float = 0.0) -> NetworkFailure | None
     Libraries wrap the exception of a socket: urllib3 in `reason`, requests in `args`, others by `from`.
     `after` is the timeout in seconds that a `TimedOut` result reports.
     """
-    for link in _walk_causes(exc):
-        failure = _classify_exception(link, after)
+    for cause in _walk_causes(exc):
+        failure = _classify_exception(cause, after)
         if failure is not None:
             return failure
     return None
@@ -188,13 +188,13 @@ def classify(exc: BaseException, *, after: float = 0.0) -> NetworkFailure | None
 def _walk_causes(exc: BaseException) -> Iterator[BaseException]:
     queue, seen = [exc], set[int]()
     while queue and len(seen) < _MAX_CAUSES:
-        link = queue.pop(0)
-        if id(link) in seen:
+        cause = queue.pop(0)
+        if id(cause) in seen:
             continue
-        seen.add(id(link))
-        yield link
+        seen.add(id(cause))
+        yield cause
         # Without __context__, which may be an unrelated exception.
-        inner = (getattr(link, "reason", None), *link.args, link.__cause__)
+        inner = (getattr(cause, "reason", None), *cause.args, cause.__cause__)
         queue.extend(candidate for candidate in inner if isinstance(candidate, BaseException))
 
 

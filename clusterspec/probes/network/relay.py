@@ -29,7 +29,7 @@ if TYPE_CHECKING:
 
 # nc does not report that it is connected. So it connects twice: first to test the connection (BusyBox's nc has no -z,
 # but runs a program after it has connected), then for the data.
-_DIAL = """\
+_DIAL_SCRIPT = """\
 command -v nc >/dev/null || { echo 'nc is not installed' >&2; exit 127; }
 echo >&2 --reached--
 if nc -h 2>&1 | grep -q BusyBox
@@ -38,12 +38,12 @@ else nc -z -v -w "$3" "$1" "$2" </dev/null  # without -v, OpenBSD's nc does not 
 fi && echo >&2 --connected-- && exec nc "$1" "$2"
 """
 # The last line proves that the program ran; without it, the prefix failed.
-_RUN = '"$@"; code=$?; echo >&2; echo >&2 --ended-- $code; exit $code'
-_ENDED = re.compile(r"\n--ended-- (\d+)\n")
+_RUN_SCRIPT = '"$@"; code=$?; echo >&2; echo >&2 --ended-- $code; exit $code'
+_EXIT_MARKER = re.compile(r"\n--ended-- (\d+)\n")
 _NOT_RUN = {126, 127}  # exit codes of the shell: not executable, not found
 # OpenSSH reports an open connection only in its debug log; LogVerbose (since 8.5) selects this one message. A shared
 # connection (ControlPath) would hide why a connection failed.
-_FORWARD = (
+_SSH_FORWARD_OPTIONS = (
     *("-o", "ControlPath=none"),
     *("-o", "LogLevel=VERBOSE"),
     *("-o", "LogVerbose=*:channel_input_open_confirmation():*"),
@@ -64,7 +64,7 @@ _NOISE = re.compile(r"^(command terminated with exit code \d+|stdio forwarding f
 _LINGER_MS = 1000
 _CHUNK_SIZE = 65536  # bytes
 _SEND_TIMEOUT = 3600.0  # seconds
-_GRACE = 10.0  # seconds for the start of the prefix (kubectl, ssh) on a busy machine
+_STARTUP_GRACE_SECONDS = 10.0  # seconds for the start of the prefix (kubectl, ssh) on a busy machine
 
 
 @dataclass(frozen=True, slots=True)
@@ -86,10 +86,10 @@ class _Dialler:
     @classmethod
     def build(cls, prefix: Sequence[str], host: str, port: int, timeout: float) -> _Dialler:
         if prefix[0] == "ssh":
-            argv = ("ssh", *_FORWARD, f"{host}:{port}", *prefix[1:])
+            argv = ("ssh", *_SSH_FORWARD_OPTIONS, f"{host}:{port}", *prefix[1:])
             return cls(argv, b": open confirm ", b": open failed: ", b"Authenticated to ")
         seconds = str(max(1, round(timeout)))
-        argv = (*prefix, "sh", "-c", _DIAL, "nc", host, str(port), seconds)
+        argv = (*prefix, "sh", "-c", _DIAL_SCRIPT, "nc", host, str(port), seconds)
         return cls(argv, b"--connected--\n", b"--reached--\n")
 
 
@@ -98,7 +98,7 @@ def wrap_command(prefix: Sequence[str], argv: Sequence[str], *, joined: bool) ->
 
     With `joined`, the program is passed as one shell-quoted string, as `ssh` expects.
     """
-    command = ("sh", "-c", _RUN, "sh", *argv)
+    command = ("sh", "-c", _RUN_SCRIPT, "sh", *argv)
     return (*prefix, shlex.join(command)) if joined else (*prefix, *command)
 
 
@@ -109,7 +109,7 @@ def unwrap_stderr(code: int, stderr: str, argv: Sequence[str], vantage: str) -> 
         CannotObserve: the program did not run.
 
     """
-    marker = _ENDED.search(stderr)
+    marker = _EXIT_MARKER.search(stderr)
     if marker is None:
         raise CannotObserve(
             f"`{' '.join(argv)}`", vantage, stderr.strip() or f"exit code {code}, without output"
@@ -170,13 +170,13 @@ def _connect(
     process: subprocess.Popen[bytes], dialler: _Dialler, peer: str, vantage: str, timeout: float
 ) -> None:
     """Wait until the program reports a connection. Raises as `dial`."""
-    stderr, ended = _read_stderr(process, dialler, timeout)
+    stderr, has_exited = _read_stderr(process, dialler, timeout)
     if dialler.connected in stderr:
         return
-    if not ended and dialler.started and dialler.started in stderr:
+    if not has_exited and dialler.started and dialler.started in stderr:
         raise TimeoutError(errno.ETIMEDOUT, "timed out")
     prefix_error, failed, peer_error = stderr.partition(dialler.failed)
-    if not ended or not failed:
+    if not has_exited or not failed:
         # These messages are about the prefix's own connection.
         reason = (peer_error or prefix_error).decode(errors="replace").strip()
         raise CannotObserve(
@@ -187,7 +187,7 @@ def _connect(
 
 def _read_stderr(process: subprocess.Popen[bytes], dialler: _Dialler, timeout: float) -> tuple[bytes, bool]:
     """Read standard error until the program connects, exits or times out. Return the text and whether it exited."""
-    stderr, deadline = b"", time.monotonic() + timeout + _GRACE
+    stderr, deadline = b"", time.monotonic() + timeout + _STARTUP_GRACE_SECONDS
     pipe = process.stderr
     if pipe is None:
         return stderr, False
@@ -197,9 +197,9 @@ def _read_stderr(process: subprocess.Popen[bytes], dialler: _Dialler, timeout: f
         chunk = os.read(pipe.fileno(), 4096)
         if not chunk:
             return stderr, True
-        waited = dialler.started in stderr
+        was_started = dialler.started in stderr
         stderr += chunk
-        if not waited and dialler.started in stderr:
+        if not was_started and dialler.started in stderr:
             deadline = time.monotonic() + timeout
     return stderr, False
 

@@ -111,26 +111,32 @@ def _build_backend(service: JsonObject, pod: JsonObject) -> Iterator[Backend]:
     for condition in parts(pod, "status", "conditions"):
         if ports and ids and (condition["type"], condition["status"]) == ("Ready", "True"):
             new = datetime.now(UTC) - datetime.fromisoformat(condition["lastTransitionTime"]) < _STARTUP_GRACE
-            process = pod["spec"]["nodeName"], ids[0].rpartition("/")[2]
-            yield Backend(ref_of(service), ref_of(pod), *process, ports, new)
+            node_and_container = pod["spec"]["nodeName"], ids[0].rpartition("/")[2]
+            yield Backend(ref_of(service), ref_of(pod), *node_and_container, ports, new)
 
 
 def read_listening_sockets(
-    found: Sequence[Backend], at_node: Callable[[str], Vantage]
+    service_backends: Sequence[Backend], get_node_shell: Callable[[str], Vantage]
 ) -> dict[Backend, list[Socket]]:
     """Return the listening sockets of each running backend. Raises CannotObserve, also if there are none at all."""
     sockets: dict[str, list[Socket]] = {}
-    for node in sorted({backend.node for backend in found}):
-        ids = sorted({backend.container_id for backend in found if backend.node == node})
-        process = at_node(node).run(("/bin/sh", "-c", _SCRIPT, "sh", *ids))
+    for node in sorted({backend.node for backend in service_backends}):
+        ids = sorted({backend.container_id for backend in service_backends if backend.node == node})
+        process = get_node_shell(node).run(("/bin/sh", "-c", _SCRIPT, "sh", *ids))
         if process.returncode:
             raise CannotObserve("the sockets of pods", node, f"status {process.returncode}")
         sockets |= {
             name: [*map(_parse_socket, rest)] for name, *rest in map(str.split, process.stdout.splitlines())
         }
-    if found and not any(sockets.values()):
-        raise CannotObserve("the sockets of pods", found[0].node, "the probe sees none on any node")
-    return {backend: sockets[backend.container_id] for backend in found if backend.container_id in sockets}
+    if service_backends and not any(sockets.values()):
+        raise CannotObserve(
+            "the sockets of pods", service_backends[0].node, "the probe sees none on any node"
+        )
+    return {
+        backend: sockets[backend.container_id]
+        for backend in service_backends
+        if backend.container_id in sockets
+    }
 
 
 def _parse_socket(text: str) -> Socket:

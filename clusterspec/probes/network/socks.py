@@ -23,9 +23,9 @@ if TYPE_CHECKING:
     from clusterspec.probes.vantage import Completed, Vantage
 
 _PORT = 1080
-_VERSION, _OPEN, _PASSWORD = 5, 0, 2
+_VERSION, _NO_AUTH_METHOD, _PASSWORD = 5, 0, 2
 _ADDRESS_BYTES = {1: 4, 4: 16}
-_FAILURES = {3: errno.ENETUNREACH, 4: errno.EHOSTUNREACH, 5: errno.ECONNREFUSED, 6: errno.ETIMEDOUT}
+_ERRNO_BY_REPLY = {3: errno.ENETUNREACH, 4: errno.EHOSTUNREACH, 5: errno.ECONNREFUSED, 6: errno.ETIMEDOUT}
 
 
 @dataclass(frozen=True, slots=True)
@@ -67,14 +67,17 @@ class Proxied:
 
 def _authenticate(sock: socket.socket, user: str, password: str) -> str:
     """Return why the proxy does not accept us; "" if it does."""
-    sock.sendall(bytes([_VERSION]) + _prefix_with_length(bytes([_OPEN, _PASSWORD] if user else [_OPEN])))
+    sock.sendall(
+        bytes([_VERSION])
+        + _prefix_with_length(bytes([_NO_AUTH_METHOD, _PASSWORD] if user else [_NO_AUTH_METHOD]))
+    )
     version, method = _receive_exactly(sock, 2)
     if version != _VERSION:
         return "does not speak SOCKS5"
     if method == _PASSWORD and user:
         sock.sendall(b"\1" + _prefix_with_length(user.encode()) + _prefix_with_length(password.encode()))
         return "refuses the password" if _receive_exactly(sock, 2)[1] else ""
-    return "" if method == _OPEN else "requires authentication"
+    return "" if method == _NO_AUTH_METHOD else "requires authentication"
 
 
 def _connect(sock: socket.socket, host: str, port: int) -> str:
@@ -86,8 +89,8 @@ def _connect(sock: socket.socket, host: str, port: int) -> str:
         address = b"\3" + _prefix_with_length(host.encode("idna"))
     sock.sendall(bytes([_VERSION, 1, 0]) + address + port.to_bytes(2))
     _, reply, _, kind = _receive_exactly(sock, 4)
-    if reply in _FAILURES:
-        raise OSError(_FAILURES[reply], os.strerror(_FAILURES[reply]))
+    if reply in _ERRNO_BY_REPLY:
+        raise OSError(_ERRNO_BY_REPLY[reply], os.strerror(_ERRNO_BY_REPLY[reply]))
     if reply:
         return f"does not connect to it (SOCKS reply {reply})"
     _receive_exactly(sock, (_ADDRESS_BYTES.get(kind) or _receive_exactly(sock, 1)[0]) + 2)

@@ -54,10 +54,12 @@ POD_CANNOT_RESOLVE = Rule(
 )
 
 
-_SILENT_SECONDS, _COMMAND_SECONDS = 10, 60.0
-_WRITES = 'head -c "$1" /dev/zero > /tmp/www/large'
-_DOWNLOADS = 'for file in index.html large; do timeout {seconds:.0f} wget -q -O - "$1/$file" | wc -c; done'
-_WITHOUT_ADDRESS = "bad address"
+_RESPONSE_TIMEOUT_SECONDS, _COMMAND_SECONDS = 10, 60.0
+_WRITE_FILE_SCRIPT = 'head -c "$1" /dev/zero > /tmp/www/large'
+_DOWNLOAD_SCRIPT = (
+    'for file in index.html large; do timeout {seconds:.0f} wget -q -O - "$1/$file" | wc -c; done'
+)
+_RESOLVE_ERROR = "bad address"
 """BusyBox's error message for a hostname that does not resolve."""
 _ALL_NODES = Ref("PodNetwork", "", "of all nodes")
 _ALL_NODES_ADVICE = (
@@ -71,7 +73,9 @@ Lookups = Mapping[str, Lookup | NetworkFailure]
 
 def serve_large_file(pods: Mapping[str, Vantage], size: int) -> None:
     """Make each test pod serve a file of `size` bytes. Raises CannotObserve."""
-    written = map_concurrently(lambda node: pods[node].run(["sh", "-c", _WRITES, "sh", str(size)]), pods)
+    written = map_concurrently(
+        lambda node: pods[node].run(["sh", "-c", _WRITE_FILE_SCRIPT, "sh", str(size)]), pods
+    )
     for node, process in written.items():
         if process.returncode:
             raise CannotObserve("a large response", pods[node].name, process.stderr.strip())
@@ -90,7 +94,7 @@ def find_stalled_downloads(
     def sizes(node: str) -> list[str]:
         address = addresses[next_node[node]]
         origin = f"http://{f'[{address}]' if ':' in address else address}:{PORT}"
-        script = _DOWNLOADS.format(seconds=deadlines.scale_timeout(_SILENT_SECONDS))
+        script = _DOWNLOAD_SCRIPT.format(seconds=deadlines.scale_timeout(_RESPONSE_TIMEOUT_SECONDS))
         return pods[node].run(["sh", "-c", script, "sh", origin], timeout=_COMMAND_SECONDS).stdout.split()
 
     findings: dict[str, Finding] = {}
@@ -113,7 +117,7 @@ def find_egress_failures(
     pods: Mapping[str, Vantage], host: str, port: int, lookups: Lookups | None = None
 ) -> Iterator[Finding]:
     """Yield each node whose pod cannot connect to a server. `lookups` has each pod's DNS result for the host."""
-    seconds = deadlines.scale_timeout(_SILENT_SECONDS)
+    seconds = deadlines.scale_timeout(_RESPONSE_TIMEOUT_SECONDS)
     connect_command = ["sh", "-c", f'nc -w {seconds:.0f} "$1" "$2" </dev/null', "sh", host, str(port)]
     dns_failures, findings = _collect_dns_failures(lookups or {}, host), dict[str, Finding]()
     for node, process in map_concurrently(
@@ -122,7 +126,7 @@ def find_egress_failures(
         if process.returncode:
             message = f"its pod cannot connect to {host}:{port}: {process.stderr.strip() or 'no answer'}"
             # The lookups go by TCP, and may fail where the pod's own program gets its address by UDP.
-            dns_failure = dns_failures.get(node) if _WITHOUT_ADDRESS in process.stderr else None
+            dns_failure = dns_failures.get(node) if _RESOLVE_ERROR in process.stderr else None
             findings[node] = dns_failure or Finding.of(NO_EGRESS, Ref("Node", "", node), message)
     for finding in _merge_common_failure(findings, pods):
         is_common = finding.object == _ALL_NODES and finding.rule is NO_EGRESS

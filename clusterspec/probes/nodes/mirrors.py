@@ -14,13 +14,13 @@ if TYPE_CHECKING:
     from clusterspec.probes.vantage import Vantage
 
 _FOLDERS = ("/etc/containerd/certs.d", "/etc/cri/conf.d/hosts")
-_MARK = "--hosts-of-a-registry--"
+_FILE_SEPARATOR = "--hosts-of-a-registry--"
 # The root of PID 1 is the node's file system.
 _SCRIPT = f"""
 for folder in {" ".join(f"/proc/1/root{folder}" for folder in _FOLDERS)}; do
   for file in "$folder"/*/hosts.toml; do
     [ -f "$file" ] || continue
-    echo "{_MARK} $file"
+    echo "{_FILE_SEPARATOR} $file"
     cat "$file" || exit 1
     echo
   done
@@ -61,7 +61,7 @@ def mirrors(node: Vantage, timeout: float = 30.0) -> tuple[Mirror, ...]:
 def parse(text: str) -> tuple[Mirror, ...]:
     """Parse the output of the script. Raises ValueError for invalid TOML, and for other text."""
     registry_mirrors: list[Mirror] = []
-    preamble, *files = text.split(f"{_MARK} ")
+    preamble, *files = text.split(f"{_FILE_SEPARATOR} ")
     if preamble.strip():
         raise ValueError(f"not a file of mirrors: {preamble[:100]!r}")
     for section in files:

@@ -48,7 +48,7 @@ __all__ = [
     "services",
     "shell_host",
 ]
-_END = "--end-of-probe--"
+_END_MARKER = "--end-of-probe--"
 _LINK = re.compile(r"^\d+: ([^:@]+)(?:@[^:]*)?: <([^>]*)> mtu (\d+)", re.MULTILINE)
 _ADDRESS = re.compile(r"^\d+: (\S+?)(?:@\S*)? +inet6? (\S+)", re.MULTILINE)
 _COMMAND = re.compile(r"\?command=[^\s\"]*")
@@ -93,9 +93,9 @@ class _PodBackend(KubectlBackend):
     """Testinfra's kubectl backend, with kubectl on a vantage point and a timeout."""
 
     def __init__(
-        self, vantage: Vantage, kubectl: tuple[str, ...], timeout: float, pod: str, **place: str | None
+        self, vantage: Vantage, kubectl: tuple[str, ...], timeout: float, pod: str, **pod_options: str | None
     ) -> None:
-        super().__init__(pod, **place)
+        super().__init__(pod, **pod_options)
         self._run_settings = vantage, kubectl, timeout
 
     def run_local(self, command: str, *args: str) -> CommandResult:
@@ -178,14 +178,14 @@ def clock(api: Api, name: str) -> ClockOffset:
 
     """
     deadline = time.time() + _DATE_CHANGE_SECONDS
-    previous, latest = _sample_clock(api, name), float("inf")
+    previous, max_offset = _sample_clock(api, name), float("inf")
     while previous.received_at < deadline:
         sample = _sample_clock(api, name)
         # The header is rounded down to whole seconds, which gives an upper and a lower bound for the offset.
-        latest = min(latest, previous.node_time + 1 - previous.sent_at)
+        max_offset = min(max_offset, previous.node_time + 1 - previous.sent_at)
         if sample.node_time > previous.node_time:
-            earliest = sample.node_time - sample.received_at
-            return ClockOffset((earliest + latest) / 2, abs(latest - earliest) / 2)
+            min_offset = sample.node_time - sample.received_at
+            return ClockOffset((min_offset + max_offset) / 2, abs(max_offset - min_offset) / 2)
         previous = sample
     raise CannotObserve(f"the clock of {name}", api.vantage.name, "its Date header does not change")
 
@@ -193,8 +193,8 @@ def clock(api: Api, name: str) -> ClockOffset:
 def estimate_clock_offset(api: Api, name: str) -> ClockOffset:
     """Estimate a node's clock offset from one request, with over 0.5 s of uncertainty. Raises as `clock`."""
     sample = _sample_clock(api, name)
-    earliest, latest = sample.node_time - sample.received_at, sample.node_time + 1 - sample.sent_at
-    return ClockOffset((earliest + latest) / 2, (latest - earliest) / 2)
+    min_offset, max_offset = sample.node_time - sample.received_at, sample.node_time + 1 - sample.sent_at
+    return ClockOffset((min_offset + max_offset) / 2, (max_offset - min_offset) / 2)
 
 
 def unsafe_sysctls(api: Api, name: str) -> frozenset[str]:
@@ -256,14 +256,14 @@ class _Tick(NamedTuple):
 
 
 def _sample_clock(api: Api, name: str) -> _Tick:
-    what, began = f"the clock of {name}", time.time()
+    what, sent_at = f"the clock of {name}", time.time()
     reply = api.request("GET", f"/api/v1/nodes/{name}/proxy/healthz", what=what)
-    ended = time.time()
+    received_at = time.time()
     if isinstance(reply, NetworkFailure) or reply.status != _OK or reply.data != b"ok":
         reason = str(reply) if isinstance(reply, NetworkFailure) else refusal(reply)
         raise CannotObserve(what, api.vantage.name, reason)
     try:
-        return _Tick(parsedate_to_datetime(reply.headers.get("Date", "")).timestamp(), began, ended)
+        return _Tick(parsedate_to_datetime(reply.headers.get("Date", "")).timestamp(), sent_at, received_at)
     except ValueError:
         raise CannotObserve(what, api.vantage.name, "the response has no Date header") from None
 
@@ -293,8 +293,8 @@ def _run_script(host: Host, what: str, script: str) -> str:
 
     The last line proves that the script ran to its end; without it, the exit code is that of kubectl or ssh.
     """
-    process = host.run(f"({script}\n); code=$?; echo; echo {_END} $code")
-    text, mark, code = process.stdout.rpartition(_END)
+    process = host.run(f"({script}\n); code=$?; echo; echo {_END_MARKER} $code")
+    text, mark, code = process.stdout.rpartition(_END_MARKER)
     if not mark:
         stderr = _COMMAND.sub("", process.stderr.strip())
         raise CannotObserve(what, _describe_host(host), stderr or f"exit code {process.rc} without output")

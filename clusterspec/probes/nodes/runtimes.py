@@ -26,9 +26,9 @@ def kernel_of_node(api: Api, name: str) -> str:
     raise CannotObserve(f"the kernel of {name}", api.vantage.name, "the Node reports none")
 
 
-def kernel_at(place: Vantage) -> str:
+def kernel_at(pod_or_machine: Vantage) -> str:
     """Return the kernel release that `uname -r` prints in a pod or on a machine. Raises CannotObserve."""
-    process = place.run(["uname", "-r"])
+    process = pod_or_machine.run(["uname", "-r"])
     if process.returncode or not process.stdout.strip():
-        raise CannotObserve("the kernel", place.name, str(process))
+        raise CannotObserve("the kernel", pod_or_machine.name, str(process))
     return process.stdout.strip()

@@ -46,9 +46,9 @@ _STATES = {
     "Failed": ServiceState.FAILED,
 }
 _COLUMN = re.compile(r"\S+(?: \S+)*")
-_STATUS = ("MEMBER", "LEADER", "LEARNER", "ERRORS")
-_MEMBERS = ("ID", "HOSTNAME", "PEER URLS", "CLIENT URLS", "LEARNER")
-_ALARMS = ("MEMBER", "ALARM")
+_STATUS_COLUMNS = ("MEMBER", "LEADER", "LEARNER", "ERRORS")
+_MEMBER_COLUMNS = ("ID", "HOSTNAME", "PEER URLS", "CLIENT URLS", "LEARNER")
+_ALARM_COLUMNS = ("MEMBER", "ALARM")
 _ETCD_ERROR = re.compile(
     r"rpc error: code = (?!PermissionDenied|Unauthenticated)\w+ desc = (?!connection error)(.+)"
 )
@@ -142,7 +142,7 @@ def etcd_status(
         CannotObserve: talosctl is missing or lacks permission.
 
     """
-    rows = _query_etcd(vantage, node, talosconfig, ("status",), _STATUS, timeout)
+    rows = _query_etcd(vantage, node, talosconfig, ("status",), _STATUS_COLUMNS, timeout)
     if isinstance(rows, NetworkFailure):
         return rows
     if not rows:
@@ -170,7 +170,7 @@ def etcd_members(
     vantage: Vantage, node: str, talosconfig: Path | None, timeout: float = 10.0
 ) -> tuple[Member, ...] | NetworkFailure:
     """Return the etcd members that a node lists, sorted by name. Needs a leader. See `etcd_status`."""
-    rows = _query_etcd(vantage, node, talosconfig, ("members",), _MEMBERS, timeout)
+    rows = _query_etcd(vantage, node, talosconfig, ("members",), _MEMBER_COLUMNS, timeout)
     if isinstance(rows, NetworkFailure):
         return rows
     members = (
@@ -190,7 +190,7 @@ def etcd_alarms(
     vantage: Vantage, node: str, talosconfig: Path | None, timeout: float = 10.0
 ) -> tuple[Alarm, ...] | NetworkFailure:
     """Return the alarms of all members. See `etcd_status`."""
-    rows = _query_etcd(vantage, node, talosconfig, ("alarm", "list"), _ALARMS, timeout)
+    rows = _query_etcd(vantage, node, talosconfig, ("alarm", "list"), _ALARM_COLUMNS, timeout)
     if isinstance(rows, NetworkFailure):
         return rows
     return tuple(Alarm(_normalize_id(row["MEMBER"]), row["ALARM"]) for row in rows)

@@ -30,11 +30,11 @@ CLIENT_AUTH_ERROR = re.compile(
 """Matches errors caused by the client's talosconfig, which say nothing about the node."""
 _NO_ANSWER = re.compile(r"code = (?:Unavailable|DeadlineExceeded) desc = (.+)")
 _TAG = re.compile(r"^Server:\n(?:\t.*\n)*?\tTag: +(v\S+)$", re.MULTILINE)
-_VIRTUAL = frozenset({"schematic", "modules.dep"})
+_PSEUDO_EXTENSIONS = frozenset({"schematic", "modules.dep"})
 """Entries that Talos lists as extensions but that are not: the Image Factory schematic and the kernel module index."""
-_SECONDS = 30.0
+_TIMEOUT_SECONDS = 30.0
 """More than the 20 s after which talosctl gives up a connection."""
-_SETTINGS = 4
+_HTTP2_SETTINGS_FRAME = 4
 """The type of the first frame that an HTTP/2 server sends."""
 
 
@@ -87,7 +87,12 @@ def talosctl(talosconfig: Path | None, *words: str) -> list[str]:
 
 
 def version(
-    vantage: Vantage, node: str, talosconfig: Path | None, timeout: float = _SECONDS, *, direct: bool = False
+    vantage: Vantage,
+    node: str,
+    talosconfig: Path | None,
+    timeout: float = _TIMEOUT_SECONDS,
+    *,
+    direct: bool = False,
 ) -> str | Unanswered:
     """Return a node's Talos version, such as "v1.11.5". With `direct`, use the node itself as the API endpoint."""
     endpoint = ("--endpoints", node) if direct else ()
@@ -99,7 +104,9 @@ def version(
     raise CannotObserve(f"the version of {node}", vantage.name, str(process))
 
 
-def machine(vantage: Vantage, node: str, talosconfig: Path | None, timeout: float = _SECONDS) -> Machine:
+def machine(
+    vantage: Vantage, node: str, talosconfig: Path | None, timeout: float = _TIMEOUT_SECONDS
+) -> Machine:
     """Return how far a node has booted, and what it waits for."""
     shape: Shape = {"spec": {"stage": str, "status": {"ready": bool}}}
     resources = _get_resources(vantage, node, talosconfig, "machinestatus", shape, timeout)
@@ -116,7 +123,7 @@ def machine(vantage: Vantage, node: str, talosconfig: Path | None, timeout: floa
 
 
 def diagnostics(
-    vantage: Vantage, node: str, talosconfig: Path | None, timeout: float = _SECONDS
+    vantage: Vantage, node: str, talosconfig: Path | None, timeout: float = _TIMEOUT_SECONDS
 ) -> tuple[Diagnostic, ...]:
     """Return the diagnostics of a node. Talos lists one after it has lasted for 30 s."""
     shape: Shape = {"metadata": {"id": str}, "spec": {"message": str}}
@@ -131,16 +138,16 @@ def diagnostics(
 
 
 def extensions(
-    vantage: Vantage, node: str, talosconfig: Path | None, timeout: float = _SECONDS
+    vantage: Vantage, node: str, talosconfig: Path | None, timeout: float = _TIMEOUT_SECONDS
 ) -> frozenset[str]:
     """Return the names of the extensions that were chosen for a node's image."""
     resources = _get_resources(
         vantage, node, talosconfig, "extensions", {"spec": {"metadata": {"name": str}}}, timeout
     )
-    return frozenset(resource["spec"]["metadata"]["name"] for resource in resources) - _VIRTUAL
+    return frozenset(resource["spec"]["metadata"]["name"] for resource in resources) - _PSEUDO_EXTENSIONS
 
 
-def reboot(vantage: Vantage, node: str, talosconfig: Path | None, timeout: float = _SECONDS) -> None:
+def reboot(vantage: Vantage, node: str, talosconfig: Path | None, timeout: float = _TIMEOUT_SECONDS) -> None:
     """Request a reboot without waiting for it. Success does not prove that the node actually reboots."""
     process = vantage.run(talosctl(talosconfig, "--nodes", node, "reboot", "--wait=false"), timeout=timeout)
     if process.returncode or process.stdout.strip():
@@ -164,7 +171,7 @@ def connect_anonymously(vantage: Vantage, address: str, timeout: float = 10.0) -
         if (failure := classify(error, after=timeout)) is None:
             raise
         return failure
-    if frame_header[3:4] == bytes([_SETTINGS]):
+    if frame_header[3:4] == bytes([_HTTP2_SETTINGS_FRAME]):
         return Stranger(admitted=True)
     return Malformed("not the start of HTTP/2") if frame_header else Truncated()
 

@@ -161,12 +161,12 @@ _FALLBACK_OBJECTS = {
 }
 """The object to report if a failed check names no node, keyed by the check's first word."""
 _REPORT = re.compile(r"^waiting for ([^:\n]+): (.*(?:\n(?:[ \t]+\* .*|$))*)", re.MULTILINE)
-_PASSED, _BEGUN = frozenset({"OK", "SKIP"}), "..."
+_PASSED, _IN_PROGRESS = frozenset({"OK", "SKIP"}), "..."
 _INTERRUPTED = re.compile(
     r"context (?:deadline exceeded|canceled)|DeadlineExceeded|would exceed context deadline"
 )
-_FIRST_OF_KUBERNETES = "all k8s nodes to report"
-_GRACE = 30.0
+_FIRST_KUBERNETES_CHECK = "all k8s nodes to report"
+_GRACE_SECONDS = 30.0
 
 
 @dataclass(frozen=True, slots=True)
@@ -243,12 +243,12 @@ def health(
         f"--wait-timeout={within:g}s",
         *nodes,
     )
-    process = vantage.run(talosctl(talosconfig, *arguments), timeout=within + _GRACE)
+    process = vantage.run(talosctl(talosconfig, *arguments), timeout=within + _GRACE_SECONDS)
     report = parse(process.stderr)
     if not process.returncode and report.passed and not report.failed:
         return report
     # This check's own two errors contain "with IPs". Any other error is about reaching the Kubernetes API.
-    is_api_unreachable = report.failed == _FIRST_OF_KUBERNETES and " with IPs " not in report.because
+    is_api_unreachable = report.failed == _FIRST_KUBERNETES_CHECK and " with IPs " not in report.because
     if report.because and not is_api_unreachable and not CLIENT_AUTH_ERROR.search(report.because):
         return report
     reason = (
@@ -266,7 +266,7 @@ def parse(text: str) -> Health:
         states.setdefault(check, []).append(" ".join(state.split()))
     passed = tuple(check for check, history in states.items() if history[-1] in _PASSED)
     failed = next((check for check in states if check not in passed), "")
-    errors = [message for message in states.get(failed, ()) if message != _BEGUN]
+    errors = [message for message in states.get(failed, ()) if message != _IN_PROGRESS]
     # The end of the wait interrupts the last attempt, whose error then says less than the one before.
     informative_errors = [message for message in errors if not _INTERRUPTED.search(message)] or errors
     return Health(passed, failed, informative_errors[-1] if informative_errors else "")

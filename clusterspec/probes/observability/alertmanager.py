@@ -71,7 +71,7 @@ CLUSTER_SPLIT = Rule(
 
 _GENERIC_LABELS = frozenset({"severity", "cluster", "prometheus", "prometheus_replica", "env", "environment"})
 """Labels that name neither an alert nor its object."""
-_ANYTHING = "Zq7 any_value-0.9"
+_ARBITRARY_LABEL_VALUE = "Zq7 any_value-0.9"
 
 
 def configuration(server: Server) -> JsonObject:
@@ -129,15 +129,15 @@ def check_alert_path(prometheus: Server, server: Server, name: str) -> Iterable[
 
 def find_unrouted(prometheus: Server, server: Server) -> Iterator[Finding]:
     """Yield a finding for each receiver that gets critical alerts but has no integration."""
-    routes, lost = configuration(server), dict[str, set[str]]()
+    routes, alerts_by_receiver = configuration(server), dict[str, set[str]]()
     critical = [rule for rule in rules.alerting(prometheus) if rule.labels.get("severity") == rules.CRITICAL]
     if not critical:
         yield rules.report_no_critical_rule(prometheus)
     for rule in critical:
         receivers = routing.receivers(routes, rule.labels)
         if not any(receiver.integrations for receiver in receivers):
-            lost.setdefault(receivers[0].name, set()).add(rule.name)
-    for name, names in sorted(lost.items()):
+            alerts_by_receiver.setdefault(receivers[0].name, set()).add(rule.name)
+    for name, names in sorted(alerts_by_receiver.items()):
         message = (
             f"the receiver has no integration but gets {len(names)} critical alerts: "
             f"{', '.join(sorted(names)[:5])}"
@@ -172,10 +172,10 @@ def check_route(
             yield Finding.of(RESOLVED_NOT_SENT, Ref("Receiver", "", receiver), message)
 
 
-def _possible_labels(rule: rules.AlertingRule, of_pod: Mapping[str, str]) -> dict[str, set[str]]:
+def _possible_labels(rule: rules.AlertingRule, pod_labels: Mapping[str, str]) -> dict[str, set[str]]:
     """Return the label values known before the alert fires. Alerts also inherit series labels like `job`."""
     # An expression may aggregate away every label except the namespace; "" stands for a missing label.
-    values = {label: {value} if label == "namespace" else {value, ""} for label, value in of_pod.items()}
+    values = {label: {value} if label == "namespace" else {value, ""} for label, value in pod_labels.items()}
     for label, value in rule.labels.items():
         if "{{" in value:  # a template
             values.pop(label, None)
@@ -245,7 +245,11 @@ def _parse_matcher(item: JsonObject) -> Matcher:
 
 def _is_specific(matcher: Matcher) -> bool:
     """Return whether a matcher limits a silence to particular alerts or objects."""
-    return matcher.label not in _GENERIC_LABELS and not matcher.accepts("") and not matcher.accepts(_ANYTHING)
+    return (
+        matcher.label not in _GENERIC_LABELS
+        and not matcher.accepts("")
+        and not matcher.accepts(_ARBITRARY_LABEL_VALUE)
+    )
 
 
 def _report_missing_rule(name: str) -> Finding:

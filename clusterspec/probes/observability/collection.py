@@ -22,8 +22,8 @@ _EARLIER_SECONDS, _LATER_SECONDS = 30, 600
 """Margins around a query's time window: a store may parse the time from a line's text, and node clocks may be ahead."""
 _LAST_LINES = 5
 """How many of a container's last lines are considered. One stored line suffices, as collectors may filter lines."""
-_EXCLUDING = {"fluentbit.io/exclude": "true", "vector.dev/exclude": "true"}
-_STAMPED = re.compile(r"^(\d{4}-\S+) +\S", re.MULTILINE)
+_EXCLUSION_MARKERS = {"fluentbit.io/exclude": "true", "vector.dev/exclude": "true"}
+_LINE_TIMESTAMP = re.compile(r"^(\d{4}-\S+) +\S", re.MULTILINE)
 _COLLECTOR_ADVICE = "Read the collector's log on that node."
 _MAX_LISTED, _CONCURRENCY = 5, 4
 
@@ -37,20 +37,22 @@ def find_uncollected(pipeline: Pipeline, running: Collection[JsonObject], now: f
     """Yield findings for nodes and namespaces with pods whose latest lines are not in the store."""
     labels, pods = pipeline.labels, _sample_pods(pipeline, running)
     recent = pipeline.store.counts((labels.namespace, labels.pod), now - _RECENT_SECONDS, now)
-    quiet = (name for name in pods if name not in recent)
-    stored = map_concurrently(lambda name: _is_stored(pipeline, pods[name], now), quiet, most=_CONCURRENCY)
-    arriving = {pod["spec"]["nodeName"] for name, pod in pods.items() if stored.get(name, True)}
+    quiet_pods = (name for name in pods if name not in recent)
+    stored = map_concurrently(
+        lambda name: _is_stored(pipeline, pods[name], now), quiet_pods, most=_CONCURRENCY
+    )
+    nodes_with_logs = {pod["spec"]["nodeName"] for name, pod in pods.items() if stored.get(name, True)}
     missing = dict[Ref, list[str]]()
     for name in (name for name, is_stored in stored.items() if is_stored is False):
         node = pods[name]["spec"]["nodeName"]
-        place = Ref("Namespace", "", name[0]) if node in arriving else Ref("Node", "", node)
-        missing.setdefault(place, []).append("/".join(name))
+        affected_object = Ref("Namespace", "", name[0]) if node in nodes_with_logs else Ref("Node", "", node)
+        missing.setdefault(affected_object, []).append("/".join(name))
     store = pipeline.store.server.object
     for where, names in sorted(missing.items()):
         advice = _COLLECTOR_ADVICE if where.kind == "Node" else None
         message = f"{store} has none of the last lines of {', '.join(sorted(names)[:_MAX_LISTED])}"
         yield Finding.of(NOT_COLLECTED, where, message, remediation=advice)
-    if not arriving and not missing:
+    if not nodes_with_logs and not missing:
         yield Finding.of(
             NOT_COLLECTED, store, "the store has no line of a running pod", remediation="Start the collector."
         )
@@ -68,8 +70,8 @@ def _sample_pods(pipeline: Pipeline, running: Iterable[JsonObject]) -> dict[tupl
         # The owner of a static pod is its node.
         owners = (owner["name"] for owner in parts(metadata, "ownerReferences") if owner["kind"] != "Node")
         owner = next(owners, metadata["name"])
-        marks = (part(metadata, "labels") | part(metadata, "annotations")).items()
-        is_excluded = any(_EXCLUDING.get(key) == value for key, value in marks)
+        labels_and_annotations = (part(metadata, "labels") | part(metadata, "annotations")).items()
+        is_excluded = any(_EXCLUSION_MARKERS.get(key) == value for key, value in labels_and_annotations)
         if not (
             is_excluded or SCENARIOS.fullmatch(namespace) or f"{namespace}/{owner}" == pipeline.collector
         ):
@@ -80,18 +82,20 @@ def _sample_pods(pipeline: Pipeline, running: Iterable[JsonObject]) -> dict[tupl
 def _is_stored(pipeline: Pipeline, pod: JsonObject, now: float) -> bool | None:
     """Return whether the store has a line as new as the pod's last ones; None if it has printed nothing."""
     query = f"sinceSeconds={_HOUR_SECONDS}&tailLines={_LAST_LINES}&timestamps=true"
-    firsts = [
+    tail_start_times = [
         min(times) for log in container_logs(pipeline.api, pod, query) if (times := _parse_timestamps(log))
     ]
-    if not firsts:
+    if not tail_start_times:
         return None
     metadata, labels = pod["metadata"], pipeline.labels
     selector = {labels.namespace: metadata["namespace"], labels.pod: metadata["name"]}
     return bool(
-        pipeline.store.lines(Question(selector, max(firsts) - _EARLIER_SECONDS, now + _LATER_SECONDS, most=1))
+        pipeline.store.lines(
+            Question(selector, max(tail_start_times) - _EARLIER_SECONDS, now + _LATER_SECONDS, most=1)
+        )
     )
 
 
 def _parse_timestamps(log: str) -> list[float]:
     """Return the timestamps of the nonempty log lines."""
-    return [parse_unix_time(time) for time in _STAMPED.findall(log)]
+    return [parse_unix_time(time) for time in _LINE_TIMESTAMP.findall(log)]

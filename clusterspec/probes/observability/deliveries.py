@@ -76,11 +76,11 @@ class Followed:
     inbox: Server | None = None
     before: Sent = Sent()
 
-    def misrouted(self, more: Mapping[str, str]) -> Iterator[Finding]:
+    def misrouted(self, extra_labels: Mapping[str, str]) -> Iterator[Finding]:
         """Yield findings if the alert, with the extra labels, would miss the receiver or page someone else."""
         servers = self.alertmanagers()
         self.before = count_notifications(servers)
-        labels = {**self.labels, **more}
+        labels = {**self.labels, **extra_labels}
         return alertmanager.check_route(self.prometheus(), servers[0], self.name, labels, self.receiver)
 
     def not_firing(self) -> tuple[Finding, ...]:
@@ -106,17 +106,17 @@ class Followed:
             stuck := tuple(alertmanager.check_active(self.prometheus(), servers[0], self.name, self.labels))
         ):
             return stuck
-        now, evidence = count_notifications(servers), ()
-        failed = now.failed > self.before.failed
+        counters, evidence = count_notifications(servers), ()
+        failed = counters.failed > self.before.failed
         try:
             if (
                 state in self._list_received_states(self.inbox)
                 if self.inbox
-                else now.delivered > self.before.delivered and not failed
+                else counters.delivered > self.before.delivered and not failed
             ):
                 return ()
-        except Failed as unread:
-            evidence = (f"its inbox{unread.finding.message}",)
+        except Failed as error:
+            evidence = (f"its inbox{error.finding.message}",)
         cause = "Alertmanager's requests fail" if failed else "no Alertmanager request has failed"
         advice = (
             "Read the error in Alertmanager's log."

@@ -81,12 +81,14 @@ def find_unsent_critical(metrics: Server, alerts: Server, now: float) -> Iterato
     """
     if not (critical := rules.list_by_severity(metrics, rules.CRITICAL)):
         yield rules.report_no_critical_rule(metrics)
-    pipeline, stopped = _Way.load(metrics, alerts, now), dict[tuple[Obstacle, bool], set[str]]()
+    pipeline, blocked_alerts = _Way.load(metrics, alerts, now), dict[tuple[Obstacle, bool], set[str]]()
     for rule in critical:
         obstacle_lists = [pipeline.obstacles(labels) for labels in pipeline.examples(rule)]
         for obstacle in {obstacle for obstacles in obstacle_lists for obstacle in obstacles}:
-            stopped.setdefault((obstacle, obstacle.chosen or not all(obstacle_lists)), set()).add(rule.name)
-    yield from _build_findings(stopped, "critical", pipeline.week)
+            blocked_alerts.setdefault((obstacle, obstacle.chosen or not all(obstacle_lists)), set()).add(
+                rule.name
+            )
+    yield from _build_findings(blocked_alerts, "critical", pipeline.week)
 
 
 def find_muted_warnings(metrics: Server, alerts: Server, now: float) -> Iterator[Finding]:
@@ -94,7 +96,7 @@ def find_muted_warnings(metrics: Server, alerts: Server, now: float) -> Iterator
 
     Dropping, silencing or not routing a warning is legitimate, as is muting it at night.
     """
-    pipeline, stopped = _Way.load(metrics, alerts, now), dict[tuple[Obstacle, bool], set[str]]()
+    pipeline, blocked_alerts = _Way.load(metrics, alerts, now), dict[tuple[Obstacle, bool], set[str]]()
     for rule in rules.list_by_severity(metrics, rules.WARNING):
         obstacle_lists = [pipeline.find_permanent_obstacles(labels) for labels in pipeline.examples(rule)]
         for obstacle in (
@@ -102,15 +104,15 @@ def find_muted_warnings(metrics: Server, alerts: Server, now: float) -> Iterator
             if all(obstacle_lists)
             else ()
         ):
-            stopped.setdefault((obstacle, False), set()).add(rule.name)
-    yield from _build_findings(stopped, "warning", pipeline.week)
+            blocked_alerts.setdefault((obstacle, False), set()).add(rule.name)
+    yield from _build_findings(blocked_alerts, "warning", pipeline.week)
 
 
 def _build_findings(
-    stopped: Mapping[tuple[Obstacle, bool], set[str]], severity: str, week: Week
+    blocked_alerts: Mapping[tuple[Obstacle, bool], set[str]], severity: str, week: Week
 ) -> list[Finding]:
     findings = list[Finding]()
-    for (obstacle, is_warning), names in stopped.items():
+    for (obstacle, is_warning), names in blocked_alerts.items():
         some = "some of " if is_warning and not obstacle.chosen else ""
         alerts = f"{some}{len(names)} {severity} alert{'s' if len(names) > 1 else ''}"
         when = f" {week.text(obstacle.minutes)}" if obstacle.rule in {MUTED, SILENCED} else ""
@@ -207,20 +209,28 @@ class _Way:
 
     def obstacles(self, labels: Labels) -> list[Obstacle]:
         """Return the obstacles that block an alert from all its receivers for at least a minute."""
-        sent = self._relabel(labels)
-        if isinstance(sent, Dropped):
-            description = f"{sent} of its alert_relabel_configs drops {{alerts}}"
+        relabelled = self._relabel(labels)
+        if isinstance(relabelled, Dropped):
+            description = f"{relabelled} of its alert_relabel_configs drops {{alerts}}"
             return [Obstacle(self.metrics.object, ALERT_DROPPED, description, ALERT_DROPPED.remediation)]
-        return [*self._find_inhibitions(sent), *self._find_silences(sent), *self._find_route_obstacles(sent)]
+        return [
+            *self._find_inhibitions(relabelled),
+            *self._find_silences(relabelled),
+            *self._find_route_obstacles(relabelled),
+        ]
 
     def find_permanent_obstacles(self, labels: Labels) -> list[Obstacle]:
         """Return the obstacles that permanently mute an alert that has a working receiver."""
-        sent = self._relabel(labels)
-        if isinstance(sent, Dropped) or not self._list_working_routes(sent):
+        relabelled = self._relabel(labels)
+        if isinstance(relabelled, Dropped) or not self._list_working_routes(relabelled):
             return []
-        muting = (obstacle for obstacle in self._find_route_obstacles(sent) if obstacle.rule is MUTED)
+        muting = (obstacle for obstacle in self._find_route_obstacles(relabelled) if obstacle.rule is MUTED)
         return [
-            *(obstacle for obstacle in self._find_inhibitions(sent) if obstacle.object.name in self.constant),
+            *(
+                obstacle
+                for obstacle in self._find_inhibitions(relabelled)
+                if obstacle.object.name in self.constant
+            ),
             *(obstacle for obstacle in muting if obstacle.minutes == WEEK_MINUTES),
         ]
 
@@ -280,7 +290,7 @@ class _Way:
         return [route for route in routing.routes(self.configuration, labels) if route.receiver.integrations]
 
     def _find_route_obstacles(self, labels: Labels) -> Iterator[Obstacle]:
-        if not (sending := self._list_working_routes(labels)):
+        if not (working_routes := self._list_working_routes(labels)):
             receiver = routing.receivers(self.configuration, labels)[0].name
             advice = ALERT_NOT_ROUTED.remediation
             yield Obstacle(
@@ -289,8 +299,8 @@ class _Way:
                 "the receiver has no integration but gets {alerts}",
                 advice,
             )
-        elif minutes := WEEK_MINUTES.intersection(*map(self._get_muted_minutes, sending)):
-            route = sending[0]
+        elif minutes := WEEK_MINUTES.intersection(*map(self._get_muted_minutes, working_routes)):
+            route = working_routes[0]
             names = (
                 *(f"the mute interval {name}" for name in route.muted),
                 *(f"the active interval {name}" for name in route.active),
@@ -299,10 +309,13 @@ class _Way:
             yield Obstacle(
                 Ref("Receiver", "", route.receiver.name), MUTED, description, MUTED.remediation, minutes
             )
-        elif all(seconds(route.wait) > _LONGEST_WAIT_SECONDS for route in sending):
-            description = f"its route waits {sending[0].wait} before it sends {{alerts}}"
+        elif all(seconds(route.wait) > _LONGEST_WAIT_SECONDS for route in working_routes):
+            description = f"its route waits {working_routes[0].wait} before it sends {{alerts}}"
             yield Obstacle(
-                Ref("Receiver", "", sending[0].receiver.name), DELAYED, description, DELAYED.remediation
+                Ref("Receiver", "", working_routes[0].receiver.name),
+                DELAYED,
+                description,
+                DELAYED.remediation,
             )
 
     def _get_muted_minutes(self, route: routing.Route) -> frozenset[int]:

@@ -26,11 +26,11 @@ if TYPE_CHECKING:
 
 _ALERTMANAGER, _PROMETHEUS = "alertmanager", "prometheus"
 _PORTS = {_ALERTMANAGER: 9093, _PROMETHEUS: 9090}
-_URGENT = frozenset({"critical", "page", "emergency", "fatal", "error", "high"})
-_IDLE = frozenset({"none", "info", "debug"})
+_URGENT_SEVERITIES = frozenset({"critical", "page", "emergency", "fatal", "error", "high"})
+_INFORMATIONAL_SEVERITIES = frozenset({"none", "info", "debug"})
 """The severities of alerts that need no action."""
 _HEARTBEATS = frozenset({"watchdog", "deadmansswitch", "deadmanssnitch", "infoinhibitor"})
-_ALERTS: Shape = [{"labels": dict}]
+_ALERT_LIST_SHAPE: Shape = [{"labels": dict}]
 
 
 class Refused(CannotObserve):
@@ -79,10 +79,14 @@ def firing(api: Api) -> Firing | None:
     """
     running = api.list("the running pods", "/api/v1/pods", fieldSelector="status.phase=Running")
     if pods := _find_pods(_ALERTMANAGER, running):
-        alerts = [alert for pod in pods for alert in _query_pod(api, pod, "/api/v2/alerts", _ALERTS)]
+        alerts = [
+            alert for pod in pods for alert in _query_pod(api, pod, "/api/v2/alerts", _ALERT_LIST_SHAPE)
+        ]
         alerts = [alert for alert in alerts if part(alert, "status").get("state") != "suppressed"]
     elif pods := _find_pods(_PROMETHEUS, running):
-        responses = (_query_pod(api, pod, "/api/v1/alerts", {"data": {"alerts": _ALERTS}}) for pod in pods)
+        responses = (
+            _query_pod(api, pod, "/api/v1/alerts", {"data": {"alerts": _ALERT_LIST_SHAPE}}) for pod in pods
+        )
         alerts = [alert for response in responses for alert in response["data"]["alerts"]]
         alerts = [alert for alert in alerts if alert.get("state") == "firing"]
     else:
@@ -99,7 +103,11 @@ def findings(alerts: Iterable[JsonObject]) -> Iterator[Finding]:
         severity = alert.labels.get("severity", "").lower()
         expressions = parse_qs(urlsplit(str(item.get("generatorURL", ""))).query).get("g0.expr", ())
         is_heartbeat = alert.name.lower() in _HEARTBEATS or any(map(rules.is_constant, expressions))
-        if is_heartbeat or severity in _IDLE or SCENARIOS.fullmatch(alert.labels.get("namespace", "")):
+        if (
+            is_heartbeat
+            or severity in _INFORMATIONAL_SEVERITIES
+            or SCENARIOS.fullmatch(alert.labels.get("namespace", ""))
+        ):
             continue
         runbook = annotations.get("runbook_url")
         yield Finding.of(
@@ -108,7 +116,7 @@ def findings(alerts: Iterable[JsonObject]) -> Iterator[Finding]:
             alert.says or "this alert fires",
             reason=alert.name,
             remediation=f"Follow its runbook: {runbook}" if runbook else "",
-            level="problem" if severity in _URGENT else "warning",
+            level="problem" if severity in _URGENT_SEVERITIES else "warning",
             since=str(item.get("startsAt") or item.get("activeAt") or ""),
         )
 

@@ -41,24 +41,24 @@ FLOW_RUNS_AWAY = Rule(
 )
 
 
-_FACTOR = 10
+_CHANGE_FACTOR = 10
 _MANY_SERIES, _FEW_SERIES = 5000, 10
 """Thresholds for the series count of one target."""
 _LINES_SECONDS, _MANY_LINES_PER_SECOND = 300, 50
 _NOTIFICATIONS_SECONDS, _MANY_NOTIFICATIONS_PER_SECOND, _NOTIFICATIONS_FACTOR = 600, 3 / 60, 5
-_STILL_SECONDS = 60
+_RECOVERY_SECONDS = 60
 """A surge is no longer reported once the rate has been normal for this long."""
-_EVENTS = ("_total", "_count", "_sum", "_bucket")
+_EVENT_METRIC_SUFFIXES = ("_total", "_count", "_sum", "_bucket")
 """Suffixes of counters and histograms, which a program may expose only after the first event since it started."""
 
 
 def check_series(server: Server, past: Past, running: Iterable[JsonObject], now: float) -> Iterator[Finding]:
     """Yield findings for jobs whose series count changed sharply, unscraped pods, and lost metrics that alerts use."""
-    readers = dict[str, set[str]]()
+    alerts_by_metric = dict[str, set[str]]()
     for selector, alerts in series.read(server).items():
-        if not selector.metric.endswith(_EVENTS) and selector.metric not in {"up", "ALERTS"}:
-            readers.setdefault(selector.metric, set()).update(alerts)
-    history = past.history(partial(_read_series_at, server, readers), now)
+        if not selector.metric.endswith(_EVENT_METRIC_SUFFIXES) and selector.metric not in {"up", "ALERTS"}:
+            alerts_by_metric.setdefault(selector.metric, set()).update(alerts)
+    history = past.history(partial(_read_series_at, server, alerts_by_metric), now)
     if not history.present:
         yield Finding.of(
             FLOW_STOPPED, server.object, "no target is up", remediation="Check its scrape configuration."
@@ -87,14 +87,14 @@ def check_series(server: Server, past: Past, running: Iterable[JsonObject], now:
         elif kind == "metric":
             metric, _, job = subject.partition(" ")
             is_moved = any(other.startswith(f"metric {metric} ") for other in history.present)
-            is_lost = metric in readers and f"job {job}" in history.present and not is_moved
+            is_lost = metric in alerts_by_metric and f"job {job}" in history.present and not is_moved
             # If a target still declares the metric, the metric is merely empty, not lost.
             if (
                 is_lost
                 and (change := history.count(name).detect_collapse(1))
                 and not series.list_exposing_targets(server, metric)
             ):
-                names = ", ".join(sorted(readers[metric]))
+                names = ", ".join(sorted(alerts_by_metric[metric]))
                 message = f"the job is up but lacks {metric} {change.since}; the metric is read by {names}"
                 advice = "Check whether an upgrade has renamed the metric, or a setting has switched it off."
                 yield Finding.of(
@@ -123,7 +123,7 @@ def _read_series_at(server: Server, metrics: Collection[str], at: float) -> Read
 
 def _check_job(history: History, job: str, monitor: Ref) -> Iterator[Finding]:
     flow = history.level(f"job {job}")
-    if (change := flow.detect_collapse(_FACTOR)) and change.usual >= _FEW_SERIES:
+    if (change := flow.detect_collapse(_CHANGE_FACTOR)) and change.usual >= _FEW_SERIES:
         message = (
             f"a target used to have {change.usual:.0f} series, and has {change.present:.0f} {change.since}"
         )
@@ -133,7 +133,7 @@ def _check_job(history: History, job: str, monitor: Ref) -> Iterator[Finding]:
             message,
             remediation="Check its metric_relabel_configs, and what its targets return.",
         )
-    if change := flow.detect_surge(_FACTOR, _MANY_SERIES):
+    if change := flow.detect_surge(_CHANGE_FACTOR, _MANY_SERIES):
         message = f"a target used to have up to {change.usual:.0f} series, and has {change.present:.0f} {change.since}"
         yield Finding.of(
             FLOW_RUNS_AWAY,
@@ -170,8 +170,8 @@ def check_log_lines(
             message = f"the namespace had lines at every reading of a week, and has had none {change.since}"
             advice = "Compare `kubectl logs` of its pods with the store: either they hang, or their lines are dropped."
             yield Finding.of(FLOW_STOPPED, Ref("Namespace", "", namespace), message, remediation=advice)
-        change = flow.detect_surge(_FACTOR, _MANY_LINES_PER_SECOND)
-        if change and rates(now, _STILL_SECONDS).get(namespace, 0) >= _MANY_LINES_PER_SECOND:
+        change = flow.detect_surge(_CHANGE_FACTOR, _MANY_LINES_PER_SECOND)
+        if change and rates(now, _RECOVERY_SECONDS).get(namespace, 0) >= _MANY_LINES_PER_SECOND:
             message = (
                 f"the namespace logs {change.present:.0f} lines a second {change.since}; the previous peak was "
                 f"{change.usual:.1f}"
@@ -203,7 +203,7 @@ def check_notifications(metrics: Server, alerts: Ref, past: Past, now: float) ->
                 FLOW_STOPPED, alerts, message, remediation="Check the route of the alert that always fires."
             )
         change = flow.detect_surge(_NOTIFICATIONS_FACTOR, _MANY_NOTIFICATIONS_PER_SECOND)
-        if change and rates(now, 2 * _STILL_SECONDS).get(integration, 0) >= _MANY_NOTIFICATIONS_PER_SECOND:
+        if change and rates(now, 2 * _RECOVERY_SECONDS).get(integration, 0) >= _MANY_NOTIFICATIONS_PER_SECOND:
             sends = (
                 f"Alertmanager sends {change.present * 3600:.0f} notifications an hour by {integration} "
                 f"{change.since}"

@@ -52,7 +52,7 @@ NO_DATA = Rule(
 
 _THROUGH = {"alertmanager": "/api/v2/status", "loki": "/loki/api/v1/labels"}
 """Fallback health paths: the Alertmanager plugin has no check, and Loki 2.6 rejects Grafana's."""
-_NO_CHECK = frozenset({"plugin.unavailable", "plugin.notImplemented"})
+_NO_HEALTH_CHECK_ERRORS = frozenset({"plugin.unavailable", "plugin.notImplemented"})
 _VARIABLE = re.compile(r"\$\{(\w+)(?::\w+)?\}|\$(\w+)|\[\[(\w+)\]\]")
 _LABEL_VALUES = re.compile(r"\s*label_values\((?:(.+),)?\s*(\w+)\s*\)\s*", re.DOTALL)
 
@@ -70,7 +70,7 @@ def check_data_sources(server: Server) -> Iterator[Finding]:
         if path := _THROUGH.get(source["type"]):
             if server.ask(f"/api/datasources/proxy/uid/{source['uid']}{path}").status == HTTPStatus.OK:
                 continue
-        elif health.get("messageId") in _NO_CHECK:
+        elif health.get("messageId") in _NO_HEALTH_CHECK_ERRORS:
             continue
         message = f"{source.get('url')}: {health.get('message') or f'HTTP {reply.status}'}"
         yield Finding.of(DATA_SOURCE_UNHEALTHY, Ref("DataSource", "", source["name"]), message)
@@ -97,10 +97,10 @@ def check_dashboards(
             server, part(server.json(f"/api/dashboards/uid/{hits[0]['uid']}"), "dashboard"), sources, now
         )
         for node, address in nodes.items():
-            chosen = board.variables({node, address})
-            if chosen is None:
+            variable_values = board.variables({node, address})
+            if variable_values is None:
                 yield Finding.of(NODE_NOT_OFFERED, name, f"no variable offers {node}")
-            elif empty := board.empty(chosen):
+            elif empty := board.empty(variable_values):
                 yield Finding.of(NO_DATA, name, f"for {node}, no data in: {', '.join(empty)}")
 
 
@@ -119,15 +119,15 @@ class _Dashboard:
         `names` holds the node's name and address. A variable that offers neither gets its first value. Returns None
         if no variable offers the node.
         """
-        chosen, offered = dict[str, str](), False
+        variable_values, offered = dict[str, str](), False
         for variable in parts(self.model, "templating", "list"):
-            values = self._values(variable, chosen)
+            values = self._values(variable, variable_values)
             matching = [value for value in values if not names.isdisjoint({value, value.rpartition(":")[0]})]
-            chosen[variable["name"]] = next(iter(matching or values), "")
+            variable_values[variable["name"]] = next(iter(matching or values), "")
             offered = offered or bool(matching)
-        return chosen if offered else None
+        return variable_values if offered else None
 
-    def _values(self, variable: JsonObject, chosen: Mapping[str, str]) -> list[str]:
+    def _values(self, variable: JsonObject, variable_values: Mapping[str, str]) -> list[str]:
         raw_query: Any = variable.get("query") or ""
         query = str(
             cast("JsonObject", raw_query).get("query", "") if isinstance(raw_query, dict) else raw_query
@@ -135,9 +135,9 @@ class _Dashboard:
         if variable["type"] == "datasource":
             return [source["uid"] for source in self._default_first() if source["type"] == query]
         if variable["type"] == "query" and (
-            match := _LABEL_VALUES.fullmatch(_substitute_variables(query, chosen))
+            match := _LABEL_VALUES.fullmatch(_substitute_variables(query, variable_values))
         ):
-            uid = self._source(variable.get("datasource"), chosen)
+            uid = self._source(variable.get("datasource"), variable_values)
             path = f"/api/datasources/uid/{uid}/resources/api/v1/label/{match[2]}/values"
             series = {"match[]": match[1]} if match[1] else {}
             return (
@@ -149,24 +149,26 @@ class _Dashboard:
             str(value) for value in cast("list[object]", current if isinstance(current, list) else [current])
         ]
 
-    def empty(self, chosen: Mapping[str, str]) -> list[str]:
+    def empty(self, variable_values: Mapping[str, str]) -> list[str]:
         """Return the titles of the panels of which no query has data of the last ten minutes."""
         top = parts(self.model, "panels") or parts(self.model, "rows")
         panels = [*top, *(panel for row in top for panel in parts(row, "panels"))]
-        panel_queries = [(panel, queries) for panel in panels if (queries := self._queries(panel, chosen))]
+        panel_queries = [
+            (panel, queries) for panel in panels if (queries := self._queries(panel, variable_values))
+        ]
         if not panel_queries:
             return ["any panel"]
         return [str(panel.get("title")) for panel, queries in panel_queries if not self._has_data(queries)]
 
-    def _queries(self, panel: JsonObject, chosen: Mapping[str, str]) -> list[JsonObject]:
+    def _queries(self, panel: JsonObject, variable_values: Mapping[str, str]) -> list[JsonObject]:
         return [
             {
                 "refId": f"Q{number}",
                 "datasource": {
-                    "uid": self._source(target.get("datasource") or panel.get("datasource"), chosen)
+                    "uid": self._source(target.get("datasource") or panel.get("datasource"), variable_values)
                 },
                 # The server replaces $__rate_interval and the like.
-                "expr": _substitute_variables(target["expr"], chosen),
+                "expr": _substitute_variables(target["expr"], variable_values),
                 "range": True,
                 "intervalMs": 60_000,
                 "maxDataPoints": 10,
@@ -186,10 +188,10 @@ class _Dashboard:
         columns = (column for frame in frames for column in parts(frame, "data", "values")[1:])
         return any(value is not None for column in columns for value in cast("list[object]", column))
 
-    def _source(self, reference: object, chosen: Mapping[str, str]) -> str:
+    def _source(self, reference: object, variable_values: Mapping[str, str]) -> str:
         """Resolve a data source UID or name to a UID. An empty reference means the default data source."""
         text = cast("JsonObject", reference).get("uid") if isinstance(reference, dict) else reference
-        wanted = _substitute_variables(str(text or ""), chosen)
+        wanted = _substitute_variables(str(text or ""), variable_values)
         uids = (
             source["uid"] for source in self._default_first() if wanted in {"", source["uid"], source["name"]}
         )
@@ -199,5 +201,5 @@ class _Dashboard:
         return sorted(self.sources, key=lambda source: not source.get("isDefault"))
 
 
-def _substitute_variables(text: str, chosen: Mapping[str, str]) -> str:
-    return _VARIABLE.sub(lambda match: chosen.get(match[1] or match[2] or match[3], match[0]), text)
+def _substitute_variables(text: str, variable_values: Mapping[str, str]) -> str:
+    return _VARIABLE.sub(lambda match: variable_values.get(match[1] or match[2] or match[3], match[0]), text)

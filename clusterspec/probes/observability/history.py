@@ -20,9 +20,9 @@ Remember: TypeAlias = Callable[[Callable[[dict[str, Reading]], dict[str, Reading
 
 _LOOK_BACK_SECONDS = tuple(60 * 2**power for power in range(11))
 """The ages at which the store's history is sampled, from one minute to 17 hours."""
-_KEPT_SECONDS, _NEW_SECONDS = 9 * DAY, 3 * DAY
+_RETENTION_SECONDS, _MAX_CHANGE_AGE_SECONDS = 9 * DAY, 3 * DAY
 """Readings are kept for nine days. A change that has lasted for three days is the new normal and is not reported."""
-_FEWEST_READINGS = 3
+_MIN_BASELINE_READINGS = 3
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,7 +54,9 @@ class Flow:
 
     def detect_collapse(self, factor: float) -> Change | None:
         """Detect a drop by `factor` below the preceding readings. Suits flows without a daily cycle."""
-        return self._change(lambda before, after: _detect_drop(before[-_FEWEST_READINGS:], after, factor))
+        return self._change(
+            lambda before, after: _detect_drop(before[-_MIN_BASELINE_READINGS:], after, factor)
+        )
 
     def detect_stop(self) -> Change | None:
         """Detect an hour at zero after a week of nonzero readings. Suits flows that may pause."""
@@ -63,18 +65,21 @@ class Flow:
             return change
         return None
 
-    def detect_surge(self, factor: float, least: float) -> Change | None:
-        """Detect a rise to at least `least` that exceeds the previous peak by `factor`."""
-        if not self.amounts or self.amounts[-1][1] < least:
+    def detect_surge(self, factor: float, minimum: float) -> Change | None:
+        """Detect a rise to at least `minimum` that exceeds the previous peak by `factor`."""
+        if not self.amounts or self.amounts[-1][1] < minimum:
             return None
         return self._change(lambda before, after: max(before) if min(after) > max(before) * factor else None)
 
-    def _change(self, usual_of: Callable[[list[float], list[float]], float | None]) -> Change | None:
+    def _change(self, get_baseline: Callable[[list[float], list[float]], float | None]) -> Change | None:
         """Find the earliest recent point at which `get_baseline(values_before, values_after)` detects a change."""
         values = [amount for _, amount in self.amounts]
-        for first in range(_FEWEST_READINGS, len(values)):
+        for first in range(_MIN_BASELINE_READINGS, len(values)):
             age = self.amounts[first][0]
-            if age < _NEW_SECONDS and (usual := usual_of(values[:first], values[first:])) is not None:
+            if (
+                age < _MAX_CHANGE_AGE_SECONDS
+                and (usual := get_baseline(values[:first], values[first:])) is not None
+            ):
                 return Change(usual, values[-1], age)
         return None
 
@@ -128,5 +133,5 @@ class Past:
 def _downsample(readings: dict[str, Reading], now: float) -> dict[str, Reading]:
     """Keep one reading per hour, so that frequent runs need no extra space."""
     times = sorted(int(time) for time, reading in readings.items() if reading and time.isdigit())
-    hourly = {time // HOUR: time for time in times if 0 <= now - time < _KEPT_SECONDS}
+    hourly = {time // HOUR: time for time in times if 0 <= now - time < _RETENTION_SECONDS}
     return {str(time): readings[str(time)] for time in hourly.values()}

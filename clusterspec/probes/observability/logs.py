@@ -16,10 +16,10 @@ from clusterspec.probes.observability.servers import Server, parse_unix_time, pa
 from clusterspec.probes.outcomes import CannotObserve
 
 _NANO = 10**9
-_PAGE = 5000
+_PAGE_SIZE = 5000
 """Loki's default `max_entries_limit_per_query`."""
-_LIMIT = re.compile(r"max entries limit per query exceeded.*> ([1-9]\d*)\)")
-_RANGE = "/loki/api/v1/query_range"
+_LIMIT_ERROR = re.compile(r"max entries limit per query exceeded.*> ([1-9]\d*)\)")
+_QUERY_RANGE_PATH = "/loki/api/v1/query_range"
 
 
 @dataclass(frozen=True, slots=True)
@@ -103,7 +103,7 @@ class Loki:
 
         Each page starts at the timestamp of the previous page's last line, because several lines may share it.
         """
-        lines, size, start = list[Line](), min(_PAGE, question.most), int(question.start * _NANO)
+        lines, size, start = list[Line](), min(_PAGE_SIZE, question.most), int(question.start * _NANO)
         while len(lines) < question.most:
             page, size = self._fetch_page(question, start, size)
             known = Counter(_key(line) for line in lines[-size:] if line.at == start)
@@ -124,10 +124,12 @@ class Loki:
         )
         query = f"{{{selector}}}" + (f" |= {_quote(question.text)}" if question.text else "")
         end = int(question.end * _NANO)
-        reply = self.server.ask(_RANGE, query=query, start=start, end=end, limit=size, direction="forward")
-        if reply.status == 400 and (limit := _LIMIT.search(reply.text)) and int(limit[1]) < size:  # noqa: PLR2004
+        reply = self.server.ask(
+            _QUERY_RANGE_PATH, query=query, start=start, end=end, limit=size, direction="forward"
+        )
+        if reply.status == 400 and (limit := _LIMIT_ERROR.search(reply.text)) and int(limit[1]) < size:  # noqa: PLR2004
             return self._fetch_page(question, start, int(limit[1]))
-        streams = parts(self.server.parsed(_RANGE, reply), "data", "result")
+        streams = parts(self.server.parsed(_QUERY_RANGE_PATH, reply), "data", "result")
         lines = (
             Line(int(entry[0]), entry[1], stream["stream"])
             for stream in streams

@@ -24,25 +24,25 @@ NOT_DELIVERED = Rule(
 )
 
 
-_TRIED, _FAILED = (
+_REQUESTS_METRIC, _FAILURES_METRIC = (
     "alertmanager_notification_requests_total",
     "alertmanager_notification_requests_failed_total",
 )
 _WINDOW_SECONDS, _STEP_SECONDS = 6 * 3600, 10
 _LONGEST_RETRY_SECONDS = 600
 """A failed notification is tried again at its group's interval, by default five minutes."""
-_REPEATED = 3
+_MIN_RECURRING_FAILURES = 3
 
 
 def is_counted(metrics: Server) -> bool:
     """Return whether Prometheus scrapes Alertmanager."""
-    return bool(prometheus.query(metrics, f"count({_TRIED})"))
+    return bool(prometheus.query(metrics, f"count({_REQUESTS_METRIC})"))
 
 
 def find_failing_integrations(metrics: Server, alerts: Ref, now: float) -> Iterator[Finding]:
     """Yield each integration whose last request has failed, or of which requests keep failing while others pass."""
-    failures = _find_increases(metrics, _FAILED, now)
-    successes = _find_increases(metrics, f"{_TRIED} - {_FAILED}", now) if failures else {}
+    failures = _find_increases(metrics, _FAILURES_METRIC, now)
+    successes = _find_increases(metrics, f"{_REQUESTS_METRIC} - {_FAILURES_METRIC}", now) if failures else {}
     for integration, times in sorted(failures.items()):
         if max(successes.get(integration, [0.0])) < times[-1]:
             message = (
@@ -57,9 +57,9 @@ def find_failing_integrations(metrics: Server, alerts: Ref, now: float) -> Itera
 
 def _is_recurring(times: Sequence[float], now: float) -> bool:
     """Return whether the latest failures are as close together as retries, and are still going on."""
-    gap = max((later - earlier for earlier, later in pairwise(times[-_REPEATED:])), default=0.0)
+    gap = max((later - earlier for earlier, later in pairwise(times[-_MIN_RECURRING_FAILURES:])), default=0.0)
     return (
-        len(times) >= _REPEATED
+        len(times) >= _MIN_RECURRING_FAILURES
         and gap <= _LONGEST_RETRY_SECONDS
         and now - times[-1] <= 2 * gap + _STEP_SECONDS
     )

@@ -85,7 +85,7 @@ _MONITORS = {
     "scrapeConfig": "ScrapeConfig",
 }
 """The operator names a scrape pool "serviceMonitor/NAMESPACE/NAME/NUMBER"."""
-_NODE = (
+_NODE_NAME_LABELS = (
     "node",
     "__meta_kubernetes_pod_node_name",
     "__meta_kubernetes_node_name",
@@ -168,7 +168,7 @@ def targets(server: Server) -> tuple[Target, ...]:
             target["scrapeUrl"].partition("?")[0],
             target["health"],
             target.get("lastError", ""),
-            next((labels[key] for key in _NODE if labels.get(key)), ""),
+            next((labels[key] for key in _NODE_NAME_LABELS if labels.get(key)), ""),
             labels.get("__meta_kubernetes_pod_name", ""),
             seconds(target.get("scrapeInterval", "1m")),
             part(target, "labels"),
@@ -267,7 +267,11 @@ def _report_no_targets(server: Server) -> Finding:
 
 
 def _parse_monitor(pool: str) -> Ref:
-    kind, *place = pool.split("/")
-    if kind not in _MONITORS or not place:
+    kind, *name_parts = pool.split("/")
+    if kind not in _MONITORS or not name_parts:
         return Ref("ScrapeJob", "", pool)
-    return Ref(_MONITORS[kind], place[0], place[1]) if place[1:] else Ref(_MONITORS[kind], "", place[0])
+    return (
+        Ref(_MONITORS[kind], name_parts[0], name_parts[1])
+        if name_parts[1:]
+        else Ref(_MONITORS[kind], "", name_parts[0])
+    )

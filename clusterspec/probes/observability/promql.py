@@ -6,10 +6,10 @@ import re
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-_TEXT = r""""(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|`[^`]*`"""
-_MATCHERS = rf"""\{{(?:{_TEXT}|[^}}"'`])*\}}"""
+_STRING_LITERAL = r""""(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|`[^`]*`"""
+_MATCHERS = rf"""\{{(?:{_STRING_LITERAL}|[^}}"'`])*\}}"""
 _TOKEN = re.compile(
-    rf"""(?P<other>{_TEXT}|\#[^\n]*|\[[^\]]*\]|\d[\w.]*|{_MATCHERS}
+    rf"""(?P<other>{_STRING_LITERAL}|\#[^\n]*|\[[^\]]*\]|\d[\w.]*|{_MATCHERS}
         |(?i:by|without|on|ignoring|group_left|group_right)\s*\([^)]*\))
     |(?P<comparison>==|!=|>=|<=|>|<)(?P<bool>\s*bool\b)?
     |(?P<name>[A-Za-z_:][\w:]*)(?:(?P<call>(?=\s*(?:\(|(?:by|without)\b)))|\s*(?P<matchers>{_MATCHERS}))?""",

@@ -32,13 +32,13 @@ def list_source_labels(steps: Iterable[JsonObject]) -> set[str]:
 
 def relabel(labels: Mapping[str, str], steps: Iterable[JsonObject]) -> dict[str, str] | Dropped:
     """Apply steps from the running Prometheus configuration to the labels. Raises CannotObserve."""
-    present = dict(labels)
+    current_labels = dict(labels)
     for position, step in enumerate(steps, start=1):
-        following = _apply_step(step, present)
-        if following is None:
+        new_labels = _apply_step(step, current_labels)
+        if new_labels is None:
             return Dropped(step, position)
-        present = {name: value for name, value in following.items() if value}
-    return present
+        current_labels = {name: value for name, value in new_labels.items() if value}
+    return current_labels
 
 
 def _apply_step(step: JsonObject, labels: dict[str, str]) -> dict[str, str] | None:

@@ -92,18 +92,18 @@ def oldest(server: Server, age: float, now: float) -> float:
     return min(now, max(now - age + min(HOUR, age / 2), server.created + HOUR))
 
 
-def metrics_lost(server: Server, promised: float, now: float) -> Iterator[Finding]:
-    """Yield findings if Prometheus' retention or oldest sample falls short of `promised` seconds."""
-    yield from _check_retention(server, _metrics_retention(server), promised)
-    at = oldest(server, promised, now)
+def metrics_lost(server: Server, required_seconds: float, now: float) -> Iterator[Finding]:
+    """Yield findings if Prometheus' retention or oldest sample falls short of `required_seconds` seconds."""
+    yield from _check_retention(server, _metrics_retention(server), required_seconds)
+    at = oldest(server, required_seconds, now)
     if not prometheus.query(server, "count(count_over_time(up[1d]))", at):
         yield _report_lost_data(server, "sample", now - at, now)
 
 
-def logs_lost(store: Store, label: str, promised: float, now: float) -> Iterator[Finding]:
+def logs_lost(store: Store, label: str, required_seconds: float, now: float) -> Iterator[Finding]:
     """Yield findings if log retention is too short, or if old or overnight lines are missing."""
-    yield from _check_retention(store.server, store.retention(), promised)
-    for age in sorted({min(DAY / 2 + HOUR, promised), promised}):
+    yield from _check_retention(store.server, store.retention(), required_seconds)
+    for age in sorted({min(DAY / 2 + HOUR, required_seconds), required_seconds}):
         at = oldest(store.server, age, now)
         if not store.lines(Question({label: None}, at - DAY, at, most=1)):
             yield _report_lost_data(store.server, "line", now - at, now)
@@ -146,8 +146,8 @@ def measure_metrics_store(server: Server, now: float) -> Usage:
         tsdb("storage_blocks_bytes"),
         tsdb("head_min_time_seconds") - tsdb("lowest_timestamp_seconds"),
     )
-    running = max(now - total(server_metrics.get("process_start_time_seconds")), 60.0)
-    growth = blocks / covered if covered >= DAY / 4 else tsdb("head_samples_appended_total") / running
+    uptime_seconds = max(now - total(server_metrics.get("process_start_time_seconds")), 60.0)
+    growth = blocks / covered if covered >= DAY / 4 else tsdb("head_samples_appended_total") / uptime_seconds
     working = tsdb("wal_storage_size_bytes") + tsdb("head_chunks_storage_size_bytes")
     limit = tsdb("retention_limit_bytes") or None
     return Usage(server.object, blocks + working, growth, working, _metrics_retention(server), limit)
@@ -163,14 +163,14 @@ def measure_log_store(store: Store, metrics: Server | None, now: float) -> Usage
     age = max(min(now - server.created, retention_seconds or now), DAY)
     if isinstance(store, VictoriaLogs):
         server_metrics = server.metrics()
-        held = total(server_metrics.get("vl_data_size_bytes"))
+        data_bytes = total(server_metrics.get("vl_data_size_bytes"))
         return Usage(
             server.object,
-            held,
-            held / age,
+            data_bytes,
+            data_bytes / age,
             kept=retention_seconds,
             limit=_parse_bytes(store.flags().get("retention.maxDiskSpaceUsageBytes", "")) or None,
-            volume=held + total(server_metrics.get("vl_free_disk_space_bytes")),
+            volume=data_bytes + total(server_metrics.get("vl_free_disk_space_bytes")),
             refusing=bool(total(server_metrics.get("vl_storage_is_read_only"))),
         )
     used = _volumes(metrics, server, "used")
@@ -185,26 +185,29 @@ def add_volume_size(usage: Usage, api: Api, server: Server, metrics: Server | No
     if usage.volume is not None or not server.claims:
         return usage
     path = f"/api/v1/namespaces/{server.namespace}/persistentvolumeclaims"
-    claims = [pvc for pvc in api.list("the PVCs", path) if pvc["metadata"]["name"] in server.claims]
+    pvcs = [pvc for pvc in api.list("the PVCs", path) if pvc["metadata"]["name"] in server.claims]
     return replace(
-        usage, volume=sum(_parse_bytes(part(pvc, "status", "capacity").get("storage", "")) for pvc in claims)
+        usage, volume=sum(_parse_bytes(part(pvc, "status", "capacity").get("storage", "")) for pvc in pvcs)
     )
 
 
-def check_space(usage: Usage, promised: float) -> Iterator[Finding]:
+def check_space(usage: Usage, required_seconds: float) -> Iterator[Finding]:
     """Yield a finding if a store is full or will fill up before it reaches its retention.
 
     A store that never deletes needs space for the required period in addition to its current data.
     """
-    needs = usage.working + usage.growth * promised
+    required_bytes = usage.working + usage.growth * required_seconds
     if usage.kept is None:
-        grows_to = usage.held + usage.growth * promised
+        grows_to = usage.held + usage.growth * required_seconds
     else:
-        grows_to = usage.working + usage.growth * max(promised, usage.kept)
+        grows_to = usage.working + usage.growth * max(required_seconds, usage.kept)
     if usage.refusing or (usage.volume is not None and usage.held >= usage.volume):
         yield Finding.of(STORE_FULL, usage.object, f"the store accepts no more data, at {size(usage.held)}")
-    elif usage.limit is not None and needs > usage.limit:
-        message = f"{span(promised)} need {size(needs)}, but the store's size limit is {size(usage.limit)}"
+    elif usage.limit is not None and required_bytes > usage.limit:
+        message = (
+            f"{span(required_seconds)} need {size(required_bytes)}, but the store's size limit is "
+            f"{size(usage.limit)}"
+        )
         yield Finding.of(NO_ROOM, usage.object, message, remediation="Raise its size limit, or collect less.")
     elif usage.volume is not None and usage.kept is None and usage.limit is None and grows_to > usage.volume:
         left = span((usage.volume - usage.held) / usage.growth)
@@ -224,13 +227,13 @@ def size(count: float) -> str:
     return f"{count / 1024**power:.1f} {' KMGT'[power]}iB"
 
 
-def _volumes(metrics: Server | None, server: Server, which: str) -> float | None:
+def _volumes(metrics: Server | None, server: Server, statistic: str) -> float | None:
     """Return the "used" or "available" bytes of a server's PVCs from kubelet metrics, or None if unknown."""
     if metrics is None or not server.claims:
         return None
     selector = f'namespace="{server.namespace}",persistentvolumeclaim=~"{"|".join(server.claims)}"'
     samples = prometheus.query(
-        metrics, f"max by (persistentvolumeclaim) (kubelet_volume_stats_{which}_bytes{{{selector}}})"
+        metrics, f"max by (persistentvolumeclaim) (kubelet_volume_stats_{statistic}_bytes{{{selector}}})"
     )
     return total(samples) if samples else None
 

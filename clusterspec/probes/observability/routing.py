@@ -14,7 +14,7 @@ from clusterspec.probes.outcomes import CannotObserve
 
 _MATCHER = re.compile(r'"?([^"=!]+)"?(=~|!~|!=|=)"(.*)"', re.DOTALL)
 """A matcher in the normalised form that Alertmanager prints."""
-_CLASSES = {
+_POSIX_CHARACTER_CLASSES = {
     "alpha": "A-Za-z",
     "digit": "0-9",
     "alnum": "A-Za-z0-9",
@@ -26,7 +26,7 @@ _CLASSES = {
 
 def compile_go_regex(expression: str, what: str = "") -> re.Pattern[str]:
     """Compile a Go regular expression. `what` describes it in error messages. Raises CannotObserve."""
-    pattern = re.sub(r"\[:(\w+):\]", lambda name: _CLASSES.get(name[1], name[0]), expression)
+    pattern = re.sub(r"\[:(\w+):\]", lambda name: _POSIX_CHARACTER_CLASSES.get(name[1], name[0]), expression)
     try:
         return re.compile(pattern)
     except re.error as error:
@@ -88,10 +88,10 @@ class Route:
 
 def routes(configuration: JsonObject, labels: Mapping[str, str]) -> tuple[Route, ...]:
     """Return the routes of an alert with these labels."""
-    known = {item["name"]: _parse_receiver(item) for item in parts(configuration, "receivers")}
+    receivers_by_name = {item["name"]: _parse_receiver(item) for item in parts(configuration, "receivers")}
     return tuple(
         Route(
-            known[route["receiver"]],
+            receivers_by_name[route["receiver"]],
             tuple(route.get("mute_time_intervals") or ()),
             tuple(route.get("active_time_intervals") or ()),
             route.get("group_wait", ""),
@@ -125,10 +125,10 @@ def possible_receivers(
     `values` gives the possible values of each known label, where "" means absent. Other labels may have any value.
     The result maps each receiver to the uncertain labels that decide whether the alert reaches it.
     """
-    known = {item["name"]: _parse_receiver(item) for item in parts(configuration, "receivers")}
+    receivers_by_name = {item["name"]: _parse_receiver(item) for item in parts(configuration, "receivers")}
     reachable: dict[Receiver, frozenset[str]] = {}
     for name, labels in _match_possible_routes(part(configuration, "route"), values, "", frozenset()):
-        reachable.setdefault(known[name], labels)
+        reachable.setdefault(receivers_by_name[name], labels)
     return reachable
 
 
@@ -141,12 +141,12 @@ def _match_possible_routes(
         outcomes = [(matcher.label, _outcomes(matcher, values)) for matcher in matchers(child)]
         if any(True not in possible for _, possible in outcomes):
             continue
-        unsure = frozenset(label for label, possible in outcomes if False in possible)
-        yield from _match_possible_routes(child, values, receiver, depends_on | unsure)
-        if not unsure and not child.get("continue"):
+        uncertain_labels = frozenset(label for label, possible in outcomes if False in possible)
+        yield from _match_possible_routes(child, values, receiver, depends_on | uncertain_labels)
+        if not uncertain_labels and not child.get("continue"):
             return
-        is_taken = is_taken or not unsure
-        depends_on |= unsure
+        is_taken = is_taken or not uncertain_labels
+        depends_on |= uncertain_labels
     if not is_taken:
         yield receiver, depends_on
 

@@ -60,8 +60,8 @@ NOT_EVALUATED = Rule(
 
 
 CRITICAL, WARNING = "critical", "warning"
-_CONSTANT = re.compile(r"[\s(]*vector\([\d.]+\)[\s)]*(?:[=!<>]+\s*[\d.]+\s*)?")
-_NAMESPACED = {
+_CONSTANT_EXPRESSION = re.compile(r"[\s(]*vector\([\d.]+\)[\s)]*(?:[=!<>]+\s*[\d.]+\s*)?")
+_NAMESPACED_KIND_BY_LABEL = {
     "persistentvolumeclaim": "PersistentVolumeClaim",
     "deployment": "Deployment",
     "statefulset": "StatefulSet",
@@ -71,7 +71,7 @@ _NAMESPACED = {
     "horizontalpodautoscaler": "HorizontalPodAutoscaler",
     "pod": "Pod",
 }
-_OTHERS = {"node": "Node", "namespace": "Namespace", "instance": "Instance", "job": "ScrapeJob"}
+_OTHER_KIND_BY_LABEL = {"node": "Node", "namespace": "Namespace", "instance": "Instance", "job": "ScrapeJob"}
 """The labels that name the object of an alert, the most specific first."""
 
 
@@ -94,10 +94,14 @@ class Alert:
         names = (
             *(
                 Ref(kind, namespace, self.labels[key])
-                for key, kind in _NAMESPACED.items()
+                for key, kind in _NAMESPACED_KIND_BY_LABEL.items()
                 if namespace and key in self.labels
             ),
-            *(Ref(kind, "", self.labels[key]) for key, kind in _OTHERS.items() if key in self.labels),
+            *(
+                Ref(kind, "", self.labels[key])
+                for key, kind in _OTHER_KIND_BY_LABEL.items()
+                if key in self.labels
+            ),
         )
         return next(iter(names), Ref("Alert", "", self.name))
 
@@ -149,7 +153,7 @@ def list_by_severity(server: Server, severity: str) -> list[AlertingRule]:
 
 def is_constant(expression: str) -> bool:
     """Return whether an expression belongs to an always-firing heartbeat alert, such as Watchdog."""
-    return _CONSTANT.fullmatch(expression) is not None
+    return _CONSTANT_EXPRESSION.fullmatch(expression) is not None
 
 
 def firing(server: Server) -> tuple[Alert, ...]:

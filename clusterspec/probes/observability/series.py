@@ -150,10 +150,12 @@ def check_node_series(server: Server, nodes: Mapping[str, str], jobs: Collection
 
 def find_unreadable_series(server: Server) -> Iterator[Finding]:
     """Yield findings for scraped metrics that alerts cannot read. Metrics that no target exposes are fine."""
-    wanted, targets = read(server), prometheus.targets(server)
+    alerts_by_selector, targets = read(server), prometheus.targets(server)
     for metric in _CONTAINER_METRICS:
-        wanted.setdefault(Selector(metric), set())
-    present = list_stored_series(server, {selector.metric for selector in wanted}, ("job", "instance"))
+        alerts_by_selector.setdefault(Selector(metric), set())
+    present = list_stored_series(
+        server, {selector.metric for selector in alerts_by_selector}, ("job", "instance")
+    )
     stored_series = dict[str, set[tuple[str, str]]]()
     for labels in present:
         stored_series.setdefault(labels["__name__"], set()).add(
@@ -164,8 +166,8 @@ def find_unreadable_series(server: Server) -> Iterator[Finding]:
             pool_targets = [
                 target for target in targets if target.pool == pool["job_name"] and target.health == "up"
             ]
-            yield from _find_dropped(server, pool_targets, steps, wanted, stored_series)
-    yield from _find_renamed_jobs(wanted, stored_series, targets)
+            yield from _find_dropped(server, pool_targets, steps, alerts_by_selector, stored_series)
+    yield from _find_renamed_jobs(alerts_by_selector, stored_series, targets)
 
 
 def _keep_predictable_steps(steps: Iterable[JsonObject]) -> list[JsonObject]:
@@ -182,18 +184,23 @@ def _find_dropped(
     server: Server,
     targets: Sequence[Target],
     steps: Sequence[JsonObject],
-    wanted: Mapping[Selector, set[str]],
+    alerts_by_selector: Mapping[Selector, set[str]],
     stored_series: Mapping[str, set[tuple[str, str]]],
 ) -> Iterator[Finding]:
     """A metric counts as dropped if a step drops it, the target offers it, and it is not stored."""
-    sources, alike = sorted(relabelling.list_source_labels(steps)), dict[tuple[str, ...], list[Target]]()
+    sources, targets_by_labels = (
+        sorted(relabelling.list_source_labels(steps)),
+        dict[tuple[str, ...], list[Target]](),
+    )
     for target in targets:
-        alike.setdefault(tuple(target.labels.get(label, "") for label in sources), []).append(target)
-    for selector, alerts in wanted.items():
+        targets_by_labels.setdefault(tuple(target.labels.get(label, "") for label in sources), []).append(
+            target
+        )
+    for selector, alerts in alerts_by_selector.items():
         metric, stored_labels = selector.metric, stored_series.get(selector.metric, set())
         # Where two jobs scrape one program, as on k3s, one of them is meant to drop the duplicates.
         jobs = {selector.job} if selector.job else {job for job, _ in stored_labels}
-        for group in alike.values():
+        for group in targets_by_labels.values():
             lacking = [
                 target
                 for target in group
@@ -203,12 +210,13 @@ def _find_dropped(
             if not isinstance(result, Dropped):
                 continue
             offered = list_exposing_targets(server, metric)
-            if places := sorted(
+            if affected_hosts := sorted(
                 {target.node or target.identity[1] for target in lacking if target.identity in offered}
             ):
                 readers = ", ".join(sorted(alerts)[:_MAX_LISTED]) or "dashboards"
                 message = (
-                    f"{result} drops {metric} of {', '.join(places[:_MAX_LISTED])}; it is read by {readers}"
+                    f"{result} drops {metric} of {', '.join(affected_hosts[:_MAX_LISTED])}; it is read by "
+                    f"{readers}"
                 )
                 advice = "Keep the metric in its metric_relabel_configs, or remove the rule that reads it."
                 # Histograms are often dropped on purpose, for their size.
@@ -222,19 +230,19 @@ def _find_dropped(
 
 
 def _find_renamed_jobs(
-    wanted: Mapping[Selector, set[str]],
+    alerts_by_selector: Mapping[Selector, set[str]],
     stored_series: Mapping[str, set[tuple[str, str]]],
     targets: Sequence[Target],
 ) -> Iterator[Finding]:
     """Yield findings for jobs that seem renamed: they have most metrics that rules read from an empty job."""
-    selected_jobs = {selector.job for selector in wanted if selector.job}
+    selected_jobs = {selector.job for selector in alerts_by_selector if selector.job}
     existing = {target.job for target in targets} | {
         job for series in stored_series.values() for job, _ in series
     }
     for job in sorted(selected_jobs - existing):
-        sought = [
+        job_selectors = [
             selector
-            for selector in wanted
+            for selector in alerts_by_selector
             if selector.job == job and not _GENERIC_METRIC.fullmatch(selector.metric)
         ]
         for other, monitor in {
@@ -242,11 +250,11 @@ def _find_renamed_jobs(
         }.items():
             matching = [
                 selector
-                for selector in sought
+                for selector in job_selectors
                 if any(series_job == other for series_job, _ in stored_series.get(selector.metric, ()))
             ]
-            if 2 * len(matching) > len(sought):
-                alerts = sorted({name for selector in matching for name in wanted[selector]})
+            if 2 * len(matching) > len(job_selectors):
+                alerts = sorted({name for selector in matching for name in alerts_by_selector[selector]})
                 readers = ", ".join(alerts[:_MAX_LISTED])
                 message = f'its series have job="{other}", and rules read them with job="{job}": {readers}'
                 yield Finding.of(JOB_RENAMED, monitor, message)

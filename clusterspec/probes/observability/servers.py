@@ -70,11 +70,11 @@ class Failed(Exception):
         self.finding = finding
 
 
-def findings(look: Callable[[], Iterable[Finding]]) -> tuple[Finding, ...]:
+def findings(check: Callable[[], Iterable[Finding]]) -> tuple[Finding, ...]:
     """Run a check and return its distinct findings. A server failure becomes the last finding."""
     collected = list[Finding]()
     try:
-        collected.extend(look())
+        collected.extend(check())
     except Failed as failed:
         collected.append(failed.finding)
     return tuple(distinct(collected))

@@ -96,13 +96,13 @@ PRINTS_LONG = (
 )
 """A shell command that prints `TRACE` to standard error, like a real stack trace, and `LONG` to standard output."""
 _NUMBERED = re.compile(r"numbered line (\d+) ends")
-_SKEW = 600.0
+_CLOCK_SKEW_SECONDS = 600.0
 """Seconds by which a window is widened, for a node whose clock is off."""
 _TRANSIT_SECONDS = 10.0
-_LIMITED = re.compile(r"rate.?limit|throttl|\b429\b|too many requests", re.IGNORECASE)
-_WITHOUT_LOG = frozenset({HTTPStatus.BAD_REQUEST, HTTPStatus.NOT_FOUND, HTTPStatus.INTERNAL_SERVER_ERROR})
+_RATE_LIMIT_PATTERN = re.compile(r"rate.?limit|throttl|\b429\b|too many requests", re.IGNORECASE)
+_NO_LOG_STATUSES = frozenset({HTTPStatus.BAD_REQUEST, HTTPStatus.NOT_FOUND, HTTPStatus.INTERNAL_SERVER_ERROR})
 """The API server's answers for a container that has not started, a pod that is gone, and a node that is down."""
-_TROUBLE = re.compile(rf"{_LIMITED.pattern}|error|fail|drop|discard", re.IGNORECASE)
+_ERROR_PATTERN = re.compile(rf"{_RATE_LIMIT_PATTERN.pattern}|error|fail|drop|discard", re.IGNORECASE)
 
 
 def prints_numbered(count: int) -> str:
@@ -148,7 +148,9 @@ class Pipeline:
     def lines(self, printed: Printed, now: float) -> list[Line]:
         """Return the lines of the pods' namespace."""
         labels = {self.labels.namespace: printed.namespace}
-        return self.store.lines(Question(labels, printed.since - _SKEW, now + _SKEW))
+        return self.store.lines(
+            Question(labels, printed.since - _CLOCK_SKEW_SECONDS, now + _CLOCK_SKEW_SECONDS)
+        )
 
     def check_numbered_lines(self, printed: Printed, count: int, now: float) -> Iterator[Finding]:
         """Yield findings for numbered test lines that are mislabelled, lost or duplicated."""
@@ -195,7 +197,9 @@ class Pipeline:
 
     def find_missing_namespaces(self, pods: Collection[JsonObject], now: float) -> Iterator[Finding]:
         """Yield each namespace that is not in the store, although one of these pods has printed in the last hour."""
-        stored = self.store.values(self.labels.namespace, now - retention.HOUR - _SKEW, now + _SKEW)
+        stored = self.store.values(
+            self.labels.namespace, now - retention.HOUR - _CLOCK_SKEW_SECONDS, now + _CLOCK_SKEW_SECONDS
+        )
         missing = dict[str, str]()
         for pod in pods:
             namespace = pod["metadata"]["namespace"]
@@ -249,14 +253,16 @@ class Pipeline:
         )
         if refused:
             message = f"{message}; the store refuses lines: {', '.join(refused)}"
-            if _LIMITED.search(" ".join(refused)):
+            if _RATE_LIMIT_PATTERN.search(" ".join(refused)):
                 return Finding.of(RATE_LIMITED, server.object, message, remediation="Raise that limit.")
             return Finding.of(LINES_REFUSED, server.object, message)
         log = "\n".join(container_logs(self.api, pod, "sinceSeconds=180&tailLines=200")) if pod else ""
-        troubles = [line[:300] for line in log.splitlines() if _TROUBLE.search(line)]
-        if limited := [line for line in troubles if _LIMITED.search(line)] or self._limits_reached(pod):
+        error_lines = [line[:300] for line in log.splitlines() if _ERROR_PATTERN.search(line)]
+        if limited := [
+            line for line in error_lines if _RATE_LIMIT_PATTERN.search(line)
+        ] or self._limits_reached(pod):
             return Finding.of(RATE_LIMITED, self._object, message, *limited[-1:])
-        return Finding.of(LINES_LOST, self._object, message, *troubles[-3:])
+        return Finding.of(LINES_LOST, self._object, message, *error_lines[-3:])
 
     def _limits_reached(self, pod: JsonObject | None) -> list[str]:
         """Return the collector's own counters of a rate limit that are not 0."""
@@ -265,9 +271,11 @@ class Pipeline:
         ]
         if pod is None or not ports:
             return []
-        inside = Forwarded(self.api, pod["metadata"]["namespace"], pod["metadata"]["name"])
+        port_forward = Forwarded(self.api, pod["metadata"]["namespace"], pod["metadata"]["name"])
         try:
-            metrics = Server(self._object, inside, f"http://localhost:{ports[0]['containerPort']}").metrics()
+            metrics = Server(
+                self._object, port_forward, f"http://localhost:{ports[0]['containerPort']}"
+            ).metrics()
         except Failed:
             return []
         return [
@@ -276,7 +284,7 @@ class Pipeline:
             for sample in samples
             if name.endswith("_total")
             and sample.value
-            and _LIMITED.search(f"{name} {sample.labels.get('reason')}")
+            and _RATE_LIMIT_PATTERN.search(f"{name} {sample.labels.get('reason')}")
         ]
 
     def _collector_on(self, node: str) -> JsonObject | None:
@@ -309,5 +317,5 @@ def container_logs(api: Api, pod: JsonObject, query: str) -> Iterator[str]:
             raise CannotObserve(what, api.vantage.name, str(reply))
         if reply.status == HTTPStatus.OK:
             yield reply.data.decode(errors="replace").strip()
-        elif reply.status not in _WITHOUT_LOG:
+        elif reply.status not in _NO_LOG_STATUSES:
             raise CannotObserve(what, api.vantage.name, f"HTTP {reply.status}")

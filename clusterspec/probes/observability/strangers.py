@@ -44,7 +44,7 @@ QUESTIONS: Mapping[str, tuple[str, str]] = {
     "grafana": ("/api/search?limit=1", '"dash-'),
 }
 """For each product, a data query and a text that a successful response contains."""
-_TENANT = frozenset({"X-Scope-OrgID", "AccountID", "ProjectID"})
+_TENANT_HEADERS = frozenset({"X-Scope-OrgID", "AccountID", "ProjectID"})
 """Headers that select a tenant. They are not credentials, because anyone can send them."""
 
 
@@ -85,13 +85,13 @@ def entrances(api: Api, namespace: str, node: str) -> tuple[Entrance, ...]:
 
 
 def find_anonymous_access(
-    product: str, server: Server, among: Iterable[Entrance], *, internet: Vantage, lan: Vantage
+    product: str, server: Server, candidates: Iterable[Entrance], *, internet: Vantage, lan: Vantage
 ) -> Iterator[Finding]:
     """Yield findings for addresses that serve data anonymously. Raises `Failed` if the control query fails."""
     path, marker = QUESTIONS[product]
     if not _has_data(control := server.ask(path), marker):
         raise server.unusable(path, control)
-    tenant = {name: value for name, value in server.headers.items() if name in _TENANT}
+    tenant = {name: value for name, value in server.headers.items() if name in _TENANT_HEADERS}
 
     def serves_data(entrance: Entrance) -> bool:
         vantage = internet if entrance.public else lan
@@ -100,7 +100,7 @@ def find_anonymous_access(
             http.get(vantage, entrance.url + path, verify=False, headers=tenant, timeout=5.0), marker
         )
 
-    for entrance, is_open in map_concurrently(serves_data, among, most=8).items():
+    for entrance, is_open in map_concurrently(serves_data, candidates, most=8).items():
         if is_open:
             message = f"{entrance.url}{path} answers without a login, with the data of {server.object}"
             yield Finding.of(OPEN_TO_STRANGERS, entrance.object, message)
@@ -138,11 +138,11 @@ def _list_route_addresses(item: JsonObject) -> Iterator[Entrance]:
 
 
 def _list_service_addresses(item: JsonObject, node: str) -> Iterator[Entrance]:
-    balanced = (
+    load_balancer_addresses = (
         ingress.get("ip") or ingress.get("hostname")
         for ingress in parts(item, "status", "loadBalancer", "ingress")
     )
-    addresses = [*balanced, *(part(item, "spec").get("externalIPs") or ())]
+    addresses = [*load_balancer_addresses, *(part(item, "spec").get("externalIPs") or ())]
     for port in (port for port in parts(item, "spec", "ports") if port.get("protocol", "TCP") == "TCP"):
         endpoints = [(address, port["port"]) for address in addresses] + [(node, port.get("nodePort"))]
         for host, number in ((str(host), number) for host, number in endpoints if host and number):

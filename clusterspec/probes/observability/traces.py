@@ -56,7 +56,7 @@ TRACE_INCOMPLETE = Rule(
 )
 
 
-_NOTE = "clusterspec.note"
+_NOTE_ATTRIBUTE = "clusterspec.note"
 
 
 @dataclass(frozen=True, slots=True)
@@ -142,14 +142,14 @@ def _encode_span(trace: Trace, span: Span) -> JsonObject:
         "kind": 1,
         "startTimeUnixNano": str(trace.began),
         "endTimeUnixNano": str(trace.began + 1000 * span.duration),
-        "attributes": [{"key": _NOTE, "value": {"stringValue": span.note}}],
+        "attributes": [{"key": _NOTE_ATTRIBUTE, "value": {"stringValue": span.note}}],
     }
 
 
 def _parse_jaeger_spans(response: JsonObject) -> Iterator[Span]:
     for span in (span for trace in parts(response, "data") for span in parts(trace, "spans")):
         parent = next((reference["spanID"] for reference in parts(span, "references")), "")
-        note = next((tag["value"] for tag in parts(span, "tags") if tag["key"] == _NOTE), "")
+        note = next((tag["value"] for tag in parts(span, "tags") if tag["key"] == _NOTE_ATTRIBUTE), "")
         yield Span(span["spanID"], parent, span["operationName"], span["duration"], note)
 
 
@@ -165,7 +165,7 @@ def _parse_tempo_spans(response: JsonObject) -> Iterator[Span]:
         notes = (
             part(attribute, "value").get("stringValue", "")
             for attribute in parts(span, "attributes")
-            if attribute["key"] == _NOTE
+            if attribute["key"] == _NOTE_ATTRIBUTE
         )
         duration = (int(span["endTimeUnixNano"]) - int(span["startTimeUnixNano"])) // 1000
         yield Span(

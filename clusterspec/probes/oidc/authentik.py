@@ -22,8 +22,8 @@ from clusterspec.probes.outcomes import Malformed, NetworkFailure
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-_FLOW = re.compile(r"/if/flow/(?P<slug>[^/]+)/")
-_STAGES = 12
+_FLOW_PATH = re.compile(r"/if/flow/(?P<slug>[^/]+)/")
+_MAX_STAGES = 12
 _IDENTIFICATION, _PASSWORD = "ak-stage-identification", "ak-stage-password"
 _CONSENT, _LOGIN = "ak-stage-consent", "ak-stage-user-login"
 _REDIRECT, _DENIED = "xak-flow-redirect", "ak-stage-access-denied"
@@ -44,7 +44,7 @@ _REASONS_BY_MESSAGE: Mapping[str, str] = {
 
 def asks(walker: Walker, page: Page) -> bool | NetworkFailure:
     """Return whether a page asks for credentials. All stages share one page, so the flow executor is queried."""
-    if not _FLOW.search(urlsplit(page.url).path):
+    if not _FLOW_PATH.search(urlsplit(page.url).path):
         return False
     challenge = _fetch_challenge(walker, page.url)
     if isinstance(challenge, NetworkFailure):
@@ -55,7 +55,7 @@ def asks(walker: Walker, page: Page) -> bool | NetworkFailure:
 def submit(walker: Walker, page: Page, username: str, password: str) -> Page | Denied | NetworkFailure:
     """Log in by completing every stage of every flow, until a redirect leaves Authentik."""
     url, challenge = page.url, _fetch_challenge(walker, page.url)
-    for _ in range(_STAGES):
+    for _ in range(_MAX_STAGES):
         if isinstance(challenge, NetworkFailure):
             return challenge
         if challenge.get("component") == _REDIRECT:
@@ -63,7 +63,7 @@ def submit(walker: Walker, page: Page, username: str, password: str) -> Page | D
             if (
                 isinstance(next_page, NetworkFailure)
                 or next_page.location
-                or not _FLOW.search(urlsplit(next_page.url).path)
+                or not _FLOW_PATH.search(urlsplit(next_page.url).path)
             ):
                 return next_page
             url, challenge = next_page.url, _fetch_challenge(walker, next_page.url)
@@ -72,7 +72,7 @@ def submit(walker: Walker, page: Page, username: str, password: str) -> Page | D
         if answer is None or challenge.get("response_errors"):
             return _parse_denial(challenge)
         challenge = _submit_answer(walker, url, answer)
-    return Malformed(f"more than {_STAGES} stages")
+    return Malformed(f"more than {_MAX_STAGES} stages")
 
 
 def refusal(page: Page) -> Denied:
@@ -91,7 +91,7 @@ def _follow_redirect(walker: Walker, url: str, host: str) -> Page | NetworkFailu
 
 def _build_executor_url(url: str) -> str:
     url_parts = urlsplit(url)
-    slug = _FLOW.search(url_parts.path)
+    slug = _FLOW_PATH.search(url_parts.path)
     name = slug.group("slug") if slug else ""
     query = quote(url_parts.query, safe="")
     return f"{url_parts.scheme}://{url_parts.netloc}/api/v3/flows/executor/{name}/?query={query}"

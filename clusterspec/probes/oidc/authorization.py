@@ -144,8 +144,9 @@ def reply(stranger: Stranger, login: str, session: Mapping[str, str] | None = No
     last = redirects.follow(
         login,
         fetch_page,
-        lambda hop: (
-            urlsplit(hop.target)[:2] == urlsplit(hop.url)[:2] and strip_query(hop.target) != redirect_uri
+        lambda redirect: (
+            urlsplit(redirect.target)[:2] == urlsplit(redirect.url)[:2]
+            and strip_query(redirect.target) != redirect_uri
         ),
         requests=MOST_REDIRECTS,
         target=lambda _, page: get_redirect_target(page),

@@ -161,14 +161,15 @@ class Stranger:
             if strip_query(offer.url) in visited:
                 continue
             visited.add(strip_query(offer.url))
-            further = self._follow(walker, offer.url, clicks - 1, visited)
-            if further.login:
-                return replace(entrance, login=further.login, dead_end=None)
+            linked_entrance = self._follow(walker, offer.url, clicks - 1, visited)
+            if linked_entrance.login:
+                return replace(entrance, login=linked_entrance.login, dead_end=None)
             to_provider = offers.rank(offer.label, offer.url) == offers.SINGLE_SIGN_ON
             entrance = replace(
                 entrance,
-                dead_end=entrance.dead_end or (further.outage if to_provider else further.dead_end),
-                needs_browser=entrance.needs_browser or further.needs_browser,
+                dead_end=entrance.dead_end
+                or (linked_entrance.outage if to_provider else linked_entrance.dead_end),
+                needs_browser=entrance.needs_browser or linked_entrance.needs_browser,
             )
         return entrance
 
@@ -221,7 +222,9 @@ def _follow_within_host(walker: Walker, url: str, headers: Mapping[str, str]) ->
     last = redirects.follow(
         url,
         lambda url: walker.get(url, {**BROWSER_HEADERS, **headers}),
-        lambda hop: host_of(hop.target) == hop.answer.host and not is_authorization_request(hop.target),
+        lambda redirect: (
+            host_of(redirect.target) == redirect.answer.host and not is_authorization_request(redirect.target)
+        ),
         requests=MOST_REDIRECTS,
         target=lambda _, page: get_redirect_target(page),
     )
@@ -240,5 +243,5 @@ def _links(page: Outline, host: str) -> list[Offer]:
 
 def _needs_browser(page: Outline, host: str) -> bool:
     """Return whether a page's login needs more than a GET, or the page is rendered entirely by scripts."""
-    is_drawn = page.has_field or any(host_of(offer.url) == host for offer in page.controls)
-    return any(not offer.url for offer in page.logins) or (page.has_script and not is_drawn)
+    has_static_content = page.has_field or any(host_of(offer.url) == host for offer in page.controls)
+    return any(not offer.url for offer in page.logins) or (page.has_script and not has_static_content)

@@ -46,7 +46,7 @@ _SESSION_COOKIES = ("_oauth2_proxy", "authelia_session", "_forward_auth", "mod_a
 _LOGIN_SUFFIX = re.compile(r"[_-](?:csrf|state|nonce).*", re.IGNORECASE)
 """The suffix that distinguishes a login-in-progress cookie from the session cookie."""
 _TOKEN_SECONDS = 300
-_NO_ANSWER = frozenset({HTTPStatus.TOO_MANY_REQUESTS, *range(HTTPStatus.NOT_IMPLEMENTED, 600)})
+_INCONCLUSIVE_STATUSES = frozenset({HTTPStatus.TOO_MANY_REQUESTS, *range(HTTPStatus.NOT_IMPLEMENTED, 600)})
 
 
 @dataclass(frozen=True, slots=True)
@@ -128,13 +128,15 @@ def try_identity(stranger: Stranger, url: str, identity: str, headers: Mapping[s
         return Tried(url, identity, response, opens=False)
     # A public page reveals an accepted identity by showing a sign-out link.
     signed_in = _offers_sign_out(response) and not _offers_sign_out(anonymous)
-    return Tried(url, identity, response, signed_in or _is_withheld(anonymous))
+    return Tried(url, identity, response, signed_in or _demands_login(anonymous))
 
 
-def _is_withheld(response: Page) -> bool:
+def _demands_login(response: Page) -> bool:
     """Return whether a visitor gets a demand for a login instead of a page."""
-    if onward := entrances.get_redirect_target(response):
-        return entrances.is_authorization_request(onward) or entrances.is_portal(onward, response.host)
+    if redirect_target := entrances.get_redirect_target(response):
+        return entrances.is_authorization_request(redirect_target) or entrances.is_portal(
+            redirect_target, response.host
+        )
     return response.status in {HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN} or _is_login_page(response)
 
 
@@ -143,7 +145,7 @@ def _fetch_page(stranger: Stranger, url: str, headers: Mapping[str, str]) -> Pag
     response = stranger.page(url, headers)
     if isinstance(response, Malformed) and headers:
         return response
-    if isinstance(response, Page) and response.status not in _NO_ANSWER:
+    if isinstance(response, Page) and response.status not in _INCONCLUSIVE_STATUSES:
         return response
     raise CannotObserve(f"who may open {strip_query(url)}", stranger.vantage.name, str(response))
 

@@ -207,15 +207,15 @@ def key_findings(provider: Provider) -> Iterator[Finding]:
 
 
 def _candidates(entrance: Entrance, likely: str) -> list[str]:
-    shorter, request = list_parent_urls(entrance.login), entrance.request
+    parent_urls, request = list_parent_urls(entrance.login), entrance.request
     if request is None:
-        return shorter[-1:]
+        return parent_urls[-1:]
     # A client ID may be random while its issuer is named after the website.
     names = (request.client_id, entrance.host.partition(".")[0])
-    patterns = [f"{shorter[-1]}{path}" for path in _PER_CLIENT_PATHS]
+    patterns = [f"{parent_urls[-1]}{path}" for path in _PER_CLIENT_PATHS]
     first = [substitute_client_id(likely, request.client_id)] if host_of(likely) == entrance.provider else []
     client_issuers = (substitute_client_id(pattern, name) for name in names for pattern in patterns)
-    return list(dict.fromkeys((*first, *shorter[1:], *client_issuers)))
+    return list(dict.fromkeys((*first, *parent_urls[1:], *client_issuers)))
 
 
 def _fetch_keys(stranger: Stranger, provider: Provider) -> Provider:

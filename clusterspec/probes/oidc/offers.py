@@ -13,7 +13,7 @@ SIGN_IN = re.compile(r"(?:sign|log)[ -]?(?:in|on)(?: (?:with|via|using|through) 
 SINGLE_SIGN_ON, ANY_LOGIN = 2, 1
 """The priorities of login controls."""
 
-_BY_PROVIDER = re.compile(
+_SSO_LABEL = re.compile(
     r"(?:(?:sign|log)[ -]?(?:in|on)|continue|authenticate) (?:with|via|using|through)\b|\bsingle sign.on\b",
     re.IGNORECASE,
 )
@@ -71,7 +71,7 @@ def rank(label: str, url: str) -> int:
     path = path_of(url)
     if len(label) > _LONGEST_LABEL or is_sign_out(label, url) or _SIGN_UP.search(f"{label} {path}"):
         return 0
-    if _BY_PROVIDER.search(label) or _PROTOCOL.search(f"{label} {path}"):
+    if _SSO_LABEL.search(label) or _PROTOCOL.search(f"{label} {path}"):
         return SINGLE_SIGN_ON
     return ANY_LOGIN if SIGN_IN.fullmatch(label) or _LOGIN_PATH.search(path) else 0
 

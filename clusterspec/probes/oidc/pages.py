@@ -7,10 +7,10 @@ from dataclasses import dataclass, field
 from html.parser import HTMLParser
 from urllib.parse import urljoin
 
-_VOID = frozenset(
+_VOID_TAGS = frozenset(
     "area base br col embed hr img input link meta param source track wbr".split()  # noqa: SIM905 - as HTML lists them
 )
-_UNSEEN = frozenset({"script", "style", "template"})
+_INVISIBLE_TAGS = frozenset({"script", "style", "template"})
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,7 +43,7 @@ class _Reader(HTMLParser):
             [],
         )
         self.all_elements.append(element)
-        if tag not in _VOID:
+        if tag not in _VOID_TAGS:
             self.open_elements.append(element)
 
     def handle_startendtag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
@@ -56,7 +56,7 @@ class _Reader(HTMLParser):
                 return
 
     def handle_data(self, data: str) -> None:
-        if not any(tag in _UNSEEN for tag, _attributes, _text in self.open_elements):
+        if not any(tag in _INVISIBLE_TAGS for tag, _attributes, _text in self.open_elements):
             for _tag, _attributes, text in self.open_elements:
                 text.append(data)
 
@@ -68,21 +68,22 @@ def elements(html: str) -> tuple[Element, ...]:
     reader.feed(html.replace("<![", "<! ["))
     reader.close()
     return tuple(
-        Element(tag, attributes, " ".join("".join(text).split())) for tag, attributes, text in reader.all_elements
+        Element(tag, attributes, " ".join("".join(text).split()))
+        for tag, attributes, text in reader.all_elements
     )
 
 
-def extract_text(html: str, *marks: str) -> str:
+def extract_text(html: str, *selectors: str) -> str:
     """Return the text of the first element with one of these ids, classes or tags, tried in their order."""
     page = elements(html)
-    for mark in marks:
+    for selector in selectors:
         for element in page:
             names = {
                 element.tag,
                 element.attributes.get("id", ""),
                 *element.attributes.get("class", "").split(),
             }
-            if mark in names and element.text:
+            if selector in names and element.text:
                 return element.text
     return ""
 

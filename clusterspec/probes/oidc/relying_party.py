@@ -174,15 +174,15 @@ def parse_authorization_request(location: str) -> Start:
     )
 
 
-def build_response_error(what: str, vantage: Vantage, seen: object) -> CannotObserve:
+def build_response_error(what: str, vantage: Vantage, response: object) -> CannotObserve:
     """Return the exception for an unexpected response."""
-    return CannotObserve(what, vantage.name, str(seen))
+    return CannotObserve(what, vantage.name, str(response))
 
 
-def build_admin_error(what: str, vantage: Vantage, seen: object) -> CannotObserve:
+def build_admin_error(what: str, vantage: Vantage, response: object) -> CannotObserve:
     """Return the exception for an unexpected response to an administrator's request, explaining a 401."""
-    if getattr(seen, "status", None) != HTTPStatus.UNAUTHORIZED:
-        return build_response_error(what, vantage, seen)
+    if getattr(response, "status", None) != HTTPStatus.UNAUTHORIZED:
+        return build_response_error(what, vantage, response)
     cause = (
         "the administrator's credential is refused (401). An application keeps its password when the Secret is "
         "regenerated: reset the password in the application, or give the inventory an access token (Gitea)"
@@ -196,9 +196,9 @@ def basic(access: Access) -> dict[str, str]:
     return {"Authorization": f"Basic {b64encode(credentials.encode()).decode()}"}
 
 
-def reason(message: str, words: Mapping[str, str]) -> str:
+def reason(message: str, reasons_by_text: Mapping[str, str]) -> str:
     """Return the reason whose error text (lower case) is in the message; "" if there is none."""
-    return next((cause for word, cause in words.items() if word in message.lower()), "")
+    return next((cause for word, cause in reasons_by_text.items() if word in message.lower()), "")
 
 
 def parse_username(

@@ -132,11 +132,11 @@ def exchange(
     )
 
 
-def parse_token_error(status: int, found: JsonObject | None, text: str = "") -> RefusedExchange:
+def parse_token_error(status: int, body: JsonObject | None, text: str = "") -> RefusedExchange:
     """Parse an error response from the token endpoint."""
-    found = found or {}
-    description = found.get("error_description") or (text if "error" not in found else "")
-    return RefusedExchange(status, str(found.get("error") or ""), describe(str(description), 200))
+    body = body or {}
+    description = body.get("error_description") or (text if "error" not in body else "")
+    return RefusedExchange(status, str(body.get("error") or ""), describe(str(description), 200))
 
 
 def userinfo(

@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from clusterspec.probes.vantage import Vantage
 
 _NO_HEADERS: Mapping[str, str] = {}
-_HOPS = 12
+_MAX_REDIRECTS = 12
 
 
 @dataclass(frozen=True, slots=True)
@@ -110,8 +110,8 @@ class Walker:
         last = redirects.follow(
             page.location,
             self.get,
-            lambda hop: not stop(hop.target),
-            requests=_HOPS,
+            lambda redirect: not stop(redirect.target),
+            requests=_MAX_REDIRECTS,
             target=lambda _, next_page: next_page.location,
         )
         return last if isinstance(last, NetworkFailure) else last.answer

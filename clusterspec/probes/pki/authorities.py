@@ -20,7 +20,7 @@ _CA_FILE_VARIABLE = "CLUSTERSPEC_AUTHORITIES"
 SSL_CERT_FILE is not used, because it would also affect the user's command that `clusterspec verify` runs.
 """
 _CERTIFICATE = re.compile(rb"-----BEGIN CERTIFICATE-----.+?-----END CERTIFICATE-----", re.DOTALL)
-_HASHED = re.compile(r"[0-9a-f]{8}\.\d+")
+_HASHED_FILE_NAME = re.compile(r"[0-9a-f]{8}\.\d+")
 """The only names that OpenSSL looks up in a folder of certificates."""
 
 Certificates = dict[bytes, bytes]
@@ -35,8 +35,10 @@ def trusted(roots: Path | None = None) -> Path:
     if configured := roots or os.environ.get(_CA_FILE_VARIABLE):
         return Path(configured)
     system = ssl.get_default_verify_paths()
-    changed = tuple(Path(path).stat().st_mtime_ns for path in (system.cafile, system.capath) if path)
-    return _build_system_bundle(system.cafile, system.capath, changed)
+    modification_times = tuple(
+        Path(path).stat().st_mtime_ns for path in (system.cafile, system.capath) if path
+    )
+    return _build_system_bundle(system.cafile, system.capath, modification_times)
 
 
 @contextlib.contextmanager
@@ -77,13 +79,13 @@ def build_git_env(roots: Path | None = None) -> tuple[str, ...]:
 
 
 @lru_cache(maxsize=4)
-def _build_system_bundle(file: str | None, folder: str | None, _changed: tuple[int, ...]) -> Path:
+def _build_system_bundle(file: str | None, folder: str | None, _modification_times: tuple[int, ...]) -> Path:
     """Return one PEM file with the system's CAs. The modification times only serve to invalidate the cache."""
     in_file, in_folder = certificates(Path(file)) if file else {}, Certificates()
     for entry in sorted(Path(folder).glob("*")) if folder else ():
         # Like OpenSSL, skip dangling links to removed certificates.
         with contextlib.suppress(OSError):
-            in_folder |= certificates(entry) if _HASHED.fullmatch(entry.name) else {}
+            in_folder |= certificates(entry) if _HASHED_FILE_NAME.fullmatch(entry.name) else {}
     if in_folder.keys() - in_file.keys():
         return memory.get_cached_file("authorities", b"".join((in_file | in_folder).values()))
     return Path(file if file and in_file else certifi.where())

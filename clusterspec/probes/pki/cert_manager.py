@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
 _GROUP = "/apis/cert-manager.io/v1"
 _ACME = "/apis/acme.cert-manager.io/v1"
-_CERTIFICATE_OF = "cert-manager.io/certificate-name"
+_CERTIFICATE_NAME_ANNOTATION = "cert-manager.io/certificate-name"
 _PRESENTED = re.compile(r"Presented challenge using (\S+) challenge mechanism")
 
 
@@ -294,7 +294,7 @@ def _list_requests(api: Api, namespace: str) -> list[IssuanceStep]:
     for item in api.list("the requests", _path(_GROUP, namespace, "certificaterequests")):
         metadata = part(item, "metadata")
         ready, reason = _parse_ready(item)
-        certificate = part(metadata, "annotations").get(_CERTIFICATE_OF, "")
+        certificate = part(metadata, "annotations").get(_CERTIFICATE_NAME_ANNOTATION, "")
         state = "Ready" if ready else "not Ready"
         steps.append(
             IssuanceStep(
@@ -308,7 +308,7 @@ def _list_orders(api: Api, namespace: str) -> list[IssuanceStep]:
     steps: list[IssuanceStep] = []
     for item in api.list("the orders", _path(_ACME, namespace, "orders")):
         metadata, status = part(item, "metadata"), part(item, "status")
-        certificate = part(metadata, "annotations").get(_CERTIFICATE_OF, "")
+        certificate = part(metadata, "annotations").get(_CERTIFICATE_NAME_ANNOTATION, "")
         state, reason = status.get("state", ""), status.get("reason", "")
         steps.append(
             IssuanceStep("Order", metadata["namespace"], metadata["name"], certificate, state, reason)

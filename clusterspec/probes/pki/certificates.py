@@ -45,8 +45,11 @@ class Certificate:
     sans: tuple[str, ...] = ()
 
     def __str__(self) -> str:
-        ends = f"{self.not_after:%Y-%m-%d}"
-        return f"{self.subject or ', '.join(self.sans)}, {self.key}, valid to {ends}, SHA-256 {self.fingerprint[:16]}…"
+        expiry_date = f"{self.not_after:%Y-%m-%d}"
+        return (
+            f"{self.subject or ', '.join(self.sans)}, {self.key}, valid to {expiry_date}, SHA-256 "
+            f"{self.fingerprint[:16]}…"
+        )
 
 
 @dataclass(frozen=True, slots=True)

@@ -20,10 +20,10 @@ if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api, JsonObject
     from clusterspec.probes.vantage import Vantage
 
-_AUTHENTICATION = "/api/v1/namespaces/kube-system/configmaps/extension-apiserver-authentication"
+_AUTHENTICATION_CONFIG_PATH = "/api/v1/namespaces/kube-system/configmaps/extension-apiserver-authentication"
 _ADMISSION = "/apis/admissionregistration.k8s.io/v1"
-_DEFINITIONS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
-_APIS = "/apis/apiregistration.k8s.io/v1/apiservices"
+_CRDS_PATH = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
+_API_SERVICES_PATH = "/apis/apiregistration.k8s.io/v1/apiservices"
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,15 +49,15 @@ class Validity:
 
 
 def read_server_validity(
-    vantage: Vantage, places: Mapping[str, str], port: int
+    vantage: Vantage, addresses_by_name: Mapping[str, str], port: int
 ) -> tuple[Validity | NetworkFailure, ...]:
     """Connect to each server from the machine `vantage`, and return the validity of the certificate it presents."""
 
     def read_validity(name: str) -> Validity | NetworkFailure:
-        handshake = tls.handshake(vantage, places[name], port, None)
+        handshake = tls.handshake(vantage, addresses_by_name[name], port, None)
         return handshake if isinstance(handshake, NetworkFailure) else Validity.of(name, handshake.not_after)
 
-    return tuple(map_concurrently(read_validity, places).values())
+    return tuple(map_concurrently(read_validity, addresses_by_name).values())
 
 
 def read_kubeconfig_validity(api: Api) -> tuple[Validity, ...]:
@@ -68,7 +68,9 @@ def read_kubeconfig_validity(api: Api) -> tuple[Validity, ...]:
 
 def read_ca_validity(api: Api) -> tuple[Validity, ...]:
     """Return the validity of the CAs that the API server trusts for clients and for its front proxy."""
-    config = part(api.get("the CAs of the API server", _AUTHENTICATION, optional=True) or {}, "data")
+    config = part(
+        api.get("the CAs of the API server", _AUTHENTICATION_CONFIG_PATH, optional=True) or {}, "data"
+    )
     return tuple(
         validity
         for key, text in sorted(config.items())
@@ -94,9 +96,9 @@ def _list_client_configs(api: Api) -> Iterator[tuple[str, JsonObject]]:
             yield from (
                 (webhook["name"], part(webhook, "clientConfig")) for webhook in parts(item, "webhooks")
             )
-    for item in api.list("the CustomResourceDefinitions", _DEFINITIONS):
+    for item in api.list("the CustomResourceDefinitions", _CRDS_PATH):
         yield item["metadata"]["name"], part(item, "spec", "conversion", "webhook", "clientConfig")
-    for item in api.list("the APIServices", _APIS):
+    for item in api.list("the APIServices", _API_SERVICES_PATH):
         yield item["metadata"]["name"], part(item, "spec")
 
 

@@ -123,7 +123,7 @@ def trusting(ca: Path | None, *, named: bool = True) -> ssl.SSLContext:
     `ca` is a PEM file of trusted CAs, or None for the default CAs. `named` enables hostname verification.
     """
     file = authorities.trusted(ca)
-    with _loading:
+    with _ca_load_lock:
         return _create_context(file, memory.read(file), named=named)
 
 
@@ -135,7 +135,7 @@ def _create_context(file: Path, _content: bytes, *, named: bool) -> ssl.SSLConte
     return context
 
 
-_loading = threading.Lock()
+_ca_load_lock = threading.Lock()
 """To load the system's roots takes about 0.1 s, so other threads wait for the first one."""
 
 
