@@ -1,4 +1,7 @@
-"""Take an unredacted snapshot of selected kinds, for scenarios that need fresh data or fields that `health` strips."""
+"""List the complete objects of selected Kubernetes kinds as a snapshot.
+
+Scenarios use this when they need fresh data, or fields that are redacted in the snapshot of the `health` package.
+"""
 
 from __future__ import annotations
 
@@ -57,7 +60,7 @@ _PATHS = {
     "StorageClass": "/apis/storage.k8s.io/v1/storageclasses",
     "ValidatingWebhookConfiguration": f"{_ADMISSION}/validatingwebhookconfigurations",
 }
-_CUSTOM = frozenset(
+_CUSTOM_RESOURCE_KINDS = frozenset(
     {
         "Certificate",
         "CiliumNode",
@@ -69,7 +72,7 @@ _CUSTOM = frozenset(
     }
 )
 _SELECTORS = {"Secret": {"fieldSelector": "type!=helm.sh/release.v1"}}
-"""Helm's records are large, and nothing refers to them."""
+"""Excludes Helm's release Secrets, which are large and which no other object refers to."""
 
 
 def take(api: Api, *kinds: str) -> Objects:
@@ -86,7 +89,7 @@ def _list_kind(api: Api, kind: str) -> list[JsonObject]:
         manifests = api.list(f"every {kind}", _PATHS[kind], **cast("Any", _SELECTORS.get(kind, {})))
     except CannotObserve as error:
         # Built-in kinds always exist, so a 404 for one did not come from an API server.
-        if kind not in _CUSTOM or not error.because.startswith("not found"):
+        if kind not in _CUSTOM_RESOURCE_KINDS or not error.because.startswith("not found"):
             raise
         return []
     return [{**item, "kind": kind, "apiVersion": api_version(kind)} for item in manifests]
@@ -95,7 +98,7 @@ def _list_kind(api: Api, kind: str) -> list[JsonObject]:
 def snapshot_served_kinds(api: Api, kinds: Mapping[str, Collection[str]]) -> Objects:
     """Take a snapshot in whichever API versions the cluster serves. Failed lists are recorded in `unread`.
 
-    kinds: kind names by API group. Raises CannotObserve if the API does not respond.
+    `kinds` maps each API group to the kinds to list. Raises CannotObserve if the API does not respond.
     """
 
     def try_list(kind: Served) -> list[JsonObject] | CannotObserve:

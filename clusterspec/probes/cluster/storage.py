@@ -12,9 +12,9 @@ if TYPE_CHECKING:
 
     from clusterspec.probes.cluster.kubeapi import Api
 
-_ONE_NODE = {"ReadWriteOnce", "ReadWriteOncePod"}
-_CLASSES = "/apis/storage.k8s.io/v1/storageclasses"
-_DEFAULT = (
+_SINGLE_NODE_ACCESS_MODES = {"ReadWriteOnce", "ReadWriteOncePod"}
+_STORAGE_CLASSES_PATH = "/apis/storage.k8s.io/v1/storageclasses"
+_DEFAULT_CLASS_ANNOTATIONS = (
     "storageclass.kubernetes.io/is-default-class",
     "storageclass.beta.kubernetes.io/is-default-class",
 )
@@ -22,7 +22,7 @@ _DEFAULT = (
 
 @dataclass(frozen=True, slots=True)
 class StorageClass:
-    """A StorageClass. reclaim_policy: of new volumes, "Retain" or "Delete"."""
+    """A StorageClass. Its `reclaim_policy`, "Retain" or "Delete", applies to newly provisioned volumes."""
 
     name: str
     provisioner: str
@@ -42,9 +42,13 @@ class StorageClass:
 
 @dataclass(frozen=True, slots=True)
 class Volume:
-    """A PersistentVolume. phase: "Available", "Bound", "Released", "Failed". claim: "NAMESPACE/NAME", or "".
+    """A PersistentVolume.
 
-    node: the only one that can mount it, if it is that node's own disk; otherwise "".
+    Attributes:
+        phase: "Available", "Bound", "Released" or "Failed".
+        claim: The "NAMESPACE/NAME" of the PVC that the volume is reserved for, or "".
+        node: For a local volume, the only node that can mount it; otherwise "".
+
     """
 
     name: str
@@ -62,9 +66,13 @@ class Volume:
 
 @dataclass(frozen=True, slots=True)
 class Claim:
-    """A PersistentVolumeClaim. phase: "Pending", "Bound", "Lost". volume: the bound one, or "".
+    """A PersistentVolumeClaim (PVC).
 
-    deleting: it is deleted as soon as no pod mounts it; its phase remains "Bound" until then.
+    Attributes:
+        phase: "Pending", "Bound" or "Lost".
+        volume: The name of the bound PersistentVolume, or "".
+        deleting: Whether deletion was requested. The PVC stays "Bound" until no pod mounts it.
+
     """
 
     namespace: str
@@ -85,7 +93,13 @@ class Claim:
 
 @dataclass(frozen=True, slots=True)
 class Deployment:
-    """A Deployment. claims: mounted by its pods. strategy: "Recreate" or "RollingUpdate"."""
+    """The storage-related settings of a Deployment.
+
+    Attributes:
+        strategy: "Recreate" or "RollingUpdate".
+        claims: The names of the PVCs that its pods mount.
+
+    """
 
     namespace: str
     name: str
@@ -103,19 +117,19 @@ class Deployment:
         return f"{self.namespace}/{self.name}, {self.replicas} replicas, {self.strategy}, mounts {mounted}"
 
 
-def is_rwo(one: Volume | Claim) -> bool:
+def is_rwo(pv_or_pvc: Volume | Claim) -> bool:
     """Return whether a PV or PVC can be mounted by only one node at a time."""
-    return set(one.access_modes) <= _ONE_NODE
+    return set(pv_or_pvc.access_modes) <= _SINGLE_NODE_ACCESS_MODES
 
 
 def classes(api: Api) -> tuple[StorageClass, ...]:
     """Return the StorageClasses, sorted by name."""
-    manifests = api.list("the StorageClasses", _CLASSES)
+    manifests = api.list("the StorageClasses", _STORAGE_CLASSES_PATH)
     return tuple(sorted(map(storage_class, manifests), key=lambda entry: entry.name))
 
 
 def volumes(api: Api, selector: str = "") -> tuple[Volume, ...]:
-    """Return the volumes, sorted by name. selector: by labels."""
+    """Return the PersistentVolumes that match a label selector, sorted by name."""
     manifests = api.list("the volumes", "/api/v1/persistentvolumes", labelSelector=selector)
     return tuple(sorted(map(_parse_volume, manifests), key=lambda pv: pv.name))
 
@@ -127,7 +141,7 @@ def volume(api: Api, name: str) -> Volume | None:
 
 
 def claims(api: Api, namespace: str = "", selector: str = "") -> tuple[Claim, ...]:
-    """Return the sorted PVCs of a namespace, or of all namespaces for "". selector: a label selector."""
+    """Return the sorted PVCs that match a label selector, in one namespace or, for "", in all namespaces."""
     namespace_path = f"namespaces/{namespace}/" if namespace else ""
     manifests = api.list(
         f"the PVCs of {namespace or 'all namespaces'}",
@@ -138,7 +152,7 @@ def claims(api: Api, namespace: str = "", selector: str = "") -> tuple[Claim, ..
 
 
 def find_unbound_pvcs(api: Api, selector: str = "") -> tuple[Claim, ...]:
-    """Return the PVCs that are not Bound, except those waiting for a first consumer. selector: a label selector."""
+    """Return the unbound PVCs that match a label selector, except those in WaitForFirstConsumer without a pod."""
     late_binding_classes = {entry.name for entry in classes(api) if entry.waits_for_pod}
     mounted_pvcs = {
         (part(item, "metadata")["namespace"], name)
@@ -180,7 +194,7 @@ def storage_class(item: JsonObject) -> StorageClass:
     return StorageClass(
         name=metadata["name"],
         provisioner=item.get("provisioner", ""),
-        default=any(class_annotations.get(key) == "true" for key in _DEFAULT),
+        default=any(class_annotations.get(key) == "true" for key in _DEFAULT_CLASS_ANNOTATIONS),
         reclaim_policy=item.get("reclaimPolicy") or "Delete",
         binding_mode=item.get("volumeBindingMode") or "Immediate",
     )

@@ -1,4 +1,7 @@
-"""The objects that Flux applied for a scenario, and the notifications sent to its web server."""
+"""Observe the test objects that Flux applied for a scenario, and the notifications that Flux sent about them.
+
+The notifications go to a test web server in a pod, which records them.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +23,13 @@ PORT = 8080
 
 @dataclass(frozen=True, slots=True)
 class Applied:
-    """A ConfigMap with its text, or a pod. since: the creation or the readiness, in UTC; None: not ready yet."""
+    """A ConfigMap or pod that Flux applied.
+
+    Attributes:
+        text: The value of a ConfigMap's `text` key.
+        since: When the ConfigMap was created or the pod became ready, in UTC. None if the pod is not ready.
+
+    """
 
     kind: str
     name: str
@@ -34,7 +43,13 @@ class Applied:
 
 @dataclass(frozen=True, slots=True)
 class Message:
-    """A message of notification-controller. about: "KIND NAMESPACE/NAME". reason: of the object's condition."""
+    """A notification from Flux's notification-controller.
+
+    Attributes:
+        about: The object that the notification concerns, as "KIND NAMESPACE/NAME".
+        reason: The reason in that object's status condition.
+
+    """
 
     about: str
     severity: str
@@ -45,7 +60,7 @@ class Message:
 def applied(api: Api, namespace: str) -> dict[str, Applied]:
     """Return a namespace's ConfigMaps and pods by name, except those that Kubernetes creates."""
     path = f"/api/v1/namespaces/{namespace}"
-    maps = [
+    config_maps = [
         Applied(
             "ConfigMap",
             config_map["metadata"]["name"],
@@ -59,7 +74,7 @@ def applied(api: Api, namespace: str) -> dict[str, Applied]:
         Applied("Pod", pod["metadata"]["name"], since=_get_ready_time(parts(pod, "status", "conditions")))
         for pod in api.list(f"the pods of {namespace}", f"{path}/pods")
     ]
-    return {resource.name: resource for resource in (*maps, *pods)}
+    return {resource.name: resource for resource in (*config_maps, *pods)}
 
 
 def messages(api: Api, namespace: str, pod: str) -> tuple[Message, ...]:
@@ -80,8 +95,8 @@ def _parse_message(event: dict[str, str | dict[str, str]]) -> Message:
     involved = event["involvedObject"]
     if not isinstance(involved, dict):
         raise TypeError("involvedObject is not an object")
-    place = f"{involved['kind']} {involved['namespace']}/{involved['name']}"
-    return Message(place, str(event["severity"]), str(event["reason"]), str(event.get("message", "")))
+    object_ref = f"{involved['kind']} {involved['namespace']}/{involved['name']}"
+    return Message(object_ref, str(event["severity"]), str(event["reason"]), str(event.get("message", "")))
 
 
 def _get_creation_time(item: dict[str, dict[str, str]]) -> datetime:

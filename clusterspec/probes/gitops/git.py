@@ -1,6 +1,9 @@
-"""A Git server, as `git` sees it from a vantage point. No file is checked out.
+"""Query a Git server with the `git` command, without checking out any files.
 
-Private keys and tokens reach `git` as files, and never its command line.
+Private keys and tokens are passed to `git` as files, never on its command line.
+
+A vantage point (`Vantage`) is the machine, network namespace or pod from which a command runs or a connection is
+opened.
 """
 
 from __future__ import annotations
@@ -26,19 +29,23 @@ if TYPE_CHECKING:
 
 _COMMIT = re.compile(r"([0-9a-f]{40,64})\trefs/heads/(.+)")
 _HASHES = re.compile(r"([0-9a-f]{40,64}\n)+")
-_HELPER = 'f() { test "$1" = get && printf "username=git\\npassword=%s\\n" "$(cat {file})"; }; f'
+_CREDENTIAL_HELPER = 'f() { test "$1" = get && printf "username=git\\npassword=%s\\n" "$(cat {file})"; }; f'
 """A credential helper, which git runs in a shell. GitHub, GitLab and Gitea accept a token with any user name."""
-_REFUSED = re.compile(r"Authentication failed|Permission denied \(publickey")
-"""As in "fatal: Authentication failed for 'https://…'" and "git@host: Permission denied (publickey)."."""
+_AUTHENTICATION_FAILED = re.compile(r"Authentication failed|Permission denied \(publickey")
+"""Matches git's errors for rejected HTTPS credentials and for a rejected SSH key."""
 
 
 @dataclass(frozen=True, slots=True)
 class Remote:
-    """A repository on a server, and how to log in there.
+    """A remote repository and its credentials.
 
-    url: "ssh://git@host/path" or "https://host/path". key: file of the private key, for ssh. known_hosts: file with the
-    server's host keys; None: the user's own. token: file of a password or token, for https. roots: as for
-    `authorities.trusted`.
+    Attributes:
+        url: "ssh://git@host/path" or "https://host/path".
+        key: The private key file, for SSH.
+        known_hosts: A file with the server's SSH host keys, or None to use the user's own file.
+        token: A file with a password or token, for HTTPS.
+        roots: A file with trusted CA certificates, for HTTPS (see `authorities.trusted`).
+
     """
 
     url: str
@@ -55,7 +62,11 @@ class Remote:
         if self.known_hosts is not None:
             # Without the quotes, ssh reads a path with a space as two files.
             ssh += ["-o", "StrictHostKeyChecking=yes", "-o", f'UserKnownHostsFile="{self.known_hosts}"']
-        helper = "" if self.token is None else f"!{_HELPER.replace('{file}', shlex.quote(str(self.token)))}"
+        helper = (
+            ""
+            if self.token is None
+            else f"!{_CREDENTIAL_HELPER.replace('{file}', shlex.quote(str(self.token)))}"
+        )
         trust = authorities.build_git_env(self.roots) if self.url.startswith("https:") else ()
         return (
             *("env", "GIT_TERMINAL_PROMPT=0", *trust, f"GIT_SSH_COMMAND={shlex.join(ssh)}"),
@@ -79,7 +90,7 @@ def run(vantage: Vantage, remote: Remote, *arguments: str, timeout: float) -> Co
             )
         process = vantage.run(argv, timeout=timeout)
         attempt.accepted = not process.returncode
-        if process.returncode and _REFUSED.search(process.stderr):
+        if process.returncode and _AUTHENTICATION_FAILED.search(process.stderr):
             attempt.refusal = refusals.Refusal(process.returncode)
         return process
 
@@ -87,7 +98,7 @@ def run(vantage: Vantage, remote: Remote, *arguments: str, timeout: float) -> Co
 def branches(
     vantage: Vantage, remote: Remote, pattern: str = "*", *, timeout: float = 30.0
 ) -> dict[str, str]:
-    """Return the latest commit of each branch on the server, by name. pattern: as in "clusterspec-*".
+    """Return the latest commit of each branch that matches a glob such as "clusterspec-*", keyed by branch name.
 
     Raises:
         CannotObserve: the server did not answer, or refused; with git's message.
@@ -103,7 +114,10 @@ def branches(
 
 
 def commits(vantage: Vantage, remote: Remote, branch: str, *, timeout: float = 60.0) -> frozenset[str]:
-    """Return the hashes of a branch's history. vantage: has the files of this machine. Raises as `branches`."""
+    """Return the hashes of all commits in a branch's history.
+
+    `vantage` must share this machine's file system. Raises CannotObserve if git fails.
+    """
     with tempfile.TemporaryDirectory(prefix="clusterspec-") as folder:
         options = ("--quiet", "--bare", "--single-branch", "--filter=tree:0", f"--branch={branch}")
         process = run(vantage, remote, "clone", *options, remote.url, folder, timeout=timeout)
@@ -118,16 +132,20 @@ def commits(vantage: Vantage, remote: Remote, branch: str, *, timeout: float = 6
 
 def unknown_key() -> str:
     """Return a new private key for ssh, which no server knows."""
-    form = (serialization.Encoding.PEM, serialization.PrivateFormat.OpenSSH, serialization.NoEncryption())
-    return Ed25519PrivateKey.generate().private_bytes(*form).decode()
+    key_format = (
+        serialization.Encoding.PEM,
+        serialization.PrivateFormat.OpenSSH,
+        serialization.NoEncryption(),
+    )
+    return Ed25519PrivateKey.generate().private_bytes(*key_format).decode()
 
 
 def other_host() -> str:
-    """Return a file of known hosts that lacks every real server."""
-    form = (serialization.Encoding.OpenSSH, serialization.PublicFormat.OpenSSH)
-    return f"git.invalid {Ed25519PrivateKey.generate().public_key().public_bytes(*form).decode()}\n"
+    """Return the content of a known_hosts file that matches no real server."""
+    key_format = (serialization.Encoding.OpenSSH, serialization.PublicFormat.OpenSSH)
+    return f"git.invalid {Ed25519PrivateKey.generate().public_key().public_bytes(*key_format).decode()}\n"
 
 
-def get_error_message(done: Completed) -> str:
+def get_error_message(process: Completed) -> str:
     """Return a git command's error message, without the command line."""
-    return (done.stderr or done.stdout).strip() or f"git exited with code {done.returncode}"
+    return (process.stderr or process.stdout).strip() or f"git exited with code {process.returncode}"

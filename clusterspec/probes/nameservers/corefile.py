@@ -1,4 +1,8 @@
-"""Read the configuration of cluster DNS (CoreDNS) and find which upstream servers responded to it."""
+"""Read the configuration of cluster DNS (CoreDNS) and find which upstream servers responded to it.
+
+A vantage point (`Vantage`) is the machine, network namespace or pod from which a command runs or a connection is
+opened.
+"""
 
 from __future__ import annotations
 
@@ -16,12 +20,12 @@ if TYPE_CHECKING:
     from clusterspec.probes.vantage import Vantage
 
 METRICS_PORT = 9154
-_PATH = "/api/v1/namespaces/kube-system/configmaps/coredns"
-_METRICS = f"\n\nclusterspec.invalid:53 {{\n    prometheus :{METRICS_PORT}\n}}\n"
-_ANSWERED = re.compile(
+_CONFIG_MAP_PATH = "/api/v1/namespaces/kube-system/configmaps/coredns"
+_METRICS_BLOCK = f"\n\nclusterspec.invalid:53 {{\n    prometheus :{METRICS_PORT}\n}}\n"
+_UPSTREAM_METRIC = re.compile(
     r'^coredns_(?:proxy|forward)_request_duration_seconds_count\{[^}]*\bto="([^"]+):\d+"', re.MULTILINE
 )
-"""Queries without an answer are not counted."""
+"""Extracts upstream addresses from a CoreDNS metric that counts only the queries that got a response."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -34,8 +38,8 @@ class ClusterDns:
 
     @property
     def measured(self) -> str:
-        """The configuration with metrics at `METRICS_PORT`."""
-        return self.corefile + _METRICS
+        """The Corefile with an extra block that exposes Prometheus metrics on `METRICS_PORT`."""
+        return self.corefile + _METRICS_BLOCK
 
     def __str__(self) -> str:
         return f"{self.image} on {self.node}"
@@ -54,11 +58,14 @@ def cluster_dns(api: Api, namespace: str) -> ClusterDns:
 
 
 def list_responding_upstreams(vantage: Vantage, address: str) -> frozenset[str]:
-    """Return the addresses of the name servers that answered a pod with `ClusterDns.measured`. Raises CannotObserve."""
+    """Return the addresses of the upstream servers that have responded to the CoreDNS pod at `address`.
+
+    The pod must run with the Corefile from `ClusterDns.measured`. Raises CannotObserve.
+    """
     reply = http.get(vantage, f"http://{address}:{METRICS_PORT}/metrics")
     if not isinstance(reply, Response) or not reply.text.startswith("# HELP"):
         raise CannotObserve("the metrics of the cluster DNS", vantage.name, str(reply))
-    return frozenset(_ANSWERED.findall(reply.text))
+    return frozenset(_UPSTREAM_METRIC.findall(reply.text))
 
 
 def get_forward_address(api: Api, zone: str) -> str:
@@ -74,5 +81,5 @@ def has_forwarding_loop(api: Api) -> bool:
 
 
 def _read_corefile(api: Api) -> str:
-    config_map = api.get("the configuration of CoreDNS", _PATH) or {}
+    config_map = api.get("the configuration of CoreDNS", _CONFIG_MAP_PATH) or {}
     return str(part(config_map, "data").get("Corefile", ""))

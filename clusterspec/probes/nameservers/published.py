@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from clusterspec.probes.web.ingresses import Ingress
 
 _LABEL = re.compile(r"([\w./-]+)=([^,\"]*)")
-_TYPES = ("", "a-", "aaaa-", "cname-")
+_RECORD_TYPE_PREFIXES = ("", "a-", "aaaa-", "cname-")
 """Since 0.12 external-dns puts the record's type before the name; until 0.17 it wrote one without the type too."""
 
 
@@ -44,9 +44,13 @@ class Host:
 
 @dataclass(frozen=True, slots=True, order=True)
 class OwnershipRecord:
-    """An ownership TXT record. name: its own, absolute.
+    """A TXT record with which external-dns marks a DNS record as its own.
 
-    owner: external-dns' `--txt-owner-id`. resource: the owning object, as "ingress/NAMESPACE/NAME".
+    Attributes:
+        name: The fully qualified name of the TXT record.
+        owner: The `--txt-owner-id` of the external-dns instance.
+        resource: The Kubernetes object that requested the record, as "ingress/NAMESPACE/NAME".
+
     """
 
     name: str
@@ -55,7 +59,7 @@ class OwnershipRecord:
 
     def is_for(self, host: str) -> bool:
         """Return whether this record marks the ownership of a host."""
-        return self.name in {f"{kind}{host}." for kind in _TYPES}
+        return self.name in {f"{kind}{host}." for kind in _RECORD_TYPE_PREFIXES}
 
     def __str__(self) -> str:
         return f"{self.name} belongs to {self.owner}, for {self.resource}"

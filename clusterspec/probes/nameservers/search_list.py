@@ -1,4 +1,8 @@
-"""Resolve hostnames with a pod's resolv.conf search list, and detect wildcard records that hijack lookups."""
+"""Resolve hostnames with a pod's resolv.conf search list, and detect wildcard records that hijack lookups.
+
+A vantage point (`Vantage`) is the machine, network namespace or pod from which a command runs or a connection is
+opened.
+"""
 
 from __future__ import annotations
 
@@ -41,7 +45,7 @@ _NDOTS = re.compile(r"ndots:(\d+)")
 
 @dataclass(frozen=True, slots=True)
 class ResolvConf:
-    """A parsed resolv.conf(5). ndots: names with fewer dots are tried with each `search` domain first."""
+    """A parsed resolv.conf(5). A name with fewer than `ndots` dots is tried with each `search` domain first."""
 
     servers: tuple[str, ...]
     search: tuple[str, ...] = ()
@@ -65,7 +69,7 @@ class ResolvConf:
         return config
 
     def order(self, name: str) -> tuple[str, ...]:
-        """Return the domains below which a name is tried, in turn; "" for the name itself."""
+        """Return the search domains to append to a name, in the order they are tried; "" is the unchanged name."""
         if name.endswith("."):
             return ("",)
         return ("", *self.search) if name.count(".") >= self.ndots else (*self.search, "")
@@ -75,9 +79,11 @@ class ResolvConf:
 class Lookup:
     """The result of resolving a hostname with the search list.
 
-    domain: the search domain below which it was answered; "" for none.
-    by_wildcard: a made-up name is answered there too.
-    as_written: the addresses of the name itself, without the search list.
+    Attributes:
+        domain: The search domain that was appended to get the response, or "" if none was.
+        by_wildcard: Whether a random hostname in that domain resolves too, which indicates a wildcard record.
+        as_written: The addresses of the exact hostname, without the search list.
+
     """
 
     name: str
@@ -159,19 +165,19 @@ def generate_unknown_hostname(domain: str) -> str:
 
 
 def find_search_wildcards(
-    lookups: Mapping[str, Lookup], at_node: Mapping[str, tuple[str, ...]]
+    lookups: Mapping[str, Lookup], node_addresses: Mapping[str, tuple[str, ...]]
 ) -> Iterator[Finding]:
     """Yield each wildcard that makes pods resolve a hostname differently from their node.
 
     Both arguments are keyed by node. If the node has no answer, the cluster DNS answer for the exact name is used. A
     name with neither is assumed to rely on the search list.
     """
-    misled: dict[str, dict[str, tuple[str, ...]]] = {}
+    affected_nodes: dict[str, dict[str, tuple[str, ...]]] = {}
     for node, lookup in sorted(lookups.items()):
-        expected = at_node.get(node) or lookup.as_written
+        expected = node_addresses.get(node) or lookup.as_written
         if lookup.by_wildcard and expected and set(expected).isdisjoint(lookup.addresses):
-            misled.setdefault(lookup.domain, {})[node] = expected
-    for domain, nodes in misled.items():
+            affected_nodes.setdefault(lookup.domain, {})[node] = expected
+    for domain, nodes in affected_nodes.items():
         node = next(iter(nodes))
         lookup, node_names = (
             lookups[node],

@@ -35,15 +35,18 @@ PRIVATE = tuple(
         ),
     )
 )
-"""Networks that the public internet does not route; without the documentation networks, which the lab uses for it."""
+"""Networks that the internet does not route. Documentation ranges are omitted: the test lab uses them as public IPs."""
 
 
 @dataclass(frozen=True, slots=True)
 class Difference:
-    """The difference between the expected and the found records of a zone; false when there is none.
+    """The difference between the expected and the actual records of a zone. It is falsy if they match.
 
-    missing, extra: records whose name and type only one side has.
-    different: ("NAME TYPE", expected, found) where both have records of that name and type.
+    Attributes:
+        missing: Expected records that are absent and have no replacement of the same name and type.
+        extra: Unexpected records that do not replace an expected record.
+        different: ("NAME TYPE", expected values, actual values) for records whose data or TTL differs.
+
     """
 
     missing: tuple[Record, ...] = ()
@@ -74,14 +77,14 @@ class Difference:
         return "\n".join([head, *lines])
 
 
-def compare(expected: Iterable[Record], found: Iterable[Record]) -> Difference:
+def compare(expected: Iterable[Record], actual: Iterable[Record]) -> Difference:
     """Compare the records of two zones, with their TTLs."""
-    wanted, present = set(expected), set(found)
+    wanted, present = set(expected), set(actual)
     lost, added = _group_by_name_and_type(wanted - present), _group_by_name_and_type(present - wanted)
     common_keys = sorted(lost.keys() & added.keys())
     return Difference(
-        missing=_flatten_records(lost, but=common_keys),
-        extra=_flatten_records(added, but=common_keys),
+        missing=_flatten_records(lost, exclude=common_keys),
+        extra=_flatten_records(added, exclude=common_keys),
         different=tuple(
             (f"{name} {kind}", _format_values(lost[name, kind]), _format_values(added[name, kind]))
             for name, kind in common_keys
@@ -138,9 +141,9 @@ def _group_by_name_and_type(records: Iterable[Record]) -> dict[tuple[str, str], 
 
 
 def _flatten_records(
-    sets: dict[tuple[str, str], list[Record]], *, but: list[tuple[str, str]]
+    sets: dict[tuple[str, str], list[Record]], *, exclude: list[tuple[str, str]]
 ) -> tuple[Record, ...]:
-    return tuple(record for key, records in sorted(sets.items()) if key not in but for record in records)
+    return tuple(record for key, records in sorted(sets.items()) if key not in exclude for record in records)
 
 
 def _format_values(records: list[Record]) -> str:

@@ -1,4 +1,9 @@
-"""Connect from a remote vantage point by relaying a local socket through `ssh -W` or `nc`."""
+"""Open connections from a remote machine or pod by relaying a local socket through `ssh -W` or `nc`.
+
+The remote machine or pod is called the vantage point; `vantage` is its name for error messages. `prefix` is the start
+of a command line that runs a program there, such as `ssh HOST` or `kubectl exec POD --`. The peer is the server to
+connect to.
+"""
 
 from __future__ import annotations
 
@@ -24,7 +29,7 @@ if TYPE_CHECKING:
 
 # nc does not report that it is connected. So it connects twice: first to test the connection (BusyBox's nc has no -z,
 # but runs a program after it has connected), then for the data.
-_DIAL = """\
+_DIAL_SCRIPT = """\
 command -v nc >/dev/null || { echo 'nc is not installed' >&2; exit 127; }
 echo >&2 --reached--
 if nc -h 2>&1 | grep -q BusyBox
@@ -33,12 +38,12 @@ else nc -z -v -w "$3" "$1" "$2" </dev/null  # without -v, OpenBSD's nc does not 
 fi && echo >&2 --connected-- && exec nc "$1" "$2"
 """
 # The last line proves that the program ran; without it, the prefix failed.
-_RUN = '"$@"; code=$?; echo >&2; echo >&2 --ended-- $code; exit $code'
-_ENDED = re.compile(r"\n--ended-- (\d+)\n")
+_RUN_SCRIPT = '"$@"; code=$?; echo >&2; echo >&2 --ended-- $code; exit $code'
+_EXIT_MARKER = re.compile(r"\n--ended-- (\d+)\n")
 _NOT_RUN = {126, 127}  # exit codes of the shell: not executable, not found
 # OpenSSH reports an open connection only in its debug log; LogVerbose (since 8.5) selects this one message. A shared
 # connection (ControlPath) would hide why a connection failed.
-_FORWARD = (
+_SSH_FORWARD_OPTIONS = (
     *("-o", "ControlPath=none"),
     *("-o", "LogLevel=VERBOSE"),
     *("-o", "LogVerbose=*:channel_input_open_confirmation():*"),
@@ -59,15 +64,18 @@ _NOISE = re.compile(r"^(command terminated with exit code \d+|stdio forwarding f
 _LINGER_MS = 1000
 _CHUNK_SIZE = 65536  # bytes
 _SEND_TIMEOUT = 3600.0  # seconds
-_GRACE = 10.0  # seconds for the start of the prefix (kubectl, ssh) on a busy machine
+_STARTUP_GRACE_SECONDS = 10.0  # seconds for the start of the prefix (kubectl, ssh) on a busy machine
 
 
 @dataclass(frozen=True, slots=True)
 class _Dialler:
     """A relay command and the progress markers that it prints to standard error.
 
-    started: the command now waits indefinitely for the peer; b"" if it has its own timeout. failed: later errors
-    concern the peer rather than the connection to the vantage point.
+    Attributes:
+        connected: Printed when the connection to the peer is open.
+        failed: Errors after this marker concern the peer, not the connection to the vantage point.
+        started: Printed when the command starts to wait indefinitely for the peer. Empty if it has its own timeout.
+
     """
 
     argv: tuple[str, ...]
@@ -78,16 +86,19 @@ class _Dialler:
     @classmethod
     def build(cls, prefix: Sequence[str], host: str, port: int, timeout: float) -> _Dialler:
         if prefix[0] == "ssh":
-            argv = ("ssh", *_FORWARD, f"{host}:{port}", *prefix[1:])
+            argv = ("ssh", *_SSH_FORWARD_OPTIONS, f"{host}:{port}", *prefix[1:])
             return cls(argv, b": open confirm ", b": open failed: ", b"Authenticated to ")
         seconds = str(max(1, round(timeout)))
-        argv = (*prefix, "sh", "-c", _DIAL, "nc", host, str(port), seconds)
+        argv = (*prefix, "sh", "-c", _DIAL_SCRIPT, "nc", host, str(port), seconds)
         return cls(argv, b"--connected--\n", b"--reached--\n")
 
 
 def wrap_command(prefix: Sequence[str], argv: Sequence[str], *, joined: bool) -> tuple[str, ...]:
-    """Return a command that runs a program through the prefix and prints a marker to prove that it ran."""
-    command = ("sh", "-c", _RUN, "sh", *argv)
+    """Return a command that runs a program through the prefix and prints a marker to prove that it ran.
+
+    With `joined`, the program is passed as one shell-quoted string, as `ssh` expects.
+    """
+    command = ("sh", "-c", _RUN_SCRIPT, "sh", *argv)
     return (*prefix, shlex.join(command)) if joined else (*prefix, *command)
 
 
@@ -95,10 +106,10 @@ def unwrap_stderr(code: int, stderr: str, argv: Sequence[str], vantage: str) -> 
     """Return the standard error of a wrapped program itself.
 
     Raises:
-        CannotObserve: it was not run.
+        CannotObserve: the program did not run.
 
     """
-    marker = _ENDED.search(stderr)
+    marker = _EXIT_MARKER.search(stderr)
     if marker is None:
         raise CannotObserve(
             f"`{' '.join(argv)}`", vantage, stderr.strip() or f"exit code {code}, without output"
@@ -112,11 +123,11 @@ def unwrap_stderr(code: int, stderr: str, argv: Sequence[str], vantage: str) -> 
 def dial(vantage: str, prefix: Sequence[str], host: str, port: int, timeout: float) -> socket.socket:
     """Return a socket that is connected through a program: OpenSSH itself, or `nc` started by another `prefix`.
 
-    Closing the socket ends the program; the end of the program reads as the end of the connection.
+    Closing the socket stops the program. If the program exits, the socket reads EOF.
 
     Raises:
-        OSError: the peer could not be reached from there.
-        CannotObserve: the program did not get there, or did not report why it failed.
+        OSError: the peer could not be reached from the vantage point.
+        CannotObserve: the program did not reach the vantage point, or did not report why it failed.
 
     """
     # Once it is connected, the program has read its credentials.
@@ -147,7 +158,7 @@ def _dial(vantage: str, prefix: Sequence[str], host: str, port: int, timeout: fl
         client_socket.close()
         _stop_relay(process, relay_socket)
         raise
-    # This thread ends and reaps the program when the returned socket is closed.
+    # This thread stops and reaps the program when the returned socket is closed.
     threading.Thread(
         target=_relay_output, args=(process, relay_socket), daemon=True, name=f"relay to {host}"
     ).start()
@@ -159,13 +170,13 @@ def _connect(
     process: subprocess.Popen[bytes], dialler: _Dialler, peer: str, vantage: str, timeout: float
 ) -> None:
     """Wait until the program reports a connection. Raises as `dial`."""
-    stderr, ended = _read_stderr(process, dialler, timeout)
+    stderr, has_exited = _read_stderr(process, dialler, timeout)
     if dialler.connected in stderr:
         return
-    if not ended and dialler.started and dialler.started in stderr:
+    if not has_exited and dialler.started and dialler.started in stderr:
         raise TimeoutError(errno.ETIMEDOUT, "timed out")
     prefix_error, failed, peer_error = stderr.partition(dialler.failed)
-    if not ended or not failed:
+    if not has_exited or not failed:
         # These messages are about the prefix's own connection.
         reason = (peer_error or prefix_error).decode(errors="replace").strip()
         raise CannotObserve(
@@ -175,8 +186,8 @@ def _connect(
 
 
 def _read_stderr(process: subprocess.Popen[bytes], dialler: _Dialler, timeout: float) -> tuple[bytes, bool]:
-    """Return the standard error until the program is connected, has ended (True), or the time is up."""
-    stderr, deadline = b"", time.monotonic() + timeout + _GRACE
+    """Read standard error until the program connects, exits or times out. Return the text and whether it exited."""
+    stderr, deadline = b"", time.monotonic() + timeout + _STARTUP_GRACE_SECONDS
     pipe = process.stderr
     if pipe is None:
         return stderr, False
@@ -186,9 +197,9 @@ def _read_stderr(process: subprocess.Popen[bytes], dialler: _Dialler, timeout: f
         chunk = os.read(pipe.fileno(), 4096)
         if not chunk:
             return stderr, True
-        waited = dialler.started in stderr
+        was_started = dialler.started in stderr
         stderr += chunk
-        if not waited and dialler.started in stderr:
+        if not was_started and dialler.started in stderr:
             deadline = time.monotonic() + timeout
     return stderr, False
 
@@ -204,7 +215,7 @@ def _classify_error(stderr: str, peer: str, vantage: str) -> OSError | CannotObs
 
 
 def _relay_output(process: subprocess.Popen[bytes], relay_socket: socket.socket) -> None:
-    """Pass on what the program prints until the returned socket is closed or the program has ended, and clean up."""
+    """Forward the program's output until the caller closes its socket or the program exits, then clean up."""
     exit_descriptor = _open_exit_descriptor(process)
     try:
         poller = select.poll()
@@ -222,7 +233,7 @@ def _relay_output(process: subprocess.Popen[bytes], relay_socket: socket.socket)
                 relay_socket.shutdown(socket.SHUT_WR)
         if exit_descriptor not in ready:
             poller.unregister(relay_socket)
-            poller.poll(_LINGER_MS)  # nc mostly ends at the end of its input
+            poller.poll(_LINGER_MS)  # nc usually exits when its input is closed
     except (ConnectionError, TimeoutError):
         pass  # the returned socket was closed or abandoned before all was read
     finally:
@@ -231,7 +242,7 @@ def _relay_output(process: subprocess.Popen[bytes], relay_socket: socket.socket)
 
 
 def _open_exit_descriptor(process: subprocess.Popen[bytes]) -> int:
-    """Return a descriptor that becomes readable when the program has ended."""
+    """Return a descriptor that becomes readable when the program exits."""
     with contextlib.suppress(AttributeError, OSError):  # only Linux has it, and not in every sandbox
         return os.pidfd_open(process.pid)
     exit_descriptor, write_descriptor = os.pipe()
@@ -246,7 +257,7 @@ def _open_exit_descriptor(process: subprocess.Popen[bytes]) -> int:
 
 def _stop_relay(process: subprocess.Popen[bytes], relay_socket: socket.socket) -> None:
     if process.poll() is None:
-        with contextlib.suppress(ProcessLookupError, PermissionError):  # it has just ended
+        with contextlib.suppress(ProcessLookupError, PermissionError):  # it has just exited
             os.killpg(process.pid, signal.SIGKILL)
     process.wait()
     relay_socket.close()

@@ -1,6 +1,8 @@
-"""A vantage point behind a SOCKS5 proxy, such as `ssh -D` (RFC 1928, RFC 1929).
+"""Open connections through a SOCKS5 proxy, such as `ssh -D` (RFC 1928, RFC 1929).
 
-The libraries for it open the connection to the proxy themselves, and so cannot start from another vantage point.
+A vantage point (`Vantage`) is the machine, network namespace or pod from which a command runs or a connection is
+opened. Existing SOCKS libraries open the connection to the proxy themselves, so they cannot connect from another
+vantage point.
 """
 
 from __future__ import annotations
@@ -21,14 +23,20 @@ if TYPE_CHECKING:
     from clusterspec.probes.vantage import Completed, Vantage
 
 _PORT = 1080
-_VERSION, _OPEN, _PASSWORD = 5, 0, 2
+_VERSION, _NO_AUTH_METHOD, _PASSWORD = 5, 0, 2
 _ADDRESS_BYTES = {1: 4, 4: 16}
-_FAILURES = {3: errno.ENETUNREACH, 4: errno.EHOSTUNREACH, 5: errno.ECONNREFUSED, 6: errno.ETIMEDOUT}
+_ERRNO_BY_REPLY = {3: errno.ENETUNREACH, 4: errno.EHOSTUNREACH, 5: errno.ECONNREFUSED, 6: errno.ETIMEDOUT}
 
 
 @dataclass(frozen=True, slots=True)
 class Proxied:
-    """Another vantage point, whose connections go through a proxy. url: "socks5://[USER:PASSWORD@]HOST[:PORT]"."""
+    """A vantage point whose connections go through a SOCKS5 proxy.
+
+    Attributes:
+        place: The underlying vantage point, which connects to the proxy.
+        url: The proxy, as "socks5://[USER:PASSWORD@]HOST[:PORT]".
+
+    """
 
     place: Vantage
     url: str = field(repr=False)
@@ -39,11 +47,11 @@ class Proxied:
         return self.place.name
 
     def run(self, argv: Sequence[str], *, timeout: float = 30.0, stdin: bytes | None = None) -> Completed:
-        """See `Vantage.run`."""
+        """Run a command at the underlying vantage point, without the proxy."""
         return self.place.run(argv, timeout=timeout, stdin=stdin)
 
     def dial(self, host: str, port: int, *, timeout: float = 5.0) -> socket.socket:
-        """See `Vantage.dial`. The proxy resolves the host. Raises CannotObserve if the proxy rejects the request."""
+        """Connect through the proxy, which resolves `host`. Raises CannotObserve if the proxy rejects the request."""
         proxy = urlsplit(self.url)
         sock = self.place.dial(proxy.hostname or "", proxy.port or _PORT, timeout=timeout)
         try:
@@ -59,14 +67,17 @@ class Proxied:
 
 def _authenticate(sock: socket.socket, user: str, password: str) -> str:
     """Return why the proxy does not accept us; "" if it does."""
-    sock.sendall(bytes([_VERSION]) + _prefix_with_length(bytes([_OPEN, _PASSWORD] if user else [_OPEN])))
+    sock.sendall(
+        bytes([_VERSION])
+        + _prefix_with_length(bytes([_NO_AUTH_METHOD, _PASSWORD] if user else [_NO_AUTH_METHOD]))
+    )
     version, method = _receive_exactly(sock, 2)
     if version != _VERSION:
         return "does not speak SOCKS5"
     if method == _PASSWORD and user:
         sock.sendall(b"\1" + _prefix_with_length(user.encode()) + _prefix_with_length(password.encode()))
         return "refuses the password" if _receive_exactly(sock, 2)[1] else ""
-    return "" if method == _OPEN else "requires authentication"
+    return "" if method == _NO_AUTH_METHOD else "requires authentication"
 
 
 def _connect(sock: socket.socket, host: str, port: int) -> str:
@@ -78,8 +89,8 @@ def _connect(sock: socket.socket, host: str, port: int) -> str:
         address = b"\3" + _prefix_with_length(host.encode("idna"))
     sock.sendall(bytes([_VERSION, 1, 0]) + address + port.to_bytes(2))
     _, reply, _, kind = _receive_exactly(sock, 4)
-    if reply in _FAILURES:
-        raise OSError(_FAILURES[reply], os.strerror(_FAILURES[reply]))
+    if reply in _ERRNO_BY_REPLY:
+        raise OSError(_ERRNO_BY_REPLY[reply], os.strerror(_ERRNO_BY_REPLY[reply]))
     if reply:
         return f"does not connect to it (SOCKS reply {reply})"
     _receive_exactly(sock, (_ADDRESS_BYTES.get(kind) or _receive_exactly(sock, 1)[0]) + 2)

@@ -161,19 +161,23 @@ _FALLBACK_OBJECTS = {
 }
 """The object to report if a failed check names no node, keyed by the check's first word."""
 _REPORT = re.compile(r"^waiting for ([^:\n]+): (.*(?:\n(?:[ \t]+\* .*|$))*)", re.MULTILINE)
-_PASSED, _BEGUN = frozenset({"OK", "SKIP"}), "..."
+_PASSED, _IN_PROGRESS = frozenset({"OK", "SKIP"}), "..."
 _INTERRUPTED = re.compile(
     r"context (?:deadline exceeded|canceled)|DeadlineExceeded|would exceed context deadline"
 )
-_FIRST_OF_KUBERNETES = "all k8s nodes to report"
-_GRACE = 30.0
+_FIRST_KUBERNETES_CHECK = "all k8s nodes to report"
+_GRACE_SECONDS = 30.0
 
 
 @dataclass(frozen=True, slots=True)
 class Health:
     """The result of `talosctl health`.
 
-    passed: the checks that passed or do not apply. failed: the first failed check, or "". because: its error.
+    Attributes:
+        passed: The checks that passed or were skipped.
+        failed: The first check that failed, or "".
+        because: The error message of the failed check.
+
     """
 
     passed: tuple[str, ...]
@@ -181,7 +185,7 @@ class Health:
     because: str = ""
 
     def findings(self, nodes: Mapping[str, str]) -> list[Finding]:
-        """Return a finding for each node that the failed check names. nodes: the addresses by name."""
+        """Return a finding for each node that the failed check names. `nodes` maps node names to addresses."""
         if not self.failed:
             return []
         rule = RULES.get(self.failed, TALOS_CHECK_FAILED)
@@ -215,13 +219,15 @@ def health(
     workers: Sequence[str] = (),
     within: float = 60.0,
 ) -> Health:
-    """Run the checks in talosctl itself, for `within` + 30 seconds at most. addresses: of the control-plane nodes.
+    """Run `talosctl health` client-side on the machine `vantage`, for at most `within` + 30 seconds.
+
+    `addresses` are the addresses of the control-plane nodes, and `workers` those of the worker nodes.
 
     The nodes are passed explicitly, so that a missing node is detected and discovery is not required.
 
     Raises:
         CannotObserve: there is no talosctl, its role is not os:admin, it does not reach Kubernetes' API, or the time
-            ended before a check did.
+            limit expired before a check had a result.
 
     """
     control_planes = ",".join(addresses)
@@ -237,12 +243,12 @@ def health(
         f"--wait-timeout={within:g}s",
         *nodes,
     )
-    process = vantage.run(talosctl(talosconfig, *arguments), timeout=within + _GRACE)
+    process = vantage.run(talosctl(talosconfig, *arguments), timeout=within + _GRACE_SECONDS)
     report = parse(process.stderr)
     if not process.returncode and report.passed and not report.failed:
         return report
     # This check's own two errors contain "with IPs". Any other error is about reaching the Kubernetes API.
-    is_api_unreachable = report.failed == _FIRST_OF_KUBERNETES and " with IPs " not in report.because
+    is_api_unreachable = report.failed == _FIRST_KUBERNETES_CHECK and " with IPs " not in report.because
     if report.because and not is_api_unreachable and not CLIENT_AUTH_ERROR.search(report.because):
         return report
     reason = (
@@ -260,7 +266,7 @@ def parse(text: str) -> Health:
         states.setdefault(check, []).append(" ".join(state.split()))
     passed = tuple(check for check, history in states.items() if history[-1] in _PASSED)
     failed = next((check for check in states if check not in passed), "")
-    errors = [message for message in states.get(failed, ()) if message != _BEGUN]
+    errors = [message for message in states.get(failed, ()) if message != _IN_PROGRESS]
     # The end of the wait interrupts the last attempt, whose error then says less than the one before.
     informative_errors = [message for message in errors if not _INTERRUPTED.search(message)] or errors
     return Health(passed, failed, informative_errors[-1] if informative_errors else "")

@@ -1,4 +1,8 @@
-"""List firing alerts without an inventory, by discovering the Alertmanager or Prometheus pods."""
+"""List firing alerts without an inventory, by discovering the Alertmanager or Prometheus pods.
+
+`SCENARIOS` matches the temporary namespaces of test scenarios, which are ignored because failures there are
+deliberate.
+"""
 
 from __future__ import annotations
 
@@ -22,11 +26,11 @@ if TYPE_CHECKING:
 
 _ALERTMANAGER, _PROMETHEUS = "alertmanager", "prometheus"
 _PORTS = {_ALERTMANAGER: 9093, _PROMETHEUS: 9090}
-_URGENT = frozenset({"critical", "page", "emergency", "fatal", "error", "high"})
-_IDLE = frozenset({"none", "info", "debug"})
+_URGENT_SEVERITIES = frozenset({"critical", "page", "emergency", "fatal", "error", "high"})
+_INFORMATIONAL_SEVERITIES = frozenset({"none", "info", "debug"})
 """The severities of alerts that need no action."""
 _HEARTBEATS = frozenset({"watchdog", "deadmansswitch", "deadmanssnitch", "infoinhibitor"})
-_ALERTS: Shape = [{"labels": dict}]
+_ALERT_LIST_SHAPE: Shape = [{"labels": dict}]
 
 
 class Refused(CannotObserve):
@@ -35,7 +39,13 @@ class Refused(CannotObserve):
 
 @dataclass(frozen=True, slots=True)
 class Firing:
-    """Firing alerts. sources: the queried pods. findings: problems if urgent, otherwise warnings."""
+    """The alerts that are firing in a cluster.
+
+    Attributes:
+        sources: The pods that were queried.
+        findings: One finding per alert: a problem if its severity is urgent, and otherwise a warning.
+
+    """
 
     sources: tuple[str, ...]
     findings: tuple[Finding, ...]
@@ -43,7 +53,13 @@ class Firing:
 
 @dataclass(frozen=True, slots=True)
 class _Pod:
-    """A pod of Alertmanager or Prometheus. owner: the same for its replicas. prefix: of its paths."""
+    """An Alertmanager or Prometheus pod.
+
+    Attributes:
+        owner: The name of the owning workload, which is the same for all replicas.
+        prefix: The URL path prefix of its HTTP API.
+
+    """
 
     namespace: str
     name: str
@@ -63,10 +79,14 @@ def firing(api: Api) -> Firing | None:
     """
     running = api.list("the running pods", "/api/v1/pods", fieldSelector="status.phase=Running")
     if pods := _find_pods(_ALERTMANAGER, running):
-        alerts = [alert for pod in pods for alert in _query_pod(api, pod, "/api/v2/alerts", _ALERTS)]
+        alerts = [
+            alert for pod in pods for alert in _query_pod(api, pod, "/api/v2/alerts", _ALERT_LIST_SHAPE)
+        ]
         alerts = [alert for alert in alerts if part(alert, "status").get("state") != "suppressed"]
     elif pods := _find_pods(_PROMETHEUS, running):
-        responses = (_query_pod(api, pod, "/api/v1/alerts", {"data": {"alerts": _ALERTS}}) for pod in pods)
+        responses = (
+            _query_pod(api, pod, "/api/v1/alerts", {"data": {"alerts": _ALERT_LIST_SHAPE}}) for pod in pods
+        )
         alerts = [alert for response in responses for alert in response["data"]["alerts"]]
         alerts = [alert for alert in alerts if alert.get("state") == "firing"]
     else:
@@ -83,7 +103,11 @@ def findings(alerts: Iterable[JsonObject]) -> Iterator[Finding]:
         severity = alert.labels.get("severity", "").lower()
         expressions = parse_qs(urlsplit(str(item.get("generatorURL", ""))).query).get("g0.expr", ())
         is_heartbeat = alert.name.lower() in _HEARTBEATS or any(map(rules.is_constant, expressions))
-        if is_heartbeat or severity in _IDLE or SCENARIOS.fullmatch(alert.labels.get("namespace", "")):
+        if (
+            is_heartbeat
+            or severity in _INFORMATIONAL_SEVERITIES
+            or SCENARIOS.fullmatch(alert.labels.get("namespace", ""))
+        ):
             continue
         runbook = annotations.get("runbook_url")
         yield Finding.of(
@@ -92,7 +116,7 @@ def findings(alerts: Iterable[JsonObject]) -> Iterator[Finding]:
             alert.says or "this alert fires",
             reason=alert.name,
             remediation=f"Follow its runbook: {runbook}" if runbook else "",
-            level="problem" if severity in _URGENT else "warning",
+            level="problem" if severity in _URGENT_SEVERITIES else "warning",
             since=str(item.get("startsAt") or item.get("activeAt") or ""),
         )
 
@@ -104,7 +128,7 @@ def _find_pods(program: str, pods: Iterable[JsonObject]) -> list[_Pod]:
         for container in parts(pod, "spec", "containers"):
             image = str(container.get("image", "")).partition("@")[0].rpartition("/")[2].partition(":")[0]
             flags = _parse_flags(container)
-            # An agent evaluates no rule.
+            # Prometheus in agent mode evaluates no rules.
             is_agent = "agent" in flags or "agent" in flags.get("enable-feature", "").split(",")
             is_program = image == program or (image.endswith(f"-{program}") and "config.file" in flags)
             if is_program and not is_agent:

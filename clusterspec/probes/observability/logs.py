@@ -16,15 +16,24 @@ from clusterspec.probes.observability.servers import Server, parse_unix_time, pa
 from clusterspec.probes.outcomes import CannotObserve
 
 _NANO = 10**9
-_PAGE = 5000
+_PAGE_SIZE = 5000
 """Loki's default `max_entries_limit_per_query`."""
-_LIMIT = re.compile(r"max entries limit per query exceeded.*> ([1-9]\d*)\)")
-_RANGE = "/loki/api/v1/query_range"
+_LIMIT_ERROR = re.compile(r"max entries limit per query exceeded.*> ([1-9]\d*)\)")
+_QUERY_RANGE_PATH = "/loki/api/v1/query_range"
 
 
 @dataclass(frozen=True, slots=True)
 class Question:
-    """A log query. labels: None matches any value. start, end: Unix times, end exclusive. most: line limit."""
+    """A log query.
+
+    Attributes:
+        labels: The required label values. None matches any value.
+        start: The start of the time window, as Unix time.
+        end: The exclusive end of the time window, as Unix time.
+        text: A substring that the lines must contain.
+        most: The maximum number of lines to return.
+
+    """
 
     labels: Mapping[str, str | None]
     start: float
@@ -35,7 +44,7 @@ class Question:
 
 @dataclass(frozen=True, slots=True)
 class Line:
-    """A log line. at: Unix time in nanoseconds."""
+    """A log line. `at` is its Unix time in nanoseconds."""
 
     at: int
     text: str
@@ -90,8 +99,11 @@ class Loki:
     server: Server
 
     def lines(self, question: Question) -> list[Line]:
-        """See `Store.lines`. A page begins at the time of the last line, which more lines may have."""
-        lines, size, start = list[Line](), min(_PAGE, question.most), int(question.start * _NANO)
+        """Return the matching lines, oldest first, fetching them page by page.
+
+        Each page starts at the timestamp of the previous page's last line, because several lines may share it.
+        """
+        lines, size, start = list[Line](), min(_PAGE_SIZE, question.most), int(question.start * _NANO)
         while len(lines) < question.most:
             page, size = self._fetch_page(question, start, size)
             known = Counter(_key(line) for line in lines[-size:] if line.at == start)
@@ -112,10 +124,12 @@ class Loki:
         )
         query = f"{{{selector}}}" + (f" |= {_quote(question.text)}" if question.text else "")
         end = int(question.end * _NANO)
-        reply = self.server.ask(_RANGE, query=query, start=start, end=end, limit=size, direction="forward")
-        if reply.status == 400 and (limit := _LIMIT.search(reply.text)) and int(limit[1]) < size:  # noqa: PLR2004
+        reply = self.server.ask(
+            _QUERY_RANGE_PATH, query=query, start=start, end=end, limit=size, direction="forward"
+        )
+        if reply.status == 400 and (limit := _LIMIT_ERROR.search(reply.text)) and int(limit[1]) < size:  # noqa: PLR2004
             return self._fetch_page(question, start, int(limit[1]))
-        streams = parts(self.server.parsed(_RANGE, reply), "data", "result")
+        streams = parts(self.server.parsed(_QUERY_RANGE_PATH, reply), "data", "result")
         lines = (
             Line(int(entry[0]), entry[1], stream["stream"])
             for stream in streams
@@ -141,7 +155,7 @@ class Loki:
         }
 
     def retention(self) -> float | None:
-        """See `Store.retention`: the shortest of its limits. Those of single tenants and streams are not read."""
+        """Return the shortest global retention or lookback limit in seconds, ignoring tenant and stream overrides."""
         return self._get_shortest_retention(only_deleting=False)
 
     def deletes_after(self) -> float | None:
@@ -154,7 +168,8 @@ class Loki:
     def _get_shortest_retention(self, *, only_deleting: bool) -> float | None:
         config = parse_yaml_config(self.server.text("/config"))
         limits, tables = part(config, "limits_config"), part(config, "table_manager")
-        # The target "all" runs no table manager, whatever is configured for one. Beside other targets, a pod may.
+        # Loki with the target "all" runs no table manager, even if one is configured. With other targets, a separate
+        # pod may run it.
         targets = str(config.get("target", "")).split(",")
         managed = "all" not in targets or "table-manager" in targets
         deleting = (

@@ -1,4 +1,8 @@
-"""Prometheus' targets, samples and configuration, by its HTTP API."""
+"""Prometheus' targets, samples and configuration, by its HTTP API.
+
+A monitor is a Prometheus Operator resource that declares scrape targets, such as a ServiceMonitor. `SCENARIOS`
+matches the temporary namespaces of test scenarios, which are ignored because failures there are deliberate.
+"""
 
 from __future__ import annotations
 
@@ -81,7 +85,7 @@ _MONITORS = {
     "scrapeConfig": "ScrapeConfig",
 }
 """The operator names a scrape pool "serviceMonitor/NAMESPACE/NAME/NUMBER"."""
-_NODE = (
+_NODE_NAME_LABELS = (
     "node",
     "__meta_kubernetes_pod_node_name",
     "__meta_kubernetes_node_name",
@@ -92,7 +96,16 @@ _NODE = (
 
 @dataclass(frozen=True, slots=True)
 class Target:
-    """A scrape target. health: "up", "down" or "unknown". node, pod: "" if it has none. interval: seconds."""
+    """A scrape target.
+
+    Attributes:
+        pool: The name of its scrape pool.
+        health: "up", "down" or "unknown".
+        node: The node that the target runs on, or "".
+        pod: The target's pod, or "".
+        interval: The scrape interval in seconds.
+
+    """
 
     pool: str
     job: str
@@ -130,7 +143,7 @@ class Target:
 
 
 def query(server: Server, expression: str, at: float | None = None) -> list[Sample]:
-    """Return the result of an expression that gives a vector. at: Unix time; by default the server's now."""
+    """Evaluate a PromQL instant vector query at the Unix time `at`, by default at the server's current time."""
     response = server.json("/api/v1/query", query=expression, **({} if at is None else {"time": at}))
     return [
         Sample(series["metric"], float(series["value"][1])) for series in parts(response, "data", "result")
@@ -155,7 +168,7 @@ def targets(server: Server) -> tuple[Target, ...]:
             target["scrapeUrl"].partition("?")[0],
             target["health"],
             target.get("lastError", ""),
-            next((labels[key] for key in _NODE if labels.get(key)), ""),
+            next((labels[key] for key in _NODE_NAME_LABELS if labels.get(key)), ""),
             labels.get("__meta_kubernetes_pod_name", ""),
             seconds(target.get("scrapeInterval", "1m")),
             part(target, "labels"),
@@ -174,7 +187,7 @@ def find_down_targets(server: Server) -> Iterator[Finding]:
 
 
 def check_node_targets(server: Server, nodes: Mapping[str, str], jobs: Iterable[str]) -> Iterator[Finding]:
-    """Yield findings for nodes where a job's target is missing or down. nodes: addresses by name."""
+    """Yield findings for nodes where a job's target is missing or down. `nodes` maps names to addresses."""
     active_targets = targets(server)
     for job in jobs:
         for node, address in nodes.items():
@@ -254,7 +267,11 @@ def _report_no_targets(server: Server) -> Finding:
 
 
 def _parse_monitor(pool: str) -> Ref:
-    kind, *place = pool.split("/")
-    if kind not in _MONITORS or not place:
+    kind, *name_parts = pool.split("/")
+    if kind not in _MONITORS or not name_parts:
         return Ref("ScrapeJob", "", pool)
-    return Ref(_MONITORS[kind], place[0], place[1]) if place[1:] else Ref(_MONITORS[kind], "", place[0])
+    return (
+        Ref(_MONITORS[kind], name_parts[0], name_parts[1])
+        if name_parts[1:]
+        else Ref(_MONITORS[kind], "", name_parts[0])
+    )

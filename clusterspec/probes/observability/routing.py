@@ -1,4 +1,7 @@
-"""Resolve an alert's labels to Alertmanager receivers, like `amtool config routes test`."""
+"""Resolve an alert's labels to Alertmanager receivers, like `amtool config routes test`.
+
+`configuration` is always the parsed configuration that Alertmanager's API returns.
+"""
 
 from __future__ import annotations
 
@@ -11,7 +14,7 @@ from clusterspec.probes.outcomes import CannotObserve
 
 _MATCHER = re.compile(r'"?([^"=!]+)"?(=~|!~|!=|=)"(.*)"', re.DOTALL)
 """A matcher in the normalised form that Alertmanager prints."""
-_CLASSES = {
+_POSIX_CHARACTER_CLASSES = {
     "alpha": "A-Za-z",
     "digit": "0-9",
     "alnum": "A-Za-z0-9",
@@ -22,8 +25,8 @@ _CLASSES = {
 
 
 def compile_go_regex(expression: str, what: str = "") -> re.Pattern[str]:
-    """Compile a Go regular expression. what: its name in errors. Raises CannotObserve."""
-    pattern = re.sub(r"\[:(\w+):\]", lambda name: _CLASSES.get(name[1], name[0]), expression)
+    """Compile a Go regular expression. `what` describes it in error messages. Raises CannotObserve."""
+    pattern = re.sub(r"\[:(\w+):\]", lambda name: _POSIX_CHARACTER_CLASSES.get(name[1], name[0]), expression)
     try:
         return re.compile(pattern)
     except re.error as error:
@@ -53,7 +56,13 @@ class Matcher:
 
 @dataclass(frozen=True, slots=True)
 class Receiver:
-    """A receiver. integrations: such as "webhook"; empty if it drops alerts. resolves: has send_resolved."""
+    """An Alertmanager receiver.
+
+    Attributes:
+        integrations: The configured integrations, such as "webhook". A receiver without any discards its alerts.
+        resolves: Whether any integration has `send_resolved` enabled.
+
+    """
 
     name: str
     integrations: frozenset[str]
@@ -62,7 +71,14 @@ class Receiver:
 
 @dataclass(frozen=True, slots=True)
 class Route:
-    """A route at which an alert ends. muted, active: the names of its time intervals. wait: its group_wait."""
+    """The final route that an alert matches.
+
+    Attributes:
+        muted: The names in `mute_time_intervals`.
+        active: The names in `active_time_intervals`.
+        wait: The `group_wait` duration.
+
+    """
 
     receiver: Receiver
     muted: tuple[str, ...]
@@ -71,11 +87,11 @@ class Route:
 
 
 def routes(configuration: JsonObject, labels: Mapping[str, str]) -> tuple[Route, ...]:
-    """Return the routes of an alert. configuration: as Alertmanager prints it."""
-    known = {item["name"]: _parse_receiver(item) for item in parts(configuration, "receivers")}
+    """Return the routes of an alert with these labels."""
+    receivers_by_name = {item["name"]: _parse_receiver(item) for item in parts(configuration, "receivers")}
     return tuple(
         Route(
-            known[route["receiver"]],
+            receivers_by_name[route["receiver"]],
             tuple(route.get("mute_time_intervals") or ()),
             tuple(route.get("active_time_intervals") or ()),
             route.get("group_wait", ""),
@@ -85,7 +101,7 @@ def routes(configuration: JsonObject, labels: Mapping[str, str]) -> tuple[Route,
 
 
 def list_matched_labels(route: JsonObject) -> set[str]:
-    """Return the labels on which a route, or one below it, decides."""
+    """Return the label names in the matchers of a route and of all its child routes."""
     return {matcher.label for matcher in matchers(route)}.union(
         *map(list_matched_labels, parts(route, "routes"))
     )
@@ -97,21 +113,22 @@ def accept(conditions: Iterable[Matcher], labels: Mapping[str, str]) -> bool:
 
 
 def receivers(configuration: JsonObject, labels: Mapping[str, str]) -> tuple[Receiver, ...]:
-    """Return the receivers of an alert. configuration: as Alertmanager prints it."""
+    """Return the receivers of an alert with these labels."""
     return tuple(route.receiver for route in routes(configuration, labels))
 
 
 def possible_receivers(
     configuration: JsonObject, values: Mapping[str, Collection[str]]
 ) -> dict[Receiver, frozenset[str]]:
-    """Return every receiver that an alert may reach, each with the labels on whose unknown values that depends.
+    """Return every receiver that an alert may reach when its labels are only partly known.
 
-    values: those that a label may have, "" for its absence. Any other label may have any value.
+    `values` gives the possible values of each known label, where "" means absent. Other labels may have any value.
+    The result maps each receiver to the uncertain labels that decide whether the alert reaches it.
     """
-    known = {item["name"]: _parse_receiver(item) for item in parts(configuration, "receivers")}
+    receivers_by_name = {item["name"]: _parse_receiver(item) for item in parts(configuration, "receivers")}
     reachable: dict[Receiver, frozenset[str]] = {}
     for name, labels in _match_possible_routes(part(configuration, "route"), values, "", frozenset()):
-        reachable.setdefault(known[name], labels)
+        reachable.setdefault(receivers_by_name[name], labels)
     return reachable
 
 
@@ -124,12 +141,12 @@ def _match_possible_routes(
         outcomes = [(matcher.label, _outcomes(matcher, values)) for matcher in matchers(child)]
         if any(True not in possible for _, possible in outcomes):
             continue
-        unsure = frozenset(label for label, possible in outcomes if False in possible)
-        yield from _match_possible_routes(child, values, receiver, depends_on | unsure)
-        if not unsure and not child.get("continue"):
+        uncertain_labels = frozenset(label for label, possible in outcomes if False in possible)
+        yield from _match_possible_routes(child, values, receiver, depends_on | uncertain_labels)
+        if not uncertain_labels and not child.get("continue"):
             return
-        is_taken = is_taken or not unsure
-        depends_on |= unsure
+        is_taken = is_taken or not uncertain_labels
+        depends_on |= uncertain_labels
     if not is_taken:
         yield receiver, depends_on
 

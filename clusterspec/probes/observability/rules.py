@@ -1,4 +1,8 @@
-"""Prometheus' rules, and the alerts that fire."""
+"""Prometheus' rules, and the alerts that fire.
+
+`SCENARIOS` matches the temporary namespaces of test scenarios, which are ignored because failures there are
+deliberate.
+"""
 
 from __future__ import annotations
 
@@ -56,8 +60,8 @@ NOT_EVALUATED = Rule(
 
 
 CRITICAL, WARNING = "critical", "warning"
-_CONSTANT = re.compile(r"[\s(]*vector\([\d.]+\)[\s)]*(?:[=!<>]+\s*[\d.]+\s*)?")
-_NAMESPACED = {
+_CONSTANT_EXPRESSION = re.compile(r"[\s(]*vector\([\d.]+\)[\s)]*(?:[=!<>]+\s*[\d.]+\s*)?")
+_NAMESPACED_KIND_BY_LABEL = {
     "persistentvolumeclaim": "PersistentVolumeClaim",
     "deployment": "Deployment",
     "statefulset": "StatefulSet",
@@ -67,13 +71,13 @@ _NAMESPACED = {
     "horizontalpodautoscaler": "HorizontalPodAutoscaler",
     "pod": "Pod",
 }
-_OTHERS = {"node": "Node", "namespace": "Namespace", "instance": "Instance", "job": "ScrapeJob"}
-"""The labels that name the object of an alert, the most telling first."""
+_OTHER_KIND_BY_LABEL = {"node": "Node", "namespace": "Namespace", "instance": "Instance", "job": "ScrapeJob"}
+"""The labels that name the object of an alert, the most specific first."""
 
 
 @dataclass(frozen=True, slots=True)
 class Alert:
-    """An alert that fires. says: its description."""
+    """A firing alert. `says` is its description or summary annotation."""
 
     labels: Mapping[str, str]
     says: str = ""
@@ -90,20 +94,26 @@ class Alert:
         names = (
             *(
                 Ref(kind, namespace, self.labels[key])
-                for key, kind in _NAMESPACED.items()
+                for key, kind in _NAMESPACED_KIND_BY_LABEL.items()
                 if namespace and key in self.labels
             ),
-            *(Ref(kind, "", self.labels[key]) for key, kind in _OTHERS.items() if key in self.labels),
+            *(
+                Ref(kind, "", self.labels[key])
+                for key, kind in _OTHER_KIND_BY_LABEL.items()
+                if key in self.labels
+            ),
         )
         return next(iter(names), Ref("Alert", "", self.name))
 
 
 @dataclass(frozen=True, slots=True)
 class AlertingRule:
-    """An alerting rule.
+    """A Prometheus alerting rule.
 
-    labels: the labels on all its alerts when they leave Prometheus. external: the names of the external labels among
-    them, which series labels override.
+    Attributes:
+        labels: The labels that all its alerts have when they leave Prometheus.
+        external: The names of the labels that come from `external_labels`. A series' own labels override these.
+
     """
 
     labels: Mapping[str, str]
@@ -143,7 +153,7 @@ def list_by_severity(server: Server, severity: str) -> list[AlertingRule]:
 
 def is_constant(expression: str) -> bool:
     """Return whether an expression belongs to an always-firing heartbeat alert, such as Watchdog."""
-    return _CONSTANT.fullmatch(expression) is not None
+    return _CONSTANT_EXPRESSION.fullmatch(expression) is not None
 
 
 def firing(server: Server) -> tuple[Alert, ...]:

@@ -1,4 +1,8 @@
-"""Check for unauthenticated access to the stores at every address that their namespaces expose."""
+"""Check whether metrics, log and trace stores serve data to unauthenticated clients.
+
+Every address that a store's namespace exposes through an Ingress, HTTPRoute or Service is tried. Such an address is
+called an entrance.
+"""
 
 from __future__ import annotations
 
@@ -40,13 +44,19 @@ QUESTIONS: Mapping[str, tuple[str, str]] = {
     "grafana": ("/api/search?limit=1", '"dash-'),
 }
 """For each product, a data query and a text that a successful response contains."""
-_TENANT = frozenset({"X-Scope-OrgID", "AccountID", "ProjectID"})
-"""Headers that anyone can send."""
+_TENANT_HEADERS = frozenset({"X-Scope-OrgID", "AccountID", "ProjectID"})
+"""Headers that select a tenant. They are not credentials, because anyone can send them."""
 
 
 @dataclass(frozen=True, slots=True)
 class Entrance:
-    """An address that an object publishes. public: it has a host name, and is tried from the internet."""
+    """An address that an Ingress, HTTPRoute or Service exposes.
+
+    Attributes:
+        public: True for an Ingress or HTTPRoute host, which is tried from the internet. Service addresses are tried
+            from the LAN.
+
+    """
 
     object: Ref
     url: str
@@ -54,7 +64,10 @@ class Entrance:
 
 
 def entrances(api: Api, namespace: str, node: str) -> tuple[Entrance, ...]:
-    """Return every address that a namespace exposes, since a proxy may front the store. node: a node IP."""
+    """Return every address that a namespace exposes, because any of them may be a proxy for the store.
+
+    `node` is the IP address of a node, which is used for NodePorts.
+    """
     ingresses = api.list("the ingresses", f"/apis/networking.k8s.io/v1/namespaces/{namespace}/ingresses")
     http_routes = list_custom_resources(api, "gateway.networking.k8s.io/v1", "httproutes")
     services = api.list("the services", f"/api/v1/namespaces/{namespace}/services")
@@ -72,13 +85,13 @@ def entrances(api: Api, namespace: str, node: str) -> tuple[Entrance, ...]:
 
 
 def find_anonymous_access(
-    product: str, server: Server, among: Iterable[Entrance], *, internet: Vantage, lan: Vantage
+    product: str, server: Server, candidates: Iterable[Entrance], *, internet: Vantage, lan: Vantage
 ) -> Iterator[Finding]:
     """Yield findings for addresses that serve data anonymously. Raises `Failed` if the control query fails."""
     path, marker = QUESTIONS[product]
     if not _has_data(control := server.ask(path), marker):
         raise server.unusable(path, control)
-    tenant = {name: value for name, value in server.headers.items() if name in _TENANT}
+    tenant = {name: value for name, value in server.headers.items() if name in _TENANT_HEADERS}
 
     def serves_data(entrance: Entrance) -> bool:
         vantage = internet if entrance.public else lan
@@ -87,7 +100,7 @@ def find_anonymous_access(
             http.get(vantage, entrance.url + path, verify=False, headers=tenant, timeout=5.0), marker
         )
 
-    for entrance, is_open in map_concurrently(serves_data, among, most=8).items():
+    for entrance, is_open in map_concurrently(serves_data, candidates, most=8).items():
         if is_open:
             message = f"{entrance.url}{path} answers without a login, with the data of {server.object}"
             yield Finding.of(OPEN_TO_STRANGERS, entrance.object, message)
@@ -125,11 +138,11 @@ def _list_route_addresses(item: JsonObject) -> Iterator[Entrance]:
 
 
 def _list_service_addresses(item: JsonObject, node: str) -> Iterator[Entrance]:
-    balanced = (
+    load_balancer_addresses = (
         ingress.get("ip") or ingress.get("hostname")
         for ingress in parts(item, "status", "loadBalancer", "ingress")
     )
-    addresses = [*balanced, *(part(item, "spec").get("externalIPs") or ())]
+    addresses = [*load_balancer_addresses, *(part(item, "spec").get("externalIPs") or ())]
     for port in (port for port in parts(item, "spec", "ports") if port.get("protocol", "TCP") == "TCP"):
         endpoints = [(address, port["port"]) for address in addresses] + [(node, port.get("nodePort"))]
         for host, number in ((str(host), number) for host, number in endpoints if host and number):

@@ -56,12 +56,20 @@ TRACE_INCOMPLETE = Rule(
 )
 
 
-_NOTE = "clusterspec.note"
+_NOTE_ATTRIBUTE = "clusterspec.note"
 
 
 @dataclass(frozen=True, slots=True)
 class Span:
-    """A span. id, parent: hexadecimal; "" for no parent. duration: microseconds. note: the value of one attribute."""
+    """A span of a test trace.
+
+    Attributes:
+        id: The hexadecimal span ID.
+        parent: The ID of the parent span, or "" for the root span.
+        duration: The duration in microseconds.
+        note: The value of a test attribute, which shows whether attributes are preserved.
+
+    """
 
     id: str
     parent: str
@@ -72,7 +80,7 @@ class Span:
 
 @dataclass(frozen=True, slots=True)
 class Trace:
-    """A trace. began: Unix time in nanoseconds."""
+    """A test trace. `began` is its start, as Unix time in nanoseconds."""
 
     id: str
     began: int
@@ -81,7 +89,7 @@ class Trace:
     @classmethod
     def new(cls) -> Trace:
         """Return a trace of three spans, each a child of the one before."""
-        # Stores print an ID without leading zeros.
+        # IDs start with "c" because stores strip leading zeros.
         ids = [f"c{secrets.token_hex(8)[1:]}" for _ in range(3)]
         spans = (
             Span(span_id, parent, f"step {number}", 1000 * (3 - number), f"note {number}")
@@ -94,7 +102,7 @@ class Trace:
 
 
 def send_trace(vantage: Vantage, collector: Ref, url: str, trace: Trace) -> Iterator[Finding]:
-    """Send a trace, and yield a finding unless all spans are accepted. collector: the object at `url`."""
+    """Send a trace from the client `vantage` to the collector at `url`. Yield a finding unless it is fully accepted."""
     service = {"key": "service.name", "value": {"stringValue": "clusterspec"}}
     spans = [_encode_span(trace, span) for span in trace.spans]
     body = json.dumps(
@@ -134,14 +142,14 @@ def _encode_span(trace: Trace, span: Span) -> JsonObject:
         "kind": 1,
         "startTimeUnixNano": str(trace.began),
         "endTimeUnixNano": str(trace.began + 1000 * span.duration),
-        "attributes": [{"key": _NOTE, "value": {"stringValue": span.note}}],
+        "attributes": [{"key": _NOTE_ATTRIBUTE, "value": {"stringValue": span.note}}],
     }
 
 
 def _parse_jaeger_spans(response: JsonObject) -> Iterator[Span]:
     for span in (span for trace in parts(response, "data") for span in parts(trace, "spans")):
         parent = next((reference["spanID"] for reference in parts(span, "references")), "")
-        note = next((tag["value"] for tag in parts(span, "tags") if tag["key"] == _NOTE), "")
+        note = next((tag["value"] for tag in parts(span, "tags") if tag["key"] == _NOTE_ATTRIBUTE), "")
         yield Span(span["spanID"], parent, span["operationName"], span["duration"], note)
 
 
@@ -157,7 +165,7 @@ def _parse_tempo_spans(response: JsonObject) -> Iterator[Span]:
         notes = (
             part(attribute, "value").get("stringValue", "")
             for attribute in parts(span, "attributes")
-            if attribute["key"] == _NOTE
+            if attribute["key"] == _NOTE_ATTRIBUTE
         )
         duration = (int(span["endTimeUnixNano"]) - int(span["startTimeUnixNano"])) // 1000
         yield Span(

@@ -2,6 +2,9 @@
 
 Written from its documentation ("Flow executor (backend)") and API schema. The type of a challenge is its `component`;
 the state of a flow is in the cookies of the session.
+
+This module implements the `signin.Pages` protocol. A `Walker` is an HTTP client that keeps cookies, like a browser
+session.
 """
 
 from __future__ import annotations
@@ -19,8 +22,8 @@ from clusterspec.probes.outcomes import Malformed, NetworkFailure
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-_FLOW = re.compile(r"/if/flow/(?P<slug>[^/]+)/")
-_STAGES = 12
+_FLOW_PATH = re.compile(r"/if/flow/(?P<slug>[^/]+)/")
+_MAX_STAGES = 12
 _IDENTIFICATION, _PASSWORD = "ak-stage-identification", "ak-stage-password"
 _CONSENT, _LOGIN = "ak-stage-consent", "ak-stage-user-login"
 _REDIRECT, _DENIED = "xak-flow-redirect", "ak-stage-access-denied"
@@ -40,8 +43,8 @@ _REASONS_BY_MESSAGE: Mapping[str, str] = {
 
 
 def asks(walker: Walker, page: Page) -> bool | NetworkFailure:
-    """See `Pages.asks`. The page is the same for every stage; the executor returns the current one."""
-    if not _FLOW.search(urlsplit(page.url).path):
+    """Return whether a page asks for credentials. All stages share one page, so the flow executor is queried."""
+    if not _FLOW_PATH.search(urlsplit(page.url).path):
         return False
     challenge = _fetch_challenge(walker, page.url)
     if isinstance(challenge, NetworkFailure):
@@ -50,9 +53,9 @@ def asks(walker: Walker, page: Page) -> bool | NetworkFailure:
 
 
 def submit(walker: Walker, page: Page, username: str, password: str) -> Page | Denied | NetworkFailure:
-    """See `Pages.submit`: answer every stage of every flow, until a redirect leaves the provider."""
+    """Log in by completing every stage of every flow, until a redirect leaves Authentik."""
     url, challenge = page.url, _fetch_challenge(walker, page.url)
-    for _ in range(_STAGES):
+    for _ in range(_MAX_STAGES):
         if isinstance(challenge, NetworkFailure):
             return challenge
         if challenge.get("component") == _REDIRECT:
@@ -60,7 +63,7 @@ def submit(walker: Walker, page: Page, username: str, password: str) -> Page | D
             if (
                 isinstance(next_page, NetworkFailure)
                 or next_page.location
-                or not _FLOW.search(urlsplit(next_page.url).path)
+                or not _FLOW_PATH.search(urlsplit(next_page.url).path)
             ):
                 return next_page
             url, challenge = next_page.url, _fetch_challenge(walker, next_page.url)
@@ -69,11 +72,11 @@ def submit(walker: Walker, page: Page, username: str, password: str) -> Page | D
         if answer is None or challenge.get("response_errors"):
             return _parse_denial(challenge)
         challenge = _submit_answer(walker, url, answer)
-    return Malformed(f"more than {_STAGES} stages")
+    return Malformed(f"more than {_MAX_STAGES} stages")
 
 
 def refusal(page: Page) -> Denied:
-    """See `Pages.refusal`."""
+    """Parse an error page into the reason why the login was denied."""
     message = extract_text(page.text, *_MESSAGE_ELEMENTS)
     return Denied(
         _classify_error(message) or (FORBIDDEN if page.status in _DENIED_STATUS else ""), page.status, message
@@ -88,7 +91,7 @@ def _follow_redirect(walker: Walker, url: str, host: str) -> Page | NetworkFailu
 
 def _build_executor_url(url: str) -> str:
     url_parts = urlsplit(url)
-    slug = _FLOW.search(url_parts.path)
+    slug = _FLOW_PATH.search(url_parts.path)
     name = slug.group("slug") if slug else ""
     query = quote(url_parts.query, safe="")
     return f"{url_parts.scheme}://{url_parts.netloc}/api/v3/flows/executor/{name}/?query={query}"

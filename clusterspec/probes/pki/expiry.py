@@ -20,15 +20,21 @@ if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api, JsonObject
     from clusterspec.probes.vantage import Vantage
 
-_AUTHENTICATION = "/api/v1/namespaces/kube-system/configmaps/extension-apiserver-authentication"
+_AUTHENTICATION_CONFIG_PATH = "/api/v1/namespaces/kube-system/configmaps/extension-apiserver-authentication"
 _ADMISSION = "/apis/admissionregistration.k8s.io/v1"
-_DEFINITIONS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
-_APIS = "/apis/apiregistration.k8s.io/v1/apiservices"
+_CRDS_PATH = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
+_API_SERVICES_PATH = "/apis/apiregistration.k8s.io/v1/apiservices"
 
 
 @dataclass(frozen=True, slots=True)
 class Validity:
-    """A certificate. owner: what presents or trusts it; days: until it expires."""
+    """The remaining validity of a certificate.
+
+    Attributes:
+        owner: The name of the server or configuration that presents or trusts the certificate.
+        days: The number of whole days until the certificate expires.
+
+    """
 
     owner: str
     days: int
@@ -43,26 +49,28 @@ class Validity:
 
 
 def read_server_validity(
-    vantage: Vantage, places: Mapping[str, str], port: int
+    vantage: Vantage, addresses_by_name: Mapping[str, str], port: int
 ) -> tuple[Validity | NetworkFailure, ...]:
-    """Return the certificate that each server presents. places: addresses by the servers' names."""
+    """Connect to each server from the machine `vantage`, and return the validity of the certificate it presents."""
 
     def read_validity(name: str) -> Validity | NetworkFailure:
-        handshake = tls.handshake(vantage, places[name], port, None)
+        handshake = tls.handshake(vantage, addresses_by_name[name], port, None)
         return handshake if isinstance(handshake, NetworkFailure) else Validity.of(name, handshake.not_after)
 
-    return tuple(map_concurrently(read_validity, places).values())
+    return tuple(map_concurrently(read_validity, addresses_by_name).values())
 
 
 def read_kubeconfig_validity(api: Api) -> tuple[Validity, ...]:
-    """Return the client certificate of the kubeconfig; none if it authenticates otherwise."""
+    """Return the validity of the kubeconfig's client certificate; empty if it has none."""
     file: Any = api.client.configuration.cert_file
     return _parse_validities("the kubeconfig", memory.read(Path(file))) if file else ()
 
 
 def read_ca_validity(api: Api) -> tuple[Validity, ...]:
-    """Return the CAs that the API server trusts for clients and for its front proxy."""
-    config = part(api.get("the CAs of the API server", _AUTHENTICATION, optional=True) or {}, "data")
+    """Return the validity of the CAs that the API server trusts for clients and for its front proxy."""
+    config = part(
+        api.get("the CAs of the API server", _AUTHENTICATION_CONFIG_PATH, optional=True) or {}, "data"
+    )
     return tuple(
         validity
         for key, text in sorted(config.items())
@@ -72,7 +80,7 @@ def read_ca_validity(api: Api) -> tuple[Validity, ...]:
 
 
 def read_webhook_validity(api: Api) -> tuple[Validity, ...]:
-    """Return the CAs by which the API server verifies webhooks and aggregated APIs."""
+    """Return the validity of the CAs by which the API server verifies webhooks and aggregated APIs."""
     return tuple(
         validity
         for owner, client in _list_client_configs(api)
@@ -88,9 +96,9 @@ def _list_client_configs(api: Api) -> Iterator[tuple[str, JsonObject]]:
             yield from (
                 (webhook["name"], part(webhook, "clientConfig")) for webhook in parts(item, "webhooks")
             )
-    for item in api.list("the CustomResourceDefinitions", _DEFINITIONS):
+    for item in api.list("the CustomResourceDefinitions", _CRDS_PATH):
         yield item["metadata"]["name"], part(item, "spec", "conversion", "webhook", "clientConfig")
-    for item in api.list("the APIServices", _APIS):
+    for item in api.list("the APIServices", _API_SERVICES_PATH):
         yield item["metadata"]["name"], part(item, "spec")
 
 
