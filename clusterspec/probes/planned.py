@@ -1,4 +1,8 @@
-"""Probes of services that are planned and not built yet."""
+"""Probe the applications that the specification plans for the platform but that are not deployed yet.
+
+Most probes request a page that needs no login and look for a marker text that identifies the product. A vantage
+point (`Vantage`) is the machine or pod from which a probe connects or runs commands.
+"""
 
 from __future__ import annotations
 
@@ -27,7 +31,14 @@ OTLP_PORT = 4318
 
 @dataclass(frozen=True, slots=True)
 class Answered:
-    """A web server's response. itself: whether it contains the marker of the expected product."""
+    """An HTTP response, classified by whether it came from the expected product.
+
+    Attributes:
+        status: The HTTP status code.
+        itself: Whether the status is 200 and the body contains the product's marker text from `MARKS`.
+        start: The first 120 bytes of the body as text, for use in messages.
+
+    """
 
     status: int
     itself: bool
@@ -70,12 +81,15 @@ PORTS = {
 }
 """The default port of each product's pages."""
 LOGINS = {"Jellyfin": "/sso/OID/start/{provider}", "Paperless-ngx": "/accounts/oidc/{provider}/login/"}
-"""Where a login begins: Jellyfin's plugin for SSO, and django-allauth with a login on GET. The other products rely on
-forward authentication, so it begins at "/"."""
+"""The path that starts an SSO login, for products that implement OIDC themselves.
+
+Jellyfin uses its SSO plugin, and Paperless-ngx uses django-allauth with login on GET. The other products rely on
+forward authentication, so their login starts at "/".
+"""
 
 
 def forward_to_product(api: Api, pod: Running, name: str) -> tuple[Vantage, int]:
-    """Return the loopback of a product's pod, where no proxy asks for a login, and the port of its pages."""
+    """Return a port-forward to a product's pod, which bypasses the login proxy, and the port of its web UI."""
     return Forwarded(api, pod.namespace, pod.name), pod.container(name).port or PORTS[name]
 
 
@@ -88,9 +102,17 @@ def product(
     timeout: float = 10.0,
     port: int | None = None,
 ) -> Answered | NetworkFailure:
-    """Request the path of a product in `MARKS` over HTTPS. roots: the trusted CA certificates; None: the machine's.
+    """Request a product's path from `MARKS` and check that the response comes from that product.
 
-    port: request it by HTTP at this port of the vantage point instead, as the ingress controller would.
+    Args:
+        vantage: Where the request is sent from.
+        host: The product's hostname.
+        name: The product's name, a key of `MARKS`.
+        roots: A file of trusted CA certificates, or None for the system trust store.
+        timeout: The request timeout in seconds.
+        port: If set, use plain HTTP to this localhost port of the vantage point instead of HTTPS to `host`. The
+            product then sees the request as the ingress controller would send it.
+
     """
     origin = f"https://{host}" if port is None else f"http://localhost:{port}"
     reply = http.get(vantage, origin + MARKS[name][0], verify=roots, headers={"Host": host}, timeout=timeout)

@@ -2,9 +2,9 @@
 
 Every probe that presents a credential does so inside `attempt`; for HTTP, `web.http` does it for all requests.
 
-* In a run, the first use of a credential has the server to itself, in all threads and workers. After a refusal, each
-  later use gets that refusal without a request, and a wait that meets one ends (`waiting`).
-* Between runs, an account gets at most three refused passwords in five minutes: Grafana locks one after five.
+* Within a run, other threads and workers wait until the first use of a credential has finished. If the server refused
+  the credential, later uses get the recorded refusal without a request, and polling loops (`waiting`) stop early.
+* Across runs, an account gets at most three refused passwords in five minutes: Grafana locks one after five.
 * A published default password that was refused is not tried again for 13 hours (`try_default_password`).
 
 The Kubernetes API is left out: it locks nothing, and its clients renew a token after a refusal.
@@ -26,7 +26,7 @@ from typing import IO
 from clusterspec.probes.outcomes import CannotObserve
 
 _MAX_REFUSALS = 3
-"""The limit of failed logins per account within `_COUNTED_SECONDS`. Leaves room for a typo by the owner."""
+"""The limit of failed logins per account within `_LOCKOUT_WINDOW_SECONDS`. Leaves room for a typo by the owner."""
 _COUNTED_SECONDS = 5 * 60
 _GUESS_KEPT_SECONDS = 13 * 3600
 """Longer than the 12 hours for which Keycloak counts failed logins, but shorter than the nightly run interval."""
@@ -36,7 +36,7 @@ NOT_SENT_AGAIN = "the credential was refused earlier in this run, and is not sen
 
 @dataclass(frozen=True, slots=True)
 class Credential:
-    """A secret for one server. account: the name that goes with a password; "" for a token or a key."""
+    """A password, token or key for one server. `account` is the username for a password, and otherwise ""."""
 
     server: str
     secret: str = field(repr=False)
@@ -48,7 +48,13 @@ class Credential:
 
 @dataclass(frozen=True, slots=True)
 class Refusal:
-    """A recorded refusal. status: an HTTP or exit status. error: a fixed code, never text from the server."""
+    """A record that a server rejected a credential.
+
+    Attributes:
+        status: The HTTP status code, or the exit code of a command-line client.
+        error: A fixed error code. It never contains free text from the server.
+
+    """
 
     status: int
     error: str = ""
@@ -56,12 +62,16 @@ class Refusal:
 
 @dataclass(frozen=True, slots=True)
 class Ledger:
-    """Where attempts are recorded.
+    """The directories in which login attempts are recorded.
 
-    run: a folder that the processes of one run share. Its files are named by a hash with `key`, which is in no file.
-    lasting: a folder for all runs on a cluster; it has the times of refusals, and nothing of a secret.
-    recovering: the scenario breaks things, and a server that starts may refuse a right credential for a moment. One
-    that it has accepted in this run is therefore sent again.
+    Attributes:
+        run: A directory shared by the processes of one run, with one state file per credential.
+        lasting: A directory shared by all runs against a cluster. It stores refusal times and no secrets.
+        key: The HMAC key that turns a credential into a file name in `run`. The key is never written to disk.
+        recovering: Whether the current scenario disrupts the platform. A restarting server may briefly refuse a
+            correct credential, so a credential that was accepted earlier in the run may then be sent again.
+        now: Returns the current Unix time.
+
     """
 
     run: Path
@@ -73,9 +83,13 @@ class Ledger:
 
 @dataclass(slots=True)
 class Attempt:
-    """One use of a credential. earlier: its refusal in this run; it must not be sent then.
+    """One use of a credential. The caller sets `refusal` or `accepted` if the server checked the credential.
 
-    The caller sets `refusal` or `accepted`; neither if the server has not checked the credential.
+    Attributes:
+        earlier: The refusal recorded earlier in this run, if any. If set, the caller must not send the credential.
+        refusal: The server's rejection of this attempt.
+        accepted: Whether the server accepted this attempt.
+
     """
 
     earlier: Refusal | None = None
@@ -129,7 +143,7 @@ def watch() -> Callable[[], str | None]:
 
 @contextmanager
 def attempt(credential: Credential) -> Generator[Attempt]:
-    """Present a credential in a block, unless `Attempt.earlier` is set.
+    """Wrap a block that sends a credential, and record the outcome. The block must check `Attempt.earlier` first.
 
     Raises:
         CannotObserve: another refusal could lock the account.
@@ -164,10 +178,12 @@ def attempt(credential: Credential) -> Generator[Attempt]:
 
 
 def try_default_password(server: str, account: str, published: str, works: Callable[[], bool]) -> bool:
-    """Return whether an account has a published password; False without trying if it was refused in the last 13 hours.
+    """Return whether an account still has the product's default password, `published`.
+
+    `works` performs the login. If the password was refused in the last 13 hours, return False without trying it.
 
     Raises:
-        CannotObserve: as `works`; or the attempt cannot be recorded, so that it is not made.
+        CannotObserve: `works` raised it, or no login was tried because the attempt could not be recorded.
 
     """
     ledger = _ledgers[-1]

@@ -19,7 +19,7 @@ def words(script: str) -> Iterator[str]:
 
 
 def options(script: str) -> Iterator[tuple[str, str]]:
-    """Yield the options with a value, as ("--name", "value"), also of `--name=value`."""
+    """Yield ("--name", "value") for each option written as `--name value` or `--name=value`."""
     previous_word = ""
     for word in words(script):
         name, equals, value = word.partition("=")

@@ -21,15 +21,15 @@ _HEADERS = re.compile(r"(?i)(proxy-)?authorization|x-[\w-]*(token|key)|private-t
 _FIELDS = re.compile(r"(?i)[\w-]*(assertion|csrf|key|password|secret|token|verifier)(_hint)?|code")
 _MIN_SECRET_LENGTH = 8
 _MIN_COOKIE_LENGTH = 24
-"""Shorter cookies are settings."""
+"""Shorter cookie values are assumed to be preferences rather than session tokens."""
 _RETURN_URL = re.compile(r"/|https?://")
 """Matches cookies that hold a return URL, which are not secrets."""
 _MAX_BODY_BYTES = 64 * 1024
-"""Bytes; longer bodies are files, not logins."""
+"""Larger request bodies are assumed to be file uploads and are not searched for credentials."""
 
 
 def announce(name: str, value: str) -> None:
-    """Call all listeners."""
+    """Pass a secret's name and value to every listener."""
     for listener in tuple(LISTENERS):
         listener(name, value)
 

@@ -1,4 +1,7 @@
-"""Look up an ACME account (RFC 8555, 7.3.1) and evaluate CAA records (RFC 8659)."""
+"""Look up an ACME account (RFC 8555, 7.3.1) and evaluate CAA records (RFC 8659).
+
+The certificate renewal check uses both to predict whether the CA would issue the next certificate.
+"""
 
 from __future__ import annotations
 
@@ -28,7 +31,13 @@ _TAGS = frozenset({"issue", "issuewild", "iodef", "issuemail", "issuevmc", "cont
 
 @dataclass(frozen=True, slots=True)
 class Account:
-    """An ACME account. refusal: why it is unusable, or "". identities: the CA's names in CAA records."""
+    """The result of looking up an ACME account.
+
+    Attributes:
+        refusal: The reason why the account is unusable, or "" if it is valid.
+        identities: The domain names that identify this CA in CAA records, such as "letsencrypt.org".
+
+    """
 
     refusal: str = ""
     identities: tuple[str, ...] = ()
@@ -46,7 +55,7 @@ def account(vantage: Vantage, directory: str, pem: bytes, verify: bool | Path) -
         return Account("the account's Secret holds no private key", identities)
     algorithm: Any = "RS256" if isinstance(key, RSAKey) else f"ES{key.curve_name[-3:].replace('521', '512')}"
     registry = jws.JWSRegistry(_HEADERS, algorithms=[algorithm])
-    registry.max_header_length = 4096  # it holds the public key
+    registry.max_header_length = 4096  # the JWS header holds the public key
     reply = http.request(vantage, "HEAD", urls["newNonce"], verify=verify)
     for _ in range(_NONCES):
         if isinstance(reply, NetworkFailure):

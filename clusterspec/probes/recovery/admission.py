@@ -1,4 +1,8 @@
-"""Identify the quota or webhook that rejected the dry run of a workload's next pod."""
+"""Identify the quota or webhook that rejected the dry run of a workload's next pod.
+
+The "next pod" is the pod that a workload would create from its current template, for example after a node failure.
+Running pods can hide that admission control would now reject such a pod.
+"""
 
 from __future__ import annotations
 
@@ -36,7 +40,7 @@ def webhooks(objects: Objects) -> list[tuple[JsonObject, JsonObject]]:
 
 
 def refusals(api: Api, next_pods: Iterable[NextPod]) -> Iterator[Finding]:
-    """Yield the quota or the webhook that refuses a next pod, or else its workload."""
+    """Yield a finding for each rejected pod, on the responsible quota or webhook if known, else on the workload."""
     # Webhooks are listed only after a rejection, but the RBAC role must always allow it.
     rights.need(*snapshots.get_list_permissions(*_WEBHOOKS))
     configurations = cache(partial(snapshots.take, api, *_WEBHOOKS))

@@ -1,7 +1,9 @@
-"""Find Secret and ConfigMap values that changed after a container read them, and are thus untested.
+"""Find Secret and ConfigMap values that changed after a container read them at startup.
 
-The API shows only that the object was written after the container started. An earlier run, or else the container's
-process on its node, shows whether the value differs. Values are compared in memory and never returned.
+No container has started with such a value yet, so the next restart may fail. The API shows only that the object was
+written after the container started. To learn whether the value really differs, this module compares it with a
+fingerprint from an earlier run, or else inspects the container's process through /proc on its node. Values are
+compared in memory and never appear in findings.
 """
 
 from __future__ import annotations
@@ -34,7 +36,7 @@ CHANGED_SINCE_START = Rule(
     harmless="The Secret was written again with the same value.",
 )
 _FOLLOWED = re.compile(rb"-----BEGIN [A-Z ]*(CERTIFICATE|PRIVATE KEY)|^\s*reload\b", re.MULTILINE)
-"""Certificates are renewed under running programs, and CoreDNS' plug-in `reload` follows its file."""
+"""Matches files that programs reload at runtime: certificates, keys, and a Corefile with the `reload` plugin."""
 _RELOADS = re.compile(r"reload|sidecar|watch", re.IGNORECASE)
 _SCRIPT = r"""
 pid=$(grep -l "$1" /proc/[0-9]*/cgroup 2>/dev/null | cut -d/ -f3 | sort -n | head -n 1)
@@ -51,7 +53,20 @@ _STAMP = re.compile(r"\.\.(\d{4})_(\d\d)_(\d\d)_(\d\d)_(\d\d)_(\d\d)")
 
 @dataclass(frozen=True, slots=True)
 class Value:
-    """One key that a started container reads. written: the last write to its source; both times as in the API."""
+    """One key of a Secret or ConfigMap, as used by one started container.
+
+    Attributes:
+        workload: The workload that owns the container's pod.
+        node: The name of the pod's node.
+        container_id: The container's ID, without the runtime prefix.
+        started: When the container started, as an RFC 3339 timestamp.
+        reading: How the container uses the value: as an environment variable, a file or a mounted directory.
+        source: The Secret or ConfigMap.
+        key: The key within `source`.
+        written: When `source` was last written, as an RFC 3339 timestamp.
+        content: The current value in the API.
+
+    """
 
     workload: Ref
     node: str
@@ -121,11 +136,15 @@ def get_startup_fingerprints(found: Sequence[Value], remembered: Mapping[str, st
 def find_untested_changes(
     found: Sequence[Value], known: Mapping[str, str], at_node: Callable[[str], Vantage]
 ) -> list[Finding]:
-    """Return the values that differ from those at the start.
+    """Return findings for values that changed after their container started. May raise CannotObserve.
 
-    known: of `get_startup_fingerprints`. Raises CannotObserve.
+    Args:
+        found: The current values, from `values`.
+        known: The fingerprints at container start, from `get_startup_fingerprints`.
+        at_node: Takes a node name and returns a `Vantage` that runs commands on that node.
+
     """
-    rights.need_exec("that of the probe")  # only a run that finds a later write uses it
+    rights.need_exec("that of the probe")  # always declare this RBAC permission, though few runs use it
     outputs: dict[tuple[str, ...], str] = {}
 
     def on_node(value: Value, *place: str) -> str:

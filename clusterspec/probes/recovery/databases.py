@@ -42,13 +42,21 @@ _LOGINS = (
     (r"postgres(ql)?", r"POSTGRES_PASSWORD", _POSTGRES),
     (r"redis|valkey", r"(REDIS|VALKEY)_PASSWORD", _REDIS),
 )
-"""The last word of an image's name, the variable of the password, and the login."""
+"""For each database: a pattern for its image name, a pattern for its password variable, and a login script."""
 _REFUSED = re.compile(r".*(Access denied|password authentication failed|WRONGPASS).*")
 
 
 @dataclass(frozen=True, slots=True)
 class Login:
-    """A password of a database, and the container that can try it."""
+    """A database password from a Secret, and the database container in which to test it.
+
+    Attributes:
+        address: The IP address of the database pod.
+        secret: The Secret that holds the password.
+        key: The key of the password in that Secret.
+        script: The shell command that logs in. It takes the address as `$1` and the password on stdin.
+
+    """
 
     namespace: str
     pod: str
@@ -98,7 +106,11 @@ def _list_pod_logins(objects: Objects, pod: JsonObject) -> Iterator[Login]:
 
 
 def find_rejected_passwords(found: Sequence[Login], inside: Callable[[Login], Vantage]) -> list[Finding]:
-    """Try each login once. Raises CannotObserve if one fails for another reason than its password."""
+    """Try each login once and return a finding for each rejected password.
+
+    `inside` returns a `Vantage` that runs commands in the login's database container. Raises CannotObserve if a
+    login fails for a reason other than its password.
+    """
     findings: list[Finding] = []
     for login in found:
         if rejection := _try_login(login, inside(login)):
@@ -108,7 +120,10 @@ def find_rejected_passwords(found: Sequence[Login], inside: Callable[[Login], Va
 
 
 def accepts(login: Login, password: bytes, place: Vantage) -> bool:
-    """Return whether the database accepts a password now, also one that it has refused before. Raises CannotObserve."""
+    """Return whether the database accepts a password now, even if it rejected that password earlier in the run.
+
+    `place` runs commands in the database container. May raise CannotObserve.
+    """
     with refusals.allow_retries():
         return not _try_login(replace(login, password=password), place)
 

@@ -71,7 +71,7 @@ _BY_STATUS = {401: IMAGE_PULL_DENIED, 403: IMAGE_PULL_DENIED, 404: IMAGE_NOT_FOU
 
 @dataclass(frozen=True, slots=True)
 class Image:
-    """A parsed image reference. version: the digest, or else the tag."""
+    """A parsed image reference. `version` is the digest if the reference has one, and otherwise the tag."""
 
     registry: str
     repository: str
@@ -95,7 +95,7 @@ class Image:
 
 @dataclass(frozen=True, slots=True)
 class Pull:
-    """An image with the logins that a kubelet would try, each as the credential of HTTP Basic."""
+    """An image to pull. `logins` holds the credentials that a kubelet would try, as base64 of "USER:PASSWORD"."""
 
     image: Image
     logins: tuple[str, ...] = field(default=(), repr=False)
@@ -103,7 +103,13 @@ class Pull:
 
 @dataclass(frozen=True, slots=True)
 class Registries:
-    """How registries are reached. places: tried in order until one gets an answer. roots: trusted for a host."""
+    """A client that requests image manifests from their registries.
+
+    Attributes:
+        places: The machines to send requests from. They are tried in order until one gets an HTTP response.
+        roots: Takes a hostname and returns the file of CAs to trust for it, or None for the system trust store.
+
+    """
 
     places: Sequence[Vantage]
     roots: Callable[[str], Path | None]
@@ -159,7 +165,7 @@ Answers = Mapping[Pull, "http.Response | NetworkFailure"]
 
 
 def list_served_repositories(answers: Answers) -> set[str]:
-    """Return the repositories of which an image is served, each with its registry."""
+    """Return "REGISTRY/REPOSITORY" for each image whose manifest request succeeded."""
     return {
         pull.image.name
         for pull, reply in answers.items()
@@ -168,7 +174,7 @@ def list_served_repositories(answers: Answers) -> set[str]:
 
 
 def for_nodes_only(answers: Answers) -> set[Pull]:
-    """Return the pulls that may work for a node, which can have a network and a login that the workstation lacks."""
+    """Return the pulls that failed here but may work on a node, which can have other routes and credentials."""
     return {
         pull
         for pull, reply in answers.items()
@@ -183,15 +189,20 @@ def unpullable(
     preloaded: Sequence[str] = (),
     judged: Callable[[Answers], Answers] = dict,
 ) -> list[Finding]:
-    """Return the images that a next pod would not get. preloaded: patterns of images that no registry has.
+    """Return findings for images that a newly created pod could not pull.
 
-    judged: returns the responses to evaluate.
+    Args:
+        api: The Kubernetes API client.
+        templates: The pod templates whose images are checked.
+        registries: The client that requests the manifests.
+        preloaded: Glob patterns of images that are loaded directly onto the nodes and exist in no registry.
+        judged: Takes all registry responses and returns those to evaluate. The default keeps all of them.
 
     Raises:
         CannotObserve: there is no finding, and a registry is busy or limits the rate.
 
     """
-    # A kind is listed only if a template needs it, but a role must serve any cluster.
+    # A kind is listed only if a template needs it, but the RBAC role for this check must always allow all three.
     rights.need(*snapshots.get_list_permissions("Node", "ServiceAccount", "Secret"))
     take = cache(partial(snapshots.take, api))
     findings: list[Finding] = []

@@ -1,6 +1,7 @@
-"""Check the prerequisites for renewing each Certificate: issuer, ACME account, solver and CAA.
+"""Check the prerequisites for renewing each cert-manager Certificate: issuer, ACME account, solver and CAA.
 
-An issuer stays Ready long after any of these is gone. Nothing is ordered, and no zone is changed.
+An issuer stays Ready long after one of these prerequisites breaks. The checks order no certificate and change no
+DNS zone. A vantage point (`Vantage`) is the machine or pod from which a probe connects or runs commands.
 """
 
 from __future__ import annotations
@@ -90,10 +91,15 @@ _OWN = {"", "cert-manager.io"}
 
 @dataclass(frozen=True, slots=True)
 class Surroundings:
-    """The vantage points and settings for the renewal checks.
+    """The vantage points and settings that the renewal checks need.
 
-    namespace: cert-manager's, which has the Secrets of ClusterIssuers. inside: a node.
-    ask: returns the public answer for a name and a type.
+    Attributes:
+        namespace: The namespace of cert-manager, which holds the Secrets of ClusterIssuers.
+        outside: A machine outside the cluster, from which the ACME server is contacted.
+        inside: A cluster node, from which the solvers' DNS servers are contacted.
+        ask: Takes a DNS name and a record type, and returns the answer of public DNS.
+        folder: A directory to which an issuer's CA bundle can be written.
+
     """
 
     namespace: str
@@ -125,14 +131,14 @@ def obstacles(objects: Objects, around: Surroundings) -> list[Finding]:
 
 
 @dataclass(frozen=True, slots=True)
-class _Issuer:
+class _Issuer:  # the renewal checks for one Issuer or ClusterIssuer
     objects: Objects
-    around: Surroundings
-    item: JsonObject
+    surroundings: Surroundings
+    issuer: JsonObject
 
     def obstacles(self, certificates: list[JsonObject]) -> Iterator[Finding]:
-        spec = part(self.item, "spec")
-        if missing := [reference for reference in _find_secret_refs(spec) if self._value(reference) is None]:
+        spec = part(self.issuer, "spec")
+        if missing := [reference for reference in _find_secret_refs(spec) if self._read_secret_value(reference) is None]:
             for reference in missing:
                 what = f"Secret {self._namespace}/{reference['name']}" + (
                     f", key {reference['key']}" * ("key" in reference)
@@ -143,9 +149,9 @@ class _Issuer:
 
     @property
     def _namespace(self) -> str:
-        return namespace_of(self.item) or self.around.namespace
+        return namespace_of(self.issuer) or self.surroundings.namespace
 
-    def _value(self, reference: JsonObject) -> bytes | None:
+    def _read_secret_value(self, reference: JsonObject) -> bytes | None:
         secret = self.objects.get(Ref("Secret", self._namespace, reference["name"]))
         values = values_of(secret) if secret else {}
         return values.get(
@@ -153,15 +159,15 @@ class _Issuer:
         )
 
     def _finding(self, rule: Rule, message: str) -> Finding:
-        return Finding.of(rule, ref_of(self.item), message)
+        return Finding.of(rule, ref_of(self.issuer), message)
 
     def _check_acme(self, settings: JsonObject, certificates: list[JsonObject]) -> Iterator[Finding]:
         verify: bool | Path = not settings.get("skipTLSVerify")
         if bundle := settings.get("caBundle"):
-            verify = self.around.folder / "acme-roots.pem"
+            verify = self.surroundings.folder / "acme-roots.pem"
             verify.write_bytes(b64decode(bundle))
-        key = self._value(part(settings, "privateKeySecretRef")) or b""
-        account = acme.account(self.around.outside, settings["server"], key, verify)
+        key = self._read_secret_value(part(settings, "privateKeySecretRef")) or b""
+        account = acme.account(self.surroundings.outside, settings["server"], key, verify)
         if account.refusal:
             yield self._finding(ACME_ACCOUNT_UNUSABLE, f"{settings['server']}: {account.refusal}")
         used: list[tuple[JsonObject, str]] = []
@@ -170,7 +176,7 @@ class _Issuer:
             for name in dict.fromkeys(filter(None, (*(spec.get("dnsNames") or ()), spec.get("commonName")))):
                 solver = _select_solver(parts(settings, "solvers"), certificate, name)
                 if solver is None:
-                    message = f"no solver of {ref_of(self.item)} matches {name}"
+                    message = f"no solver of {ref_of(self.issuer)} matches {name}"
                     yield Finding.of(NO_SOLVER, ref_of(certificate), message)
                     continue
                 if "dns01" in solver and all(solver is not used_solver for used_solver, _ in used):
@@ -181,9 +187,9 @@ class _Issuer:
                 yield self._finding(SOLVER_REFUSED, f"no challenge for {name} can be written: {refusal}")
 
     def _resolve(self, name: str, rdtype: str) -> names.Answer:
-        answer = self.around.ask(name, rdtype)
+        answer = self.surroundings.ask(name, rdtype)
         if isinstance(answer, NetworkFailure):
-            raise CannotObserve(f"{rdtype} of {name}", self.around.outside.name, str(answer))
+            raise CannotObserve(f"{rdtype} of {name}", self.surroundings.outside.name, str(answer))
         return answer
 
     def _check_dns_name(
@@ -192,18 +198,18 @@ class _Issuer:
         plain = name.removeprefix("*.")
         for domain in _list_parent_domains(plain):
             if records := self._resolve(domain, "CAA").data("CAA"):
-                host = urlsplit(str(self.item["spec"]["acme"]["server"])).hostname or ""
+                host = urlsplit(str(self.issuer["spec"]["acme"]["server"])).hostname or ""
                 if not acme.is_permitted(
                     records, identities or _list_parent_domains(host), wildcard=name != plain
                 ):
                     message = f"the record does not permit {host} to issue for the names below it"
-                    evidence = (*records, f"the issuer: {ref_of(self.item)}")
+                    evidence = (*records, f"the issuer: {ref_of(self.issuer)}")
                     yield Finding.of(CAA_FORBIDS, Ref("DNS", "", f"record {domain} CAA"), message, *evidence)
                 break
         challenge = f"_acme-challenge.{plain}"
         if "dns01" in solver and part(solver, "dns01").get("cnameStrategy") != "Follow":
             alias = self._resolve(challenge, "CNAME").data("CNAME")
-            # The challenge's own record will hide a wildcard.
+            # A CNAME that comes from a wildcard is harmless, because the challenge's TXT record takes precedence.
             if alias and alias != self._resolve(f"_clusterspec-absent.{plain}", "CNAME").data("CNAME"):
                 message = (
                     f"the record redirects the challenge of {ref_of(certificate)} to {alias[0]}, where no "
@@ -212,7 +218,7 @@ class _Issuer:
                 yield Finding.of(CHALLENGE_DIVERTED, Ref("DNS", "", f"record {challenge} CNAME"), message)
 
     def _try_solver(self, solver: JsonObject, name: str) -> str:
-        """Try the credential of a solver for PowerDNS' API or for RFC 2136; others are not tried."""
+        """Test a PowerDNS API or RFC 2136 solver's credential. Return the error; "" if it works or is untested."""
         config = part(solver, "webhook", "config")
         by_update, by_api = part(solver, "rfc2136"), "host" in config and "apiKeySecretRef" in config
         if not (by_update or by_api):
@@ -222,22 +228,23 @@ class _Issuer:
         return self._try_rfc2136(by_update, zone) if by_update else self._try_powerdns_api(config, zone)
 
     def _pin_vantage(self, host: str) -> Vantage:
-        """Return a node vantage pinned to the host's ClusterIP, because nodes cannot resolve Service names."""
+        """Return a node vantage point that connects to the host's ClusterIP: nodes cannot resolve Service names."""
         name, _, rest = host.partition(".")
-        service = self.objects.get(Ref("Service", rest.partition(".")[0] or self.around.namespace, name))
+        service = self.objects.get(Ref("Service", rest.partition(".")[0] or self.surroundings.namespace, name))
         address = part(service, "spec").get("clusterIP", "None")
-        return Pinned(self.around.inside, host if address == "None" else address)
+        return Pinned(self.surroundings.inside, host if address == "None" else address)
 
     def _try_rfc2136(self, solver: JsonObject, zone: str) -> str:
         server = urlsplit(f"//{solver['nameserver']}")
-        # As in `unsigned_update`, the prerequisite fails: a server that accepts the key answers NXDOMAIN.
+        # The update requires a random name to exist, so it changes nothing. A server that accepts the key answers
+        # NXDOMAIN.
         update = dns.update.UpdateMessage(zone)
         update.present(f"{secrets.token_hex(8)}-absent")
         if key_name := solver.get("tsigKeyName"):
             configured = str(solver.get("tsigAlgorithm") or "HMACMD5").upper()
             algorithm = _TSIG.get(configured, f"hmac-{configured.removeprefix('HMAC').lower()}")
             try:
-                value = (self._value(solver["tsigSecretSecretRef"]) or b"").decode()
+                value = (self._read_secret_value(solver["tsigSecretSecretRef"]) or b"").decode()
                 update.use_tsig(dns.tsig.Key(key_name, value, algorithm))
             except (ValueError, dns.exception.DNSException):
                 return f"the TSIG key {key_name} is not in base64"
@@ -254,7 +261,7 @@ class _Issuer:
         url = f"{config['host'].rstrip('/')}/api/v1/servers/{config.get('serverID') or 'localhost'}/zones"
         if urlsplit(url).scheme not in {"http", "https"}:
             return f"the host {config['host']} has no scheme"
-        key = (self._value(config["apiKeySecretRef"]) or b"").decode(errors="replace")
+        key = (self._read_secret_value(config["apiKeySecretRef"]) or b"").decode(errors="replace")
         if not key.isprintable():
             return "the API key contains a line break or another control character"
         vantage = self._pin_vantage(urlsplit(url).hostname or "")

@@ -1,4 +1,4 @@
-"""The filters of Kubernetes' scheduler, for pods that do not exist yet.
+"""Simulate the Kubernetes scheduler's filters to predict whether replacement pods could be scheduled.
 
 Pods are placed one after the other on the emptiest node that accepts them. Preemption is not simulated: a pod with a
 PriorityClass is assumed to get its resources.
@@ -35,7 +35,7 @@ _Terms = Sequence[tuple[JsonObject, set[str | None]]]
 
 @dataclass(frozen=True, slots=True)
 class Pod:
-    """A pod as the scheduler sees it."""
+    """A pod as the scheduler sees it. `claims` names its PVCs, and `requests` totals its resource requests."""
 
     namespace: str
     labels: Mapping[str, str]
@@ -50,7 +50,15 @@ class Pod:
 
 
 class Cluster:
-    """The nodes, and the pods on them. returning: those that count as Ready, even if they are not."""
+    """A simulated cluster: the nodes and the pods on them. Call `begin` before scheduling pods with `place`.
+
+    The `returning` argument names nodes to treat as Ready even if they currently are not.
+
+    Attributes:
+        room: The allocatable amount of each resource, by node name.
+        pods: The pods in the current simulation, by node name.
+
+    """
 
     def __init__(self, objects: Objects, returning: Collection[str] = ()) -> None:
         self.objects = objects
@@ -69,12 +77,13 @@ class Cluster:
         self.pods: dict[str, list[Pod]] = {}
         self._requested: dict[str, defaultdict[str, float]] = {}
         self._changed = set(self.nodes)
-        # Kept in order: to sort all nodes for each pod would take most of the check of a large cluster.
+        # This list is kept sorted, because sorting all nodes for each pod would dominate the run time on a large
+        # cluster.
         self._emptiest_first: list[tuple[float, str]] = []
         self._rank_of: dict[str, tuple[float, str]] = {}
 
     def begin(self, without: Iterable[JsonObject], lost: str = "") -> None:
-        """Reset the simulation to the cluster's current state, without some pods and optionally one node."""
+        """Reset the simulation to the real cluster, minus the pods in `without` and the failed node named `lost`."""
         gone = {ref_of(pod): part(pod, "spec").get("nodeName", "") for pod in without}
         # Only the nodes that differ are counted again: this is called for every workload of a cluster.
         for node in (self._changed | {*gone.values()}) & self.nodes.keys():
@@ -180,9 +189,13 @@ def _remove_not_ready_taints(node: JsonObject) -> JsonObject:
 def apply_admission_defaults(
     template: JsonObject, runtime_class: JsonObject, own: Iterable[JsonObject] = ()
 ) -> JsonObject:
-    """Return a pod template with what admission adds to its pods for the scheduler.
+    """Return a pod template with the scheduling fields that admission control would add to its pods.
 
-    own: the pods that were made from it, whose tolerations show what other plugins and webhooks add.
+    Args:
+        template: The pod template.
+        runtime_class: The template's RuntimeClass, which can add a node selector, tolerations and overhead.
+        own: Existing pods of this template. Their tolerations show what other admission plugins and webhooks add.
+
     """
     spec, scheduling = part(template, "spec"), part(runtime_class, "scheduling")
     added = {
@@ -202,7 +215,7 @@ def infeasible_resize(pod: JsonObject) -> JsonObject | None:
     for condition in parts(pod, "status", "conditions"):
         if (condition.get("type"), condition.get("reason")) == ("PodResizePending", "Infeasible"):
             return condition
-    # Before Kubernetes 1.33 it was a field.
+    # Before Kubernetes 1.33, the kubelet reported this in `status.resize` instead of a condition.
     return {"reason": "Infeasible"} if part(pod, "status").get("resize") == "Infeasible" else None
 
 
@@ -219,7 +232,7 @@ def objections(spec: JsonObject, node: JsonObject) -> Iterator[str]:
         if spread["whenUnsatisfiable"] == "DoNotSchedule" and spread["topologyKey"] not in labels_of(node):
             yield f"no label {spread['topologyKey']} to spread by"
     taints = [*parts(node, "spec", "taints"), *([_CORDON] if part(node, "spec").get("unschedulable") else [])]
-    # A pod that names its node does not pass the scheduler.
+    # A pod with `nodeName` bypasses the scheduler, so NoSchedule taints do not apply.
     effects = {"NoExecute"} if spec.get("nodeName") else {"NoExecute", "NoSchedule"}
     for taint in taints:
         if taint["effect"] in effects and not any(
@@ -254,7 +267,7 @@ def _list_host_ports(spec: JsonObject) -> set[str]:
 
 
 def _sum_requests(pod: JsonObject) -> dict[str, float]:
-    """The sum of the containers and sidecars, or the largest init container; and the overhead."""
+    """Return a pod's requests: its containers and sidecars, or its largest init container if more, plus overhead."""
     spec = part(pod, "spec")
     total, largest = defaultdict[str, float](float, pods=1.0), defaultdict[str, float](float)
     for group in ("containers", "initContainers"):
@@ -272,7 +285,11 @@ def _sum_requests(pod: JsonObject) -> dict[str, float]:
 
 
 def _get_container_requests(pod: JsonObject, container: JsonObject) -> dict[str, float]:
-    """Return a container's requests. A resize counts the larger of spec and status; if infeasible, status."""
+    """Return a container's resource requests.
+
+    During an in-place resize, the larger of the values in the spec and the status counts. If the resize is
+    infeasible, only the status counts.
+    """
     # A limit is the default request.
     counted = [{**part(container, "resources", "limits"), **part(container, "resources", "requests")}]
     for status in (

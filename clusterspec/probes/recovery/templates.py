@@ -19,7 +19,15 @@ _SOURCES = {"secret": "Secret", "configMap": "ConfigMap"}
 
 @dataclass(frozen=True, slots=True)
 class Template:
-    """The next pod of a workload. replicas: 1 for a CronJob, 0 for a DaemonSet."""
+    """The pod template from which a workload would create its next pod.
+
+    Attributes:
+        workload: A reference to the workload.
+        replicas: The desired number of pods. It is 1 for a CronJob and 0 for a DaemonSet.
+        item: The workload object as the API returns it.
+        pod: The pod template, with its `metadata` and `spec`.
+
+    """
 
     workload: Ref
     replicas: int
@@ -65,11 +73,19 @@ class Template:
 
 @dataclass(frozen=True, slots=True)
 class Reading:
-    """A container's use of a Secret or ConfigMap.
+    """One reference from a container to a Secret or ConfigMap.
 
-    key: "" for all keys. how: as a variable, as a file that never changes (subPath), or in a folder that follows
-    its source. target: the variable, the prefix of the variables, the file, or the folder. volume: its name, for a
-    file or a folder. container and target are "" for a volume by itself.
+    Attributes:
+        container: The container's name, or "" if this entry describes a volume independently of any mount.
+        kind: "Secret" or "ConfigMap".
+        name: The name of the Secret or ConfigMap.
+        key: The key that is used, or "" for all keys.
+        optional: Whether the reference is marked `optional`.
+        how: "variable" for an environment variable, "file" for a subPath mount, which is never updated, or "folder"
+            for a mounted directory, which the kubelet keeps up to date.
+        target: The variable's name, the `envFrom` prefix or the mount path. It is "" when `container` is "".
+        volume: The volume's name, for a file or a directory.
+
     """
 
     container: str
@@ -110,7 +126,7 @@ def claims_of(spec: JsonObject) -> list[str]:
 def readings(spec: JsonObject, *, whole_volumes: bool = False) -> Iterator[Reading]:
     """Yield every use of a Secret or ConfigMap by the containers of a pod's specification.
 
-    whole_volumes: also each volume by itself, whether or not a container mounts all of it.
+    With `whole_volumes`, also yield everything that each volume references, even if no container mounts it.
     """
     volumes = {volume.get("name"): volume for volume in tables(spec.get("volumes"))}
     for container in containers_of(spec):
@@ -124,7 +140,7 @@ def readings(spec: JsonObject, *, whole_volumes: bool = False) -> Iterator[Readi
 
 
 def secrets_of(spec: JsonObject, *, optional: bool) -> set[str]:
-    """Return the Secrets in the variables and volumes of a pod's specification. optional: also those marked so."""
+    """Return the Secrets that a pod spec's variables and volumes use. `optional` includes optional references."""
     return {
         reading.name
         for reading in readings(spec, whole_volumes=True)
@@ -154,7 +170,7 @@ def _list_mount_readings(container: str, mount: JsonObject, volume: JsonObject) 
                 continue
             name, optional = source.get("secretName") or source.get("name", ""), bool(source.get("optional"))
             keys = {item.get("path"): str(item.get("key", "")) for item in tables(source.get("items"))}
-            # A projection's other sources may have the file.
+            # In a projected volume without `items`, the subPath file may come from any of the sources.
             if sub_path and (sub_path in keys or (not keys and holder is volume)):
                 yield Reading(
                     container, kind, name, keys.get(sub_path) or str(sub_path), optional, "file", *place

@@ -1,7 +1,8 @@
-"""Whether the stored keys would unseal Vault, without sealing it.
+"""Check whether the stored unseal keys would unseal Vault, without sealing it.
 
-The archive of a Raft snapshot ends with its checksums, once plain and once encrypted by the seal (AES-GCM). The keys
-that decrypt them are the seal's. The rest of the snapshot is encrypted too, and is read past.
+A Raft snapshot archive contains its checksum file twice: in plaintext, and encrypted with the key of Vault's seal
+(AES-GCM). If the stored keys decrypt the second file to the first, they are the correct unseal keys. The rest of
+the snapshot is encrypted too, and is discarded while streaming.
 """
 
 from __future__ import annotations
@@ -40,7 +41,7 @@ UNSEAL_KEY_WRONG = Rule(
     harmless="The Secret also has the root token, which is not a key share.",
 )
 KINDS = frozenset({"shamir", "static"})
-"""The seals whose keys the cluster can hold."""
+"""The Vault seal types whose keys can be stored in a Kubernetes Secret."""
 _SNAPSHOT = "sys/storage/raft/snapshot"
 _KEY, _NONCE, _TAG = 32, 12, 16
 _COMBINATIONS = 300
@@ -49,7 +50,15 @@ _LOW = 0x7F
 
 @dataclass(frozen=True, slots=True)
 class Sealed:
-    """A plaintext and its encryption by the seal. threshold: the number of key shares required."""
+    """A known plaintext and its ciphertext, against which unseal keys can be tested.
+
+    Attributes:
+        kind: Vault's seal type, such as "shamir".
+        threshold: The number of key shares required to unseal.
+        plain: The snapshot's SHA256SUMS file.
+        blob: The same file, encrypted by the seal.
+
+    """
 
     kind: str
     threshold: int
@@ -58,9 +67,9 @@ class Sealed:
 
 
 def sample(active: Reader) -> Sealed:
-    """Return a sample from the active server; without texts if its seal is not of `KINDS`, or it has no Raft.
+    """Download a snapshot from the active Vault server and return its plain and encrypted checksums.
 
-    Raises CannotObserve.
+    Both are empty if the seal type is not in `KINDS` or the storage is not Raft. May raise CannotObserve.
     """
     status = active.get("sys/seal-status")
     kind = str(status.get("type"))
@@ -82,7 +91,7 @@ def sample(active: Reader) -> Sealed:
 
 
 def wrong_keys(sealed: Sealed, secret: Ref, values: Mapping[str, bytes] | None) -> list[Finding]:
-    """Return why a Secret would not unseal Vault. values: None if it is missing."""
+    """Return findings for missing or wrong unseal keys. `values` is the Secret's data, or None if it is missing."""
     keys = {
         name: _decode_key(value) for name, value in (values or {}).items() if re.search(r"unseal[^.]*$", name)
     }
@@ -127,7 +136,7 @@ def _can_decrypt(sealed: Sealed, key: bytes) -> bool:
 def _find_ciphertexts(blob: bytes, length: int) -> Iterator[tuple[bytes, bytes]]:
     """Yield nonce and ciphertext from a BlobInfo of go-kms-wrapping, which newer releases nest in other messages.
 
-    Its field 1 is the ciphertext. The nonce precedes that in the same field, or is field 2.
+    Protobuf field 1 holds the ciphertext. The nonce is either a prefix of field 1 or stored in field 2.
     """
     yield from (
         (payload[:_NONCE], payload[_NONCE:])
@@ -139,13 +148,16 @@ def _find_ciphertexts(blob: bytes, length: int) -> Iterator[tuple[bytes, bytes]]
 
 
 def _find_protobuf_fields(blob: bytes, number: int, length: int) -> list[bytes]:
-    """The candidates for a field of Protocol Buffers with fewer than 2**14 bytes."""
+    """Return every byte string that looks like the protobuf field with this number and length (below 2**14)."""
     head = bytes([number << 3 | 2, *([length] if length <= _LOW else [length & _LOW | 0x80, length >> 7])])
     return [blob[match.end() : match.end() + length] for match in re.finditer(re.escape(head), blob)]
 
 
 def _combine_shares(shares: Sequence[bytes]) -> bytes:
-    """Shamir's secret from shares whose last byte is their x, in GF(2**8). A single share is the secret."""
+    """Reconstruct a key from Shamir shares over GF(2**8), or return b"" if the shares are malformed.
+
+    The last byte of each share is its x coordinate. A single share is the key itself.
+    """
     if len(shares) == 1:
         return shares[0][:_KEY]
     if {len(share) for share in shares} != {_KEY + 1} or len(xs := {share[-1] for share in shares}) < len(

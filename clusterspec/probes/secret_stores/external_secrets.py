@@ -1,4 +1,4 @@
-"""SecretStores and ExternalSecrets (API v1 or v1beta1, whichever the cluster serves)."""
+"""Read the SecretStores and ExternalSecrets of the External Secrets Operator (API v1 or v1beta1)."""
 
 from __future__ import annotations
 
@@ -25,11 +25,17 @@ _ONE_VALUE = re.compile(r'\{\{-?\s*(?:\.(\w+)|index\s+\.\s+"([^"]+)")\s*(?:\|\s*
 
 @dataclass(frozen=True, slots=True)
 class Store:
-    """A store. kind: "ClusterSecretStore" or "SecretStore"; provider: for example "vault".
+    """A SecretStore or ClusterSecretStore.
 
-    mount: Vault's engine ("kv"), else "". version: of that engine as the store reads it, "v1" or "v2".
-    reason: of the condition Ready; not compared.
-    login, role: the path ("kubernetes") and role of the operator's login at Vault.
+    Attributes:
+        kind: "SecretStore" or "ClusterSecretStore".
+        provider: The name of the backend, such as "vault".
+        mount: The mount path of Vault's KV engine, such as "kv". It is "" if unset or for other providers.
+        reason: The reason and message of the Ready condition. Equality comparisons ignore it.
+        login: The mount path of the Vault auth method that the operator uses, such as "kubernetes".
+        role: The Vault role with which the operator logs in.
+        version: The KV engine version that the store is configured for, "v1" or "v2".
+
     """
 
     kind: str
@@ -44,7 +50,10 @@ class Store:
     version: str = "v2"
 
     def place(self, key: str) -> tuple[str, str]:
-        """Return the mount and the path in Vault. A key may repeat the mount, and has it if the store has none."""
+        """Resolve a `remoteRef.key` to the Vault mount and the secret's path below that mount.
+
+        The key may start with the store's mount. If the store sets no mount, the key's first segment is the mount.
+        """
         mount = self.mount or key.partition("/")[0]
         rest = key.removeprefix(f"{mount}/")
         return mount, rest if rest == key else rest.removeprefix("data/")
@@ -58,7 +67,14 @@ class Store:
 
 @dataclass(frozen=True, slots=True)
 class Source:
-    """The path and property in a store that one key of a Secret is copied from. key: "" for all keys of the path."""
+    """The location in a store from which one key of a Secret is copied.
+
+    Attributes:
+        key: The key in the Kubernetes Secret, or "" if all properties at `path` are copied.
+        path: The path of the secret in the store.
+        property: The property of the stored secret that holds the value.
+
+    """
 
     key: str
     path: str
@@ -67,12 +83,18 @@ class Source:
 
 @dataclass(frozen=True, slots=True)
 class ExternalSecret:
-    """An ExternalSecret.
+    """The configuration and sync status of an ExternalSecret.
 
-    target: the Secret's name. store: "KIND/NAME", "" if it only has generators.
-    sources: of each key that is copied unchanged, also through a template. generators: "KIND/NAME".
-    reads_store: some value is from a store; one with only generators may name a store too.
-    refresh: the interval; None for never. synced: the last refresh, UTC. reason: of the condition Ready; not compared.
+    Attributes:
+        target: The name of the Secret that the operator writes.
+        reason: The reason and message of the Ready condition. Equality comparisons ignore it.
+        store: The store as "KIND/NAME", or "" if the ExternalSecret names none and uses only generators.
+        sources: The origin of each key whose value is copied unchanged, directly or through a template.
+        generators: The generators that it uses, each as "KIND/NAME".
+        refresh: The refresh interval, or None if it is never refreshed.
+        synced: The time of the last refresh, in UTC.
+        reads_store: Whether any value comes from a store. `store` can be set even if all values are generated.
+
     """
 
     namespace: str
@@ -88,7 +110,7 @@ class ExternalSecret:
     reads_store: bool = field(default=False, compare=False)
 
     def is_from(self, store: Store) -> bool:
-        """Tell whether it reads this store; a SecretStore must be in its own namespace."""
+        """Return whether this ExternalSecret refers to the store. A SecretStore must be in the same namespace."""
         return self.store == f"{store.kind}/{store.name}" and store.namespace in {"", self.namespace}
 
     def overdue(self, now: datetime, late: timedelta) -> bool:
@@ -130,7 +152,7 @@ def stores(api: Api) -> tuple[Store, ...]:
 
 
 def external_secrets(api: Api, namespace: str = "", selector: str = "") -> tuple[ExternalSecret, ...]:
-    """Return the ExternalSecrets of a namespace ("": of all), sorted; `selector` is a label selector."""
+    """Return the sorted ExternalSecrets that match a label selector in a namespace ("" for all namespaces)."""
     base = f"/apis/{version(api)}"
     path = f"{base}/namespaces/{namespace}/externalsecrets" if namespace else f"{base}/externalsecrets"
     what = f"the ExternalSecrets of {namespace or 'all namespaces'}"
@@ -197,18 +219,18 @@ def _is_unchanged(entry: JsonObject, remote: JsonObject) -> bool:
 
 
 def _sources(spec: JsonObject) -> Iterator[Source]:
-    """Yield the sources of the values before the template."""
+    """Yield the origin of each value that is fetched unchanged, before any template is applied."""
     for entry in parts(spec, "data"):
         if _is_unchanged(entry, remote := part(entry, "remoteRef")) and remote.get("property"):
             yield Source(str(entry.get("secretKey", "")), str(remote["key"]), str(remote["property"]))
-    # Only the last one, which replaces the keys of earlier ones.
+    # Only the last `dataFrom` entry is reliable, because it can overwrite the keys of earlier entries.
     for entry in parts(spec, "dataFrom")[-1:]:
         if _is_unchanged(entry, remote := part(entry, "extract")) and not remote.get("property"):
             yield Source("", str(remote["key"]), "")
 
 
 def _resolve_template_sources(template: JsonObject, spec: JsonObject) -> Iterator[Source]:
-    """Yield the sources of the Secret's keys: with a template, of those whose text is nothing but one value."""
+    """Yield the origin of each key of the Secret. A templated key counts only if it is just `{{ .value }}`."""
     sources, texts = list(_sources(spec)), part(template, "data")
     if not template.get("templateFrom") and (not texts or template.get("mergePolicy") == "Merge"):
         yield from (source for source in sources if not texts or (source.key and source.key not in texts))

@@ -9,7 +9,11 @@ INNOCENT = re.compile(
     r"|.*\$[({]?\w.*|https?://[^@]*",
     re.IGNORECASE | re.DOTALL,
 )
-"""Empty, a path, a switch, a method, a number, a reference to another variable, or a URL without credentials."""
+"""Matches values that are not secrets, even in a setting that is named like one.
+
+These are the empty string, paths, booleans, authentication method names, numbers, references to other variables,
+and URLs without credentials.
+"""
 IN_URL = re.compile(r"//[^\s:/@]*:([^\s/@]+)@|//([^\s:/@]{16,})@|^[^\s:/@]+:([^\s/@]+)@[\w.-]*[(:/]")
 """The password or token in "postgres://user:PASSWORD@host", "user:PASSWORD@tcp(host)" or "https://TOKEN@host"."""
 _IN_TEXT = re.compile(
@@ -23,7 +27,7 @@ _TOKENS = re.compile(
 
 
 def holds_secret(value: str) -> bool:
-    """Whether a text contains a secret that its form identifies, such as the password in a URL."""
+    """Return whether a text contains a secret in a recognisable format, such as the password in a URL."""
     candidates = (candidate for pattern in (IN_URL, _IN_TEXT) for candidate in find_captures(pattern, value))
     return bool(_TOKENS.search(value)) or any(not INNOCENT.fullmatch(candidate) for candidate in candidates)
 

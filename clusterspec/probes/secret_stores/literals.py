@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api
 
 SHORTEST = 12
-"""Shorter values, in characters, may be ordinary words."""
+"""The minimum length of a value to search for, in characters. Shorter values may be ordinary words."""
 _PUBLIC_KEYS = re.compile(
     r"(^|[._-])(ca|cert|certificate|crt|client.?id|database|db|email|groups?|host|hostname|issuer|login|name"
     r"|namespace|port|provider|role|type|uri|url|user|username)$",
@@ -64,9 +64,12 @@ _TEMPLATES = {
 
 @dataclass(frozen=True, slots=True, order=True)
 class Literal:
-    """A secret in plain text.
+    """One occurrence of a secret in plain text. The value itself is not stored.
 
-    where: "KIND NAMESPACE/NAME: path". what: the key and Secret of the value, or the environment variable.
+    Attributes:
+        where: The object and the field or container, as "KIND NAMESPACE/NAME: path".
+        what: The Secret and key that the value belongs to, or the environment variable that holds it.
+
     """
 
     where: str
@@ -78,7 +81,14 @@ class Literal:
 
 @dataclass(frozen=True, slots=True)
 class Search:
-    """The result of a search. values: how many secrets were searched for; objects: in how many objects."""
+    """The result of a search for plaintext secrets.
+
+    Attributes:
+        values: The number of Secret values searched for, or of environment variables that are named like secrets.
+        objects: The number of objects searched.
+        found: The plaintext occurrences.
+
+    """
 
     values: int
     objects: int
@@ -156,7 +166,7 @@ def _is_literal(variable: Mapping[str, Any]) -> bool:
     name, value = str(variable.get("name")), str(variable.get("value") or "")
     if not _is_secret_name(name):
         return holds_secret(value)
-    # A password may consist of digits; a token of a few digits is a number of tokens.
+    # A password may consist of digits, whereas a short number in a TOKEN variable is a count.
     digits = value.isdecimal() and _PASSWORD_NAMES.search(_words(name))
     return bool(digits) or holds_secret(value) or not INNOCENT.fullmatch(value)
 
@@ -191,17 +201,17 @@ class _Index:
     """
 
     _PIECE = 8
-    _DISTANCE = SHORTEST - _PIECE + 1
+    _STRIDE = SHORTEST - _PIECE + 1
 
     def __init__(self, values: Iterable[str]) -> None:
         self._by_piece: dict[str, set[str]] = {}
         for value in values:
-            for start in range(self._DISTANCE):
+            for start in range(self._STRIDE):
                 self._by_piece.setdefault(value[-SHORTEST:][start : start + self._PIECE], set()).add(value)
 
     def within(self, text: str) -> set[str]:
         """Return the values that occur in a text."""
-        pieces = {text[start : start + self._PIECE] for start in range(0, len(text), self._DISTANCE)}
+        pieces = {text[start : start + self._PIECE] for start in range(0, len(text), self._STRIDE)}
         possible = {value for piece in pieces for value in self._by_piece.get(piece, ())}
         return {value for value in possible if value in text}
 

@@ -1,4 +1,4 @@
-"""A secret that a command prints, such as `secret-tool lookup`, `pass show` or `sops decrypt`."""
+"""Read a credential from the output of a command, such as `secret-tool lookup`, `pass show` or `sops decrypt`."""
 
 from __future__ import annotations
 
@@ -15,10 +15,12 @@ SECONDS = 120
 
 
 def text(name: str, command: Sequence[str]) -> str:
-    """Return the command's output, without trailing newlines. Takes at most `SECONDS`.
+    """Run the command and return its output without trailing newlines.
+
+    The output is registered for redaction under `name`, the credential's name.
 
     Raises:
-        CannotObserve: it fails. The error has none of its output, which may be the secret.
+        CannotObserve: the command failed or timed out. The error omits the output, which may be the secret.
 
     """
     try:
@@ -49,5 +51,5 @@ def content(value: str) -> bytes:
 
 
 def file(name: str, command: Sequence[str]) -> Path:
-    """Return a file in memory with the command's output; it lasts as long as this process. Raises as `text`."""
+    """Like `text`, but return the path of an in-memory file that holds the output until this process exits."""
     return memory.get_cached_file(name, content(text(name, command)))

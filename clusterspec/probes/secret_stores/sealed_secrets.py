@@ -1,4 +1,4 @@
-"""SealedSecrets, the key pairs of their controller, and sealing itself.
+"""Read SealedSecrets and their controller's key pairs, and encrypt (seal) or decrypt values.
 
 The format is that of sealed-secrets (docs/developer/crypto.md): AES-GCM with a new AES-256 key, which RSA-OAEP
 (SHA-256) encrypts. Sealing needs only the certificate.
@@ -42,9 +42,14 @@ _NONCE = bytes(12)  # the session key is used once, so its nonce need not differ
 
 @dataclass(frozen=True, slots=True)
 class SealedSecret:
-    """A SealedSecret. decrypted: its latest version is Synced. reason: the message of that condition.
+    """The decryption status of a SealedSecret.
 
-    keys: of the sealed values. undecryptable: no key of the controller decrypts it under this name.
+    Attributes:
+        keys: The key names in `spec.encryptedData`.
+        decrypted: Whether the Synced condition is True for the latest generation.
+        reason: The message of the Synced condition.
+        undecryptable: Whether the controller reports that none of its private keys can decrypt the values.
+
     """
 
     namespace: str
@@ -62,7 +67,15 @@ class SealedSecret:
 
 @dataclass(frozen=True, slots=True)
 class Key:
-    """A key pair of the controller. private: the public key that belongs to its private key."""
+    """A sealing key pair of the controller.
+
+    Attributes:
+        name: The name of the Secret that stores the pair.
+        certificate: The certificate from `tls.crt`.
+        private: Identifies the private key in `tls.key` by the public key derived from it. This allows a comparison
+            with the certificate without keeping the private key.
+
+    """
 
     name: str
     certificate: Certificate
@@ -73,7 +86,7 @@ class Key:
 
 
 def sealed_secrets(api: Api, namespace: str = "", selector: str = "") -> tuple[SealedSecret, ...]:
-    """Return the SealedSecrets of a namespace ("": of all), sorted; `selector` is a label selector."""
+    """Return the sorted SealedSecrets that match a label selector in a namespace ("" for all namespaces)."""
     path = f"{GROUP}/namespaces/{namespace}/sealedsecrets" if namespace else f"{GROUP}/sealedsecrets"
     what = f"the SealedSecrets of {namespace or 'all namespaces'}"
     resources = map(_parse_sealed_secret, api.list(what, path, labelSelector=selector))
@@ -135,7 +148,7 @@ def seal(certificate: bytes, namespace: str, name: str, value: bytes) -> str:
 def decrypt_to_digests(api: Api, key: bytes, selector: str = "") -> Mapping[str, Mapping[str, str]]:
     """Return the digest of each value that a private key (PEM) decrypts, by "NAMESPACE/NAME" and key.
 
-    A value that the key does not decrypt has the digest "". Raises CannotObserve, also without an RSA key.
+    A value that the key does not decrypt has the digest "". Raises CannotObserve on an API error or a non-RSA key.
     """
     try:
         private = certificates.private_key(key)

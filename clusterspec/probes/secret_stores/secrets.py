@@ -21,9 +21,13 @@ _RELOADER = "reloader.stakater.com"
 
 @dataclass(frozen=True, slots=True)
 class SecretDigests:
-    """A Secret without its values. digests: by key; "" for an empty value.
+    """A Secret whose values are replaced by digests, so that they can be compared without being exposed.
 
-    created: UTC. owner: "KIND/NAME" of the first owner reference, or "".
+    Attributes:
+        digests: The digest of each value, by key. An empty value has the digest "".
+        owner: The first owner reference as "KIND/NAME", or "" if there is none.
+        created: The creation time, in UTC.
+
     """
 
     namespace: str
@@ -42,7 +46,7 @@ class SecretDigests:
 
 @dataclass(frozen=True, slots=True)
 class SecretUse:
-    """A pod that uses a Secret. started: UTC; None while no container runs."""
+    """A pod that uses a Secret. `started` is when its oldest running container started (UTC), or None."""
 
     namespace: str
     pod: str
@@ -56,7 +60,14 @@ class SecretUse:
 
 @dataclass(frozen=True, slots=True)
 class Consumer:
-    """A workload whose pods use Secrets. not_reloaded: those for which it is not annotated for Reloader."""
+    """A workload whose pods use Secrets.
+
+    Attributes:
+        secrets: The names of the Secrets that the pods use.
+        not_reloaded: The Secrets among them that no Stakater Reloader annotation covers. Reloader does not restart
+            the pods when one of these changes.
+
+    """
 
     kind: str
     namespace: str
@@ -86,7 +97,7 @@ def read(api: Api, namespace: str, name: str) -> SecretDigests | None:
 
 
 def read_all(api: Api, namespace: str = "", selector: str = "") -> tuple[SecretDigests, ...]:
-    """Return the Secrets of a namespace ("": of all), sorted; `selector` is a label selector."""
+    """Return the sorted Secrets that match a label selector in a namespace ("" for all namespaces)."""
     path = f"/api/v1/namespaces/{namespace}/secrets" if namespace else "/api/v1/secrets"
     what = f"the Secrets of {namespace or 'all namespaces'}"
     secrets = map(_parse_secret, api.list(what, path, labelSelector=selector))
@@ -151,7 +162,7 @@ def _is_reloaded(annotations: Mapping[str, str], secret: str) -> bool:
 
 
 def _get_start_time(pod: JsonObject) -> datetime | None:
-    """Return when the oldest running container was started: its environment is from then."""
+    """Return when the oldest running container started, which is when its environment variables were read."""
     running = [
         part(status, "state", "running").get("startedAt")
         for status in parts(pod, "status", "containerStatuses")

@@ -1,7 +1,7 @@
-"""The state of servers with Vault's API (HashiCorp's Vault, OpenBao), their Raft peers and their secrets.
+"""Read the state, Raft peers and secrets of a HashiCorp Vault or OpenBao server.
 
-hvac sends the requests from the vantage point. Each takes at most twice the client's timeout. Secrets are returned
-only as digests.
+Requests are sent with the hvac library and take at most twice the client's timeout. Secret values are returned only
+as digests.
 """
 
 from __future__ import annotations
@@ -50,10 +50,15 @@ _STATUS: dict[Any, int] = {
 
 @dataclass(frozen=True, slots=True)
 class VaultClient:
-    """How Vault is reached.
+    """The settings for connecting to Vault.
 
-    url: "https://HOST:PORT". roots: PEM file of the trusted CAs; None for this machine's own.
-    token: the file of the token; None for anonymous requests. timeout: seconds.
+    Attributes:
+        vantage: The machine or pod from which requests are sent.
+        url: The server's address, as "https://HOST:PORT".
+        roots: A PEM file of trusted CAs, or None for the system trust store.
+        token: The file that contains the Vault token, or None for anonymous requests.
+        timeout: The request timeout in seconds.
+
     """
 
     vantage: Vantage
@@ -65,7 +70,7 @@ class VaultClient:
 
 @dataclass(frozen=True, slots=True)
 class VaultRefused(NetworkFailure):
-    """Vault answered with an error, for example because it is sealed. status: HTTP; 0 if unknown."""
+    """An error response from Vault, such as when it is sealed. `status` is the HTTP status, or 0 if unknown."""
 
     status: int
     reason: str = field(default="", compare=False)
@@ -85,7 +90,7 @@ class State(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Member:
-    """A server, as it reports itself. since: when it became active, UTC; else None."""
+    """The status of one Vault server. `since` is when it became active (UTC), or None if it is not active."""
 
     name: str
     state: State
@@ -104,7 +109,7 @@ class Member:
 
 @dataclass(frozen=True, slots=True)
 class Peer:
-    """A Raft peer, as the leader lists it. address: "HOST:PORT" for the other peers."""
+    """A Raft peer, as the leader lists it. `address` is the "HOST:PORT" at which other peers reach it."""
 
     id: str
     address: str
@@ -118,7 +123,7 @@ class Peer:
 
 @dataclass(frozen=True, slots=True)
 class Logins:
-    """The enabled auth methods. kinds: by path, "kubernetes/": "kubernetes"."""
+    """The enabled auth methods. `kinds` maps each mount path to its type, such as "kubernetes/" to "kubernetes"."""
 
     kinds: Mapping[str, str]
 
@@ -128,7 +133,13 @@ class Logins:
 
 @dataclass(frozen=True, slots=True)
 class KvSecret:
-    """One version of a secret in a KV engine, version 2. digests: by key. created: of this version, UTC."""
+    """One version of a secret in a KV v2 engine.
+
+    Attributes:
+        digests: The digest of each value, by key.
+        created: When this version was written, in UTC.
+
+    """
 
     version: int
     digests: Mapping[str, str] = field(repr=False)
@@ -142,7 +153,7 @@ def ask(client: VaultClient, call: Callable[[Any], T]) -> T | NetworkFailure:
     """Make one call of hvac's client; return its result or the failure.
 
     Raises:
-        CannotObserve: as `Vantage.dial`.
+        CannotObserve: the machine or pod that should send the request is unusable (see `Vantage.dial`).
 
     """
     token = client.token.read_text(encoding="utf-8").strip() if client.token else ""
@@ -157,7 +168,7 @@ def ask(client: VaultClient, call: Callable[[Any], T]) -> T | NetworkFailure:
             reply = call(api)
         except _errors.VaultError as error:
             refused = VaultRefused(_STATUS.get(type(error), 0), _format_errors(text := str(error.text or "")))
-            # Vault's errors are JSON; a proxy's 404 is no missing secret.
+            # Vault's own errors are JSON. A 404 page from a proxy must not be taken for a missing secret.
             return Malformed(str(refused)) if parse_json_object(text.encode()) is None else refused
         except (requests.RequestException, OSError) as error:
             failure = TimedOut(client.timeout) if bounded.expired else classify(error, after=client.timeout)
@@ -298,7 +309,7 @@ def _request_json(client: VaultClient, call: Callable[[Any], Any]) -> JsonObject
 
 
 def _digest(value: object) -> str:
-    """Return the digest that a Secret with this value has; that of an empty one is ""."""
+    """Return the digest that this value would have in a Kubernetes Secret, or "" for an empty value."""
     return (text := _serialize_value(value)) and digest(text)
 
 
@@ -306,7 +317,7 @@ def _serialize_value(value: object) -> str:
     """Return a value as External Secrets writes it into a Secret."""
     if value is None or isinstance(value, str):
         return value or ""
-    # Go's json.Marshal sorts keys, and escapes what HTML or JavaScript would read.
+    # Match Go's json.Marshal, which sorts keys and escapes characters that are special in HTML or JavaScript.
     text = json.dumps(value, separators=(",", ":"), sort_keys=True, ensure_ascii=False)
     return re.sub("[<>&\u2028\u2029]", lambda match: f"\\u{ord(match[0]):04x}", text)
 

@@ -1,4 +1,7 @@
-"""Read many Vault paths over one connection, since each connection through a pod starts a process."""
+"""Read many Vault paths over one HTTP connection.
+
+Reuse matters because each new connection that is tunnelled through a pod starts a process.
+"""
 
 from __future__ import annotations
 
@@ -15,7 +18,7 @@ from clusterspec.probes.web import http
 
 
 class Reader:
-    """Reads paths below /v1/. Every method raises CannotObserve without an answer, or for an unexpected error."""
+    """A client for Vault paths below /v1/. Reads raise CannotObserve on a network failure or an unexpected error."""
 
     def __init__(self, client: VaultClient, web: requests.Session) -> None:
         self._client, self._web = client, web
@@ -32,11 +35,11 @@ class Reader:
             raise self.unseen(path, f"{type(error).__name__}: {error}") from None
 
     def unseen(self, path: str, why: str) -> CannotObserve:
-        """Return the error of a path that cannot be read."""
+        """Build the exception to raise when a path cannot be read, with `why` as its reason."""
         return CannotObserve(f"Vault's {path}", self._client.vantage.name, why[:300])
 
     def get(self, path: str) -> JsonObject:
-        """Return the data of a path; empty if there is none, or if the path cannot be read at all."""
+        """Return the data at a path, or an empty dict if the path does not exist or does not support GET."""
         reply = self.send("GET", path)
         body = parse_json_object(reply.content)
         if body is not None and reply.status_code in {HTTPStatus.NOT_FOUND, HTTPStatus.METHOD_NOT_ALLOWED}:
@@ -55,7 +58,7 @@ class Reader:
             yield f"{path}/{name}", self.get(f"{path}/{name}")
 
     def mounts(self, path: str) -> Mapping[str, JsonObject]:
-        """Return "sys/mounts" or "sys/auth" by their paths, without the last slash."""
+        """Return the mounts listed at "sys/mounts" or "sys/auth", keyed by mount path without the trailing slash."""
         return {name.rstrip("/"): config for name, config in sorted(self.get(path).items())}
 
     def roles(self) -> Iterator[tuple[str, str, JsonObject]]:

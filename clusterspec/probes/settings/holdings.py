@@ -1,4 +1,9 @@
-"""Detect deleted objects and lost settings that no other object's status would reveal."""
+"""Detect deleted objects and lost settings that no other object's status would reveal.
+
+This is part of drift detection. `clusterspec drift --accept` records a few fields of each object as the "accepted"
+state, and later runs report what has disappeared since then. A "route" is a published HOST/PATH. A "guard" is an
+access restriction on a route, such as a required login or a source IP allowlist.
+"""
 
 from __future__ import annotations
 
@@ -68,7 +73,7 @@ ADDRESS_CHANGED = Rule(
 
 
 HOLDINGS = "the objects"
-"""The name of this source in the accepted settings."""
+"""The name under which this module's data is stored in the file of accepted settings."""
 GUARDED, GUARDED_BY = "guarded", "guarded by"
 """Keys tracked for an Ingress or route: each path's restriction ("login at HOST/PATH") and its source."""
 NOT_LISTED = "(not listed)"
@@ -94,7 +99,7 @@ _PARTS = {
 
 
 def held(api: Api) -> Settings:
-    """Return the tracked fields of PVCs, CronJobs, Ingresses, Services and workloads that have no owner."""
+    """Return the tracked fields of PVCs, CronJobs, Ingresses, Services and workloads without `ownerReferences`."""
     objects = snapshots.take(api, "Namespace", *_KINDS)
     cluster = part(objects.get(Ref("Namespace", "", "kube-system")), "metadata").get("uid", "")
     items = (item for kind in _KINDS for item in objects.all(kind))
@@ -157,16 +162,17 @@ def _find_lost_guards(old: Mapping[str, str], routed: set[str], guarded: set[str
 def _has_moved(old: Mapping[str, str], routed: set[str], guarded: set[str]) -> bool:
     """Whether other objects publish all of a route's paths, as after a move from Ingress to HTTPRoute."""
     routes = _split_values(old, "routes")
-    # An earlier release has recorded only the annotations.
+    # Files written by earlier releases have only the annotation names ("guards"), and no `GUARDED` key.
     places = {guard.partition(" at ")[2] for guard in guarded}
     is_guarded = GUARDED in old or "guards" not in old or places.issuperset(routes)
     return bool(routes) and routed.issuperset(routes) and is_guarded
 
 
 def find_losses(accepted: Settings, present: Settings) -> list[Finding]:
-    """Return the objects that are gone or have lost a part. A rebuilt cluster has new volumes and addresses.
+    """Return findings for accepted objects that were deleted or have lost a tracked value.
 
-    Raises CannotObserve if the kind of an accepted object could not be listed.
+    Changed volumes and addresses are ignored if the cluster was rebuilt. Raises CannotObserve if the kind of an
+    accepted object could not be listed.
     """
     hidden = {name.partition(" ")[0] for name in accepted} & {
         *_split_values(present.get(NOT_LISTED, {}), "kinds")

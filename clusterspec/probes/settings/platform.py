@@ -1,4 +1,7 @@
-"""The settings of Vault, of the DNS zone and of RBAC. All raise CannotObserve."""
+"""Read the settings of Vault, the DNS zone and Kubernetes RBAC for drift detection (`clusterspec drift`).
+
+Each reader returns flattened settings by object name, and raises CannotObserve if it cannot read them.
+"""
 
 from __future__ import annotations
 
@@ -28,7 +31,7 @@ _VOLATILE_KEYS = frozenset(
         *("member_entity_ids", "namespace_id", "current_version"),
     }
 )
-"""Keys that differ between two builds, or that a login changes."""
+"""Keys to ignore, because their values change when the platform is rebuilt or a user logs in."""
 _SINGLE = ("sys/config/cors", "sys/storage/raft/autopilot/configuration", "sys/quotas/config")
 _LISTED = {"sys/policies/acl": "policy", "identity/group/name": "group", "sys/quotas/rate-limit": "quota"}
 _DECLARING = frozenset(
@@ -68,7 +71,10 @@ def read_vault_settings(vault: Reader) -> Settings:
 
 
 def read_zone_settings(inside: Vantage, zone: str) -> Settings:
-    """Return a zone's records and metadata in PowerDNS, without the serial, challenges, and what external-dns owns."""
+    """Return a zone's records and metadata. `inside` runs commands in the PowerDNS container.
+
+    The SOA serial, ACME challenges and records owned by external-dns are omitted, because they change routinely.
+    """
     records = powerdns.records(inside, zone)
     markers = {
         record.name for record in records if record.rdtype == "TXT" and "heritage=external-dns" in record.data

@@ -1,4 +1,8 @@
-"""Read settings and credential expiry dates from the Keycloak and authentik admin APIs."""
+"""Read settings and credential expiry dates from the Keycloak and authentik admin APIs.
+
+The settings are used for drift detection, so fields that change on their own, such as IDs and timestamps, are
+omitted. Users whose names match `SCRATCH` are temporary test users.
+"""
 
 from __future__ import annotations
 
@@ -14,9 +18,9 @@ from clusterspec.probes.capacity.levels import Expiry
 from clusterspec.probes.settings.recorded import Settings, flat
 
 Ask = Callable[[str, str], Any]
-"""Takes a method and a whole path; returns the JSON."""
+"""A Keycloak API client: takes an HTTP method and an absolute path, and returns the decoded JSON response."""
 Listed = Callable[[str], Iterable[JsonObject]]
-"""Takes a path below /api/v3; returns all its objects."""
+"""An authentik API client: takes a path below /api/v3, and returns all objects of that collection."""
 _USERS = 500
 _KEYCLOAK_LISTS = {
     "clients": ("client", "clientId"),
@@ -63,7 +67,7 @@ _AUTHENTIK_NOISE = frozenset(
 
 
 def of_keycloak(ask: Ask, realm: str) -> Settings:
-    """Return a realm as its export has it, its users with their groups and roles, and the administrators."""
+    """Return a Keycloak realm's settings, and the users, groups and roles of that realm and the master realm."""
     base = f"/admin/realms/{quote(realm, safe='')}"
     export_path = f"{base}/partial-export?exportClients=true&exportGroupsAndRoles=true"
     export: JsonObject = require_shape(ask("POST", export_path), {"clients": [dict]})
@@ -130,7 +134,7 @@ def _read_users(ask: Ask, realm: str) -> dict[str, object]:
 
 
 def ends_in_keycloak(ask: Ask, realm: str) -> Iterator[Expiry]:
-    """Yield the expiry of the certificates of active keys, and of client secrets under a policy of rotation."""
+    """Yield the expiry dates of a realm's active key certificates and of client secrets with a rotation policy."""
     base = f"/admin/realms/{quote(realm, safe='')}"
     for key in require_shape(ask("GET", f"{base}/keys"), {"keys": [dict]})["keys"]:
         if key.get("validTo") and key.get("status") == "ACTIVE":

@@ -1,4 +1,8 @@
-"""Flatten and compare settings, omitting secrets and values that change with every rebuild."""
+"""Flatten and compare settings, omitting secrets and values that change with every rebuild.
+
+Drift detection compares the current settings with the "accepted" settings, which the operator recorded with
+`clusterspec drift --accept`. Names that match `SCRATCH` belong to temporary test objects and are ignored.
+"""
 
 from __future__ import annotations
 
@@ -52,9 +56,10 @@ SETTING_CHANGED = Rule(
 
 
 def flat(value: object, without: Collection[str] = (), prefix: str = "") -> dict[str, str]:
-    """Return JSON as keys and texts. Empty values are left out, as are the keys `without` at any depth.
+    """Flatten a JSON value into a mapping from dotted keys to strings.
 
-    A list of texts is sorted. Of a key that is named like a secret, only its presence is kept.
+    Empty values are omitted, as are the keys listed in `without`, at any depth. Lists are sorted and joined. If a
+    key's name suggests a secret, its value is replaced by `HIDDEN`.
     """
     if isinstance(value, list):
         items = cast("list[Any]", value)
@@ -113,10 +118,10 @@ def differences(accepted: Settings, present: Settings) -> list[Finding]:
 
 def _describe_changes(old: Mapping[str, str], new: Mapping[str, str]) -> Iterator[str]:
     for key in sorted({*old, *new} - {DECLARED}):
-        # A file of accepted settings may have a signature.
+        # A stored file of accepted settings may still contain the signature of a signed URL.
         before, after = _strip_signature(old.get(key, "")), new.get(key, "")
         if before != after:
-            if "\n" in before + after:  # of a long text, the lines that differ
+            if "\n" in before + after:  # for multi-line values, show only the lines that differ
                 first, second = before.splitlines(), after.splitlines()
                 removed = " ".join(line.strip() for line in first if line not in second)
                 added = " ".join(line.strip() for line in second if line not in first)

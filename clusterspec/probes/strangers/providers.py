@@ -1,4 +1,8 @@
-"""Check identity providers for open registration, open setup and default passwords. May raise CannotObserve."""
+"""Check identity providers for open registration, open setup and default passwords. May raise CannotObserve.
+
+A `Visitor` is an anonymous HTTP client for one website. `visitor.ask` sends a request, and `visitor.may` builds a
+finding which says that an anonymous user may perform an action.
+"""
 
 from __future__ import annotations
 
@@ -46,9 +50,10 @@ def keycloak(visitor: Visitor, realm: str) -> Iterator[Finding]:
 
 
 def authentik(visitor: Visitor, enrollments: Iterable[str]) -> Iterator[Finding]:
-    """Yield the flows that ask a visitor for a new account, or for the first administrator's password.
+    """Yield findings for authentik flows that let anyone sign up or set the first administrator's password.
 
-    enrollments: the slugs of flows with this designation. One that needs an invitation or a source denies access.
+    `enrollments` lists the slugs of the enrollment flows. A flow that requires an invitation or an external
+    identity source denies anonymous access, so it is not reported.
     """
 
     def first_stage(slug: str) -> dict[str, str]:
@@ -69,7 +74,11 @@ def authentik(visitor: Visitor, enrollments: Iterable[str]) -> Iterator[Finding]
 
 
 def _setup_page_is_open(visitor: Visitor) -> bool:
-    """Newer versions deny the flow unless /setup has started it. HEAD gets 200 there while it is open, and then 503."""
+    """Return whether authentik's /setup page is still available.
+
+    Newer versions allow the initial-setup flow only when /setup starts it. A HEAD request for /setup returns 200
+    until the setup is complete, and 503 afterwards.
+    """
     if visitor.status_of("/setup") != HTTPStatus.OK:
         return False
     # A proxy may answer every path with a page of its own.

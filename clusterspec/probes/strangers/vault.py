@@ -62,6 +62,7 @@ def find_open_access(vault: Reader) -> list[Finding]:
 
 
 def _describe_open_access(kind: str, role: JsonObject, policies: list[str]) -> str:
+    """Describe who can log in with an overly broad role, or return "" if the role is restricted."""
     if kind == "kubernetes":
         names, namespaces = (
             role.get(f"bound_service_account_{key}") or () for key in ("names", "namespaces")

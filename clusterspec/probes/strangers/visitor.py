@@ -81,7 +81,13 @@ def no_password(_account: str) -> str:
 class Visitor:
     """An anonymous HTTP client for one website. Only `has_password` uses the operator's credentials.
 
-    object: the website as findings name it. password_of: returns the inventory's password of an account, or "".
+    Attributes:
+        object: The object that findings about this website are reported on.
+        host: The website's hostname.
+        vantage: The machine or pod from which requests are sent.
+        roots: A file of trusted CAs, or None for the system trust store.
+        password_of: Takes a username and returns the password configured for it in the inventory, or "".
+
     """
 
     object: Ref
@@ -91,7 +97,7 @@ class Visitor:
     password_of: Callable[[str], str] = field(default=no_password, repr=False, compare=False)
 
     def status_of(self, path: str) -> int:
-        """Return the status of a HEAD request, which starts nothing. Raises CannotObserve without an answer."""
+        """Return the status of a HEAD request, which has no side effects. Raises CannotObserve on network failure."""
         url = f"https://{self.host}{path}"
         reply = http.request(self.vantage, "HEAD", url, verify=self.roots, headers={}, timeout=20.0)
         if isinstance(reply, NetworkFailure):
@@ -99,9 +105,12 @@ class Visitor:
         return reply.status
 
     def ask(self, path: str, body: object = None, *, login: tuple[str, str] | None = None) -> http.Response:
-        """Get a page, or post JSON or bytes of a form; redirects of a GET within the host are followed.
+        """Send a GET request, following redirects within the host, or a POST request if there is a body.
 
-        login: a name and a password, for Basic authentication.
+        Args:
+            path: The URL path, with any query string.
+            body: Bytes to send as a URL-encoded form, or another value to send as JSON.
+            login: The username and password for Basic authentication.
 
         Raises:
             CannotObserve: the website does not answer, which says nothing about what it would permit.
@@ -139,9 +148,9 @@ class Visitor:
     def data(
         self, path: str, body: object = None, *, login: tuple[str, str] | None = None, shape: Shape = ANY
     ) -> Any:
-        """Return the JSON of a successful answer; None for a refusal or a page, such as that of a login.
+        """Send a request and return its JSON, or None for a status other than 200 or a body such as a login page.
 
-        Raises CannotObserve, also for JSON of another shape.
+        Raises CannotObserve if the website does not respond or the JSON does not have the structure `shape`.
         """
         reply = self.ask(path, body, login=login)
         if reply.status != HTTPStatus.OK:
@@ -153,7 +162,7 @@ class Visitor:
         return self.validate_shape(path, document, shape)
 
     def validate_shape(self, path: str, found: object, shape: Shape) -> Any:
-        """Return the JSON from a path. Raises CannotObserve if it has another shape."""
+        """Return `found`, the JSON received from `path`. Raises CannotObserve if it does not match `shape`."""
         try:
             return require_shape(found, shape)
         except ValueError as error:
@@ -181,9 +190,10 @@ class Visitor:
                 return
 
     def has_password(self, account: str, published: str, works: Callable[[str], bool]) -> bool:
-        """Return whether an account has a published password. works: signs in to it with a password.
+        """Return whether an account still has the product's default password, `published`.
 
-        A refused login counts towards a lock, so nothing is guessed if the inventory's password is the real one.
+        `works` tries to log in with a password. Failed logins count towards an account lockout, so the default
+        password is not tried if the password from the inventory works.
         """
         configured_password = self.password_of(account)
         if configured_password and works(configured_password):

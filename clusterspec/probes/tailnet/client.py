@@ -1,4 +1,4 @@
-"""Tailscale's client on a machine, by its command line. Each command takes 40 s at most."""
+"""Query and configure a machine's Tailscale client through its CLI. Each command times out after 40 s."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ _SILENT = re.compile(r"timed out|no reply|no matching peer|node key has expired|
 
 @dataclass(frozen=True, slots=True)
 class Peer:
-    """Another tailnet node. routes: the subnets that the client routes through this peer."""
+    """Another node of the Tailscale network. `routes` lists the subnets that the client routes through it."""
 
     name: str
     addresses: tuple[str, ...]
@@ -27,7 +27,7 @@ class Peer:
 
 @dataclass(frozen=True, slots=True)
 class Status:
-    """The client's status. state: such as "Running", "NeedsLogin" or `NO_DAEMON`. health: its warnings."""
+    """The client's status. `state` is "Running", "NeedsLogin", `NO_DAEMON` or similar; `health` lists warnings."""
 
     state: str
     accepts_routes: bool = False
@@ -42,7 +42,7 @@ class Status:
 
 @dataclass(frozen=True, slots=True)
 class Pong:
-    """A peer has answered. via: its address and port, or "DERP(region)"."""
+    """A reply to `tailscale ping`. `via` is the peer's address and port, or a relay such as "DERP(region)"."""
 
     via: str
 
@@ -54,7 +54,7 @@ class Pong:
 
 @dataclass(frozen=True, slots=True)
 class Client:
-    """The client that `command` runs at a vantage point."""
+    """A Tailscale client. `vantage` runs commands on its machine, and `command` invokes the CLI there."""
 
     vantage: Vantage
     command: Sequence[str] = ("tailscale",)
@@ -105,7 +105,7 @@ class Client:
     def _json(self, process: Completed, key: str) -> JsonObject:
         document = parse_json_object(process.stdout.encode())
         if document is None or key not in document:
-            # Without the output: it may have a link by which anybody could register this machine.
+            # Omit stdout from the error: it may contain a login URL with which anybody could register this machine.
             reason = process.stderr.strip() or f"it prints no {key}"
             raise CannotObserve(f"`{' '.join(process.argv)}`", self.vantage.name, reason)
         return document

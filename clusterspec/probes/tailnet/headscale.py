@@ -1,6 +1,7 @@
-"""Headscale's REST API, from version 0.26. Each request takes 10 s at most.
+"""A client for the REST API of Headscale 0.26 or newer, the control server of a Tailscale network (tailnet).
 
-A node's JSON contains the key by which it has joined, so no body of an answer is kept or quoted.
+Each request times out after 10 s. A node's JSON contains its pre-auth key, so response bodies are never stored or
+quoted in errors.
 """
 
 from __future__ import annotations
@@ -28,9 +29,15 @@ _BEHIND_PROXY = {HTTPStatus.BAD_GATEWAY, HTTPStatus.SERVICE_UNAVAILABLE, HTTPSta
 class Member:
     """A node of the tailnet.
 
-    name: the machine's host name, which several nodes can have. given_name: unique. online: it is connected to the
-    control server, even with an expired key. expires: of its key; None for never.
-    advertised, approved, served: routes; of the nodes with an approved route, one serves it.
+    Attributes:
+        name: The machine's hostname, which several nodes can share.
+        given_name: The unique name of the node in Headscale.
+        online: Whether the node is connected to the control server, which is possible even with an expired key.
+        expires: When the node's key expires, or None if it never does.
+        advertised: The subnet routes that the node offers.
+        approved: The subnet routes that Headscale allows the node to serve.
+        served: The routes for which this node is the active router. Only one approved node serves each route.
+
     """
 
     id: str
@@ -52,7 +59,7 @@ class Member:
 
 @dataclass(frozen=True, slots=True)
 class ApiKey:
-    """A key for the API, without any part of its text. expires: None for never."""
+    """The metadata of an API key, without any part of the secret. `expires` is None if it never expires."""
 
     id: str
     expires: datetime | None
@@ -60,7 +67,15 @@ class ApiKey:
 
 @dataclass(frozen=True, slots=True)
 class Headscale:
-    """The control server at `url`. key: returns the API key. ca: PEM file of its roots; None for the system's."""
+    """A client for one Headscale server.
+
+    Attributes:
+        vantage: The machine from which requests are sent.
+        url: The server's base URL.
+        key: Returns the API key.
+        ca: A PEM file of trusted CAs, or None for the system trust store.
+
+    """
 
     vantage: Vantage
     url: str
@@ -68,7 +83,7 @@ class Headscale:
     ca: Path | None = None
 
     def members(self) -> tuple[Member, ...] | NetworkFailure:
-        """Return the nodes, oldest first. Raises CannotObserve if the API refuses, or is another one."""
+        """Return the nodes, oldest first. Raises CannotObserve for a rejected request or an unknown response."""
         return self._request(
             "node",
             lambda document: tuple(
@@ -80,7 +95,7 @@ class Headscale:
         )
 
     def own_key(self) -> ApiKey | NetworkFailure:
-        """Return the key that this client uses. Raises as `members`."""
+        """Return the key that this client uses. May raise CannotObserve."""
 
         def find_own_key(document: JsonObject) -> ApiKey:
             # Newer versions list the prefix with stars in place of the rest.
@@ -100,15 +115,15 @@ class Headscale:
         return tls.handshake(self.vantage, host, parts.port or 443, host, self.ca)
 
     def approve(self, node: str, routes: Iterable[str]) -> None:
-        """Replace the approved routes of the node with this id. Raises OSError, or as `members`."""
+        """Replace the approved routes of the node with this id. Raises OSError or CannotObserve on failure."""
         self._change("POST", f"node/{node}/approve_routes", {"routes": list(routes)})
 
     def expire(self, node: str) -> None:
-        """Expire the key of the node with this id. Raises as `approve`."""
+        """Expire the key of the node with this id. Raises OSError or CannotObserve on failure."""
         self._change("POST", f"node/{node}/expire", {})
 
     def remove(self, node: str) -> None:
-        """Remove the node with this id. Raises as `approve`."""
+        """Remove the node with this id. Raises OSError or CannotObserve on failure."""
         self._change("DELETE", f"node/{node}", None)
 
     def _change(self, method: str, path: str, body: JsonObject | None) -> None:
