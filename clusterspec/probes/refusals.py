@@ -27,8 +27,8 @@ from clusterspec.probes.outcomes import CannotObserve
 
 _MAX_REFUSALS = 3
 """The limit of failed logins per account within `_LOCKOUT_WINDOW_SECONDS`. Leaves room for a typo by the owner."""
-_COUNTED_SECONDS = 5 * 60
-_GUESS_KEPT_SECONDS = 13 * 3600
+_LOCKOUT_WINDOW_SECONDS = 5 * 60
+_DEFAULT_PASSWORD_RETRY_SECONDS = 13 * 3600
 """Longer than the 12 hours for which Keycloak counts failed logins, but shorter than the nightly run interval."""
 _ACCEPTED = "accepted"
 NOT_SENT_AGAIN = "the credential was refused earlier in this run, and is not sent again"
@@ -190,7 +190,7 @@ def try_default_password(server: str, account: str, published: str, works: Calla
     if ledger is None:
         return works()
     file = _get_persistent_file(ledger, "guess", server, account, published)
-    if _read_recent_times(ledger, file, _GUESS_KEPT_SECONDS):
+    if _read_recent_times(ledger, file, _DEFAULT_PASSWORD_RETRY_SECONDS):
         return False
     try:
         ledger.lasting.mkdir(parents=True, exist_ok=True)
@@ -230,7 +230,7 @@ def _read_recent_times(ledger: Ledger, file: Path, seconds: float) -> list[float
 
 def _read_refusals(ledger: Ledger, credential: Credential) -> tuple[Path, list[float]]:
     file = _get_persistent_file(ledger, "refused", credential.server, credential.account.lower())
-    return file, _read_recent_times(ledger, file, _COUNTED_SECONDS)
+    return file, _read_recent_times(ledger, file, _LOCKOUT_WINDOW_SECONDS)
 
 
 def _prevent_lockout(ledger: Ledger, credential: Credential) -> None:

@@ -17,8 +17,8 @@ from clusterspec.jsonobjects import parse_json_object
 Listener = Callable[[str, str], None]
 """Receives a secret's name and value."""
 LISTENERS: list[Listener] = []
-_HEADERS = re.compile(r"(?i)(proxy-)?authorization|x-[\w-]*(token|key)|private-token")
-_FIELDS = re.compile(r"(?i)[\w-]*(assertion|csrf|key|password|secret|token|verifier)(_hint)?|code")
+_CREDENTIAL_HEADERS = re.compile(r"(?i)(proxy-)?authorization|x-[\w-]*(token|key)|private-token")
+_CREDENTIAL_FIELDS = re.compile(r"(?i)[\w-]*(assertion|csrf|key|password|secret|token|verifier)(_hint)?|code")
 _MIN_SECRET_LENGTH = 8
 _MIN_COOKIE_LENGTH = 24
 """Shorter cookie values are assumed to be preferences rather than session tokens."""
@@ -47,7 +47,7 @@ def _find_header_secrets(headers: Mapping[str, str | bytes]) -> Iterator[tuple[s
         text = value.decode("latin-1") if isinstance(value, bytes) else str(value)
         if name.lower() == "cookie":
             yield from _find_cookie_secrets(text)
-        elif _HEADERS.fullmatch(name):
+        elif _CREDENTIAL_HEADERS.fullmatch(name):
             kind, _, credential = text.rpartition(" ")
             yield (
                 f"the header {name}",
@@ -80,5 +80,5 @@ def _find_body_secrets(body: object) -> Iterator[tuple[str, str]]:
         return
     fields = parse_json_object(body) or dict(parse_qsl(body.decode(errors="replace")))
     for name, value in fields.items():
-        if isinstance(value, str) and _FIELDS.fullmatch(name):
+        if isinstance(value, str) and _CREDENTIAL_FIELDS.fullmatch(name):
             yield f"the field {name}", value

@@ -22,11 +22,13 @@ from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import http
 
-_HEADERS = {name: HeaderParameter(name, "str") for name in ("nonce", "url")}
-_NONCES = 10
+_ACME_JWS_HEADERS = {name: HeaderParameter(name, "str") for name in ("nonce", "url")}
+_MAX_NONCE_ATTEMPTS = 10
 """The number of attempts, because a CA may reject any nonce."""
-_CRITICAL = 128
-_TAGS = frozenset({"issue", "issuewild", "iodef", "issuemail", "issuevmc", "contactemail", "contactphone"})
+_CAA_CRITICAL_FLAG = 128
+_KNOWN_CAA_TAGS = frozenset(
+    {"issue", "issuewild", "iodef", "issuemail", "issuevmc", "contactemail", "contactphone"}
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,10 +56,10 @@ def account(vantage: Vantage, directory: str, pem: bytes, verify: bool | Path) -
     if key is None:
         return Account("the account's Secret holds no private key", identities)
     algorithm: Any = "RS256" if isinstance(key, RSAKey) else f"ES{key.curve_name[-3:].replace('521', '512')}"
-    registry = jws.JWSRegistry(_HEADERS, algorithms=[algorithm])
+    registry = jws.JWSRegistry(_ACME_JWS_HEADERS, algorithms=[algorithm])
     registry.max_header_length = 4096  # the JWS header holds the public key
     reply = http.request(vantage, "HEAD", urls["newNonce"], verify=verify)
-    for _ in range(_NONCES):
+    for _ in range(_MAX_NONCE_ATTEMPTS):
         if isinstance(reply, NetworkFailure):
             break
         public, nonce = key.as_dict(private=False), reply.headers.get("replay-nonce", "")
@@ -101,7 +103,7 @@ def is_permitted(records: Iterable[str], identities: Iterable[str], *, wildcard:
     by_tag: dict[str, set[str]] = {}
     for record in records:
         flags, tag, value = record.split(" ", 2)
-        if int(flags) & _CRITICAL and tag.lower() not in _TAGS:
+        if int(flags) & _CAA_CRITICAL_FLAG and tag.lower() not in _KNOWN_CAA_TAGS:
             return False
         by_tag.setdefault(tag.lower(), set()).add(value.strip('"').partition(";")[0].strip().lower())
     permitted = (by_tag.get("issuewild") if wildcard else None) or by_tag.get("issue")

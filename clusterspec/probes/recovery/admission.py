@@ -26,14 +26,14 @@ NEXT_POD_REFUSED = Rule(
     failing="A webhook that was installed after the pods had started rejects their template.",
     harmless="The webhook exempts the namespace of the workload.",
 )
-_WEBHOOKS = ("MutatingWebhookConfiguration", "ValidatingWebhookConfiguration")
+_WEBHOOK_KINDS = ("MutatingWebhookConfiguration", "ValidatingWebhookConfiguration")
 
 
 def webhooks(objects: Objects) -> list[tuple[JsonObject, JsonObject]]:
     """Return every admission webhook with its configuration."""
     return [
         (item, webhook)
-        for kind in _WEBHOOKS
+        for kind in _WEBHOOK_KINDS
         for item in objects.all(kind)
         for webhook in parts(item, "webhooks")
     ]
@@ -42,8 +42,8 @@ def webhooks(objects: Objects) -> list[tuple[JsonObject, JsonObject]]:
 def refusals(api: Api, next_pods: Iterable[NextPod]) -> Iterator[Finding]:
     """Yield a finding for each rejected pod, on the responsible quota or webhook if known, else on the workload."""
     # Webhooks are listed only after a rejection, but the RBAC role must always allow it.
-    rights.need(*snapshots.get_list_permissions(*_WEBHOOKS))
-    configurations = cache(partial(snapshots.take, api, *_WEBHOOKS))
+    rights.need(*snapshots.get_list_permissions(*_WEBHOOK_KINDS))
+    configurations = cache(partial(snapshots.take, api, *_WEBHOOK_KINDS))
     for pod in (pod for pod in next_pods if pod.refused):
         workload = Ref.read(pod.workload)
         message = f"the API refuses the next pod of the {workload}: {pod.refused}"

@@ -35,10 +35,10 @@ CHANGED_SINCE_START = Rule(
     failing="A key that a container has as a variable was emptied after its start.",
     harmless="The Secret was written again with the same value.",
 )
-_FOLLOWED = re.compile(rb"-----BEGIN [A-Z ]*(CERTIFICATE|PRIVATE KEY)|^\s*reload\b", re.MULTILINE)
+_RELOADED_CONTENT = re.compile(rb"-----BEGIN [A-Z ]*(CERTIFICATE|PRIVATE KEY)|^\s*reload\b", re.MULTILINE)
 """Matches files that programs reload at runtime: certificates, keys, and a Corefile with the `reload` plugin."""
-_RELOADS = re.compile(r"reload|sidecar|watch", re.IGNORECASE)
-_SCRIPT = r"""
+_RELOADER_HINT = re.compile(r"reload|sidecar|watch", re.IGNORECASE)
+_INSPECT_PROCESS_SCRIPT = r"""
 pid=$(grep -l "$1" /proc/[0-9]*/cgroup 2>/dev/null | cut -d/ -f3 | sort -n | head -n 1)
 [ -n "$pid" ] || exit 0
 case $2 in
@@ -47,7 +47,7 @@ case $2 in
   folder) readlink "/proc/$pid/root$3/..data"; sha256sum <"/proc/$pid/root$3/$4" ;;
 esac 2>/dev/null || :
 """
-_STAMP = re.compile(r"\.\.(\d{4})_(\d\d)_(\d\d)_(\d\d)_(\d\d)_(\d\d)")
+_TIMESTAMPED_DIRECTORY = re.compile(r"\.\.(\d{4})_(\d\d)_(\d\d)_(\d\d)_(\d\d)_(\d\d)")
 """The UTC-stamped directory that the kubelet recreates whenever a volume's content changes."""
 
 
@@ -101,7 +101,7 @@ def values(api: Api, templates: Sequence[Template]) -> Iterator[Value]:
             *parts(pod, "status", "containerStatuses"),
         ]
         by_name = {status["name"]: status for status in statuses}
-        words = " ".join(
+        container_names_and_args = " ".join(
             f"{container['name']} {container.get('args')}" for container in containers_of(pod["spec"])
         )
         for reading in readings(pod["spec"]):
@@ -110,15 +110,31 @@ def values(api: Api, templates: Sequence[Template]) -> Iterator[Value]:
                 "startedAt"
             )
             source = objects.get(Ref(reading.kind, namespace_of(pod), reading.name))
-            if not started or not source or (reading.how == "folder" and _RELOADS.search(words)):
+            if (
+                not started
+                or not source
+                or (reading.how == "folder" and _RELOADER_HINT.search(container_names_and_args))
+            ):
                 continue
-            process = (pod["spec"]["nodeName"], status.get("containerID", "").rpartition("/")[2], started)
-            read = {key: content for key, content in values_of(source).items() if reading.key in {"", key}}
-            if reading.how != "folder" or not any(map(_FOLLOWED.search, read.values())):
+            container_fields = (
+                pod["spec"]["nodeName"],
+                status.get("containerID", "").rpartition("/")[2],
+                started,
+            )
+            used_values = {
+                key: content for key, content in values_of(source).items() if reading.key in {"", key}
+            }
+            if reading.how != "folder" or not any(map(_RELOADED_CONTENT.search, used_values.values())):
                 # The `unseal` module tests unseal keys.
-                for key, content in (entry for entry in read.items() if "unseal" not in entry[0]):
+                for key, content in (entry for entry in used_values.items() if "unseal" not in entry[0]):
                     yield Value(
-                        owner, *process, reading, ref_of(source), key, _get_last_write(source), content
+                        owner,
+                        *container_fields,
+                        reading,
+                        ref_of(source),
+                        key,
+                        _get_last_write(source),
+                        content,
                     )
 
 
@@ -147,8 +163,16 @@ def find_untested_changes(
     rights.need_exec("that of the probe")  # always declare this RBAC permission, though few runs use it
     outputs: dict[tuple[str, ...], str] = {}
 
-    def on_node(value: Value, *place: str) -> str:
-        argv = ("/bin/sh", "-c", _SCRIPT, "sh", value.container_id, value.reading.how, *place)
+    def on_node(value: Value, *path_arguments: str) -> str:
+        argv = (
+            "/bin/sh",
+            "-c",
+            _INSPECT_PROCESS_SCRIPT,
+            "sh",
+            value.container_id,
+            value.reading.how,
+            *path_arguments,
+        )
         if argv not in outputs:
             process = at_node(value.node).run(argv)
             if process.returncode:  # its output may hold secrets
@@ -160,12 +184,16 @@ def find_untested_changes(
 
     changed: dict[tuple[str, str], list[Value]] = {}
     for value in found:
-        if known[value.name] != value.fingerprint if value.name in known else _differs(value, on_node):
+        if (
+            known[value.name] != value.fingerprint
+            if value.name in known
+            else _has_changed_on_node(value, on_node)
+        ):
             changed.setdefault((value.source, value.workload), []).append(value)
     return in_order(map(_report_change, changed.values()))
 
 
-def _differs(value: Value, on_node: Callable[..., str]) -> bool:
+def _has_changed_on_node(value: Value, on_node: Callable[..., str]) -> bool:
     if value.reading.how == "variable":
         name = value.reading.target + ("" if value.reading.key else value.key)
         pairs = (entry.partition(b"=") for entry in b64decode(on_node(value)).split(b"\0"))
@@ -173,7 +201,7 @@ def _differs(value: Value, on_node: Callable[..., str]) -> bool:
         # Some programs overwrite their environment.
         return variables.get(name.encode(), value.content) != value.content
     output = on_node(value, value.reading.target, value.key)
-    checksum, stamp = re.search(r"\b[0-9a-f]{64}\b", output), _STAMP.match(output)
+    checksum, stamp = re.search(r"\b[0-9a-f]{64}\b", output), _TIMESTAMPED_DIRECTORY.match(output)
     if checksum and checksum[0] != hashlib.sha256(value.content).hexdigest():
         return True
     return stamp is not None and "{}-{}-{}T{}:{}:{}Z".format(*stamp.groups()) > value.started

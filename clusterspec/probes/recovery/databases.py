@@ -43,7 +43,7 @@ _LOGINS = (
     (r"redis|valkey", r"(REDIS|VALKEY)_PASSWORD", _REDIS),
 )
 """For each database: a pattern for its image name, a pattern for its password variable, and a login script."""
-_REFUSED = re.compile(r".*(Access denied|password authentication failed|WRONGPASS).*")
+_WRONG_PASSWORD_ERROR = re.compile(r".*(Access denied|password authentication failed|WRONGPASS).*")
 
 
 @dataclass(frozen=True, slots=True)
@@ -92,17 +92,19 @@ def _list_pod_logins(objects: Objects, pod: JsonObject) -> Iterator[Login]:
         container["name"]: re.split(r"[:@]", container["image"].rpartition("/")[2])[0]
         for container in parts(pod, "spec", "containers")
     }
-    for reading in readings(pod["spec"]):
-        secret = objects.get(Ref(reading.kind, namespace_of(pod), reading.name))
-        is_variable = reading.kind == "Secret" and reading.how == "variable"
+    for usage in readings(pod["spec"]):
+        secret = objects.get(Ref(usage.kind, namespace_of(pod), usage.name))
+        is_variable = usage.kind == "Secret" and usage.how == "variable"
         if not secret or not is_variable or not (address := part(pod, "status").get("podIP")):
             continue
         for key, value in values_of(secret).items():
-            variable = reading.target if reading.key == key else "" if reading.key else reading.target + key
-            for image, name, script in _LOGINS:
-                if re.fullmatch(image, images.get(reading.container, "")) and re.fullmatch(name, variable):
-                    place = (namespace_of(pod), name_of(pod), reading.container, address)
-                    yield Login(*place, ref_of(secret), key, script, value)
+            variable = usage.target if usage.key == key else "" if usage.key else usage.target + key
+            for image_pattern, variable_pattern, script in _LOGINS:
+                if re.fullmatch(image_pattern, images.get(usage.container, "")) and re.fullmatch(
+                    variable_pattern, variable
+                ):
+                    container_fields = (namespace_of(pod), name_of(pod), usage.container, address)
+                    yield Login(*container_fields, ref_of(secret), key, script, value)
 
 
 def find_rejected_passwords(found: Sequence[Login], inside: Callable[[Login], Vantage]) -> list[Finding]:
@@ -128,17 +130,17 @@ def accepts(login: Login, password: bytes, place: Vantage) -> bool:
         return not _try_login(replace(login, password=password), place)
 
 
-def _try_login(login: Login, place: Vantage) -> str:
+def _try_login(login: Login, container: Vantage) -> str:
     """Return the database's error if it refuses the password; "" if it accepts it."""
     server = f"the database {login.namespace}/{login.pod}/{login.container}"
     with refusals.attempt(refusals.Credential(server, login.password.hex())) as attempt:
         if attempt.earlier:
             return refusals.NOT_SENT_AGAIN
-        process = place.run(("/bin/sh", "-c", login.script, "sh", login.address), stdin=login.password)
-        if rejection := _REFUSED.search(process.stderr + process.stdout):
+        process = container.run(("/bin/sh", "-c", login.script, "sh", login.address), stdin=login.password)
+        if rejection := _WRONG_PASSWORD_ERROR.search(process.stderr + process.stdout):
             attempt.refusal = refusals.Refusal(process.returncode)
             return rejection[0]
         if process.returncode:
-            raise CannotObserve(f"the login at {login}", place.name, process.stderr.strip()[:200])
+            raise CannotObserve(f"the login at {login}", container.name, process.stderr.strip()[:200])
         attempt.accepted = True
         return ""

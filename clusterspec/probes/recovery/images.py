@@ -57,7 +57,7 @@ REGISTRY_UNREACHABLE = Rule(
     harmless="The registry answers a node, but not the workstation.",
 )
 _HUB, _HUB_API = "docker.io", "registry-1.docker.io"
-_TYPES = (
+_MANIFEST_MEDIA_TYPES = (
     "application/vnd.oci.image.index.v1+json",
     "application/vnd.oci.image.manifest.v1+json",
     "application/vnd.docker.distribution.manifest.list.v2+json",
@@ -66,7 +66,7 @@ _TYPES = (
 _MAX_NODE_IMAGES = 50
 """The kubelet's default limit on the images listed in a node's status."""
 _DENIED = (HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN)
-_BY_STATUS = {401: IMAGE_PULL_DENIED, 403: IMAGE_PULL_DENIED, 404: IMAGE_NOT_FOUND}
+_RULE_BY_HTTP_STATUS = {401: IMAGE_PULL_DENIED, 403: IMAGE_PULL_DENIED, 404: IMAGE_NOT_FOUND}
 
 
 @dataclass(frozen=True, slots=True)
@@ -131,7 +131,7 @@ class Registries:
             method: str, url: str, authorization: str = "", server: str = ""
         ) -> http.Response | NetworkFailure:
             headers = {
-                "Accept": ", ".join(_TYPES),
+                "Accept": ", ".join(_MANIFEST_MEDIA_TYPES),
                 **({"Authorization": authorization} if authorization else {}),
             }
             if not login:  # nodes may trust CAs that this machine does not
@@ -152,10 +152,10 @@ class Registries:
         if not challenge.get("realm", "").startswith("https://"):
             return send("HEAD", url, basic) if login else reply
         query = {"service": challenge.get("service", ""), "scope": f"repository:{image.repository}:pull"}
-        granted = send("GET", f"{challenge['realm']}?{urlencode(query)}", basic)
-        if isinstance(granted, NetworkFailure) or granted.status != HTTPStatus.OK:
-            return granted
-        token = parse_json_object(granted.body) or {}
+        token_response = send("GET", f"{challenge['realm']}?{urlencode(query)}", basic)
+        if isinstance(token_response, NetworkFailure) or token_response.status != HTTPStatus.OK:
+            return token_response
+        token = parse_json_object(token_response.body) or {}
         bearer = f"Bearer {token.get('token') or token.get('access_token')}"
         # A registry may issue the same token for all repositories, and accept it only for some.
         return send("HEAD", url, bearer, server=f"{host}/{image.repository}")
@@ -204,35 +204,39 @@ def unpullable(
     """
     # A kind is listed only if a template needs it, but the RBAC role for this check must always allow all three.
     rights.need(*snapshots.get_list_permissions("Node", "ServiceAccount", "Secret"))
-    take = cache(partial(snapshots.take, api))
+    list_objects = cache(partial(snapshots.take, api))
     findings: list[Finding] = []
-    users: dict[Pull, list[tuple[Template, str]]] = {}
+    templates_by_pull: dict[Pull, list[tuple[Template, str]]] = {}
     for template in templates:
         for container in containers_of(template.spec):
             image_name = str(container.get("image", ""))
             if any(fnmatchcase(image_name, pattern) for pattern in preloaded):
                 findings += _check_preloaded(
-                    take("Node"), template, image_name, container.get("imagePullPolicy")
+                    list_objects("Node"), template, image_name, container.get("imagePullPolicy")
                 )
             else:
                 image = Image.of(image_name)
-                pull = Pull(image, tuple(_list_pull_credentials(take, template, image.registry)))
-                users.setdefault(pull, []).append((template, image_name))
-    unclear: list[str] = []
-    for pull, reply in judged(map_concurrently(registries.answer, users, most=8)).items():
-        rule = REGISTRY_UNREACHABLE if isinstance(reply, NetworkFailure) else _BY_STATUS.get(reply.status)
+                pull = Pull(image, tuple(_list_pull_credentials(list_objects, template, image.registry)))
+                templates_by_pull.setdefault(pull, []).append((template, image_name))
+    inconclusive_responses: list[str] = []
+    for pull, reply in judged(map_concurrently(registries.answer, templates_by_pull, most=8)).items():
+        rule = (
+            REGISTRY_UNREACHABLE
+            if isinstance(reply, NetworkFailure)
+            else _RULE_BY_HTTP_STATUS.get(reply.status)
+        )
         detail = (
             f"{pull.image.registry}: {reply if isinstance(reply, NetworkFailure) else f'HTTP {reply.status}'}"
         )
         if rule:
-            for template, image_name in users[pull]:
+            for template, image_name in templates_by_pull[pull]:
                 findings.append(
                     Finding.of(rule, template.workload, f"{image_name} cannot be pulled ({detail})")
                 )
         elif isinstance(reply, http.Response) and reply.status != HTTPStatus.OK:
-            unclear.append(detail)
-    if unclear and not findings:
-        raise CannotObserve("the images", api.vantage.name, "; ".join(sorted(set(unclear))))
+            inconclusive_responses.append(detail)
+    if inconclusive_responses and not findings:
+        raise CannotObserve("the images", api.vantage.name, "; ".join(sorted(set(inconclusive_responses))))
     return in_order(distinct(findings))
 
 
@@ -244,7 +248,7 @@ def _check_preloaded(
         yield Finding.of(
             IMAGE_NOT_FOUND, template.workload, message, remediation="Set imagePullPolicy to IfNotPresent."
         )
-    lacking = [
+    nodes_without_image = [
         name_of(node)
         for node in objects.all("Node")
         if not any(scheduler.objections(template.spec, node))
@@ -252,21 +256,21 @@ def _check_preloaded(
         and Image.of(image_name)
         not in {Image.of(name) for entry in images for name in entry.get("names") or ()}
     ]
-    if lacking:
-        message = f"{image_name} is in no registry, and not on {', '.join(lacking)}"
+    if nodes_without_image:
+        message = f"{image_name} is in no registry, and not on {', '.join(nodes_without_image)}"
         yield Finding.of(
             IMAGE_NOT_FOUND, template.workload, message, remediation="Load the image on these nodes."
         )
 
 
 def _list_pull_credentials(
-    take: Callable[[str], Objects], template: Template, registry: str
+    list_objects: Callable[[str], Objects], template: Template, registry: str
 ) -> Iterator[str]:
-    account = take("ServiceAccount").get(
+    account = list_objects("ServiceAccount").get(
         Ref("ServiceAccount", template.namespace, template.spec.get("serviceAccountName", "default"))
     )
     for reference in parts(template.spec, "imagePullSecrets") or parts(account, "imagePullSecrets"):
-        secret = take("Secret").get(Ref("Secret", template.namespace, reference.get("name", "")))
+        secret = list_objects("Secret").get(Ref("Secret", template.namespace, reference.get("name", "")))
         values = values_of(secret) if secret else {}
         auths = part(parse_json_object(values.get(".dockerconfigjson", b"")) or {}, "auths")
         for server, login in (auths or parse_json_object(values.get(".dockercfg", b"")) or {}).items():

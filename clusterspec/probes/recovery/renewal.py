@@ -85,8 +85,8 @@ CHALLENGE_DIVERTED = Rule(
 )
 KINDS = ("Certificate", "Issuer", "ClusterIssuer", "Secret", "Service")
 """The kinds that `obstacles` reads."""
-_TSIG = {"HMACMD5": "hmac-md5.sig-alg.reg.int", "HMACSHA1": "hmac-sha1"}
-_OWN = {"", "cert-manager.io"}
+_TSIG_ALGORITHMS = {"HMACMD5": "hmac-md5.sig-alg.reg.int", "HMACSHA1": "hmac-sha1"}
+_CERT_MANAGER_GROUPS = {"", "cert-manager.io"}
 
 
 @dataclass(frozen=True, slots=True)
@@ -112,20 +112,20 @@ class Surroundings:
 def obstacles(objects: Objects, around: Surroundings) -> list[Finding]:
     """Return findings for problems that would block a certificate renewal. Raises CannotObserve."""
     findings: list[Finding] = []
-    users: dict[str, tuple[JsonObject, list[JsonObject]]] = {}
+    certificates_by_issuer: dict[str, tuple[JsonObject, list[JsonObject]]] = {}
     for certificate in objects.all("Certificate"):
         issuer_ref = part(certificate, "spec", "issuerRef")
         kind = issuer_ref.get("kind") or "Issuer"
-        if issuer_ref.get("group", "") not in _OWN or kind not in {"Issuer", "ClusterIssuer"}:
+        if issuer_ref.get("group", "") not in _CERT_MANAGER_GROUPS or kind not in {"Issuer", "ClusterIssuer"}:
             continue
         if issuer := objects.get(
             Ref(kind, namespace_of(certificate) if kind == "Issuer" else "", issuer_ref["name"])
         ):
-            users.setdefault(ref_of(issuer), (issuer, []))[1].append(certificate)
+            certificates_by_issuer.setdefault(ref_of(issuer), (issuer, []))[1].append(certificate)
         else:
             message = f"its {kind} {issuer_ref['name']} does not exist"
             findings.append(Finding.of(ISSUER_MISSING, ref_of(certificate), message))
-    for issuer, certificates in users.values():
+    for issuer, certificates in certificates_by_issuer.values():
         findings += _Issuer(objects, around, issuer).obstacles(certificates)
     return in_order(distinct(findings))
 
@@ -138,7 +138,9 @@ class _Issuer:  # the renewal checks for one Issuer or ClusterIssuer
 
     def obstacles(self, certificates: list[JsonObject]) -> Iterator[Finding]:
         spec = part(self.issuer, "spec")
-        if missing := [reference for reference in _find_secret_refs(spec) if self._read_secret_value(reference) is None]:
+        if missing := [
+            reference for reference in _find_secret_refs(spec) if self._read_secret_value(reference) is None
+        ]:
             for reference in missing:
                 what = f"Secret {self._namespace}/{reference['name']}" + (
                     f", key {reference['key']}" * ("key" in reference)
@@ -170,7 +172,7 @@ class _Issuer:  # the renewal checks for one Issuer or ClusterIssuer
         account = acme.account(self.surroundings.outside, settings["server"], key, verify)
         if account.refusal:
             yield self._finding(ACME_ACCOUNT_UNUSABLE, f"{settings['server']}: {account.refusal}")
-        used: list[tuple[JsonObject, str]] = []
+        used_dns_solvers: list[tuple[JsonObject, str]] = []
         for certificate in certificates:
             spec = part(certificate, "spec")
             for name in dict.fromkeys(filter(None, (*(spec.get("dnsNames") or ()), spec.get("commonName")))):
@@ -179,10 +181,12 @@ class _Issuer:  # the renewal checks for one Issuer or ClusterIssuer
                     message = f"no solver of {ref_of(self.issuer)} matches {name}"
                     yield Finding.of(NO_SOLVER, ref_of(certificate), message)
                     continue
-                if "dns01" in solver and all(solver is not used_solver for used_solver, _ in used):
-                    used.append((solver, name.removeprefix("*.")))
+                if "dns01" in solver and all(
+                    solver is not used_solver for used_solver, _ in used_dns_solvers
+                ):
+                    used_dns_solvers.append((solver, name.removeprefix("*.")))
                 yield from self._check_dns_name(certificate, name, solver, account.identities)
-        for solver, name in used:
+        for solver, name in used_dns_solvers:
             if refusal := self._try_solver(part(solver, "dns01"), name):
                 yield self._finding(SOLVER_REFUSED, f"no challenge for {name} can be written: {refusal}")
 
@@ -195,22 +199,22 @@ class _Issuer:  # the renewal checks for one Issuer or ClusterIssuer
     def _check_dns_name(
         self, certificate: JsonObject, name: str, solver: JsonObject, identities: tuple[str, ...]
     ) -> Iterator[Finding]:
-        plain = name.removeprefix("*.")
-        for domain in _list_parent_domains(plain):
+        base_name = name.removeprefix("*.")
+        for domain in _list_parent_domains(base_name):
             if records := self._resolve(domain, "CAA").data("CAA"):
                 host = urlsplit(str(self.issuer["spec"]["acme"]["server"])).hostname or ""
                 if not acme.is_permitted(
-                    records, identities or _list_parent_domains(host), wildcard=name != plain
+                    records, identities or _list_parent_domains(host), wildcard=name != base_name
                 ):
                     message = f"the record does not permit {host} to issue for the names below it"
                     evidence = (*records, f"the issuer: {ref_of(self.issuer)}")
                     yield Finding.of(CAA_FORBIDS, Ref("DNS", "", f"record {domain} CAA"), message, *evidence)
                 break
-        challenge = f"_acme-challenge.{plain}"
+        challenge = f"_acme-challenge.{base_name}"
         if "dns01" in solver and part(solver, "dns01").get("cnameStrategy") != "Follow":
             alias = self._resolve(challenge, "CNAME").data("CNAME")
             # A CNAME that comes from a wildcard is harmless, because the challenge's TXT record takes precedence.
-            if alias and alias != self._resolve(f"_clusterspec-absent.{plain}", "CNAME").data("CNAME"):
+            if alias and alias != self._resolve(f"_clusterspec-absent.{base_name}", "CNAME").data("CNAME"):
                 message = (
                     f"the record redirects the challenge of {ref_of(certificate)} to {alias[0]}, where no "
                     "solver writes"
@@ -220,17 +224,26 @@ class _Issuer:  # the renewal checks for one Issuer or ClusterIssuer
     def _try_solver(self, solver: JsonObject, name: str) -> str:
         """Test a PowerDNS API or RFC 2136 solver's credential. Return the error; "" if it works or is untested."""
         config = part(solver, "webhook", "config")
-        by_update, by_api = part(solver, "rfc2136"), "host" in config and "apiKeySecretRef" in config
-        if not (by_update or by_api):
+        rfc2136_config, uses_powerdns_api = (
+            part(solver, "rfc2136"),
+            "host" in config and "apiKeySecretRef" in config,
+        )
+        if not (rfc2136_config or uses_powerdns_api):
             return ""
         apexes = (domain for domain in _list_parent_domains(name) if self._resolve(domain, "SOA").data("SOA"))
         zone = next((domain for domain in apexes if not self._resolve(domain, "CNAME").data("CNAME")), name)
-        return self._try_rfc2136(by_update, zone) if by_update else self._try_powerdns_api(config, zone)
+        return (
+            self._try_rfc2136(rfc2136_config, zone)
+            if rfc2136_config
+            else self._try_powerdns_api(config, zone)
+        )
 
     def _pin_vantage(self, host: str) -> Vantage:
         """Return a node vantage point that connects to the host's ClusterIP: nodes cannot resolve Service names."""
         name, _, rest = host.partition(".")
-        service = self.objects.get(Ref("Service", rest.partition(".")[0] or self.surroundings.namespace, name))
+        service = self.objects.get(
+            Ref("Service", rest.partition(".")[0] or self.surroundings.namespace, name)
+        )
         address = part(service, "spec").get("clusterIP", "None")
         return Pinned(self.surroundings.inside, host if address == "None" else address)
 
@@ -242,7 +255,7 @@ class _Issuer:  # the renewal checks for one Issuer or ClusterIssuer
         update.present(f"{secrets.token_hex(8)}-absent")
         if key_name := solver.get("tsigKeyName"):
             configured = str(solver.get("tsigAlgorithm") or "HMACMD5").upper()
-            algorithm = _TSIG.get(configured, f"hmac-{configured.removeprefix('HMAC').lower()}")
+            algorithm = _TSIG_ALGORITHMS.get(configured, f"hmac-{configured.removeprefix('HMAC').lower()}")
             try:
                 value = (self._read_secret_value(solver["tsigSecretSecretRef"]) or b"").decode()
                 update.use_tsig(dns.tsig.Key(key_name, value, algorithm))
@@ -305,8 +318,8 @@ def _select_solver(solvers: list[JsonObject], certificate: JsonObject, name: str
             selector.get("dnsNames"),
             selector.get("dnsZones"),
         )
-        within = [len(zone) for zone in zones or () if f".{name}".endswith(f".{zone}")]
+        matching_zone_lengths = [len(zone) for zone in zones or () if f".{name}".endswith(f".{zone}")]
         fits = labels.items() <= labels_of(certificate).items() and (not exact or name in exact)
-        if fits and (within or not zones) and ("dns01" in solver or not name.startswith("*.")):
-            ranked.append(((bool(exact), max(within, default=0), len(labels)), solver))
+        if fits and (matching_zone_lengths or not zones) and ("dns01" in solver or not name.startswith("*.")):
+            ranked.append(((bool(exact), max(matching_zone_lengths, default=0), len(labels)), solver))
     return max(ranked, key=lambda candidate: candidate[0])[1] if ranked else None

@@ -28,7 +28,7 @@ _NOT_READY_TAINTS = frozenset(
     {"node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable", "node.cilium.io/agent-not-ready"}
 )
 """The taints that a node has while it is not Ready."""
-_ROUNDING = 1e-6
+_ROUNDING_TOLERANCE = 1e-6
 _Terms = Sequence[tuple[JsonObject, set[str | None]]]
 """The terms of an affinity, each with the topology domains of the pods that it selects."""
 
@@ -84,27 +84,27 @@ class Cluster:
 
     def begin(self, without: Iterable[JsonObject], lost: str = "") -> None:
         """Reset the simulation to the real cluster, minus the pods in `without` and the failed node named `lost`."""
-        gone = {ref_of(pod): part(pod, "spec").get("nodeName", "") for pod in without}
+        removed_pod_nodes = {ref_of(pod): part(pod, "spec").get("nodeName", "") for pod in without}
         # Only the nodes that differ are counted again: this is called for every workload of a cluster.
-        for node in (self._changed | {*gone.values()}) & self.nodes.keys():
+        for node in (self._changed | {*removed_pod_nodes.values()}) & self.nodes.keys():
             self.pods[node], self._requested[node] = [], defaultdict(float)
             for name, pod in self._running[node].items():
-                if name not in gone:
+                if name not in removed_pod_nodes:
                     self._add(pod, node)
             self._rank(node)
         self.pods.pop(lost, None)
         self._rank(lost)
-        self._changed = {lost, *gone.values()}
+        self._changed = {lost, *removed_pod_nodes.values()}
 
     def place(self, pod: Pod) -> dict[str, str]:
         """Schedule a pod. If no node accepts it, return each node's reason."""
         reasons: dict[str, str] = {}
-        avoided, wanted = (
+        anti_affinity_terms, affinity_terms = (
             [(term, self._domains(pod, term)) for term in parts(pod.spec, "affinity", kind, _REQUIRED)]
             for kind in ("podAntiAffinity", "podAffinity")
         )
         for _, node in self._emptiest_first:
-            reasons[node] = next(self._objections(pod, node, avoided, wanted), "")
+            reasons[node] = next(self._objections(pod, node, anti_affinity_terms, affinity_terms), "")
             if not reasons[node]:
                 self._add(pod, node)
                 self._rank(node)
@@ -119,8 +119,8 @@ class Cluster:
 
     def _rank(self, node: str) -> None:
         """Re-rank a node by its free memory. A lost node has no rank."""
-        if former := self._rank_of.pop(node, None):
-            del self._emptiest_first[bisect.bisect_left(self._emptiest_first, former)]
+        if previous_rank := self._rank_of.pop(node, None):
+            del self._emptiest_first[bisect.bisect_left(self._emptiest_first, previous_rank)]
         if node in self.pods:
             self._rank_of[node] = (-self._free(node, "memory"), node)
             bisect.insort(self._emptiest_first, self._rank_of[node])
@@ -128,7 +128,9 @@ class Cluster:
     def _free(self, node: str, resource: str) -> float:
         return self.room[node].get(resource, 0) - self._requested[node][resource]
 
-    def _objections(self, pod: Pod, name: str, avoided: _Terms, wanted: _Terms) -> Iterator[str]:
+    def _objections(
+        self, pod: Pod, name: str, anti_affinity_terms: _Terms, affinity_terms: _Terms
+    ) -> Iterator[str]:
         node = self.nodes[name]
         yield from objections(pod.spec, node)
         for claim in pod.claims:
@@ -138,25 +140,27 @@ class Cluster:
             taken := ports & {port for other in self.pods[name] for port in _list_host_ports(other.spec)}
         ):
             yield f"the host port {min(taken)} is taken"
-        for term, domains in avoided:
+        for term, domains in anti_affinity_terms:
             # With matchLabelKeys, a pod avoids only pods of its own revision.
             if "matchLabelKeys" not in term and self._domain(name, term) in domains - {None}:
                 yield "its anti-affinity excludes a pod that is there"
-        for term, domains in wanted:
+        for term, domains in affinity_terms:
             is_first = not domains and selects(term.get("labelSelector"), pod.labels)
             if not is_first and self._domain(name, term) not in domains:
                 yield "no pod of its affinity is there"
         # A node that has reported no resources is not known to lack any.
         if self.room[name] and not pod.spec.get("priorityClassName"):
             for resource, amount in pod.requests.items():
-                if amount > max(self._free(name, resource), 0) + _ROUNDING:
+                if amount > max(self._free(name, resource), 0) + _ROUNDING_TOLERANCE:
                     yield f"{INSUFFICIENT}{resource}"
 
     def _check_volume(self, namespace: str, claim: str, node: JsonObject) -> Iterator[str]:
-        bound = part(self.objects.get(Ref("PersistentVolumeClaim", namespace, claim)), "spec").get(
+        volume_name = part(self.objects.get(Ref("PersistentVolumeClaim", namespace, claim)), "spec").get(
             "volumeName"
         )
-        volume = part(self.objects.get(Ref("PersistentVolume", "", bound)), "spec") if bound else {}
+        volume = (
+            part(self.objects.get(Ref("PersistentVolume", "", volume_name)), "spec") if volume_name else {}
+        )
         if not _matches_node_selector(node, part(volume, "nodeAffinity", "required")):
             yield f"the volume of PVC {claim} is on another node"
         if driver := part(volume, "csi").get("driver"):

@@ -150,31 +150,42 @@ def secrets_of(spec: JsonObject, *, optional: bool) -> set[str]:
 
 def _list_env_readings(container: JsonObject) -> Iterator[Reading]:
     name = container.get("name", "")
-    for word, kind in _SOURCES.items():
+    for source_field, kind in _SOURCES.items():
         for variable in tables(container.get("env")):
-            if source := table(variable, "valueFrom", f"{word}KeyRef"):
-                what = (kind, source.get("name", ""), source.get("key", ""), bool(source.get("optional")))
-                yield Reading(name, *what, "variable", variable.get("name", ""))
+            if source := table(variable, "valueFrom", f"{source_field}KeyRef"):
+                reference_fields = (
+                    kind,
+                    source.get("name", ""),
+                    source.get("key", ""),
+                    bool(source.get("optional")),
+                )
+                yield Reading(name, *reference_fields, "variable", variable.get("name", ""))
         for variables in tables(container.get("envFrom")):
-            if source := table(variables, f"{word}Ref"):
-                what = (kind, source.get("name", ""), "", bool(source.get("optional")))
-                yield Reading(name, *what, "variable", variables.get("prefix", ""))
+            if source := table(variables, f"{source_field}Ref"):
+                reference_fields = (kind, source.get("name", ""), "", bool(source.get("optional")))
+                yield Reading(name, *reference_fields, "variable", variables.get("prefix", ""))
 
 
 def _list_mount_readings(container: str, mount: JsonObject, volume: JsonObject) -> Iterator[Reading]:
-    place = (mount.get("mountPath", ""), volume.get("name", ""))
+    path_and_volume = (mount.get("mountPath", ""), volume.get("name", ""))
     sub_path = mount.get("subPath")
-    for holder in (volume, *tables(table(volume, "projected").get("sources"))):
-        for word, kind in _SOURCES.items():
-            if not (source := table(holder, word)):
+    for volume_source in (volume, *tables(table(volume, "projected").get("sources"))):
+        for source_field, kind in _SOURCES.items():
+            if not (source := table(volume_source, source_field)):
                 continue
             name, optional = source.get("secretName") or source.get("name", ""), bool(source.get("optional"))
             keys = {item.get("path"): str(item.get("key", "")) for item in tables(source.get("items"))}
             # In a projected volume without `items`, the subPath file may come from any of the sources.
-            if sub_path and (sub_path in keys or (not keys and holder is volume)):
+            if sub_path and (sub_path in keys or (not keys and volume_source is volume)):
                 yield Reading(
-                    container, kind, name, keys.get(sub_path) or str(sub_path), optional, "file", *place
+                    container,
+                    kind,
+                    name,
+                    keys.get(sub_path) or str(sub_path),
+                    optional,
+                    "file",
+                    *path_and_volume,
                 )
                 continue
             for key in keys.values() or ("",):
-                yield Reading(container, kind, name, key, optional, "folder", *place)
+                yield Reading(container, kind, name, key, optional, "folder", *path_and_volume)

@@ -43,9 +43,9 @@ UNSEAL_KEY_WRONG = Rule(
 KINDS = frozenset({"shamir", "static"})
 """The Vault seal types whose keys can be stored in a Kubernetes Secret."""
 _SNAPSHOT = "sys/storage/raft/snapshot"
-_KEY, _NONCE, _TAG = 32, 12, 16
-_COMBINATIONS = 300
-_LOW = 0x7F
+_KEY_BYTES, _NONCE_BYTES, _GCM_TAG_BYTES = 32, 12, 16
+_MAX_SHARE_COMBINATIONS = 300
+_VARINT_LOW_BITS = 0x7F
 
 
 @dataclass(frozen=True, slots=True)
@@ -96,19 +96,21 @@ def wrong_keys(sealed: Sealed, secret: Ref, values: Mapping[str, bytes] | None) 
         name: _decode_key(value) for name, value in (values or {}).items() if re.search(r"unseal[^.]*$", name)
     }
     if len(keys) < sealed.threshold:
-        held = "does not exist" if values is None else f"has {len(keys)} unseal keys"
+        secret_state = "does not exist" if values is None else f"has {len(keys)} unseal keys"
         return [
-            Finding.of(UNSEAL_KEY_MISSING, secret, f"the Secret {held}, and Vault needs {sealed.threshold}")
+            Finding.of(
+                UNSEAL_KEY_MISSING, secret, f"the Secret {secret_state}, and Vault needs {sealed.threshold}"
+            )
         ]
-    combinations = itertools.islice(itertools.combinations(keys, sealed.threshold), _COMBINATIONS)
-    working = {
+    combinations = itertools.islice(itertools.combinations(keys, sealed.threshold), _MAX_SHARE_COMBINATIONS)
+    valid_keys = {
         name
         for names in combinations
         if _can_decrypt(sealed, _combine_shares([keys[key_name] for key_name in names]))
         for name in names
     }
     # An unsealer sends the shares in order, so a single wrong one may stop it.
-    invalid_keys = sorted(keys.keys() - working) if sealed.kind == "shamir" or not working else []
+    invalid_keys = sorted(keys.keys() - valid_keys) if sealed.kind == "shamir" or not valid_keys else []
     message = f"{', '.join(invalid_keys)} would not unseal Vault: a restarted server stays sealed"
     evidence = f"the {sealed.kind} seal of the running Vault has encrypted a snapshot with another key"
     return [Finding.of(UNSEAL_KEY_WRONG, secret, message, evidence)] if invalid_keys else []
@@ -116,7 +118,7 @@ def wrong_keys(sealed: Sealed, secret: Ref, values: Mapping[str, bytes] | None) 
 
 def _decode_key(value: bytes) -> bytes:
     """Decode a raw, hexadecimal or base64 key."""
-    if len(value) != _KEY:
+    if len(value) != _KEY_BYTES:
         with suppress(ValueError):
             return bytes.fromhex(value.decode())
         with suppress(ValueError):
@@ -125,7 +127,9 @@ def _decode_key(value: bytes) -> bytes:
 
 
 def _can_decrypt(sealed: Sealed, key: bytes) -> bool:
-    for nonce, ciphertext in _find_ciphertexts(sealed.blob, len(sealed.plain)) if len(key) == _KEY else ():
+    for nonce, ciphertext in (
+        _find_ciphertexts(sealed.blob, len(sealed.plain)) if len(key) == _KEY_BYTES else ()
+    ):
         with suppress(InvalidTag):
             # Vault writes the checksums twice from a map, so their order can differ.
             lines = AESGCM(key).decrypt(nonce, ciphertext, None).splitlines()
@@ -139,17 +143,22 @@ def _find_ciphertexts(blob: bytes, length: int) -> Iterator[tuple[bytes, bytes]]
     Protobuf field 1 holds the ciphertext. The nonce is either a prefix of field 1 or stored in field 2.
     """
     yield from (
-        (payload[:_NONCE], payload[_NONCE:])
-        for payload in _find_protobuf_fields(blob, 1, _NONCE + length + _TAG)
+        (payload[:_NONCE_BYTES], payload[_NONCE_BYTES:])
+        for payload in _find_protobuf_fields(blob, 1, _NONCE_BYTES + length + _GCM_TAG_BYTES)
     )
     yield from itertools.product(
-        _find_protobuf_fields(blob, 2, _NONCE), _find_protobuf_fields(blob, 1, length + _TAG)
+        _find_protobuf_fields(blob, 2, _NONCE_BYTES), _find_protobuf_fields(blob, 1, length + _GCM_TAG_BYTES)
     )
 
 
 def _find_protobuf_fields(blob: bytes, number: int, length: int) -> list[bytes]:
     """Return every byte string that looks like the protobuf field with this number and length (below 2**14)."""
-    head = bytes([number << 3 | 2, *([length] if length <= _LOW else [length & _LOW | 0x80, length >> 7])])
+    head = bytes(
+        [
+            number << 3 | 2,
+            *([length] if length <= _VARINT_LOW_BITS else [length & _VARINT_LOW_BITS | 0x80, length >> 7]),
+        ]
+    )
     return [blob[match.end() : match.end() + length] for match in re.finditer(re.escape(head), blob)]
 
 
@@ -159,16 +168,16 @@ def _combine_shares(shares: Sequence[bytes]) -> bytes:
     The last byte of each share is its x coordinate. A single share is the key itself.
     """
     if len(shares) == 1:
-        return shares[0][:_KEY]
-    if {len(share) for share in shares} != {_KEY + 1} or len(xs := {share[-1] for share in shares}) < len(
-        shares
-    ):
+        return shares[0][:_KEY_BYTES]
+    if {len(share) for share in shares} != {_KEY_BYTES + 1} or len(
+        xs := {share[-1] for share in shares}
+    ) < len(shares):
         return b""
     weights = [
         reduce(_gf_multiply, (_gf_multiply(x, _gf_invert(x ^ share[-1])) for x in xs - {share[-1]}))
         for share in shares
     ]
-    columns = zip(*(share[:_KEY] for share in shares), strict=True)
+    columns = zip(*(share[:_KEY_BYTES] for share in shares), strict=True)
     return bytes(reduce(int.__xor__, map(_gf_multiply, column, weights)) for column in columns)
 
 

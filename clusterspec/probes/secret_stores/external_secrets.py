@@ -17,10 +17,12 @@ if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api
 
 GROUP = "external-secrets.io"
-_DEFAULT = timedelta(hours=1)
+_DEFAULT_REFRESH_INTERVAL = timedelta(hours=1)
 """The operator's default refresh interval."""
-_CHANGES = ("decodingStrategy", "metadataPolicy", "version")
-_ONE_VALUE = re.compile(r'\{\{-?\s*(?:\.(\w+)|index\s+\.\s+"([^"]+)")\s*(?:\|\s*toString\s*)?-?\}\}')
+_VALUE_CHANGING_OPTIONS = ("decodingStrategy", "metadataPolicy", "version")
+_SINGLE_VALUE_TEMPLATE = re.compile(
+    r'\{\{-?\s*(?:\.(\w+)|index\s+\.\s+"([^"]+)")\s*(?:\|\s*toString\s*)?-?\}\}'
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -214,7 +216,7 @@ def _entries(spec: JsonObject) -> list[JsonObject]:
 
 def _is_unchanged(entry: JsonObject, remote: JsonObject) -> bool:
     """Tell whether an entry takes the latest values of its ExternalSecret's store as they are."""
-    changed = any(remote.get(option) not in {None, "", "None"} for option in _CHANGES)
+    changed = any(remote.get(option) not in {None, "", "None"} for option in _VALUE_CHANGING_OPTIONS)
     return bool(remote.get("key")) and not (changed or entry.get("rewrite") or entry.get("sourceRef"))
 
 
@@ -236,7 +238,7 @@ def _resolve_template_sources(template: JsonObject, spec: JsonObject) -> Iterato
         yield from (source for source in sources if not texts or (source.key and source.key not in texts))
     secret_keys = {entry.get("secretKey") for entry in parts(spec, "data")}
     for key, text in texts.items():
-        match = _ONE_VALUE.fullmatch(str(text))
+        match = _SINGLE_VALUE_TEMPLATE.fullmatch(str(text))
         name = str(match[1] or match[2]) if match else ""
         if name and (name in secret_keys or len(parts(spec, "dataFrom")) == 1):
             wanted = (source for source in sources if source.key == (name if name in secret_keys else ""))
@@ -254,5 +256,5 @@ def _parse_refresh_interval(spec: JsonObject) -> timedelta | None:
         return None
     text = spec.get("refreshInterval")
     if text is None:
-        return _DEFAULT
+        return _DEFAULT_REFRESH_INTERVAL
     return duration(text) or None

@@ -36,22 +36,22 @@ _PUBLIC_VALUES = (
     "ssh-rsa ",
     "ssh-ed25519 ",
 )
-_BOOTSTRAP = "bootstrap.kubernetes.io/token"
+_BOOTSTRAP_TOKEN_TYPE = "bootstrap.kubernetes.io/token"
 """The Secret type in which only token-secret is confidential, unlike its groups, description and date."""
 _PASSWORD_NAMES = re.compile(r"PASSWORD|PASSWD|PASSPHRASE|(?<!BY)(?<!COM)PASS(_|\d|$)|PWD(_|\d|$)")
 _SECRET_NAMES = re.compile(
     r"SECRET|TOKEN|CREDENTIAL|CREDS|(_|^)AUTH$"
     r"|(ACCESS|API|AUTH|ENCRYPTION|HMAC|JWT|MASTER|PRIVATE|SESSION|SHARED|SIGNING)_?KEY"
 )
-_NOT_VALUES = re.compile(
+_NON_SECRET_NAMES = re.compile(
     r"_(ALGORITHM|AUDIENCE|COUNT|DAYS|DIR|DISABLED|ENABLED|ENDPOINT|EXPIR\w*|FILE|HEADER|HOST|HOURS|ID|INTERVAL|ISSUER"
     r"|ITERATIONS|LENGTH|LIFETIME|LIMIT|MEMORY|METHOD|MINUTES|MODE|NAME|NAMESPACE|PATH|POLICY|PORT|REF|SECONDS|SIZE"
     r"|TIMEOUT|TTL|TYPE|URI|URL|USER|USERNAME|VERSION)$|(^|_)(ALLOW|DISABLE|ENABLE|MAX|MIN|RANDOM|REQUIRE)_"
 )
 """Names of settings that describe a secret without holding it, in UPPER_SNAKE_CASE."""
-_KEPT = frozenset({"data", "stringData"})
+_SECRET_DATA_FIELDS = frozenset({"data", "stringData"})
 """The fields with the values of a Secret."""
-_TEMPLATES = {
+_POD_SPEC_PATHS = {
     "pods": ("spec",),
     "cronjobs.batch": ("spec", "jobTemplate", "spec", "template", "spec"),
     **dict.fromkeys(
@@ -106,21 +106,21 @@ def of_secrets(api: Api) -> Search:
         CannotObserve: also if no Secret has a value to search for.
 
     """
-    needles = dict(
-        needle
+    origin_by_value = dict(
+        search_value
         for secret in api.list("the Secrets", "/api/v1/secrets")
-        for needle in _list_search_values(secret)
+        for search_value in _list_search_values(secret)
     )
-    if not needles:
+    if not origin_by_value:
         what, reason = "secrets in plain text", "no Secret has a value to search for"
         raise CannotObserve(what, api.vantage.name, reason)
-    count, literals, index = 0, set[Literal](), _Index(needles)
+    count, literals, index = 0, set[Literal](), _Index(origin_by_value)
     for kind, item in objects.items(api):
-        skipped_fields = _KEPT if kind == "secrets" else frozenset[str]()
-        seen = {key: value for key, value in item.items() if key not in skipped_fields}
-        literals.update(_find_literals(kind, seen, needles, index))
+        skipped_fields = _SECRET_DATA_FIELDS if kind == "secrets" else frozenset[str]()
+        searched_fields = {key: value for key, value in item.items() if key not in skipped_fields}
+        literals.update(_find_literals(kind, searched_fields, origin_by_value, index))
         count += 1
-    return Search(len(set(needles.values())), count, tuple(sorted(literals)))
+    return Search(len(set(origin_by_value.values())), count, tuple(sorted(literals)))
 
 
 def find_env_literals(api: Api) -> Search:
@@ -132,9 +132,9 @@ def find_env_literals(api: Api) -> Search:
     """
     literals: set[Literal] = set()
     variables = count = 0
-    for kind, item in objects.items(api, _TEMPLATES):
+    for kind, item in objects.items(api, _POD_SPEC_PATHS):
         count += 1
-        template = part(item, *_TEMPLATES[kind])
+        template = part(item, *_POD_SPEC_PATHS[kind])
         for container in (*parts(template, "initContainers"), *parts(template, "containers")):
             for variable in parts(container, "env"):
                 variables += _is_secret_name(str(variable.get("name")))
@@ -150,16 +150,16 @@ def find_env_literals(api: Api) -> Search:
     return Search(variables, count, tuple(sorted(literals)))
 
 
-def _words(name: str) -> str:
+def _to_upper_snake_case(name: str) -> str:
     """Return a name in capitals: SMTP_PASS for smtpPass and smtp-pass."""
     return re.sub(r"(?<=[a-z0-9])(?=[A-Z])|[^\w]", "_", name).upper()
 
 
 def _is_secret_name(name: str) -> bool:
-    words = _words(name)
-    return bool(_PASSWORD_NAMES.search(words) or _SECRET_NAMES.search(words)) and not _NOT_VALUES.search(
-        words
-    )
+    words = _to_upper_snake_case(name)
+    return bool(
+        _PASSWORD_NAMES.search(words) or _SECRET_NAMES.search(words)
+    ) and not _NON_SECRET_NAMES.search(words)
 
 
 def _is_literal(variable: Mapping[str, Any]) -> bool:
@@ -167,7 +167,7 @@ def _is_literal(variable: Mapping[str, Any]) -> bool:
     if not _is_secret_name(name):
         return holds_secret(value)
     # A password may consist of digits, whereas a short number in a TOKEN variable is a count.
-    digits = value.isdecimal() and _PASSWORD_NAMES.search(_words(name))
+    digits = value.isdecimal() and _PASSWORD_NAMES.search(_to_upper_snake_case(name))
     return bool(digits) or holds_secret(value) or not INNOCENT.fullmatch(value)
 
 
@@ -175,7 +175,7 @@ def _list_search_values(secret: JsonObject) -> Iterator[tuple[str, str]]:
     """Yield each value to search for, with its key and Secret."""
     metadata = part(secret, "metadata")
     for key, encoded in part(secret, "data").items():
-        if secret.get("type") == _BOOTSTRAP and key != "token-secret":
+        if secret.get("type") == _BOOTSTRAP_TOKEN_TYPE and key != "token-secret":
             continue
         try:
             value = base64.b64decode(str(encoded)).decode()
@@ -217,14 +217,14 @@ class _Index:
 
 
 def _find_literals(
-    kind: str, item: JsonObject, needles: Mapping[str, str], index: _Index
+    kind: str, item: JsonObject, origin_by_value: Mapping[str, str], index: _Index
 ) -> Iterator[Literal]:
     metadata = {key: value for key, value in part(item, "metadata").items() if key != "managedFields"}
     texts = list(_walk_strings({**item, "metadata": metadata}, ""))
     whole = "\n".join(text for _path, text in texts)
-    for needle in index.within(whole):
-        paths = [path for path, text in texts if needle in text] or ["?"]
-        yield Literal(f"{_format_name(kind, item)}: {paths[0]}", needles[needle])
+    for search_value in index.within(whole):
+        paths = [path for path, text in texts if search_value in text] or ["?"]
+        yield Literal(f"{_format_name(kind, item)}: {paths[0]}", origin_by_value[search_value])
 
 
 def _format_name(kind: str, item: JsonObject) -> str:

@@ -32,11 +32,11 @@ if TYPE_CHECKING:
 
 GROUP = "/apis/bitnami.com/v1alpha1"
 CONTROLLER = "sealed-secrets-controller"
-_SCOPE = "sealedsecrets.bitnami.com/"
-_KEYS = "sealedsecrets.bitnami.com/sealed-secrets-key=active"
-_NO_KEY = "no key could decrypt secret"
+_ANNOTATION_PREFIX = "sealedsecrets.bitnami.com/"
+_ACTIVE_KEYS_SELECTOR = "sealedsecrets.bitnami.com/sealed-secrets-key=active"
+_NO_KEY_MESSAGE = "no key could decrypt secret"
 """The controller's message for a value that was sealed for another key or name."""
-_SESSION_KEY = 32
+_SESSION_KEY_BYTES = 32
 _NONCE = bytes(12)  # the session key is used once, so its nonce need not differ
 
 
@@ -101,7 +101,9 @@ def keys(api: Api, namespace: str) -> tuple[Key, ...]:
 
     """
     what = f"the sealing keys in {namespace}"
-    key_secrets = api.list(what, f"/api/v1/namespaces/{namespace}/secrets", labelSelector=_KEYS)
+    key_secrets = api.list(
+        what, f"/api/v1/namespaces/{namespace}/secrets", labelSelector=_ACTIVE_KEYS_SELECTOR
+    )
     return tuple(sorted(map(_parse_key, key_secrets), key=lambda key: (key.certificate.not_before, key.name)))
 
 
@@ -139,7 +141,7 @@ def seal(certificate: bytes, namespace: str, name: str, value: bytes) -> str:
         raise CannotObserve("a sealing certificate", "this machine", str(error)) from error
     if not isinstance(public, RSAPublicKey):
         raise CannotObserve("a sealing certificate", "this machine", f"its key is {type(public).__name__}")
-    session = os.urandom(_SESSION_KEY)
+    session = os.urandom(_SESSION_KEY_BYTES)
     wrapped = public.encrypt(session, _padding(f"{namespace}/{name}"))
     sealed = len(wrapped).to_bytes(2, "big") + wrapped + AESGCM(session).encrypt(_NONCE, value, None)
     return b64encode(sealed).decode()
@@ -158,7 +160,7 @@ def decrypt_to_digests(api: Api, key: bytes, selector: str = "") -> Mapping[str,
         raise CannotObserve("the sealing key", "this machine", "it is not an RSA key")
     return {
         f"{item['metadata']['namespace']}/{item['metadata']['name']}": {
-            name: _digest(private, str(value), _scope(item))
+            name: _decrypt_to_digest(private, str(value), _scope(item))
             for name, value in part(item, "spec", "encryptedData").items()
         }
         for item in api.list("the SealedSecrets", f"{GROUP}/sealedsecrets", labelSelector=selector)
@@ -168,13 +170,13 @@ def decrypt_to_digests(api: Api, key: bytes, selector: str = "") -> Mapping[str,
 def _scope(item: JsonObject) -> str:
     """Return the scope that a sealed value is bound to: none, its namespace, or its namespace and name."""
     metadata, annotations = item["metadata"], part(item, "metadata", "annotations")
-    if annotations.get(f"{_SCOPE}cluster-wide") == "true":
+    if annotations.get(f"{_ANNOTATION_PREFIX}cluster-wide") == "true":
         return ""
-    wide = annotations.get(f"{_SCOPE}namespace-wide") == "true"
+    wide = annotations.get(f"{_ANNOTATION_PREFIX}namespace-wide") == "true"
     return str(metadata["namespace"]) + ("" if wide else f"/{metadata['name']}")
 
 
-def _digest(private: RSAPrivateKey, sealed: str, scope: str) -> str:
+def _decrypt_to_digest(private: RSAPrivateKey, sealed: str, scope: str) -> str:
     try:
         data = b64decode(sealed)
         end = 2 + int.from_bytes(data[:2], "big")
@@ -205,7 +207,7 @@ def _parse_sealed_secret(item: JsonObject) -> SealedSecret:
         keys=frozenset(part(item, "spec", "encryptedData")),
         decrypted=synced is not None and current and synced.get("status") == "True",
         reason=reason,
-        undecryptable=current and _NO_KEY in reason,
+        undecryptable=current and _NO_KEY_MESSAGE in reason,
     )
 
 

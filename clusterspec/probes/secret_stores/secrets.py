@@ -149,8 +149,8 @@ def consumers(api: Api) -> tuple[Consumer, ...]:
             if used and part(item, "spec").get("replicas") != 0:
                 annotations = {**part(metadata, "annotations"), **part(template, "metadata", "annotations")}
                 not_reloaded = frozenset(secret for secret in used if not _is_reloaded(annotations, secret))
-                place = metadata["namespace"], metadata["name"]
-                workloads.append(Consumer(kind, *place, frozenset(used), not_reloaded))
+                namespace_and_name = metadata["namespace"], metadata["name"]
+                workloads.append(Consumer(kind, *namespace_and_name, frozenset(used), not_reloaded))
     return tuple(sorted(workloads, key=lambda consumer: (consumer.namespace, consumer.kind, consumer.name)))
 
 

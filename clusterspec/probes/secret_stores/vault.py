@@ -31,7 +31,7 @@ if TYPE_CHECKING:
 
 T = TypeVar("T")
 PORT = 8200
-_NOWHERE = "https://nowhere.invalid/"
+_INVALID_REDIRECT_URI = "https://nowhere.invalid/"
 _hvac: Any = hvac
 _errors: Any = hvac.exceptions
 _STATUS: dict[Any, int] = {
@@ -251,7 +251,9 @@ def accepts_role(client: VaultClient, kind: str, path: str, role: str) -> bool |
         client,
         (lambda api: api.auth.kubernetes.login(role, "no token", use_token=False, mount_point=mount))
         if kind == "kubernetes"
-        else (lambda api: api.auth.jwt.oidc_authorization_url_request(role, _NOWHERE, path=mount)),
+        else (
+            lambda api: api.auth.jwt.oidc_authorization_url_request(role, _INVALID_REDIRECT_URI, path=mount)
+        ),
     )
     if not isinstance(reply, VaultRefused):
         return reply if isinstance(reply, NetworkFailure) else True

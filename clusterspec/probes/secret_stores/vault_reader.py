@@ -64,11 +64,11 @@ class Reader:
     def roles(self) -> Iterator[tuple[str, str, JsonObject]]:
         """Yield the auth method type, path and data of every role, user, group and certificate login."""
         for mount, config in self.mounts("sys/auth").items():
-            for folder in _ROLES.get(config["type"], ("role",)):
+            for folder in _ROLE_FOLDERS_BY_AUTH_TYPE.get(config["type"], ("role",)):
                 yield from ((config["type"], *role) for role in self.each(f"auth/{mount}/{folder}"))
 
 
-_ROLES = {
+_ROLE_FOLDERS_BY_AUTH_TYPE = {
     "cert": ("certs",),
     "ldap": ("groups", "users"),
     "token": ("roles",),

@@ -79,10 +79,16 @@ GUARDED, GUARDED_BY = "guarded", "guarded by"
 NOT_LISTED = "(not listed)"
 """A placeholder object whose "kinds" key lists the kinds that the user may not list."""
 _KINDS = ("PersistentVolumeClaim", "CronJob", "Ingress", "Deployment", "StatefulSet", "DaemonSet", "Service")
-_GUARDS = {"auth-url", "auth-type", "auth-tls-secret", "whitelist-source-range", "allowlist-source-range"}
+_GUARD_ANNOTATIONS = {
+    "auth-url",
+    "auth-type",
+    "auth-tls-secret",
+    "whitelist-source-range",
+    "allowlist-source-range",
+}
 """Ingress annotations that restrict access."""
-_ANY = "(any)"
-_PARTS = {
+_ANY_TAINT = "(any)"
+_RULE_AND_MESSAGE_BY_FIELD = {
     "volume": (
         VOLUME_REPLACED,
         "the PVC was recreated with a new volume; its data was on the previous volume",
@@ -101,33 +107,37 @@ _PARTS = {
 def held(api: Api) -> Settings:
     """Return the tracked fields of PVCs, CronJobs, Ingresses, Services and workloads without `ownerReferences`."""
     objects = snapshots.take(api, "Namespace", *_KINDS)
-    cluster = part(objects.get(Ref("Namespace", "", "kube-system")), "metadata").get("uid", "")
+    cluster_uid = part(objects.get(Ref("Namespace", "", "kube-system")), "metadata").get("uid", "")
     items = (item for kind in _KINDS for item in objects.all(kind))
     return {
-        str(ref_of(item)): _extract_tracked_fields(item, cluster)
+        str(ref_of(item)): _extract_tracked_fields(item, cluster_uid)
         for item in items
         if not parts(item, "metadata", "ownerReferences")
     }
 
 
-def _extract_tracked_fields(item: JsonObject, cluster: str) -> dict[str, str]:
+def _extract_tracked_fields(item: JsonObject, cluster_uid: str) -> dict[str, str]:
     spec = part(item, "spec")
     if volume := spec.get("volumeName"):
-        return {"volume": volume, "cluster": cluster}
+        return {"volume": volume, "cluster": cluster_uid}
     if item["kind"] == "Service":
         addresses = [
             f"{ingress.get('ip') or ingress.get('hostname')}:{port['port']}/{port.get('protocol', 'TCP')}"
             for ingress in parts(item, "status", "loadBalancer", "ingress")
             for port in parts(spec, "ports")
         ]
-        return {**flat({"addresses": addresses}), "cluster": cluster}
+        return {**flat({"addresses": addresses}), "cluster": cluster_uid}
     routes = [
         (entry.host or "*") + (entry.path.rstrip("/") or "/")
         for entry in ingress_paths(item)
         if "/acme-challenge/" not in entry.path
     ]
     annotations = part(item, "metadata", "annotations")
-    guards = [name for key in annotations if annotations[key] and (name := key.rpartition("/")[2]) in _GUARDS]
+    guards = [
+        name
+        for key in annotations
+        if annotations[key] and (name := key.rpartition("/")[2]) in _GUARD_ANNOTATIONS
+    ]
     pod = part(part(spec, "jobTemplate", "spec") or spec, "template", "spec")
     tracked_fields = {
         "routes": routes,
@@ -137,7 +147,7 @@ def _extract_tracked_fields(item: JsonObject, cluster: str) -> dict[str, str]:
     }
     if item["kind"] == "DaemonSet":
         tracked_fields["tolerated"] = [
-            toleration.get("key") or _ANY for toleration in parts(pod, "tolerations")
+            toleration.get("key") or _ANY_TAINT for toleration in parts(pod, "tolerations")
         ]
     return flat(tracked_fields)
 
@@ -153,19 +163,19 @@ def _split_values(tracked_fields: Mapping[str, str], key: str) -> list[str]:
     return [*filter(None, tracked_fields.get(key, "").split(", "))]
 
 
-def _find_lost_guards(old: Mapping[str, str], routed: set[str], guarded: set[str]) -> str:
+def _find_lost_guards(old: Mapping[str, str], current_routes: set[str], current_guards: set[str]) -> str:
     """Return the access restrictions that were removed from paths that are still published."""
-    lost = (guard for guard in _split_values(old, GUARDED) if guard not in guarded)
-    return ", ".join(guard for guard in lost if guard.partition(" at ")[2] in routed)
+    lost = (guard for guard in _split_values(old, GUARDED) if guard not in current_guards)
+    return ", ".join(guard for guard in lost if guard.partition(" at ")[2] in current_routes)
 
 
-def _has_moved(old: Mapping[str, str], routed: set[str], guarded: set[str]) -> bool:
+def _has_moved(old: Mapping[str, str], current_routes: set[str], current_guards: set[str]) -> bool:
     """Whether other objects publish all of a route's paths, as after a move from Ingress to HTTPRoute."""
     routes = _split_values(old, "routes")
     # Files written by earlier releases have only the annotation names ("guards"), and no `GUARDED` key.
-    places = {guard.partition(" at ")[2] for guard in guarded}
-    is_guarded = GUARDED in old or "guards" not in old or places.issuperset(routes)
-    return bool(routes) and routed.issuperset(routes) and is_guarded
+    guarded_routes = {guard.partition(" at ")[2] for guard in current_guards}
+    is_guarded = GUARDED in old or "guards" not in old or guarded_routes.issuperset(routes)
+    return bool(routes) and current_routes.issuperset(routes) and is_guarded
 
 
 def find_losses(accepted: Settings, present: Settings) -> list[Finding]:
@@ -174,30 +184,32 @@ def find_losses(accepted: Settings, present: Settings) -> list[Finding]:
     Changed volumes and addresses are ignored if the cluster was rebuilt. Raises CannotObserve if the kind of an
     accepted object could not be listed.
     """
-    hidden = {name.partition(" ")[0] for name in accepted} & {
+    unlisted_kinds = {name.partition(" ")[0] for name in accepted} & {
         *_split_values(present.get(NOT_LISTED, {}), "kinds")
     }
-    if hidden:
+    if unlisted_kinds:
         raise CannotObserve(
-            f"every {min(hidden)}", "the operator's workstation", "the user may not list them"
+            f"every {min(unlisted_kinds)}", "the operator's workstation", "the user may not list them"
         )
-    guarded = {guard for values in present.values() for guard in _split_values(values, GUARDED)}
+    current_guards = {guard for values in present.values() for guard in _split_values(values, GUARDED)}
     findings: list[Finding] = []
-    routed = {route for values in present.values() for route in _split_values(values, "routes")}
+    current_routes = {route for values in present.values() for route in _split_values(values, "routes")}
     for name, old in sorted(accepted.items()):
         accept = f"If this is wanted: clusterspec drift --accept '{name}'"
         advice = f"Restore it. {accept}"
         subject, new = Ref.read(name), present.get(name)
-        opened = _find_lost_guards(old, routed, guarded)
-        if name == NOT_LISTED or (new is None and not opened and _has_moved(old, routed, guarded)):
+        lost_guards = _find_lost_guards(old, current_routes, current_guards)
+        if name == NOT_LISTED or (
+            new is None and not lost_guards and _has_moved(old, current_routes, current_guards)
+        ):
             continue
-        if opened and not (new and {*_split_values(old, "guards")} - {*_split_values(new, "guards")}):
+        if lost_guards and not (new and {*_split_values(old, "guards")} - {*_split_values(new, "guards")}):
             evidence = (f"it was guarded by: {old[GUARDED_BY]}",) if GUARDED_BY in old else ()
             findings.append(
                 Finding.of(
                     GUARD_LOST,
                     subject,
-                    f"nothing demands the {opened} any longer",
+                    f"nothing demands the {lost_guards} any longer",
                     *evidence,
                     remediation=advice,
                 )
@@ -208,11 +220,13 @@ def find_losses(accepted: Settings, present: Settings) -> list[Finding]:
                 Finding.of(DELETED, subject, "it no longer exists", *evidence, remediation=advice)
             )
         if new is not None and old.get("cluster") == new.get("cluster"):
-            for key, (rule, template) in _PARTS.items():
+            for key, (rule, template) in _RULE_AND_MESSAGE_BY_FIELD.items():
                 # A route may move to another Ingress.
-                left = routed if key == "routes" else _split_values(new, key)
+                remaining_values = current_routes if key == "routes" else _split_values(new, key)
                 if lost := ", ".join(
-                    value for value in _split_values(old, key) if {value, _ANY}.isdisjoint(left)
+                    value
+                    for value in _split_values(old, key)
+                    if {value, _ANY_TAINT}.isdisjoint(remaining_values)
                 ):
                     change = f"{key}: {old[key]} → {new.get(key, '(none)')}"
                     # The new volume may have data of its own by now.

@@ -32,9 +32,13 @@ _VOLATILE_KEYS = frozenset(
     }
 )
 """Keys to ignore, because their values change when the platform is rebuilt or a user logs in."""
-_SINGLE = ("sys/config/cors", "sys/storage/raft/autopilot/configuration", "sys/quotas/config")
-_LISTED = {"sys/policies/acl": "policy", "identity/group/name": "group", "sys/quotas/rate-limit": "quota"}
-_DECLARING = frozenset(
+_VAULT_CONFIG_PATHS = ("sys/config/cors", "sys/storage/raft/autopilot/configuration", "sys/quotas/config")
+_VAULT_COLLECTIONS = {
+    "sys/policies/acl": "policy",
+    "identity/group/name": "group",
+    "sys/quotas/rate-limit": "quota",
+}
+_DECLARATIVE_MANAGERS = frozenset(
     {
         *("kustomize-controller", "helm-controller", "argocd-controller", "argocd-application-controller"),
         *("kube-apiserver", "clusterrole-aggregation-controller"),
@@ -45,7 +49,7 @@ _DECLARING = frozenset(
 
 def read_vault_settings(vault: Reader) -> Settings:
     """Return Vault's engines, auth methods, roles, policies, groups, quotas, audit devices and seal."""
-    settings: dict[str, object] = {f"Vault setting {path}": vault.get(path) for path in _SINGLE}
+    settings: dict[str, object] = {f"Vault setting {path}": vault.get(path) for path in _VAULT_CONFIG_PATHS}
     for mount, mount_info in vault.mounts("sys/mounts").items():
         config = vault.get(f"{mount}/config") if flat(mount_info).get("options.version") == "2" else {}
         settings[f"Vault engine {mount}"] = {
@@ -57,9 +61,9 @@ def read_vault_settings(vault: Reader) -> Settings:
         settings[f"Vault method auth/{mount}"] = {**mount_info, "settings": vault.get(f"auth/{mount}/config")}
     settings |= {f"Vault role {path}": role for _, path, role in vault.roles()}
     settings |= {f"Vault audit {path}": device for path, device in vault.mounts("sys/audit").items()}
-    for folder, word in _LISTED.items():
+    for folder, label in _VAULT_COLLECTIONS.items():
         settings |= {
-            f"Vault {word} {path.removeprefix(f'{folder}/')}": values for path, values in vault.each(folder)
+            f"Vault {label} {path.removeprefix(f'{folder}/')}": values for path, values in vault.each(folder)
         }
     seal = vault.get("sys/seal-status")
     settings["Vault setting seal"] = {
@@ -76,24 +80,26 @@ def read_zone_settings(inside: Vantage, zone: str) -> Settings:
     The SOA serial, ACME challenges and records owned by external-dns are omitted, because they change routinely.
     """
     records = powerdns.records(inside, zone)
-    markers = {
+    ownership_records = {
         record.name for record in records if record.rdtype == "TXT" and "heritage=external-dns" in record.data
     }
-    sets = defaultdict[str, list[tuple[int, str]]](list)
+    record_sets = defaultdict[str, list[tuple[int, str]]](list)
     for record in records:
-        owned = record.rdtype in {"A", "AAAA", "CNAME"} and not markers.isdisjoint(
-            {record.name, f"{record.rdtype.lower()}-{record.name}"}
-        )
+        is_owned_by_external_dns = record.rdtype in {
+            "A",
+            "AAAA",
+            "CNAME",
+        } and not ownership_records.isdisjoint({record.name, f"{record.rdtype.lower()}-{record.name}"})
         is_transient = record.rdtype == "TXT" and (
             record.name.startswith("_acme-challenge.") or "heritage=external-dns" in record.data
         )
-        if not (owned or is_transient):
+        if not (is_owned_by_external_dns or is_transient):
             words = record.data.split()
             data = " ".join((*words[:2], *words[3:])) if record.rdtype == "SOA" else record.data
-            sets[f"DNS record {record.name.rstrip('.')} {record.rdtype}"].append((record.ttl, data))
+            record_sets[f"DNS record {record.name.rstrip('.')} {record.rdtype}"].append((record.ttl, data))
     settings = {
         name: flat({"ttl": max(record_set)[0], "data": [data for _, data in record_set]})
-        for name, record_set in sets.items()
+        for name, record_set in record_sets.items()
     }
     return {**settings, f"DNS zone {zone}": flat(dict(powerdns.zone_settings(inside, zone)))}
 
@@ -118,6 +124,6 @@ def _flatten_rbac_object(item: JsonObject) -> dict[str, str]:
         "aggregates": item.get("aggregationRule"),
         "role": item.get("roleRef", {}).get("name"),
         "subjects": [subject.replace(" /", " ") for subject in subjects],
-        DECLARED: sorted(managers) if managers <= _DECLARING else None,
+        DECLARED: sorted(managers) if managers <= _DECLARATIVE_MANAGERS else None,
     }
     return flat(settings)

@@ -21,7 +21,7 @@ Ask = Callable[[str, str], Any]
 """A Keycloak API client: takes an HTTP method and an absolute path, and returns the decoded JSON response."""
 Listed = Callable[[str], Iterable[JsonObject]]
 """An authentik API client: takes a path below /api/v3, and returns all objects of that collection."""
-_USERS = 500
+_MAX_USERS = 500
 _KEYCLOAK_LISTS = {
     "clients": ("client", "clientId"),
     "clientScopes": ("scope", "name"),
@@ -31,10 +31,10 @@ _KEYCLOAK_LISTS = {
     "requiredActions": ("action", "alias"),
     "identityProviders": ("source", "alias"),
 }
-_KEYCLOAK_NOISE = frozenset(
+_KEYCLOAK_IGNORED_FIELDS = frozenset(
     {"id", "containerId", "internalId", "keycloakVersion", "client.secret.creation.time"}
 )
-_AUTHENTIK = {
+_AUTHENTIK_COLLECTIONS = {
     "/core/applications/?superuser_full_list=true": ("application", "slug"),
     "/core/brands/": ("brand", "domain"),
     "/core/groups/": ("group", "name"),
@@ -55,7 +55,7 @@ _AUTHENTIK = {
     "/stages/user_login/": ("stage", "name"),
     "/crypto/certificatekeypairs/": ("certificate", "name"),
 }
-_AUTHENTIK_NOISE = frozenset(
+_AUTHENTIK_IGNORED_FIELDS = frozenset(
     {
         *("pk", "num_pk", "uid", "uuid", "brand_uuid", "policybindingmodel_ptr_id", "avatar", "cache_count"),
         *("last_login", "last_updated", "date_joined", "password_change_date", "token_identifier"),
@@ -72,9 +72,9 @@ def of_keycloak(ask: Ask, realm: str) -> Settings:
     export_path = f"{base}/partial-export?exportClients=true&exportGroupsAndRoles=true"
     export: JsonObject = require_shape(ask("POST", export_path), {"clients": [dict]})
     settings: dict[str, object] = {}
-    for key, (word, name) in _KEYCLOAK_LISTS.items():
+    for key, (label, name) in _KEYCLOAK_LISTS.items():
         settings |= {
-            f"Keycloak {word} {resource[name]}": _index_by_name(resource) for resource in export.pop(key, ())
+            f"Keycloak {label} {resource[name]}": _index_by_name(resource) for resource in export.pop(key, ())
         }
     roles = export.pop("roles", {})
     settings |= {f"Keycloak role {role['name']}": role for role in parts(roles, "realm")}
@@ -93,7 +93,7 @@ def of_keycloak(ask: Ask, realm: str) -> Settings:
     settings[f"Keycloak realm {realm}"] = export
     for name in dict.fromkeys((realm, "master")):
         settings |= _read_users(ask, name)
-    return {name: flat(resource, _KEYCLOAK_NOISE) for name, resource in settings.items()}
+    return {name: flat(resource, _KEYCLOAK_IGNORED_FIELDS) for name, resource in settings.items()}
 
 
 def _normalise_mapper(mapper: JsonObject) -> JsonObject:
@@ -113,17 +113,21 @@ def _index_by_name(item: JsonObject) -> JsonObject:
     return {**item, "protocolMappers": mappers, "authenticationExecutions": steps}
 
 
-def _read_users(ask: Ask, realm: str) -> dict[str, object]:
+def _read_users(request_json: Ask, realm: str) -> dict[str, object]:
     base, users = f"/admin/realms/{quote(realm, safe='')}/users", dict[str, object]()
-    for user in require_shape(ask("GET", f"{base}?max={_USERS}&briefRepresentation=true"), [dict]):
+    for user in require_shape(
+        request_json("GET", f"{base}?max={_MAX_USERS}&briefRepresentation=true"), [dict]
+    ):
         if not SCRATCH.search(user["username"]):
-            mapped: JsonObject = require_shape(ask("GET", f"{base}/{user['id']}/role-mappings"), dict)
-            clients = part(mapped, "clientMappings").items()
+            role_mappings: JsonObject = require_shape(
+                request_json("GET", f"{base}/{user['id']}/role-mappings"), dict
+            )
+            clients = part(role_mappings, "clientMappings").items()
             users[f"Keycloak user {realm}/{user['username']}"] = {
                 "enabled": user["enabled"],
                 "email": user.get("email"),
-                "groups": [group["path"] for group in ask("GET", f"{base}/{user['id']}/groups")],
-                "roles": [role["name"] for role in parts(mapped, "realmMappings")]
+                "groups": [group["path"] for group in request_json("GET", f"{base}/{user['id']}/groups")],
+                "roles": [role["name"] for role in parts(role_mappings, "realmMappings")]
                 + [
                     f"{client}/{role['name']}"
                     for client, client_roles in clients
@@ -138,11 +142,11 @@ def ends_in_keycloak(ask: Ask, realm: str) -> Iterator[Expiry]:
     base = f"/admin/realms/{quote(realm, safe='')}"
     for key in require_shape(ask("GET", f"{base}/keys"), {"keys": [dict]})["keys"]:
         if key.get("validTo") and key.get("status") == "ACTIVE":
-            ends = datetime.fromtimestamp(key["validTo"] / 1000, UTC)
+            expires_at = datetime.fromtimestamp(key["validTo"] / 1000, UTC)
             yield Expiry(
                 Ref("Keycloak", "", f"realm {realm}"),
                 f"the certificate of its key for {key['algorithm']}",
-                ends,
+                expires_at,
             )
     for client in require_shape(ask("GET", f"{base}/clients"), [dict]):
         if seconds := int(part(client, "attributes").get("client.secret.expiration.time") or 0):
@@ -156,11 +160,11 @@ def ends_in_keycloak(ask: Ask, realm: str) -> Iterator[Expiry]:
 def read_authentik_settings(listed: Listed) -> Settings:
     """Return authentik's applications, providers, flows, stages, policies, users and groups; references are by name."""
     objects: dict[str, JsonObject] = {}
-    for path, (word, key) in _AUTHENTIK.items():
+    for path, (label, key) in _AUTHENTIK_COLLECTIONS.items():
         for resource in listed(path):
             # An outpost's account is named after its id.
             if resource.get("type") != "internal_service_account":
-                name = f"authentik {word} {resource[key]}"
+                name = f"authentik {label} {resource[key]}"
                 objects[name] = {**objects.get(name, {}), **resource}
     names = {
         resource[key]: name.removeprefix("authentik ")
@@ -175,10 +179,10 @@ def read_authentik_settings(listed: Listed) -> Settings:
         names |= {resource[key]: name for key in ("pk", "policybindingmodel_ptr_id") if key in resource}
         objects[f"authentik binding {name}"] = resource
     for resource in listed("/policies/bindings/"):
-        bound = names.get(resource.get("policy") or resource.get("group") or "") or part(
+        bound_subject = names.get(resource.get("policy") or resource.get("group") or "") or part(
             resource, "user_obj"
         ).get("username")
-        objects[f"authentik binding {names.get(resource['target'], 'an object')}: {bound}"] = {
+        objects[f"authentik binding {names.get(resource['target'], 'an object')}: {bound_subject}"] = {
             **resource,
             "user": None,
         }
@@ -186,7 +190,7 @@ def read_authentik_settings(listed: Listed) -> Settings:
         resource["served by"] = part(resource, "provider_obj").get("name")
         resource["serves"] = [provider["name"] for provider in parts(resource, "providers_obj")]
     return {
-        name: flat(_resolve_references(resource, names), _AUTHENTIK_NOISE)
+        name: flat(_resolve_references(resource, names), _AUTHENTIK_IGNORED_FIELDS)
         for name, resource in objects.items()
     }
 
@@ -215,8 +219,10 @@ def list_authentik_expiries(listed: Listed) -> Iterator[Expiry]:
                 "its key",
                 datetime.fromisoformat(resource["expires"]),
             )
-    signing = {resource.get("signing_key") for resource in listed("/providers/oauth2/")}
+    signing_key_ids = {resource.get("signing_key") for resource in listed("/providers/oauth2/")}
     for resource in listed("/crypto/certificatekeypairs/"):
-        if resource["pk"] in signing and resource.get("cert_expiry"):
-            ends = datetime.fromisoformat(resource["cert_expiry"])
-            yield Expiry(Ref("authentik", "", f"certificate {resource['name']}"), "the certificate", ends)
+        if resource["pk"] in signing_key_ids and resource.get("cert_expiry"):
+            expires_at = datetime.fromisoformat(resource["cert_expiry"])
+            yield Expiry(
+                Ref("authentik", "", f"certificate {resource['name']}"), "the certificate", expires_at
+            )

@@ -20,36 +20,38 @@ Settings = Mapping[str, Mapping[str, str]]
 DECLARED = "declared by"
 """Marks an object written only by GitOps or the product itself. Its changes are not drift."""
 HIDDEN = "(a secret)"
-_SECRET = re.compile(
+_SECRET_KEY_NAME = re.compile(
     r"(secret|passw(or)?d|pass|credentials?|token|jwt|private_?key|api_?key|[_.]key|authorization(_header)?|dsn)$",
     re.IGNORECASE,
 )
-_GENERATED = re.compile(r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|(?<=auth_)([a-z]+)_[0-9a-f]{8}\b")
+_GENERATED_ID = re.compile(r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|(?<=auth_)([a-z]+)_[0-9a-f]{8}\b")
 _USERINFO = re.compile(r"(?<=://)[^/@\s]+@")
-_SIGNED = re.compile(r"\?(?:[^\s,;)]*&)?(?:token|sig|signature|x-amz-signature)=[^\s,;)]*", re.IGNORECASE)
+_SIGNED_URL_QUERY = re.compile(
+    r"\?(?:[^\s,;)]*&)?(?:token|sig|signature|x-amz-signature)=[^\s,;)]*", re.IGNORECASE
+)
 """The query of a signed URL, which changes on every request: "/files/media/public/wiki.png?token=eyJhbGciOi…"."""
 _PEM = re.compile(r"-----BEGIN ([A-Z ]+)-----.*-----END [A-Z ]+-----", re.DOTALL)
 _MAX_LENGTH = 160
-_UNDO = "Revert the change. If it is intended, run: clusterspec drift --accept"
+_REVERT_ADVICE = "Revert the change. If it is intended, run: clusterspec drift --accept"
 
 SETTING_ADDED = Rule(
     "SettingAdded",
     "A role, client, record or the like was added outside Git since the settings were accepted.",
-    _UNDO,
+    _REVERT_ADVICE,
     failing="Someone created a Vault policy manually.",
     harmless="A user has signed in for the first time.",
 )
 SETTING_REMOVED = Rule(
     "SettingRemoved",
     "An object of the accepted settings was removed outside Git.",
-    _UNDO,
+    _REVERT_ADVICE,
     failing="A client of the identity provider was deleted.",
     harmless="The removal has been accepted since.",
 )
 SETTING_CHANGED = Rule(
     "SettingChanged",
     "A value differs from the accepted one, and Git does not declare it.",
-    _UNDO,
+    _REVERT_ADVICE,
     failing="A Harbor project was made public.",
     harmless="Only the time of its last update differs.",
 )
@@ -79,14 +81,14 @@ def flat(value: object, without: Collection[str] = (), prefix: str = "") -> dict
     if value is None or value == "":
         return {}
     text = str(value).lower() if isinstance(value, bool) else str(value)
-    if isinstance(value, str) and _SECRET.search(prefix) and text.lower() not in {"true", "false"}:
+    if isinstance(value, str) and _SECRET_KEY_NAME.search(prefix) and text.lower() not in {"true", "false"}:
         return {prefix: HIDDEN}
-    text = _USERINFO.sub("…@", _GENERATED.sub("(an id)", _strip_signature(text)))
+    text = _USERINFO.sub("…@", _GENERATED_ID.sub("(an id)", _strip_signature(text)))
     return {prefix: _PEM.sub(r"(\1)", text)}
 
 
 def _strip_signature(text: str) -> str:
-    return _SIGNED.sub("?…", text)
+    return _SIGNED_URL_QUERY.sub("?…", text)
 
 
 def exclude_scenario_objects(settings: Settings) -> dict[str, Mapping[str, str]]:

@@ -28,13 +28,13 @@ GRANTED_TO_EVERY_TOKEN = Rule(
 )
 
 
-_PATH = re.compile(r'^[^#\n]*?\bpath\s+"([^"]+)"\s*\{([^}]*)', re.MULTILINE)
+_POLICY_PATH_BLOCK = re.compile(r'^[^#\n]*?\bpath\s+"([^"]+)"\s*\{([^}]*)', re.MULTILINE)
 _DEFAULT_POLICY_PATHS = re.compile(
     r"auth/token/\w+-self|cubbyhole/|identity/(entity/\w+/\{\{|oidc/provider/)"
     r"|sys/(capabilities-self|control-group/request|internal/ui/|leases/(renew|lookup)|renew|tools/hash|wrapping/)"
 )
 """The paths of the policy "default" as it is shipped."""
-_BOUND = ("bound_claims", "bound_subject")
+_JWT_RESTRICTION_FIELDS = ("bound_claims", "bound_subject")
 
 
 def find_open_access(vault: Reader) -> list[Finding]:
@@ -74,7 +74,7 @@ def _describe_open_access(kind: str, role: JsonObject, policies: list[str]) -> s
             "*" in namespaces or "default" in names
         )
     if kind in {"jwt", "oidc"} and set(policies) - {"default"}:
-        return "every user of the identity provider" * (not any(map(role.get, _BOUND)))
+        return "every user of the identity provider" * (not any(map(role.get, _JWT_RESTRICTION_FIELDS)))
     unbound = not (role.get("secret_id_bound_cidrs") or role.get("token_bound_cidrs"))
     return "whoever knows its role_id" * (
         kind == "approle" and not role.get("bind_secret_id", True) and unbound
@@ -82,7 +82,7 @@ def _describe_open_access(kind: str, role: JsonObject, policies: list[str]) -> s
 
 
 def _find_extra_paths(policy: str) -> Iterator[str]:
-    for path, capabilities in _PATH.findall(policy):
+    for path, capabilities in _POLICY_PATH_BLOCK.findall(policy):
         if (
             not _DEFAULT_POLICY_PATHS.match(path)
             and '"deny"' not in capabilities

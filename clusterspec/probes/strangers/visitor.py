@@ -61,7 +61,7 @@ INTERNALS_PUBLIC = Rule(
 )
 
 
-_MAX_HOPS = 5
+_MAX_REDIRECT_REQUESTS = 5
 _INTERNALS = {
     "/.env": r"\A(#.*\n|\n)*[A-Z][A-Z0-9_]*=",
     "/.git/HEAD": r"\Aref: refs/",
@@ -142,7 +142,9 @@ class Visitor:
             target = urlsplit(hop.target)
             return body is None and target.netloc == self.host and (login is None or target.scheme == "https")
 
-        last_hop = redirects.follow(f"https://{self.host}{path}", send, may_follow, requests=_MAX_HOPS)
+        last_hop = redirects.follow(
+            f"https://{self.host}{path}", send, may_follow, requests=_MAX_REDIRECT_REQUESTS
+        )
         return http.Response(HTTPStatus.FOUND) if isinstance(last_hop, NetworkFailure) else last_hop.answer
 
     def data(

@@ -11,9 +11,11 @@ from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Completed, Vantage
 
 RUNNING, NO_DAEMON = "Running", "NoDaemon"
-_NOT_CONNECTED = "failed to connect to local"
+_NO_DAEMON_ERROR = "failed to connect to local"
 _PONG = re.compile(r"(?m)^pong from .* via (\S+) in ")
-_SILENT = re.compile(r"timed out|no reply|no matching peer|node key has expired|is stopped|Logged out")
+_NO_REPLY_OUTPUT = re.compile(
+    r"timed out|no reply|no matching peer|node key has expired|is stopped|Logged out"
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -62,7 +64,7 @@ class Client:
     def status(self) -> Status:
         """Return the client's status. Raises CannotObserve if the output cannot be parsed."""
         process = self._run("status", "--json")
-        if process.returncode and _NOT_CONNECTED in process.stderr:
+        if process.returncode and _NO_DAEMON_ERROR in process.stderr:
             return Status(NO_DAEMON, health=(process.stderr.strip(),))
         document = self._json(process, "BackendState")
         peers = (
@@ -90,7 +92,7 @@ class Client:
         process = self._run("ping", f"--c={count}", "--timeout=2s", address)
         if paths := _PONG.findall(process.stdout):
             return Pong(paths[-1])
-        if _SILENT.search(process.stdout + process.stderr):
+        if _NO_REPLY_OUTPUT.search(process.stdout + process.stderr):
             return None
         raise CannotObserve(f"a ping of {address}", self.vantage.name, str(process))
 

@@ -22,7 +22,7 @@ from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import http, logins
 
 T = TypeVar("T")
-_BEHIND_PROXY = {HTTPStatus.BAD_GATEWAY, HTTPStatus.SERVICE_UNAVAILABLE, HTTPStatus.GATEWAY_TIMEOUT}
+_PROXY_ERROR_STATUSES = {HTTPStatus.BAD_GATEWAY, HTTPStatus.SERVICE_UNAVAILABLE, HTTPStatus.GATEWAY_TIMEOUT}
 
 
 @dataclass(frozen=True, slots=True)
@@ -144,7 +144,7 @@ class Headscale:
         )
         if isinstance(response, NetworkFailure):
             return response
-        if response.status in _BEHIND_PROXY:
+        if response.status in _PROXY_ERROR_STATUSES:
             return Unreachable(f"its proxy answers HTTP {response.status}")
         if response.status != HTTPStatus.OK:
             refused = logins.is_credential_rejected(response.status, response.text)
