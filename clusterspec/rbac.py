@@ -1,6 +1,9 @@
 """Generates least-privilege RBAC for a profile from the permissions used in a recorded run.
 
 `deploy/rbac/` holds each scenario's permissions (`recorded.ini`) and the manifests generated from them.
+
+A profile is a set of scenarios, selected by how much they may change the cluster. A permission (called a "right" in
+the API) is a string such as "list pods"; `Right.of` parses it.
 """
 
 from __future__ import annotations
@@ -65,7 +68,11 @@ def collect_run_permissions(run: Run) -> Recorded:
 
 
 def _minimize_permissions(rights: Iterable[str]) -> set[str]:
-    """Drop permissions that every user has. A scenario that discovers all API groups lists every kind."""
+    """Drop the permissions that every user has.
+
+    A scenario that discovers all API groups (`get /apis`) lists whatever kinds the cluster has, so its individual
+    list permissions are replaced by `EVERY_KIND`.
+    """
     permissions = {
         permission for permission in rights if not permission.partition(" ")[2].startswith(_PUBLIC)
     }
@@ -155,7 +162,10 @@ def secrets(settings: Mapping[str, str]) -> dict[str, tuple[str, str]]:
 
 
 def manifest(rights: Iterable[str], known: Mapping[str, tuple[str, str]]) -> str:
-    """Render a ServiceAccount with minimal roles as YAML. ``known`` is the result of `secrets`."""
+    """Render a ServiceAccount with minimal roles for the permissions in `rights`, as YAML.
+
+    `known` maps each credential to the namespace and name of its Secret, as returned by `secrets`.
+    """
     by_role: dict[str, list[Right]] = {}
     for permission in sorted(rights):
         by_role.setdefault(Right.of(permission).role, []).append(Right.of(permission))

@@ -13,9 +13,15 @@ V = TypeVar("V")
 
 
 def map_concurrently(look: Callable[[K], V], places: Iterable[K], *, most: int = 1000) -> dict[K, V]:
-    """Call `look` for each of `places` in up to `most` threads, and return the results in input order.
+    """Call a function for each input in a thread pool, and return a dict of the results in input order.
 
     If any calls fail, the exception for the earliest input is raised.
+
+    Args:
+        look: The function to call with each input.
+        places: The inputs, such as node names or addresses. They become the keys of the result.
+        most: The maximum number of threads.
+
     """
     targets = tuple(places)
     with ThreadPoolExecutor(max_workers=min(max(len(targets), 1), most)) as pool:

@@ -1,4 +1,4 @@
-"""Vantage points: places where a probe runs programs and opens connections.
+"""Vantage points: the machines, pods and network namespaces from which a probe runs programs and opens connections.
 
 A connection is an ordinary `socket.socket`, which ssl, urllib3 and dnspython can use.
 """
@@ -105,13 +105,17 @@ class LocalVantage:
 
 @dataclass(frozen=True, slots=True)
 class NamespaceVantage:
-    """A named network namespace of this machine (`/run/netns/<namespace>`); needs root.
+    """A named network namespace on this machine (`/run/netns/<namespace>`). Using it requires root.
 
-    Files, processes and the resolver's configuration are those of this machine.
+    By default, programs share this machine's files, processes and resolver configuration.
 
-    nameservers: addresses of name servers that are asked from the namespace, instead of this machine's resolver.
-    whole: the namespace belongs to a machine with its own PID 1, and programs run on that machine, as over ssh.
-    cgroup: the group of cgroup v2 for its connections: Cilium translates Services only for those of its node.
+    Attributes:
+        nameservers: DNS servers to query from inside the namespace, instead of using this machine's resolver.
+        whole: Whether the namespace belongs to a simulated machine with its own PID 1. If so, programs enter all
+            namespaces of that machine, as if run over SSH.
+        cgroup: The cgroup v2 directory in which sockets are created. Cilium translates Service addresses only for
+            sockets in its own node's cgroup.
+
     """
 
     name: str
@@ -157,11 +161,16 @@ class NamespaceVantage:
 
 @dataclass(frozen=True, slots=True)
 class ExecVantage:
-    """A place where programs run by a prefix: `kubectl exec -i POD --`, `ssh HOST`.
+    """A remote machine or pod that is reached through a command such as `kubectl exec` or `ssh`.
 
-    joined: the prefix passes its arguments to a shell, as ssh does, and gets one quoted word.
-    The place needs a shell, and for `dial` also `nc` (BusyBox's or OpenBSD's), or an ssh server that forwards TCP.
-    `dial` times out if the resolver there is slow to answer that a name does not exist.
+    The remote side needs a shell. `dial` also needs `nc` (BusyBox or OpenBSD), or an SSH server that forwards TCP.
+    `dial` times out if the remote resolver is slow to report that a hostname does not exist.
+
+    Attributes:
+        prefix: The command that is put before each program, such as `kubectl exec -i POD --` or `ssh HOST`.
+        joined: Whether that command passes its arguments to a shell, as ssh does. The program and its arguments are
+            then quoted and joined into one string.
+
     """
 
     name: str
@@ -183,7 +192,7 @@ class ExecVantage:
 
 @dataclass(frozen=True, slots=True)
 class Limited:
-    """Wraps a vantage point and caps the timeout of every program at `seconds`."""
+    """Wraps the vantage point `place` and caps the timeout of every program at `seconds`."""
 
     place: Vantage
     seconds: float
@@ -210,9 +219,10 @@ def run(
     stdin: bytes | None = None,
     called: Sequence[str] | None = None,
 ) -> Completed:
-    """Run a program here, and kill it and its children at the timeout. called: its command in messages.
+    """Run a local program, and kill it and its children at the timeout.
 
-    Raises as `Vantage.run`.
+    `vantage` and `called` are the location and the command to show in messages; `called` defaults to `argv`. Raises
+    CannotObserve if the program cannot start or times out.
     """
     with memory.use_private_pipes(argv) as private_argv:
         return _run(vantage, private_argv, timeout, stdin, tuple(called or argv))
@@ -270,7 +280,7 @@ def _collect_output(
 
 
 def _kill_process_group(process: subprocess.Popen[bytes]) -> None:
-    # The whole session, because a grandchild may keep the pipes open.
+    # Kill the whole process group, because a grandchild may keep the pipes open.
     with contextlib.suppress(ProcessLookupError, PermissionError):
         os.killpg(process.pid, signal.SIGKILL)
     for pipe in (process.stdin, process.stdout, process.stderr):

@@ -1,9 +1,11 @@
-"""Waiting: observe repeatedly until a condition is true, and report the observations if it never is.
+"""Poll until a condition is true, and report the observed values if it never is.
 
-`eventually` waits until a condition becomes true and stays true for a stated time; `holds` requires it from the first
-observation. A report lists only the observations that changed, with their times. What happens between two observations
-(`Timeouts.every`) is not seen. A wait ends at once if a server refuses a credential (`refusals`). On a lab, time lost
-to CPU starvation does not count against `Timeouts.within` (`deadlines`).
+`eventually` waits until a condition becomes true and stays true for a given time. `holds` requires the condition
+from the first poll on. A report lists only the observations that changed, with their times; changes between two
+polls are not seen.
+
+A wait stops immediately if a server rejects a credential (see `refusals`). In the lab, the local test cluster, time
+lost to CPU starvation does not count against the timeout (see `deadlines`).
 """
 
 from __future__ import annotations
@@ -34,13 +36,15 @@ _LONG_WAIT_SECONDS, _BACKOFF_FRACTION, _MAX_PAUSE_SECONDS = 600.0, 0.02, 60.0
 
 @dataclass(frozen=True, slots=True)
 class Timeouts:
-    """How long to wait, in seconds.
+    """The time limits of a wait, in seconds.
 
-    within: the condition must become true within this time after the first observation. An observation that starts
-        in time counts, so a wait takes at most within + hold and the time of one observation. If the time ends
-        while `abort_if` runs, one more observation decides.
-    every: the pause between observations; a long wait makes it longer (`pause_after`).
-    hold: the condition must then stay true for this time; a false or failed observation restarts it.
+    Attributes:
+        within: The time after the first observation by which the condition must become true. An observation that
+            starts in time counts, so a wait takes at most `within` plus `hold` plus one observation. If the time
+            runs out while `abort_if` is running, one more observation decides.
+        every: The pause between observations. Long waits extend it (see `pause_after`).
+        hold: How long the condition must then stay true. A false or failed observation restarts this period.
+
     """
 
     within: float
@@ -84,7 +88,7 @@ class _SystemClock:
 
 
 SYSTEM: Clock = _SystemClock()
-pause = SYSTEM.sleep  # for a time that is known, such as one that a server asks for
+pause = SYSTEM.sleep  # use only for a known delay, such as one that a server requests
 
 
 class Progress(Protocol):
@@ -117,7 +121,18 @@ class Seen:
 
 @dataclass(frozen=True, slots=True)
 class WaitReport:
-    """The observations of a wait. history: only those that changed; times in seconds."""
+    """The record of a failed wait.
+
+    Attributes:
+        expected: A description of the condition.
+        history: Each observation that differed from the previous one.
+        looks: The total number of observations.
+        elapsed: The duration of the wait, in seconds.
+        held: The longest time for which the condition stayed true, in seconds.
+        gave_up: The reason why the wait stopped before its timeout, or None.
+        overload: Evidence that this machine was overloaded during the wait, if any.
+
+    """
 
     expected: str
     timeouts: Timeouts
@@ -153,7 +168,7 @@ class WaitReport:
 
 
 class NeverHappened(AssertionError):
-    """The condition did not become true, or did not stay true (verdict `fail`)."""
+    """The condition did not become or stay true, so the scenario fails. `story` is the `WaitReport`."""
 
     def __init__(self, report: WaitReport) -> None:
         super().__init__(report)
@@ -164,7 +179,7 @@ class NeverHappened(AssertionError):
 
 
 class NeverObserved(CannotObserve):
-    """The last observation of the wait failed, so that the state of the target is unknown (verdict `unknown`)."""
+    """The last observation raised an error, so the verdict is `unknown`. `story` is the `WaitReport`."""
 
     def __init__(self, report: WaitReport) -> None:
         last = report.history[-1].value
@@ -245,9 +260,9 @@ class _Wait:
         self.start = clock.now()
         self.deadline = deadlines.Deadline(timeouts.within)
         self.history: list[Seen] = []
-        self.looks = 0
-        self.held = 0.0
-        self.end = timeouts.within  # or the end of the current hold
+        self.observation_count = 0
+        self.longest_hold_seconds = 0.0
+        self.end = timeouts.within  # seconds from the start to the timeout, or to the end of the current hold
         self.reported = 0  # the length of the history at the last report
         self.reported_at = 0.0
 
@@ -274,7 +289,7 @@ class _Wait:
                 self._record(started_at, value)
                 if until(value):
                     hold_start = self._elapsed() if hold_start is None else hold_start
-                    self.held = max(self.held, started_at - hold_start)
+                    self.longest_hold_seconds = max(self.longest_hold_seconds, started_at - hold_start)
                     # Written as a sum, like the end of the pause below: a difference may round to less than hold.
                     if started_at >= hold_start + self.timeouts.hold or not self.timeouts.hold:
                         return value
@@ -294,7 +309,7 @@ class _Wait:
         return self.clock.now() - self.start
 
     def _record(self, at: float, value: object) -> None:
-        self.looks += 1
+        self.observation_count += 1
         if not self.history or self.history[-1].value != value:
             self.history.append(Seen(at, value))
         else:
@@ -325,9 +340,9 @@ class _Wait:
             self.expected,
             self.timeouts,
             tuple(self.history),
-            self.looks,
+            self.observation_count,
             self._elapsed(),
-            self.held,
+            self.longest_hold_seconds,
             gave_up,
         )
 

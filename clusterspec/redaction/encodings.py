@@ -92,7 +92,10 @@ def extract_embedded_secrets(value: str) -> Iterator[str]:
 
 
 def decode_nested(content: bytes, *, recurs: bool = True) -> bytes:
-    """Return the content together with everything decoded from its nested URL, HTML, JSON and base64 encodings."""
+    """Return the content together with everything decoded from its nested URL, HTML, JSON and base64 encodings.
+
+    `recurs` means that the same content may be decoded again, so the result is worth caching.
+    """
     return (_join_layers_cached if recurs and len(content) in _CACHED_SIZES else _join_layers)(content)
 
 

@@ -1,4 +1,10 @@
-"""Searches for thousands of byte strings in one pass. Unlike Aho-Corasick, adding a string needs no rebuild."""
+"""Searches for thousands of byte strings in one pass. Unlike Aho-Corasick, adding a string needs no rebuild.
+
+The redactor uses this to find known secrets. A "needle" is a byte string to search for, and a "word" is 8 bytes
+read as one integer. Each long needle is indexed by 8 overlapping words, so any content that contains the needle has
+one of those words at an aligned offset. Only these candidates, and needles too short to index, are then searched
+for.
+"""
 
 from __future__ import annotations
 

@@ -54,7 +54,7 @@ def unpack_contents(content: bytes, depth: int = 0) -> Iterator[bytes]:
 def redact_file(content: bytes, text: Callable[[str], str], document: Callable[[str], str]) -> bytes | None:
     """Return a zip with every member redacted, a PNG without text chunks, or None for other formats.
 
-    JSON, JSON Lines and text members are redacted, and images and fonts are kept. Any other member is replaced with a
+    `document` redacts JSON and JSON Lines, and `text` other text. Images and fonts are kept. Other members become a
     placeholder. Raises ValueError, or the format reader's exception, if the file is too large or corrupt.
     """
     if content.startswith(_PNG):

@@ -6,6 +6,9 @@ in any nesting of encodings (``redaction.encodings``), and ``reports.store`` ref
 
 Not found: a secret in the pixels of a screenshot, one that is split over several texts, hashed or encrypted, and
 a known value shorter than ``STRONG`` characters inside a word.
+
+A secret is "strong" if it has at least ``STRONG`` characters, and "weak" otherwise. The "generation" counts the
+secrets registered so far, so that text which was already scanned only needs to be searched for newer secrets.
 """
 
 from __future__ import annotations
@@ -41,7 +44,7 @@ _ENCODED_SPANS = re.compile(
 )
 """Matches base64 and URL-encoded spans, which may hide a secret in an encoding that was not precomputed."""
 _INSIDE = "\0"
-"""Placeholder for a short secret inside a name. Cleaned text never contains this character."""
+"""Marks a weak secret inside a dotted or hyphenated name. Cleaned text never contains this character."""
 _NAME = re.compile(r"[\w\0]+(?:[.-][\w\0]+)*")
 _LINES = re.compile(r"[^\n]+")
 _MAX_CACHED_TEXTS = 20_000
@@ -63,7 +66,14 @@ class SecretFound(Exception):
 
 
 class _Generation(NamedTuple):
-    """The number of entries of each kind in a generation; entries are kept in order of registration."""
+    """The sizes of the redactor's collections at one generation. Later entries belong to newer secrets.
+
+    Attributes:
+        strong: The number of precomputed escaped and base64 forms of strong secrets.
+        plain: The number of unencoded forms, which are searched for in decoded content.
+        weak: The number of weak secrets.
+
+    """
 
     strong: int
     plain: int
@@ -97,12 +107,13 @@ class Redactor:
         self._cookie_pattern = shapes.compile_cookie_pattern(self._cookies)
         self._strong = Needles()
         self._weak: dict[str, str] = {}
-        self._long: dict[str, str] = {}
+        self._long: dict[str, str] = {}  # secrets whose prefixes and suffixes are redacted too
         self._plain = Needles()
         self._values: dict[str, str] = {}
         self._learning = threading.Lock()
         self._generation = 0
-        self._marks: list[_Generation] = [_Generation(0, 0, 0)]
+        self._marks: list[_Generation] = [_Generation(0, 0, 0)]  # indexed by generation
+        # Maps each original text to the generation at which it was redacted, and the redacted text.
         self._cleaned: dict[str, tuple[int, str]] = {}
         for name, value in secrets:
             self.know(name, value)
@@ -184,8 +195,11 @@ class Redactor:
     def leaks(self, content: bytes, since: int = 0, *, recurs: bool = True) -> tuple[str, ...]:
         """Return the sorted, unique names of the known secrets that occur in these bytes in any encoding.
 
-        since: search only for secrets registered after this generation.
-        recurs: the same bytes may be searched again, so their decoded form is worth caching.
+        Args:
+            content: The bytes to search.
+            since: Search only for secrets registered after this generation.
+            recurs: Whether the same bytes may be searched again, so that their decoded form is worth caching.
+
         """
         if self._generation == since > 0:
             return ()

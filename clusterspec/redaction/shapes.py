@@ -130,7 +130,7 @@ PATTERNS: tuple[tuple[str, re.Pattern[str], str], ...] = (
         "",
     ),
 )
-"""(name, pattern, replacement text before the redaction mark)."""
+"""Each entry has the label for "[redacted: LABEL]", the pattern, and a template for the matched prefix to keep."""
 
 _BASE64_PEM = re.compile(r"LS0tLS1CRUdJTi[A-Za-z0-9+/]{20,}={0,2}")
 _SECRET = re.compile(r"\bkind\\*[\"']?:\s*\\*[\"']?Secret\b")

@@ -1,1 +1,1 @@
-"""The tailnet, as its control server and the client on the VPS see it."""
+"""Probes of the Tailscale network (tailnet) that connects the public-facing VPS to the cluster."""

@@ -1,4 +1,9 @@
-"""Evaluate tailnet observations and report findings. This module makes no network requests."""
+"""Evaluate tailnet observations and report findings. This module makes no network requests.
+
+The tailnet is the Tailscale network through which a public-facing VPS reaches the cluster. Its control server is
+Headscale. The "routers" are the control-plane machines that advertise "the route", the subnet route to the cluster;
+one router serves it at a time. A "node" or `Member` is a machine's registration in Headscale.
+"""
 
 from __future__ import annotations
 
@@ -192,9 +197,15 @@ Members = Sequence[Member]
 
 @dataclass(frozen=True, slots=True)
 class Plan:
-    """The expected tailnet.
+    """The expected state of the tailnet.
 
-    routers: the nodes that must advertise `route`. others: the other nodes. vps: the VPS' tailnet address.
+    Attributes:
+        route: The subnet route to the cluster, in CIDR notation.
+        routers: The hostnames of the machines that must advertise `route`.
+        others: The hostnames of the other cluster machines.
+        vps: The tailnet IP address of the VPS.
+        days_left: The minimum remaining validity of keys and certificates, in days.
+
     """
 
     route: str
@@ -205,7 +216,8 @@ class Plan:
 
     def entries(self, members: Members) -> dict[str, list[Member]]:
         """Return the nodes of the tailnet for each machine; the last is the one in use."""
-        # A machine that has joined again has a newer node, and the VPS has its address on one of them only.
+        # A machine that joined again has several nodes. Only one node of the VPS has its address, so the others are
+        # found by hostname.
         vps_names = {member.name for member in members if self.vps in member.addresses}
         names = {**{name: {name} for name in (*self.routers, *self.others)}, VPS: vps_names}
         return {
@@ -225,7 +237,7 @@ class Plan:
 
 
 def node(name: str) -> Ref:
-    """Return the object of a finding about a machine's client."""
+    """Return the reference by which findings identify a machine's tailnet node."""
     return Ref("Tailnet", "", f"node {name}")
 
 
@@ -282,7 +294,7 @@ def check_connections(plan: Plan, members: Members, vps: Status) -> Iterator[Fin
 
 
 def check_routers(plan: Plan, members: Members) -> Iterator[Finding]:
-    """Yield the routers that could not serve the route, and other nodes that could take a part of it."""
+    """Yield findings for routers that cannot serve the route, and for other nodes that could take its traffic."""
     current, route = plan.current(members), ip_network(plan.route)
     for name in plan.routers:
         if (member := current.get(name)) is None:
@@ -373,7 +385,7 @@ def check_failover(plan: Plan, members: Members, lost: str, now: datetime) -> It
 
 
 def needs_control(found: Finding) -> Finding:
-    """Reinterpret a finding that appeared when the control server went down."""
+    """Reinterpret a finding from a control server outage: a router that stopped answering needed its relay."""
     if found.reason != ROUTER_SILENT.reason:
         return found
     message = f"without the control server and its relay, the VPS does not reach {found.object}"
@@ -381,7 +393,7 @@ def needs_control(found: Finding) -> Finding:
 
 
 def check_vps(plan: Plan, vps: Status, lost: str = "") -> Iterator[Finding]:
-    """Yield findings if the VPS client does not use the route. lost: a router that it must stop using."""
+    """Yield findings if the VPS does not use the route, or still uses the failed router named `lost`."""
     if vps.state != RUNNING:
         yield Finding.of(CLIENT_NOT_RUNNING, node(VPS), f"its state is {vps.state}", *vps.health)
     elif not vps.accepts_routes:
@@ -399,7 +411,10 @@ def check_vps(plan: Plan, vps: Status, lost: str = "") -> Iterator[Finding]:
 def check_forwarding(
     router: str, pong: Pong | None, failed: Mapping[str, NetworkFailure]
 ) -> Iterator[Finding]:
-    """Yield findings for endpoints that respond on the LAN but not to the VPS. failed: by address and port."""
+    """Yield a finding on the router if endpoints are reachable on the LAN but not from the VPS.
+
+    `pong` is the router's reply to a ping, if any. `failed` maps each "ADDRESS:PORT" to its connection error.
+    """
     if not failed:
         return
     failures = "; ".join(f"{place}: {failure}" for place, failure in failed.items())
@@ -435,7 +450,7 @@ def check_direct_paths(pongs: Mapping[str, Pong | None]) -> Iterator[Finding]:
 
 
 def check_local_routes(name: str, hops: Mapping[str, Hop | NoRoute]) -> Iterator[Finding]:
-    """Yield a node that sends to VIPs of its own network through the tunnel."""
+    """Yield a finding if a node routes local VIPs through the tailnet. `hops` gives the next hop for each VIP."""
     if far := [
         to for to, hop in hops.items() if isinstance(hop, Hop) and hop.interface.startswith("tailscale")
     ]:

@@ -1,4 +1,8 @@
-"""Observe a tailnet and evaluate it. Each check returns its findings."""
+"""Check the Tailscale network (tailnet) through which the public-facing VPS reaches the cluster.
+
+This module collects the observations, and `rules` turns them into findings. "The route" is the subnet route to the
+cluster, and the "routers" are the machines that advertise it. A `Place` is a TCP endpoint behind that route.
+"""
 
 from __future__ import annotations
 
@@ -25,7 +29,14 @@ _RETRY_PINGS = 12
 
 @dataclass(frozen=True, slots=True)
 class Survey:
-    """Tailnet checks that query the control server and the VPS' client. Each may raise CannotObserve."""
+    """The tailnet checks. Each returns its findings and may raise CannotObserve.
+
+    Attributes:
+        plan: The expected state of the tailnet.
+        control: The API client for Headscale, the control server.
+        vps: The Tailscale client on the VPS.
+
+    """
 
     plan: Plan
     control: Headscale
@@ -91,12 +102,12 @@ class Survey:
                 lambda members: rules.check_failover(self.plan, members, lost, datetime.now(UTC))
             )
             or tuple(rules.check_vps(self.plan, self.vps.status(), lost))
-            # A VIP that the lost node held moves in its own time.
+            # One endpoint is enough, because a VIP held by the failed node may take longer to move.
             or self.forwarding(places, all_of_them=False)
         )
 
     def without_control(self, places: Iterable[Place]) -> Findings:
-        """As `forwarding`, while the control server is down: a router that is then silent had needed its relay."""
+        """Run `forwarding` while the control server is down, to find routers that depend on its relay."""
         return tuple(map(rules.needs_control, self.forwarding(places)))
 
     def whole(self) -> Findings:
@@ -113,7 +124,7 @@ class Survey:
         )
 
     def _best_path(self, address: str) -> Pong | None:
-        """The first packets to an idle peer are always relayed, while both look for a way through the NAT."""
+        """Ping a peer, and retry if the reply was relayed: the first packets are, until NAT traversal succeeds."""
         first = self.vps.ping(address)
         return first if first is None or first.direct else self.vps.ping(address, _RETRY_PINGS)
 
@@ -123,7 +134,7 @@ class Survey:
 
 
 def filter_reachable(home: Vantage, places: Iterable[Place]) -> tuple[Place, ...]:
-    """Return the places that accept a connection from the nodes' network. Raises CannotObserve if none does."""
+    """Return the endpoints reachable from `home`, a machine on the nodes' LAN. Raises CannotObserve if none is."""
     places = tuple(places)
     failed = _find_unreachable(home, places)
     if reachable := tuple(place for place in places if _format_endpoint(place) not in failed):

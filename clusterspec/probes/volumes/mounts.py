@@ -71,7 +71,7 @@ _ESCAPED = re.compile(r"\\([0-7]{3})")
 
 @dataclass(frozen=True, slots=True)
 class Mount:
-    """A PVC mount of a running container, as declared in the pod spec."""
+    """A PVC mount of a running container, as declared in the pod spec. `claim` refers to the PVC."""
 
     claim: Ref
     pod: Ref
@@ -85,8 +85,12 @@ class Mount:
 class Mounted:
     """A PVC mount as the kernel reports it.
 
-    root: the folder of the file system that is mounted. options: of the mount and of the file system.
-    statfs: "ok", or the error.
+    Attributes:
+        mount: The mount as the pod spec declares it.
+        root: The directory within the source file system that is mounted.
+        options: The mount options together with the file system's options.
+        statfs: "ok" if statfs(2) succeeded on the mount point, and otherwise the error message.
+
     """
 
     mount: Mount
@@ -159,7 +163,7 @@ def read_mounts(node: Vantage, mounts: Sequence[Mount]) -> list[Mounted]:
 
 
 def parse_mountinfo(mount: Mount, answer: str) -> Mounted | None:
-    """Return a mount from the lines of proc_pid_mountinfo(5), and a last line with the result of statfs."""
+    """Find a mount in `answer`, which is a container's /proc/PID/mountinfo followed by a statfs result line."""
     *lines, last = answer.splitlines() or [""]
     # A later mount hides an earlier one at the same place.
     for fields in (line.split(" ") for line in reversed(lines)):
@@ -175,7 +179,7 @@ def _unescape(field: str) -> str:
 
 
 def findings(mounted: Sequence[Mounted]) -> Iterator[Finding]:
-    """Yield the PVCs whose containers write somewhere else, or cannot write."""
+    """Yield findings for PVC mounts that are missing, deleted, unresponsive or unexpectedly read-only."""
     for actual in mounted:
         mount = actual.mount
         where = f"{mount.path} in the container {mount.container} of {mount.pod}"

@@ -1,4 +1,8 @@
-"""Usage of thin-provisioned pools. A volume can report free space even when its pool is full."""
+"""Usage of thin-provisioned pools. A volume can report free space even when its pool is full.
+
+This module measures LVM thin pools and Longhorn disks. Each measurement is a `Level`: the used and total capacity,
+with the rule to report if the capacity is nearly exhausted.
+"""
 
 from __future__ import annotations
 
@@ -32,7 +36,10 @@ _SECTOR_BYTES = 512
 
 
 def measure_thin_pools(node: Vantage, name: str) -> list[Level]:
-    """Return the data and the metadata of a node's thin pools, in 30 seconds at most. Raises CannotObserve."""
+    """Return the data and metadata usage of the LVM thin pools on the node called `name`.
+
+    `node` runs commands on that node. Raises CannotObserve if `dmsetup` fails or takes more than 30 seconds.
+    """
     process = node.run(("/bin/sh", "-c", _SCRIPT), timeout=30.0)
     if process.returncode:
         raise CannotObserve(
@@ -73,7 +80,7 @@ def parse_dmsetup_status(node: str, status: str) -> Iterator[Level]:
 
 
 def measure_longhorn_disks(node: JsonObject) -> Iterator[Level]:
-    """Yield the disks of a Node of Longhorn, whose replicas are sparse files."""
+    """Yield the usage of each disk of a Longhorn Node resource. Replicas are sparse files that grow on them."""
     for name, disk in table(node, "status", "diskStatus").items():
         if size := table(disk).get("storageMaximum"):
             used, advice = size - disk.get("storageAvailable", 0), "Add a disk, or delete snapshots."

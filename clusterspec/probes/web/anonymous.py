@@ -1,4 +1,7 @@
-"""Anonymous requests."""
+"""Send HTTP requests that carry no credentials and therefore skip TLS certificate verification.
+
+A vantage point (`Vantage`) is the machine or pod from which a probe connects or runs commands.
+"""
 
 from __future__ import annotations
 
@@ -33,7 +36,10 @@ def request(
     timeout: float = 10.0,
     server: str = "",
 ) -> http.Response | NetworkFailure:
-    """Like `get`, with any method. The headers must contain no secret. server: as in `http.session`."""
+    """Like `get`, but with any method. The headers must contain no secret.
+
+    `server` is the name under which a rejected token is recorded; see `http.session`.
+    """
     with warnings.catch_warnings():
         warnings.simplefilter("ignore", InsecureRequestWarning)
         return http.request(

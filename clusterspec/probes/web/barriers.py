@@ -1,6 +1,7 @@
-"""Evidence that an authentication barrier stands between an anonymous client and the URL that it requested.
+"""Detect whether an anonymous request was stopped by a "barrier": a login page, SSO redirect or rejection.
 
-A password field or a path named /login is not enough: open administration pages have both.
+A password field or a path named /login is not enough evidence, because unprotected admin pages have both. A page is
+"sparse" if it has little text and no application UI, and "bare" if it also has no content text at all.
 """
 
 from __future__ import annotations
@@ -20,7 +21,7 @@ _AUTHORIZATION_PARAMETERS = (
     {"client_id", "request"},
     {"SAMLRequest"},
 )
-"""OAuth 2.0 and OIDC (RFC 6749, 9126 and 9101), and SAML."""
+"""Sets of query parameters that identify an OAuth 2.0, OIDC (RFC 6749, 9126 and 9101) or SAML login request."""
 _LOGIN_SEGMENT = r"(?:^|[/_-])(?:(?:log|sign)[-_]?(?:in|on)|sso|auth|authorize|sessions?/new)(?:\.\w+)?"
 _LOGIN_ENDPOINT = re.compile(rf"{_LOGIN_SEGMENT}/?$", re.IGNORECASE)
 _LOGIN_PATH = re.compile(rf"{_LOGIN_SEGMENT}(?:[/?]|$)|/oauth2/start|/if/flow/", re.IGNORECASE)
@@ -33,15 +34,18 @@ _CREDENTIALS_MISSING = re.compile(
 )
 """APIs such as those of Kubernetes, Gitea and Vault return 403, not 401, for a request without credentials."""
 _MAX_LOGIN_TEXT = 1500
-"""Visible characters outside the form: enough for notices and a language menu."""
+"""The most visible characters that a login page may have outside its form, for notices and a language menu."""
 _MAX_ERROR_LENGTH = 1000
 
 
 class Barrier(NamedTuple):
-    """The result for one response.
+    """The classification of one response.
 
-    kind: "login" is proven; "denied" withholds the content for an unknown reason; "unclear" may be a login page or
-    the content itself.
+    Attributes:
+        kind: "none" if no barrier was detected, "login" if a login is certainly required, "denied" if access was
+            refused for an unknown reason, or "unclear" if the page may be either a login page or the content.
+        description: A phrase for messages, such as "a login page".
+
     """
 
     kind: Literal["none", "login", "denied", "unclear"]
@@ -63,7 +67,7 @@ _LOGIN_PAGE = Barrier("login", "a login page")
 
 
 def detect_barrier(requested_url: str, redirects: Sequence[str], response: Response) -> Barrier:
-    """Classify the last response to an anonymous request. redirects: every location, followed or not."""
+    """Classify the final response to an anonymous request. `redirects` lists every Location, followed or not."""
     if provider := _find_provider(requested_url, redirects):
         return Barrier("login", f"a sign-in at {provider}")
     if response.status in {HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN}:

@@ -28,7 +28,7 @@ if TYPE_CHECKING:
 TIMEOUT_SECONDS = 8.0
 _MAX_BODY_BYTES = 65_536
 _BODY_SECONDS = 1.0
-"""The longest pause within a body: a stream of events has no end."""
+"""How long to wait for more of the body. The limit is needed because an event stream never ends."""
 _STATUS_LINE = re.compile(rb"HTTP/1\.\d (\d{3})\b")
 # Without text/html, authenticating proxies return 401 instead of redirecting to the login.
 _HEADERS = {"User-Agent": "clusterspec", "Accept": "text/html,*/*;q=0.8", "Connection": "close"}
@@ -37,7 +37,14 @@ _NO_HEADERS: Mapping[str, str] = {}
 
 @dataclass(frozen=True, slots=True)
 class Endpoint:
-    """The address and port at which a host is requested. name: the hostname for SNI and the Host header."""
+    """The destination of a request.
+
+    Attributes:
+        vantage: The machine or pod from which the connection is opened.
+        name: The hostname for SNI and the Host header.
+        address: The address to connect to, regardless of what `name` resolves to.
+
+    """
 
     vantage: Vantage
     name: str
@@ -47,7 +54,7 @@ class Endpoint:
 
     @property
     def authority(self) -> str:
-        """The name, with the port unless that is the usual one."""
+        """The value of the Host header: the hostname, with the port unless it is the scheme's default."""
         return self.name if self.port == (443 if self.tls else 80) else f"{self.name}:{self.port}"
 
     def url(self, path: str) -> str:
@@ -66,7 +73,10 @@ def send_request(
     body: bytes | None = None,
     timeout: float = TIMEOUT_SECONDS,
 ) -> Response | NetworkFailure:
-    """Send a GET, or with a body a POST, within `timeout` seconds. Raises CannotObserve as `Vantage.dial`."""
+    """Send a GET, or a POST if there is a body, within `timeout` seconds.
+
+    Network failures are returned. Raises CannotObserve if the machine or pod that should connect is unusable.
+    """
     if body is not None:
         headers = {**headers, "Content-Type": "application/octet-stream", "Content-Length": str(len(body))}
     with Bounded(endpoint.vantage, timeout) as bounded:

@@ -19,10 +19,15 @@ _MAX_HOPS = 5
 
 @dataclass(frozen=True, slots=True)
 class Visit:
-    """The answer to an anonymous request.
+    """The outcome of an anonymous request.
 
-    host, path: as requested. status: of the last answer, after redirects within the host. asks: how it asked for a
-    login; "" if it did not. doubt: why the response may be either a login page or the content.
+    Attributes:
+        host: The requested hostname.
+        path: The requested path.
+        status: The status of the final response, after following redirects within the host.
+        asks: How the website required a login or denied access, such as "a login page", or "" if it did not.
+        doubt: Why the response could be either a login page or the content, or "" if there is no ambiguity.
+
     """
 
     host: str
@@ -43,9 +48,9 @@ class Visit:
 
 
 def visit(vantage: Vantage, host: str, path: str) -> Visit | NetworkFailure:
-    """Request a path of a website without cookies; take at most 25 s.
+    """Request a path without cookies from `vantage`, a machine or pod. Takes at most 25 s.
 
-    A redirect to another host is not followed, and counts as a login only if its URL shows one.
+    A redirect to another host is not followed. It counts as a login only if its target looks like a login URL.
     """
     last_hop = redirects.follow(
         f"https://{host}{path}",

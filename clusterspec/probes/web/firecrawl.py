@@ -1,4 +1,4 @@
-"""Scrape a page through Firecrawl (API v2), in at most a minute."""
+"""Check that Firecrawl, a web scraping service, can scrape a page (API v2). Takes at most a minute."""
 
 from __future__ import annotations
 
@@ -50,7 +50,14 @@ WRONG_PAGE = Rule(
 def check_scrape(
     vantage: Vantage, origin: str, url: str, text: str, roots: Path | None
 ) -> tuple[Finding, ...]:
-    """Return why Firecrawl at "https://HOST" does not return a page with this text.
+    """Have Firecrawl scrape a page, and return a finding if that fails or returns the wrong content.
+
+    Args:
+        vantage: The machine or pod from which the request is sent.
+        origin: Firecrawl's base URL, as "https://HOST".
+        url: The page to scrape.
+        text: Text that the scraped page must contain.
+        roots: A file of trusted CAs, or None for the system trust store.
 
     Raises:
         CannotObserve: Firecrawl requires an API key.

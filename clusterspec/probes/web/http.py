@@ -1,4 +1,4 @@
-"""HTTP requests from a vantage point."""
+"""Send HTTP requests from a vantage point: the machine, pod or network namespace that opens the connection."""
 
 from __future__ import annotations
 
@@ -35,10 +35,14 @@ _LOOPBACK = frozenset({"localhost", "127.0.0.1", "::1"})
 
 @dataclass(frozen=True, slots=True)
 class Response:
-    """A response with any status.
+    """An HTTP response with any status.
 
-    headers: with names in lower case; not compared, since most responses differ in their Date. body: decoded.
-    peer: "address:port" of the server; None through a relay.
+    Attributes:
+        headers: The headers, with lower-case names. Equality comparisons ignore them, because Date keeps changing.
+        body: The body, after decompression.
+        seconds: The duration of the request.
+        peer: The server's "address:port", or None if the connection was tunnelled through SSH or `kubectl exec`.
+
     """
 
     status: int
@@ -54,7 +58,7 @@ class Response:
 
     @property
     def port(self) -> int | None:
-        """The port of the server; None through a relay."""
+        """The server's port, or None if the connection was tunnelled."""
         return None if self.peer is None else int(self.peer.rpartition(":")[2])
 
     def json(self) -> Any:
@@ -78,7 +82,7 @@ class _Adapter(HTTPAdapter):
 
     def send(self, request: requests.PreparedRequest, *args: Any, **kwargs: Any) -> requests.Response:
         timeout = kwargs.get("timeout") or self._timeout  # requests has no default timeout
-        # The vantage point scales the connect timeout.
+        # Extend only the read timeout for an overloaded machine; the vantage point does so for the connect timeout.
         is_single = isinstance(timeout, int | float)
         kwargs["timeout"] = (timeout, deadlines.scale_timeout(timeout)) if is_single else timeout
         url = urlsplit(request.url or "")
@@ -103,7 +107,8 @@ def session(
 
     Args:
         vantage: the source of the connections.
-        verify: a PEM file of the only CAs to trust; None or True: see `authorities.trusted`; False: any.
+        verify: a PEM file of the only CAs to trust. None or True selects the default CAs (`authorities.trusted`), and
+            False disables certificate verification.
         cert: PEM files of a client certificate and its key.
         timeout: seconds for each connect and each read.
         server: the name under which a refusal of a credential is remembered (`refusals`); by default the URL's host.
@@ -148,8 +153,9 @@ def request(
 ) -> Response | NetworkFailure:
     """Send one request and read the whole response within `timeout` seconds. Redirects are not followed.
 
-    jar: the cookies to send, updated by the response. server: as in `session`.
-    Raises CannotObserve as `Vantage.dial` and `refusals.attempt`.
+    `jar` supplies cookies and receives those that the response sets. See `session` for `verify`, `cert` and
+    `server`. Raises CannotObserve if the vantage point is unusable, or if another failed login could lock the
+    account.
     """
     started_at = time.monotonic()
     with (
@@ -161,7 +167,8 @@ def request(
         try:
             # `Connection: close` ends a response without a length, and leaves no connection open.
             request_headers = {"Connection": "close", **headers}
-            limits = (deadlines.compute_cap(timeout), deadlines.compute_cap(timeout))  # `bounded` ends it
+            # These are only upper limits: `bounded` enforces the overall timeout.
+            limits = (deadlines.compute_cap(timeout), deadlines.compute_cap(timeout))
             reply = http_session.request(
                 method, url, headers=request_headers, data=body, allow_redirects=False, timeout=limits
             )

@@ -1,4 +1,4 @@
-"""Ingresses and IngressClasses."""
+"""Read Ingresses and IngressClasses from the cluster."""
 
 from __future__ import annotations
 
@@ -19,13 +19,19 @@ _LOGINS = ("/auth-url", "/auth-type")
 
 @dataclass(frozen=True, slots=True)
 class Ingress:
-    """An Ingress.
+    """The routing, TLS and access settings of an Ingress.
 
-    hosts: of its rules, in order, without "". tls: the name of the Secret with the certificate, by host.
-    class_name: "" if it names none, and so belongs to the default class. issuer: of cert-manager, "" for none.
-    addresses: of the load balancer, from its status. rootless: the hosts for which it has other paths than "/".
-    paths: its rules, as "HOST/PATH". filtered: it accepts or rejects clients by their addresses. authenticated: the
-    ingress controller requires a login, by forward authentication or a password.
+    Attributes:
+        hosts: The hostnames of its rules, in order. Rules without a host are omitted.
+        class_name: The IngressClass, or "" if the Ingress uses the default class.
+        tls: The name of the TLS Secret, by hostname.
+        issuer: The cert-manager issuer, or "" if there is none.
+        addresses: The load balancer addresses from its status.
+        rootless: The hosts for which the Ingress routes only subpaths, and not "/".
+        paths: Its rules, each as "HOST/PATH".
+        filtered: Whether it allows or denies clients by source IP address.
+        authenticated: Whether the ingress controller requires a login, by forward authentication or a password.
+
     """
 
     namespace: str
@@ -60,14 +66,14 @@ class Ingress:
 
 @dataclass(frozen=True, slots=True)
 class Route(Ingress):
-    """An HTTPRoute or an IngressRoute, in the terms of an Ingress. tls: its Secrets as "NAMESPACE/NAME"."""
+    """An HTTPRoute or IngressRoute, represented as an Ingress. The Secrets in `tls` are "NAMESPACE/NAME"."""
 
     kind: str = "HTTPRoute"
 
 
 @dataclass(frozen=True, slots=True)
 class IngressClass:
-    """An IngressClass. default: Ingresses that name no class belong to it."""
+    """An IngressClass. `default` is true if it handles the Ingresses that specify no class."""
 
     name: str
     controller: str
@@ -78,7 +84,7 @@ class IngressClass:
 
 
 def ingresses(api: Api, namespace: str = "", selector: str = "") -> tuple[Ingress, ...]:
-    """Return the Ingresses of a namespace ("": of all), sorted. selector: a label selector."""
+    """Return the sorted Ingresses that match a label selector in a namespace ("" for all namespaces)."""
     path = f"{_GROUP}/namespaces/{namespace}/ingresses" if namespace else f"{_GROUP}/ingresses"
     manifests = api.list(f"the ingresses of {namespace or 'all namespaces'}", path, labelSelector=selector)
     return tuple(
@@ -139,7 +145,7 @@ def _is_auth_middleware(key: str, value: str) -> bool:
 
 
 def _is_rootless(paths: Sequence[str]) -> bool:
-    """Return whether no path of a host is "/", or the beginning of a regular expression for all paths."""
+    """Return whether a host has paths, but neither "/" nor a catch-all regular expression such as "/(.*)"."""
     return bool(paths) and not any(path == "/" or path.startswith("/(") for path in paths)
 
 

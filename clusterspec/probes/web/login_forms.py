@@ -1,4 +1,8 @@
-"""Tells a login form from other forms with a password field, and measures what else an HTML page shows."""
+"""Tells a login form from other forms with a password field, and measures what else an HTML page shows.
+
+The "margin" of a page is everything outside its main content: navigation bars, headers, sidebars, footers, dialogs
+and hidden elements. A login box in the margin does not mean that the content is protected.
+"""
 
 from __future__ import annotations
 
@@ -25,9 +29,9 @@ _MARGIN_TAGS = ("nav", "header", "aside", "footer", "dialog")
 _HEADING_TAGS = ("title", "h1", "h2", "h3", "legend")
 _TEXT_INPUTS = frozenset({"text", "email", "tel", "number", "url"})
 _MAX_TEXT_INPUTS = 3
-"""A user name, a realm and a one-time code."""
+"""A login form has at most three text fields: a username, a realm and a one-time code."""
 _MAX_FORM_TEXT = 300
-"""Some frameworks wrap the whole page in one form, so any further text counts as content."""
+"""Form text beyond this many characters counts as page content: some frameworks wrap the page in one form."""
 _MAX_BYTES = 1_000_000
 
 
@@ -36,9 +40,13 @@ def _is_login_label(label: str) -> bool:
 
 
 class Form:
-    """A form, or the fields outside all forms.
+    """An HTML form, or the collection of fields that are outside all forms.
 
-    passwords: the `autocomplete` value of each password field. is_marginal: hidden, or in a navigation bar or sidebar.
+    Attributes:
+        passwords: The `autocomplete` attribute of each password field.
+        text_inputs: The number of text fields.
+        is_marginal: Whether the password field is in the page's margin or follows an article.
+
     """
 
     def __init__(self, action: str = "") -> None:
@@ -66,10 +74,13 @@ class Form:
 
 
 class Layout(HTMLParser):
-    """The parts of a page that show whether it is a login page.
+    """An HTML parser that collects the features which show whether a page is a login page.
 
-    text_length: visible characters outside forms, headings, margins and login links.
-    redirect: the target of a meta refresh, or of a script that starts with a redirect.
+    Attributes:
+        forms: The page's forms. The first entry holds the fields that are outside all forms.
+        text_length: The number of visible characters outside forms, headings, the margin and login links.
+        redirect: The target of a meta refresh, or of a script that starts with a redirect.
+
     """
 
     def __init__(self) -> None:
@@ -120,7 +131,7 @@ class Layout(HTMLParser):
         return bool(self._stack) and self._stack[-1][1]
 
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
-        """See `HTMLParser`."""
+        """Track the open element, and record forms, inputs and meta refreshes."""
         attributes = {name: value or "" for name, value in attrs}
         is_hidden = "hidden" in attributes or bool(_HIDDEN_STYLE.search(attributes.get("style", "")))
         is_marginal = self._is_in_margin or is_hidden or tag in _MARGIN_TAGS
@@ -152,13 +163,13 @@ class Layout(HTMLParser):
             form.text_inputs += 1
 
     def handle_endtag(self, tag: str) -> None:
-        """See `HTMLParser`."""
+        """Close the innermost open element with this tag, and any unclosed elements inside it."""
         remaining = self._open_tags[tag] - 1
         while self._open_tags[tag] > remaining >= 0:
             self._open_tags[self._stack.pop()[0]] -= 1
 
     def handle_data(self, data: str) -> None:
-        """See `HTMLParser`."""
+        """Record text as a script redirect, button label, login link, heading or page content."""
         if self._is_inside("script") and (redirect := _SCRIPT_REDIRECT.match(data)):
             self.redirect = redirect[1]
         if self._is_inside(*_UNRENDERED_TAGS) or not (text := " ".join(data.split())):

@@ -1,4 +1,7 @@
-"""Extract the credential from an HTTP request, and recognize responses that reject it."""
+"""Extract the credential from an HTTP request, and recognize responses that reject it.
+
+Together with `refusals`, this prevents account lockouts: a rejected credential is not sent again in the same run.
+"""
 
 from __future__ import annotations
 
@@ -17,7 +20,7 @@ from clusterspec.probes import refusals
 from clusterspec.probes.refusals import NOT_SENT_AGAIN, Credential, Refusal
 
 _HEADERS = re.compile(r"(?i)authorization|private-token|x-(?!csrf|xsrf)[\w-]*(token|key)")
-"""Such as X-Vault-Token and PowerDNS' X-API-Key."""
+"""Matches the names of headers that carry a credential, such as X-Vault-Token and PowerDNS' X-API-Key."""
 _OTHER_REFUSALS = (
     # authentik answers {"detail": "Token invalid/expired"}.
     (HTTPStatus.FORBIDDEN, re.compile(r"Token invalid/expired")),
@@ -47,7 +50,7 @@ def send_once(
 ) -> requests.Response:
     """Send a request; if the server has refused its credential before, return that refusal instead.
 
-    Raises CannotObserve as `refusals.attempt`.
+    Raises CannotObserve if another failed login could lock the account.
     """
     form = _parse_form(request)
     credential = _extract_credential(request, form, server)
@@ -94,7 +97,7 @@ def _decode_base64(encoded: str) -> str:
 
 def _detect_refusal(reply: requests.Response, form: dict[str, str]) -> Refusal | None:
     status = reply.status_code
-    # RFC 6750, 3.1: the credential is valid, but not for this.
+    # RFC 6750, 3.1: the credential is valid, but lacks the scope for this request.
     if status < HTTPStatus.BAD_REQUEST or "insufficient_scope" in reply.headers.get("WWW-Authenticate", ""):
         return None
     error = str((parse_json_object(reply.content) or {}).get("error"))

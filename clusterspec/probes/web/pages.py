@@ -1,4 +1,8 @@
-"""Fetch a page as an anonymous user, following redirects within its host."""
+"""Fetch a page as an anonymous user, following redirects within its host.
+
+A "barrier" is a login page, SSO redirect or rejection that is returned instead of the content. A `Hop` is one
+request and its response in a redirect chain.
+"""
 
 from __future__ import annotations
 
@@ -23,7 +27,7 @@ if TYPE_CHECKING:
 
 MAX_REDIRECTS = 10
 _WORD_CHARACTER = r"[0-9A-Za-z\u00c0-\u052f]"
-"""Latin, Greek and Cyrillic: Chinese and Japanese have no spaces between words."""
+"""Word boundaries apply only to Latin, Greek and Cyrillic, as Chinese and Japanese do not separate words."""
 _WORD_START = rf"(?:(?<!{_WORD_CHARACTER})|(?<=\\[nt]))(?<!\b(?i:not)[ _-])"
 _WORD_END = rf'(?!{_WORD_CHARACTER}|"\s*:\s*false\b)'
 _COMMENT = re.compile(r"<!--(?:(?!<!--).)*?-->", re.DOTALL)
@@ -31,10 +35,13 @@ _COMMENT = re.compile(r"<!--(?:(?!<!--).)*?-->", re.DOTALL)
 
 @dataclass(frozen=True, slots=True)
 class Page:
-    """The final response and its URL.
+    """The final response of a redirect chain, and its URL.
 
-    redirects: all locations on the way, also one that was not followed. repeats: a redirect loop was detected.
-    requested_url: the URL of the first request.
+    Attributes:
+        redirects: Every redirect target, including a last one that was not followed.
+        repeats: Whether a redirect loop was detected.
+        requested_url: The URL of the first request.
+
     """
 
     url: str
@@ -105,7 +112,7 @@ class Page:
     def __str__(self) -> str:
         if self.loops:
             return f"HTTP {self.response.status} in a loop of redirects, to {self.url.partition('?')[0]}"
-        # A query may have a state or a code in it.
+        # Omit query strings, which may contain an OAuth state or authorization code.
         chain = "".join(f" → {location.partition('?')[0]}" for location in self.redirects)
         barrier = self.barrier.description
         return f"{self.response}{f', after{chain}' if chain else ''}{f' ({barrier})' if barrier else ''}"
@@ -114,10 +121,14 @@ class Page:
 def visit(
     vantage: Vantage, url: str, roots: Path | None = None, *, abroad: bool = False
 ) -> Page | NetworkFailure:
-    """Request a URL with the cookies that it sets, in at most 110 s. Raises CannotObserve as `Vantage.dial`.
+    """Request a URL and follow its redirects, keeping cookies between requests. Takes at most 110 s.
 
-    roots: the trusted CA certificates; None for those of the machine. abroad: also follow redirects to other hosts,
-    but not a request to an identity provider.
+    Args:
+        vantage: The machine or pod that sends the requests. CannotObserve is raised if it is unusable.
+        url: The URL of the first request.
+        roots: A file of trusted CAs, or None for the system trust store.
+        abroad: Whether to follow redirects to other hosts too, except login redirects to an identity provider.
+
     """
     page = follow(vantage, url, roots, abroad=abroad)
     return (

@@ -1,4 +1,8 @@
-"""Follows redirects. Each caller sends the requests with its own cookies, and says where they may lead."""
+"""Follow a chain of HTTP redirects. A `Hop` is one request of the chain together with its response.
+
+The caller supplies the function that sends each request, with its own cookies, and decides which redirects to
+follow.
+"""
 
 from __future__ import annotations
 
@@ -31,7 +35,7 @@ class Hop(Generic[A]):
         answer: the response.
         target: the redirect target; "" if the response is not a redirect.
         locations: all redirect locations so far, including the target.
-        is_endless: the target would have been followed, but for the limit.
+        is_endless: whether the chain stopped here only because the request limit was reached.
         first_url: the URL of the first request.
 
     """
@@ -58,9 +62,15 @@ def last_hop(
     requests: int,
     target: Callable[[str, A], str] = location,
 ) -> Hop[A] | NetworkFailure:
-    """Request a URL, and then each target that `may_follow` accepts.
+    """Request a URL, follow its redirects, and return the last hop.
 
-    requests: the request limit. target: like `location`, for a caller that knows further kinds of redirect.
+    Args:
+        url: The URL of the first request.
+        ask: Sends a request to a URL and returns the response.
+        may_follow: Returns whether to follow the redirect of a hop.
+        requests: The maximum number of requests.
+        target: Returns a response's redirect target, or "". Override it to recognise more than HTTP redirects.
+
     """
     locations: tuple[str, ...] = ()
     first_url = url
@@ -92,6 +102,6 @@ def follow(
     requests: int,
     target: Callable[[str, A], str] = location,
 ) -> Hop[A] | NetworkFailure:
-    """Like `last_hop`, but redirects without an end are a failure."""
+    """Like `last_hop`, but return a failure if the redirects exceed the request limit."""
     hop = last_hop(url, ask, may_follow, requests=requests, target=target)
     return Malformed(f"more than {requests} redirects") if isinstance(hop, Hop) and hop.is_endless else hop

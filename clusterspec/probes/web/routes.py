@@ -32,20 +32,29 @@ PLURALS: Mapping[str, Mapping[str, str]] = {
 
 @dataclass(frozen=True, slots=True)
 class Routing:
-    """A cluster's routing objects. items: excludes those that scenarios created. forbidden: kinds denied by RBAC."""
+    """A cluster's routing objects.
+
+    Attributes:
+        items: The objects, except temporary ones that test scenarios created.
+        forbidden: The kinds that RBAC did not allow listing.
+
+    """
 
     items: tuple[JsonObject, ...]
     forbidden: tuple[str, ...] = ()
 
 
 def record_list_permissions(groups: Mapping[str, Mapping[str, str]] = PLURALS) -> None:
-    """Record list permissions for all these kinds, so that a derived role also works on clusters with more CRDs."""
+    """Record that this run needs permission to list all these kinds, even those that are not installed.
+
+    RBAC roles are generated from the recorded permissions, and must also work on clusters with more CRDs.
+    """
     names = (f"{plural}.{group}" for group, plurals in groups.items() for plural in plurals.values())
     rights.need(*(rights.Right("list", name) for name in names))
 
 
 def routing(api: Api, groups: Mapping[str, Mapping[str, str]] = PLURALS) -> Routing:
-    """List the routes, Gateways, middlewares and policies, or other kinds. Raises CannotObserve."""
+    """List the objects of every kind in `groups` that the cluster serves. May raise CannotObserve."""
     record_list_permissions(groups)
     items: list[JsonObject] = []
     forbidden: list[str] = []
@@ -69,7 +78,10 @@ def list_routing_objects(api: Api) -> list[JsonObject]:
 
 
 def _find_served_versions(api: Api, group: str, plurals: Mapping[str, str]) -> dict[str, str]:
-    """Return the version in which each kind is served. A role forbids a list even of a kind that is absent."""
+    """Return the API version of each kind that the cluster serves.
+
+    This uses API discovery, because RBAC can reject a list request with 403 even if the kind does not exist.
+    """
     api_group = api.get(f"the API group {group}", f"/apis/{group}", optional=True) or {}
     entries = [part(api_group, "preferredVersion"), *parts(api_group, "versions")] if api_group else []
     served: dict[str, str] = {}

@@ -1,4 +1,8 @@
-"""Test whether an HTTPS server accepts large requests and keeps idle connections open."""
+"""Test whether an HTTPS server accepts large requests and keeps idle connections open.
+
+To "announce" a request means to send only its headers, with Content-Length and `Expect: 100-continue`. This tests a
+size limit without uploading a body.
+"""
 
 from __future__ import annotations
 
@@ -49,7 +53,7 @@ class Announced:
 
 @dataclass(frozen=True, slots=True)
 class Idle:
-    """An idle connection. closed: its peer has closed it."""
+    """The state of an idle connection. `closed` is true if the server has closed it."""
 
     closed: bool = False
 
@@ -100,7 +104,10 @@ class Session:
 def session(
     vantage: Vantage, host: str, roots: Path | None
 ) -> Generator[Session | NetworkFailure, None, None]:
-    """Open a connection to a website. roots: as for `ssl`. Raises CannotObserve as `Vantage.dial`."""
+    """Open a TLS connection to a website from `vantage`, a machine or pod.
+
+    `roots` is a file of trusted CAs, or None for the default CAs. Raises CannotObserve if `vantage` is unusable.
+    """
     context = trusting(roots)
     with ExitStack() as stack:
         try:

@@ -27,7 +27,15 @@ _KINDS: Mapping[str, Kind] = {
 
 @dataclass(frozen=True, slots=True)
 class Trouble:
-    """Why a pod does not serve. pod: "" if the reason is the workload's own. reason, message: Kubernetes' words."""
+    """One reason why a workload's pod is unavailable.
+
+    Attributes:
+        kind: The category of the problem.
+        reason: The reason that Kubernetes reports, such as "CrashLoopBackOff".
+        pod: The pod's name, or "" if the reason applies to the workload itself.
+        message: The message that Kubernetes reports.
+
+    """
 
     kind: Kind
     reason: str
@@ -43,9 +51,14 @@ class Trouble:
 
 @dataclass(frozen=True, slots=True)
 class Unhealthy:
-    """A workload, or a pod without one, that does not work.
+    """An unavailable workload or standalone pod.
 
-    ready, desired: its pods. troubles: one for each reason and container. rolling: it has pods of two versions.
+    Attributes:
+        ready: The number of ready pods.
+        desired: The desired number of pods.
+        troubles: The problems, one for each combination of reason and container.
+        rolling: Whether a rollout is in progress, so that pods of two revisions exist.
+
     """
 
     kind: str
@@ -68,7 +81,7 @@ class Unhealthy:
 
 @dataclass(frozen=True, slots=True)
 class Availability:
-    """The result of an availability check. objects: the number of workloads and pods checked; not compared."""
+    """The result of an availability check. `objects` counts the workloads and pods that were checked."""
 
     objects: int = field(compare=False)
     unavailable: tuple[Unhealthy, ...] = ()
@@ -86,7 +99,7 @@ def classify_reason(reason: str) -> Kind:
 
 
 def count_pods(key: Key, item: JsonObject) -> Unhealthy:
-    """Return a workload with the numbers of its pods, and without troubles."""
+    """Build an `Unhealthy` record with a workload's pod counts. Its `troubles` are left empty."""
     status = RolloutStatus(key[0], item)
     ready = max(status.ready, part(item, "status").get("availableReplicas", 0))
     return Unhealthy(*key, ready, status.desired, rolling=0 < status.updated < status.existing)

@@ -1,9 +1,11 @@
-"""The dependencies of workloads at their start, through Secrets and the objects that create these.
+"""Build the graph of what each workload needs in order to start, so that circular dependencies can be found.
 
-A workload needs the non-optional Secrets of its pods, and those from which Flux takes its values.
-A Secret needs the ExternalSecret, Certificate or SealedSecret
-that creates it. Each of these needs its operator, an ExternalSecret also its store with the servers behind it, and a
-Certificate its issuer. Objects are named "KIND NAMESPACE/NAME", or "KIND NAME" without a namespace.
+A workload needs the non-optional Secrets of its pods, and the Secrets from which Flux takes its values. A Secret
+needs the ExternalSecret, Certificate or SealedSecret that creates it, and that object needs its operator. An
+ExternalSecret also needs its store and the servers behind the store. A Certificate also needs its issuer.
+
+Objects are named "KIND NAMESPACE/NAME", or "KIND NAME" if cluster-scoped. An edge is a pair (dependent,
+dependency).
 """
 
 from __future__ import annotations
@@ -31,7 +33,7 @@ _CREATORS = {
 }
 """The kinds that create Secrets: API group, plural, and their operator's service in the inventory."""
 _OPERATOR = r"(.+-)?{}(-(controller|webhook|cainjector|cert-controller))?"
-"""The workloads of an operator's own chart. Its add-ons, such as cert-manager-webhook-pdns, depend on it."""
+"""The name pattern of an operator's own workloads. It excludes add-ons, such as cert-manager-webhook-pdns."""
 _FLUX_KINDS = {
     "HelmRelease": ("helm.toolkit.fluxcd.io", "helmreleases", ("valuesFrom",)),
     "Kustomization": ("kustomize.toolkit.fluxcd.io", "kustomizations", ("postBuild", "substituteFrom")),
@@ -41,7 +43,7 @@ _FLUX_KINDS = {
 
 @dataclass(frozen=True, slots=True)
 class Needs:
-    """The direct dependencies of each object, by name."""
+    """A dependency graph. `of` maps each object's name to the names of its direct dependencies."""
 
     of: Mapping[str, frozenset[str]]
 
@@ -75,7 +77,7 @@ class Needs:
 
 
 def needs(api: Api, namespaces: Mapping[str, str]) -> Needs:
-    """Return all dependencies. namespaces: of the operators, by their services' names in the inventory."""
+    """Build the cluster's dependency graph. `namespaces` maps each operator's inventory name to its namespace."""
     workloads = [
         (kind, item)
         for kind, plural in _WORKLOADS.items()
@@ -201,7 +203,8 @@ def _list_issuer_edges(api: Api) -> Edges:
     ]
     for item in _list_custom_resources(api, "cert-manager.io", "clusterissuers"):
         secret = part(item, "spec", "ca").get("secretName")
-        # The namespace for cluster resources is a flag of cert-manager; the Certificate of the Secret shows it.
+        # A ClusterIssuer's Secret is in a namespace that a cert-manager flag sets. Infer that namespace from the
+        # Certificate that writes the Secret.
         for namespace in (namespace for namespace, name in wanted if secret and name == secret):
             yield _format_name("ClusterIssuer", item), f"Secret {namespace}/{secret}"
 

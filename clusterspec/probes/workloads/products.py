@@ -32,16 +32,22 @@ IMAGES = {
     "the Google Drive client": r"[\w-]*(google-?drive|gdrive|drivefs)[\w-]*",
     "the RAC outpost": r"(go)?authentik/rac",
 }
-"""The end of the repository of each product's image, whoever publishes it."""
+"""For each product, a pattern for the end of its image repository, so that any publisher's image matches."""
 _GRAPHICS = re.compile(r"^/dev/dri\b|^(nvidia|amd)\.com/gpu|^gpu\.intel\.com/|/dri$")
-"""The host's path, or the resource of a device plugin."""
+"""Matches a hostPath or a device plugin resource that provides a GPU."""
 _WEB = ("http", "web", "webui", "main")
 """Common names of a container's web UI port."""
 
 
 @dataclass(frozen=True, slots=True)
 class Container:
-    """A container. port: its web UI port, if named. routes: it is privileged or has NET_ADMIN."""
+    """A container of a product's pod.
+
+    Attributes:
+        port: The port of its web UI, or None if no port has one of the usual names.
+        routes: Whether it can change the pod's network routes, because it is privileged or has NET_ADMIN.
+
+    """
 
     name: str
     image: str
@@ -55,7 +61,13 @@ class Container:
 
 @dataclass(frozen=True, slots=True)
 class Running:
-    """A ready pod. volumes: those that outlive it, as "claim NAMESPACE/NAME" or "nfs SERVER:PATH"."""
+    """A ready pod.
+
+    Attributes:
+        graphics: Whether the pod has access to a GPU.
+        volumes: Its persistent storage, as "claim NAMESPACE/NAME" for a PVC or "nfs SERVER:PATH" for an NFS export.
+
+    """
 
     namespace: str
     name: str

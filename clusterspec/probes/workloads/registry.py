@@ -1,4 +1,8 @@
-"""The images that a pull-through cache has stored. It forwards requests for tags, so they would not show this."""
+"""List the image repositories that a pull-through registry cache has stored.
+
+The repository catalogue is used because the cache forwards tag requests upstream, so they succeed even for images
+that are not cached.
+"""
 
 from __future__ import annotations
 
@@ -24,14 +28,14 @@ _PAGE, _PAGES = 100, 1000
 def images(
     vantage: Vantage, endpoint: str, roots: Path | None = None, *, timeout: float = 10.0
 ) -> frozenset[str] | NetworkFailure:
-    """Return the names of the images in a registry.
+    """Return the names of the image repositories in a registry.
 
     Args:
-        vantage: the source of the request.
-        endpoint: of a node's mirror: "https://HOST/v2/PROJECT" or "https://HOST/PROJECT" for a public project of
-            Harbor, "https://HOST/PREFIX" for a distribution registry.
-        roots: the CA certificates to trust; None for those of this machine.
-        timeout: of each request, in seconds.
+        vantage: The machine or pod from which requests are sent.
+        endpoint: The mirror URL as configured on a node: "https://HOST/v2/PROJECT" or "https://HOST/PROJECT" for a
+            public Harbor project, or "https://HOST/PREFIX" for a CNCF Distribution registry.
+        roots: A file of trusted CAs, or None for the system trust store.
+        timeout: The timeout of each request, in seconds.
 
     """
     parts = urlsplit(endpoint)
@@ -58,7 +62,7 @@ def images(
 def _parse_repositories(
     reply: Response | NetworkFailure, project: str = ""
 ) -> frozenset[str] | NetworkFailure:
-    """Read a distribution registry's catalogue, or one page of the repositories of a project of Harbor's."""
+    """Parse a Distribution registry's catalogue, or one page of a Harbor project's repositories."""
     if isinstance(reply, NetworkFailure) or reply.status != _OK:
         return reply if isinstance(reply, NetworkFailure) else Malformed(str(reply))
     try:

@@ -32,7 +32,13 @@ _MISSING_REASONS = ("Failed", "FailedMount")
 
 @dataclass(frozen=True, slots=True)
 class Missing:
-    """A missing Secret or ConfigMap of a pod, or a missing key of it. name: "" if unknown."""
+    """A Secret or ConfigMap that a pod needs, and that does not exist or lacks a key.
+
+    Attributes:
+        of: The kind of the object.
+        name: The name of the object, or "" if the kubelet's message does not include it.
+
+    """
 
     of: Literal["Secret", "ConfigMap"]
     name: str
@@ -43,7 +49,7 @@ class Missing:
 
 @dataclass(frozen=True, slots=True)
 class WaitedFor:
-    """A Secret or ConfigMap that a pod lacked at its start. message: the kubelet's."""
+    """A Secret or ConfigMap that was missing when a pod started, with the message of the kubelet's Event."""
 
     pod: str
     missing: Missing
@@ -55,9 +61,13 @@ class WaitedFor:
 
 @dataclass(frozen=True, slots=True)
 class Waiting:
-    """A container that cannot start, or a pod that cannot be scheduled (container: "").
+    """A container that cannot start, or a pod that cannot be scheduled.
 
-    reason: for example "CreateContainerConfigError" or "Unschedulable". missing: the Secret or ConfigMap that it lacks.
+    Attributes:
+        container: The container's name, or "" for an unschedulable pod.
+        reason: The reason that Kubernetes reports, such as "CreateContainerConfigError" or "Unschedulable".
+        missing: The Secret or ConfigMap that the container is waiting for, if any.
+
     """
 
     namespace: str
@@ -73,7 +83,7 @@ class Waiting:
 
 @dataclass(frozen=True, slots=True)
 class Container:
-    """A container or init container of a pod. last: its last termination, as "Error (1)", or ""."""
+    """A container's restart count. `last` is its last termination reason and exit code, as "Error (1)", or ""."""
 
     namespace: str
     pod: str
@@ -104,9 +114,10 @@ def containers(api: Api) -> tuple[Container, ...]:
 
 
 def list_startup_waits(api: Api, namespace: str = "") -> tuple[WaitedFor, ...]:
-    """Return the Secrets and ConfigMaps that pods of a namespace ("": of all) lacked at their start, sorted.
+    """Return the Secrets and ConfigMaps that were missing when pods started, sorted.
 
-    They are found in Events, which the API server deletes after an hour.
+    An empty `namespace` means all namespaces. The data comes from Events, which the API server deletes after an
+    hour.
     """
     failures = (event for event in events(api, namespace) if event.reason in _MISSING_REASONS)
     waits = {
@@ -133,7 +144,7 @@ def list_backoff_events(api: Api, since: datetime) -> tuple[str, ...]:
     They include pods that are deleted by now.
 
     Raises:
-        CannotObserve: also if the API server has deleted Events since then.
+        CannotObserve: the request failed, or `since` is so long ago that Events may have expired.
 
     """
     if datetime.now(UTC) - since > _EVENT_TTL:

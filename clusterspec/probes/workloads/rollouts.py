@@ -25,10 +25,13 @@ _WEBHOOK = re.compile(r'(?:failed calling webhook|admission webhook) "([^"]+)"')
 
 @dataclass(frozen=True, slots=True)
 class Rollout:
-    """A workload and its latest version, counted in pods.
+    """The rollout state of a workload.
 
-    desired: of a DaemonSet, the number of its nodes. old: pods of an earlier version. paused: a Deployment that ignores
-    new versions.
+    Attributes:
+        desired: The desired number of pods. For a DaemonSet, this is the number of eligible nodes.
+        old: The number of pods that still run an earlier revision.
+        paused: Whether the workload is a paused Deployment.
+
     """
 
     kind: str
@@ -50,9 +53,14 @@ class Rollout:
 
 @dataclass(frozen=True, slots=True)
 class NextPod:
-    """The API's answer to the next pod of a workload, as a dry run.
+    """The result of creating a pod from a workload's template in a server-side dry run.
 
-    refused: its reason; "" if it accepts the pod. quota, webhook: the name of the one that refuses it; "" for none.
+    Attributes:
+        workload: The workload, as "KIND NAMESPACE/NAME".
+        refused: The API server's rejection message, or "" if it accepts the pod.
+        quota: The name of the ResourceQuota that rejects the pod, or "".
+        webhook: The name of the admission webhook that rejects the pod, or "".
+
     """
 
     workload: str
@@ -66,7 +74,7 @@ class NextPod:
 
 @dataclass(frozen=True, slots=True)
 class Budget:
-    """A PodDisruptionBudget. pods: the number it selects. needed: the number that must stay healthy."""
+    """A PodDisruptionBudget that selects `pods` pods and requires `needed` of them to stay healthy."""
 
     namespace: str
     name: str
@@ -84,7 +92,13 @@ class Budget:
 
 @dataclass(frozen=True, slots=True)
 class ApiService:
-    """An aggregated API. service: "NAMESPACE/NAME". reason: of the condition Available."""
+    """An aggregated API.
+
+    Attributes:
+        service: The Service that serves the API, as "NAMESPACE/NAME".
+        reason: The reason of the Available condition.
+
+    """
 
     name: str
     service: str
@@ -102,13 +116,13 @@ class ApiService:
 
 
 def rollouts(api: Api, selector: str = "") -> tuple[Rollout, ...]:
-    """Return all Deployments, DaemonSets and StatefulSets, sorted. selector: by labels."""
+    """Return the sorted Deployments, DaemonSets and StatefulSets that match a label selector."""
     workloads = [parse_rollout(kind, item) for kind, item in _list_workloads(api, selector)]
     return tuple(sorted(workloads, key=lambda rollout: (rollout.namespace, rollout.kind, rollout.name)))
 
 
 def next_pods(api: Api, selector: str = "") -> tuple[NextPod, ...]:
-    """Send the next pod of every workload and CronJob as a dry run, which creates nothing. selector: by labels.
+    """Dry-run the creation of a pod for every workload and active CronJob that matches a label selector.
 
     Raises:
         CannotObserve: the API does not answer, or refuses dry runs.
@@ -124,7 +138,7 @@ def next_pods(api: Api, selector: str = "") -> tuple[NextPod, ...]:
 
 
 def budgets(api: Api, selector: str = "") -> tuple[Budget, ...]:
-    """Return the PodDisruptionBudgets. selector: by labels."""
+    """Return the PodDisruptionBudgets that match a label selector."""
     resources = api.list(
         "the PodDisruptionBudgets", "/apis/policy/v1/poddisruptionbudgets", labelSelector=selector
     )
@@ -170,7 +184,7 @@ def _dry_run_pod(api: Api, kind: str, item: JsonObject) -> NextPod:
     other_volumes = (
         volume for volume in parts(template, "spec", "volumes") if volume.get("name") not in claims
     )
-    # Only a PVC can be a raw block device. Admission does not ask whether it exists.
+    # Use PVC volumes, because only they can back a raw block device. Admission does not check that the PVC exists.
     ordinal = part(item, "spec", "ordinals").get("start", 0)
     claimed = (
         {"name": name, "persistentVolumeClaim": {"claimName": f"{name}-{metadata['name']}-{ordinal}"}}
@@ -190,7 +204,7 @@ def _dry_run_pod(api: Api, kind: str, item: JsonObject) -> NextPod:
     if reply.status in _ACCEPTED:
         return NextPod(what)
     message = str((parse_json_object(reply.data) or {}).get("message") or "")
-    # A webhook chooses the status of its denial.
+    # A webhook can deny a request with any HTTP status, so its denial is recognised by the message.
     if not (reply.status in _REFUSED or _WEBHOOK.search(message)) or "cannot create resource" in message:
         raise CannotObserve(f"the next pod of {what}", api.vantage.name, refusal(reply))
     return NextPod(

@@ -19,7 +19,7 @@ _DIGITS = 12
 
 
 def image_of(api: Api, namespace: str, daemonset: str) -> str:
-    """Return the image of a DaemonSet's first container. Raises CannotObserve also without such a DaemonSet."""
+    """Return the image of a DaemonSet's first container. Raises CannotObserve if the DaemonSet cannot be read."""
     what = f"the image of DaemonSet {namespace}/{daemonset}"
     resource = api.get(what, f"/apis/apps/v1/namespaces/{namespace}/daemonsets/{daemonset}") or {}
     containers = parts(resource, "spec", "template", "spec", "containers")
@@ -40,7 +40,10 @@ def list_node_images(api: Api) -> frozenset[str]:
 
 
 def list_running_images(api: Api) -> Mapping[str, str]:
-    """Return tag and digest of the images that pods run, by repository: "1.24 3f1c0a9be2d4". Raises CannotObserve."""
+    """Map each image repository that pods run to its tags and short digests, such as "1.24 3f1c0a9be2d4".
+
+    Raises CannotObserve if the pods cannot be listed.
+    """
     by_repository: dict[str, set[str]] = {}
     for pod in api.list("the pods of all namespaces", "/api/v1/pods"):
         images = {
