@@ -35,9 +35,12 @@ ATTACHING = "attaching"
 """The section for the permissions that every run needs before its first scenario."""
 ACCOUNT = "clusterspec"
 """The name of both the ServiceAccount and its namespace."""
-_PUBLIC = ("/api", "/healthz", "/livez", "/readyz", "/version")
+_PUBLIC_PATHS = ("/api", "/healthz", "/livez", "/readyz", "/version")
 """The path prefixes that Kubernetes' default roles allow every user to request."""
-_HEAD = "# The API permissions that each scenario used. `make rights` writes this file and the manifests beside it.\n\n"
+_FILE_HEADER = (
+    "# The API permissions that each scenario used. `make rights` writes this file and the manifests "
+    "beside it.\n\n"
+)
 _RBAC = "rbac.authorization.k8s.io"
 
 Recorded = Mapping[str, Mapping[str, tuple[str, ...]]]
@@ -74,7 +77,7 @@ def _minimize_permissions(rights: Iterable[str]) -> set[str]:
     list permissions are replaced by `EVERY_KIND`.
     """
     permissions = {
-        permission for permission in rights if not permission.partition(" ")[2].startswith(_PUBLIC)
+        permission for permission in rights if not permission.partition(" ")[2].startswith(_PUBLIC_PATHS)
     }
     return (
         {permission for permission in permissions if permission[:5] != "list "} | {EVERY_KIND}
@@ -122,7 +125,7 @@ def format_permissions(recorded: Recorded) -> str:
         }
     )
     file.write(text)
-    return _HEAD + "\n".join(line.rstrip() for line in text.getvalue().strip().splitlines()) + "\n"
+    return _FILE_HEADER + "\n".join(line.rstrip() for line in text.getvalue().strip().splitlines()) + "\n"
 
 
 def _create_parser() -> ConfigParser:
@@ -132,8 +135,8 @@ def _create_parser() -> ConfigParser:
 def only_reads(rights: Iterable[str], tags: Iterable[str] = ()) -> bool:
     """Whether the permissions fit the `readonly` role: only reads, and no `…-admin` credential."""
     needed = tuple(rights)
-    administers = any(Right.of(permission).credential.endswith("-admin") for permission in needed)
-    return not administers and not beyond_reading(needed, tags)
+    uses_admin_credential = any(Right.of(permission).credential.endswith("-admin") for permission in needed)
+    return not uses_admin_credential and not beyond_reading(needed, tags)
 
 
 def get_profile_permissions(recorded: Recorded, profile: str) -> frozenset[str]:
@@ -220,11 +223,11 @@ def _render_binding(role: str, namespace: str = "") -> str:
     )
 
 
-def _render_object(group: str, kind: str, name: str, namespace: str = "", **more: Any) -> str:
+def _render_object(group: str, kind: str, name: str, namespace: str = "", **extra_fields: Any) -> str:
     version = group if group == "v1" else f"{group}/v1"
     metadata = {"name": name, **({"namespace": namespace} if namespace else {})}
     return yaml.safe_dump(
-        {"apiVersion": version, "kind": kind, "metadata": metadata, **more},
+        {"apiVersion": version, "kind": kind, "metadata": metadata, **extra_fields},
         default_flow_style=None,  # lists of words are one line each
         sort_keys=False,
         width=110,

@@ -229,10 +229,10 @@ def run(
 
 
 def _run(
-    vantage: str, argv: Sequence[str], timeout: float, stdin: bytes | None, called: tuple[str, ...]
+    vantage: str, argv: Sequence[str], timeout: float, stdin: bytes | None, display_argv: tuple[str, ...]
 ) -> Completed:
     started_at = time.monotonic()
-    what = f"`{' '.join(called)}`"
+    what = f"`{' '.join(display_argv)}`"
     try:
         process = subprocess.Popen(
             argv,
@@ -254,7 +254,11 @@ def _run(
                 raise CannotObserve(what, vantage, reason) from error
             raise
     return Completed(
-        called, process.returncode, _decode_output(out), _decode_output(err), time.monotonic() - started_at
+        display_argv,
+        process.returncode,
+        _decode_output(out),
+        _decode_output(err),
+        time.monotonic() - started_at,
     )
 
 

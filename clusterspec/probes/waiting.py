@@ -145,11 +145,11 @@ class WaitReport:
 
     def __str__(self) -> str:
         last = self.history[-1]
-        looks = "1 observation" if self.looks == 1 else f"{self.looks} observations"
+        count_text = "1 observation" if self.looks == 1 else f"{self.looks} observations"
         lines = [
             f"expected: {self.expected}, {self.timeouts}",
             f"last observed: {describe(last.value)}",
-            f"  (from {last.at:.1f} s to {self.elapsed:.1f} s; {looks} in all)",
+            f"  (from {last.at:.1f} s to {self.elapsed:.1f} s; {count_text} in all)",
         ]
         if self.gave_up is not None:
             lines.append(f"gave up early: {self.gave_up}")

@@ -17,14 +17,14 @@ SHORTEST = 8
 _BASE64_RUN = re.compile(rb"[A-Za-z0-9+/_-]{12,}")
 _ESCAPED = re.compile(rb"\\u([0-9A-Fa-f]{4})|\\x([0-9A-Fa-f]{2})|\\([\"'\\/nrt])")
 _ENTITY = re.compile(rb"&(?:#\d{1,7}|#[xX][0-9A-Fa-f]{1,6}|[A-Za-z]{2,8});")
-_PLAIN = {b"n": b"\n", b"r": b"\r", b"t": b"\t"}
-_DEPTH = 3
+_CONTROL_ESCAPES = {b"n": b"\n", b"r": b"\r", b"t": b"\t"}
+_MAX_DECODING_DEPTH = 3
 _CACHED_SIZES = range(512, 256 * 1024)
 """Size range of a scenario record in bytes. Records are rescanned for each new secret, so decoding is cached."""
-_SESSION_LENGTH = 16
+_MIN_SESSION_ID_LENGTH = 16
 _SESSION = re.compile(r'"(?:jti|sid|session\w*|state_checker|\w*token)"\s*:\s*"([^"]{16,})"')
 """Matches the token claims that identify a session."""
-_TO_STANDARD = bytes.maketrans(b"-_", b"+/")
+_URLSAFE_TO_STANDARD_BASE64 = bytes.maketrans(b"-_", b"+/")
 
 
 def list_escaped_forms(value: str) -> Iterator[str]:
@@ -76,7 +76,7 @@ def extract_embedded_secrets(value: str) -> Iterator[str]:
     if plain != value:
         yield plain
     for run in plain.split("."):
-        letters = run.encode("utf-8", "replace").translate(_TO_STANDARD).rstrip(b"=")
+        letters = run.encode("utf-8", "replace").translate(_URLSAFE_TO_STANDARD_BASE64).rstrip(b"=")
         try:
             text = base64.b64decode(letters + b"=" * (-len(letters) % 4), validate=True).decode("ascii")
         except ValueError:
@@ -87,7 +87,9 @@ def extract_embedded_secrets(value: str) -> Iterator[str]:
             yield from _SESSION.findall(text)
         else:
             yield from (
-                candidate for candidate in (text, *text.split(".")) if len(candidate) >= _SESSION_LENGTH
+                candidate
+                for candidate in (text, *text.split("."))
+                if len(candidate) >= _MIN_SESSION_ID_LENGTH
             )
 
 
@@ -108,7 +110,7 @@ _join_layers_cached = lru_cache(maxsize=1024)(_join_layers)
 
 def _decode_layers(content: bytes) -> Iterator[bytes]:
     layer = [content]
-    for _ in range(_DEPTH):
+    for _ in range(_MAX_DECODING_DEPTH):
         yield from layer
         next_layer: list[bytes] = []
         for part in layer:
@@ -122,7 +124,7 @@ def _decode_layers(content: bytes) -> Iterator[bytes]:
 
 
 def _unescape_all(content: bytes) -> bytes:
-    for _ in range(_DEPTH):
+    for _ in range(_MAX_DECODING_DEPTH):
         before = content
         if b"%" in content:
             content = unquote_to_bytes(content)
@@ -138,7 +140,7 @@ def _unescape_all(content: bytes) -> bytes:
 def _decode_escape(match: re.Match[bytes]) -> bytes:
     if code := match[1] or match[2]:
         return chr(int(code, 16)).encode("utf-8", "surrogatepass")
-    return _PLAIN.get(match[3], match[3])
+    return _CONTROL_ESCAPES.get(match[3], match[3])
 
 
 def _decode_entity(match: re.Match[bytes]) -> bytes:
@@ -148,7 +150,7 @@ def _decode_entity(match: re.Match[bytes]) -> bytes:
 def _decode_base64_runs(runs: set[bytes]) -> Iterator[bytes]:
     """Decode each run of base64 characters at all four possible alignments."""
     for run in sorted(runs):
-        letters = run.translate(_TO_STANDARD)
+        letters = run.translate(_URLSAFE_TO_STANDARD_BASE64)
         for offset in range(4):
             aligned = letters[offset:]
             # An incomplete last group still holds some bytes.

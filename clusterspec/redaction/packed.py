@@ -17,8 +17,17 @@ _GZIP = b"\x1f\x8b"
 _PNG = b"\x89PNG\r\n\x1a\n"
 _IMAGE_CHUNKS = frozenset({b"IHDR", b"PLTE", b"IDAT", b"IEND", b"tRNS", b"gAMA", b"sRGB", b"pHYs", b"cHRM"})
 """The PNG chunks that are needed to render the image. All other chunks hold metadata."""
-_COMPRESSED = frozenset({b"zTXt", b"iTXt", b"iCCP"})
-_PICTURES = (_PNG, b"\xff\xd8\xff", b"GIF8", b"RIFF", b"wOFF", b"wOF2", b"\x00\x01\x00\x00", b"OTTO")
+_COMPRESSED_CHUNKS = frozenset({b"zTXt", b"iTXt", b"iCCP"})
+_IMAGE_AND_FONT_MAGIC = (
+    _PNG,
+    b"\xff\xd8\xff",
+    b"GIF8",
+    b"RIFF",
+    b"wOFF",
+    b"wOF2",
+    b"\x00\x01\x00\x00",
+    b"OTTO",
+)
 """Magic bytes of image and font formats, which are not redacted."""
 _PLACEHOLDER = "[redacted: {}]"
 
@@ -45,7 +54,7 @@ def unpack_contents(content: bytes, depth: int = 0) -> Iterator[bytes]:
             raise ValueError("the gzip data exceeds 64 MiB, is truncated, or has trailing bytes")
         parts = [part]
     elif content.startswith(_PNG):
-        parts = [_inflate_chunk(data) for kind, data in _read_chunks(content) if kind in _COMPRESSED]
+        parts = [_inflate_chunk(data) for kind, data in _read_chunks(content) if kind in _COMPRESSED_CHUNKS]
     for part in parts:
         yield part
         yield from unpack_contents(part, depth + 1)
@@ -73,20 +82,22 @@ def redact_file(content: bytes, text: Callable[[str], str], document: Callable[[
     return buffer.getvalue()
 
 
-def _redact_member(content: bytes, text: Callable[[str], str], document: Callable[[str], str]) -> bytes:
+def _redact_member(
+    content: bytes, redact_text: Callable[[str], str], redact_json: Callable[[str], str]
+) -> bytes:
     if content.startswith(_PNG):
         return _strip_png_metadata(content)
-    if content.startswith(_PICTURES) or not content:
+    if content.startswith(_IMAGE_AND_FONT_MAGIC) or not content:
         return content
     try:
         decoded = content.decode("utf-8")
     except UnicodeDecodeError:
         return _PLACEHOLDER.format("neither text nor a picture").encode()
     if not decoded.lstrip().startswith(("{", "[")):
-        return text(decoded).encode()
+        return redact_text(decoded).encode()
     if _is_json(decoded):
-        return document(decoded).encode()
-    return "\n".join(document(line) if line else line for line in decoded.split("\n")).encode()
+        return redact_json(decoded).encode()
+    return "\n".join(redact_json(line) if line else line for line in decoded.split("\n")).encode()
 
 
 def _is_json(decoded: str) -> bool:

@@ -20,7 +20,7 @@ _COOKIES = (
 _HEADERS = (
     r"authorization|proxy-authorization|cookie|set-cookie|x-vault-token|x-csrf-token|x-api-key|x-auth-token"
 )
-_KEYS = (
+_SECRET_FIELD_NAMES = (
     r"(?:[\w-]*(?:password|passwd|passphrase|secret)|(?:access|id|refresh|client|session|auth|login|csrf|xsrf|mx_access|"
     r"registration|root)[-_]?token|token|code[-_]?verifier|client-key-data|unseal[-_]?key|api[-_]?key|macaroon|cookie)"
 )
@@ -100,7 +100,7 @@ PATTERNS: tuple[tuple[str, re.Pattern[str], str], ...] = (
     (
         "credential",
         re.compile(
-            rf"(?im)(?P<keep>(?:^[E>+?|\s-]*|[{{,(]\s*|\\n\s*|[\"']\s+)(?:export\s+)?\\*[\"']?{_KEYS}\\*[\"']?\s*[:=]\s*[\"']?)"
+            rf"(?im)(?P<keep>(?:^[E>+?|\s-]*|[{{,(]\s*|\\n\s*|[\"']\s+)(?:export\s+)?\\*[\"']?{_SECRET_FIELD_NAMES}\\*[\"']?\s*[:=]\s*[\"']?)"
             rf"(?!\[redacted|(?:null|none|true|false)\b){_VALUE}"
         ),
         r"\g<keep>",
@@ -133,7 +133,7 @@ PATTERNS: tuple[tuple[str, re.Pattern[str], str], ...] = (
 """Each entry has the label for "[redacted: LABEL]", the pattern, and a template for the matched prefix to keep."""
 
 _BASE64_PEM = re.compile(r"LS0tLS1CRUdJTi[A-Za-z0-9+/]{20,}={0,2}")
-_SECRET = re.compile(r"\bkind\\*[\"']?:\s*\\*[\"']?Secret\b")
+_KIND_SECRET = re.compile(r"\bkind\\*[\"']?:\s*\\*[\"']?Secret\b")
 _YAML_SECRET_DATA = re.compile(
     r"(?m)(?P<keep>(?:^[E>+?|\s-]*\s|\\n\s+)[\w.-]+:\s+)(?!\[redacted)[A-Za-z0-9+/]{8,}={0,2}(?=\s*$|\\n|[\"'])"
 )
@@ -143,7 +143,7 @@ _SENSITIVE_INPUT = re.compile(
     r"(?i)type=[\"']?password|name=[\"']?[\w.-]*(?:csrf|token|password|secret|code|saml|state)"
 )
 _INPUT_VALUE = re.compile(r"(?i)(?P<keep>\b__playwright_value_=|\bvalue=)(?:\"[^\"]*\"|'[^']*'|[^\s>]+)")
-_NAMES = re.compile(rf"(?i)(?:{_KEYS}|{_HEADERS}|{_COOKIES})")
+_SENSITIVE_NAMES = re.compile(rf"(?i)(?:{_SECRET_FIELD_NAMES}|{_HEADERS}|{_COOKIES})")
 _SECRET_DATA_KEYS = frozenset({"data", "stringData"})
 
 
@@ -153,7 +153,7 @@ def redact_patterns(text: str) -> str:
         text = pattern.sub(f"{keep}[redacted: {name}]", text)
     if "<input" in text.lower():
         text = _INPUT.sub(_redact_input_value, text)
-    if _SECRET.search(text):
+    if _KIND_SECRET.search(text):
         text = _JSON_SECRET_DATA.sub(
             r'\g<keep>"[redacted: a Secret]"', _YAML_SECRET_DATA.sub(r"\g<keep>[redacted: a Secret]", text)
         )
@@ -186,13 +186,13 @@ def redact_document(value: Any, text: Callable[[str], str], cookies: Collection[
         elif key == "value" and isinstance(entry_name, str) and isinstance(child, str) and child:
             # A header, a cookie, a field of a form or of a store: {"name": ..., "value": ...}
             is_sensitive = (
-                _NAMES.fullmatch(entry_name) is not None
+                _SENSITIVE_NAMES.fullmatch(entry_name) is not None
                 or entry_name in cookies
                 or "expires" in mapping
                 or "httpOnly" in mapping
             )
             cleaned[key] = "[redacted: value]" if is_sensitive else redact_document(child, text, cookies)
-        elif isinstance(child, str) and child and (_NAMES.fullmatch(key) or key in cookies):
+        elif isinstance(child, str) and child and (_SENSITIVE_NAMES.fullmatch(key) or key in cookies):
             cleaned[key] = child if child.startswith("[redacted") else "[redacted: value]"
         else:
             cleaned[text(key)] = redact_document(child, text, cookies)

@@ -36,7 +36,7 @@ _PUBLIC_VALUES = (
     "ssh-rsa ",
     "ssh-ed25519 ",
 )
-_BOOTSTRAP_TOKEN_TYPE = "bootstrap.kubernetes.io/token"
+_BOOTSTRAP_TYPE = "bootstrap.kubernetes.io/token"
 """The Secret type in which only token-secret is confidential, unlike its groups, description and date."""
 _PASSWORD_NAMES = re.compile(r"PASSWORD|PASSWD|PASSPHRASE|(?<!BY)(?<!COM)PASS(_|\d|$)|PWD(_|\d|$)")
 _SECRET_NAMES = re.compile(
@@ -175,7 +175,7 @@ def _list_search_values(secret: JsonObject) -> Iterator[tuple[str, str]]:
     """Yield each value to search for, with its key and Secret."""
     metadata = part(secret, "metadata")
     for key, encoded in part(secret, "data").items():
-        if secret.get("type") == _BOOTSTRAP_TOKEN_TYPE and key != "token-secret":
+        if secret.get("type") == _BOOTSTRAP_TYPE and key != "token-secret":
             continue
         try:
             value = base64.b64decode(str(encoded)).decode()

@@ -269,10 +269,12 @@ def check_membership(plan: Plan, members: Members) -> Iterator[Finding]:
             )
 
 
-def _advise_on_duplicates(plan: Plan, twins: Members) -> str:
+def _advise_on_duplicates(plan: Plan, duplicates: Members) -> str:
     """Return advice for duplicate nodes. An offline node is stale only if exactly one other is online."""
-    offline = [twin for twin in twins if not twin.online and plan.vps not in twin.addresses]
-    if len(offline) == len(twins) - 1 and any(twin.online for twin in twins):
+    offline = [
+        duplicate for duplicate in duplicates if not duplicate.online and plan.vps not in duplicate.addresses
+    ]
+    if len(offline) == len(duplicates) - 1 and any(duplicate.online for duplicate in duplicates):
         return f"Remove the old one: `headscale nodes delete --identifier {offline[0].id}`."
     return (
         "Compare `tailscale ip` on the machine with `headscale nodes list`: two machines may have one name."
@@ -319,30 +321,31 @@ def check_routers(plan: Plan, members: Members) -> Iterator[Finding]:
     for member in (member for member in members if member.name not in plan.routers):
         # The longest prefix wins, so a wider route, such as an exit node's, takes nothing.
         routes = map(ip_network, sorted({*member.advertised} & {*member.approved}))
-        if taken := [
+        if overlapping_routes := [
             str(network)
             for network in routes
             if network.overlaps(route) and network.prefixlen >= route.prefixlen
         ]:
-            message = f"the node is not a control-plane node but may serve {', '.join(taken)}"
+            message = f"the node is not a control-plane node but may serve {', '.join(overlapping_routes)}"
             yield Finding.of(FOREIGN_ROUTER, node(member.name), message)
 
 
 def check_primary_router(plan: Plan, members: Members, now: datetime) -> Iterator[Finding]:
     """Yield findings if no working node serves the route."""
-    holder = plan.holder(members)
-    if holder is None:
+    active_router = plan.holder(members)
+    if active_router is None:
         routers = [member for member in members if member.name in plan.routers]
-        able = any(
+        has_eligible_router = any(
             member.online and plan.route in {*member.advertised} & {*member.approved} for member in routers
         )
         advice = (
             "Restart Headscale."
-            if able
+            if has_eligible_router
             else "Start tailscaled on the control-plane nodes; approve their route."
         )
         message = (
-            f"no node serves the route, {'although one' if able else 'and none'} with the approved route is "
+            f"no node serves the route, {'although one' if has_eligible_router else 'and none'} with "
+            "the approved route is "
             "online"
         )
         yield Finding.of(
@@ -352,19 +355,19 @@ def check_primary_router(plan: Plan, members: Members, now: datetime) -> Iterato
             *map(str, routers),
             remediation=advice,
         )
-    elif holder.expires and holder.expires <= now:
+    elif active_router.expires and active_router.expires <= now:
         message = f"the node serves {plan.route} with an expired key, so its peers drop its packets"
         yield Finding.of(
             KEY_EXPIRED,
-            node(holder.name),
+            node(active_router.name),
             message,
             remediation="Log the node in again: `tailscale up --force-reauth`.",
         )
-    elif not holder.online:
+    elif not active_router.online:
         message = f"the node serves {plan.route}, and is offline"
         yield Finding.of(
             OFFLINE,
-            node(holder.name),
+            node(active_router.name),
             message,
             remediation="Start its tailscaled, or restart Headscale, which then chooses another router.",
         )
@@ -372,10 +375,11 @@ def check_primary_router(plan: Plan, members: Members, now: datetime) -> Iterato
 
 def check_failover(plan: Plan, members: Members, lost: str, now: datetime) -> Iterator[Finding]:
     """Yield findings if the route has not failed over from the lost router."""
-    holder = plan.holder(members)
-    if holder and holder.name == lost:
+    active_router = plan.holder(members)
+    if active_router and active_router.name == lost:
         message = (
-            f"{lost} is lost, and still counts as {'online' if holder.online else 'offline'} with the route"
+            f"{lost} is lost, and still counts as {'online' if active_router.online else 'offline'} with "
+            "the route"
         )
         yield Finding.of(LOSS_UNNOTICED, CONTROL, message)
     elif unserved := list(check_primary_router(plan, members, now)):
@@ -417,7 +421,7 @@ def check_forwarding(
     """
     if not failed:
         return
-    failures = "; ".join(f"{place}: {failure}" for place, failure in failed.items())
+    failures = "; ".join(f"{endpoint}: {failure}" for endpoint, failure in failed.items())
     if pong is None:
         advice = (
             "Check its power and its key. Only Headscale 0.29 or newer notices a silent loss within seconds."
@@ -451,11 +455,14 @@ def check_direct_paths(pongs: Mapping[str, Pong | None]) -> Iterator[Finding]:
 
 def check_local_routes(name: str, hops: Mapping[str, Hop | NoRoute]) -> Iterator[Finding]:
     """Yield a finding if a node routes local VIPs through the tailnet. `hops` gives the next hop for each VIP."""
-    if far := [
-        to for to, hop in hops.items() if isinstance(hop, Hop) and hop.interface.startswith("tailscale")
+    if tunnelled_addresses := [
+        address
+        for address, hop in hops.items()
+        if isinstance(hop, Hop) and hop.interface.startswith("tailscale")
     ]:
         message = (
-            f"the node sends to {', '.join(far)} through the tailnet, although they are on its own network"
+            f"the node sends to {', '.join(tunnelled_addresses)} through the tailnet, although they are on "
+            "its own network"
         )
         yield Finding.of(OWN_NETWORK_THROUGH_TUNNEL, node(name), message)
 

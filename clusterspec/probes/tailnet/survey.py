@@ -137,16 +137,19 @@ def filter_reachable(home: Vantage, places: Iterable[Place]) -> tuple[Place, ...
     """Return the endpoints reachable from `home`, a machine on the nodes' LAN. Raises CannotObserve if none is."""
     places = tuple(places)
     failed = _find_unreachable(home, places)
-    if reachable := tuple(place for place in places if _format_endpoint(place) not in failed):
+    if reachable := tuple(endpoint for endpoint in places if _format_endpoint(endpoint) not in failed):
         return reachable
-    failures = "; ".join(f"{place}: {failure}" for place, failure in failed.items())
+    failures = "; ".join(f"{endpoint}: {failure}" for endpoint, failure in failed.items())
     raise CannotObserve("what the tailnet forwards", home.name, f"no VIP answers without it: {failures}")
 
 
-def _find_unreachable(vantage: Vantage, places: Iterable[Place]) -> Mapping[str, NetworkFailure]:
-    outcomes = {_format_endpoint(place): tcp.connect(vantage, *place, _CONNECT_TIMEOUT) for place in places}
+def _find_unreachable(vantage: Vantage, endpoints: Iterable[Place]) -> Mapping[str, NetworkFailure]:
+    outcomes = {
+        _format_endpoint(endpoint): tcp.connect(vantage, *endpoint, _CONNECT_TIMEOUT)
+        for endpoint in endpoints
+    }
     return {name: outcome for name, outcome in outcomes.items() if isinstance(outcome, NetworkFailure)}
 
 
-def _format_endpoint(place: Place) -> str:
-    return f"{place[0]}:{place[1]}"
+def _format_endpoint(endpoint: Place) -> str:
+    return f"{endpoint[0]}:{endpoint[1]}"

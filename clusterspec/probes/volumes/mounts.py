@@ -49,7 +49,7 @@ VOLUME_READ_ONLY = Rule(
 )
 
 
-_SCRIPT = r"""
+_READ_MOUNTS_SCRIPT = r"""
 while [ $# -gt 0 ]; do
   echo "container"
   pid=$(grep -l "$1" /proc/[0-9]*/cgroup 2>/dev/null | cut -d/ -f3 | sort -n | head -n 1)
@@ -61,11 +61,13 @@ while [ $# -gt 0 ]; do
 done
 """
 _STATFS_SECONDS = 5
-_BROKEN = re.compile(r"no answer|Killed|Stale|I/O error|Input/output error|not connected|Host is down")
+_DEAD_FILESYSTEM_ERRORS = re.compile(
+    r"no answer|Killed|Stale|I/O error|Input/output error|not connected|Host is down"
+)
 """C library error messages for a file system whose server, daemon or disk is gone."""
 # /var/lib/kubelet/pods/UID/volumes/kubernetes.io~csi/pvc-1/mount
 _KUBELET_DIRECTORY = re.compile(r"/pods/[^/]+/volumes/kubernetes\.io~[^/]+/")
-_REFUSES_WRITES = frozenset({"ro", "emergency_ro", "shutdown"})
+_READ_ONLY_OPTIONS = frozenset({"ro", "emergency_ro", "shutdown"})
 _ESCAPED = re.compile(r"\\([0-7]{3})")
 
 
@@ -148,16 +150,19 @@ def read_mounts(node: Vantage, mounts: Sequence[Mount]) -> list[Mounted]:
 
     A mount is omitted if its container has exited meanwhile, or if its path leads through a symbolic link.
     """
-    words = (word for mount in mounts for word in (mount.container_id, mount.path))
-    process = node.run(("/bin/sh", "-c", _SCRIPT, "sh", *words), timeout=30.0 + _STATFS_SECONDS * len(mounts))
-    answers = re.split(r"^container\n", process.stdout, flags=re.MULTILINE)[1:]
-    if process.returncode or len(answers) != len(mounts):
+    script_arguments = (word for mount in mounts for word in (mount.container_id, mount.path))
+    process = node.run(
+        ("/bin/sh", "-c", _READ_MOUNTS_SCRIPT, "sh", *script_arguments),
+        timeout=30.0 + _STATFS_SECONDS * len(mounts),
+    )
+    container_outputs = re.split(r"^container\n", process.stdout, flags=re.MULTILINE)[1:]
+    if process.returncode or len(container_outputs) != len(mounts):
         raise CannotObserve(
             "the PVC mounts", node.name, process.stderr.strip() or "some mounts could not be read"
         )
     return [
         actual
-        for mount, answer in zip(mounts, answers, strict=True)
+        for mount, answer in zip(mounts, container_outputs, strict=True)
         if (actual := parse_mountinfo(mount, answer))
     ]
 
@@ -198,8 +203,8 @@ def findings(mounted: Sequence[Mounted]) -> Iterator[Finding]:
         elif actual.root.endswith("//deleted"):
             message = f"the folder behind {where} was deleted"
             yield Finding.of(VOLUME_FOLDER_DELETED, mount.claim, message)
-        elif _BROKEN.search(actual.statfs):
+        elif _DEAD_FILESYSTEM_ERRORS.search(actual.statfs):
             message = f"the file system at {where} does not work: {actual.statfs}"
             yield Finding.of(VOLUME_STALE, mount.claim, message)
-        elif mount.writable and actual.options & _REFUSES_WRITES:
+        elif mount.writable and actual.options & _READ_ONLY_OPTIONS:
             yield Finding.of(VOLUME_READ_ONLY, mount.claim, f"{where} is read-only")

@@ -14,7 +14,7 @@ from clusterspec.probes.web.http import Response
 if TYPE_CHECKING:
     from clusterspec.probes.vantage import Vantage
 
-_MAX_HOPS = 5
+_MAX_REQUESTS = 5
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,19 +52,21 @@ def visit(vantage: Vantage, host: str, path: str) -> Visit | NetworkFailure:
 
     A redirect to another host is not followed. It counts as a login only if its target looks like a login URL.
     """
-    last_hop = redirects.follow(
+    final_exchange = redirects.follow(
         f"https://{host}{path}",
         lambda url: anonymous.get(vantage, url, timeout=5.0),
         lambda hop: urlsplit(hop.target).hostname == host,
-        requests=_MAX_HOPS,
+        requests=_MAX_REQUESTS,
     )
-    if isinstance(last_hop, NetworkFailure):
-        return last_hop
-    if last_hop.target:
-        barrier = barriers.classify_external_redirect(last_hop.target)
+    if isinstance(final_exchange, NetworkFailure):
+        return final_exchange
+    if final_exchange.target:
+        barrier = barriers.classify_external_redirect(final_exchange.target)
     else:
-        barrier = barriers.detect_barrier(last_hop.first_url, last_hop.locations, last_hop.answer)
-    return Visit(host, path, last_hop.answer.status, barrier.evidence, barrier.doubt)
+        barrier = barriers.detect_barrier(
+            final_exchange.first_url, final_exchange.locations, final_exchange.answer
+        )
+    return Visit(host, path, final_exchange.answer.status, barrier.evidence, barrier.doubt)
 
 
 def describe_login_barrier(url: str, answer: Response) -> str:

@@ -13,8 +13,8 @@ if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api
 
 _GROUP = "/apis/networking.k8s.io/v1"
-_FILTERS = ("whitelist-source-range", "allowlist-source-range", "denylist-source-range")
-_LOGINS = ("/auth-url", "/auth-type")
+_SOURCE_RANGE_ANNOTATIONS = ("whitelist-source-range", "allowlist-source-range", "denylist-source-range")
+_AUTH_ANNOTATIONS = ("/auth-url", "/auth-type")
 
 
 @dataclass(frozen=True, slots=True)
@@ -132,9 +132,10 @@ def _parse_ingress(item: JsonObject) -> Ingress:
             host for host in hosts if _is_rootless([entry.path for entry in paths if entry.host == host])
         ),
         paths=tuple(f"{entry.host}{entry.path}" for entry in paths),
-        filtered=any(key.endswith(_FILTERS) for key in annotations),
+        filtered=any(key.endswith(_SOURCE_RANGE_ANNOTATIONS) for key in annotations),
         authenticated=any(
-            key.endswith(_LOGINS) or _is_auth_middleware(key, annotations[key]) for key in annotations
+            key.endswith(_AUTH_ANNOTATIONS) or _is_auth_middleware(key, annotations[key])
+            for key in annotations
         ),
     )
 

@@ -19,7 +19,7 @@ from clusterspec.jsonobjects import parse_json_object
 from clusterspec.probes import refusals
 from clusterspec.probes.refusals import NOT_SENT_AGAIN, Credential, Refusal
 
-_HEADERS = re.compile(r"(?i)authorization|private-token|x-(?!csrf|xsrf)[\w-]*(token|key)")
+_CREDENTIAL_HEADERS = re.compile(r"(?i)authorization|private-token|x-(?!csrf|xsrf)[\w-]*(token|key)")
 """Matches the names of headers that carry a credential, such as X-Vault-Token and PowerDNS' X-API-Key."""
 _OTHER_REFUSALS = (
     # authentik answers {"detail": "Token invalid/expired"}.
@@ -31,7 +31,7 @@ _OTHER_REFUSALS = (
 )
 """Credential rejections by products that do not use 401. Any other 403 only denies the request."""
 _OAUTH_ERRORS = frozenset({"invalid_client", "invalid_grant", "invalid_token", "unauthorized_client"})
-_FORM = "application/x-www-form-urlencoded"
+_FORM_CONTENT_TYPE = "application/x-www-form-urlencoded"
 
 
 def is_credential_rejected(status: int, text: str) -> bool:
@@ -66,7 +66,7 @@ def send_once(
 
 
 def _parse_form(request: requests.PreparedRequest) -> dict[str, str]:
-    body = request.body if request.headers.get("Content-Type", "").startswith(_FORM) else None
+    body = request.body if request.headers.get("Content-Type", "").startswith(_FORM_CONTENT_TYPE) else None
     text = body.decode(errors="replace") if isinstance(body, bytes) else body
     return dict(parse_qsl(text)) if isinstance(text, str) else {}
 
@@ -78,7 +78,7 @@ def _extract_credential(
     if form.get("grant_type") == "password":
         return Credential(server, form.get("password", ""), form.get("username", ""))
     for name, value in request.headers.items():
-        if value and _HEADERS.fullmatch(name):
+        if value and _CREDENTIAL_HEADERS.fullmatch(name):
             scheme, _, encoded = str(value).partition(" ")
             # OAuth clients also use Basic authentication, but they are not accounts that can be locked.
             if scheme.lower() == "basic" and "grant_type" not in form:

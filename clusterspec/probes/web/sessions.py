@@ -111,12 +111,12 @@ def session(
     context = trusting(roots)
     with ExitStack() as stack:
         try:
-            plain = stack.enter_context(vantage.dial(host, _PORT, timeout=10.0))
-            secure = stack.enter_context(context.wrap_socket(plain, server_hostname=host))
+            tcp_socket = stack.enter_context(vantage.dial(host, _PORT, timeout=10.0))
+            tls_socket = stack.enter_context(context.wrap_socket(tcp_socket, server_hostname=host))
         except OSError as error:
             yield _classify_or_raise(error, 10.0)
         else:
-            yield Session(host, secure)
+            yield Session(host, tls_socket)
 
 
 def announce(vantage: Vantage, host: str, size: int, roots: Path | None) -> Announced | NetworkFailure:
@@ -129,11 +129,11 @@ def _build_request(method: str, host: str, *headers: str) -> bytes:
     return "\r\n".join([f"{method} / HTTP/1.1", f"Host: {host}", *headers, "", ""]).encode()
 
 
-def _read_status(secure: ssl.SSLSocket) -> int | NetworkFailure:
+def _read_status(tls_socket: ssl.SSLSocket) -> int | NetworkFailure:
     """Return the status of the next response. Raises EOFError if the peer closes the connection before."""
     line = b""
     while not line.endswith(b"\n"):
-        if len(line) > _MAX_LINE_BYTES or not (byte := secure.recv(1)):
+        if len(line) > _MAX_LINE_BYTES or not (byte := tls_socket.recv(1)):
             raise EOFError
         line += byte
     match = _STATUS.match(line)

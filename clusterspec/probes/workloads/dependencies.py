@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
 Edges = Iterator[tuple[str, str]]
 _WORKLOADS = {"Deployment": "deployments", "DaemonSet": "daemonsets", "StatefulSet": "statefulsets"}
-_CREATORS = {
+_SECRET_CREATORS = {
     "Certificate": ("cert-manager.io", "certificates", "cert-manager"),
     "ExternalSecret": ("external-secrets.io", "externalsecrets", "external-secrets"),
     "SealedSecret": ("bitnami.com", "sealedsecrets", "sealed-secrets"),
@@ -122,7 +122,7 @@ def _list_flux_edges(api: Api, workloads: list[tuple[str, JsonObject]]) -> Edges
 def _list_creator_edges(
     api: Api, workloads: list[tuple[str, JsonObject]], namespaces: Mapping[str, str]
 ) -> Edges:
-    for kind, (group, plural, service) in _CREATORS.items():
+    for kind, (group, plural, service) in _SECRET_CREATORS.items():
         operators = [
             _format_name(workload_kind, item)
             for workload_kind, item in workloads
@@ -133,7 +133,7 @@ def _list_creator_edges(
             creator, namespace = _format_name(kind, item), part(item, "metadata")["namespace"]
             yield f"Secret {namespace}/{_get_target_secret(kind, item)}", creator
             yield from ((creator, operator) for operator in operators)
-            yield from ((creator, source) for source in _sources(kind, item))
+            yield from ((creator, source) for source in _get_issuer_or_store(kind, item))
 
 
 def _get_target_secret(kind: str, item: JsonObject) -> str:
@@ -145,7 +145,7 @@ def _get_target_secret(kind: str, item: JsonObject) -> str:
     return str(names.get(kind) or name)
 
 
-def _sources(kind: str, item: JsonObject) -> Iterator[str]:
+def _get_issuer_or_store(kind: str, item: JsonObject) -> Iterator[str]:
     namespace, spec = part(item, "metadata")["namespace"], part(item, "spec")
     reference = part(spec, {"Certificate": "issuerRef", "ExternalSecret": "secretStoreRef"}.get(kind, ""))
     if reference.get("name"):
@@ -168,7 +168,7 @@ def _list_store_edges(api: Api, workloads: list[tuple[str, JsonObject]]) -> Edge
                 (_format_name(kind, item), server)
                 for server in (_list_backends(service, workloads) if service else ())
             )
-            for secret in _references(vault):
+            for secret in _find_secret_references(vault):
                 yield _format_name(kind, item), secret
 
 
@@ -181,7 +181,7 @@ def _list_backends(service: JsonObject, workloads: list[tuple[str, JsonObject]])
             yield _format_name(kind, item)
 
 
-def _references(value: Any) -> Iterator[str]:
+def _find_secret_references(value: Any) -> Iterator[str]:
     """Yield the Secrets with a namespace that a store authenticates with, or verifies servers with."""
     if isinstance(value, dict):
         reference = cast("JsonObject", value)
@@ -193,11 +193,11 @@ def _references(value: Any) -> Iterator[str]:
         ):
             yield f"Secret {reference['namespace']}/{reference['name']}"
         for inner in reference.values():
-            yield from _references(inner)
+            yield from _find_secret_references(inner)
 
 
 def _list_issuer_edges(api: Api) -> Edges:
-    wanted = [
+    certificate_secrets = [
         (part(certificate, "metadata")["namespace"], part(certificate, "spec").get("secretName"))
         for certificate in _certificates(api)
     ]
@@ -205,7 +205,7 @@ def _list_issuer_edges(api: Api) -> Edges:
         secret = part(item, "spec", "ca").get("secretName")
         # A ClusterIssuer's Secret is in a namespace that a cert-manager flag sets. Infer that namespace from the
         # Certificate that writes the Secret.
-        for namespace in (namespace for namespace, name in wanted if secret and name == secret):
+        for namespace in (namespace for namespace, name in certificate_secrets if secret and name == secret):
             yield _format_name("ClusterIssuer", item), f"Secret {namespace}/{secret}"
 
 

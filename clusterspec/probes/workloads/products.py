@@ -33,9 +33,9 @@ IMAGES = {
     "the RAC outpost": r"(go)?authentik/rac",
 }
 """For each product, a pattern for the end of its image repository, so that any publisher's image matches."""
-_GRAPHICS = re.compile(r"^/dev/dri\b|^(nvidia|amd)\.com/gpu|^gpu\.intel\.com/|/dri$")
+_GPU_DEVICE = re.compile(r"^/dev/dri\b|^(nvidia|amd)\.com/gpu|^gpu\.intel\.com/|/dri$")
 """Matches a hostPath or a device plugin resource that provides a GPU."""
-_WEB = ("http", "web", "webui", "main")
+_WEB_PORT_NAMES = ("http", "web", "webui", "main")
 """Common names of a container's web UI port."""
 
 
@@ -91,13 +91,13 @@ class Running:
 
 def ready_pods(api: Api, product: str) -> tuple[Running, ...]:
     """Return the ready pods of a product in `IMAGES`, using two list requests. Raises CannotObserve."""
-    exports = {
+    nfs_export_by_pvc = {
         f"claim {claim.get('namespace')}/{claim.get('name')}": _format_nfs_export(part(volume, "spec"))
         for volume in api.list("the PersistentVolumes", "/api/v1/persistentvolumes")
         if (claim := part(volume, "spec", "claimRef"))
     }
     pods = api.list("the pods", "/api/v1/pods", labelSelector=NOT_OURS)
-    running_pods = (_parse_pod(pod, exports) for pod in pods if _is_ready(pod))
+    running_pods = (_parse_pod(pod, nfs_export_by_pvc) for pod in pods if _is_ready(pod))
     return tuple(pod for pod in running_pods if pod.runs(product))
 
 
@@ -121,12 +121,14 @@ def _is_ready(pod: JsonObject) -> bool:
 
 
 def _parse_container(spec: JsonObject) -> Container:
-    ports = (int(port["containerPort"]) for port in parts(spec, "ports") if port.get("name") in _WEB)
+    ports = (
+        int(port["containerPort"]) for port in parts(spec, "ports") if port.get("name") in _WEB_PORT_NAMES
+    )
     context = part(spec, "securityContext")
-    routes = bool(context.get("privileged")) or "NET_ADMIN" in (
+    can_change_routes = bool(context.get("privileged")) or "NET_ADMIN" in (
         part(context, "capabilities").get("add") or ()
     )
-    return Container(str(spec.get("name")), str(spec.get("image")), next(ports, None), routes)
+    return Container(str(spec.get("name")), str(spec.get("image")), next(ports, None), can_change_routes)
 
 
 def _format_nfs_export(source: JsonObject) -> str:
@@ -134,7 +136,7 @@ def _format_nfs_export(source: JsonObject) -> str:
     return f"nfs {nfs.get('server')}:{nfs.get('path')}" if nfs else ""
 
 
-def _parse_pod(pod: JsonObject, exports: dict[str, str]) -> Running:
+def _parse_pod(pod: JsonObject, nfs_export_by_pvc: dict[str, str]) -> Running:
     namespace, spec = pod["metadata"]["namespace"], part(pod, "spec")
     sidecars = [
         container for container in parts(spec, "initContainers") if container.get("restartPolicy") == "Always"
@@ -148,16 +150,17 @@ def _parse_pod(pod: JsonObject, exports: dict[str, str]) -> Running:
         if (name := part(volume, "persistentVolumeClaim").get("claimName"))
     ]
     # PVCs in two namespaces share files if their volumes are the same export.
-    persistent = {*(exports.get(claim) or claim for claim in claims), *map(_format_nfs_export, volumes)} - {
-        ""
-    }
+    persistent = {
+        *(nfs_export_by_pvc.get(claim) or claim for claim in claims),
+        *map(_format_nfs_export, volumes),
+    } - {""}
     images = tuple(str(container.get("image")) for container in containers)
-    graphics = any(map(_GRAPHICS.search, devices))
+    has_gpu = any(map(_GPU_DEVICE.search, devices))
     return Running(
         namespace,
         pod["metadata"]["name"],
         images,
-        graphics,
+        has_gpu,
         frozenset(persistent),
         tuple(map(_parse_container, containers)),
     )

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from clusterspec.probes.web.http import Response
 
 _OK = 200
-_PAGE, _PAGES = 100, 1000
+_PAGE_SIZE, _MAX_PAGES = 100, 1000
 """Harbor's maximum page size, and the maximum number of pages to read."""
 
 
@@ -48,13 +48,13 @@ def images(
         return _parse_repositories(get(f"{endpoint.rstrip('/')}/v2/_catalog?n=1000"))
     project = parts.path.removeprefix("/v2").strip("/")
     repositories: set[str] = set()
-    for page in range(1, _PAGES):
-        query = f"page={page}&page_size={_PAGE}"
+    for page in range(1, _MAX_PAGES):
+        query = f"page={page}&page_size={_PAGE_SIZE}"
         names = _parse_repositories(get(f"{api}/projects/{quote(project)}/repositories?{query}"), project)
         if isinstance(names, NetworkFailure):
             return names
         repositories |= names
-        if len(names) < _PAGE:
+        if len(names) < _PAGE_SIZE:
             break
     return frozenset(repositories)
 

@@ -197,5 +197,5 @@ def _parse_containers(item: JsonObject) -> list[Container]:
 
 
 def _describe_last_exit(container: JsonObject) -> str:
-    ended = part(container, "lastState", "terminated")
-    return f"{ended.get('reason', 'ended')} ({ended.get('exitCode', '?')})" if ended else ""
+    termination = part(container, "lastState", "terminated")
+    return f"{termination.get('reason', 'ended')} ({termination.get('exitCode', '?')})" if termination else ""

@@ -129,12 +129,14 @@ def next_pods(api: Api, selector: str = "") -> tuple[NextPod, ...]:
 
     """
     jobs = api.list("the cronjobs", "/apis/batch/v1/cronjobs", labelSelector=selector)
-    due = (
+    active_cronjobs = (
         ("CronJob", {**cronjob, "spec": part(cronjob, "spec", "jobTemplate", "spec")})
         for cronjob in jobs
         if not part(cronjob, "spec").get("suspend")
     )
-    return tuple(_dry_run_pod(api, kind, item) for kind, item in (*_list_workloads(api, selector), *due))
+    return tuple(
+        _dry_run_pod(api, kind, item) for kind, item in (*_list_workloads(api, selector), *active_cronjobs)
+    )
 
 
 def budgets(api: Api, selector: str = "") -> tuple[Budget, ...]:
@@ -179,18 +181,22 @@ def parse_rollout(kind: str, item: JsonObject) -> Rollout:
 def _dry_run_pod(api: Api, kind: str, item: JsonObject) -> NextPod:
     metadata, template = part(item, "metadata"), part(item, "spec", "template")
     what = f"{kind} {metadata['namespace']}/{metadata['name']}"
-    claims = [part(claim, "metadata")["name"] for claim in parts(item, "spec", "volumeClaimTemplates")]
+    pvc_template_names = [
+        part(claim, "metadata")["name"] for claim in parts(item, "spec", "volumeClaimTemplates")
+    ]
     # The controller lets a PVC replace the template's volume of the same name.
     other_volumes = (
-        volume for volume in parts(template, "spec", "volumes") if volume.get("name") not in claims
+        volume
+        for volume in parts(template, "spec", "volumes")
+        if volume.get("name") not in pvc_template_names
     )
     # Use PVC volumes, because only they can back a raw block device. Admission does not check that the PVC exists.
     ordinal = part(item, "spec", "ordinals").get("start", 0)
-    claimed = (
+    pvc_volumes = (
         {"name": name, "persistentVolumeClaim": {"claimName": f"{name}-{metadata['name']}-{ordinal}"}}
-        for name in claims
+        for name in pvc_template_names
     )
-    volumes = [*other_volumes, *claimed]
+    volumes = [*other_volumes, *pvc_volumes]
     pod: JsonObject = {
         "apiVersion": "v1",
         "kind": "Pod",

@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 
 _IMAGE = re.compile(r"(.+?)(?::([\w.-]+))?(?:@sha256:\w+)?$")
 """The repository and the tag of an image's name."""
-_DIGITS = 12
+_SHORT_DIGEST_LENGTH = 12
 
 
 def image_of(api: Api, namespace: str, daemonset: str) -> str:
@@ -53,5 +53,7 @@ def list_running_images(api: Api) -> Mapping[str, str]:
         for status in parts(pod, "status", "containerStatuses"):
             image, digest = images.get(status["name"]), status.get("imageID", "").rpartition("sha256:")[2]
             if image and digest:
-                by_repository.setdefault(image[1], set()).add(f"{image[2] or ''} {digest[:_DIGITS]}".lstrip())
+                by_repository.setdefault(image[1], set()).add(
+                    f"{image[2] or ''} {digest[:_SHORT_DIGEST_LENGTH]}".lstrip()
+                )
     return {name: ", ".join(sorted(versions)) for name, versions in sorted(by_repository.items())}
