@@ -66,7 +66,8 @@ def _redact_line(line: str, redactor: Redactor) -> str:
         record = json.loads(line)
     except ValueError:
         return ""
-    # The log of an action contains typed text; submitted forms are in members of their own (.dat).
+    # Drop action logs, which contain typed text. Submitted forms are separate .dat files, which `_redact_member`
+    # drops.
     return (
         "" if record.get("type") == "log" else json.dumps(_redact_value(record, redactor), ensure_ascii=False)
     )

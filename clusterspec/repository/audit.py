@@ -1,4 +1,8 @@
-"""Run rules against a repository, apply the waivers, and return a result for each rule."""
+"""Run rules against a repository, apply the waivers, and return a result for each rule.
+
+A ``Decision`` is one repository rule. A waiver is an entry with which the user accepts a finding until a given
+date. The baseline is a file of older findings that are accepted in bulk.
+"""
 
 from __future__ import annotations
 
@@ -41,10 +45,16 @@ class Verdict(Enum):
 class Judgement:
     """The result of one rule.
 
-    ``findings`` are the unwaived violations, and ``waived`` pairs the others with their waivers. Entries in
-    ``unsure`` or ``unread`` make the verdict unknown. ``why`` explains why the rule does not apply, or describes its
-    exception. ``outside`` lists references that were not checked because they may be defined outside the repository.
-    With ``warns``, the findings are warnings and do not affect the verdict.
+    Attributes:
+        findings: The violations that are not waived.
+        unsure: The objects that the rule could not evaluate. They turn a passing verdict into unknown.
+        unread: The unreadable files that could hide a violation. They also turn a passing verdict into unknown.
+        waived: Each accepted finding with its waiver.
+        why: The reason why the rule does not apply, or a description of the exception that it raised.
+        seconds: The rule's run time.
+        outside: References that were not checked, because their targets may be defined outside the repository.
+        warns: Whether the findings are only warnings, which do not affect the verdict.
+
     """
 
     rule: Decision
@@ -61,9 +71,15 @@ class Judgement:
 
 @dataclass(frozen=True, slots=True)
 class Audit:
-    """The results by rule, unreadable files, and waivers to correct.
+    """The result of running all rules against a repository.
 
-    ``mended`` counts the baseline entries that no longer match a finding.
+    Attributes:
+        judgements: The result of each rule, by rule name.
+        unread: The files that could not be read or rendered, and that are not waived.
+        waived: Each accepted unreadable file with its waiver.
+        problems: The waivers that need correcting, such as expired or unused ones.
+        mended: The number of baseline entries that no longer match a finding.
+
     """
 
     repository: Repository
@@ -108,7 +124,7 @@ def audit(repository: Repository, rules: Iterable[Decision], waivers: Waivers, t
     problems = waivers.problems(matcher.used, judgements, today)
     # A disabled rule reads nothing, so its baseline entries cannot be counted as fixed.
     checked = {UNREAD, *(slug for slug, rule_result in judgements.items() if rule_result.rule.reads)}
-    fixed_count = sum(count for entry, count in matcher.left.items() if entry.rule in checked)
+    fixed_count = sum(count for entry, count in matcher.unmatched_baseline.items() if entry.rule in checked)
     return Audit(repository, judgements, unread, waived, problems, fixed_count)
 
 
@@ -118,7 +134,7 @@ class _WaiverMatcher:
     def __init__(self, waivers: Waivers) -> None:
         self._waivers = waivers
         self.used: set[Waiver] = set()
-        self.left = Counter(waivers.baseline)
+        self.unmatched_baseline = Counter(waivers.baseline)
         self._earlier = Counter(waivers.earlier)
 
     def find_waiver(self, rule: str, finding: Violation | Unsure | Unread) -> Waiver | None:
@@ -132,8 +148,8 @@ class _WaiverMatcher:
             for pattern in self._waivers.excluded
         ):
             return Waiver(finding.place, rule, finding.object, EXCLUDED, date.max)
-        if self.left and self.left[entry := baseline.build_entry(rule, finding)] > 0:
-            self.left[entry] -= 1
+        if self.unmatched_baseline and self.unmatched_baseline[entry := baseline.build_entry(rule, finding)] > 0:
+            self.unmatched_baseline[entry] -= 1
             return Waiver(finding.place, rule, finding.object, IN_BASELINE, date.max)
         return Waiver(finding.place, rule, finding.object, EARLIER, date.max) if was_there else None
 
@@ -173,10 +189,10 @@ def _limit_cpu_time() -> Generator[None]:
         yield
         return
 
-    def late(*_: object) -> None:
+    def raise_timeout(*_: object) -> None:
         raise TimeoutError(f"it took more than the limit of {limits.RULE_SECONDS} seconds")
 
-    previous_handler = signal.signal(signal.SIGVTALRM, late)
+    previous_handler = signal.signal(signal.SIGVTALRM, raise_timeout)
     signal.setitimer(signal.ITIMER_VIRTUAL, limits.RULE_SECONDS)
     try:
         yield

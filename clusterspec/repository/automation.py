@@ -1,4 +1,4 @@
-"""Find the Terraform blocks that create tailnet auth keys."""
+"""Find the Terraform blocks that create Tailscale or Headscale auth keys."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ _KEY = re.compile(r"headscale_pre_auth_key|tailscale_tailnet_key|preauthkeys\W+c
 
 
 def key_blocks(repo: Repository) -> dict[str, tuple[str, ...]]:
-    """The type and the name of each resource and data source that creates a key for the tailnet."""
+    """Map a description of each resource or data source that creates an auth key to its (type, name) labels."""
     return {
         f"{block} in {block.file}": block.labels
         for block in repo.blocks

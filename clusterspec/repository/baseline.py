@@ -28,7 +28,7 @@ FORMAT = Format("baseline")
 _VOLATILE_TEXT = re.compile(
     r"(?<=\.yaml):\d+|(?<=\.yml):\d+| and \d+ more$|, and there is .*|: not rendered here: .*|\b0xc[0-9a-f]{9}\b"
 )
-"""Parts of the released wording that are not hashed: line numbers, hints, and memory addresses from Kustomize."""
+"""Message parts that are not hashed: line numbers, hints, and memory addresses in Kustomize errors."""
 
 
 class Entry(NamedTuple):
@@ -67,7 +67,7 @@ def identity(rule: str, finding: Violation | Unsure | Unread) -> Entry:
 
 
 def load(path: Path, shown: str) -> Counter[Entry]:
-    """Read a baseline. Raises ``stored.BadFile``."""
+    """Read a baseline file. ``shown`` is its name in error messages. Raises ``stored.BadFile`` if it is invalid."""
     document = stored.toml(path, shown, FORMAT, stored.LARGEST)[0]
     tables = document.pop("findings", None)
     if document or not isinstance(tables, list) or not all(map(_is_entry, tables)):

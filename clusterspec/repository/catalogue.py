@@ -21,7 +21,10 @@ CHANGE_RULES = {
         "The API server rejects the update, which also blocks everything that is applied with it.",
     ),
 }
-"""The rules of ``--against``. They have no scenario, as a run of the specification has no earlier commit."""
+"""The title and rationale of the rules that compare two commits (``clusterspec decisions --against``).
+
+These rules have no scenario, because a test run has no earlier commit to compare with.
+"""
 
 
 @cache

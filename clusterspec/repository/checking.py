@@ -1,4 +1,8 @@
-"""Load a checkout's settings, waivers and baseline, and run its checks. Shared by the CLI and pytest."""
+"""Load a checkout's settings, waivers and baseline, and run its checks. Shared by the CLI and pytest.
+
+An audit is one run of the repository rules, and a ``Decision`` is one rule. A waiver accepts a single finding,
+while the baseline accepts all findings that existed when it was written.
+"""
 
 from __future__ import annotations
 
@@ -17,14 +21,22 @@ from clusterspec.repository.settings import Settings
 from clusterspec.repository.waivers import Waivers
 
 STAGED = "staged"
-"""The kind of the temporary folders in which a repository is rendered."""
+"""The label of the temporary directories to which a repository is copied for rendering."""
 _FORMER_DEFAULT_RULES = {"jobs-run-once", "timeouts-nest", "tls-is-verified", "wait-or-health-checks"}
 """Rules that used to be enabled by default. They stay enabled for a baseline that has entries for them."""
 
 
 @dataclass(frozen=True, slots=True)
 class AuditConfig:
-    """The configuration of an audit: all rules, enabled or not, and the accepted findings."""
+    """The configuration of an audit.
+
+    Attributes:
+        root: The root directory of the checkout.
+        rules: All rules, including disabled ones.
+        waivers: The accepted findings: waivers, excluded paths and the baseline.
+        provided: The ``provided`` setting, which lists objects that are created outside the repository.
+
+    """
 
     root: Path
     rules: tuple[Decision, ...]

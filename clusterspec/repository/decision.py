@@ -1,4 +1,8 @@
-"""Types for repository rules and their findings. ``discover`` loads the rules from ``rules/``."""
+"""Types for repository rules and their findings. ``discover`` loads the rules from ``rules/``.
+
+A rule is called a ``Decision``, because it enforces a design decision; ``clusterspec decisions`` runs the rules. A
+rule is "enabled by name" when the user lists it explicitly instead of relying on the defaults.
+"""
 
 from __future__ import annotations
 
@@ -51,7 +55,13 @@ class Violation:
 class Unsure:
     """An object that a rule cannot check, because the files do not determine a value.
 
-    With ``outside``, the object is out of the rule's scope: it is counted, but does not affect the verdict.
+    Attributes:
+        place: The file and line.
+        why: The reason why the object cannot be checked.
+        cause: Entries with the same cause are listed as one.
+        minor: Whether the entry counts only if its rule is enabled by name.
+        outside: Whether the object is out of the rule's scope. It is then counted, but does not affect the verdict.
+
     """
 
     place: Place
@@ -66,7 +76,7 @@ class Unsure:
 
 
 def applies_always(_: Repository) -> str:
-    """The rule applies to every repository."""
+    """Return "", meaning that there is no reason to skip the rule. This is the default for ``Decision.applies``."""
     return ""
 
 
@@ -80,7 +90,8 @@ class Decision:
         reads: The kinds of files (``values.KINDS``) that the rule needs.
         incident: The slug of the incident that the rule prevents.
         applies: Returns why the rule does not apply ("no Flux Kustomization here"), or "".
-        signs: A regex that matches unreadable files that could hide a violation. If empty, all could.
+        signs: A regex that is searched for in the raw text of files that could not be parsed or rendered. A match
+            means that the file could hide a violation. The empty default matches every file.
         of_flux: The rule checks only objects that Flux applies.
         optional: Disabled by default, because it is platform-specific or most owners ignore its findings.
         lenient: Minor violations are omitted.

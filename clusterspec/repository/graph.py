@@ -13,10 +13,15 @@ Key = tuple[str, str]
 
 @dataclass(frozen=True, slots=True)
 class Node:
-    """One Kustomization.
+    """One Kustomization in the graph.
 
-    ``depth`` is the length of its longest dependency chain, from 0. ``missing`` marks a dependency that does not
-    exist. ``seconds`` is its effective timeout.
+    Attributes:
+        depth: The length of its longest dependency chain; 0 if it has no dependencies.
+        seconds: Its effective timeout.
+        critical: Whether it is on the critical path, the chain with the largest sum of timeouts.
+        missing: Whether it is named in a ``dependsOn`` but does not exist.
+        cyclic: Whether it is part of a dependency cycle.
+
     """
 
     name: str

@@ -1,4 +1,8 @@
-"""Test a repository's Git hooks by committing in a scratch copy that has no remote and no history."""
+"""Test a repository's Git hooks by committing in a scratch copy that has no remote and no history.
+
+The first test commit adds two valid Flux Kustomizations, which the hooks should accept. The second makes both
+define the same ConfigMap, which the hooks should reject.
+"""
 
 from __future__ import annotations
 
@@ -46,7 +50,7 @@ data:
 
 @dataclass(frozen=True, slots=True)
 class Commit:
-    """An attempt to commit. said: the hooks' output, as one line."""
+    """The outcome of a commit attempt. ``said`` holds the output of Git and its hooks, joined into one line."""
 
     accepted: bool
     said: str
@@ -74,7 +78,12 @@ def find_template_kustomization(repository: Repository) -> FluxKustomization | N
 class ScratchCheckout:
     """A scratch copy of the repository. All methods may raise CannotObserve.
 
-    ``beside`` is the template for the two Kustomizations that the test commits add.
+    Attributes:
+        operator: Runs commands in the repository's own environment.
+        folder: The directory of the scratch copy.
+        beside: An existing Flux Kustomization. The two test Kustomizations are modelled on it and added to its
+            file.
+
     """
 
     operator: Operator
@@ -136,7 +145,7 @@ class ScratchCheckout:
             (self.folder / name).parent.mkdir(parents=True, exist_ok=True)
             (self.folder / name).write_text(text, encoding="utf-8")
         commit = self._try_commit()
-        # A formatter refuses a commit after it has corrected the files.
+        # A formatting hook rejects the commit after fixing the files, so try once more if files were modified.
         return self._try_commit() if not commit.accepted and self._git("diff", "--name-only") else commit
 
     def _try_commit(self) -> Commit:

@@ -1,4 +1,9 @@
-"""Convert audit results to the report model. Findings with the same cause become one entry with a count."""
+"""Convert audit results to the report model. Findings with the same cause become one entry with a count.
+
+An audit is one run of the repository rules, passed here as ``checked``; a ``Judgement`` is the result of one rule.
+``together=False`` turns the grouping off. A "habit" is a repository-wide practice, such as unpinned images, whose
+violations are merged into one entry when there are many.
+"""
 
 from __future__ import annotations
 
@@ -24,13 +29,13 @@ _EXPECTED_BY_TYPE: Mapping[type, str] = {
 }
 _MAX_EXAMPLES = 3
 _HABIT_THRESHOLD = 5
-"""From this many cases, a practice counts as deliberate and is listed once, so it hides no other finding."""
+"""The number of cases at which a habit is listed only once, so that it does not bury other findings."""
 
 AuditFinding = Violation | Unsure | Unread | WaiverProblem
 
 
 def list_findings(checked: Audit, *, together: bool = True) -> list[model.Violation]:
-    """All findings by file and line, the waived ones too."""
+    """Return all findings, including waived ones, sorted by file and line."""
     findings = [
         finding
         for rule_result in checked.judgements.values()
@@ -62,7 +67,7 @@ def list_unread_files(checked: Audit, *, together: bool = True) -> Iterator[mode
 
 
 def list_waiver_problems(checked: Audit) -> Iterator[model.Violation]:
-    """The waivers to correct."""
+    """Yield a finding for each waiver that needs correcting, such as an expired or unused one."""
     return (record(WAIVERS, finding) for finding in checked.problems)
 
 
@@ -77,7 +82,7 @@ def list_out_of_scope(checked: Audit) -> list[model.Violation]:
 
 
 def explain_incomplete_rules(checked: Audit) -> dict[str, str]:
-    """Why a rule could not be checked in full, by its name."""
+    """Map the name of each rule that could not be checked completely to a message that lists the files at fault."""
     reasons: dict[str, str] = {}
     for slug, rule_result in checked.judgements.items():
         files = list(

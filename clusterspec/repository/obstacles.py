@@ -26,9 +26,10 @@ RULES = (
 
 
 def find_bootstrap_blockers(root: Path) -> list[str]:
-    """Return the violations of `RULES`, whether the repository has switched these on or not.
+    """Return a message for each violation of `RULES`, even if the repository has disabled these rules.
 
-    Waivers count. The baseline does not: it only says that a violation is old.
+    Violations that the user has explicitly waived are omitted. The baseline file of pre-existing findings is
+    ignored, because an old violation still blocks a bootstrap.
     """
     if missing := extras.describe_missing("repository"):
         return [f"not checked: {missing}"]

@@ -1,4 +1,4 @@
-"""Run the repository's own tools as its operator would: TFLint, a Terraform plan and Git hooks.
+"""Run the repository's own tools as its maintainer would: TFLint, a Terraform plan and Git hooks.
 
 The output may contain secrets, so only the requested data is returned, or the tail of the output on failure.
 """
@@ -23,10 +23,10 @@ if TYPE_CHECKING:
 SETTINGS = ".tflint.hcl"
 _TIMEOUT_SECONDS = 600.0
 _OUTPUT_TAIL_CHARS = 600
-"""Characters of a failed command's output."""
+"""The number of characters from the end of a failed command's output to include in the error."""
 _IN_FOLDER = ("sh", "-c", 'cd "$0" && exec "$@"')
 _CREATING_ACTIONS = {"create", "read", "replace"}
-"""Actions in a plan; a data source that is listed there is read by the apply."""
+"""The Terraform plan actions that may create something. "read" is a data source that is read during the apply."""
 _SAMPLE = """\
 terraform {
   required_providers {
@@ -55,18 +55,24 @@ class Issue:
 
 @dataclass(frozen=True, slots=True)
 class Operator:
-    """The operator's shell in the checkout. All methods raise CannotObserve if a program fails to run."""
+    """Runs commands in the checkout as a human operator would. Methods raise CannotObserve if a program fails to run.
+
+    Attributes:
+        workstation: The machine on which the commands run.
+        repository: The inventory's settings for the repository: its path, environment wrapper and tool commands.
+
+    """
 
     workstation: Vantage
     repository: Repository
 
     def run(self, command: Sequence[str], folder: Path | None = None) -> Completed:
-        """Run a command in the checkout's environment; folder: where, if not in the checkout."""
+        """Run a command in the checkout's environment. The working directory is ``folder``, or else the checkout."""
         root = self.repository.path.absolute()
         wrapper = (*_IN_FOLDER, str(root), *self.repository.environment, *_IN_FOLDER, str(folder or root))
         try:
             process = self.workstation.run([*wrapper, *command], timeout=_TIMEOUT_SECONDS)
-        except CannotObserve as error:  # its text has every word of the command
+        except CannotObserve as error:  # the original error quotes the whole command, which may contain secrets
             raise CannotObserve(self._format_command(command), error.vantage, error.because) from None
         return replace(process, argv=())
 
@@ -78,7 +84,7 @@ class Operator:
         return process.stdout
 
     def keys(self) -> int:
-        """Return the number of lines in the list of the tailnet's keys."""
+        """Count the Tailscale auth keys, as the nonblank lines that the configured ``list_keys`` command prints."""
         return sum(bool(line.strip()) for line in self.require(self.repository.list_keys).splitlines())
 
     def plan(self) -> dict[str, tuple[str, ...]]:

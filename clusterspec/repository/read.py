@@ -1,4 +1,8 @@
-"""Run every reader once to turn a folder into a ``Repository``."""
+"""Parse and render a GitOps checkout into the ``Repository`` model that the repository rules check.
+
+This combines the readers for YAML, Terraform, shell and Markdown with Kustomize and Helm rendering. Input that
+cannot be parsed or rendered is recorded as ``Unread`` instead of raising an error.
+"""
 
 from __future__ import annotations
 
@@ -26,10 +30,14 @@ from clusterspec.repository.values import KINDS, Object, Place, Unread, get
 def read(
     root: Path, temporary: Path | None = None, kinds: Collection[str] = KINDS, names: Iterable[str] = ()
 ) -> Repository:
-    """Parse and render a repository, which takes seconds. Raises ``NotADirectoryError``.
+    """Parse and render a repository, which takes seconds. Raises ``NotADirectoryError`` for an invalid root.
 
-    ``temporary`` is the folder for the staged copy. Markdown is read only if ``kinds`` contains "markdown". ``names``
-    lists the files if the folder is not a checkout and they are already known.
+    Args:
+        root: The repository's root directory.
+        temporary: The directory to which files are copied for rendering.
+        kinds: The file types that the rules need. Markdown is read only if this contains "markdown".
+        names: The file names, if they are already known, as for an exported commit that is not a checkout.
+
     """
     began = time.perf_counter()
     repo_files = files.discover(root, names)

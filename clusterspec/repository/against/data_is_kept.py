@@ -1,4 +1,9 @@
-"""A change must not delete a PVC, database or namespace."""
+"""A change must not delete a PVC, database or namespace.
+
+This rule of ``clusterspec decisions --against`` compares two commits. An object's "owner" is the Flux
+Kustomization, Argo CD Application or Helm release that applies it. ``CLAIM_OF_VALUES`` is the pseudo-kind of a PVC
+that is only inferred from a chart's values. ``Unsure`` is reported when the files do not determine the outcome.
+"""
 
 from __future__ import annotations
 
@@ -51,7 +56,7 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
                 _holds_data(obj) or (obj.kind == "CustomResourceDefinition" and defined in kinds_with_data)
             ):
                 continue
-            # A second owner that manages the object before and after the change keeps claiming it.
+            # Skip an object that a second owner applies both before and after the change.
             if (before.owners(owned.key) & after.owners(owned.key)) - {owned.owner}:
                 continue
             if deletion := pruning.predict_deletion(owned, before, after):

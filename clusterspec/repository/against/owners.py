@@ -1,4 +1,9 @@
-"""Map each object to its owner: a Flux Kustomization, an Argo CD Application or a Helm release."""
+"""Map each object to its owner: a Flux Kustomization, an Argo CD Application or a Helm release.
+
+The owner is the resource that applies the object, and that may delete it when it is removed from Git. ``clusterspec
+decisions --against`` compares the owners before and after a change. An object's ``renderer`` is the
+"NAMESPACE/NAME" of the Flux Kustomization whose build produced it.
+"""
 
 from __future__ import annotations
 
@@ -56,7 +61,10 @@ def _object_key(cluster: str, obj: Object) -> Key:
 class Ownership:
     """An index of objects and their owners.
 
-    ``held`` lists each object once per owner. ``partial`` contains the owners whose objects could not all be read.
+    Attributes:
+        held: All objects by key. An object has one entry for each owner that applies it.
+        partial: The owners whose objects could not all be read.
+
     """
 
     def __init__(self, repo: Repository, names: Mapping[str, str]) -> None:
@@ -67,7 +75,8 @@ class Ownership:
             self._add_flux(repo, cluster, names.get(cluster.name, cluster.name))
         for synced in repo.synced:
             self._add_argo(synced)
-        # Applications that nothing applies, and the manifests of a repository without either tool.
+        # Add objects without an owner: top-level Applications, and plain manifests if the repository does not use
+        # Flux.
         indexed = {(held.key.kind, held.object.at()) for entries in self.held.values() for held in entries}
         unowned = (
             *(synced.source.object for synced in repo.synced),
@@ -79,7 +88,7 @@ class Ownership:
         self.held = dict(self.held)
 
     def first(self, key: Key | None) -> OwnedObject | None:
-        """An object, with any of its owners."""
+        """Return the object's entry for its first owner, or None if the object is not in the index."""
         return self.held[key][0] if key is not None and key in self.held else None
 
     def owners(self, key: Key) -> set[Key | None]:
@@ -172,7 +181,10 @@ def _infer_pvcs(release: HelmRelease) -> Iterator[Object]:
 
 
 def index_before_and_after(repo: Repository) -> tuple[Ownership, Ownership]:
-    """Return the ownership before and after a change. A sole cluster keeps its identity if its root moves."""
+    """Return the ownership indexes before and after a change.
+
+    If both commits have exactly one cluster, it counts as the same cluster even if its root folder moved.
+    """
 
     def both() -> tuple[Ownership, Ownership]:
         earlier = repo.earlier or repo

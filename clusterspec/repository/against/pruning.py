@@ -1,4 +1,8 @@
-"""Which objects Flux, Argo CD and Helm delete when a change is applied."""
+"""Predict which objects Flux, Argo CD and Helm delete when a change is applied.
+
+An object's "owner" is the Kustomization, Application, ApplicationSet or Helm release that applies it. An object is
+deleted either because its owner prunes it, or because the owner is deleted and the deletion cascades.
+"""
 
 from __future__ import annotations
 
@@ -18,8 +22,10 @@ _MAX_OWNER_DEPTH = 20
 class Deletion:
     """The cause of a deletion.
 
-    ``dropped`` is the pruned object: the deleted object itself or one of its owners. ``heir`` is the new owner of the
-    pruned object, if any.
+    Attributes:
+        dropped: The object that is pruned: the deleted object itself, or one of its direct or indirect owners.
+        heir: The owner that applies the pruned object after the change, if it moved to another owner.
+
     """
 
     dropped: OwnedObject
@@ -29,7 +35,7 @@ class Deletion:
 def predict_deletion(
     held: OwnedObject, before: Ownership, after: Ownership, depth: int = 0
 ) -> Deletion | None:
-    """Return why an object is deleted, or None if it is kept.
+    """Return why the change deletes the object ``held``, or None if it is kept.
 
     The annotations and labels from before the change apply, because those are the ones in the cluster.
     """
@@ -49,7 +55,7 @@ def predict_deletion(
 
 
 def _is_reinstalled(held: OwnedObject, after: Ownership) -> bool:
-    """Flux uninstalls a release whose name, namespace or storage changes."""
+    """Return whether Flux reinstalls the object's release, because its name or target or storage namespace changed."""
 
     def identity(owned: OwnedObject) -> tuple[object, ...]:
         if (release := owned.release) is None or release.object.kind != "HelmRelease":
@@ -63,7 +69,7 @@ def _is_reinstalled(held: OwnedObject, after: Ownership) -> bool:
 
 
 def _prunes(owner: Object, held: OwnedObject) -> bool:
-    """Whether an owner that stays deletes an object which it no longer has."""
+    """Return whether an owner deletes an object that was removed from the owner's manifests."""
     if flux.is_kustomization(owner):
         # The root Kustomization that `flux bootstrap` creates has pruning enabled.
         return owner.get("spec", "prune", default=True) is True and not exemption(held.object.body, "prune")

@@ -20,7 +20,14 @@ class NoRevision(ValueError):
 
 @dataclass(frozen=True, slots=True)
 class Revision:
-    """A base commit. ``given`` is the user's ref; with ``is_fork``, ``commit`` is its merge base with HEAD."""
+    """The commit with which a change is compared.
+
+    Attributes:
+        given: The Git ref as the user wrote it.
+        commit: The full hash of the commit.
+        is_fork: Whether ``commit`` is the merge base of the ref and HEAD, and differs from the ref's own commit.
+
+    """
 
     given: str
     commit: str
@@ -45,7 +52,7 @@ def find(root: Path, given: str) -> Revision:
     if not commit:
         raise NoRevision(f"there is no commit {given!r}; fetch it first, also in a shallow clone")
     merge_base = _read_git_line(root, "merge-base", commit, "HEAD") or commit
-    # A clean checkout of an ancestor of the ref is a rollback.
+    # A clean checkout of an ancestor of the ref is a rollback, so compare it with the ref itself.
     if (
         merge_base != commit
         and merge_base == _read_git_line(root, "rev-parse", "HEAD")
@@ -56,7 +63,7 @@ def find(root: Path, given: str) -> Revision:
 
 
 def write(root: Path, revision: Revision, folder: Path) -> list[str]:
-    """Write the commit's files under ``root`` to a new folder, and return their names."""
+    """Export the commit's version of the directory ``root`` to the new ``folder``, and return the file names."""
     listing = _run_git(root, "ls-tree", "-r", "-l", "-z", revision.commit)
     if listing is None:
         raise NoRevision(f"Git cannot list the files of {revision}")

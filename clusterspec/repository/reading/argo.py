@@ -23,10 +23,16 @@ GROUP = "argoproj.io"
 
 @dataclass(frozen=True, slots=True)
 class Source:
-    """One source of an Application.
+    """One entry of an Application's ``spec.source`` or ``spec.sources``.
 
-    ``steps`` is the source's field path in the manifest. ``body`` is the source and ``application`` the whole
-    Application, both with generator parameters substituted.
+    Attributes:
+        object: The Application or ApplicationSet manifest.
+        steps: The field path of the source within that manifest, such as ("spec", "sources", 0).
+        body: The source's fields, with generator parameters substituted.
+        name: The Application's name.
+        namespace: The destination namespace, or "" if it is unset or unknown.
+        application: The whole Application, with generator parameters substituted.
+
     """
 
     object: Object
@@ -37,7 +43,7 @@ class Source:
     application: Mapping[str, Any] = field(default_factory=dict[str, Any], compare=False, repr=False)
 
     def text(self, key: str) -> str:
-        """A field as text; "" without it."""
+        """Return a field of the source as a string, or "" if the field is missing."""
         return str(get(self.body, key, default=""))
 
     @property
@@ -46,7 +52,7 @@ class Source:
         return join("", self.text("path").lstrip("/"))
 
     def at(self, *path: str | int) -> Place:
-        """The place of a field."""
+        """Return the file and line of one of the source's fields."""
         return self.object.at(*self.steps, *path)
 
 
@@ -96,7 +102,7 @@ def includes_file(source: Source, file: str) -> bool:
 
 
 def _matches(file: str, pattern: str) -> bool:
-    """A pattern may list alternatives: ``{a.yaml,b/*}``, ``*.{yaml,yml}``."""
+    """Match a file against a glob, which may list alternatives: ``{a.yaml,b/*}``, ``*.{yaml,yml}``."""
     before, _, rest = pattern.partition("{")
     choices, _, after = rest.partition("}")
     return any(fnmatch.fnmatchcase(file, before + choice.strip() + after) for choice in choices.split(","))
@@ -127,7 +133,10 @@ def _parse_image_override(override: str) -> dict[str, str]:
 
 
 def value_files(source: Source) -> Iterator[tuple[str, Place]]:
-    """The files of values that are in a Git repository: beside the chart, or in another source (``$name/…``)."""
+    """Yield the path of each Helm values file that is in Git, with the location of its ``valueFiles`` entry.
+
+    A file is either relative to a chart in Git, or in another source (``$name/…``).
+    """
     for index, entry in enumerate(get(source.body, "helm", "valueFiles", default=[])):
         path = str(entry)
         if path.startswith(("$", "/")):
@@ -143,7 +152,7 @@ def has_open_values(source: Source) -> bool:
 
 
 def release(source: Source, local: Chart | None, by_file: ByFile) -> HelmRelease:
-    """The release of a source that is a chart."""
+    """Build the Helm release of a chart source. ``local`` is the chart, if it is in this repository."""
     helm = get(source.body, "helm", default={})
     layers = [layer for name, _ in value_files(source) for layer in charts.read_values_file(by_file, name)]
     for key in ("valuesObject", "values"):
@@ -153,7 +162,7 @@ def release(source: Source, local: Chart | None, by_file: ByFile) -> HelmRelease
         if isinstance(helm.get(key), str):
             place = source.at("helm", key)
             written = str(source.object.get(*source.steps, "helm", key))
-            # Lines that a generator has put in are not lines of this file.
+            # If generator parameters changed the number of lines, line numbers no longer match the file.
             has_its_lines = written.count("\n") == helm[key].count("\n")
             layers += (
                 layer if has_its_lines else Layer(layer.values, partial(_fixed_place, place))

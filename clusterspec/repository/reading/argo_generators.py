@@ -1,4 +1,8 @@
-"""Expand ApplicationSet generators into the parameters of each generated Application."""
+"""Expand ApplicationSet generators into the parameters of each generated Application.
+
+Some Argo CD generators, such as those that query a cluster, cannot be evaluated from the repository alone. Their
+parameter sets contain the marker key ``PARTIAL``, which means that further, unknown parameters may exist.
+"""
 
 from __future__ import annotations
 
@@ -21,7 +25,7 @@ _UNKNOWN: Parameters = {PARTIAL: True}
 
 
 class Generators:
-    """Expands generators. Without ``files``, only lists and directories are known."""
+    """Expands generators against a repository's folders. Git file generators also need ``files``."""
 
     def __init__(self, folders: Iterable[str], files: Files | None = None) -> None:
         self._folders = sorted(folders)

@@ -1,6 +1,6 @@
 """Evaluate ApplicationSet templates, with support for parameters and common Go template functions.
 
-An unsupported action, or one with an unknown parameter, is left as written.
+An action is one ``{{ … }}`` expression. An unsupported action, or one with an unknown parameter, is left as written.
 """
 
 from __future__ import annotations
@@ -49,7 +49,7 @@ def _as_json(value: Any) -> str:
 
 
 def _as_yaml(value: Any) -> str:
-    """A mapping has a line for each key, so that the template can add further ones."""
+    """Implement ``toYaml``. Each key of a mapping gets its own line, so that the template can append more keys."""
     if not isinstance(value, dict) or not value:
         return _as_json(value)
     return "\n".join(f"{_as_json(str(key))}: {_as_json(inner)}" for key, inner in value.items())
@@ -111,7 +111,7 @@ def _render_action(action: re.Match[str], parameters: Parameters) -> str:
 
 
 def _get_flat_parameter(name: str, parameters: Parameters) -> Any:
-    """A parameter without goTemplate: ``path``, ``path[1]``, ``cluster.name``."""
+    """Look up a parameter in the syntax used without ``goTemplate``: ``path``, ``path[1]``, ``cluster.name``."""
     key, _, segment = name.removesuffix("]").partition("[")
     value = parameters.get(key, get(parameters, *key.split(".")))
     if segment:
@@ -120,7 +120,7 @@ def _get_flat_parameter(name: str, parameters: Parameters) -> Any:
 
 
 def _evaluate_pipeline(tokens: Iterator[str], parameters: Parameters) -> Any:
-    """The value of the commands up to the closing parenthesis, or the end."""
+    """Evaluate a Go template pipeline, consuming tokens up to the closing parenthesis or the end."""
     commands: list[list[Any]] = [[]]
     for word in tokens:
         if word == ")":

@@ -1,4 +1,10 @@
-"""Render a Flux Kustomization using only the files in its source artifact."""
+"""Render a Flux Kustomization using only the files in its source artifact.
+
+A ``Delivery`` describes which files a Flux source artifact contains. If its ``copies`` is None, the files keep
+their repository paths and are rendered in place; otherwise the artifact's layout is recreated in a staging folder.
+A path is "open" if it also receives files from outside this repository. A render that fails is recorded as
+``Unread``, and also as ``Undelivered`` if the artifact certainly lacks a required path.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +26,15 @@ from clusterspec.repository.values import Object, Unread, get
 
 @dataclass(frozen=True, slots=True)
 class Build:
-    """A render in progress. ``known`` is the file index of the checkout or artifact."""
+    """A Kustomize render in progress.
+
+    Attributes:
+        delivery: The content of the Kustomization's source artifact.
+        known: The file index of the checkout or artifact.
+        reach: The files that the render reads.
+        rendered: The pending result.
+
+    """
 
     delivery: Delivery
     known: Index
@@ -35,13 +49,13 @@ class Builds:
     """
 
     def __init__(self, rendering: Rendering, deliveries: Deliveries, prefix: str) -> None:
-        """prefix: the folder that an OCI artifact was made of."""
+        """Prepare the builds. ``prefix`` is the repository folder from which an OCI artifact was pushed, or ""."""
         self._rendering, self._deliveries, self._prefix = rendering, deliveries, prefix
         self._staged: dict[Delivery, tuple[str, Renderer]] = {}
         self.undelivered: list[Undelivered] = []
 
     def start_root_build(self, kustomization: FluxKustomization) -> Build | None:
-        """Start the render of a root, whose folder is known."""
+        """Start rendering a cluster's root Kustomization, whose repository folder is already resolved."""
         delivery = self._deliveries.resolve_source(
             kustomization.object.get("spec", "sourceRef"), kustomization.object
         )
@@ -49,7 +63,7 @@ class Builds:
         if delivery is not None and delivery.copies is not None and path in delivery.folders:
             return self._start_in_artifact(kustomization, delivery, path)
         in_place = delivery if delivery and delivery.copies is None else Delivery(self._rendering.files)
-        # A root without a manifest may have been guessed.
+        # A root without a sourceRef may have been inferred, so the content of its artifact is not certain.
         in_place = in_place if kustomization.source else replace(in_place, sure=False)
         return self._start_in_checkout(kustomization, in_place, is_root=True)
 

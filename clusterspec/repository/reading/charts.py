@@ -1,4 +1,9 @@
-"""Read local Helm charts, and the releases that Flux, Kustomize and chart dependencies declare."""
+"""Read local Helm charts, and the releases that Flux, Kustomize and chart dependencies declare.
+
+A ``Layer`` is one set of Helm values, such as a values file or inline values, with a function that gives the
+``Place`` (file and line) of each value. Later layers override earlier ones. ``by_file`` maps each file name to its
+parsed YAML documents, and ``own`` holds the charts that are stored in this repository.
+"""
 
 from __future__ import annotations
 
@@ -49,7 +54,7 @@ def charts(documents: Iterable[Document]) -> tuple[Chart, ...]:
 
 
 def read_values_file(by_file: ByFile, name: str) -> Iterator[Layer]:
-    """The values in a file."""
+    """Yield a layer of Helm values for each YAML mapping in the named file."""
     return (
         Layer(document.body, document.at)
         for document in by_file.get(name, ())
@@ -69,7 +74,7 @@ def _offset_place(place: Place, body: Map, *path: str | int) -> Place:
 
 
 def parse_set_value(name: str, value: Any, place: Place) -> Layer:
-    """One value at a path with dots, as ``--set`` gives it."""
+    """Build a layer that sets one value at a dotted path, like ``helm --set a.b=value``."""
     for key in reversed(re.split(r"(?<!\\)\.", name, maxsplit=limits.DEEPEST)):
         inner, value = value, Map(place.line)
         value[key.replace("\\.", ".")] = inner
@@ -154,7 +159,7 @@ def _read_values_from(
 
 
 def _find_generator_file(by_file: ByFile, obj: Object, key: str) -> str:
-    """The file that a generator has put into a ConfigMap under this key."""
+    """Return the file from which a Kustomize ``configMapGenerator`` fills this ConfigMap key, or ""."""
     for document in by_file.get(obj.file, ()):
         for generator in maps(get(document.body, "configMapGenerator")):
             for entry in (
@@ -169,7 +174,10 @@ def _find_generator_file(by_file: ByFile, obj: Object, key: str) -> str:
 def build_release(
     by: Object, chart: str, version: Any, place: Place, layers: Iterable[Layer], **known: Any
 ) -> HelmRelease:
-    """Build a release that has no HelmRelease. Optional keywords: ``local``, ``release_name``, ``namespace``."""
+    """Build a release that is declared by something other than a Flux HelmRelease.
+
+    ``by`` is the declaring object. The optional keywords are ``local``, ``release_name`` and ``namespace``.
+    """
     all_layers = tuple(layers)
     return HelmRelease(
         object=by,
@@ -193,7 +201,7 @@ def named_chart(name: str, document: Document) -> Object:
 def kustomization_releases(
     document: Document, own: Mapping[str, Chart], by_file: ByFile
 ) -> Iterator[HelmRelease]:
-    """The charts that a kustomization inflates."""
+    """Yield a release for each ``helmCharts`` entry of a kustomization.yaml."""
     folder = folder_of(document.file)
     home = str(get(document.body, "helmGlobals", "chartHome", default="charts"))
     for index, entry in enumerate(get(document.body, "helmCharts", default=[])):

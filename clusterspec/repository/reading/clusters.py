@@ -1,4 +1,9 @@
-"""The objects of each cluster, built from its root Kustomization as Flux does it."""
+"""Work out which objects Flux would apply to each cluster, using only the repository.
+
+Starting at the root Kustomization, each Kustomization is rendered, its ``postBuild`` variables are substituted, and
+the Kustomizations in its output are rendered in turn. A variable is "hidden" if it is defined but its value is
+encrypted or binary. ``Deliveries`` determines which files each Flux source provides.
+"""
 
 from __future__ import annotations
 
@@ -33,7 +38,15 @@ Settings = dict[tuple[str, str, str], Object]
 
 @dataclass(slots=True)
 class Clusters:
-    """Builds the clusters. ``supplies`` records the source artifacts of each cluster."""
+    """Builds the model of each cluster in a repository.
+
+    Attributes:
+        rendering: Runs Kustomize, and collects its output and failures.
+        written: The objects as they are written in the manifests, before rendering.
+        sources: The Flux sources that the repository defines.
+        supplies: The source artifacts of each cluster that has been built so far.
+
+    """
 
     rendering: Rendering
     written: tuple[Object, ...]
@@ -55,7 +68,8 @@ class Clusters:
         waiting = [(first, builds.start_root_build(first))]
         unstarted: list[Object] = []
         while waiting:
-            # Flux tries a Kustomization again until its variables and its source exist.
+            # Flux retries a Kustomization until its variables and source exist, so take one whose variables exist
+            # first.
             index = next(
                 (
                     index

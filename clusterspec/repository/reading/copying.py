@@ -29,7 +29,13 @@ def plan_copy(
 ) -> dict[str, str] | None:
     """Map each destination path of a copy to its source. Return None if nothing matches, which fails in Flux.
 
-    ``present`` lists the files that are already in the artifact.
+    Args:
+        names: The files in the source.
+        pattern: The operation's ``from`` path or glob, without the source alias.
+        to: The destination path in the artifact.
+        excluded: The operation's ``exclude`` patterns.
+        present: The files that are already in the artifact.
+
     """
     base_path, target = base(pattern), join("", to)
     if not _GLOB.search(pattern):

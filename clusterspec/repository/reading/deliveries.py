@@ -1,7 +1,11 @@
 """Determine which files of the checkout each Flux source artifact contains, and at which paths.
 
-Sources: fluxcd/source-controller, internal/controller/gitrepository_controller.go, 39b711b1; for a sparse checkout
-go-git's Index.SkipUnless, 5.19.1, which compares name prefixes.
+A source "delivers" the files in its artifact, and a ``Delivery`` models that content. "Written" objects are the raw
+manifests, as opposed to rendered Kustomize output. A parameter named ``by`` is the object that has the
+``sourceRef``.
+
+The behaviour follows fluxcd/source-controller (internal/controller/gitrepository_controller.go, 39b711b1). Sparse
+checkouts follow Index.SkipUnless of go-git 5.19.1, which compares name prefixes.
 """
 
 from __future__ import annotations
@@ -23,7 +27,15 @@ ARTIFACT, GENERATOR, GIT = "ExternalArtifact", "ArtifactGenerator", "GitReposito
 
 @dataclass(frozen=True, slots=True)
 class Undelivered:
-    """A path that an object needs but its source lacks. ``unread`` is the render that fails as a result."""
+    """A path that an object needs but that its source artifact lacks.
+
+    Attributes:
+        place: The file and line that refer to the path.
+        object: The name of the object that needs the path.
+        found: The message that describes the problem.
+        unread: The render that fails as a result, if any.
+
+    """
 
     place: Place
     object: str
@@ -35,10 +47,15 @@ class Undelivered:
 class Delivery:
     """The content of one source artifact.
 
-    ``copies`` maps artifact paths to repository files. If it is None, all files that are not ``ignored`` keep their
-    paths. ``open`` lists folders that also receive external files, and ``merged`` lists files combined from several
-    inputs. ``sure`` means that the artifact is built from the checked-out commit. ``defects`` prevent it from being
-    built.
+    Attributes:
+        checkout: The files of the repository.
+        ignored: Returns whether the source excludes a path.
+        copies: Maps artifact paths to repository files. If None, all files that are not ignored keep their paths.
+        open: The folders that also receive files from outside the repository, so their content is not fully known.
+        merged: The files that are combined from several inputs.
+        sure: Whether the artifact is known to be built from the checked-out commit.
+        defects: The errors that prevent Flux from building the artifact.
+
     """
 
     checkout: Files
@@ -51,7 +68,7 @@ class Delivery:
 
     @cached_property
     def files(self) -> Mapping[str, str]:
-        """The file of the repository for each path."""
+        """A mapping from each path in the artifact to the repository file that provides it."""
         if self.copies is not None:
             return self.copies
         names = (name for name in self.checkout.entries if not (self.ignored and self.ignored(name)))
@@ -63,7 +80,7 @@ class Delivery:
         return frozenset(folder for name in self.files for folder in parents(name))
 
     def is_open(self, path: str) -> bool:
-        """Whether something at or below a path comes from elsewhere."""
+        """Return whether files at or below a path may come from outside the repository."""
         return any(is_within(path, folder) or is_within(folder, path) for folder in self.open)
 
     def lacks(self, path: str) -> bool:
@@ -108,11 +125,11 @@ class Deliveries:
         self._external = Delivery(files, copies={}, open=("",))
 
     def learn(self, objects: Iterable[Object]) -> None:
-        """Note the sources among rendered objects."""
+        """Register the GitRepositories and ArtifactGenerators among newly rendered objects."""
         self._rendered += (obj for obj in objects if obj.kind in (GIT, GENERATOR))
 
     def is_awaited(self, by: Object) -> bool:
-        """Whether the source of an object is not rendered yet, and may still be."""
+        """Return whether an object's source has not been rendered yet, but may appear in a later render."""
         reference = by.get("spec", "sourceRef")
         kind, name = get(reference, "kind"), str(get(reference, "name"))
         if kind == ARTIFACT:

@@ -1,4 +1,4 @@
-"""Which files belong to the repository, and their text."""
+"""List the files of a repository, and read their content within size limits."""
 
 from __future__ import annotations
 
@@ -31,12 +31,16 @@ _KIND_BY_SUFFIX = {
 
 @dataclass(frozen=True)
 class Files:
-    """The files of a checkout that Git does not ignore; without Git, all except generated files.
+    """The files of a checkout that Git does not ignore. Without Git, all files except generated ones.
 
-    ``names`` are sorted POSIX paths relative to ``root``. Symbolic links within the checkout are listed separately in
-    ``links``. ``refused`` gives the reason why each other entry is not opened.
-    For a source artifact, ``copies`` holds the only entries and maps each path to its original file. The ``open``
-    folders also receive external files.
+    Attributes:
+        names: The regular files, as sorted POSIX paths relative to ``root``.
+        links: The symbolic links whose targets are inside the checkout.
+        refused: The entries that are not read, such as submodules and links to the outside, each with the reason.
+        copies: Set only when this describes a Flux source artifact. It maps each path in the artifact to the
+            original file, and those paths are then the only entries.
+        open: The folders of such an artifact that also receive files from outside the repository.
+
     """
 
     root: Path
@@ -86,7 +90,7 @@ class Files:
             return 0
 
     def data(self, name: str, limit: int = LARGEST) -> bytes:
-        """The content of a file. Raises ``OSError``, ``limits.Beyond``."""
+        """The content of a file. Raises ``OSError``, ``limits.LimitExceeded``."""
         with (self.root / name).open("rb") as file:
             if (size := os.fstat(file.fileno()).st_size) > limit:
                 raise limits.LimitExceeded(
@@ -95,7 +99,7 @@ class Files:
             return file.read()
 
     def text(self, name: str, limit: int = LARGEST) -> str:
-        """The text of a file. Raises ``OSError``, ``limits.Beyond``, ``UnicodeDecodeError``."""
+        """The text of a file. Raises ``OSError``, ``limits.LimitExceeded``, ``UnicodeDecodeError``."""
         data = self.data(name, limit)
         is_utf16 = data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
         return data.decode("utf-16" if is_utf16 else "utf-8-sig").replace("\r\n", "\n")
@@ -126,7 +130,10 @@ class Files:
 
 
 def discover(root: Path, known: Iterable[str] = ()) -> Files:
-    """List the files below ``root``, unless they are ``known``. Raises ``NotADirectoryError`` when it is no folder."""
+    """List the files below ``root``, or use the names in ``known`` if there are any.
+
+    Raises ``NotADirectoryError`` if ``root`` is not a directory.
+    """
     if not root.is_dir():
         raise NotADirectoryError(f"{root} is not a folder")
     refused: dict[str, Unread] = {}
@@ -176,7 +183,7 @@ def _list_git_files(root: Path) -> list[str]:
         "--others",
         "--exclude-standard",
     ]
-    # In a Git hook, these point to the index of the new commit, perhaps of another repository.
+    # In a Git hook, GIT_* variables point to the index of the new commit, perhaps of another repository.
     environment = {key: value for key, value in os.environ.items() if not key.startswith("GIT_")}
     try:
         process = subprocess.run(

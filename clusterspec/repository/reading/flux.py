@@ -31,9 +31,13 @@ class Reference:
 class FluxKustomization:
     """A Flux Kustomization.
 
-    ``path`` is its folder in the repository, "" for the root, ``None`` when its source is another repository or the
-    path is not known. ``timeout`` and ``interval`` are seconds; ``None`` when not given (Flux then waits for
-    ``interval``). ``rooted`` tells whether it is reachable from a cluster's root Kustomization.
+    Attributes:
+        path: Its folder in the repository, or "" for the top level. None if its source is another repository or the
+            path is unknown.
+        timeout: ``spec.timeout`` in seconds, or None if unset. Flux then uses ``interval``.
+        interval: ``spec.interval`` in seconds, or None if unset.
+        rooted: Whether it is a cluster's root Kustomization or one of that root's descendants.
+
     """
 
     object: Object
@@ -58,9 +62,14 @@ class FluxKustomization:
 
 @dataclass(frozen=True, slots=True)
 class Unset:
-    """Variables without a default that an object uses, and that were not found. ``object`` is not yet substituted.
+    """The undefined ``postBuild`` variables that one object uses without a default value.
 
-    ``unread_sources`` are the entries of ``substituteFrom`` that no manifest defines as they are.
+    Attributes:
+        object: The object before variable substitution.
+        names: The names of the undefined variables.
+        unread_sources: The ``substituteFrom`` ConfigMaps and Secrets for which no manifest was found.
+        defined: The names of the variables that are defined for the object's Kustomization.
+
     """
 
     object: Object
@@ -73,9 +82,13 @@ class Unset:
 class Cluster:
     """Everything that Flux applies to one cluster, starting from the root Kustomization.
 
-    ``name`` is the root's folder. ``objects`` are the rendered objects; the ``renderer`` ("namespace/name") of each
-    is its Kustomization. ``guessed`` means that the root was inferred and may be part of another cluster.
-    ``variables`` are the names that any Kustomization substitutes.
+    Attributes:
+        name: The folder of the root Kustomization.
+        objects: The rendered objects. The ``renderer`` field of each names its Kustomization as "namespace/name".
+        guessed: Whether the root was inferred, in which case it may really be part of another cluster.
+        unset: The uses of undefined ``postBuild`` variables.
+        variables: The names of the ``postBuild`` variables that any Kustomization substitutes.
+
     """
 
     name: str

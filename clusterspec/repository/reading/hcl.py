@@ -1,6 +1,7 @@
-"""Terraform's HCL: blocks with their attributes, values where they are literal, expressions where they are not.
+"""Parse Terraform and OpenTofu files into blocks with attributes, using tree-sitter's HCL grammar.
 
-The parser is tree-sitter's grammar of HCL. Variables and locals with a known value are replaced by it.
+References to variables and locals are replaced by their values where the files determine them. A ``Folder`` holds
+the variables and locals of one Terraform module, and a ``Piece`` is an expression that has not been evaluated yet.
 """
 
 from __future__ import annotations
@@ -24,11 +25,16 @@ SUFFIXES = (".tf", ".tofu")
 
 @dataclass(frozen=True, slots=True)
 class Block:
-    """``resource "type" "name" { … }``: ``kind`` is "resource", ``labels`` are ("type", "name").
+    """An HCL block, such as ``resource "type" "name" { … }``.
 
-    ``body`` has the attributes: text, numbers, booleans, ``Map`` and ``Seq``; variables with a default, what a module
-    is called with, and locals of the same folder are put in; other values are an ``Expression``.
-    ``jsonencode(x)`` and ``yamlencode(x)`` are x.
+    Attributes:
+        kind: The block type, such as "resource".
+        labels: The block's labels, such as ("type", "name").
+        body: The attributes, as strings, numbers, booleans, mappings (``Map``) and lists (``Seq``). Variable
+            defaults, module arguments and locals are substituted, and ``jsonencode(x)`` and ``yamlencode(x)``
+            evaluate to x. A value that cannot be determined is an ``Expression`` that holds its source text.
+        blocks: The nested blocks.
+
     """
 
     kind: str
@@ -42,7 +48,7 @@ class Block:
         return ".".join((self.kind, *self.labels))
 
     def at(self, *path: str | int) -> Place:
-        """The place of an attribute, or of the block."""
+        """Return the file and line of an attribute, or of the block itself if no path is given."""
         return Place(self.file, line(self.body, *path) if path else self.line)
 
     def inner(self, kind: str) -> tuple[Block, ...]:
@@ -93,6 +99,7 @@ def read(files: Files) -> Terraform:
 def _within_limits(
     files: Files, name: str, folders: dict[str, Folder], unread: list[Unread]
 ) -> Generator[None]:
+    """Reset the evaluation step counters, and record the file as unreadable if the block exceeds a limit."""
     for folder in folders.values():
         folder.steps = 0
     try:

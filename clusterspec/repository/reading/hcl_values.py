@@ -1,4 +1,8 @@
-"""The value of an HCL expression, if the files of the repository determine it."""
+"""Evaluate Terraform (HCL) expressions statically, as far as the repository's files determine their values.
+
+``Map`` and ``Seq`` are a dict and a list that remember line numbers. An ``Expression`` holds the source text of a
+value that cannot be determined.
+"""
 
 from __future__ import annotations
 
@@ -37,7 +41,18 @@ class Piece:
 
 @dataclass(slots=True)
 class Folder:
-    """The variables and locals of a Terraform module. ``given`` holds the values from ``.tfvars`` files."""
+    """The variables and locals of a Terraform module, which is one folder.
+
+    Attributes:
+        others: All modules of the repository, by path.
+        default: The default of each variable.
+        local: The expression of each local value.
+        given: The variable values from ``.tfvars`` files.
+        called: The arguments of each ``module`` block in this module, by the path of the module that it calls.
+        depth: The number of references currently being resolved. It is limited to stop reference cycles.
+        steps: The evaluation work done for the current file. It is limited to bound the run time.
+
+    """
 
     path: str
     others: Mapping[str, Folder]
@@ -51,11 +66,11 @@ class Folder:
     def call(self, source: str, arguments: dict[str, Piece]) -> None:
         """Record the arguments of a call of a local module."""
         if source.startswith("."):
-            path = os.path.normpath(os.path.join(self.path, source))  # noqa: PTH118 - of names, nothing on disk
+            path = os.path.normpath(os.path.join(self.path, source))  # noqa: PTH118 - needs no file access
             self.called.setdefault(path, []).append(arguments)
 
     def variable(self, name: str) -> Piece | None:
-        """The expression of a variable; None unless the files have exactly one."""
+        """Return a variable's expression from .tfvars, the only module call, or its default; None if undetermined."""
         if name in self.given:
             return self.given[name]
         calls = [
