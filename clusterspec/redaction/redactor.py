@@ -43,7 +43,7 @@ _ENCODED_SPANS = re.compile(
     r"[A-Za-z0-9+/_-]{12,}={0,2}|[^\s\"'<>=#,;(){}\[\]]*%[0-9A-Fa-f]{2}[^\s\"'<>=#,;(){}\[\]]*"
 )
 """Matches base64 and URL-encoded spans, which may hide a secret in an encoding that was not precomputed."""
-_EMBEDDED_SECRET_MARK = "\0"
+_REDACT_WHOLE_NAME_MARK = "\0"
 """Marks a weak secret inside a dotted or hyphenated name. Cleaned text never contains this character."""
 _NAME = re.compile(r"[\w\0]+(?:[.-][\w\0]+)*")
 _LINES = re.compile(r"[^\n]+")
@@ -262,7 +262,7 @@ class Redactor:
             )
             value = (
                 _NAME.sub(
-                    lambda match: "[redacted]" if _EMBEDDED_SECRET_MARK in match[0] else match[0], value
+                    lambda match: "[redacted]" if _REDACT_WHOLE_NAME_MARK in match[0] else match[0], value
                 )
                 if weak
                 else value
@@ -308,7 +308,7 @@ def _choose_replacement(match: re.Match[str], name: str) -> str:
         match.string[match.end() : match.end() + 2],
     )
     is_inside = re.fullmatch(r"\w[.-]", before) or re.fullmatch(r"[.-]\w", after)
-    return _EMBEDDED_SECRET_MARK if len(match[0]) < STRONG and is_inside else f"[redacted: {name}]"
+    return _REDACT_WHOLE_NAME_MARK if len(match[0]) < STRONG and is_inside else f"[redacted: {name}]"
 
 
 def _is_public(value: str) -> bool:

@@ -20,7 +20,7 @@ _COOKIES = (
 _HEADERS = (
     r"authorization|proxy-authorization|cookie|set-cookie|x-vault-token|x-csrf-token|x-api-key|x-auth-token"
 )
-_SECRET_FIELD_NAMES = (
+_CREDENTIAL_FIELDS = (
     r"(?:[\w-]*(?:password|passwd|passphrase|secret)|(?:access|id|refresh|client|session|auth|login|csrf|xsrf|mx_access|"
     r"registration|root)[-_]?token|token|code[-_]?verifier|client-key-data|unseal[-_]?key|api[-_]?key|macaroon|cookie)"
 )
@@ -100,7 +100,7 @@ PATTERNS: tuple[tuple[str, re.Pattern[str], str], ...] = (
     (
         "credential",
         re.compile(
-            rf"(?im)(?P<keep>(?:^[E>+?|\s-]*|[{{,(]\s*|\\n\s*|[\"']\s+)(?:export\s+)?\\*[\"']?{_SECRET_FIELD_NAMES}\\*[\"']?\s*[:=]\s*[\"']?)"
+            rf"(?im)(?P<keep>(?:^[E>+?|\s-]*|[{{,(]\s*|\\n\s*|[\"']\s+)(?:export\s+)?\\*[\"']?{_CREDENTIAL_FIELDS}\\*[\"']?\s*[:=]\s*[\"']?)"
             rf"(?!\[redacted|(?:null|none|true|false)\b){_VALUE}"
         ),
         r"\g<keep>",
@@ -143,7 +143,7 @@ _SENSITIVE_INPUT = re.compile(
     r"(?i)type=[\"']?password|name=[\"']?[\w.-]*(?:csrf|token|password|secret|code|saml|state)"
 )
 _INPUT_VALUE = re.compile(r"(?i)(?P<keep>\b__playwright_value_=|\bvalue=)(?:\"[^\"]*\"|'[^']*'|[^\s>]+)")
-_SENSITIVE_NAMES = re.compile(rf"(?i)(?:{_SECRET_FIELD_NAMES}|{_HEADERS}|{_COOKIES})")
+_SENSITIVE_NAMES = re.compile(rf"(?i)(?:{_CREDENTIAL_FIELDS}|{_HEADERS}|{_COOKIES})")
 _SECRET_DATA_KEYS = frozenset({"data", "stringData"})
 
 

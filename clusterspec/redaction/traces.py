@@ -17,13 +17,13 @@ from typing import Any
 
 from clusterspec.redaction.redactor import Redactor
 
-_RECORDS = (".trace", ".network", ".stacks")
+_JSON_LINES_SUFFIXES = (".trace", ".network", ".stacks")
 _TEXT_SUFFIXES = (".html", ".css", ".json", ".txt", ".svg", ".xml")
-_PICTURES = (".png", ".jpeg", ".jpg", ".gif", ".ico", ".webp")
+_IMAGE_SUFFIXES = (".png", ".jpeg", ".jpg", ".gif", ".ico", ".webp")
 _MAX_MEMBER_BYTES = 512 * 1024
-_HEADERS = re.compile(r"(?i)cookie|authorization|token|location|referer|csrf")
-_LISTS = frozenset({"cookies", "queryString"})
-_TYPED = frozenset({"arg", "postData", "storageState", "text", "value"})
+_SENSITIVE_HEADERS = re.compile(r"(?i)cookie|authorization|token|location|referer|csrf")
+_SENSITIVE_LIST_FIELDS = frozenset({"cookies", "queryString"})
+_ACTION_DATA_FIELDS = frozenset({"arg", "postData", "storageState", "text", "value"})
 """Arguments and results of actions: typed text, script arguments, return values."""
 _REMOVED = "[removed]"
 
@@ -47,12 +47,12 @@ def redact_trace(trace: bytes, redactor: Redactor) -> bytes:
 
 def _redact_member(member: zipfile.ZipInfo, content: bytes, redactor: Redactor) -> bytes | None:
     name = member.filename.lower()
-    if name.endswith(_RECORDS):
+    if name.endswith(_JSON_LINES_SUFFIXES):
         lines = content.decode("utf-8", "replace").splitlines()
         return "\n".join(filter(None, (_redact_line(line, redactor) for line in lines))).encode()
     if member.file_size > _MAX_MEMBER_BYTES:
         return None
-    if name.endswith(_PICTURES):
+    if name.endswith(_IMAGE_SUFFIXES):
         return content
     if name.endswith(_TEXT_SUFFIXES):
         return redactor.text(_remove_input_values(content.decode("utf-8", "replace"))).encode(
@@ -83,7 +83,7 @@ def _redact_value(value: Any, redactor: Redactor) -> Any:
             return [value[0], attributes, *(_redact_value(child, redactor) for child in value[2:])]
         case list():
             return [_redact_value(child, redactor) for child in value]
-        case {"name": str(name), "value": _} if _HEADERS.search(name):
+        case {"name": str(name), "value": _} if _SENSITIVE_HEADERS.search(name):
             return {"name": name, "value": _REMOVED}
         case dict():
             return {key: _redact_field(key, child, redactor) for key, child in value.items()}
@@ -92,11 +92,12 @@ def _redact_value(value: Any, redactor: Redactor) -> Any:
 
 
 def _redact_field(name: str, value: Any, redactor: Redactor) -> Any:
-    if name in _LISTS:
+    if name in _SENSITIVE_LIST_FIELDS:
         return []
     if name in {"params", "result"} and isinstance(value, dict):
         return {
-            key: _REMOVED if key in _TYPED else _redact_value(child, redactor) for key, child in value.items()
+            key: _REMOVED if key in _ACTION_DATA_FIELDS else _redact_value(child, redactor)
+            for key, child in value.items()
         }
     return None if name == "postData" else _redact_value(value, redactor)
 

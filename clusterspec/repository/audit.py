@@ -138,7 +138,7 @@ class _WaiverMatcher:
         self._earlier = Counter(waivers.earlier)
 
     def find_waiver(self, rule: str, finding: Violation | Unsure | Unread) -> Waiver | None:
-        was_there = self._is_preexisting(rule, finding)
+        is_preexisting = self._is_preexisting(rule, finding)
         if waiver := self._waivers.of_finding(rule, finding.object):
             self.used.add(waiver)
             return waiver
@@ -148,10 +148,13 @@ class _WaiverMatcher:
             for pattern in self._waivers.excluded
         ):
             return Waiver(finding.place, rule, finding.object, EXCLUDED, date.max)
-        if self.unmatched_baseline and self.unmatched_baseline[entry := baseline.build_entry(rule, finding)] > 0:
+        if (
+            self.unmatched_baseline
+            and self.unmatched_baseline[entry := baseline.build_entry(rule, finding)] > 0
+        ):
             self.unmatched_baseline[entry] -= 1
             return Waiver(finding.place, rule, finding.object, IN_BASELINE, date.max)
-        return Waiver(finding.place, rule, finding.object, EARLIER, date.max) if was_there else None
+        return Waiver(finding.place, rule, finding.object, EARLIER, date.max) if is_preexisting else None
 
     def _is_preexisting(self, rule: str, finding: Violation | Unsure | Unread) -> bool:
         if not self._earlier:
@@ -164,7 +167,7 @@ class _WaiverMatcher:
 def _run_rule_safely(
     rule: Decision, repository: Repository, unread: tuple[Unread, ...], matcher: _WaiverMatcher
 ) -> Judgement:
-    began = time.perf_counter()
+    started_at = time.perf_counter()
     try:
         with _limit_cpu_time():
             rule_result = _evaluate_rule(rule, repository, unread, matcher)
@@ -179,7 +182,7 @@ def _run_rule_safely(
             Place("."),
         )
         rule_result = Judgement(rule, Verdict.UNKNOWN, unsure=(Unsure(place, place.file, why),), why=why)
-    return replace(rule_result, seconds=time.perf_counter() - began)
+    return replace(rule_result, seconds=time.perf_counter() - started_at)
 
 
 @contextmanager
@@ -204,12 +207,12 @@ def _limit_cpu_time() -> Generator[None]:
 def _evaluate_rule(
     rule: Decision, repository: Repository, unread: tuple[Unread, ...], matcher: _WaiverMatcher
 ) -> Judgement:
-    missing = tuple(filter(rule.is_hidden_by, unread))
+    relevant_unread = tuple(filter(rule.is_hidden_by, unread))
     reason = rule.applies(repository)
     if reason:
         # The rule may apply to an unreadable file.
-        verdict = Verdict.UNKNOWN if missing else Verdict.DOES_NOT_APPLY
-        return Judgement(rule, verdict, unread=missing, why=reason)
+        verdict = Verdict.UNKNOWN if relevant_unread else Verdict.DOES_NOT_APPLY
+        return Judgement(rule, verdict, unread=relevant_unread, why=reason)
     violations: list[Violation] = []
     unsure: list[Unsure] = []
     outside: list[Unsure] = []
@@ -231,14 +234,18 @@ def _evaluate_rule(
         else:
             unsure.append(finding)
     verdict = (
-        Verdict.FAIL if violations and not warns else Verdict.UNKNOWN if unsure or missing else Verdict.PASS
+        Verdict.FAIL
+        if violations and not warns
+        else Verdict.UNKNOWN
+        if unsure or relevant_unread
+        else Verdict.PASS
     )
     return Judgement(
         rule,
         verdict,
         tuple(violations),
         tuple(unsure),
-        missing,
+        relevant_unread,
         tuple(waived),
         outside=tuple(outside),
         warns=warns,

@@ -8,7 +8,7 @@ from clusterspec.repository.reading.hcl import Block
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.values import walk
 
-_KEY = re.compile(r"headscale_pre_auth_key|tailscale_tailnet_key|preauthkeys\W+create")
+_CREATES_AUTH_KEY = re.compile(r"headscale_pre_auth_key|tailscale_tailnet_key|preauthkeys\W+create")
 
 
 def key_blocks(repo: Repository) -> dict[str, tuple[str, ...]]:
@@ -16,7 +16,8 @@ def key_blocks(repo: Repository) -> dict[str, tuple[str, ...]]:
     return {
         f"{block} in {block.file}": block.labels
         for block in repo.blocks
-        if block.kind in {"data", "resource"} and _KEY.search(f"{block.labels[:1]} {_join_strings(block)}")
+        if block.kind in {"data", "resource"}
+        and _CREATES_AUTH_KEY.search(f"{block.labels[:1]} {_join_strings(block)}")
     }
 
 

@@ -9,7 +9,7 @@ from functools import cache
 from clusterspec import paths
 
 FEATURES = paths.FEATURES / "decisions/repository"
-_DECISION = re.compile(r"Scenario: (.+)\n +(.+)\n +Then the repository has no violation of (\S+)")
+_RULE_SCENARIO = re.compile(r"Scenario: (.+)\n +(.+)\n +Then the repository has no violation of (\S+)")
 _NOT_COVERED = re.compile(r"Not covered: (.+)")
 CHANGE_RULES = {
     "data-is-kept": (
@@ -38,7 +38,7 @@ def decisions() -> Mapping[str, tuple[str, str]]:
     return {
         rule: (title, rationale)
         for text in _read_features()
-        for title, rationale, rule in _DECISION.findall(text)
+        for title, rationale, rule in _RULE_SCENARIO.findall(text)
     }
 
 

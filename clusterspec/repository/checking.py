@@ -64,18 +64,19 @@ def load_audit_config(
     """Load the settings, waivers and baseline, where they exist. Raises ``stored.BadFile``."""
     settings_file = root / settings.NAME
     repo_settings = settings.load(settings_file, discover()) if settings_file.exists() else Settings()
-    allowed = (
+    loaded_waivers = (
         waivers.load(waivers_file, _display_path(root, waivers_file)) if waivers_file.exists() else Waivers()
     )
     enable = (*enable, *rules_enabled_by_baseline(baseline_file))
     # A waiver for a rule implicitly enables that rule.
     repo_settings = replace(
-        repo_settings, enable=(*repo_settings.enable, *enable, *(waiver.rule for waiver in allowed.waivers))
+        repo_settings,
+        enable=(*repo_settings.enable, *enable, *(waiver.rule for waiver in loaded_waivers.waivers)),
     )
     config = AuditConfig(
         root,
         repo_settings.configure_rules(discover().values()),
-        replace(allowed, excluded=repo_settings.exclude),
+        replace(loaded_waivers, excluded=repo_settings.exclude),
         repo_settings.provided,
     )
     return (

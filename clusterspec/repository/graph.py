@@ -48,26 +48,30 @@ class Graph:
 
 def build_graph(cluster: Cluster) -> Graph:
     """Build the dependency graph of a cluster, without its root Kustomization."""
-    members = {
+    kustomizations = {
         kustomization.key: kustomization
         for kustomization in cluster.kustomizations
         if kustomization.key != cluster.root.key
     }
     dependencies = {
         key: [(reference.namespace, reference.name) for reference in kustomization.depends_on]
-        for key, kustomization in members.items()
+        for key, kustomization in kustomizations.items()
     }
-    missing = {target for targets in dependencies.values() for target in targets if target not in members}
+    missing = {
+        target for targets in dependencies.values() for target in targets if target not in kustomizations
+    }
     nodes: dict[Key, list[Key]] = {**dependencies, **{key: [] for key in missing}}
     order, cyclic = _sort_topologically(nodes)
-    timeouts = {key: _effective_timeout(members.get(key)) for key in nodes}
+    timeouts = {key: _effective_timeout(kustomizations.get(key)) for key in nodes}
     depth: dict[Key, int] = {}
     total_seconds: dict[Key, float] = {}
     predecessors: dict[Key, Key | None] = {}
     for key in order:
-        before = [node for node in nodes[key] if node in depth]
-        depth[key] = 1 + max((depth[node] for node in before), default=-1)
-        predecessors[key] = max(before, key=lambda node: (total_seconds[node], node), default=None)
+        visited_dependencies = [node for node in nodes[key] if node in depth]
+        depth[key] = 1 + max((depth[node] for node in visited_dependencies), default=-1)
+        predecessors[key] = max(
+            visited_dependencies, key=lambda node: (total_seconds[node], node), default=None
+        )
         total_seconds[key] = timeouts[key] + (
             total_seconds[predecessor] if (predecessor := predecessors[key]) is not None else 0
         )

@@ -51,7 +51,7 @@ def list_findings(checked: Audit, *, together: bool = True) -> list[model.Violat
 def list_rule_findings(judgement: Judgement, *, together: bool = True) -> Iterator[model.Violation]:
     """Yield a rule's violations and the objects that it could not check."""
     slug = judgement.rule.slug
-    for finding in _group_by_cause(slug, (*judgement.findings, *judgement.unsure), together=together):
+    for finding in _group_by_cause(slug, (*judgement.findings, *judgement.unsure), should_group=together):
         yield replace(finding, level=WARNING) if judgement.warns else finding
     yield from (record(slug, finding, waiver.reason) for finding, waiver in judgement.waived)
 
@@ -62,7 +62,7 @@ def list_unread_files(checked: Audit, *, together: bool = True) -> Iterator[mode
         finding.unread for rule_result in checked.judgements.values() for finding in rule_result.findings
     }
     unread = (finding for finding in checked.unread if finding not in explained)
-    yield from _group_by_cause(waivers.UNREAD, unread, together=together)
+    yield from _group_by_cause(waivers.UNREAD, unread, should_group=together)
     yield from (record(waivers.UNREAD, finding, waiver.reason) for finding, waiver in checked.waived)
 
 
@@ -97,15 +97,15 @@ def explain_incomplete_rules(checked: Audit) -> dict[str, str]:
 
 
 def _group_by_cause(
-    rule: str, findings: Iterable[Violation | Unsure | Unread], *, together: bool
+    rule: str, findings: Iterable[Violation | Unsure | Unread], *, should_group: bool
 ) -> Iterator[model.Violation]:
     causes: dict[Hashable, list[AuditFinding]] = {}
     for finding in findings:
         message = finding.found if isinstance(finding, Violation) else finding.why
         causes.setdefault(
-            (type(finding), finding.cause or (finding.place, message)) if together else finding, []
+            (type(finding), finding.cause or (finding.place, message)) if should_group else finding, []
         ).append(finding)
-    for first, *others in _merge_habits(list(causes.values())) if together else causes.values():
+    for first, *others in _merge_habits(list(causes.values())) if should_group else causes.values():
         entry = record(rule, first)
         if others:
             names = [

@@ -37,11 +37,11 @@ def find_bootstrap_blockers(root: Path) -> list[str]:
     from clusterspec.repository import checking, stored, waivers  # noqa: PLC0415
 
     try:
-        terms = checking.load_audit_config(root, root / waivers.NAME, None, RULES)
+        config = checking.load_audit_config(root, root / waivers.NAME, None, RULES)
     except stored.BadFile as error:
         return [f"not checked: {error}"]
-    terms = replace(terms, rules=tuple(rule for rule in terms.rules if rule.slug in RULES))
-    audit = terms.run_audit(terms.read())
+    config = replace(config, rules=tuple(rule for rule in config.rules if rule.slug in RULES))
+    audit = config.run_audit(config.read())
     # Flux ignores the health checks of a Kustomization that waits for all its objects.
     ignored = {
         (_HEALTH_CHECKS, str(kustomization))

@@ -72,7 +72,9 @@ class Operator:
         wrapper = (*_IN_FOLDER, str(root), *self.repository.environment, *_IN_FOLDER, str(folder or root))
         try:
             process = self.workstation.run([*wrapper, *command], timeout=_TIMEOUT_SECONDS)
-        except CannotObserve as error:  # the original error quotes the whole command, which may contain secrets
+        except (
+            CannotObserve
+        ) as error:  # the original error quotes the whole command, which may contain secrets
             raise CannotObserve(self._format_command(command), error.vantage, error.because) from None
         return replace(process, argv=())
 

@@ -39,17 +39,19 @@ def read(
         names: The file names, if they are already known, as for an exported commit that is not a checkout.
 
     """
-    began = time.perf_counter()
+    started_at = time.perf_counter()
     repo_files = files.discover(root, names)
-    documents, unparsed = manifests.read(repo_files)
+    documents, unparsed_yaml = manifests.read(repo_files)
     terraform = hcl.read(repo_files)
     scripts = shell.read(repo_files, terraform.blocks)
-    texts, unopened = markdown.read_with_errors(repo_files) if "markdown" in kinds else ((), ())
-    parsed = time.perf_counter()
+    markdown_texts, unreadable_markdown = (
+        markdown.read_with_errors(repo_files) if "markdown" in kinds else ((), ())
+    )
+    parsed_at = time.perf_counter()
     objects = tuple(obj for obj in parse_objects(documents) if obj.group != "kustomize.config.k8s.io")
     known_scopes = scopes(objects)
     objects = tuple(map(known_scopes.normalize_namespace, objects))
-    index = Index(repo_files, documents, unparsed)
+    index = Index(repo_files, documents, unparsed_yaml)
     sources = Sources(objects, repo_files.folders)
     local_charts = charts.charts(documents)
     with Renderer(repo_files, index, temporary) as renderer:
@@ -70,18 +72,20 @@ def read(
         ]
         releases = list(helm.render_releases(releases))
         rendering.unread += _find_missing_charts(releases, sources)
-        others = NonFluxReader(rendering, helm, objects, sources.own)
-        others.read(flux_objects, tell=not clusters)
-        unused = [obj for obj in others.unused if not NOT_APPLIED.search(obj.file)]
+        non_flux_reader = NonFluxReader(rendering, helm, objects, sources.own)
+        non_flux_reader.read(flux_objects, tell=not clusters)
+        unused = [obj for obj in non_flux_reader.unused if not NOT_APPLIED.search(obj.file)]
         releases += (
-            *others.releases,
-            *helm.render_releases(list(charts.releases(others.applied, local_charts, index.by_file))),
+            *non_flux_reader.releases,
+            *helm.render_releases(
+                list(charts.releases(non_flux_reader.applied, local_charts, index.by_file))
+            ),
         )
         unused_releases = [
-            *others.unused_releases,
+            *non_flux_reader.unused_releases,
             *helm.render_releases(list(charts.releases(unused, local_charts, index.by_file))),
         ]
-    deployed = [*flux_objects, *others.applied]
+    deployed = [*flux_objects, *non_flux_reader.applied]
     if not flux_objects:
         # Without Flux there is no way to tell which manifests are applied, so assume that all are.
         deployed, releases, unused, unused_releases = (
@@ -104,21 +108,27 @@ def read(
         releases=tuple(_with_dependencies(releases, index)),
         blocks=terraform.blocks,
         scripts=scripts.scripts,
-        texts=texts,
+        texts=markdown_texts,
         unused=tuple(unused),
         unused_releases=tuple(_with_dependencies(unused_releases, index)),
-        foreign=tuple(others.foreign),
+        foreign=tuple(non_flux_reader.foreign),
         addresses=frozenset(sources.own),
-        synced=tuple(others.synced),
+        synced=tuple(non_flux_reader.synced),
         supplies=tuple(cluster_builder.supplies),
     )
     # A file that only becomes the value of a ConfigMap need not be YAML.
     unread = [
         unreadable
-        for unreadable in unparsed
-        if rendering.used.get(unreadable.place.file) != DATA or _may_be_values(unreadable)
+        for unreadable in unparsed_yaml
+        if rendering.used.get(unreadable.place.file) != DATA or _may_be_helm_values(unreadable)
     ]
-    unread += (*repo_files.refused.values(), *rendering.unread, *terraform.unread, *scripts.unread, *unopened)
+    unread += (
+        *repo_files.refused.values(),
+        *rendering.unread,
+        *terraform.unread,
+        *scripts.unread,
+        *unreadable_markdown,
+    )
     unread += shapes.find_type_errors(repository.manifests)
     if not (unread or objects or repository.manifests or repository.releases or terraform.blocks):
         reason = "there is nothing to check: no manifests, Helm charts or Terraform files"
@@ -132,12 +142,14 @@ def read(
     ]
     repository = replace(repository, unread=tuple(sorted(set(unread))), _once={})
     repository.seconds.update(
-        parse=parsed - began, render=time.perf_counter() - parsed, read=time.perf_counter() - began
+        parse=parsed_at - started_at,
+        render=time.perf_counter() - parsed_at,
+        read=time.perf_counter() - started_at,
     )
     return repository
 
 
-def _may_be_values(unread: Unread) -> bool:
+def _may_be_helm_values(unread: Unread) -> bool:
     return unread.text is None or "values" in unread.place.file.rpartition("/")[2]
 
 
@@ -162,11 +174,11 @@ def _list_kustomizations(
     clusters: Iterable[Cluster], objects: Iterable[Object]
 ) -> Iterator[FluxKustomization]:
     """Yield the Kustomizations that a cluster applies, then the ones that no cluster applies."""
-    rooted: set[Place] = set()
+    applied_locations: set[Place] = set()
     for cluster in clusters:
         yield from cluster.kustomizations
         applied = (cluster.root.object, *filter(flux.is_kustomization, cluster.objects))
-        rooted.update(obj.at() for obj in applied)
+        applied_locations.update(obj.at() for obj in applied)
     for obj in filter(flux.is_kustomization, objects):
-        if obj.at() not in rooted:
+        if obj.at() not in applied_locations:
             yield flux.kustomization(obj, path_of(obj), rooted=False)

@@ -42,18 +42,21 @@ def audit_change(terms: AuditConfig, repository: Repository, before: Repository)
     terms = replace(terms, rules=(*terms.rules, *RULES), waivers=replace(terms.waivers, earlier=old_findings))
     new_audit = terms.run_audit(replace(repository, earlier=before, _once={}))
     # A waiver that has expired in the meantime is not caused by the change.
-    stale = (
+    preexisting_problems = (
         {problem.object for problem in terms.run_audit(before).problems}
         if _has_same_waivers(repository, before, terms)
         else ()
     )
     return replace(
-        new_audit, problems=tuple(problem for problem in new_audit.problems if problem.object not in stale)
+        new_audit,
+        problems=tuple(
+            problem for problem in new_audit.problems if problem.object not in preexisting_problems
+        ),
     )
 
 
-def _has_same_waivers(repository: Repository, before: Repository, terms: AuditConfig) -> bool:
-    files = {waiver.place.file for waiver in terms.waivers.waivers}
+def _has_same_waivers(repository: Repository, before: Repository, config: AuditConfig) -> bool:
+    files = {waiver.place.file for waiver in config.waivers.waivers}
     return bool(files) and all(
         before.files.read_lossy(file) == repository.files.read_lossy(file) for file in files
     )

@@ -47,13 +47,14 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
     for entries in before.held.values():
         for owned in entries:
             obj = owned.object
-            defined = (
+            crd_kind_key = (
                 owned.key.cluster,
                 str(obj.get("spec", "group")),
                 str(obj.get("spec", "names", "kind")),
             )
             if not (
-                _holds_data(obj) or (obj.kind == "CustomResourceDefinition" and defined in kinds_with_data)
+                _holds_data(obj)
+                or (obj.kind == "CustomResourceDefinition" and crd_kind_key in kinds_with_data)
             ):
                 continue
             # Skip an object that a second owner applies both before and after the change.
@@ -84,21 +85,21 @@ def _holds_data(obj: Object) -> bool:
 
 
 def _build_finding(owned: OwnedObject, deletion: Deletion, after: Ownership) -> Violation | Unsure:
-    dropped, owner = deletion.dropped, deletion.dropped.owner
-    deleted = "it" if dropped is owned else f"{dropped.key}, and this object with it"
+    pruned, owner = deletion.dropped, deletion.dropped.owner
+    deleted_text = "it" if pruned is owned else f"{pruned.key}, and this object with it"
     new_owner = deletion.heir or min(filter(None, after.owners(owned.key) - {owned.owner}), default=None)
     if deletion.heir:
         message = (
-            f"{owner} hands {deleted.partition(',')[0]} over to {new_owner}, and may delete it "
+            f"{owner} hands {deleted_text.partition(',')[0]} over to {new_owner}, and may delete it "
             "before the new owner adopts it"
         )
     elif new_owner:
-        message = f"it moves to {new_owner}, but {owner} deletes {deleted}"
+        message = f"it moves to {new_owner}, but {owner} deletes {deleted_text}"
     else:
-        message = f"{owner} deletes {deleted}"
+        message = f"{owner} deletes {deleted_text}"
     if owned.key.kind in ("CustomResourceDefinition", "Namespace"):
         message += ", with all its objects"
-    place, cause = dropped.object.at("metadata", "name"), f"{dropped.key.cluster} {dropped.key}"
+    place, cause = pruned.object.at("metadata", "name"), f"{pruned.key.cluster} {pruned.key}"
     if owned.key.kind == CLAIM_OF_VALUES and owned.object.get("chart") not in _CHARTS_DELETING_PVCS:
         return Unsure(
             place,

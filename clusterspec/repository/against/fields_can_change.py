@@ -20,7 +20,7 @@ from clusterspec.repository.reading.clusters import ENCRYPTED, data
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.values import Object, get
 
-_ASSIGNED = object()
+_ASSIGNED_BY_CLUSTER = object()
 """Marks a default that the cluster assigns. Only a change between two explicit values is then certain."""
 _SELECTOR = {"spec.selector": None}
 _ROLE = {"roleRef.kind": None, "roleRef.name": None}
@@ -30,18 +30,18 @@ _IMMUTABLE: Mapping[str, Mapping[str, object]] = {
     | {"spec.volumeMode": "Filesystem"},
     "/PersistentVolumeClaim": {
         "spec.accessModes": None,
-        "spec.dataSource": _ASSIGNED,
+        "spec.dataSource": _ASSIGNED_BY_CLUSTER,
         "spec.dataSourceRef": None,
         "spec.selector": None,
-        "spec.storageClassName": _ASSIGNED,
+        "spec.storageClassName": _ASSIGNED_BY_CLUSTER,
         "spec.volumeMode": "Filesystem",
-        "spec.volumeName": _ASSIGNED,
+        "spec.volumeName": _ASSIGNED_BY_CLUSTER,
     },
     f"/{owners.CLAIM_OF_VALUES}": dict.fromkeys(
-        ("spec.accessMode", "spec.storageClass", "spec.storageClassName"), _ASSIGNED
+        ("spec.accessMode", "spec.storageClass", "spec.storageClassName"), _ASSIGNED_BY_CLUSTER
     ),
     "/Secret": {"type": "Opaque"},
-    "/Service": {"spec.clusterIP": _ASSIGNED},
+    "/Service": {"spec.clusterIP": _ASSIGNED_BY_CLUSTER},
     "apiextensions.k8s.io/CustomResourceDefinition": {"spec.scope": None},
     "apps/DaemonSet": _SELECTOR,
     "apps/Deployment": _SELECTOR,
@@ -66,17 +66,17 @@ _IMMUTABLE: Mapping[str, Mapping[str, object]] = {
     },
 }
 """The fields of each group and kind that the API server refuses to update, with their defaults."""
-_SIZE = ("spec", "resources", "requests", "storage")
+_PVC_SIZE_PATH = ("spec", "resources", "requests", "storage")
 _IMPLICIT_FIELDS = {("volumeMode", "Filesystem"), ("apiVersion", "v1"), ("kind", "PersistentVolumeClaim")}
-_HOOKS = ("helm.sh/hook", "argocd.argoproj.io/hook")
+_HOOK_ANNOTATIONS = ("helm.sh/hook", "argocd.argoproj.io/hook")
 
 
 def check(repo: Repository) -> Iterator[Violation]:
     """Report updates that the API server rejects, unless the object is recreated and holds no data."""
     before, after = owners.index_before_and_after(repo)
-    for key, (owned, *others) in after.held.items():
+    for key, (owned, *other_owners) in after.held.items():
         earlier = before.first(key)
-        if earlier is None or others or len(before.held[key]) > 1 or _is_short_lived(earlier.object):
+        if earlier is None or other_owners or len(before.held[key]) > 1 or _is_short_lived(earlier.object):
             continue
         obj = owned.object
         if not (fields := list(_find_changed_fields(earlier.object, obj))) or exemption(obj.body, "update"):
@@ -95,7 +95,7 @@ def check(repo: Repository) -> Iterator[Violation]:
 def _find_changed_fields(old: Object, new: Object) -> Iterator[str]:
     for field, default in _IMMUTABLE.get(f"{new.group}/{new.kind}", {}).items():
         old_value, new_value = (obj.get(*field.split("."), default=default) for obj in (old, new))
-        if old_value is _ASSIGNED or new_value is _ASSIGNED:
+        if old_value is _ASSIGNED_BY_CLUSTER or new_value is _ASSIGNED_BY_CLUSTER:
             # A Service that has got an address cannot become headless.
             if new_value == "None" and old.get("spec", "type") != "ExternalName":
                 yield field
@@ -103,9 +103,12 @@ def _find_changed_fields(old: Object, new: Object) -> Iterator[str]:
             old_value, new_value
         ):
             yield field
-    old_value, new_value = _parse_quantity(old.get(*_SIZE)), _parse_quantity(new.get(*_SIZE))
+    old_value, new_value = (
+        _parse_quantity(old.get(*_PVC_SIZE_PATH)),
+        _parse_quantity(new.get(*_PVC_SIZE_PATH)),
+    )
     if new.kind == "PersistentVolumeClaim" and old_value and new_value and new_value < old_value:
-        yield ".".join(_SIZE)
+        yield ".".join(_PVC_SIZE_PATH)
     if old.get("immutable") is True and new.kind in ("ConfigMap", "Secret") and data(old) != data(new):
         yield "data"
 
@@ -146,7 +149,11 @@ def _parse_quantity(quantity: object) -> Decimal | None:
 def _is_short_lived(obj: Object) -> bool:
     annotations = obj.get("metadata", "annotations", default={})
     has_ttl = obj.get("spec", "ttlSecondsAfterFinished") is not None
-    return has_ttl or bool(obj.get("metadata", "generateName")) or any(hook in annotations for hook in _HOOKS)
+    return (
+        has_ttl
+        or bool(obj.get("metadata", "generateName"))
+        or any(hook in annotations for hook in _HOOK_ANNOTATIONS)
+    )
 
 
 def _is_forced(owned: OwnedObject, after: Ownership) -> bool:
@@ -154,11 +161,11 @@ def _is_forced(owned: OwnedObject, after: Ownership) -> bool:
     if (owner := after.first(owned.owner)) is None:
         return False
     if flux.is_kustomization(owner.object):
-        marks = (
+        force_settings = (
             owned.object.get("metadata", part, f"{flux.GROUP}/force") for part in ("annotations", "labels")
         )
         return get(owner.object.body, "spec", "force") is True or "enabled" in (
-            str(mark).lower() for mark in marks
+            str(setting).lower() for setting in force_settings
         )
     return pruning.argo_options(owner.object, owned.object).get("Force") == "true"
 

@@ -73,13 +73,13 @@ class Ownership:
         self.partial: set[Key] = set()
         for cluster in repo.clusters:
             self._add_flux(repo, cluster, names.get(cluster.name, cluster.name))
-        for synced in repo.synced:
-            self._add_argo(synced)
+        for source_output in repo.synced:
+            self._add_argo(source_output)
         # Add objects without an owner: top-level Applications, and plain manifests if the repository does not use
         # Flux.
-        indexed = {(held.key.kind, held.object.at()) for entries in self.held.values() for held in entries}
+        indexed = {(owned.key.kind, owned.object.at()) for entries in self.held.values() for owned in entries}
         unowned = (
-            *(synced.source.object for synced in repo.synced),
+            *(source_output.source.object for source_output in repo.synced),
             *(() if repo.clusters else repo.objects),
         )
         for obj in unowned:
@@ -93,7 +93,7 @@ class Ownership:
 
     def owners(self, key: Key) -> set[Key | None]:
         """All owners of an object."""
-        return {held.owner for held in self.held.get(key, ())}
+        return {owned.owner for owned in self.held.get(key, ())}
 
     def _add(
         self, cluster: str, objects: Iterable[Object], owner: Key, release: HelmRelease | None = None
@@ -123,21 +123,21 @@ class Ownership:
             self.partial.add(owner)
         self._add(cluster, release.rendered or () if release.local else _infer_pvcs(release), owner, release)
 
-    def _add_argo(self, synced: SourceOutput) -> None:
-        source = synced.source
+    def _add_argo(self, source_output: SourceOutput) -> None:
+        source = source_output.source
         owner = Key("", argo.GROUP, "Application", "", source.name)
         if source.object.kind == "ApplicationSet" and owner not in self.held:
             self.held[owner].append(
                 OwnedObject(owner, _build_application(source), _object_key("", source.object))
             )
-        if not synced.whole:
+        if not source_output.whole:
             self.partial |= {owner, _object_key("", source.object)}
         destination = get(source.application, "spec", "destination", default={})
         cluster = str(destination.get("name") or destination.get("server") or "")
         cluster = "" if cluster.rstrip("/") in _OWN_CLUSTER else cluster
-        self._add(cluster, synced.objects, owner)
-        if synced.release:
-            self._add_release(cluster, synced.release, owner)
+        self._add(cluster, source_output.objects, owner)
+        if source_output.release:
+            self._add_release(cluster, source_output.release, owner)
 
 
 def _may_hide_objects(unread: Unread) -> bool:

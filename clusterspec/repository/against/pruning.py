@@ -54,7 +54,7 @@ def predict_deletion(
     return Deletion(held, min(filter(None, owners - {owner.key}), default=None))
 
 
-def _is_reinstalled(held: OwnedObject, after: Ownership) -> bool:
+def _is_reinstalled(previous: OwnedObject, after: Ownership) -> bool:
     """Return whether Flux reinstalls the object's release, because its name or target or storage namespace changed."""
 
     def identity(owned: OwnedObject) -> tuple[object, ...]:
@@ -64,46 +64,50 @@ def _is_reinstalled(held: OwnedObject, after: Ownership) -> bool:
         return release.release_name, release.namespace, storage
 
     return all(
-        identity(current) != identity(held) for current in after.held[held.key] if current.owner == held.owner
+        identity(current) != identity(previous)
+        for current in after.held[previous.key]
+        if current.owner == previous.owner
     )
 
 
-def _prunes(owner: Object, held: OwnedObject) -> bool:
+def _prunes(owner: Object, owned: OwnedObject) -> bool:
     """Return whether an owner deletes an object that was removed from the owner's manifests."""
     if flux.is_kustomization(owner):
         # The root Kustomization that `flux bootstrap` creates has pruning enabled.
-        return owner.get("spec", "prune", default=True) is True and not exemption(held.object.body, "prune")
+        return owner.get("spec", "prune", default=True) is True and not exemption(owned.object.body, "prune")
     if owner.kind == "ApplicationSet":
         return owner.get("spec", "syncPolicy", "applicationsSync") not in ("create-only", "create-update")
     if argo.is_application(owner):
         automated = owner.get("spec", "syncPolicy", "automated", default={})
         is_automatic = automated.get("prune") is True and automated.get("enabled") is not False
-        return is_automatic and _argo_option(owner, held.object, "Prune") not in ("false", "confirm")
-    return not _helm_keeps(held.object)
+        return is_automatic and _argo_option(owner, owned.object, "Prune") not in ("false", "confirm")
+    return not _helm_keeps(owned.object)
 
 
-def _is_deleted_with_owner(owner: OwnedObject, held: OwnedObject, before: Ownership) -> bool:
+def _is_deleted_with_owner(owner: OwnedObject, owned: OwnedObject, before: Ownership) -> bool:
     """Whether deleting an owner also deletes the object."""
     obj = owner.object
     if obj.kind == "ApplicationSet":
         return True
     if argo.is_application(obj):
         parent = before.first(owner.owner)
-        by_set = (
+        cascades_from_application_set = (
             parent is not None
             and parent.object.kind == "ApplicationSet"
             and (parent.object.get("spec", "syncPolicy", "preserveResourcesOnDeletion") is not True)
         )
-        cascades = by_set or _FINALIZER in str(obj.get("metadata", "finalizers"))
-        is_kept = _argo_option(obj, held.object, "Delete") in ("false", "confirm") or _helm_keeps(held.object)
-        return cascades and not is_kept and held.object.kind != "CustomResourceDefinition"
+        cascades = cascades_from_application_set or _FINALIZER in str(obj.get("metadata", "finalizers"))
+        is_kept = _argo_option(obj, owned.object, "Delete") in ("false", "confirm") or _helm_keeps(
+            owned.object
+        )
+        return cascades and not is_kept and owned.object.kind != "CustomResourceDefinition"
     if obj.get("spec", "suspend") is True:
         return False
     if flux.is_kustomization(obj):
         policy = obj.get("spec", "deletionPolicy", default="MirrorPrune")
         deletes = obj.get("spec", "prune") is True if policy == "MirrorPrune" else policy != "Orphan"
-        return deletes and not exemption(held.object.body, "prune")
-    return not _helm_keeps(held.object)
+        return deletes and not exemption(owned.object.body, "prune")
+    return not _helm_keeps(owned.object)
 
 
 def _helm_keeps(obj: Object) -> bool:

@@ -75,7 +75,7 @@ def sources(obj: Object, folders: Iterable[str], files: Files | None = None) -> 
     """Yield the sources of an Application or ApplicationSet. Unresolved template actions keep their ``{{``."""
     template_path = ("spec", "template") if obj.kind == "ApplicationSet" else ()
     count = len(obj.get(*template_path, "spec", "sources", default=[]))
-    places = [(*template_path, "spec", "sources", index) for index in range(count)] or [
+    source_paths = [(*template_path, "spec", "sources", index) for index in range(count)] or [
         (*template_path, "spec", "source")
     ]
     for parameters in (
@@ -84,9 +84,9 @@ def sources(obj: Object, folders: Iterable[str], files: Files | None = None) -> 
         application = fill_template(obj.get(*template_path, default={}), parameters)
         name = str(get(application, "metadata", "name", default=obj.name))
         namespace = str(get(application, "spec", "destination", "namespace", default=""))
-        for steps in places:
-            if body := get(application, *steps[len(template_path) :], default={}):
-                yield Source(obj, steps, body, name, "" if OPEN in namespace else namespace, application)
+        for field_path in source_paths:
+            if body := get(application, *field_path[len(template_path) :], default={}):
+                yield Source(obj, field_path, body, name, "" if OPEN in namespace else namespace, application)
 
 
 def includes_file(source: Source, file: str) -> bool:
@@ -161,11 +161,11 @@ def release(source: Source, local: Chart | None, by_file: ByFile) -> HelmRelease
             break
         if isinstance(helm.get(key), str):
             place = source.at("helm", key)
-            written = str(source.object.get(*source.steps, "helm", key))
+            raw_values = str(source.object.get(*source.steps, "helm", key))
             # If generator parameters changed the number of lines, line numbers no longer match the file.
-            has_its_lines = written.count("\n") == helm[key].count("\n")
+            line_numbers_match = raw_values.count("\n") == helm[key].count("\n")
             layers += (
-                layer if has_its_lines else Layer(layer.values, partial(_fixed_place, place))
+                layer if line_numbers_match else Layer(layer.values, partial(_fixed_place, place))
                 for layer in charts.parse_values(helm[key], place)
             )
     for index, parameter in enumerate(maps(helm.get("parameters"))):

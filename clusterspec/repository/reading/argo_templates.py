@@ -22,7 +22,7 @@ Parameters = Mapping[str, Any]
 _ACTION = re.compile(r"\{\{-?\s*+([^{}]{1,500}?)\s*-?\}\}")
 _TOKEN = re.compile(r'"[^"\\]*"|`[^`]*`|[()|]|[^\s()|]+')
 _FIELD = re.compile(r"\$?(?:\.[\w-]+)+|\.")
-_FLAT = re.compile(r"[\w.-]+(?:\[\d+\])?")
+_FLAT_PARAMETER = re.compile(r"[\w.-]+(?:\[\d+\])?")
 _MAX_NAME_LENGTH = 253
 _MAX_INDENT = 100
 
@@ -99,7 +99,7 @@ def fill_template(value: Any, parameters: Parameters) -> Any:
 
 def _render_action(action: re.Match[str], parameters: Parameters) -> str:
     try:
-        if _FLAT.fullmatch(action[1]) and not action[1].startswith("."):
+        if _FLAT_PARAMETER.fullmatch(action[1]) and not action[1].startswith("."):
             value = _get_flat_parameter(action[1], parameters)
         else:
             value = _evaluate_pipeline(iter(_TOKEN.findall(action[1])), parameters)

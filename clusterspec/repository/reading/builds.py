@@ -62,26 +62,30 @@ class Builds:
         path = path_of(kustomization.object)
         if delivery is not None and delivery.copies is not None and path in delivery.folders:
             return self._start_in_artifact(kustomization, delivery, path)
-        in_place = delivery if delivery and delivery.copies is None else Delivery(self._rendering.files)
+        checkout_delivery = (
+            delivery if delivery and delivery.copies is None else Delivery(self._rendering.files)
+        )
         # A root without a sourceRef may have been inferred, so the content of its artifact is not certain.
-        in_place = in_place if kustomization.source else replace(in_place, sure=False)
-        return self._start_in_checkout(kustomization, in_place, is_root=True)
+        checkout_delivery = (
+            checkout_delivery if kustomization.source else replace(checkout_delivery, sure=False)
+        )
+        return self._start_in_checkout(kustomization, checkout_delivery, is_root=True)
 
     def start_build(self, obj: Object) -> tuple[FluxKustomization, Build | None]:
         """Resolve a Kustomization's folder in the repository and start rendering it."""
         path, reference = path_of(obj), obj.get("spec", "sourceRef")
         source = f"{get(reference, 'kind')} {get(reference, 'name')}"
         delivery = self._deliveries.resolve_source(reference, obj)
-        pathless = flux.kustomization(obj, None, rooted=True)
+        unresolved = flux.kustomization(obj, None, rooted=True)
         if "${" in path:
             self._record_unread(
-                pathless,
+                unresolved,
                 "path",
                 f"its path {obj.get('spec', 'path')} contains a variable that is only set in the cluster",
             )
         elif delivery is None:
             self._record_external(
-                pathless, f"no ArtifactGenerator in the repository produces its source {source}"
+                unresolved, f"no ArtifactGenerator in the repository produces its source {source}"
             )
         elif delivery.copies is None:
             kustomization = flux.kustomization(
@@ -92,23 +96,23 @@ class Builds:
             kustomization = flux.kustomization(obj, _find_original_folder(delivery.copies, path), rooted=True)
             return kustomization, self._start_in_artifact(kustomization, delivery, path)
         elif delivery.is_open(path):
-            self._record_external(pathless, f"its source {source} is another repository")
+            self._record_external(unresolved, f"its source {source} is another repository")
         else:
             unread = self._record_unread(
-                pathless, "path", f"its source {source} does not deliver the path {path or '.'}"
+                unresolved, "path", f"its source {source} does not deliver the path {path or '.'}"
             )
-            self._record_undelivered(pathless, delivery, unread)
-        return pathless, None
+            self._record_undelivered(unresolved, delivery, unread)
+        return unresolved, None
 
     def wait_for_build(self, kustomization: FluxKustomization, build: Build) -> str | None:
         """Wait for a render and record its outcome. Return the YAML, or None if it failed."""
-        rendered, reach = build.rendered.result(), build.known.in_the_repository(build.reach)
+        rendered, render_inputs = build.rendered.result(), build.known.in_the_repository(build.reach)
         fallback = kustomization.object.at("spec", "path")
         if self._rendering.record_render(
-            kustomization.path or "", reach, rendered, "/".join(kustomization.key), fallback
+            kustomization.path or "", render_inputs, rendered, "/".join(kustomization.key), fallback
         ):
             return rendered.text
-        if reach.withheld:
+        if render_inputs.withheld:
             self._record_undelivered(kustomization, build.delivery, self._rendering.unread[-1])
         return None
 
@@ -117,7 +121,7 @@ class Builds:
     ) -> Build | None:
         path, index, ignored = kustomization.path or "", self._rendering.known, delivery.ignored
         if path not in index.files.folders:
-            outside = (
+            problem = (
                 "lies outside of the repository"
                 if is_outside_root(path)
                 else "is not a folder in the repository"
@@ -126,7 +130,7 @@ class Builds:
             self._record_unread(
                 kustomization,
                 "path",
-                f"the path {path} of {kustomization} {outside}",
+                f"the path {path} of {kustomization} {problem}",
                 "" if is_root else None,
             )
             return None
@@ -233,8 +237,10 @@ class Builds:
 
 def _find_original_folder(copies: Mapping[str, str], path: str) -> str:
     """Return the repository folder from which an artifact path gets its kustomization, or else its first file."""
-    below = (name for name in copies if is_within(name, path))
-    name = min(below, key=lambda name: (name not in [join(path, filename) for filename in NAMES], name))
+    files_in_path = (name for name in copies if is_within(name, path))
+    name = min(
+        files_in_path, key=lambda name: (name not in [join(path, filename) for filename in NAMES], name)
+    )
     rest = name[len(path) :].lstrip("/")
     return (
         join("", copies[name].removesuffix(rest))

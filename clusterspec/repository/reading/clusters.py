@@ -29,7 +29,9 @@ from clusterspec.repository.values import Object, Unread, maps
 
 ENCRYPTED = "ENC["
 """The prefix of values that SOPS has encrypted."""
-_DISABLED = re.compile(r"^    kustomize\.toolkit\.fluxcd\.io/substitute: disabled$", re.MULTILINE)
+_SUBSTITUTION_DISABLED = re.compile(
+    r"^    kustomize\.toolkit\.fluxcd\.io/substitute: disabled$", re.MULTILINE
+)
 _DOCUMENT_SEPARATOR = "\n---\n"
 
 Settings = dict[tuple[str, str, str], Object]
@@ -58,50 +60,50 @@ class Clusters:
 
     def cluster(self, root: Root) -> Cluster:
         """Render a root Kustomization and all its descendants."""
-        first = root.kustomization
+        root_kustomization = root.kustomization
         self._unset, self._defined = [], set()
         deliveries = Deliveries(self.rendering.files, self.sources, self.written, root.prefix, self._ignored)
         builds = Builds(self.rendering, deliveries, root.prefix)
-        reached = {first.key: first}
+        discovered = {root_kustomization.key: root_kustomization}
         objects: list[Object] = []
-        settings: Settings = {}
-        waiting = [(first, builds.start_root_build(first))]
+        variable_sources: Settings = {}
+        pending_builds = [(root_kustomization, builds.start_root_build(root_kustomization))]
         unstarted: list[Object] = []
-        while waiting:
+        while pending_builds:
             # Flux retries a Kustomization until its variables and source exist, so take one whose variables exist
             # first.
             index = next(
                 (
                     index
-                    for index, (kustomization, _) in enumerate(waiting)
-                    if _has_variables(kustomization, settings)
+                    for index, (kustomization, _) in enumerate(pending_builds)
+                    if _has_variables(kustomization, variable_sources)
                 ),
                 0,
             )
-            current, build = waiting.pop(index)
-            rendered = self._collect_objects(current, build, builds, settings) if build else ()
+            current, build = pending_builds.pop(index)
+            rendered = self._collect_objects(current, build, builds, variable_sources) if build else ()
             objects += rendered
-            settings |= _index_settings(rendered)
+            variable_sources |= _index_settings(rendered)
             deliveries.learn(rendered)
             for kustomization in filter(flux.is_kustomization, rendered):
                 key = (
                     kustomization.namespace or current.target_namespace or current.key[0],
                     kustomization.name,
                 )
-                if key not in reached:
+                if key not in discovered:
                     unstarted.append(replace(kustomization, namespace=key[0]))
-                    reached[key] = flux.kustomization(unstarted[-1], None, rooted=True)
+                    discovered[key] = flux.kustomization(unstarted[-1], None, rooted=True)
             ready = [kustomization for kustomization in unstarted if not deliveries.is_awaited(kustomization)]
-            for kustomization in ready if ready or waiting else list(unstarted):
+            for kustomization in ready if ready or pending_builds else list(unstarted):
                 unstarted.remove(kustomization)
                 child, build = builds.start_build(kustomization)
-                reached[child.key] = child
-                waiting.append((child, build))
+                discovered[child.key] = child
+                pending_builds.append((child, build))
         self.supplies.append(Supply(deliveries, tuple(objects), tuple(builds.undelivered)))
         return Cluster(
-            first.path or ".",
-            first,
-            tuple(reached.values()),
+            root_kustomization.path or ".",
+            root_kustomization,
+            tuple(discovered.values()),
             tuple(objects),
             root.guessed,
             tuple(self._unset),
@@ -109,7 +111,7 @@ class Clusters:
         )
 
     def _collect_objects(
-        self, kustomization: FluxKustomization, build: Build, builds: Builds, settings: Settings
+        self, kustomization: FluxKustomization, build: Build, builds: Builds, variable_sources: Settings
     ) -> tuple[Object, ...]:
         name, path = "/".join(kustomization.key), kustomization.path or ""
         spec, files = kustomization.object.get("spec", default={}), build.known.files
@@ -117,11 +119,11 @@ class Clusters:
         if text is None:
             return ()
         if "postBuild" in spec and "$" in text:
-            variables = self._resolve_variables(kustomization, settings)
+            variables = self._resolve_variables(kustomization, variable_sources)
             self._defined |= {*variables.known, *variables.hidden}
             if variables.known or variables.hidden or not variables.complete:
                 text = _DOCUMENT_SEPARATOR.join(
-                    self._substitute_variables(kustomization, document, variables, settings, files)
+                    self._substitute_variables(kustomization, document, variables, variable_sources, files)
                     for document in text.split(_DOCUMENT_SEPARATOR)
                 )
         objects = self.rendering.objects(text, name, kustomization.object.at("spec", "path"), files)
@@ -133,10 +135,10 @@ class Clusters:
         kustomization: FluxKustomization,
         text: str,
         variables: Variables,
-        settings: Settings,
+        variable_sources: Settings,
         files: Files,
     ) -> str:
-        if "$" not in text or _DISABLED.search(text):
+        if "$" not in text or _SUBSTITUTION_DISABLED.search(text):
             return text
         variables.unset.clear()
         try:
@@ -154,26 +156,26 @@ class Clusters:
         if variables.unset:
             place = kustomization.object.at("spec", "postBuild")
             keys = (
-                _key(kustomization, source)
+                _get_variable_source_key(kustomization, source)
                 for source in maps(kustomization.object.get("spec", "postBuild", "substituteFrom"))
             )
             unread = tuple(
                 Reference(*key, place)
                 for key in keys
-                if not (key in settings or self._find_unique_manifest(*key))
+                if not (key in variable_sources or self._find_unique_manifest(*key))
             )
             defined = frozenset({*variables.known, *variables.hidden})
             for raw in self.rendering.objects(text, "/".join(kustomization.key), place, files):
                 self._unset.append(Unset(raw, frozenset(variables.unset), unread, defined))
         return substituted
 
-    def _resolve_variables(self, kustomization: FluxKustomization, settings: Settings) -> Variables:
+    def _resolve_variables(self, kustomization: FluxKustomization, variable_sources: Settings) -> Variables:
         values: dict[str, str | None] = {}
         complete = True
         for source in maps(kustomization.object.get("spec", "postBuild", "substituteFrom")):
-            source_object = settings.get(_key(kustomization, source)) or self._find_unique_manifest(
-                *_key(kustomization, source)
-            )
+            source_object = variable_sources.get(
+                _get_variable_source_key(kustomization, source)
+            ) or self._find_unique_manifest(*_get_variable_source_key(kustomization, source))
             if source_object is None:
                 complete &= source.get("optional") is True and source.get("kind") == "ConfigMap"
             else:
@@ -196,13 +198,15 @@ class Clusters:
         return matches[0] if len(matches) == 1 else None
 
 
-def _key(kustomization: FluxKustomization, source: Mapping[str, Any]) -> tuple[str, str, str]:
+def _get_variable_source_key(
+    kustomization: FluxKustomization, source: Mapping[str, Any]
+) -> tuple[str, str, str]:
     return str(source.get("kind")), kustomization.object.namespace, str(source.get("name"))
 
 
-def _has_variables(kustomization: FluxKustomization, settings: Settings) -> bool:
+def _has_variables(kustomization: FluxKustomization, variable_sources: Settings) -> bool:
     sources = maps(kustomization.object.get("spec", "postBuild", "substituteFrom"))
-    return all(_key(kustomization, source) in settings for source in sources)
+    return all(_get_variable_source_key(kustomization, source) in variable_sources for source in sources)
 
 
 def _index_settings(objects: Iterable[Object]) -> Settings:

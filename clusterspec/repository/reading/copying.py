@@ -45,19 +45,24 @@ def plan_copy(
             )
             path = join(target, base_of(base_path)) if is_folder else target
             return {} if _is_excluded(base_path, "", excluded) else {path: base_path}
-        below = [name for name in names if is_within(name, base_path)]
+        files_in_folder = [name for name in names if is_within(name, base_path)]
         depth = len(base_path.split("/")) + 1 if base_path else 1
-        kept = (name for name in below if not _is_left_out(name, depth, base_path, excluded))
+        included_files = (
+            name for name in files_in_folder if not _is_left_out(name, depth, base_path, excluded)
+        )
         return (
-            {join(join(target, base_of(base_path)), _relative(name, base_path)): name for name in kept}
-            if below
+            {
+                join(join(target, base_of(base_path)), _relative(name, base_path)): name
+                for name in included_files
+            }
+            if files_in_folder
             else None
         )
     # As in Go's fs.Glob, ** is one path segment. A folder that matches is copied whole.
     segments = pattern.split("/")
-    stripped = pattern.removesuffix("/**") if pattern == f"{base_path}/**" else ""
+    stripped_prefix = pattern.removesuffix("/**") if pattern == f"{base_path}/**" else ""
     return {
-        join(target, _relative(name, stripped)): name
+        join(target, _relative(name, stripped_prefix)): name
         for name in names
         if is_within(name, base_path) and _begins_with(name.split("/"), segments)
         if not _is_left_out(name, len(segments), base_path, excluded)
@@ -119,10 +124,16 @@ def _expand_braces(pattern: str) -> Iterator[str]:
 
 def _matches(pattern: str, path: str) -> bool:
     """Whether a path matches an exclude pattern, in which ``**`` matches any number of segments."""
-    segments, ends = path.split("/"), {0}
+    segments, matched_lengths = path.split("/"), {0}
     for part in pattern.split("/"):
         if part == "**":
-            ends = set(range(min(ends), len(segments) + 1)) if ends else ends
+            matched_lengths = (
+                set(range(min(matched_lengths), len(segments) + 1)) if matched_lengths else matched_lengths
+            )
         else:
-            ends = {end + 1 for end in ends if end < len(segments) and _matches_segment(segments[end], part)}
-    return len(segments) in ends
+            matched_lengths = {
+                end + 1
+                for end in matched_lengths
+                if end < len(segments) and _matches_segment(segments[end], part)
+            }
+    return len(segments) in matched_lengths

@@ -235,27 +235,34 @@ class Deliveries:
     def _follows_the_checkout(self, source: Object) -> bool:
         """Whether a source tracks the root's branch. A tag or another branch may have different files."""
         root = self._sources.find_source({"kind": GIT, "name": SYSTEM}, source)
-        branch, followed = _branch(source), {_branch(root)} if root else {"", "main", "master"}
-        return branch is not None and (source.name == SYSTEM or branch in followed)
+        branch, root_branches = _branch(source), {_branch(root)} if root else {"", "main", "master"}
+        return branch is not None and (source.name == SYSTEM or branch in root_branches)
 
-    def _with_includes(self, own: Delivery, source: Object) -> Delivery:
-        copies, external_folders, defects, sure = dict(own.files), list(own.open), list(own.defects), own.sure
+    def _with_includes(self, base_delivery: Delivery, source: Object) -> Delivery:
+        copies, external_folders, defects, is_certain = (
+            dict(base_delivery.files),
+            list(base_delivery.open),
+            list(base_delivery.defects),
+            base_delivery.sure,
+        )
         for index, include in enumerate(maps(source.get("spec", "include"))):
             name = str(get(include, "repository", "name"))
-            other = self.resolve_source({"kind": GIT, "name": name}, source) or self._external
+            included = self.resolve_source({"kind": GIT, "name": name}, source) or self._external
             origin = join("", str(include.get("fromPath") or "").lstrip("/"))
             target = join("", str(include.get("toPath") or name).lstrip("/"))
-            if other.is_open(origin) or not other.sure:
+            if included.is_open(origin) or not included.sure:
                 external_folders.append(target)
-            elif other.lacks(origin):
+            elif included.lacks(origin):
                 message = f"it includes {origin}, which {GIT} {name} does not deliver"
                 defects.append(Undelivered(source.at("spec", "include", index), str(source), message))
-            sure &= "${" not in origin + target
-            for path, file in other.files.items() if other.sure else ():
+            is_certain &= "${" not in origin + target
+            for path, file in included.files.items() if included.sure else ():
                 copy = join(target, path[len(origin) :].lstrip("/"))
                 if is_within(path, origin) and not self._load_ignore_rules(source)(copy):
                     copies[copy] = file
-        return Delivery(self._files, None, copies, tuple(external_folders), sure=sure, defects=tuple(defects))
+        return Delivery(
+            self._files, None, copies, tuple(external_folders), sure=is_certain, defects=tuple(defects)
+        )
 
     def _artifacts_of(self, generator: Object) -> dict[str, _Artifact]:
         if id(generator) not in self._artifacts:
@@ -279,11 +286,14 @@ class Deliveries:
             if f"@{reference.get('alias')}" == alias:
                 delivery = self.resolve_source(reference, generator) or self._external
                 if self._prefix and delivery.copies is None:
-                    below = {
+                    files_in_prefix = {
                         path: file for path, file in delivery.files.items() if is_within(path, self._prefix)
                     }
                     return replace(
-                        delivery, copies={path[len(self._prefix) + 1 :]: below[path] for path in below}
+                        delivery,
+                        copies={
+                            path[len(self._prefix) + 1 :]: files_in_prefix[path] for path in files_in_prefix
+                        },
                     )
                 return delivery
         return Delivery(self._files, copies={})
@@ -296,41 +306,41 @@ class Deliveries:
         return self._cache[key]
 
     def _apply_copies(self, artifact: _Artifact) -> Delivery:
-        generator, steps = artifact.generator, ("spec", "artifacts", artifact.index, "copy")
+        generator, field_path = artifact.generator, ("spec", "artifacts", artifact.index, "copy")
         copies: dict[str, str] = {}
         external_folders: list[str] = []
         merged: set[str] = set()
         defects: list[Undelivered] = []
-        sure = True
-        for index, copy in enumerate(maps(generator.get(*steps))):
+        is_certain = True
+        for index, copy in enumerate(maps(generator.get(*field_path))):
             origin = copying.fill_placeholders(copy.get("from"), artifact.values)
             alias, _, pattern = origin.partition("/")
             to = copying.fill_placeholders(copy.get("to"), artifact.values).partition("/")[2].lstrip("/")
-            source, top = self._resolve_alias(generator, alias), copying.base(pattern)
+            source, base_path = self._resolve_alias(generator, alias), copying.base(pattern)
             if "${" in origin + to or copy.get("strategy") == "Extract":
                 external_folders.append("" if "${" in to else join("", to))
                 continue
-            sure &= source.sure
+            is_certain &= source.sure
             excluded = [
                 copying.fill_placeholders(exclusion, artifact.values)
                 for exclusion in get(copy, "exclude", default=[])
             ]
             planned_copies = copying.plan_copy(source.files, pattern, to, excluded, copies)
-            if source.is_open(top):
+            if source.is_open(base_path):
                 external_folders.append(join("", to))
             elif planned_copies is None and source.sure:
                 message = f"its artifact {artifact.name} copies {origin}, which matches no file in its source"
-                defects.append(Undelivered(generator.at(*steps, index, "from"), str(generator), message))
+                defects.append(Undelivered(generator.at(*field_path, index, "from"), str(generator), message))
             for path, name in (planned_copies or {}).items():
                 if path in copies and copy.get("strategy") == "Merge":
                     merged.add(path)
                 elif base_of(path):
                     copies[path] = source.files[name]
         # Flux's default ignore rules apply when the artifact is packed.
-        unpacked = sourceignore.build_ignore_filter(Files(self._files.root, ()))
-        packed = {path: file for path, file in copies.items() if not unpacked(path)}
+        is_ignored = sourceignore.build_ignore_filter(Files(self._files.root, ()))
+        packed = {path: file for path, file in copies.items() if not is_ignored(path)}
         return Delivery(
-            self._files, None, packed, tuple(external_folders), frozenset(merged), sure, tuple(defects)
+            self._files, None, packed, tuple(external_folders), frozenset(merged), is_certain, tuple(defects)
         )
 
 

@@ -18,7 +18,7 @@ from clusterspec.repository.values import Place, Unread
 SKIPPED = frozenset({".git", ".terraform", ".venv", "__pycache__", "node_modules"})
 """Folders with generated or downloaded files."""
 LARGEST = limits.LARGEST_MANIFEST
-_GIT_SECONDS = 60
+_GIT_TIMEOUT_SECONDS = 60
 _KIND_BY_SUFFIX = {
     ".yaml": "yaml",
     ".yml": "yaml",
@@ -187,7 +187,7 @@ def _list_git_files(root: Path) -> list[str]:
     environment = {key: value for key, value in os.environ.items() if not key.startswith("GIT_")}
     try:
         process = subprocess.run(
-            git, cwd=root, env=environment, capture_output=True, check=False, timeout=_GIT_SECONDS
+            git, cwd=root, env=environment, capture_output=True, check=False, timeout=_GIT_TIMEOUT_SECONDS
         )
     except (OSError, subprocess.TimeoutExpired):
         return []

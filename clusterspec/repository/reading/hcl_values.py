@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
 DEEPEST = 40
 """The maximum number of nested references."""
-_ENCODERS = frozenset(
+_PASS_THROUGH_FUNCTIONS = frozenset(
     {"jsonencode", "nonsensitive", "sensitive", "tolist", "tomap", "toset", "try", "yamlencode"}
 )
 """Functions that are evaluated as their first argument."""
@@ -226,7 +226,7 @@ def _evaluate_call(children: list[Node], folder: Folder) -> Any:
     arguments = [
         argument for inner in children[1:] for argument in inner.children if argument.type == "expression"
     ]
-    if name in _ENCODERS and arguments:
+    if name in _PASS_THROUGH_FUNCTIONS and arguments:
         return _evaluate_node(arguments[0], folder)
     values = [_evaluate_node(argument, folder) for argument in arguments]
     if name == "merge" and values and all(isinstance(argument, Map) for argument in values):
