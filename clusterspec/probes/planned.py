@@ -108,7 +108,7 @@ def product(
         vantage: Where the request is sent from.
         host: The product's hostname.
         name: The product's name, a key of `MARKS`.
-        roots: A file of trusted CA certificates, or None for the system trust store.
+        roots: A file of trusted CA certificates, or None for the default CAs.
         timeout: The request timeout in seconds.
         port: If set, use plain HTTP to this localhost port of the vantage point instead of HTTPS to `host`. The
             product then sees the request as the ingress controller would send it.

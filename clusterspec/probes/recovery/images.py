@@ -107,7 +107,7 @@ class Registries:
 
     Attributes:
         places: The machines to send requests from. They are tried in order until one gets an HTTP response.
-        roots: Takes a hostname and returns the file of CAs to trust for it, or None for the system trust store.
+        roots: Takes a hostname and returns the file of CAs to trust for it, or None for the default CAs.
 
     """
 

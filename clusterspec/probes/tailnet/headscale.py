@@ -73,7 +73,7 @@ class Headscale:
         vantage: The machine from which requests are sent.
         url: The server's base URL.
         key: Returns the API key.
-        ca: A PEM file of trusted CAs, or None for the system trust store.
+        ca: A PEM file of trusted CAs, or None for the default CAs.
 
     """
 

@@ -57,7 +57,7 @@ def check_scrape(
         origin: Firecrawl's base URL, as "https://HOST".
         url: The page to scrape.
         text: Text that the scraped page must contain.
-        roots: A file of trusted CAs, or None for the system trust store.
+        roots: A file of trusted CAs, or None for the default CAs.
 
     Raises:
         CannotObserve: Firecrawl requires an API key.

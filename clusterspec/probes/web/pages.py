@@ -126,7 +126,7 @@ def visit(
     Args:
         vantage: The machine or pod that sends the requests. CannotObserve is raised if it is unusable.
         url: The URL of the first request.
-        roots: A file of trusted CAs, or None for the system trust store.
+        roots: A file of trusted CAs, or None for the default CAs.
         abroad: Whether to follow redirects to other hosts too, except login redirects to an identity provider.
 
     """

@@ -34,7 +34,7 @@ def images(
         vantage: The machine or pod from which requests are sent.
         endpoint: The mirror URL as configured on a node: "https://HOST/v2/PROJECT" or "https://HOST/PROJECT" for a
             public Harbor project, or "https://HOST/PREFIX" for a CNCF Distribution registry.
-        roots: A file of trusted CAs, or None for the system trust store.
+        roots: A file of trusted CAs, or None for the default CAs.
         timeout: The timeout of each request, in seconds.
 
     """
