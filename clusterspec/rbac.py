@@ -1,6 +1,9 @@
 """Generates least-privilege RBAC for a profile from the permissions used in a recorded run.
 
 `deploy/rbac/` holds each scenario's permissions (`recorded.ini`) and the manifests generated from them.
+
+A profile is a set of scenarios, selected by how much they may change the cluster. A permission (called a "right" in
+the API) is a string such as "list pods"; `Right.of` parses it.
 """
 
 from __future__ import annotations
@@ -32,9 +35,12 @@ ATTACHING = "attaching"
 """The section for the permissions that every run needs before its first scenario."""
 ACCOUNT = "clusterspec"
 """The name of both the ServiceAccount and its namespace."""
-_PUBLIC = ("/api", "/healthz", "/livez", "/readyz", "/version")
+_PUBLIC_PATHS = ("/api", "/healthz", "/livez", "/readyz", "/version")
 """The path prefixes that Kubernetes' default roles allow every user to request."""
-_HEAD = "# The API permissions that each scenario used. `make rights` writes this file and the manifests beside it.\n\n"
+_FILE_HEADER = (
+    "# The API permissions that each scenario used. `make rights` writes this file and the manifests "
+    "beside it.\n\n"
+)
 _RBAC = "rbac.authorization.k8s.io"
 
 Recorded = Mapping[str, Mapping[str, tuple[str, ...]]]
@@ -65,9 +71,13 @@ def collect_run_permissions(run: Run) -> Recorded:
 
 
 def _minimize_permissions(rights: Iterable[str]) -> set[str]:
-    """Drop permissions that every user has. A scenario that discovers all API groups lists every kind."""
+    """Drop the permissions that every user has.
+
+    A scenario that discovers all API groups (`get /apis`) lists whatever kinds the cluster has, so its individual
+    list permissions are replaced by `EVERY_KIND`.
+    """
     permissions = {
-        permission for permission in rights if not permission.partition(" ")[2].startswith(_PUBLIC)
+        permission for permission in rights if not permission.partition(" ")[2].startswith(_PUBLIC_PATHS)
     }
     return (
         {permission for permission in permissions if permission[:5] != "list "} | {EVERY_KIND}
@@ -115,7 +125,7 @@ def format_permissions(recorded: Recorded) -> str:
         }
     )
     file.write(text)
-    return _HEAD + "\n".join(line.rstrip() for line in text.getvalue().strip().splitlines()) + "\n"
+    return _FILE_HEADER + "\n".join(line.rstrip() for line in text.getvalue().strip().splitlines()) + "\n"
 
 
 def _create_parser() -> ConfigParser:
@@ -125,8 +135,8 @@ def _create_parser() -> ConfigParser:
 def only_reads(rights: Iterable[str], tags: Iterable[str] = ()) -> bool:
     """Whether the permissions fit the `readonly` role: only reads, and no `…-admin` credential."""
     needed = tuple(rights)
-    administers = any(Right.of(permission).credential.endswith("-admin") for permission in needed)
-    return not administers and not beyond_reading(needed, tags)
+    uses_admin_credential = any(Right.of(permission).credential.endswith("-admin") for permission in needed)
+    return not uses_admin_credential and not beyond_reading(needed, tags)
 
 
 def get_profile_permissions(recorded: Recorded, profile: str) -> frozenset[str]:
@@ -155,7 +165,10 @@ def secrets(settings: Mapping[str, str]) -> dict[str, tuple[str, str]]:
 
 
 def manifest(rights: Iterable[str], known: Mapping[str, tuple[str, str]]) -> str:
-    """Render a ServiceAccount with minimal roles as YAML. ``known`` is the result of `secrets`."""
+    """Render a ServiceAccount with minimal roles for the permissions in `rights`, as YAML.
+
+    `known` maps each credential to the namespace and name of its Secret, as returned by `secrets`.
+    """
     by_role: dict[str, list[Right]] = {}
     for permission in sorted(rights):
         by_role.setdefault(Right.of(permission).role, []).append(Right.of(permission))
@@ -210,11 +223,11 @@ def _render_binding(role: str, namespace: str = "") -> str:
     )
 
 
-def _render_object(group: str, kind: str, name: str, namespace: str = "", **more: Any) -> str:
+def _render_object(group: str, kind: str, name: str, namespace: str = "", **extra_fields: Any) -> str:
     version = group if group == "v1" else f"{group}/v1"
     metadata = {"name": name, **({"namespace": namespace} if namespace else {})}
     return yaml.safe_dump(
-        {"apiVersion": version, "kind": kind, "metadata": metadata, **more},
+        {"apiVersion": version, "kind": kind, "metadata": metadata, **extra_fields},
         default_flow_style=None,  # lists of words are one line each
         sort_keys=False,
         width=110,

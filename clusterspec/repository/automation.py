@@ -1,4 +1,4 @@
-"""Find the Terraform blocks that create tailnet auth keys."""
+"""Find the Terraform blocks that create Tailscale or Headscale auth keys."""
 
 from __future__ import annotations
 
@@ -8,15 +8,16 @@ from clusterspec.repository.reading.hcl import Block
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.values import walk
 
-_KEY = re.compile(r"headscale_pre_auth_key|tailscale_tailnet_key|preauthkeys\W+create")
+_CREATES_AUTH_KEY = re.compile(r"headscale_pre_auth_key|tailscale_tailnet_key|preauthkeys\W+create")
 
 
 def key_blocks(repo: Repository) -> dict[str, tuple[str, ...]]:
-    """The type and the name of each resource and data source that creates a key for the tailnet."""
+    """Map a description of each resource or data source that creates an auth key to its (type, name) labels."""
     return {
         f"{block} in {block.file}": block.labels
         for block in repo.blocks
-        if block.kind in {"data", "resource"} and _KEY.search(f"{block.labels[:1]} {_join_strings(block)}")
+        if block.kind in {"data", "resource"}
+        and _CREATES_AUTH_KEY.search(f"{block.labels[:1]} {_join_strings(block)}")
     }
 
 

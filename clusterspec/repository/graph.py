@@ -13,10 +13,15 @@ Key = tuple[str, str]
 
 @dataclass(frozen=True, slots=True)
 class Node:
-    """One Kustomization.
+    """One Kustomization in the graph.
 
-    ``depth`` is the length of its longest dependency chain, from 0. ``missing`` marks a dependency that does not
-    exist. ``seconds`` is its effective timeout.
+    Attributes:
+        depth: The length of its longest dependency chain; 0 if it has no dependencies.
+        seconds: Its effective timeout.
+        critical: Whether it is on the critical path, the chain with the largest sum of timeouts.
+        missing: Whether it is named in a ``dependsOn`` but does not exist.
+        cyclic: Whether it is part of a dependency cycle.
+
     """
 
     name: str
@@ -43,26 +48,30 @@ class Graph:
 
 def build_graph(cluster: Cluster) -> Graph:
     """Build the dependency graph of a cluster, without its root Kustomization."""
-    members = {
+    kustomizations = {
         kustomization.key: kustomization
         for kustomization in cluster.kustomizations
         if kustomization.key != cluster.root.key
     }
     dependencies = {
         key: [(reference.namespace, reference.name) for reference in kustomization.depends_on]
-        for key, kustomization in members.items()
+        for key, kustomization in kustomizations.items()
     }
-    missing = {target for targets in dependencies.values() for target in targets if target not in members}
+    missing = {
+        target for targets in dependencies.values() for target in targets if target not in kustomizations
+    }
     nodes: dict[Key, list[Key]] = {**dependencies, **{key: [] for key in missing}}
     order, cyclic = _sort_topologically(nodes)
-    timeouts = {key: _effective_timeout(members.get(key)) for key in nodes}
+    timeouts = {key: _effective_timeout(kustomizations.get(key)) for key in nodes}
     depth: dict[Key, int] = {}
     total_seconds: dict[Key, float] = {}
     predecessors: dict[Key, Key | None] = {}
     for key in order:
-        before = [node for node in nodes[key] if node in depth]
-        depth[key] = 1 + max((depth[node] for node in before), default=-1)
-        predecessors[key] = max(before, key=lambda node: (total_seconds[node], node), default=None)
+        visited_dependencies = [node for node in nodes[key] if node in depth]
+        depth[key] = 1 + max((depth[node] for node in visited_dependencies), default=-1)
+        predecessors[key] = max(
+            visited_dependencies, key=lambda node: (total_seconds[node], node), default=None
+        )
         total_seconds[key] = timeouts[key] + (
             total_seconds[predecessor] if (predecessor := predecessors[key]) is not None else 0
         )

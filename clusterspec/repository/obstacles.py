@@ -26,9 +26,10 @@ RULES = (
 
 
 def find_bootstrap_blockers(root: Path) -> list[str]:
-    """Return the violations of `RULES`, whether the repository has switched these on or not.
+    """Return a message for each violation of `RULES`, even if the repository has disabled these rules.
 
-    Waivers count. The baseline does not: it only says that a violation is old.
+    Violations that the user has explicitly waived are omitted. The baseline file of pre-existing findings is
+    ignored, because an old violation still blocks a bootstrap.
     """
     if missing := extras.describe_missing("repository"):
         return [f"not checked: {missing}"]
@@ -36,11 +37,11 @@ def find_bootstrap_blockers(root: Path) -> list[str]:
     from clusterspec.repository import checking, stored, waivers  # noqa: PLC0415
 
     try:
-        terms = checking.load_audit_config(root, root / waivers.NAME, None, RULES)
+        config = checking.load_audit_config(root, root / waivers.NAME, None, RULES)
     except stored.BadFile as error:
         return [f"not checked: {error}"]
-    terms = replace(terms, rules=tuple(rule for rule in terms.rules if rule.slug in RULES))
-    audit = terms.run_audit(terms.read())
+    config = replace(config, rules=tuple(rule for rule in config.rules if rule.slug in RULES))
+    audit = config.run_audit(config.read())
     # Flux ignores the health checks of a Kustomization that waits for all its objects.
     ignored = {
         (_HEALTH_CHECKS, str(kustomization))

@@ -1,4 +1,8 @@
-"""Identify the quota or webhook that rejected the dry run of a workload's next pod."""
+"""Identify the quota or webhook that rejected the dry run of a workload's next pod.
+
+The "next pod" is the pod that a workload would create from its current template, for example after a node failure.
+Running pods can hide that admission control would now reject such a pod.
+"""
 
 from __future__ import annotations
 
@@ -22,24 +26,24 @@ NEXT_POD_REFUSED = Rule(
     failing="A webhook that was installed after the pods had started rejects their template.",
     harmless="The webhook exempts the namespace of the workload.",
 )
-_WEBHOOKS = ("MutatingWebhookConfiguration", "ValidatingWebhookConfiguration")
+_WEBHOOK_KINDS = ("MutatingWebhookConfiguration", "ValidatingWebhookConfiguration")
 
 
 def webhooks(objects: Objects) -> list[tuple[JsonObject, JsonObject]]:
     """Return every admission webhook with its configuration."""
     return [
         (item, webhook)
-        for kind in _WEBHOOKS
+        for kind in _WEBHOOK_KINDS
         for item in objects.all(kind)
         for webhook in parts(item, "webhooks")
     ]
 
 
 def refusals(api: Api, next_pods: Iterable[NextPod]) -> Iterator[Finding]:
-    """Yield the quota or the webhook that refuses a next pod, or else its workload."""
+    """Yield a finding for each rejected pod, on the responsible quota or webhook if known, else on the workload."""
     # Webhooks are listed only after a rejection, but the RBAC role must always allow it.
-    rights.need(*snapshots.get_list_permissions(*_WEBHOOKS))
-    configurations = cache(partial(snapshots.take, api, *_WEBHOOKS))
+    rights.need(*snapshots.get_list_permissions(*_WEBHOOK_KINDS))
+    configurations = cache(partial(snapshots.take, api, *_WEBHOOK_KINDS))
     for pod in (pod for pod in next_pods if pod.refused):
         workload = Ref.read(pod.workload)
         message = f"the API refuses the next pod of the {workload}: {pod.refused}"

@@ -1,4 +1,4 @@
-"""The filters of Kubernetes' scheduler, for pods that do not exist yet.
+"""Simulate the Kubernetes scheduler's filters to predict whether replacement pods could be scheduled.
 
 Pods are placed one after the other on the emptiest node that accepts them. Preemption is not simulated: a pod with a
 PriorityClass is assumed to get its resources.
@@ -28,14 +28,14 @@ _NOT_READY_TAINTS = frozenset(
     {"node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable", "node.cilium.io/agent-not-ready"}
 )
 """The taints that a node has while it is not Ready."""
-_ROUNDING = 1e-6
+_ROUNDING_TOLERANCE = 1e-6
 _Terms = Sequence[tuple[JsonObject, set[str | None]]]
 """The terms of an affinity, each with the topology domains of the pods that it selects."""
 
 
 @dataclass(frozen=True, slots=True)
 class Pod:
-    """A pod as the scheduler sees it."""
+    """A pod as the scheduler sees it. `claims` names its PVCs, and `requests` totals its resource requests."""
 
     namespace: str
     labels: Mapping[str, str]
@@ -50,7 +50,15 @@ class Pod:
 
 
 class Cluster:
-    """The nodes, and the pods on them. returning: those that count as Ready, even if they are not."""
+    """A simulated cluster: the nodes and the pods on them. Call `begin` before scheduling pods with `place`.
+
+    The `returning` argument names nodes to treat as Ready even if they currently are not.
+
+    Attributes:
+        room: The allocatable amount of each resource, by node name.
+        pods: The pods in the current simulation, by node name.
+
+    """
 
     def __init__(self, objects: Objects, returning: Collection[str] = ()) -> None:
         self.objects = objects
@@ -69,33 +77,34 @@ class Cluster:
         self.pods: dict[str, list[Pod]] = {}
         self._requested: dict[str, defaultdict[str, float]] = {}
         self._changed = set(self.nodes)
-        # Kept in order: to sort all nodes for each pod would take most of the check of a large cluster.
+        # This list is kept sorted, because sorting all nodes for each pod would dominate the run time on a large
+        # cluster.
         self._emptiest_first: list[tuple[float, str]] = []
         self._rank_of: dict[str, tuple[float, str]] = {}
 
     def begin(self, without: Iterable[JsonObject], lost: str = "") -> None:
-        """Reset the simulation to the cluster's current state, without some pods and optionally one node."""
-        gone = {ref_of(pod): part(pod, "spec").get("nodeName", "") for pod in without}
+        """Reset the simulation to the real cluster, minus the pods in `without` and the failed node named `lost`."""
+        removed_pod_nodes = {ref_of(pod): part(pod, "spec").get("nodeName", "") for pod in without}
         # Only the nodes that differ are counted again: this is called for every workload of a cluster.
-        for node in (self._changed | {*gone.values()}) & self.nodes.keys():
+        for node in (self._changed | {*removed_pod_nodes.values()}) & self.nodes.keys():
             self.pods[node], self._requested[node] = [], defaultdict(float)
             for name, pod in self._running[node].items():
-                if name not in gone:
+                if name not in removed_pod_nodes:
                     self._add(pod, node)
             self._rank(node)
         self.pods.pop(lost, None)
         self._rank(lost)
-        self._changed = {lost, *gone.values()}
+        self._changed = {lost, *removed_pod_nodes.values()}
 
     def place(self, pod: Pod) -> dict[str, str]:
         """Schedule a pod. If no node accepts it, return each node's reason."""
         reasons: dict[str, str] = {}
-        avoided, wanted = (
+        anti_affinity_terms, affinity_terms = (
             [(term, self._domains(pod, term)) for term in parts(pod.spec, "affinity", kind, _REQUIRED)]
             for kind in ("podAntiAffinity", "podAffinity")
         )
         for _, node in self._emptiest_first:
-            reasons[node] = next(self._objections(pod, node, avoided, wanted), "")
+            reasons[node] = next(self._objections(pod, node, anti_affinity_terms, affinity_terms), "")
             if not reasons[node]:
                 self._add(pod, node)
                 self._rank(node)
@@ -110,8 +119,8 @@ class Cluster:
 
     def _rank(self, node: str) -> None:
         """Re-rank a node by its free memory. A lost node has no rank."""
-        if former := self._rank_of.pop(node, None):
-            del self._emptiest_first[bisect.bisect_left(self._emptiest_first, former)]
+        if previous_rank := self._rank_of.pop(node, None):
+            del self._emptiest_first[bisect.bisect_left(self._emptiest_first, previous_rank)]
         if node in self.pods:
             self._rank_of[node] = (-self._free(node, "memory"), node)
             bisect.insort(self._emptiest_first, self._rank_of[node])
@@ -119,7 +128,9 @@ class Cluster:
     def _free(self, node: str, resource: str) -> float:
         return self.room[node].get(resource, 0) - self._requested[node][resource]
 
-    def _objections(self, pod: Pod, name: str, avoided: _Terms, wanted: _Terms) -> Iterator[str]:
+    def _objections(
+        self, pod: Pod, name: str, anti_affinity_terms: _Terms, affinity_terms: _Terms
+    ) -> Iterator[str]:
         node = self.nodes[name]
         yield from objections(pod.spec, node)
         for claim in pod.claims:
@@ -129,25 +140,27 @@ class Cluster:
             taken := ports & {port for other in self.pods[name] for port in _list_host_ports(other.spec)}
         ):
             yield f"the host port {min(taken)} is taken"
-        for term, domains in avoided:
+        for term, domains in anti_affinity_terms:
             # With matchLabelKeys, a pod avoids only pods of its own revision.
             if "matchLabelKeys" not in term and self._domain(name, term) in domains - {None}:
                 yield "its anti-affinity excludes a pod that is there"
-        for term, domains in wanted:
+        for term, domains in affinity_terms:
             is_first = not domains and selects(term.get("labelSelector"), pod.labels)
             if not is_first and self._domain(name, term) not in domains:
                 yield "no pod of its affinity is there"
         # A node that has reported no resources is not known to lack any.
         if self.room[name] and not pod.spec.get("priorityClassName"):
             for resource, amount in pod.requests.items():
-                if amount > max(self._free(name, resource), 0) + _ROUNDING:
+                if amount > max(self._free(name, resource), 0) + _ROUNDING_TOLERANCE:
                     yield f"{INSUFFICIENT}{resource}"
 
     def _check_volume(self, namespace: str, claim: str, node: JsonObject) -> Iterator[str]:
-        bound = part(self.objects.get(Ref("PersistentVolumeClaim", namespace, claim)), "spec").get(
+        volume_name = part(self.objects.get(Ref("PersistentVolumeClaim", namespace, claim)), "spec").get(
             "volumeName"
         )
-        volume = part(self.objects.get(Ref("PersistentVolume", "", bound)), "spec") if bound else {}
+        volume = (
+            part(self.objects.get(Ref("PersistentVolume", "", volume_name)), "spec") if volume_name else {}
+        )
         if not _matches_node_selector(node, part(volume, "nodeAffinity", "required")):
             yield f"the volume of PVC {claim} is on another node"
         if driver := part(volume, "csi").get("driver"):
@@ -180,9 +193,13 @@ def _remove_not_ready_taints(node: JsonObject) -> JsonObject:
 def apply_admission_defaults(
     template: JsonObject, runtime_class: JsonObject, own: Iterable[JsonObject] = ()
 ) -> JsonObject:
-    """Return a pod template with what admission adds to its pods for the scheduler.
+    """Return a pod template with the scheduling fields that admission control would add to its pods.
 
-    own: the pods that were made from it, whose tolerations show what other plugins and webhooks add.
+    Args:
+        template: The pod template.
+        runtime_class: The template's RuntimeClass, which can add a node selector, tolerations and overhead.
+        own: Existing pods of this template. Their tolerations show what other admission plugins and webhooks add.
+
     """
     spec, scheduling = part(template, "spec"), part(runtime_class, "scheduling")
     added = {
@@ -202,7 +219,7 @@ def infeasible_resize(pod: JsonObject) -> JsonObject | None:
     for condition in parts(pod, "status", "conditions"):
         if (condition.get("type"), condition.get("reason")) == ("PodResizePending", "Infeasible"):
             return condition
-    # Before Kubernetes 1.33 it was a field.
+    # Before Kubernetes 1.33, the kubelet reported this in `status.resize` instead of a condition.
     return {"reason": "Infeasible"} if part(pod, "status").get("resize") == "Infeasible" else None
 
 
@@ -219,7 +236,7 @@ def objections(spec: JsonObject, node: JsonObject) -> Iterator[str]:
         if spread["whenUnsatisfiable"] == "DoNotSchedule" and spread["topologyKey"] not in labels_of(node):
             yield f"no label {spread['topologyKey']} to spread by"
     taints = [*parts(node, "spec", "taints"), *([_CORDON] if part(node, "spec").get("unschedulable") else [])]
-    # A pod that names its node does not pass the scheduler.
+    # A pod with `nodeName` bypasses the scheduler, so NoSchedule taints do not apply.
     effects = {"NoExecute"} if spec.get("nodeName") else {"NoExecute", "NoSchedule"}
     for taint in taints:
         if taint["effect"] in effects and not any(
@@ -254,7 +271,7 @@ def _list_host_ports(spec: JsonObject) -> set[str]:
 
 
 def _sum_requests(pod: JsonObject) -> dict[str, float]:
-    """The sum of the containers and sidecars, or the largest init container; and the overhead."""
+    """Return a pod's requests: its containers and sidecars, or its largest init container if more, plus overhead."""
     spec = part(pod, "spec")
     total, largest = defaultdict[str, float](float, pods=1.0), defaultdict[str, float](float)
     for group in ("containers", "initContainers"):
@@ -272,7 +289,11 @@ def _sum_requests(pod: JsonObject) -> dict[str, float]:
 
 
 def _get_container_requests(pod: JsonObject, container: JsonObject) -> dict[str, float]:
-    """Return a container's requests. A resize counts the larger of spec and status; if infeasible, status."""
+    """Return a container's resource requests.
+
+    During an in-place resize, the larger of the values in the spec and the status counts. If the resize is
+    infeasible, only the status counts.
+    """
     # A limit is the default request.
     counted = [{**part(container, "resources", "limits"), **part(container, "resources", "requests")}]
     for status in (

@@ -1,4 +1,4 @@
-"""SealedSecrets, the key pairs of their controller, and sealing itself.
+"""Read SealedSecrets and their controller's key pairs, and encrypt (seal) or decrypt values.
 
 The format is that of sealed-secrets (docs/developer/crypto.md): AES-GCM with a new AES-256 key, which RSA-OAEP
 (SHA-256) encrypts. Sealing needs only the certificate.
@@ -32,19 +32,24 @@ if TYPE_CHECKING:
 
 GROUP = "/apis/bitnami.com/v1alpha1"
 CONTROLLER = "sealed-secrets-controller"
-_SCOPE = "sealedsecrets.bitnami.com/"
-_KEYS = "sealedsecrets.bitnami.com/sealed-secrets-key=active"
-_NO_KEY = "no key could decrypt secret"
+_ANNOTATION_PREFIX = "sealedsecrets.bitnami.com/"
+_ACTIVE_KEYS_SELECTOR = "sealedsecrets.bitnami.com/sealed-secrets-key=active"
+_NO_KEY_MESSAGE = "no key could decrypt secret"
 """The controller's message for a value that was sealed for another key or name."""
-_SESSION_KEY = 32
+_SESSION_KEY_BYTES = 32
 _NONCE = bytes(12)  # the session key is used once, so its nonce need not differ
 
 
 @dataclass(frozen=True, slots=True)
 class SealedSecret:
-    """A SealedSecret. decrypted: its latest version is Synced. reason: the message of that condition.
+    """The decryption status of a SealedSecret.
 
-    keys: of the sealed values. undecryptable: no key of the controller decrypts it under this name.
+    Attributes:
+        keys: The key names in `spec.encryptedData`.
+        decrypted: Whether the Synced condition is True for the latest generation.
+        reason: The message of the Synced condition.
+        undecryptable: Whether the controller reports that none of its private keys can decrypt the values.
+
     """
 
     namespace: str
@@ -62,7 +67,15 @@ class SealedSecret:
 
 @dataclass(frozen=True, slots=True)
 class Key:
-    """A key pair of the controller. private: the public key that belongs to its private key."""
+    """A sealing key pair of the controller.
+
+    Attributes:
+        name: The name of the Secret that stores the pair.
+        certificate: The certificate from `tls.crt`.
+        private: Identifies the private key in `tls.key` by the public key derived from it. This allows a comparison
+            with the certificate without keeping the private key.
+
+    """
 
     name: str
     certificate: Certificate
@@ -73,7 +86,7 @@ class Key:
 
 
 def sealed_secrets(api: Api, namespace: str = "", selector: str = "") -> tuple[SealedSecret, ...]:
-    """Return the SealedSecrets of a namespace ("": of all), sorted; `selector` is a label selector."""
+    """Return the sorted SealedSecrets that match a label selector in a namespace ("" for all namespaces)."""
     path = f"{GROUP}/namespaces/{namespace}/sealedsecrets" if namespace else f"{GROUP}/sealedsecrets"
     what = f"the SealedSecrets of {namespace or 'all namespaces'}"
     resources = map(_parse_sealed_secret, api.list(what, path, labelSelector=selector))
@@ -88,7 +101,9 @@ def keys(api: Api, namespace: str) -> tuple[Key, ...]:
 
     """
     what = f"the sealing keys in {namespace}"
-    key_secrets = api.list(what, f"/api/v1/namespaces/{namespace}/secrets", labelSelector=_KEYS)
+    key_secrets = api.list(
+        what, f"/api/v1/namespaces/{namespace}/secrets", labelSelector=_ACTIVE_KEYS_SELECTOR
+    )
     return tuple(sorted(map(_parse_key, key_secrets), key=lambda key: (key.certificate.not_before, key.name)))
 
 
@@ -126,7 +141,7 @@ def seal(certificate: bytes, namespace: str, name: str, value: bytes) -> str:
         raise CannotObserve("a sealing certificate", "this machine", str(error)) from error
     if not isinstance(public, RSAPublicKey):
         raise CannotObserve("a sealing certificate", "this machine", f"its key is {type(public).__name__}")
-    session = os.urandom(_SESSION_KEY)
+    session = os.urandom(_SESSION_KEY_BYTES)
     wrapped = public.encrypt(session, _padding(f"{namespace}/{name}"))
     sealed = len(wrapped).to_bytes(2, "big") + wrapped + AESGCM(session).encrypt(_NONCE, value, None)
     return b64encode(sealed).decode()
@@ -135,7 +150,7 @@ def seal(certificate: bytes, namespace: str, name: str, value: bytes) -> str:
 def decrypt_to_digests(api: Api, key: bytes, selector: str = "") -> Mapping[str, Mapping[str, str]]:
     """Return the digest of each value that a private key (PEM) decrypts, by "NAMESPACE/NAME" and key.
 
-    A value that the key does not decrypt has the digest "". Raises CannotObserve, also without an RSA key.
+    A value that the key does not decrypt has the digest "". Raises CannotObserve on an API error or a non-RSA key.
     """
     try:
         private = certificates.private_key(key)
@@ -145,7 +160,7 @@ def decrypt_to_digests(api: Api, key: bytes, selector: str = "") -> Mapping[str,
         raise CannotObserve("the sealing key", "this machine", "it is not an RSA key")
     return {
         f"{item['metadata']['namespace']}/{item['metadata']['name']}": {
-            name: _digest(private, str(value), _scope(item))
+            name: _decrypt_to_digest(private, str(value), _scope(item))
             for name, value in part(item, "spec", "encryptedData").items()
         }
         for item in api.list("the SealedSecrets", f"{GROUP}/sealedsecrets", labelSelector=selector)
@@ -155,13 +170,13 @@ def decrypt_to_digests(api: Api, key: bytes, selector: str = "") -> Mapping[str,
 def _scope(item: JsonObject) -> str:
     """Return the scope that a sealed value is bound to: none, its namespace, or its namespace and name."""
     metadata, annotations = item["metadata"], part(item, "metadata", "annotations")
-    if annotations.get(f"{_SCOPE}cluster-wide") == "true":
+    if annotations.get(f"{_ANNOTATION_PREFIX}cluster-wide") == "true":
         return ""
-    wide = annotations.get(f"{_SCOPE}namespace-wide") == "true"
+    wide = annotations.get(f"{_ANNOTATION_PREFIX}namespace-wide") == "true"
     return str(metadata["namespace"]) + ("" if wide else f"/{metadata['name']}")
 
 
-def _digest(private: RSAPrivateKey, sealed: str, scope: str) -> str:
+def _decrypt_to_digest(private: RSAPrivateKey, sealed: str, scope: str) -> str:
     try:
         data = b64decode(sealed)
         end = 2 + int.from_bytes(data[:2], "big")
@@ -192,7 +207,7 @@ def _parse_sealed_secret(item: JsonObject) -> SealedSecret:
         keys=frozenset(part(item, "spec", "encryptedData")),
         decrypted=synced is not None and current and synced.get("status") == "True",
         reason=reason,
-        undecryptable=current and _NO_KEY in reason,
+        undecryptable=current and _NO_KEY_MESSAGE in reason,
     )
 
 

@@ -1,4 +1,4 @@
-"""Tailscale's client on a machine, by its command line. Each command takes 40 s at most."""
+"""Query and configure a machine's Tailscale client through its CLI. Each command times out after 40 s."""
 
 from __future__ import annotations
 
@@ -11,14 +11,16 @@ from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Completed, Vantage
 
 RUNNING, NO_DAEMON = "Running", "NoDaemon"
-_NOT_CONNECTED = "failed to connect to local"
+_NO_DAEMON_ERROR = "failed to connect to local"
 _PONG = re.compile(r"(?m)^pong from .* via (\S+) in ")
-_SILENT = re.compile(r"timed out|no reply|no matching peer|node key has expired|is stopped|Logged out")
+_NO_REPLY_OUTPUT = re.compile(
+    r"timed out|no reply|no matching peer|node key has expired|is stopped|Logged out"
+)
 
 
 @dataclass(frozen=True, slots=True)
 class Peer:
-    """Another tailnet node. routes: the subnets that the client routes through this peer."""
+    """Another node of the Tailscale network. `routes` lists the subnets that the client routes through it."""
 
     name: str
     addresses: tuple[str, ...]
@@ -27,7 +29,7 @@ class Peer:
 
 @dataclass(frozen=True, slots=True)
 class Status:
-    """The client's status. state: such as "Running", "NeedsLogin" or `NO_DAEMON`. health: its warnings."""
+    """The client's status. `state` is "Running", "NeedsLogin", `NO_DAEMON` or similar; `health` lists warnings."""
 
     state: str
     accepts_routes: bool = False
@@ -42,7 +44,7 @@ class Status:
 
 @dataclass(frozen=True, slots=True)
 class Pong:
-    """A peer has answered. via: its address and port, or "DERP(region)"."""
+    """A reply to `tailscale ping`. `via` is the peer's address and port, or a relay such as "DERP(region)"."""
 
     via: str
 
@@ -54,7 +56,7 @@ class Pong:
 
 @dataclass(frozen=True, slots=True)
 class Client:
-    """The client that `command` runs at a vantage point."""
+    """A Tailscale client. `vantage` runs commands on its machine, and `command` invokes the CLI there."""
 
     vantage: Vantage
     command: Sequence[str] = ("tailscale",)
@@ -62,7 +64,7 @@ class Client:
     def status(self) -> Status:
         """Return the client's status. Raises CannotObserve if the output cannot be parsed."""
         process = self._run("status", "--json")
-        if process.returncode and _NOT_CONNECTED in process.stderr:
+        if process.returncode and _NO_DAEMON_ERROR in process.stderr:
             return Status(NO_DAEMON, health=(process.stderr.strip(),))
         document = self._json(process, "BackendState")
         peers = (
@@ -90,7 +92,7 @@ class Client:
         process = self._run("ping", f"--c={count}", "--timeout=2s", address)
         if paths := _PONG.findall(process.stdout):
             return Pong(paths[-1])
-        if _SILENT.search(process.stdout + process.stderr):
+        if _NO_REPLY_OUTPUT.search(process.stdout + process.stderr):
             return None
         raise CannotObserve(f"a ping of {address}", self.vantage.name, str(process))
 
@@ -105,7 +107,7 @@ class Client:
     def _json(self, process: Completed, key: str) -> JsonObject:
         document = parse_json_object(process.stdout.encode())
         if document is None or key not in document:
-            # Without the output: it may have a link by which anybody could register this machine.
+            # Omit stdout from the error: it may contain a login URL with which anybody could register this machine.
             reason = process.stderr.strip() or f"it prints no {key}"
             raise CannotObserve(f"`{' '.join(process.argv)}`", self.vantage.name, reason)
         return document

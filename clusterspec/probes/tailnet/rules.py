@@ -1,4 +1,9 @@
-"""Evaluate tailnet observations and report findings. This module makes no network requests."""
+"""Evaluate tailnet observations and report findings. This module makes no network requests.
+
+The tailnet is the Tailscale network through which a public-facing VPS reaches the cluster. Its control server is
+Headscale. The "routers" are the control-plane machines that advertise "the route", the subnet route to the cluster;
+one router serves it at a time. A "node" or `Member` is a machine's registration in Headscale.
+"""
 
 from __future__ import annotations
 
@@ -192,9 +197,15 @@ Members = Sequence[Member]
 
 @dataclass(frozen=True, slots=True)
 class Plan:
-    """The expected tailnet.
+    """The expected state of the tailnet.
 
-    routers: the nodes that must advertise `route`. others: the other nodes. vps: the VPS' tailnet address.
+    Attributes:
+        route: The subnet route to the cluster, in CIDR notation.
+        routers: The hostnames of the machines that must advertise `route`.
+        others: The hostnames of the other cluster machines.
+        vps: The tailnet IP address of the VPS.
+        days_left: The minimum remaining validity of keys and certificates, in days.
+
     """
 
     route: str
@@ -205,7 +216,8 @@ class Plan:
 
     def entries(self, members: Members) -> dict[str, list[Member]]:
         """Return the nodes of the tailnet for each machine; the last is the one in use."""
-        # A machine that has joined again has a newer node, and the VPS has its address on one of them only.
+        # A machine that joined again has several nodes. Only one node of the VPS has its address, so the others are
+        # found by hostname.
         vps_names = {member.name for member in members if self.vps in member.addresses}
         names = {**{name: {name} for name in (*self.routers, *self.others)}, VPS: vps_names}
         return {
@@ -225,7 +237,7 @@ class Plan:
 
 
 def node(name: str) -> Ref:
-    """Return the object of a finding about a machine's client."""
+    """Return the reference by which findings identify a machine's tailnet node."""
     return Ref("Tailnet", "", f"node {name}")
 
 
@@ -257,10 +269,12 @@ def check_membership(plan: Plan, members: Members) -> Iterator[Finding]:
             )
 
 
-def _advise_on_duplicates(plan: Plan, twins: Members) -> str:
+def _advise_on_duplicates(plan: Plan, duplicates: Members) -> str:
     """Return advice for duplicate nodes. An offline node is stale only if exactly one other is online."""
-    offline = [twin for twin in twins if not twin.online and plan.vps not in twin.addresses]
-    if len(offline) == len(twins) - 1 and any(twin.online for twin in twins):
+    offline = [
+        duplicate for duplicate in duplicates if not duplicate.online and plan.vps not in duplicate.addresses
+    ]
+    if len(offline) == len(duplicates) - 1 and any(duplicate.online for duplicate in duplicates):
         return f"Remove the old one: `headscale nodes delete --identifier {offline[0].id}`."
     return (
         "Compare `tailscale ip` on the machine with `headscale nodes list`: two machines may have one name."
@@ -282,7 +296,7 @@ def check_connections(plan: Plan, members: Members, vps: Status) -> Iterator[Fin
 
 
 def check_routers(plan: Plan, members: Members) -> Iterator[Finding]:
-    """Yield the routers that could not serve the route, and other nodes that could take a part of it."""
+    """Yield findings for routers that cannot serve the route, and for other nodes that could take its traffic."""
     current, route = plan.current(members), ip_network(plan.route)
     for name in plan.routers:
         if (member := current.get(name)) is None:
@@ -307,30 +321,31 @@ def check_routers(plan: Plan, members: Members) -> Iterator[Finding]:
     for member in (member for member in members if member.name not in plan.routers):
         # The longest prefix wins, so a wider route, such as an exit node's, takes nothing.
         routes = map(ip_network, sorted({*member.advertised} & {*member.approved}))
-        if taken := [
+        if overlapping_routes := [
             str(network)
             for network in routes
             if network.overlaps(route) and network.prefixlen >= route.prefixlen
         ]:
-            message = f"the node is not a control-plane node but may serve {', '.join(taken)}"
+            message = f"the node is not a control-plane node but may serve {', '.join(overlapping_routes)}"
             yield Finding.of(FOREIGN_ROUTER, node(member.name), message)
 
 
 def check_primary_router(plan: Plan, members: Members, now: datetime) -> Iterator[Finding]:
     """Yield findings if no working node serves the route."""
-    holder = plan.holder(members)
-    if holder is None:
+    active_router = plan.holder(members)
+    if active_router is None:
         routers = [member for member in members if member.name in plan.routers]
-        able = any(
+        has_eligible_router = any(
             member.online and plan.route in {*member.advertised} & {*member.approved} for member in routers
         )
         advice = (
             "Restart Headscale."
-            if able
+            if has_eligible_router
             else "Start tailscaled on the control-plane nodes; approve their route."
         )
         message = (
-            f"no node serves the route, {'although one' if able else 'and none'} with the approved route is "
+            f"no node serves the route, {'although one' if has_eligible_router else 'and none'} with "
+            "the approved route is "
             "online"
         )
         yield Finding.of(
@@ -340,19 +355,19 @@ def check_primary_router(plan: Plan, members: Members, now: datetime) -> Iterato
             *map(str, routers),
             remediation=advice,
         )
-    elif holder.expires and holder.expires <= now:
+    elif active_router.expires and active_router.expires <= now:
         message = f"the node serves {plan.route} with an expired key, so its peers drop its packets"
         yield Finding.of(
             KEY_EXPIRED,
-            node(holder.name),
+            node(active_router.name),
             message,
             remediation="Log the node in again: `tailscale up --force-reauth`.",
         )
-    elif not holder.online:
+    elif not active_router.online:
         message = f"the node serves {plan.route}, and is offline"
         yield Finding.of(
             OFFLINE,
-            node(holder.name),
+            node(active_router.name),
             message,
             remediation="Start its tailscaled, or restart Headscale, which then chooses another router.",
         )
@@ -360,10 +375,11 @@ def check_primary_router(plan: Plan, members: Members, now: datetime) -> Iterato
 
 def check_failover(plan: Plan, members: Members, lost: str, now: datetime) -> Iterator[Finding]:
     """Yield findings if the route has not failed over from the lost router."""
-    holder = plan.holder(members)
-    if holder and holder.name == lost:
+    active_router = plan.holder(members)
+    if active_router and active_router.name == lost:
         message = (
-            f"{lost} is lost, and still counts as {'online' if holder.online else 'offline'} with the route"
+            f"{lost} is lost, and still counts as {'online' if active_router.online else 'offline'} with "
+            "the route"
         )
         yield Finding.of(LOSS_UNNOTICED, CONTROL, message)
     elif unserved := list(check_primary_router(plan, members, now)):
@@ -373,7 +389,7 @@ def check_failover(plan: Plan, members: Members, lost: str, now: datetime) -> It
 
 
 def needs_control(found: Finding) -> Finding:
-    """Reinterpret a finding that appeared when the control server went down."""
+    """Reinterpret a finding from a control server outage: a router that stopped answering needed its relay."""
     if found.reason != ROUTER_SILENT.reason:
         return found
     message = f"without the control server and its relay, the VPS does not reach {found.object}"
@@ -381,7 +397,7 @@ def needs_control(found: Finding) -> Finding:
 
 
 def check_vps(plan: Plan, vps: Status, lost: str = "") -> Iterator[Finding]:
-    """Yield findings if the VPS client does not use the route. lost: a router that it must stop using."""
+    """Yield findings if the VPS does not use the route, or still uses the failed router named `lost`."""
     if vps.state != RUNNING:
         yield Finding.of(CLIENT_NOT_RUNNING, node(VPS), f"its state is {vps.state}", *vps.health)
     elif not vps.accepts_routes:
@@ -399,10 +415,13 @@ def check_vps(plan: Plan, vps: Status, lost: str = "") -> Iterator[Finding]:
 def check_forwarding(
     router: str, pong: Pong | None, failed: Mapping[str, NetworkFailure]
 ) -> Iterator[Finding]:
-    """Yield findings for endpoints that respond on the LAN but not to the VPS. failed: by address and port."""
+    """Yield a finding on the router if endpoints are reachable on the LAN but not from the VPS.
+
+    `pong` is the router's reply to a ping, if any. `failed` maps each "ADDRESS:PORT" to its connection error.
+    """
     if not failed:
         return
-    failures = "; ".join(f"{place}: {failure}" for place, failure in failed.items())
+    failures = "; ".join(f"{endpoint}: {failure}" for endpoint, failure in failed.items())
     if pong is None:
         advice = (
             "Check its power and its key. Only Headscale 0.29 or newer notices a silent loss within seconds."
@@ -435,12 +454,15 @@ def check_direct_paths(pongs: Mapping[str, Pong | None]) -> Iterator[Finding]:
 
 
 def check_local_routes(name: str, hops: Mapping[str, Hop | NoRoute]) -> Iterator[Finding]:
-    """Yield a node that sends to VIPs of its own network through the tunnel."""
-    if far := [
-        to for to, hop in hops.items() if isinstance(hop, Hop) and hop.interface.startswith("tailscale")
+    """Yield a finding if a node routes local VIPs through the tailnet. `hops` gives the next hop for each VIP."""
+    if tunnelled_addresses := [
+        address
+        for address, hop in hops.items()
+        if isinstance(hop, Hop) and hop.interface.startswith("tailscale")
     ]:
         message = (
-            f"the node sends to {', '.join(far)} through the tailnet, although they are on its own network"
+            f"the node sends to {', '.join(tunnelled_addresses)} through the tailnet, although they are on "
+            "its own network"
         )
         yield Finding.of(OWN_NETWORK_THROUGH_TUNNEL, node(name), message)
 

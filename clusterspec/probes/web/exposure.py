@@ -14,15 +14,20 @@ from clusterspec.probes.web.http import Response
 if TYPE_CHECKING:
     from clusterspec.probes.vantage import Vantage
 
-_MAX_HOPS = 5
+_MAX_REQUESTS = 5
 
 
 @dataclass(frozen=True, slots=True)
 class Visit:
-    """The answer to an anonymous request.
+    """The outcome of an anonymous request.
 
-    host, path: as requested. status: of the last answer, after redirects within the host. asks: how it asked for a
-    login; "" if it did not. doubt: why the response may be either a login page or the content.
+    Attributes:
+        host: The requested hostname.
+        path: The requested path.
+        status: The status of the final response, after following redirects within the host.
+        asks: How the website required a login or denied access, such as "a login page", or "" if it did not.
+        doubt: Why the response could be either a login page or the content, or "" if there is no ambiguity.
+
     """
 
     host: str
@@ -43,23 +48,25 @@ class Visit:
 
 
 def visit(vantage: Vantage, host: str, path: str) -> Visit | NetworkFailure:
-    """Request a path of a website without cookies; take at most 25 s.
+    """Request a path without cookies from `vantage`, a machine or pod. Takes at most 25 s.
 
-    A redirect to another host is not followed, and counts as a login only if its URL shows one.
+    A redirect to another host is not followed. It counts as a login only if its target looks like a login URL.
     """
-    last_hop = redirects.follow(
+    final_exchange = redirects.follow(
         f"https://{host}{path}",
         lambda url: anonymous.get(vantage, url, timeout=5.0),
         lambda hop: urlsplit(hop.target).hostname == host,
-        requests=_MAX_HOPS,
+        requests=_MAX_REQUESTS,
     )
-    if isinstance(last_hop, NetworkFailure):
-        return last_hop
-    if last_hop.target:
-        barrier = barriers.classify_external_redirect(last_hop.target)
+    if isinstance(final_exchange, NetworkFailure):
+        return final_exchange
+    if final_exchange.target:
+        barrier = barriers.classify_external_redirect(final_exchange.target)
     else:
-        barrier = barriers.detect_barrier(last_hop.first_url, last_hop.locations, last_hop.answer)
-    return Visit(host, path, last_hop.answer.status, barrier.evidence, barrier.doubt)
+        barrier = barriers.detect_barrier(
+            final_exchange.first_url, final_exchange.locations, final_exchange.answer
+        )
+    return Visit(host, path, final_exchange.answer.status, barrier.evidence, barrier.doubt)
 
 
 def describe_login_barrier(url: str, answer: Response) -> str:

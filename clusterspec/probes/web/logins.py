@@ -1,4 +1,7 @@
-"""Extract the credential from an HTTP request, and recognize responses that reject it."""
+"""Extract the credential from an HTTP request, and recognize responses that reject it.
+
+Together with `refusals`, this prevents account lockouts: a rejected credential is not sent again in the same run.
+"""
 
 from __future__ import annotations
 
@@ -16,8 +19,8 @@ from clusterspec.jsonobjects import parse_json_object
 from clusterspec.probes import refusals
 from clusterspec.probes.refusals import NOT_SENT_AGAIN, Credential, Refusal
 
-_HEADERS = re.compile(r"(?i)authorization|private-token|x-(?!csrf|xsrf)[\w-]*(token|key)")
-"""Such as X-Vault-Token and PowerDNS' X-API-Key."""
+_CREDENTIAL_HEADERS = re.compile(r"(?i)authorization|private-token|x-(?!csrf|xsrf)[\w-]*(token|key)")
+"""Matches the names of headers that carry a credential, such as X-Vault-Token and PowerDNS' X-API-Key."""
 _OTHER_REFUSALS = (
     # authentik answers {"detail": "Token invalid/expired"}.
     (HTTPStatus.FORBIDDEN, re.compile(r"Token invalid/expired")),
@@ -28,7 +31,7 @@ _OTHER_REFUSALS = (
 )
 """Credential rejections by products that do not use 401. Any other 403 only denies the request."""
 _OAUTH_ERRORS = frozenset({"invalid_client", "invalid_grant", "invalid_token", "unauthorized_client"})
-_FORM = "application/x-www-form-urlencoded"
+_FORM_CONTENT_TYPE = "application/x-www-form-urlencoded"
 
 
 def is_credential_rejected(status: int, text: str) -> bool:
@@ -47,7 +50,7 @@ def send_once(
 ) -> requests.Response:
     """Send a request; if the server has refused its credential before, return that refusal instead.
 
-    Raises CannotObserve as `refusals.attempt`.
+    Raises CannotObserve if another failed login could lock the account.
     """
     form = _parse_form(request)
     credential = _extract_credential(request, form, server)
@@ -63,7 +66,7 @@ def send_once(
 
 
 def _parse_form(request: requests.PreparedRequest) -> dict[str, str]:
-    body = request.body if request.headers.get("Content-Type", "").startswith(_FORM) else None
+    body = request.body if request.headers.get("Content-Type", "").startswith(_FORM_CONTENT_TYPE) else None
     text = body.decode(errors="replace") if isinstance(body, bytes) else body
     return dict(parse_qsl(text)) if isinstance(text, str) else {}
 
@@ -75,7 +78,7 @@ def _extract_credential(
     if form.get("grant_type") == "password":
         return Credential(server, form.get("password", ""), form.get("username", ""))
     for name, value in request.headers.items():
-        if value and _HEADERS.fullmatch(name):
+        if value and _CREDENTIAL_HEADERS.fullmatch(name):
             scheme, _, encoded = str(value).partition(" ")
             # OAuth clients also use Basic authentication, but they are not accounts that can be locked.
             if scheme.lower() == "basic" and "grant_type" not in form:
@@ -94,7 +97,7 @@ def _decode_base64(encoded: str) -> str:
 
 def _detect_refusal(reply: requests.Response, form: dict[str, str]) -> Refusal | None:
     status = reply.status_code
-    # RFC 6750, 3.1: the credential is valid, but not for this.
+    # RFC 6750, 3.1: the credential is valid, but lacks the scope for this request.
     if status < HTTPStatus.BAD_REQUEST or "insufficient_scope" in reply.headers.get("WWW-Authenticate", ""):
         return None
     error = str((parse_json_object(reply.content) or {}).get("error"))

@@ -1,4 +1,8 @@
-"""Test whether an HTTPS server accepts large requests and keeps idle connections open."""
+"""Test whether an HTTPS server accepts large requests and keeps idle connections open.
+
+To "announce" a request means to send only its headers, with Content-Length and `Expect: 100-continue`. This tests a
+size limit without uploading a body.
+"""
 
 from __future__ import annotations
 
@@ -49,7 +53,7 @@ class Announced:
 
 @dataclass(frozen=True, slots=True)
 class Idle:
-    """An idle connection. closed: its peer has closed it."""
+    """The state of an idle connection. `closed` is true if the server has closed it."""
 
     closed: bool = False
 
@@ -100,16 +104,19 @@ class Session:
 def session(
     vantage: Vantage, host: str, roots: Path | None
 ) -> Generator[Session | NetworkFailure, None, None]:
-    """Open a connection to a website. roots: as for `ssl`. Raises CannotObserve as `Vantage.dial`."""
+    """Open a TLS connection to a website from `vantage`, a machine or pod.
+
+    `roots` is a file of trusted CAs, or None for the default CAs. Raises CannotObserve if `vantage` is unusable.
+    """
     context = trusting(roots)
     with ExitStack() as stack:
         try:
-            plain = stack.enter_context(vantage.dial(host, _PORT, timeout=10.0))
-            secure = stack.enter_context(context.wrap_socket(plain, server_hostname=host))
+            tcp_socket = stack.enter_context(vantage.dial(host, _PORT, timeout=10.0))
+            tls_socket = stack.enter_context(context.wrap_socket(tcp_socket, server_hostname=host))
         except OSError as error:
             yield _classify_or_raise(error, 10.0)
         else:
-            yield Session(host, secure)
+            yield Session(host, tls_socket)
 
 
 def announce(vantage: Vantage, host: str, size: int, roots: Path | None) -> Announced | NetworkFailure:
@@ -122,11 +129,11 @@ def _build_request(method: str, host: str, *headers: str) -> bytes:
     return "\r\n".join([f"{method} / HTTP/1.1", f"Host: {host}", *headers, "", ""]).encode()
 
 
-def _read_status(secure: ssl.SSLSocket) -> int | NetworkFailure:
+def _read_status(tls_socket: ssl.SSLSocket) -> int | NetworkFailure:
     """Return the status of the next response. Raises EOFError if the peer closes the connection before."""
     line = b""
     while not line.endswith(b"\n"):
-        if len(line) > _MAX_LINE_BYTES or not (byte := secure.recv(1)):
+        if len(line) > _MAX_LINE_BYTES or not (byte := tls_socket.recv(1)):
             raise EOFError
         line += byte
     match = _STATUS.match(line)

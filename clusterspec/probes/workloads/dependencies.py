@@ -1,9 +1,11 @@
-"""The dependencies of workloads at their start, through Secrets and the objects that create these.
+"""Build the graph of what each workload needs in order to start, so that circular dependencies can be found.
 
-A workload needs the non-optional Secrets of its pods, and those from which Flux takes its values.
-A Secret needs the ExternalSecret, Certificate or SealedSecret
-that creates it. Each of these needs its operator, an ExternalSecret also its store with the servers behind it, and a
-Certificate its issuer. Objects are named "KIND NAMESPACE/NAME", or "KIND NAME" without a namespace.
+A workload needs the non-optional Secrets of its pods, and the Secrets from which Flux takes its values. A Secret
+needs the ExternalSecret, Certificate or SealedSecret that creates it, and that object needs its operator. An
+ExternalSecret also needs its store and the servers behind the store. A Certificate also needs its issuer.
+
+Objects are named "KIND NAMESPACE/NAME", or "KIND NAME" if cluster-scoped. An edge is a pair (dependent,
+dependency).
 """
 
 from __future__ import annotations
@@ -24,14 +26,14 @@ if TYPE_CHECKING:
 
 Edges = Iterator[tuple[str, str]]
 _WORKLOADS = {"Deployment": "deployments", "DaemonSet": "daemonsets", "StatefulSet": "statefulsets"}
-_CREATORS = {
+_SECRET_CREATORS = {
     "Certificate": ("cert-manager.io", "certificates", "cert-manager"),
     "ExternalSecret": ("external-secrets.io", "externalsecrets", "external-secrets"),
     "SealedSecret": ("bitnami.com", "sealedsecrets", "sealed-secrets"),
 }
 """The kinds that create Secrets: API group, plural, and their operator's service in the inventory."""
 _OPERATOR = r"(.+-)?{}(-(controller|webhook|cainjector|cert-controller))?"
-"""The workloads of an operator's own chart. Its add-ons, such as cert-manager-webhook-pdns, depend on it."""
+"""The name pattern of an operator's own workloads. It excludes add-ons, such as cert-manager-webhook-pdns."""
 _FLUX_KINDS = {
     "HelmRelease": ("helm.toolkit.fluxcd.io", "helmreleases", ("valuesFrom",)),
     "Kustomization": ("kustomize.toolkit.fluxcd.io", "kustomizations", ("postBuild", "substituteFrom")),
@@ -41,7 +43,7 @@ _FLUX_KINDS = {
 
 @dataclass(frozen=True, slots=True)
 class Needs:
-    """The direct dependencies of each object, by name."""
+    """A dependency graph. `of` maps each object's name to the names of its direct dependencies."""
 
     of: Mapping[str, frozenset[str]]
 
@@ -75,7 +77,7 @@ class Needs:
 
 
 def needs(api: Api, namespaces: Mapping[str, str]) -> Needs:
-    """Return all dependencies. namespaces: of the operators, by their services' names in the inventory."""
+    """Build the cluster's dependency graph. `namespaces` maps each operator's inventory name to its namespace."""
     workloads = [
         (kind, item)
         for kind, plural in _WORKLOADS.items()
@@ -120,7 +122,7 @@ def _list_flux_edges(api: Api, workloads: list[tuple[str, JsonObject]]) -> Edges
 def _list_creator_edges(
     api: Api, workloads: list[tuple[str, JsonObject]], namespaces: Mapping[str, str]
 ) -> Edges:
-    for kind, (group, plural, service) in _CREATORS.items():
+    for kind, (group, plural, service) in _SECRET_CREATORS.items():
         operators = [
             _format_name(workload_kind, item)
             for workload_kind, item in workloads
@@ -131,7 +133,7 @@ def _list_creator_edges(
             creator, namespace = _format_name(kind, item), part(item, "metadata")["namespace"]
             yield f"Secret {namespace}/{_get_target_secret(kind, item)}", creator
             yield from ((creator, operator) for operator in operators)
-            yield from ((creator, source) for source in _sources(kind, item))
+            yield from ((creator, source) for source in _get_issuer_or_store(kind, item))
 
 
 def _get_target_secret(kind: str, item: JsonObject) -> str:
@@ -143,7 +145,7 @@ def _get_target_secret(kind: str, item: JsonObject) -> str:
     return str(names.get(kind) or name)
 
 
-def _sources(kind: str, item: JsonObject) -> Iterator[str]:
+def _get_issuer_or_store(kind: str, item: JsonObject) -> Iterator[str]:
     namespace, spec = part(item, "metadata")["namespace"], part(item, "spec")
     reference = part(spec, {"Certificate": "issuerRef", "ExternalSecret": "secretStoreRef"}.get(kind, ""))
     if reference.get("name"):
@@ -166,7 +168,7 @@ def _list_store_edges(api: Api, workloads: list[tuple[str, JsonObject]]) -> Edge
                 (_format_name(kind, item), server)
                 for server in (_list_backends(service, workloads) if service else ())
             )
-            for secret in _references(vault):
+            for secret in _find_secret_references(vault):
                 yield _format_name(kind, item), secret
 
 
@@ -179,7 +181,7 @@ def _list_backends(service: JsonObject, workloads: list[tuple[str, JsonObject]])
             yield _format_name(kind, item)
 
 
-def _references(value: Any) -> Iterator[str]:
+def _find_secret_references(value: Any) -> Iterator[str]:
     """Yield the Secrets with a namespace that a store authenticates with, or verifies servers with."""
     if isinstance(value, dict):
         reference = cast("JsonObject", value)
@@ -191,18 +193,19 @@ def _references(value: Any) -> Iterator[str]:
         ):
             yield f"Secret {reference['namespace']}/{reference['name']}"
         for inner in reference.values():
-            yield from _references(inner)
+            yield from _find_secret_references(inner)
 
 
 def _list_issuer_edges(api: Api) -> Edges:
-    wanted = [
+    certificate_secrets = [
         (part(certificate, "metadata")["namespace"], part(certificate, "spec").get("secretName"))
         for certificate in _certificates(api)
     ]
     for item in _list_custom_resources(api, "cert-manager.io", "clusterissuers"):
         secret = part(item, "spec", "ca").get("secretName")
-        # The namespace for cluster resources is a flag of cert-manager; the Certificate of the Secret shows it.
-        for namespace in (namespace for namespace, name in wanted if secret and name == secret):
+        # A ClusterIssuer's Secret is in a namespace that a cert-manager flag sets. Infer that namespace from the
+        # Certificate that writes the Secret.
+        for namespace in (namespace for namespace, name in certificate_secrets if secret and name == secret):
             yield _format_name("ClusterIssuer", item), f"Secret {namespace}/{secret}"
 
 

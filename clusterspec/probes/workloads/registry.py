@@ -1,4 +1,8 @@
-"""The images that a pull-through cache has stored. It forwards requests for tags, so they would not show this."""
+"""List the image repositories that a pull-through registry cache has stored.
+
+The repository catalogue is used because the cache forwards tag requests upstream, so they succeed even for images
+that are not cached.
+"""
 
 from __future__ import annotations
 
@@ -17,21 +21,21 @@ if TYPE_CHECKING:
     from clusterspec.probes.web.http import Response
 
 _OK = 200
-_PAGE, _PAGES = 100, 1000
+_PAGE_SIZE, _MAX_PAGES = 100, 1000
 """Harbor's maximum page size, and the maximum number of pages to read."""
 
 
 def images(
     vantage: Vantage, endpoint: str, roots: Path | None = None, *, timeout: float = 10.0
 ) -> frozenset[str] | NetworkFailure:
-    """Return the names of the images in a registry.
+    """Return the names of the image repositories in a registry.
 
     Args:
-        vantage: the source of the request.
-        endpoint: of a node's mirror: "https://HOST/v2/PROJECT" or "https://HOST/PROJECT" for a public project of
-            Harbor, "https://HOST/PREFIX" for a distribution registry.
-        roots: the CA certificates to trust; None for those of this machine.
-        timeout: of each request, in seconds.
+        vantage: The machine or pod from which requests are sent.
+        endpoint: The mirror URL as configured on a node: "https://HOST/v2/PROJECT" or "https://HOST/PROJECT" for a
+            public Harbor project, or "https://HOST/PREFIX" for a CNCF Distribution registry.
+        roots: A file of trusted CAs, or None for the default CAs.
+        timeout: The timeout of each request, in seconds.
 
     """
     parts = urlsplit(endpoint)
@@ -44,13 +48,13 @@ def images(
         return _parse_repositories(get(f"{endpoint.rstrip('/')}/v2/_catalog?n=1000"))
     project = parts.path.removeprefix("/v2").strip("/")
     repositories: set[str] = set()
-    for page in range(1, _PAGES):
-        query = f"page={page}&page_size={_PAGE}"
+    for page in range(1, _MAX_PAGES):
+        query = f"page={page}&page_size={_PAGE_SIZE}"
         names = _parse_repositories(get(f"{api}/projects/{quote(project)}/repositories?{query}"), project)
         if isinstance(names, NetworkFailure):
             return names
         repositories |= names
-        if len(names) < _PAGE:
+        if len(names) < _PAGE_SIZE:
             break
     return frozenset(repositories)
 
@@ -58,7 +62,7 @@ def images(
 def _parse_repositories(
     reply: Response | NetworkFailure, project: str = ""
 ) -> frozenset[str] | NetworkFailure:
-    """Read a distribution registry's catalogue, or one page of the repositories of a project of Harbor's."""
+    """Parse a Distribution registry's catalogue, or one page of a Harbor project's repositories."""
     if isinstance(reply, NetworkFailure) or reply.status != _OK:
         return reply if isinstance(reply, NetworkFailure) else Malformed(str(reply))
     try:

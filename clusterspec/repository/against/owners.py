@@ -1,4 +1,9 @@
-"""Map each object to its owner: a Flux Kustomization, an Argo CD Application or a Helm release."""
+"""Map each object to its owner: a Flux Kustomization, an Argo CD Application or a Helm release.
+
+The owner is the resource that applies the object, and that may delete it when it is removed from Git. ``clusterspec
+decisions --against`` compares the owners before and after a change. An object's ``renderer`` is the
+"NAMESPACE/NAME" of the Flux Kustomization whose build produced it.
+"""
 
 from __future__ import annotations
 
@@ -56,7 +61,10 @@ def _object_key(cluster: str, obj: Object) -> Key:
 class Ownership:
     """An index of objects and their owners.
 
-    ``held`` lists each object once per owner. ``partial`` contains the owners whose objects could not all be read.
+    Attributes:
+        held: All objects by key. An object has one entry for each owner that applies it.
+        partial: The owners whose objects could not all be read.
+
     """
 
     def __init__(self, repo: Repository, names: Mapping[str, str]) -> None:
@@ -65,12 +73,13 @@ class Ownership:
         self.partial: set[Key] = set()
         for cluster in repo.clusters:
             self._add_flux(repo, cluster, names.get(cluster.name, cluster.name))
-        for synced in repo.synced:
-            self._add_argo(synced)
-        # Applications that nothing applies, and the manifests of a repository without either tool.
-        indexed = {(held.key.kind, held.object.at()) for entries in self.held.values() for held in entries}
+        for source_output in repo.synced:
+            self._add_argo(source_output)
+        # Add objects without an owner: top-level Applications, and plain manifests if the repository does not use
+        # Flux.
+        indexed = {(owned.key.kind, owned.object.at()) for entries in self.held.values() for owned in entries}
         unowned = (
-            *(synced.source.object for synced in repo.synced),
+            *(source_output.source.object for source_output in repo.synced),
             *(() if repo.clusters else repo.objects),
         )
         for obj in unowned:
@@ -79,12 +88,12 @@ class Ownership:
         self.held = dict(self.held)
 
     def first(self, key: Key | None) -> OwnedObject | None:
-        """An object, with any of its owners."""
+        """Return the object's entry for its first owner, or None if the object is not in the index."""
         return self.held[key][0] if key is not None and key in self.held else None
 
     def owners(self, key: Key) -> set[Key | None]:
         """All owners of an object."""
-        return {held.owner for held in self.held.get(key, ())}
+        return {owned.owner for owned in self.held.get(key, ())}
 
     def _add(
         self, cluster: str, objects: Iterable[Object], owner: Key, release: HelmRelease | None = None
@@ -114,21 +123,21 @@ class Ownership:
             self.partial.add(owner)
         self._add(cluster, release.rendered or () if release.local else _infer_pvcs(release), owner, release)
 
-    def _add_argo(self, synced: SourceOutput) -> None:
-        source = synced.source
+    def _add_argo(self, source_output: SourceOutput) -> None:
+        source = source_output.source
         owner = Key("", argo.GROUP, "Application", "", source.name)
         if source.object.kind == "ApplicationSet" and owner not in self.held:
             self.held[owner].append(
                 OwnedObject(owner, _build_application(source), _object_key("", source.object))
             )
-        if not synced.whole:
+        if not source_output.whole:
             self.partial |= {owner, _object_key("", source.object)}
         destination = get(source.application, "spec", "destination", default={})
         cluster = str(destination.get("name") or destination.get("server") or "")
         cluster = "" if cluster.rstrip("/") in _OWN_CLUSTER else cluster
-        self._add(cluster, synced.objects, owner)
-        if synced.release:
-            self._add_release(cluster, synced.release, owner)
+        self._add(cluster, source_output.objects, owner)
+        if source_output.release:
+            self._add_release(cluster, source_output.release, owner)
 
 
 def _may_hide_objects(unread: Unread) -> bool:
@@ -172,7 +181,10 @@ def _infer_pvcs(release: HelmRelease) -> Iterator[Object]:
 
 
 def index_before_and_after(repo: Repository) -> tuple[Ownership, Ownership]:
-    """Return the ownership before and after a change. A sole cluster keeps its identity if its root moves."""
+    """Return the ownership indexes before and after a change.
+
+    If both commits have exactly one cluster, it counts as the same cluster even if its root folder moved.
+    """
 
     def both() -> tuple[Ownership, Ownership]:
         earlier = repo.earlier or repo
