@@ -32,6 +32,10 @@ class Repository:
         renders: All Kustomize results, including folders that Flux does not apply.
         clusters: One entry per Flux root. A repository may describe several clusters.
         objects: The rendered objects of all clusters.
+        blocks: The top-level Terraform blocks.
+        texts: The Markdown documents.
+        unread: The inputs that could not be read or rendered.
+        seconds: The time spent in each phase of reading the repository.
         unused: Objects that neither Flux nor Argo CD applies.
         unused_releases: Helm releases that neither Flux nor Argo CD applies.
         foreign: Argo CD sources that point to other repositories.
@@ -75,7 +79,7 @@ class Repository:
 
     @property
     def charted(self) -> tuple[Object, ...]:
-        """The objects of the charts in the repository."""
+        """The objects rendered from the repository's local Helm charts."""
         return tuple(obj for release in self.releases for obj in release.rendered or ())
 
     @property
@@ -96,5 +100,5 @@ class Repository:
         return (release for release in self.releases if id(release.object) in applied)
 
     def kinds(self, *kinds: str) -> tuple[Object, ...]:
-        """The objects of these kinds, as they reach a cluster."""
+        """Return the rendered objects that have one of these kinds."""
         return tuple(obj for obj in self.objects if obj.kind in kinds)

@@ -34,10 +34,17 @@ class Layer:
 class HelmRelease:
     """A Flux HelmRelease, or a chart that Argo CD, Kustomize or another chart installs.
 
-    ``chart`` is the chart name, or its folder for a Git source. ``version`` is "" if unspecified, and ``place`` is
-    where the version is or should be set. ``values`` is the result of merging ``layers``. For a chart in this
-    repository, ``local`` is the chart and ``rendered`` its objects, unless Helm failed. ``release_name`` and
-    ``namespace`` identify the installed release.
+    Attributes:
+        object: The object that declares the release.
+        chart: The chart name, or the chart's folder for a Git source.
+        version: The chart version, or "" if unspecified.
+        release_name: The name of the installed release.
+        namespace: The namespace of the installed release.
+        values: The result of merging ``layers``.
+        local: The chart, if it is in this repository.
+        place: The file and line where the version is or should be set.
+        layers: The values from each source, in order of increasing precedence.
+        rendered: The objects that the local chart renders, or None if the chart is remote or Helm failed.
     """
 
     object: Object
@@ -64,7 +71,7 @@ class HelmRelease:
 
 
 def merge(under: Mapping[str, Any], over: Mapping[str, Any]) -> Map:
-    """Merge values as Helm does: mappings are merged, other values replaced."""
+    """Merge ``over`` into a copy of ``under`` as Helm does: mappings are merged, other values replaced."""
     merged = Map(getattr(over, "line", 1))
     merged.update(under)
     merged.lines.update(getattr(under, "lines", {}))

@@ -1,4 +1,8 @@
-"""Render local charts with ``helm template``, omitting dependencies that Helm would have to download."""
+"""Render local charts with ``helm template``, omitting dependencies that Helm would have to download.
+
+Each chart is first "staged": copied to a temporary folder without those dependencies. A chart that fails to render
+is recorded as an ``Unread``, an input that the repository checks could not examine.
+"""
 
 from __future__ import annotations
 
@@ -36,7 +40,12 @@ _MAX_NESTING = 5
 
 
 class Charts:
-    """Renders the charts of a repository."""
+    """Renders the charts of a repository.
+
+    Attributes:
+        own: The charts in this repository, by folder.
+        used: The folders of the charts that a release uses, directly or as a subchart.
+    """
 
     def __init__(self, rendering: Rendering, own: Mapping[str, Chart]) -> None:
         self._rendering = rendering
@@ -107,6 +116,7 @@ class Charts:
         return subcharts
 
     def _stage(self, chart: Chart, destination: Path, depth: int) -> None:
+        """Copy a chart and its local subcharts to ``destination``, and drop its remote dependencies."""
         if depth > _MAX_NESTING:
             raise limits.LimitExceeded(f"charts are nested above the limit of {_MAX_NESTING} levels")
         subcharts = self._find_subcharts(chart)
@@ -147,6 +157,7 @@ class Charts:
     def _parse_output(
         self, release: HelmRelease, chart: Chart, rendered: Rendered
     ) -> tuple[Object, ...] | None:
+        """Parse Helm's output into objects. If Helm failed, record the chart as unread and return None."""
         objects: list[Object] = []
         error = rendered.error.removeprefix("Error: ").partition("\n\n")[0]
         for part in re.split(r"(?m)^---\n(?=# Source: )", rendered.text):

@@ -35,17 +35,17 @@ def is_settled(root: Path, file: str) -> bool:
     A shallow clone cannot tell and returns True, so that it never reports more than a full clone.
     """
 
-    def line(*arguments: str) -> str:
+    def git_output(*arguments: str) -> str:
         return (git(root, *arguments) or b"").decode().strip()
 
     try:
-        if not (last_commit := line("rev-list", "-1", "HEAD", "--", file)):
+        if not (last_commit := git_output("rev-list", "-1", "HEAD", "--", file)):
             return False
-        later_commits = line(
+        later_commits = git_output(
             "rev-list", "--count", f"--max-count={_COMMITS_TO_SETTLE}", f"{last_commit}..HEAD"
         )
         return (
-            later_commits == str(_COMMITS_TO_SETTLE) or line("rev-parse", "--is-shallow-repository") == "true"
+            later_commits == str(_COMMITS_TO_SETTLE) or git_output("rev-parse", "--is-shallow-repository") == "true"
         )
     except (OSError, subprocess.TimeoutExpired):
         return False

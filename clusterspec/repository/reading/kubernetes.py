@@ -36,6 +36,9 @@ class Scopes:
     """Knows which kinds are cluster-scoped, from a built-in list and from the CRDs in the repository.
 
     Kustomize sets a namespace on every kind that it does not know, even a cluster-scoped one.
+
+    Attributes:
+        defined: The scope ("Cluster" or "Namespaced") that each CRD declares, by API group and kind.
     """
 
     defined: Mapping[tuple[str, str], str] = field(default_factory=dict[tuple[str, str], str])
@@ -76,7 +79,7 @@ def parse_objects(documents: Iterable[Document]) -> Iterator[Object]:
 
 
 def bodies(body: object) -> Iterator[Map]:
-    """The objects that a document holds."""
+    """Yield the Kubernetes manifests in a parsed YAML document: the document itself, or the items of a List."""
     if not isinstance(body, Map) or not isinstance(body.get("kind"), str) or "apiVersion" not in body:
         return
     if body["kind"].endswith("List") and isinstance(body.get("items"), list):

@@ -1,7 +1,10 @@
 """Index kustomization files: which files each refers to, and which entries are unsafe to render.
 
-Kustomize would fetch URLs, read any file on the machine and run plugins. Such entries are removed and reported as
-unread.
+Kustomize would fetch URLs, read any file on the machine and run plugins. Such entries are removed before rendering.
+Each is recorded as an ``Unread``, an input that the repository checks could not examine.
+
+A "source artifact" is the set of files that a Flux source provides. An artifact may omit files of the repository,
+or contain them under different paths.
 """
 
 from __future__ import annotations
@@ -53,12 +56,20 @@ LOGIN = re.compile(r"(?<=://)[^/@]*@|[?&](?!ref=|version=)[^&]*")
 """The parts of a URL that may contain credentials."""
 
 Steps = tuple[str | int, ...]
+"""The path of a field in a YAML document, as mapping keys and list indexes."""
 Ignored = Callable[[str], bool]
+"""A predicate that tests whether a Flux source excludes a file."""
 
 
 @dataclass(frozen=True, slots=True)
 class Entry:
-    """A file or folder that a kustomization names. ``path`` is relative to the repository."""
+    """A file or folder that a kustomization refers to.
+
+    Attributes:
+        path: The path relative to the repository root.
+        role: How Kustomize uses the path: RESOURCE, PATCH, PLUGIN or DATA.
+        place: The file and line of the reference.
+    """
 
     path: str
     role: str
@@ -67,7 +78,13 @@ class Entry:
 
 @dataclass(slots=True)
 class ParsedKustomization:
-    """One kustomization's local entries, the field paths of its removed entries, and the reasons for removal."""
+    """The entries of one kustomization file.
+
+    Attributes:
+        entries: The references to local files and folders.
+        dropped: The field paths of the unsafe entries, which are removed before rendering.
+        unread: The reasons why entries are removed.
+    """
 
     entries: list[Entry] = field(default_factory=list[Entry])
     dropped: list[Steps] = field(default_factory=list[Steps])
@@ -76,9 +93,14 @@ class ParsedKustomization:
 
 @dataclass(slots=True)
 class RenderInputs:
-    """The inputs of a render: files by role, kustomization folders, and the first blocking problem.
+    """Everything that Kustomize reads to render one folder.
 
-    ``withheld`` means that the problem is a file missing from the source artifact.
+    Attributes:
+        files: The role of each input file, by path.
+        folders: The folders of all included kustomizations.
+        unread: The entries that were removed from those kustomizations.
+        problem: The location and description of the first problem that prevents rendering.
+        withheld: Whether ``problem`` is a file that is missing from the source artifact.
     """
 
     files: dict[str, str] = field(default_factory=dict[str, str])
@@ -89,12 +111,19 @@ class RenderInputs:
 
 
 class Index:
-    """The kustomization files of a repository, by folder."""
+    """The kustomization files of a repository, by folder.
+
+    Attributes:
+        by_file: The YAML documents in each file.
+        names: The path of each folder's kustomization file.
+        documents: The YAML document of each folder's kustomization.
+        own: The direct entries of each folder's kustomization, without those of included kustomizations.
+    """
 
     def __init__(self, files: Files, documents: Iterable[Document], unread: Iterable[Unread] = ()) -> None:
-        """unread: the files that Kustomize must not be given."""
+        """Build the index. ``unread`` lists the unreadable files, which must not be passed to Kustomize."""
         self.files = files
-        self._reached: dict[tuple[str, tuple[str, ...], Ignored | None], RenderInputs] = {}
+        self._inputs_cache: dict[tuple[str, tuple[str, ...], Ignored | None], RenderInputs] = {}
         self.by_file: dict[str, list[Document]] = {}
         for document in documents:
             self.by_file.setdefault(document.file, []).append(document)
@@ -112,7 +141,12 @@ class Index:
         }
 
     def index_artifact(self, copies: Mapping[str, str], opened: Iterable[str]) -> Index:
-        """The index of an artifact: see ``Files``."""
+        """Return an index of the files in a source artifact.
+
+        Args:
+            copies: The repository file behind each path in the artifact.
+            opened: The artifact folders that may also contain unknown files from another source.
+        """
         files = replace(self.files, copies=copies, open=tuple(opened))
         return Index(files, chain.from_iterable(self.by_file.values()), self._unread.values())
 
@@ -162,9 +196,9 @@ class Index:
     def reach(self, folder: str, more: Iterable[str] = (), ignored: Ignored | None = None) -> RenderInputs:
         """Return the inputs for rendering a folder and ``more`` folders. ``ignored`` tests for excluded files."""
         key = (folder, tuple(more), ignored)
-        if key not in self._reached:
-            self._reached[key] = self._collect_inputs(*key)
-        return self._reached[key]
+        if key not in self._inputs_cache:
+            self._inputs_cache[key] = self._collect_inputs(*key)
+        return self._inputs_cache[key]
 
     def _collect_inputs(self, folder: str, more: tuple[str, ...], ignored: Ignored | None) -> RenderInputs:
         first = [folder] if folder in self.names else self.made_up(folder, ignored)
@@ -192,6 +226,7 @@ class Index:
         return inputs
 
     def _explain_undelivered(self, entry: Entry, path: str, ignored: Ignored | None) -> str:
+        """Return why Flux cannot find an entry in the source artifact, or "" if it can."""
         if self.files.copies and entry.path not in self.files.copies and entry.path not in self.files.folders:
             beyond = "" if COPIES.match(entry.path) else "../"
             return f"Flux cannot read {beyond}{entry.path}: it is not in the source artifact"
@@ -199,6 +234,7 @@ class Index:
         return f"Flux cannot read {path}: its source ignores it" if is_ignored else ""
 
     def _find_obstacle(self, entry: Entry, path: str) -> str:
+        """Return why an entry prevents rendering, or "" if the entry is usable."""
         if path in self._unread and (entry.role != DATA or path not in self.files):
             return f"it is not rendered, because {path} could not be read"
         if path in self.files:
@@ -318,7 +354,7 @@ class Index:
 
 
 def index_documents(documents: Iterable[Document]) -> Index:
-    """The index of a repository of which only these documents are known."""
+    """Build an index from parsed documents alone, without access to the repository's files."""
     all_documents = tuple(documents)
     return Index(
         Files(Path(os.devnull), tuple(sorted({document.file for document in all_documents}))), all_documents

@@ -3,6 +3,9 @@
 The inputs are staged as symlinks in a temporary folder, with sanitized kustomization files. Each folder is rendered
 through a wrapper kustomization that enables origin annotations. Like Flux, the renderer merges a Flux Kustomization's
 overrides into the folder's own kustomization; it does so in a sibling copy of the folder (the "twin").
+
+In this module, ``known`` is the index of the repository's kustomization files, and ``spec`` is the spec of a Flux
+Kustomization.
 """
 
 from __future__ import annotations
@@ -38,7 +41,7 @@ __all__ = ["NAMES", "Render", "Rendered", "Renderer", "folder_of", "is_remote", 
 
 ORIGIN = "config.kubernetes.io/origin"
 COPY = "repository"
-"""The folder of the staged copy. The wrapper kustomizations are its siblings."""
+"""The name of the folder that holds the staged repository. The wrapper kustomizations are its siblings."""
 _TWIN = re.compile(r"\.flux-[0-9a-f]{12}\b")
 _QUOTED_VALUE = re.compile(r"(?:map\[|\[?patch: \"|literal sources? ?\[?|\{\"|`).*", re.DOTALL)
 """Matches the part of an error message that quotes file content, which may be secret."""
@@ -55,19 +58,25 @@ class Render:
 
 @dataclass(frozen=True, slots=True)
 class Kustomizations:
-    """The kustomization files by folder, the folders that each refers to, and their unread remote entries."""
+    """The kustomization files of a repository.
+
+    Attributes:
+        documents: The parsed kustomization of each folder.
+        refers: The other kustomization folders that each folder includes.
+        unread: The entries that cannot be rendered safely, such as remote resources.
+    """
 
     documents: Mapping[str, Document]
     refers: Mapping[str, frozenset[str]]
     unread: tuple[Unread, ...]
 
     def tops(self) -> tuple[str, ...]:
-        """The folders that no other one refers to, without components."""
+        """Return the top-level folders, which no other kustomization includes. Components are excluded."""
         return index_documents(self.documents.values()).tops()
 
 
 def find(documents: Iterable[Document]) -> Kustomizations:
-    """The kustomizations among the documents."""
+    """Find the kustomizations among parsed YAML documents."""
     known = index_documents(documents)
     refers = {
         folder: frozenset(entry.path for entry in parsed.entries if entry.path in known.documents)
@@ -82,7 +91,7 @@ class Renderer:
     """Renders folders in parallel and caches the results. Use as a context manager, which owns the staged copy."""
 
     def __init__(self, files: Files, known: Index | Kustomizations, within: Path | None = None) -> None:
-        """within: the folder for the staged copy, by default the system's for temporary files."""
+        """Create the staging folder inside ``within``, or by default in the system's temporary folder."""
         self._files = files
         self.known = known if isinstance(known, Index) else Index(files, *manifests.read(files))
         self._folder = tempfile.TemporaryDirectory(prefix="clusterspec-staged-", dir=within)
@@ -111,11 +120,11 @@ class Renderer:
     def of_artifact(self, known: Index) -> Self:
         """Return a renderer for a source artifact that shares this renderer's staging folder."""
         other = copy.copy(self)
-        other.known, other._files = known, known.files  # noqa: SLF001 - of its own class
+        other.known, other._files = known, known.files  # noqa: SLF001 - another instance of this class
         return other
 
     def made_up(self, folder: str) -> Iterator[str]:
-        """The resources that Flux takes from a folder without a kustomization."""
+        """Yield the resources of the kustomization that Flux generates for a folder that has none."""
         return self.known.made_up(folder, sourceignore.build_ignore_filter(self._files))
 
     def reach(self, folder: str, spec: Mapping[str, Any], ignored: Ignored | None = None) -> RenderInputs:
@@ -125,7 +134,7 @@ class Renderer:
     def start_render(
         self, folder: str, spec: Mapping[str, Any] | None = None, ignored: Ignored | None = None
     ) -> Future[Rendered]:
-        """Render a folder, with the changes of a Flux Kustomization with this ``spec``."""
+        """Start rendering a folder in the background, with the overrides from a Flux Kustomization's ``spec``."""
         reach = self.reach(folder, spec or {}, ignored)
         if reach.problem is not None:
             refused: Future[Rendered] = Future()
@@ -144,6 +153,7 @@ class Renderer:
         return self._renders[wrapper_json]
 
     def _stage(self, name: str) -> None:
+        """Symlink a file into the staged repository, or write a sanitized version if it is an unsafe kustomization."""
         folder = self._files.real(folder_of(name))
         name = join(folder, base_of(name))
         if name in self._staged:
@@ -276,7 +286,14 @@ def _apply_overrides(
 def objects(
     parsed: Iterable[Any], sources: Mapping[str, list[Document]], renderer: str, files: Files | None = None
 ) -> Iterator[Object]:
-    """The objects of a render, each with the document that it was written in."""
+    """Yield the objects in Kustomize's output, each linked to the YAML document that defines it.
+
+    Args:
+        parsed: The parsed output documents.
+        sources: The repository's YAML documents, by file.
+        renderer: The name of the Flux Kustomization or folder that was rendered.
+        files: The file listing that maps symlinks and artifact paths back to repository files.
+    """
     for body in parsed:
         if not isinstance(body, Map) or not isinstance(body.get("kind"), str):
             continue
@@ -301,7 +318,7 @@ def objects(
 
 
 def _to_repository_path(path: str) -> str:
-    """A path from Kustomize, relative to the repository."""
+    """Convert a path from an origin annotation to a path relative to the repository root."""
     return join("", _TWIN.sub("", path).removeprefix(f"../{COPY}/")) if path else ""
 
 
@@ -310,7 +327,7 @@ def _pop_origin(body: Map) -> dict[str, str]:
     annotations = get(body, "metadata", "annotations")
     if not isinstance(annotations, Map) or ORIGIN not in annotations:
         return {}
-    # A long path with spaces is folded.
+    # Kustomize wraps a long path that contains spaces across several lines.
     origin = re.sub(r"\n +(?=[^:\n]*$)", " ", str(annotations.pop(ORIGIN)), flags=re.MULTILINE)
     if not annotations:
         del body["metadata"]["annotations"]
@@ -322,7 +339,7 @@ def _pop_origin(body: Map) -> dict[str, str]:
 
 
 def _find_source_document(body: Map, file: str, sources: Mapping[str, list[Document]]) -> Document | None:
-    """The document of this object in its file: with its kind, and the same or a similar name."""
+    """Find the document in ``file`` that defines a rendered object: same kind, and the closest name."""
     candidates = [document for document in sources.get(file, ()) if document.body.get("kind") == body["kind"]]
     name = str(get(body, "metadata", "name", default=""))
     namespace = get(body, "metadata", "namespace")
@@ -340,7 +357,7 @@ def _find_source_document(body: Map, file: str, sources: Mapping[str, list[Docum
 
 
 def place_of_error(folder: str, error: str, known: Index | Kustomizations) -> Place:
-    """The file that an error names, else the first line of the kustomization."""
+    """Locate a Kustomize error: in the file that the message mentions, or else in the folder's kustomization."""
     known = known if isinstance(known, Index) else index_documents(known.documents.values())
     for file in re.findall(r"[\w./-]+\.ya?ml", error):
         for name in (file, join(folder, file)):

@@ -1,4 +1,7 @@
-"""Resource limits for parsing and rendering. A file that exceeds a limit is reported as unread."""
+"""Resource limits for parsing and rendering a GitOps repository.
+
+A file that exceeds a limit is skipped and reported as unreadable. A "render" is one run of Kustomize or Helm.
+"""
 
 from __future__ import annotations
 
@@ -22,10 +25,13 @@ PARSE_SECONDS = 5
 QUICK_SOURCE = 16 * 1024
 """Files up to this many bytes always parse within the time limit."""
 RULE_SECONDS = 60
+"""Time limit for evaluating one rule."""
 RENDER_SECONDS = 600
 """Wall-clock limit for a render, generous enough for a busy machine."""
 RENDER_PROCESSOR_SECONDS = 60
+"""CPU time limit for a render."""
 RENDER_MEMORY = 2048 * MIB
+"""Memory limit for a render, in bytes."""
 
 
 class LimitExceeded(ValueError):

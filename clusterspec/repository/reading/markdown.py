@@ -27,7 +27,7 @@ class Line:
 
 @dataclass(frozen=True, slots=True)
 class Text:
-    """A document."""
+    """A Markdown file and its parsed lines."""
 
     file: str
     lines: tuple[Line, ...]

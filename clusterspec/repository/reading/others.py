@@ -1,4 +1,7 @@
-"""Render everything that Flux does not apply: Argo CD Applications, kustomizations, charts and manifests."""
+"""Render everything that Flux does not apply: Argo CD Applications, kustomizations, charts and manifests.
+
+An input that cannot be rendered is recorded as an ``Unread``, so that the report can say what was not checked.
+"""
 
 from __future__ import annotations
 
@@ -20,23 +23,35 @@ _MAX_NESTING = 10
 
 
 class NonFluxReader:
-    """Collects the objects and releases that Flux does not manage.
+    """Collects the objects and Helm releases that Flux does not manage.
 
-    ``applied`` holds the objects of Argo CD Applications, and ``foreign`` their sources in other repositories.
+    Attributes:
+        applied: The objects that Argo CD Applications apply.
+        releases: The Helm releases that an Application or an applied kustomization installs.
+        unused_releases: The Helm releases that nothing is known to install.
+        foreign: The Application sources that point to other repositories.
+        synced: The output of each Application source.
     """
 
     def __init__(
         self, rendering: Rendering, helm: Charts, written: tuple[Object, ...], own: set[str]
     ) -> None:
-        """``own`` is the set of this repository's URLs. URLs inferred from Applications are added to it."""
+        """Create a reader.
+
+        Args:
+            rendering: The shared record of all renders.
+            helm: The renderer for local charts.
+            written: All objects as they appear in the files, before rendering.
+            own: The URLs of this repository. URLs inferred from Applications are added to the set.
+        """
         self._rendering = rendering
-        self._known = rendering.known
+        self._index = rendering.known
         self._helm = helm
         self._written = written
-        self._own = own
+        self._own_urls = own
         self._seen: set[tuple[Place, str]] = set()
-        self._tops: dict[str, tuple[Object, ...]] = {}
-        self._taken: set[str] = set()
+        self._top_level_objects: dict[str, tuple[Object, ...]] = {}
+        self._applied_folders: set[str] = set()
         self.applied: list[Object] = []
         self.releases: list[HelmRelease] = []
         self.unused_releases: list[HelmRelease] = []
@@ -47,31 +62,33 @@ class NonFluxReader:
     def unused(self) -> list[Object]:
         """The objects that neither Flux nor an Application is known to apply."""
         rendered = (
-            obj for folder, objects in self._tops.items() if folder not in self._taken for obj in objects
+            obj for folder, objects in self._top_level_objects.items() if folder not in self._applied_folders for obj in objects
         )
         return [*rendered, *(obj for obj in self._written if obj.file not in self._rendering.used)]
 
     def read(self, flux_objects: Iterable[Object], *, tell: bool) -> None:
-        """Render all remaining folders and charts.
+        """Render all folders and charts that were not already rendered for Flux.
 
-        With ``tell``, a folder that Kustomize rejects is reported as unread. Otherwise its files are used as
-        written.
+        Args:
+            flux_objects: The objects that Flux applies, which may include Argo CD Applications.
+            tell: Whether to report a folder that Kustomize rejects as unread. If False, the folder's files are
+                checked without rendering.
         """
         inflated = set(self._rendering.folders)
         tops = (
-            top for top in self._known.tops() if top not in inflated and not NOT_APPLIED.search(f"{top}/")
+            top for top in self._index.tops() if top not in inflated and not NOT_APPLIED.search(f"{top}/")
         )
-        self._tops = self._rendering.standalone(tops, tell=tell)
+        self._top_level_objects = self._rendering.standalone(tops, tell=tell)
         self._follow_applications(
             [*flux_objects, *(obj for obj in self.unused if not NOT_APPLIED.search(obj.file))]
         )
         for folder in sorted(self._rendering.folders):
-            if (document := self._known.documents.get(folder)) is not None:
+            if (document := self._index.documents.get(folder)) is not None:
                 chart_releases = list(
-                    charts.kustomization_releases(document, self._helm.own, self._known.by_file)
+                    charts.kustomization_releases(document, self._helm.own, self._index.by_file)
                 )
                 applied = folder in inflated or any(
-                    folder in self._known.reach(top).folders for top in self._taken if chart_releases
+                    folder in self._index.reach(top).folders for top in self._applied_folders if chart_releases
                 )
                 (self.releases if applied else self.unused_releases).extend(
                     self._helm.render_releases(chart_releases)
@@ -89,7 +106,7 @@ class NonFluxReader:
 
     def _follow_applications(self, objects: Iterable[Object]) -> None:
         """Read the sources of the Applications among the objects, recursively."""
-        files = self._known.files
+        files = self._index.files
         folders = files.folders
         waiting = list(objects)
         for _ in range(_MAX_NESTING):
@@ -102,7 +119,7 @@ class NonFluxReader:
             local_sources = (
                 source for source in sources if not source.text("chart") and source.path in folders - {""}
             )
-            self._own.update(address(source.text("repoURL")) for source in local_sources)
+            self._own_urls.update(address(source.text("repoURL")) for source in local_sources)
             synced: list[SourceOutput] = []
             for source in sources:
                 if (
@@ -131,7 +148,7 @@ class NonFluxReader:
 
     def _read_source(self, source: Source) -> list[HelmRelease]:
         """Read a source; return its release if it is a chart."""
-        url, files = source.text("repoURL"), self._known.files
+        url, files = source.text("repoURL"), self._index.files
         path = files.real(source.path)
         if argo.OPEN in url + source.text("chart") + path:
             self._record_unread(
@@ -143,7 +160,7 @@ class NonFluxReader:
             )
         elif source.text("chart") or (url.startswith("oci://") and not path):
             return self._read_chart_source(source, None)
-        elif address(url) not in self._own and (path or self._own):
+        elif address(url) not in self._own_urls and (path or self._own_urls):
             self.foreign.append(source)
             if "path" in source.body:
                 reason = f"its source {address(url)} is another repository"
@@ -154,14 +171,14 @@ class NonFluxReader:
             self._record_unread(
                 source, "path", f"the path {path} of {source.object} is not a folder in the repository", None
             )
-        elif "plugin" in source.body and path not in self._known.names and path not in self._helm.own:
+        elif "plugin" in source.body and path not in self._index.names and path not in self._helm.own:
             self._record_unread(source, "plugin", "it is rendered by a plugin, and plugins are not run", None)
-        elif path in self._helm.own and path not in self._known.names:
+        elif path in self._helm.own and path not in self._index.names:
             return self._read_chart_source(source, path)
         else:
             objects = (
                 self._render_kustomization(source, path)
-                if path in self._known.names
+                if path in self._index.names
                 else self._read_directory(source, path)
             )
             placed = (replace(obj, namespace=obj.namespace or source.namespace) for obj in objects)
@@ -170,22 +187,22 @@ class NonFluxReader:
 
     def _read_chart_source(self, source: Source, path: str | None) -> list[HelmRelease]:
         if path is not None and argo.has_open_values(source):
-            # With its defaults alone, a chart of the repository would yield other objects.
+            # Rendering a local chart with only its default values would produce the wrong objects.
             self._record_unread(source, "helm", "its values are a template that is not expanded", None)
             self._helm.used.add(path)
             return []
         lenient = get(source.body, "helm", "ignoreMissingValueFiles") is True
         for name, place in argo.value_files(source):
-            if name not in self._known.files and not lenient:
+            if name not in self._index.files and not lenient:
                 reason = f"its values {name} are not in the repository"
                 self._rendering.record_unread(Unread(place, "rendered", reason, name, elsewhere=True))
-        return [argo.release(source, None if path is None else self._helm.own[path], self._known.by_file)]
+        return [argo.release(source, None if path is None else self._helm.own[path], self._index.by_file)]
 
     def _render_kustomization(self, source: Source, path: str) -> tuple[Object, ...]:
-        self._taken.add(path)
+        self._applied_folders.add(path)
         spec, renderer = argo.kustomize_overrides(source), self._rendering.renderer
-        if not spec and path in self._tops:
-            return self._tops[path]
+        if not spec and path in self._top_level_objects:
+            return self._top_level_objects[path]
         rendered = renderer.start_render(path, spec).result()
         if not self._rendering.record_render(path, renderer.reach(path, spec), rendered):
             return ()
@@ -196,7 +213,7 @@ class NonFluxReader:
     def _read_directory(self, source: Source, path: str) -> list[Object]:
         real = replace(source, body={**source.body, "path": path})
         objects = [obj for obj in self._written if argo.includes_file(real, obj.file)]
-        if any(folder_of(name) == path for name in self._known.files.with_suffixes(".jsonnet")):
+        if any(folder_of(name) == path for name in self._index.files.with_suffixes(".jsonnet")):
             self._record_unread(source, "path", f"the path {path or '.'} has Jsonnet, which is not run", None)
         elif not objects:
             self._record_unread(

@@ -34,7 +34,13 @@ class Missing(Exception):
 
 @dataclass(frozen=True, slots=True)
 class Rendered:
-    """The output of a program, or its ``error`` in one line, with its ``place`` if that is known."""
+    """The result of running Kustomize or Helm.
+
+    Attributes:
+        text: The rendered YAML.
+        error: The error message, or "" on success.
+        place: The file and line that caused the error, if known.
+    """
 
     text: str = ""
     error: str = ""
@@ -46,7 +52,7 @@ def command(program: str) -> tuple[str, ...]:
     verb = {"kustomize": "build", "helm": "template"}[program]
     # `make setup` installs both programs next to the Python interpreter.
     if executable := shutil.which(program) or shutil.which(program, path=Path(sys.executable).parent):
-        return os.path.abspath(executable), verb  # noqa: PTH100 - a link keeps its name
+        return os.path.abspath(executable), verb  # noqa: PTH100 - symlinks must not be resolved
     from clusterspec.inventory.problem import UserError  # noqa: PLC0415 - slow to import, and rarely needed
     from clusterspec.provisioning.lab.artifacts import conda  # noqa: PLC0415
 
@@ -84,7 +90,7 @@ class Runner:
         self._pool.shutdown(wait=True, cancel_futures=True)
 
     def run(self, program: str, arguments: Sequence[str]) -> Rendered:
-        """The output of a program, or the text of its error."""
+        """Run "kustomize" or "helm", and return its output or its error message."""
         argv = self._command(program)
         if isinstance(argv, Missing):
             return Rendered(error=str(argv))

@@ -1,4 +1,7 @@
-"""Track all renders: which files they used, and which inputs could not be read."""
+"""Track all renders: which files they used, and which inputs could not be read.
+
+A "render" is one run of Kustomize or Helm on a folder of the GitOps repository that is being checked.
+"""
 
 from __future__ import annotations
 
@@ -16,7 +19,16 @@ from clusterspec.repository.values import Document, Object, Place, Unread
 
 
 class Rendering:
-    """The results of all renders. ``used`` maps each input file to its role; other files are used as written."""
+    """The accumulated results of all renders.
+
+    Attributes:
+        known: The index of the repository's kustomization files.
+        scopes: The lookup for cluster-scoped kinds.
+        used: The role (such as "resource" or "patch") of each file that a render read. All other files are checked
+            without rendering.
+        folders: The kustomization folders that the renders included.
+        unread: The inputs that could not be read or rendered.
+    """
 
     def __init__(self, renderer: Renderer, known: Index, written: Iterable[Object], scopes: Scopes) -> None:
         self.renderer = renderer
@@ -44,11 +56,17 @@ class Rendering:
         renderer: str = "",
         fallback: Place | None = None,
     ) -> bool:
-        """Record the used and the missing inputs of a render, and return whether it succeeded.
+        """Record the used and the missing inputs of a render, and return whether the render succeeded.
 
-        renderer: its Flux Kustomization. fallback: the place of an error in a folder without a kustomization.
+        Args:
+            folder: The rendered folder.
+            reach: The input files and folders of the render.
+            rendered: Kustomize's output or error.
+            renderer: The name of the Flux Kustomization that applies the folder, if any.
+            fallback: The file and line at which to report an error if the folder has no kustomization file.
         """
-        # Patches of removed entries had no effect, so they do not count as used.
+        # If entries such as remote resources were removed before rendering, their patches had no effect. Patch files
+        # then do not count as used.
         is_complete = not reach.unread or bool(rendered.error)
         self.used |= {name: role for name, role in reach.files.items() if is_complete or role != PATCH}
         self.folders |= reach.folders

@@ -1,4 +1,10 @@
-"""The root Kustomization of each cluster: from the bootstrap configuration, else inferred from references."""
+"""Find the root Flux Kustomization of each cluster, which directly or indirectly applies all the others.
+
+Roots are read from the bootstrap configuration, or else inferred from the references between Kustomizations.
+
+In this module, ``written`` holds the Kubernetes objects before rendering, ``blocks`` holds the Terraform blocks,
+and ``known`` is the index of kustomization files.
+"""
 
 from __future__ import annotations
 
@@ -23,7 +29,9 @@ _CLUSTER_FOLDER = re.compile(r"(^|/)clusters/[^/]")
 class Root:
     """The root Kustomization of a cluster.
 
-    ``prefix`` is the folder that an OCI artifact was made of. ``guessed``: the folder may be a part of a cluster.
+    Attributes:
+        prefix: The repository folder from which the root's OCI artifact is built, or "".
+        guessed: Whether this is one of several inferred roots, which may really be parts of a single cluster.
     """
 
     kustomization: FluxKustomization
@@ -75,7 +83,7 @@ def find(
     documents: Iterable[Document],
     blocks: Iterable[Block],
     folders: frozenset[str],
-    children: Callable[[Object], Iterable[Object]] | None = None,  # noqa: ARG001 - nothing is rendered to find them
+    children: Callable[[Object], Iterable[Object]] | None = None,  # noqa: ARG001 - kept for compatibility
 ) -> tuple[FluxKustomization, ...]:
     """The root Kustomizations whose folder exists."""
     all_documents = tuple(documents)
@@ -98,7 +106,7 @@ def is_foreign(written: Iterable[Object], obj: Object, root: FluxKustomization) 
 
 
 def _find_artifact_prefix(path: str, declared: Document, folders: frozenset[str]) -> str:
-    """For a root in an OCI artifact, the only folder below which its path exists."""
+    """Return the folder from which a root's OCI artifact is built: the only one that contains ``path``, or ""."""
     if path in folders or "oci://" not in str(declared.body):
         return ""
     prefixes = [folder.removesuffix(f"/{path}") for folder in folders if folder.endswith(f"/{path}")]
@@ -108,7 +116,7 @@ def _find_artifact_prefix(path: str, declared: Document, folders: frozenset[str]
 def _find_declared_roots(
     written: Iterable[Object], documents: Iterable[Document], blocks: Iterable[Block]
 ) -> Iterator[tuple[str, Document | None]]:
-    """The root folders in Terraform, in a FluxInstance or in the values of its chart."""
+    """Yield each root path that Terraform, a FluxInstance or flux-instance Helm values declare, with its document."""
     candidates: list[tuple[object, Document | None]] = [
         (block.body.get("path"), Document(block.file, block.line, block.body))
         for block in blocks
@@ -126,7 +134,7 @@ def _find_declared_roots(
 
 
 def _build_root(synced: Object | None, path: str, source: Document | None, prefix: str = "") -> Root:
-    """The root as `flux bootstrap` wrote it, or as the operator will create it."""
+    """Build a root from the object in gotk-sync.yaml, or else synthesize the object that Flux Operator creates."""
     if synced is None:
         body = Map(source.line if source else 1)
         body.update(

@@ -1,4 +1,8 @@
-"""Type-check the fields that rules read. The API server rejects wrong types; here they are reported as unread."""
+"""Type-check the manifest fields that the repository rules read.
+
+The API server would reject a field of the wrong type. Here the field is reported as an ``Unread``, an input that
+could not be checked. The notation of the schema strings is described at ``_SCHEMAS``.
+"""
 
 from __future__ import annotations
 

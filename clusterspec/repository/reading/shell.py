@@ -25,10 +25,12 @@ _TERRAFORM_INTERPOLATION = re.compile(r"\$\{(?=[^{}]*[.(\[])[^{}]*\}")
 
 @dataclass(frozen=True, slots=True)
 class Command:
-    """One simple command.
+    """One simple shell command.
 
-    ``words`` have no quotes. Variables with one literal value are replaced by it, others stay as ``$NAME``; the output
-    of another command is ``$(…)``.
+    Attributes:
+        words: The program and its arguments, without quotes. A variable that has a single literal value is
+            expanded, and other variables stay as ``$NAME``. A command substitution appears as ``$(…)``.
+        place: The file and line of the command.
     """
 
     words: tuple[str, ...]
@@ -51,7 +53,7 @@ class Script:
 
 @dataclass(frozen=True, slots=True)
 class Scripts:
-    """All scripts, and what could not be read."""
+    """The parsed scripts, and in ``unread`` the scripts that could not be read or parsed."""
 
     scripts: tuple[Script, ...] = ()
     unread: tuple[Unread, ...] = ()
@@ -122,7 +124,7 @@ def _check_bash_syntax(text: str) -> str:
 
 
 def _find_constant_variables(root: Node) -> Mapping[str, str]:
-    """The variables with exactly one value, which is literal."""
+    """Return the variables that are only ever assigned one literal value."""
     variables: dict[str, str | None] = {}
     for node in _find_nodes(root, "variable_assignment"):
         name, value = node.child_by_field_name("name"), node.child_by_field_name("value")

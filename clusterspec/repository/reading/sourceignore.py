@@ -35,8 +35,11 @@ def build_ignore_filter(files: Files, of_source: str = "") -> Ignored:
     patterns = [(folder, pattern) for folder, line in reversed(lines) for pattern in _compile_patterns(line)]
 
     @cache
-    def last(path: str) -> int:
-        """The position from the end of the last pattern that matches a file, or a folder with its slash."""
+    def find_deciding_pattern(path: str) -> int:
+        """Return the index of the first match in ``patterns``, or the list's length if no pattern matches.
+
+        The list is in reverse file order, because the last matching line wins. A folder path must end in a slash.
+        """
         for position, (folder, pattern) in enumerate(patterns):
             if is_within(path, folder) and pattern.match_file(path[len(folder) :].lstrip("/")) is not None:
                 return position
@@ -44,7 +47,7 @@ def build_ignore_filter(files: Files, of_source: str = "") -> Ignored:
 
     def is_ignored(name: str) -> bool:
         # Unlike in Git, a later pattern can re-include a file in an excluded folder.
-        position = min(last(path) for path in (name, *(f"{folder}/" for folder in parents(name) if folder)))
+        position = min(find_deciding_pattern(path) for path in (name, *(f"{folder}/" for folder in parents(name) if folder)))
         return position < len(patterns) and bool(patterns[position][1].include)
 
     return is_ignored
@@ -55,5 +58,5 @@ def _compile_patterns(line: str) -> list:  # pyright: ignore[reportMissingTypeAr
         return [
             pattern for pattern in GitIgnoreSpec.from_lines([line]).patterns if pattern.include is not None
         ]
-    except Exception:  # noqa: BLE001 - its own errors and those of re; Flux matches nothing by such a line
+    except Exception:  # noqa: BLE001 - pathspec and re raise various errors; Flux ignores an invalid pattern
         return []

@@ -1,4 +1,8 @@
-"""Resolve Flux source references, and determine which sources point to this repository."""
+"""Resolve Flux source references, and determine which sources point to this repository.
+
+In this module, ``reference`` is the value of a ``sourceRef`` field, and ``by`` is the object that contains the
+field. ``written`` holds the repository's objects before rendering.
+"""
 
 from __future__ import annotations
 
@@ -44,9 +48,9 @@ class Sources:
 
     def __init__(self, written: Iterable[Object], folders: frozenset[str]) -> None:
         objects = tuple(written)
-        self._written = [obj for obj in objects if obj.kind in _KINDS and obj.get("spec", "url")]
+        self._sources = [obj for obj in objects if obj.kind in _KINDS and obj.get("spec", "url")]
         self._generators = [obj for obj in objects if obj.kind == "ArtifactGenerator"]
-        urls = [obj.get("spec", "url") for obj in self._written if obj.name == SYSTEM]
+        urls = [obj.get("spec", "url") for obj in self._sources if obj.name == SYSTEM]
         urls += [obj.get("spec", "sync", "url") for obj in objects if obj.kind == "FluxInstance"]
         if not any(urls):
             # Assume that a source is this repository if a Kustomization uses it with a path that exists here.
@@ -60,7 +64,7 @@ class Sources:
     def find_source(self, reference: Any, by: Object) -> Object | None:
         """Return the source that best matches a ``sourceRef``."""
         wanted = get(reference, "kind"), get(reference, "name")
-        candidates = [obj for obj in self._written if (obj.kind, obj.name) == wanted]
+        candidates = [obj for obj in self._sources if (obj.kind, obj.name) == wanted]
         return nearest(candidates, reference, by)
 
     def adopt(self, reference: Any, by: Object) -> None:
@@ -84,7 +88,7 @@ class Sources:
         return None
 
     def path(self, obj: Object) -> str | None:
-        """The path of a Flux Kustomization in this repository, before anything is rendered; None if it has none."""
+        """Return the repository folder that an unrendered Flux Kustomization applies, or None if it is not here."""
         reference = obj.get("spec", "sourceRef")
         if get(reference, "kind") == "ExternalArtifact":
             return self.of_artifact(str(get(reference, "name")), path_of(obj))
@@ -92,6 +96,7 @@ class Sources:
 
 
 def _find_copy_origin(copy: Mapping[str, object], path: str) -> str | None:
+    """Map an artifact path back to a repository folder through one ``copy`` entry, or return None."""
     origin = str(copy.get("from", "")).partition("/")[2].removesuffix("**")
     target = str(copy.get("to", "")).partition("/")[2].strip("/")
     if not target:

@@ -1,7 +1,7 @@
 """Apply Flux ``postBuild`` variable substitution, using the values that are in the repository.
 
-The forms are those of Flux's envsubst, which differs from a shell: ``$NAME`` stays, ``$$`` is ``$``, and ``:+`` and
-``:?`` give a default like ``:=``.
+The syntax follows Flux's envsubst, which differs from a shell: ``$NAME`` without braces is not expanded, ``$$``
+becomes ``$``, and the operators ``:+`` and ``:?`` supply a default value like ``:=``.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ from dataclasses import dataclass, field
 from clusterspec.repository.reading import limits
 
 VARIABLE = re.compile(r"(\$?)\$\{([A-Za-z_][A-Za-z0-9_]*)(?:(:?[-=])([^}]*))?\}")
-"""The plain forms, for finding them in a text."""
+"""Matches a simple variable reference: ``${NAME}``, optionally with a default value."""
 _SPECIAL = re.compile(r"\$[${]")
 _HEAD = re.compile(r"\$\{(#?)(\w+)(:[-=?+]|=|:|##?|%%?|/[/#%]?|[,^]{1,2}|(?=\}))")
 _DEFAULTS = {":-", ":=", ":?", ":+", "="}
@@ -22,7 +22,7 @@ _LONGEST_TRIMMED = 4096
 
 
 class BadSubstitution(ValueError):
-    """Flux refuses the text, and with it the whole Kustomization."""
+    """Flux would reject this substitution, which fails the whole Kustomization."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,7 +55,7 @@ class Variables:
                 except BadSubstitution:
                     if strict:
                         raise
-                    # Without a brace that closes it, no later one can be replaced either.
+                    # Skip to the closing brace. If there is none, no later variable can be valid either.
                     offset = text.find("}", offset) + 1 or len(text)
                     value = None
             parts.append(text[match.start() : offset] if value is None else value)

@@ -19,17 +19,18 @@ _CHUNK_BYTES = 1024
 def parse_source(language: str, source: bytes) -> Node:
     """Parse "bash" or "hcl" source and return the root node.
 
-    Raises ``limits.Beyond`` on timeout: the parser takes quadratic time on some invalid input.
+    Raises ``limits.LimitExceeded`` on timeout: the parser takes quadratic time on some invalid input.
     """
     deadline = time.thread_time() + limits.PARSE_SECONDS
 
-    def piece(offset: int, _: Any) -> bytes:
+    def read_chunk(offset: int, _: Any) -> bytes:
         return source[offset : offset + _CHUNK_BYTES] if time.thread_time() < deadline else b""
 
     parser = _load_parser(language)
-    # Only chunked parsing can be interrupted, but its tree is slow to read. Use it as a trial run.
+    # Only chunked parsing can be interrupted, but its tree is slow to read. So a large file is parsed twice: in
+    # chunks to check the time limit, and then as a whole.
     if len(source) > limits.QUICK_SOURCE:
-        parser.parse(piece)
+        parser.parse(read_chunk)
         if time.thread_time() >= deadline:
             raise limits.LimitExceeded(f"it was not parsed within {limits.PARSE_SECONDS} seconds")
     return parser.parse(source).root_node

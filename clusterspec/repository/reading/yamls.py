@@ -1,7 +1,7 @@
 """Parse YAML into ``Map`` and ``Seq`` values that keep line numbers, with size and depth limits.
 
-The values are built from the events of the C parser: its own composer recurses without a limit, refuses repeated
-anchors, and cannot count what aliases stand for.
+The values are built directly from the events of PyYAML's C parser. PyYAML's composer is unsuitable: it recurses
+without a limit, rejects repeated anchors, and cannot count the values that aliases expand to.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ from clusterspec.repository.values import Document, Map, Place, Seq, Unread
 
 try:
     from yaml import CSafeLoader as Loader
-except ImportError:  # PyYAML without libyaml: slower, and the same
+except ImportError:  # PyYAML without libyaml: slower, but with the same results
     from yaml import SafeLoader as Loader
 
 _TEMPLATE = re.compile(r"\{\{|\{%|<%|#%|#\{")
@@ -37,11 +37,11 @@ _SCALARS = yaml.SafeLoader("")
 
 
 class _LimitError(yaml.MarkedYAMLError):
-    """The text is beyond a limit."""
+    """The YAML text exceeds a size or depth limit."""
 
 
 def documents(file: str, text: str) -> tuple[tuple[Document, ...], tuple[Unread, ...]]:
-    """The documents of a file before the first error, and that error."""
+    """Parse a file. Return the documents before the first error, and that error (if any) as an ``Unread``."""
     parsed: list[Document] = []
     try:
         for line, body in parse(text):
@@ -54,7 +54,7 @@ def documents(file: str, text: str) -> tuple[tuple[Document, ...], tuple[Unread,
 
 
 def parse(text: str) -> Iterator[tuple[int, Any]]:
-    """Each document that is not empty, with its first line. Raises ``yaml.YAMLError``."""
+    """Yield the starting line number and value of each non-empty document. Raises ``yaml.YAMLError``."""
     try:
         loader = Loader(_without_schemas(text))
     except UnicodeEncodeError:
@@ -81,7 +81,7 @@ def _without_schemas(text: str) -> str:
 
 
 def _build_documents(next_event: Any) -> Iterator[tuple[int, Any]]:  # noqa: C901, PLR0912, PLR0915 - one loop, for speed
-    anchors: dict[str, tuple[Any, int, int]] = {}  # the value, its size and its height
+    anchors: dict[str, tuple[Any, int, int]] = {}  # (value, number of nested values, nesting depth)
     stack: list[tuple[Any, ...]] = []
     container: Any = None
     key: Any = _NO_KEY
@@ -141,7 +141,7 @@ def _build_documents(next_event: Any) -> Iterator[tuple[int, Any]]:  # noqa: C90
             container.lines.append(line)
         elif key is _NO_KEY:
             if isinstance(value, Map | Seq):
-                # "{{ name }}" of a template is a mapping in a mapping for YAML.
+                # YAML parses the template expression "{{ name }}" as a mapping whose key is a mapping.
                 problem = "a mapping or a list is used as a key"
                 raise ComposerError(None, None, problem, event.start_mark)
             # Kubernetes supports only string keys.
@@ -171,7 +171,7 @@ def _merge(into: Map, value: Any, event: Any) -> None:
 
 @lru_cache(maxsize=8192)
 def _parse_plain_scalar(text: str) -> Any:
-    """The value of a scalar without quotes. Timestamps stay text, as in JSON; so does 12:30, as in Kubernetes."""
+    """Parse an unquoted scalar. Timestamps and base-60 numbers such as 12:30 stay strings, as in Kubernetes."""
     tag = _SCALARS.resolve(yaml.ScalarNode, text, (True, False))
     return _convert_scalar(tag, text) if tag in _TYPED and ":" not in text else text
 

@@ -1,1 +1,4 @@
-"""Repository rules. Each module defines one ``DECISION``; helper modules start with an underscore."""
+"""Rules that check a GitOps repository.
+
+Each module defines one rule in a constant named ``DECISION``. Helper modules start with an underscore.
+"""

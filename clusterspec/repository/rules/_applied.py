@@ -13,7 +13,10 @@ from clusterspec.repository.values import Object, get, maps
 
 @dataclass(frozen=True, slots=True)
 class Applied:
-    """The objects and releases of one cluster. ``name`` is its root folder, or "" if clusters are not distinct."""
+    """The objects and Helm releases of one cluster.
+
+    ``name`` is the cluster's root folder, or "" if the whole repository is treated as a single cluster.
+    """
 
     name: str
     objects: tuple[Object, ...]
@@ -36,7 +39,10 @@ def by_cluster(repo: Repository) -> Iterator[Applied]:
 
 
 def list_managed_objects(repo: Repository) -> list[Object]:
-    """Return the objects that Flux or Argo CD is known to apply. Without Flux, ``repo.objects`` has all objects."""
+    """Return the objects that Flux or Argo CD is known to apply.
+
+    ``repo.objects`` is not sufficient: in a repository without Flux, it also contains objects that nothing applies.
+    """
 
     def collect_objects() -> list[Object]:
         if repo.clusters:
@@ -62,7 +68,8 @@ def is_left_out(repo: Repository, obj: Object) -> bool:
 def written_secret(obj: Object) -> tuple[str, frozenset[str] | None] | None:
     """Return the name of the Secret that an object is or creates, and its keys if all are known."""
     if (obj.group, obj.kind) == ("", "Secret"):
-        # A controller fills one that is empty, or that asks for a token or a copy.
+        # A controller may add keys to a Secret that is empty, holds a ServiceAccount token, or is annotated for
+        # replication.
         is_filled = "service-account" in str(obj.get("type")) or _has_foreign_annotation(obj)
         keys = frozenset({*obj.get("data", default={}), *obj.get("stringData", default={})})
         return obj.name, None if is_filled else keys or None
@@ -87,6 +94,7 @@ def _has_foreign_annotation(obj: Object) -> bool:
 
 
 def _external_keys(obj: Object) -> frozenset[str] | None:
+    """Return the keys of the Secret that an ExternalSecret creates, or None if they cannot all be determined."""
     target = obj.get("spec", "target", default={})
     template = get(target, "template", default={})
     if template.get("templateFrom") or target.get("creationPolicy") in ("Merge", "None"):

@@ -1,4 +1,8 @@
-"""Determine whether a volume can block a second pod. Only a disk attached to one of several nodes can."""
+"""Determine whether a PVC can cause a Multi-Attach error during a rolling update.
+
+The error requires a cluster with several nodes and a disk that is attached to one node at a time. Shared
+filesystems and node-local volumes are never attached in this way.
+"""
 
 from __future__ import annotations
 
@@ -34,7 +38,7 @@ class _StorageClass:
 
 
 def is_never_attached(repo: Repository, claim: Claim) -> bool:
-    """Whether the repository shows that two pods can mount a PVC at once, so both only overlap briefly."""
+    """Whether the repository shows that a PVC's volume cannot block a second pod from starting."""
     if repo.once("one node", lambda: bool(_ONE_NODE.search(repo.files.begin("README.md")))):
         return True
     for volume in repo.kinds("PersistentVolume"):
@@ -55,7 +59,10 @@ def is_never_attached(repo: Repository, claim: Claim) -> bool:
 
 
 def _has_only_unattached_storage(repo: Repository, classes: tuple[_StorageClass, ...]) -> bool:
-    """Whether all storage that the repository installs or mentions, and so the default class, needs no attach."""
+    """Whether none of the storage that the repository installs or mentions uses attached disks.
+
+    If so, the unknown default StorageClass does not use them either.
+    """
     charts = (*map(_charts.name_of, repo.releases), *_charts.list_preinstalled_charts(repo))
     drivers = [storage_class.driver for storage_class in classes]
     drivers += (chart for chart in charts if _ATTACHES.search(chart) or "provisioner" in chart)

@@ -1,7 +1,7 @@
 """Facts about well-known Helm charts: which CRDs they install, and how they name their workloads.
 
-Charts are never fetched, so this is all that can be known of one that is not in the repository. Sources are the
-charts' own READMEs and default values. A chart that is missing here is unknown, which is not the same as harmless.
+Remote charts are never fetched, so these tables are all that the rules know about them. The data comes from the
+charts' READMEs and default values. A chart that is not listed may install anything.
 """
 
 from __future__ import annotations
@@ -97,7 +97,7 @@ WORKLOADS: dict[str, tuple[str, ...]] = {
 
 
 def full_name(release: HelmRelease) -> str:
-    """The stem of the names of a release's objects, by the convention of ``helm create``."""
+    """Return the name prefix of a release's objects, as in the "fullname" template of ``helm create``."""
     if override := get(release.values, "fullnameOverride"):
         return str(override)
     chart = str(get(release.values, "nameOverride") or base(release.chart))
@@ -110,7 +110,7 @@ def base(chart: str) -> str:
 
 
 def name_of(release: HelmRelease) -> str:
-    """The chart's own name."""
+    """Return the name of a release's chart, without its URL or folder."""
     return release.local.name if release.local else base(release.chart)
 
 
@@ -129,7 +129,10 @@ def groups(release: HelmRelease) -> tuple[str, ...]:
 
 
 def infer_api_groups(chart: str, among: Iterable[str]) -> set[str]:
-    """Return the API groups that a chart is known to define, or else the groups named after it (keda.sh)."""
+    """Return the API groups that a chart defines.
+
+    For an unlisted chart, return the groups in ``among`` that are named after the chart, as keda.sh is after keda.
+    """
     if chart in GROUPS:
         return set(GROUPS[chart])
     stem = re.sub(r"(-(?:crds?|controller|operator|helm|chart))+$", "", chart)
@@ -151,7 +154,7 @@ def list_preinstalled_charts(repo: Repository) -> Iterator[str]:
 
 
 def list_terraform_releases(blocks: Iterable[Block]) -> Iterator[tuple[Block, str]]:
-    """The Helm releases of Terraform, with the names of their charts."""
+    """Yield each Terraform ``helm_release`` block with the name of its chart."""
     return (
         (block, base(str(block.body.get("chart", ""))))
         for block in blocks

@@ -15,7 +15,17 @@ _VOLUME_KEYS = frozenset({"accessMode", "accessModes", "storageClass", "storageC
 
 @dataclass(frozen=True, slots=True)
 class Claim:
-    """A PVC. ``class_name`` is None for the default StorageClass, and "" for no StorageClass."""
+    """A PersistentVolumeClaim.
+
+    Attributes:
+        owner: The display name of the object or Helm release that declares the PVC.
+        name: The name of the PVC or volumeClaimTemplate, or the path of its section in the Helm values.
+        modes: The access modes.
+        class_name: The StorageClass: None for the default class, and "" for no class.
+        volume: The PersistentVolume in ``spec.volumeName``, or "".
+        modes_place: The file and line of the access modes.
+        class_place: The file and line of the StorageClass name.
+    """
 
     owner: str
     namespace: str

@@ -1,4 +1,8 @@
-"""Check that Flux sources contain the artifacts, paths, bases, modules and charts that objects need."""
+"""Check that Flux sources contain the artifacts, paths, bases, modules and charts that objects need.
+
+A source "delivers" a path if its artifact contains that path. A ``Delivery`` lists the files in one artifact. A
+``Supply`` holds the artifacts of one cluster and the objects that may use them.
+"""
 
 from __future__ import annotations
 
@@ -44,6 +48,7 @@ def _source_ref_path(obj: Object) -> tuple[str, ...]:
 def _check_consumer(
     repo: Repository, supply: Supply, obj: Object, field_path: tuple[str, ...]
 ) -> Iterator[Violation]:
+    """Check that the source referenced at ``field_path`` contains the object's chart or Terraform code."""
     reference: Any = obj.get(*field_path)
     if get(reference, "kind") not in (ARTIFACT, "GitRepository"):
         return
@@ -65,7 +70,11 @@ def _check_consumer(
 def _check_missing_generator(
     repo: Repository, supply: Supply, obj: Object, field_path: tuple[str, ...]
 ) -> Iterator[Violation]:
-    """Report a missing artifact only if its name is a typo or the change removed it: any controller may create it."""
+    """Report an artifact that no ArtifactGenerator produces.
+
+    Any controller may create an artifact, so it is reported only if its name looks like a typo, or if the artifact
+    existed before the Git change that is being checked.
+    """
     name, place = str(obj.get(*field_path, "name")), obj.at(*field_path)
     similar = sorted(
         other for other in supply.deliveries.artifacts if _spelling.is_one_edit_away(name, other)

@@ -12,7 +12,7 @@ PAST = re.compile(
     r"(^|/)(archived?|changelog|decisions|examples?|history|incidents?|node_modules|old|postmortems?|templates?)(/|\.md$)",
     re.IGNORECASE,
 )
-"""Folders and files about the past, or with examples."""
+"""Matches the paths of documents that contain history or examples."""
 NOT_CURRENT = re.compile(
     r"\b(?:create|e\.g\.|earlier|examples?(?![.\w])|former(?:ly)?|instead of|legacy|no longer|obsolete|old|once|"
     r"planned|previously|removed|renamed|renumbered|retired|to be|todo|used to|was|were|will|would)\b",
@@ -22,12 +22,12 @@ NOT_CURRENT = re.compile(
 
 
 def current(repo: Repository) -> Iterator[Text]:
-    """The documents about the current state."""
+    """Yield the Markdown documents whose path does not mark them as history or examples."""
     return (document for document in repo.texts if not PAST.search(document.file))
 
 
 def lines(text: Text) -> Iterator[Line]:
-    """The lines of a document about the current state."""
+    """Yield the lines of a document, except those that are worded as historical or hypothetical."""
     return (line for line in text.lines if not NOT_CURRENT.search(f"{line.heading} {line.text}"))
 
 

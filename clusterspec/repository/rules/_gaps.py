@@ -1,4 +1,8 @@
-"""Find unresolved references by running the rules of `clusterspec check` on a repository's rendered objects."""
+"""Find unresolved references by running the rules of `clusterspec check` on a repository's rendered objects.
+
+Those rules expect a ``Snapshot`` of a live cluster, so this module builds one from the manifests. Each reference
+whose target object, key, port or listener is missing becomes a ``Gap``.
+"""
 
 from __future__ import annotations
 
@@ -38,7 +42,14 @@ _SIMILARITY = 0.8
 
 @dataclass(frozen=True, slots=True)
 class Gap:
-    """A reference that does not resolve. offered: the keys, ports or listeners that its target has."""
+    """A reference that does not resolve.
+
+    Attributes:
+        user: The object or Helm release that contains the reference.
+        lacks: The part that is missing: OBJECT, KEY, PORT or LISTENER.
+        wanted: The requested key, port or listener, or "" if the whole object is missing.
+        offered: The keys, ports or listeners that the target does have.
+    """
 
     user: Object | HelmRelease
     reference: Reference
@@ -59,7 +70,7 @@ class Gap:
 
     @property
     def place(self) -> Place:
-        """The line that has the name, the key or the port."""
+        """The file and line of the unresolved name, key or port."""
         body = self.user.values if isinstance(self.user, HelmRelease) else self.user.body
         if self.target.kind == "Namespace":
             return self.user.at("metadata", "namespace")
@@ -75,19 +86,28 @@ def _find_paths(body: Any, text: str) -> list[tuple[str | int, ...]]:
 
 
 def _score_path(path: tuple[str | int, ...], target: Ref, words: list[str]) -> int:
-    """Score how much a field path looks like a reference to the target. An object often has the same name itself."""
+    """Score how likely a field is to be the reference to the target.
+
+    The target's name often also appears in the referring object's own name, labels and selectors.
+    """
     steps = [str(step).lower() for step in path]
     names_target = any(target.kind.lower() in step or step in words for step in steps[-3:])
     return 2 * names_target - ("metadata" in steps or "labels" in str(steps) or "selector" in steps)
 
 
 def ref_of(obj: Object) -> Ref:
-    """An object's name in a snapshot."""
+    """Return the kind, namespace and name that identify an object in a snapshot."""
     return Ref(kind_of(obj.kind, obj.api_version), obj.namespace, obj.name)
 
 
 class Rendered:
-    """The objects of one cluster as a snapshot. ``malformed`` are those that an API server would refuse."""
+    """The rendered objects of one cluster, as a snapshot that the cluster rules can analyze.
+
+    Attributes:
+        users: The repository object or Helm release behind each snapshot entry.
+        malformed: The objects that an API server would reject.
+        references: The index of all references between the objects.
+    """
 
     def __init__(self, applied: Applied) -> None:
         self.users: dict[Ref, Object | HelmRelease] = {}
@@ -173,7 +193,8 @@ class Rendered:
 
 
 def _is_required(user: Object | HelmRelease, reference: Reference) -> bool:
-    # A pod starts without a pull secret that does not exist, and without the Service of its StatefulSet.
+    # "perhaps" marks a reference that may not be needed. A pod also starts if its image pull secret or its
+    # StatefulSet's headless Service ("peers") is missing.
     return (
         reference.need != "perhaps"
         and bool(reference.target.name)
@@ -222,7 +243,7 @@ def _is_wellformed(manifest: dict[str, Any]) -> bool:
 
 
 def _collect_secrets(applied: Applied) -> dict[Ref, dict[str, Any]]:
-    """The Secrets that are written, or that a controller writes; with their keys, where these are known."""
+    """Return a stub for each Secret that is in Git or that a controller creates, with its keys if known."""
     secrets: dict[Ref, dict[str, Any]] = {}
     for obj in applied.objects:
         if written := written_secret(obj):

@@ -54,7 +54,13 @@ _OPTIONS_WITH_VALUE = {
 
 @dataclass(frozen=True, slots=True)
 class Wait:
-    """One object that a gate waits for. ``kind`` is "" when it is not known here; ``namespace`` "" when not given."""
+    """One object that a kubectl command waits for.
+
+    Attributes:
+        kind: The object's kind, or "" if the resource name is not in ``KINDS``.
+        namespace: The namespace, or "" if the command does not specify one.
+        place: The file and line of the command.
+    """
 
     kind: str
     namespace: str

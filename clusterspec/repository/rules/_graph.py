@@ -9,7 +9,9 @@ from clusterspec.repository.repository import Repository
 from clusterspec.repository.values import Object
 
 Key = tuple[str, str]
+"""The namespace and name of a Flux Kustomization."""
 Before = Mapping[Key, frozenset[Key]]
+"""For each Kustomization, the Kustomizations that are ready before it is applied."""
 
 
 def by_key(cluster: Cluster) -> Mapping[Key, FluxKustomization]:
@@ -18,7 +20,10 @@ def by_key(cluster: Cluster) -> Mapping[Key, FluxKustomization]:
 
 
 def as_applied(cluster: Cluster, kustomization: FluxKustomization) -> Object:
-    """The object of a Kustomization. A root applies itself, with the patches of its own folder."""
+    """Return a Kustomization's manifest as Flux applies it.
+
+    The root Kustomization manages its own manifest, so patches in the root folder may change that manifest.
+    """
     if kustomization is not cluster.root:
         return kustomization.object
     return next(
@@ -27,13 +32,13 @@ def as_applied(cluster: Cluster, kustomization: FluxKustomization) -> Object:
 
 
 def parent(cluster: Cluster, kustomization: FluxKustomization) -> FluxKustomization | None:
-    """The Kustomization that yields this one; None for the root."""
+    """Return the Kustomization that applies this Kustomization's manifest, or None for the root."""
     owner = cluster.by_key.get(parse_renderer_key(kustomization.object.renderer))
     return owner if owner is not None and owner.key != kustomization.key else None
 
 
 def ancestors(cluster: Cluster, kustomization: FluxKustomization) -> Iterator[FluxKustomization]:
-    """The Kustomizations above this one, the nearest first."""
+    """Yield a Kustomization's parent, grandparent and so on."""
     seen = {kustomization.key}
     owner = parent(cluster, kustomization)
     while owner is not None and owner.key not in seen:
@@ -69,7 +74,7 @@ def compute_prerequisites(cluster: Cluster) -> Mapping[Key, frozenset[Key]]:
 
 
 def waits_for(cluster: Cluster, ready_before: Before, later: Key, first: Key) -> bool:
-    """Whether one Kustomization is applied only after another: it depends on it, or is one of its objects."""
+    """Whether ``later`` is applied after ``first``, because ``first`` is its prerequisite or its ancestor."""
     if later == first or later not in cluster.by_key:
         return False
     owner = ancestors(cluster, cluster.by_key[later])
@@ -77,6 +82,7 @@ def waits_for(cluster: Cluster, ready_before: Before, later: Key, first: Key) ->
 
 
 def _closure(needs: Mapping[Key, set[Key]], awaited: Mapping[Key, set[Key]], start: Key) -> frozenset[Key]:
+    """Return the transitive dependencies of ``start``, including the children that each dependency waits for."""
     reachable: set[Key] = set()
     waiting = list(needs.get(start, ()))
     while waiting:

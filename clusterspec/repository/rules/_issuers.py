@@ -18,7 +18,15 @@ ANNOTATIONS = {"cert-manager.io/cluster-issuer": "ClusterIssuer", "cert-manager.
 
 @dataclass(frozen=True, slots=True)
 class Request:
-    """A reference to an issuer. by: the object that has it; kind, namespace, name: of the issuer."""
+    """A reference to an issuer.
+
+    Attributes:
+        by: The display name of the object or Helm release that contains the reference.
+        kind: The issuer's kind.
+        namespace: The namespace in which an Issuer is looked up.
+        name: The issuer's name.
+        place: The file and line of the reference.
+    """
 
     by: str
     kind: str
@@ -33,7 +41,7 @@ class Request:
 
 
 def issuers(cluster: Cluster) -> dict[tuple[str, str, str], Object]:
-    """The issuers of a cluster, by the ``key`` of requests for them."""
+    """Return the issuers of a cluster, indexed by ``Request.key``."""
     return index_issuers(cluster.objects)
 
 
@@ -47,7 +55,7 @@ def index_issuers(objects: Iterable[Object]) -> dict[tuple[str, str, str], Objec
 
 
 def requests(repo: Repository, cluster: Cluster) -> Iterator[Request]:
-    """Every certificate, annotation and value of a chart that names an issuer."""
+    """Yield the issuer references in a cluster's Certificates, annotations and Helm values."""
     return find_issuer_references(cluster.objects, repo.releases_in(cluster))
 
 
@@ -84,7 +92,7 @@ def _find_annotation_references(
 
 
 def environment(obj: Object) -> str:
-    """The environment of an ACME issuer by its server's name: "staging", "production", "" for any other issuer."""
+    """Return "staging" or "production" according to an issuer's ACME server URL, or "" if it does not use ACME."""
     server = str(obj.get("spec", "acme", "server", default=""))
     return "" if not server else "staging" if "staging" in server else "production"
 

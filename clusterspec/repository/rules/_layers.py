@@ -16,7 +16,10 @@ _NUMBERED = re.compile(r"(\d\d)-[a-z]")
 
 @dataclass(frozen=True, slots=True)
 class Layer:
-    """A root module with a number. ``blocks`` are those of its folder and of the local modules that it calls."""
+    """A Terraform root module in a numbered folder.
+
+    ``blocks`` holds the Terraform blocks in the folder and in the local modules that the root module calls.
+    """
 
     folder: str
     number: int
@@ -29,7 +32,7 @@ class Layer:
 
 
 def layers(repo: Repository) -> tuple[Layer, ...]:
-    """The layers in their order."""
+    """Return the repository's layers in apply order."""
     folders: dict[str, list[Block]] = {}
     for block in repo.blocks:
         folders.setdefault(str(PurePosixPath(block.file).parent), []).append(block)
@@ -68,7 +71,7 @@ def _resolve_path(folder: str, relative: str) -> str:
 
 
 def depends_on(block: Block) -> tuple[str, ...]:
-    """The addresses that a block says it depends on ("null_resource.wait")."""
+    """Return the resource addresses in a block's ``depends_on``, such as "null_resource.wait"."""
     return tuple(text.strip() for _, text in strings(block.body.get("depends_on", [])))
 
 

@@ -1,4 +1,4 @@
-"""Talos' machine configuration, in YAML or in Terraform."""
+"""Find Talos machine configuration in a repository's YAML and Terraform files."""
 
 from __future__ import annotations
 
@@ -14,7 +14,10 @@ Path = tuple[str | int, ...]
 
 
 def values(repo: Repository) -> Iterator[tuple[Callable[..., Place], Path, Any]]:
-    """Yield (locator function, path, value) for each value that may be Talos machine configuration."""
+    """Yield (locator function, path, value) for each value that may be Talos machine configuration.
+
+    Calling the locator function with the path returns the file and line of the value.
+    """
     for document in repo.documents:
         if _is_machine(document.body):
             for path, value in walk(document.body):

@@ -1,4 +1,8 @@
-"""Find possible creators of an object without a manifest: charts, operators, scripts, the distribution, users."""
+"""Find out what could create a referenced object that has no manifest in the repository.
+
+A possible creator (a ``Maker``) is a chart, an operator, a script, the Kubernetes distribution or a person. Finding
+one keeps the reference from being wrongly reported as broken.
+"""
 
 from __future__ import annotations
 
@@ -27,9 +31,9 @@ _COMMON_KINDS = frozenset(
     "ClusterRole ConfigMap DaemonSet Deployment PersistentVolumeClaim Role Secret Service ServiceAccount "  # noqa: SIM905
     "StatefulSet".split()
 )
-"""Kinds that any chart or operator may make, by any name."""
+"""Kinds that any chart or operator may create, under any name."""
 _NAMED_AFTER_THE_RELEASE = frozenset({"app-template"})
-"""Charts that make only what their values describe."""
+"""Charts that create only the objects described in their values."""
 _PASSIVE_GROUPS = re.compile(
     r"|apps|batch|policy|autoscaling|bitnami\.com|(?:.*\.)?(?:k8s\.io|fluxcd\.io|cert-manager\.io|cilium\.io|"
     r"external-secrets\.io|traefik\.io|containo\.us|metallb\.io|argoproj\.io|envoyproxy\.io)"
@@ -46,8 +50,11 @@ _REPLICATION_ANNOTATION = re.compile(r"reflect|replicat|kubed|[./]sync\b")
 class Maker:
     """A possible creator of an object.
 
-    ``sort`` is CHART, OPERATOR, UNREAD or BY_HAND, and ``said`` is its description. ``named`` means that it is linked
-    to this specific name. ``certain`` means that the manifests explicitly request the object.
+    Attributes:
+        sort: The type of creator: CHART, OPERATOR, UNREAD or BY_HAND.
+        said: The description of the creator in messages.
+        named: Whether the creator is linked to the object's specific name.
+        certain: Whether the manifests explicitly request the object.
     """
 
     sort: str
@@ -61,7 +68,7 @@ class Makers:
 
     def __init__(self, repo: Repository, applied: Applied, rendered: Rendered) -> None:
         self._repo, self._applied, self._rendered = repo, applied, rendered
-        self._foreign = [release for release in applied.releases if release.rendered is None]
+        self._unrendered_releases = [release for release in applied.releases if release.rendered is None]
 
     def find_creators(self, target: Ref) -> Iterator[Maker]:
         """Yield the possible creators of an object lazily, because the later lookups are expensive."""
@@ -79,7 +86,7 @@ class Makers:
             yield from self._find_namespace_creators(target.name)
         else:
             yield from self._find_requested_controllers(target)
-            yield from self._charts(target, users)
+            yield from self._find_charts(target, users)
             yield from self._find_operators(target, users)
         kind = target.kind.partition(".")[0]
         for written_as in (kind, "ExternalSecret", "SealedSecret") if kind == "Secret" else (kind,):
@@ -90,25 +97,25 @@ class Makers:
         yield from self._find_manual_creators(target)
 
     def _find_namespace_creators(self, name: str) -> Iterator[Maker]:
-        for release in self._foreign:
+        for release in self._unrendered_releases:
             is_mentioned = release.namespace != name and name in _texts(release.values)
             if is_mentioned and "namespace" in str(release.values).lower():
                 yield Maker(CHART, str(release), named=False)
         for obj in self._custom_resources:
-            if not obj.namespace and name in self._texts[id(obj)] and not _is_passive(obj):
+            if not obj.namespace and name in self._strings_by_id[id(obj)] and not _is_passive(obj):
                 yield Maker(OPERATOR, str(obj), named=False)
 
-    def _charts(self, target: Ref, users: set[int]) -> Iterator[Maker]:
-        for release in self._foreign:
+    def _find_charts(self, target: Ref, users: set[int]) -> Iterator[Maker]:
+        for release in self._unrendered_releases:
             is_in_scope = target.namespace in (release.namespace, "") or not release.namespace
             # Another release may mention the name only to use the object, but the values do not show which.
-            has_name = id(release) not in users and target.name in self._texts[id(release)]
+            has_name = id(release) not in users and target.name in self._strings_by_id[id(release)]
             if is_in_scope and (has_name or any(stem in target.name for stem in _name_prefixes(release))):
                 yield Maker(CHART, str(release), named=id(release) not in users)
             elif _charts.name_of(release) in _NAMED_AFTER_THE_RELEASE:
                 continue
             elif (is_in_scope and (target.kind in _COMMON_KINDS or id(release) in users)) or (
-                has_name and target.namespace in self._texts[id(release)] and target.kind != "Gateway"
+                has_name and target.namespace in self._strings_by_id[id(release)] and target.kind != "Gateway"
             ):
                 yield Maker(CHART, str(release), named=False)
 
@@ -141,17 +148,17 @@ class Makers:
             is_in_scope = obj.namespace in (target.namespace, "") or not target.namespace
             is_passive = _is_passive(obj)
             has_name = id(obj) not in users and (
-                target.name in self._texts[id(obj)] or obj.name == target.name
+                target.name in self._strings_by_id[id(obj)] or obj.name == target.name
             )
             if (has_name and not is_passive) or (is_in_scope and not is_passive and obj.name in target.name):
                 yield Maker(OPERATOR, str(obj))
-            elif target.namespace in self._texts[id(obj)] and not is_passive and target.kind in _COMMON_KINDS:
+            elif target.namespace in self._strings_by_id[id(obj)] and not is_passive and target.kind in _COMMON_KINDS:
                 yield Maker(OPERATOR, str(obj), named=False)
             elif (
                 obj.kind == "Gateway" and is_in_scope and target.kind == "Service" and obj.name in target.name
             ):
                 yield Maker(OPERATOR, str(obj))
-        for account in self._creators.get((target.namespace, f"{target.kind.lower()}s"), ()):
+        for account in self._accounts_that_may_create.get((target.namespace, f"{target.kind.lower()}s"), ()):
             yield Maker(OPERATOR, account, named=False)
 
     @cached_property
@@ -159,15 +166,18 @@ class Makers:
         return [obj for obj in self._applied.objects if "." in obj.group and obj.kind != _unseen.DEFINITION]
 
     @cached_property
-    def _texts(self) -> dict[int, set[str]]:
-        release_strings = {id(release): _texts(release.values) for release in self._foreign}
+    def _strings_by_id(self) -> dict[int, set[str]]:
+        release_strings = {id(release): _texts(release.values) for release in self._unrendered_releases}
         return release_strings | {
             id(obj): {obj.namespace, *_texts(obj.body)} for obj in self._custom_resources
         }
 
     @cached_property
-    def _creators(self) -> dict[tuple[str, str], list[str]]:
-        """The ServiceAccounts that may create a resource in a namespace: their own, or that of their RoleBinding."""
+    def _accounts_that_may_create(self) -> dict[tuple[str, str], list[str]]:
+        """The ServiceAccounts with RBAC permission to create a resource, by namespace and resource name.
+
+        The namespace is the RoleBinding's namespace, or the ServiceAccount's namespace for a ClusterRoleBinding.
+        """
         roles = {ref_of(obj): obj for obj in self._applied.objects if obj.kind in ("Role", "ClusterRole")}
         accounts: dict[tuple[str, str], list[str]] = defaultdict(list)
         for binding in (obj for obj in self._applied.objects if obj.kind.endswith("RoleBinding")):
@@ -227,6 +237,7 @@ def _creates_pvc(obj: Object, claim: Ref) -> bool:
 
 
 def _is_passive(obj: Object) -> bool:
+    """Whether an object's controller creates nothing except the objects that the manifest names."""
     is_general = obj.kind.startswith(("Cluster", "Bundle", "ArgoCD", "Rollout")) and not obj.kind.endswith(
         ("Role", "Binding", "Issuer", "Store")
     )

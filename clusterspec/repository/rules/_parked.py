@@ -34,7 +34,7 @@ def is_parked(repo: Repository, file: str) -> bool:
 
 
 def is_applied(repo: Repository, file: str) -> bool:
-    """Whether Flux or Argo CD is known to apply a file, or it has the values of a release."""
+    """Whether Flux or Argo CD is known to apply a file, or the file contains the values of a Helm release."""
     return file in repo.once("applied", lambda: _list_applied_files(repo))
 
 
@@ -43,7 +43,7 @@ def is_left_over(repo: Repository, file: str) -> bool:
 
     def files() -> set[str]:
         manifests = (*repo.manifests, *repo.written)
-        # The first Application is applied by hand.
+        # Files with Argo CD Applications are exempt, because the root Application is applied manually.
         return {obj.file for obj in manifests} - {obj.file for obj in manifests if argo.is_application(obj)}
 
     has_applier = bool(repo.clusters or repo.synced)
@@ -90,7 +90,10 @@ def _list_parked_paths(repo: Repository) -> set[str]:
 
 
 def _is_abandoned(repo: Repository, file: str) -> bool:
-    """Whether a file has been unreferenced for a long time. A forgotten new application is noticed quickly."""
+    """Whether an unreferenced file has stayed unchanged for many commits.
+
+    Such a file is probably disabled on purpose: the owner would soon notice that a new application is not deployed.
+    """
     is_new = repo.earlier is not None and file not in repo.earlier.files
     return not is_new and not NOT_APPLIED.search(file) and history.is_settled(repo.root, file)
 

@@ -1,4 +1,8 @@
-"""Check the paths of Kustomizations and Applications. A missing folder is unread; a wrong name is a violation."""
+"""Check the folder paths in Flux Kustomizations and Argo CD Applications.
+
+A missing folder is normally only listed in ``repo.unread``, the inputs that could not be checked. This module
+reports a violation when there is evidence that the path is wrong.
+"""
 
 from __future__ import annotations
 
@@ -11,7 +15,7 @@ from clusterspec.repository.values import Object, Place
 
 
 def find_wrong_paths(repo: Repository) -> Iterator[Violation]:
-    """Report paths that are a typo of an existing folder, or whose folder the change removed."""
+    """Report paths that are a typo of an existing folder, or whose folder existed before the checked Git change."""
     for referrer, path, place in _list_referenced_paths(repo):
         unread = next((unread for unread in repo.unread if unread.place == place), None)
         if unread is None or unread.elsewhere or path in repo.files.folders:

@@ -14,7 +14,13 @@ from clusterspec.repository.values import Object, Place, maps
 
 @dataclass(frozen=True, slots=True)
 class AddressRange:
-    """One address range of a pool. ``said`` is its text; ``ends`` is None unless it is a valid IPv4 range."""
+    """One address range of a pool.
+
+    Attributes:
+        said: The range as text, such as "192.0.2.10-192.0.2.20" or a CIDR.
+        place: The file and line of the range.
+        ends: The first and last address, or None if the text is not a valid IPv4 range.
+    """
 
     pool: Object
     said: str
@@ -33,7 +39,7 @@ class AddressRange:
 
 
 def pools(objects: tuple[Object, ...]) -> tuple[Object, ...]:
-    """The pools among objects."""
+    """Return the MetalLB and Cilium address pools among the objects."""
     return tuple(
         obj
         for obj in objects
@@ -46,7 +52,7 @@ def parts(pool: Object) -> Iterator[AddressRange]:
     """Yield the address ranges of a pool."""
     if pool.kind == "IPAddressPool":
         written = pool.get("spec", "addresses")
-        # A variable of Flux may stand for the whole list.
+        # The field is a string if a Flux variable supplies the whole list.
         for number, text in enumerate([written] if isinstance(written, str) else _words.as_list(written)):
             yield AddressRange(
                 pool, str(text), pool.at("spec", "addresses", number), _words.parse_address_range(str(text))

@@ -14,7 +14,14 @@ from clusterspec.repository.values import Object, Place, get, line, maps
 
 @dataclass(frozen=True, slots=True)
 class Server:
-    """An authoritative server. ``said`` is its display name. Exactly one of ``pods`` and ``release`` is set."""
+    """An authoritative PowerDNS server. Exactly one of ``pods`` and ``release`` is set.
+
+    Attributes:
+        said: The display name for messages.
+        place: The file and line that define the server.
+        pods: The workload, such as a Deployment, that runs the server.
+        release: The Helm release that installs the server.
+    """
 
     said: str
     namespace: str
@@ -39,7 +46,7 @@ class Server:
 
 
 def servers(repo: Repository) -> Iterator[Server]:
-    """The authoritative servers that reach the cluster."""
+    """Yield the authoritative PowerDNS servers that the repository deploys."""
     for obj in repo.objects:
         if _pods.template(obj) is not None and any(
             _is_server(container) for _, container in _pods.containers(obj)

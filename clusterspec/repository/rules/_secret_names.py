@@ -1,4 +1,7 @@
-"""Recognise values that refer to a secret instead of containing one."""
+"""Recognise values that refer to a secret instead of containing one.
+
+The check for plaintext secrets uses these heuristics to avoid false positives.
+"""
 
 from __future__ import annotations
 
@@ -19,7 +22,7 @@ _LOOKUP = re.compile(
 )
 """Matches a lookup such as ``vault:path``, or a variable name between delimiters."""
 _SEALED = re.compile(r"A[gQ][A-Za-z0-9+/]{300,}={0,2}")
-"""A value of a SealedSecret begins with the length of its RSA block."""
+"""Matches SealedSecret ciphertext, whose first bytes encode the length of its RSA block."""
 _NAMES_A_SECRET = re.compile(r"existing\w*secret\w*|\w*secret_?(?:name|ref)|secret", re.IGNORECASE)
 _KEY_OF_A_SECRET = re.compile(r"[\w.-]{1,63}")
 _GENERATED = re.compile(r"(?=.*\d.*\d)[A-Za-z0-9+/=]{16,}|.*[A-Za-z0-9+/]{32}")
@@ -31,7 +34,7 @@ def is_reference(value: str) -> bool:
 
 
 def is_map_of_keys(values: Any, path: tuple[str | int, ...]) -> bool:
-    """Whether a value is in a mapping of key names next to the name of their Secret."""
+    """Whether a Helm value is in a mapping of key names, such as ``secretKeys`` next to ``existingSecret``."""
     siblings = get(values, *path[:-2], default={})
     is_key_mapping = len(path) > 1 and re.search(r"keys?$|mapping$", str(path[-2]), re.IGNORECASE) is not None
     return is_key_mapping and any(
@@ -40,7 +43,10 @@ def is_map_of_keys(values: Any, path: tuple[str | int, ...]) -> bool:
 
 
 def is_key_in_git(repo: Repository, value: str) -> bool:
-    """Whether a Secret of the repository has a key of this name, and the name is not also a usual password."""
+    """Whether a value is the name of a key in one of the repository's Secrets.
+
+    A plain lower-case word, such as "password", does not count, because it could also be a weak password.
+    """
     keys = repo.once(
         "keys of Secrets",
         lambda: {
@@ -60,7 +66,7 @@ def may_be_name(key: str, value: str) -> bool:
 
 
 def is_name(key: str, value: str, siblings: Mapping[str, Any]) -> bool:
-    """Whether a setting names a user, or is one of a pair that names a Secret and its key."""
+    """Whether a setting holds a user name, a Secret name or a Secret key name, judging by its sibling fields."""
     if key.endswith("Secret") and siblings.get(f"{key}Key"):
         return True
     if not key.lower().endswith("key") or _GENERATED.match(value) or not _KEY_OF_A_SECRET.fullmatch(value):

@@ -29,7 +29,7 @@ _SECRET_KEY = re.compile(
 _SETTING = re.compile(
     r"[A-Za-z]{1,15}(?:[-_/., :]{1,2}[A-Za-z]{1,15})*|[\d.:/, ]{1,20}[A-Za-z]{0,2}|(?:/[\w.-]+)+/?"
 )
-"""Words, a number with its unit, an address, or a path."""
+"""Matches an ordinary configuration value: words, a number with a unit, an address or a path."""
 _MIN_EMPTY_VALUES_IN_COPY = 20
 
 
@@ -45,7 +45,10 @@ def is_allowed(repo: Repository, place: Place) -> bool:
 
 
 def is_setting(key: str, value: str) -> bool:
-    """Whether an entry of a Secret is a plain setting, which is there because all variables come from one object."""
+    """Whether an entry of a Secret is ordinary configuration rather than a credential.
+
+    Such entries are common when a pod loads all its environment variables from one Secret.
+    """
     return not _SECRET_KEY.search(key) and bool(_SETTING.fullmatch(value.strip()))
 
 
@@ -57,7 +60,7 @@ def is_filler(value: str) -> bool:
 
 
 def _is_copy_of_defaults(values: Any) -> bool:
-    """Whether values began as a copy of the chart's own: nobody writes dozens of empty settings by hand."""
+    """Whether Helm values were copied from the chart's values.yaml, as many empty settings suggest."""
     return sum(value in ("", [], {}) for _, value in walk(values)) >= _MIN_EMPTY_VALUES_IN_COPY
 
 

@@ -15,7 +15,10 @@ KINDS = {"ClusterExternalSecret", "ExternalSecret", "PushSecret"}
 
 @dataclass(frozen=True, slots=True)
 class SourceReference:
-    """A reference from an external secret to a store or a generator."""
+    """A reference from an external secret to a store or a generator.
+
+    ``owner`` is the external secret, and ``place`` is the file and line of the reference.
+    """
 
     owner: Object
     kind: str
@@ -24,7 +27,7 @@ class SourceReference:
 
 
 def list_external_secrets(repo: Repository) -> Iterator[Object]:
-    """The ExternalSecrets that reach a cluster; without a cluster, those in the files."""
+    """Yield the deployed external secrets, or all external secrets if the repository defines no cluster."""
     objects = (*repo.objects, *repo.charted)
     return (obj for obj in objects if obj.kind in KINDS and obj.group == GROUP)
 

@@ -1,4 +1,8 @@
-"""Detect typos in names. A chart, operator or user may create any object, but not under a misspelt name."""
+"""Detect typos in the names of referenced objects.
+
+A missing object is not always an error, because a chart, an operator or a person may create it. A misspelt name is
+strong evidence that the reference is wrong.
+"""
 
 from __future__ import annotations
 
@@ -14,7 +18,10 @@ _MIN_WORD_LENGTH = 4
 
 
 def find_intended_name(repo: Repository, name: str, others: Iterable[str], file: str) -> str:
-    """Return the intended name: one edit away, where the misspelt word occurs only in ``file``. Otherwise ""."""
+    """Return the name in ``others`` of which ``name`` is a typo, or "" if there is none.
+
+    The two names must be one edit apart, and the misspelt word must occur in no file except ``file``.
+    """
     for other in sorted(others):
         if is_one_edit_away(name, other):
             words = set(_WORD.findall(name)) - set(_WORD.findall(other))
@@ -24,13 +31,13 @@ def find_intended_name(repo: Repository, name: str, others: Iterable[str], file:
 
 
 def is_established(repo: Repository, name: str, misspelt: str) -> bool:
-    """Whether several files have the words by which a name differs from its misspelling."""
+    """Whether the words that are in ``name`` but not in ``misspelt`` each occur in more than one file."""
     words = set(_WORD.findall(name)) - set(_WORD.findall(misspelt))
     return all(len(_files_with(repo, word)) > 1 for word in words)
 
 
 def is_only_in(repo: Repository, text: str, file: str) -> bool:
-    """Whether no other file has a word or a name."""
+    """Whether ``text`` occurs as a whole word in no file except ``file``."""
     return _files_with(repo, text) <= {file}
 
 

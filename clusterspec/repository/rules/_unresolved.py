@@ -1,4 +1,11 @@
-"""Classify each unresolved reference as a violation, or as impossible to check from the repository."""
+"""Classify each unresolved reference as a violation, or as impossible to check from the repository.
+
+An unresolved reference is a ``Gap``; its ``user`` is the object that contains the reference. If something else,
+such as a chart or an operator (a ``Maker``), may create the missing object, the result is ``Unsure`` rather than a
+``Violation``.
+
+"The change" is the Git change being checked, if any. ``repo.earlier`` is the repository before that change.
+"""
 
 from __future__ import annotations
 
@@ -72,7 +79,7 @@ class ReferenceChecker:
                     yield finding
 
     def _detect_typo(self, gap: Gap) -> Violation | None:
-        """Return a violation if the name is a typo of a name that is defined, or is or was referenced."""
+        """Return a violation if the target's name is a typo of another defined or referenced name."""
         target = gap.target
         if (
             not self._is_in_scope(gap)
@@ -95,7 +102,7 @@ class ReferenceChecker:
 
     @cached_property
     def _names(self) -> dict[tuple[str, str], set[str]]:
-        """The names that are defined, or are or were referenced, by kind and namespace."""
+        """The names that are defined now, or referenced now or before the change, by kind and namespace."""
         in_use = (
             ref for rendered in (self._rendered, *self._earlier_rendered) for ref in rendered.references.to
         )
@@ -143,6 +150,7 @@ class ReferenceChecker:
 
     @cached_property
     def _root_sources(self) -> set[str]:
+        """The names of the Flux sources that the bootstrap creates."""
         roots = [cluster.root for cluster in self._repo.clusters]
         instances = (obj for obj in self._repo.written if obj.kind == "FluxInstance")
         names = {SYSTEM, *(root.source.name for root in roots if root.source)}
@@ -158,6 +166,7 @@ class ReferenceChecker:
 
     @cached_property
     def _created_namespaces(self) -> set[str]:
+        """The namespaces that exist without a manifest, because the bootstrap, Helm or Argo CD creates them."""
         repo = self._repo
         names = {SYSTEM, *(cluster.root.key[0] for cluster in repo.clusters)}
         names |= {
@@ -212,7 +221,8 @@ class ReferenceChecker:
         if target not in self._known_makers:
             self._known_makers[target] = self._find_creator(gap)
         if maker := self._known_makers[target]:
-            # The baseline ignores the text from ": not rendered here" on, which depends on other manifests.
+            # The text after ": not rendered here" depends on other manifests, so it is ignored when findings are
+            # compared with the baseline.
             reason = (
                 f"cannot determine whether {maker.sort} creates the {target}: not rendered here: {maker.said}"
             )
@@ -225,6 +235,7 @@ class ReferenceChecker:
         )
 
     def _find_creator(self, gap: Gap) -> Maker | None:
+        """Return a plausible creator of the missing object, or None if the reference should count as broken."""
         target = gap.target
         was_defined = self._was_defined(target)
         maker = next(
@@ -259,7 +270,7 @@ class ReferenceChecker:
         clusters = _applied.by_cluster(self._repo.earlier) if self._repo.earlier else ()
         return [Rendered(applied) for applied in clusters if applied.name == self._applied.name]
 
-    def _is_the_only_absent(self, kind: str) -> bool:
+    def _is_at_most_one_missing(self, kind: str) -> bool:
         """Whether at most one object of a kind is missing. Several suggest that the kind is managed outside Git."""
         if kind not in self._missing_counts:
             gaps = (gap for gap in self._gaps if gap.target.kind == kind and gap.lacks == _gaps.OBJECT)
@@ -270,6 +281,7 @@ class ReferenceChecker:
         return self._missing_counts[kind] <= 1
 
     def _is_in_values(self, target: Ref) -> bool:
+        """Whether every object with a name similar to the target's is mentioned in some release's Helm values."""
         similar = self._rendered.find_similar(target)
         return all(
             any(ref.name in str(release.values) for release in self._applied.releases) for ref in similar
@@ -283,8 +295,8 @@ class ReferenceChecker:
             return True
         if target.kind in ("Namespace", "Secret"):
             is_of_an_operator = target.kind == "Namespace" and self._has_only_custom_resources(target.name)
-            return is_of_an_operator or not (has_neighbours and self._is_the_only_absent(target.kind))
-        if target.kind == "ConfigMap" and not self._is_the_only_absent(target.kind):
+            return is_of_an_operator or not (has_neighbours and self._is_at_most_one_missing(target.kind))
+        if target.kind == "ConfigMap" and not self._is_at_most_one_missing(target.kind):
             return True
         if target.kind in ("Gateway", "GitRepository"):
             return not snapshot.of(target.kind)

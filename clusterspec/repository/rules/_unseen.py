@@ -1,4 +1,8 @@
-"""Find unrendered inputs that may define a missing object. Such an object is never reported as a violation."""
+"""Find inputs that were not rendered but may define a missing object.
+
+Examples are the values of remote charts, Terraform resources, scripts, and files that could not be read
+(``Unread``). If such an input exists, the result is ``Unsure`` (not checked), unless the name is clearly a typo.
+"""
 
 from __future__ import annotations
 
@@ -28,7 +32,7 @@ def unless_source_unread(repo: Repository, violation: Violation, kind: str, name
 
 
 def find_unrendered_creators(repo: Repository, kind: str, name: str) -> Iterator[str]:
-    """The charts, generators, Terraform, scripts and unread files that may define an object."""
+    """Yield a description of each unrendered input that may define the object."""
     name_pattern = re.compile(rf"(?<![\w-]){re.escape(name)}(?![\w-])")
     manifest_pattern = re.compile(rf"kind\W{{1,6}}{re.escape(kind)}\b.{{0,300}}?metadata", re.DOTALL)
     for description, text in repo.once("not rendered", lambda: tuple(_list_unrendered_texts(repo))):
@@ -44,7 +48,10 @@ def find_unrendered_creators(repo: Repository, kind: str, name: str) -> Iterator
 
 
 def may_define(unread: Unread, kind: str, name: str) -> bool:
-    """Whether an unreadable input could define an object."""
+    """Whether an unreadable input could define an object.
+
+    ``unread.text`` is the input's content, or None if unknown. For a remote input (``elsewhere``), it is the URL.
+    """
     if unread.kind not in ("yaml", "rendered") or unread.text == "":
         return False
     if unread.text is None:

@@ -65,7 +65,7 @@ def _collect_strings(repo: Repository) -> Iterator[tuple[Place, str]]:
 
 
 def addresses(text: str) -> Iterator[IPv4Address]:
-    """The IPv4 addresses that a text names."""
+    """Yield the valid IPv4 addresses in a string."""
     for candidate in ADDRESS.findall(text):
         try:
             yield IPv4Address(candidate)
@@ -74,7 +74,10 @@ def addresses(text: str) -> Iterator[IPv4Address]:
 
 
 def parse_address_range(part: str) -> tuple[IPv4Address, IPv4Address] | None:
-    """First and last address of "FIRST-LAST", a network or one address; None for anything else. Strict."""
+    """Return the first and last address of a "FIRST-LAST" range, a CIDR or a single IPv4 address.
+
+    Return None for anything else, including a CIDR that has host bits set.
+    """
     first, dash, last = part.replace(" ", "").partition("-")
     try:
         if dash:
