@@ -26,15 +26,15 @@ from clusterspec.repository.reading.paths import base_of, is_within, join
 from clusterspec.repository.reading.rendering import Rendering
 from clusterspec.repository.values import Object, Place, Unread, get, maps
 
-_SOURCE = re.compile(r"^# Source: [^/\n]+/(.+)$", re.MULTILINE)
+_SOURCE_COMMENT = re.compile(r"^# Source: [^/\n]+/(.+)$", re.MULTILINE)
 _UNSTAGED_FILES = {CHART, "Chart.lock", "requirements.lock", "requirements.yaml", "values.schema.json"}
 """Files that are not staged, because they refer to charts or schemas that Helm would download."""
 _SYNTAX_ERROR = re.compile(r"(?<!YAML )parse error (?:at|in) |cannot load values\.yaml")
 _VALUES_DEPENDENT_ERROR = re.compile(r"YAML parse error|execution error|executing \"|error calling ")
 _NEEDS_CLUSTER = re.compile(r"\blookup\s|\.Capabilities\b")
 _UNRESOLVED_VALUE = re.compile(r"\$\{|\{\{|ENC\[")
-_OTHER_INPUTS = re.compile(r"'(?:fileParameters|plugin|templatePatch)':")
-_NO_SCHEMA = "--skip-schema-validation"
+_UNSUPPORTED_ARGO_INPUTS = re.compile(r"'(?:fileParameters|plugin|templatePatch)':")
+_SKIP_SCHEMA_FLAG = "--skip-schema-validation"
 _MAX_NAME_LENGTH = 53
 _MAX_NESTING = 5
 
@@ -93,8 +93,8 @@ class Charts:
             except (OSError, limits.LimitExceeded) as error:
                 return Rendered(error=f"a file of it is not read: {getattr(error, 'strerror', error)}")
             (work_dir / "values.yaml").write_text(yaml.safe_dump(plain(release.values)), encoding="utf-8")
-            output = runner.run("helm", [*arguments, _NO_SCHEMA])
-            if _NO_SCHEMA in output.error:  # Helm before 3.16
+            output = runner.run("helm", [*arguments, _SKIP_SCHEMA_FLAG])
+            if _SKIP_SCHEMA_FLAG in output.error:  # Helm before 3.16
                 output = runner.run("helm", arguments)
             return replace(output, error=output.error.replace(f"{work_dir}/", ""))
 
@@ -161,7 +161,7 @@ class Charts:
         objects: list[Object] = []
         error = rendered.error.removeprefix("Error: ").partition("\n\n")[0]
         for part in re.split(r"(?m)^---\n(?=# Source: )", rendered.text):
-            source = _SOURCE.search(part)
+            source = _SOURCE_COMMENT.search(part)
             file = join(chart.folder, source[1]) if source else ""
             file = file if file in self._files else chart.document.file
             documents, parse_errors = yamls.documents(file, part)
@@ -209,5 +209,5 @@ class Charts:
             or any(unread.place.file == owner.file for unread in self._rendering.unread)
             or _NEEDS_CLUSTER.search(text)
             or _UNRESOLVED_VALUE.search(str(release.values))
-            or _OTHER_INPUTS.search(str(owner.body))
+            or _UNSUPPORTED_ARGO_INPUTS.search(str(owner.body))
         )

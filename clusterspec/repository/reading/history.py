@@ -6,7 +6,7 @@ import os
 import subprocess
 from pathlib import Path
 
-_GIT_SECONDS = 300
+_GIT_TIMEOUT_SECONDS = 300
 _COMMITS_TO_SETTLE = 10
 
 
@@ -24,7 +24,7 @@ def git(root: Path, *arguments: str, stdin: bytes = b"") -> bytes | None:
         input=stdin,
         capture_output=True,
         check=False,
-        timeout=_GIT_SECONDS,
+        timeout=_GIT_TIMEOUT_SECONDS,
     )
     return process.stdout if process.returncode == 0 else None
 
@@ -45,7 +45,8 @@ def is_settled(root: Path, file: str) -> bool:
             "rev-list", "--count", f"--max-count={_COMMITS_TO_SETTLE}", f"{last_commit}..HEAD"
         )
         return (
-            later_commits == str(_COMMITS_TO_SETTLE) or git_output("rev-parse", "--is-shallow-repository") == "true"
+            later_commits == str(_COMMITS_TO_SETTLE)
+            or git_output("rev-parse", "--is-shallow-repository") == "true"
         )
     except (OSError, subprocess.TimeoutExpired):
         return False

@@ -35,7 +35,7 @@ from clusterspec.repository.values import Document, Map, Place, Unread, get, wal
 NAMES = ("kustomization.yaml", "kustomization.yml", "Kustomization")
 RESOURCE, PATCH, PLUGIN, DATA = "resource", "patch", "plugin", "data"
 _GENERATORS = ("configmapgenerator", "secretgenerator")
-_FIELDS: Mapping[tuple[str, ...], str] = {
+_FILE_FIELD_ROLES: Mapping[tuple[str, ...], str] = {
     **{(key, "*"): RESOURCE for key in ("resources", "bases", "components")},
     **{(key, "*"): PLUGIN for key in ("generators", "transformers", "validators")},
     **{(key, "*"): PATCH for key in ("configurations", "crds", "patches", "patchesstrategicmerge")},
@@ -46,7 +46,7 @@ _FIELDS: Mapping[tuple[str, ...], str] = {
 }
 """Kustomization fields that refer to files, in lower case because Kustomize ignores the case of keys."""
 _PLUGIN_FILE_FIELDS = {"env", "envs", "files", "path", "paths", "targetfilepath"}
-_HELM = ("helmcharts", "helmchartinflationgenerator", "helmglobals")
+_HELM_FIELDS = ("helmcharts", "helmchartinflationgenerator", "helmglobals")
 _REMOTE = re.compile(
     r"^(?:[a-z+]+://|[\w.-]+@[\w.-]+[:/]|[\w-]+(?:\.[\w-]+)*\.[a-z]{2,}[/:][\w.-]+/|git::)|[?&]ref=",
     re.IGNORECASE,
@@ -200,26 +200,30 @@ class Index:
             self._inputs_cache[key] = self._collect_inputs(*key)
         return self._inputs_cache[key]
 
-    def _collect_inputs(self, folder: str, more: tuple[str, ...], ignored: Ignored | None) -> RenderInputs:
+    def _collect_inputs(
+        self, folder: str, extra_folders: tuple[str, ...], ignored: Ignored | None
+    ) -> RenderInputs:
         first = [folder] if folder in self.names else self.made_up(folder, ignored)
-        waiting = [Entry(resource, RESOURCE, Place(folder or ".")) for resource in (*first, *more)][::-1]
+        pending_entries = [
+            Entry(resource, RESOURCE, Place(folder or ".")) for resource in (*first, *extra_folders)
+        ][::-1]
         inputs = RenderInputs()
-        while waiting:
-            entry = waiting.pop()
+        while pending_entries:
+            entry = pending_entries.pop()
             path = self.files.real(entry.path)
             if entry.role == RESOURCE and path in self.names:
                 if path in inputs.folders:
                     continue
                 inputs.folders.add(path)
                 parsed = self.own.get(path, ParsedKustomization())
-                waiting += reversed(parsed.entries)
+                pending_entries += reversed(parsed.entries)
                 inputs.unread += parsed.unread
                 entry = Entry(self.names[path], PATCH, entry.place)
                 path = self.files.real(entry.path)
-            withheld = self._explain_undelivered(entry, path, ignored)
-            if inputs.problem is None and (reason := withheld or self._find_obstacle(entry, path)):
+            missing_reason = self._explain_undelivered(entry, path, ignored)
+            if inputs.problem is None and (reason := missing_reason or self._find_obstacle(entry, path)):
                 # If the kustomization at its own path is missing, Flux generates one.
-                inputs.withheld = bool(withheld) and entry.path != self.names.get(folder)
+                inputs.withheld = bool(missing_reason) and entry.path != self.names.get(folder)
                 inputs.problem = entry.place, COPIES.sub("", reason)
             if path in self.files or path in self._unread:
                 inputs.files[entry.path] = inputs.files[path] = entry.role
@@ -228,8 +232,8 @@ class Index:
     def _explain_undelivered(self, entry: Entry, path: str, ignored: Ignored | None) -> str:
         """Return why Flux cannot find an entry in the source artifact, or "" if it can."""
         if self.files.copies and entry.path not in self.files.copies and entry.path not in self.files.folders:
-            beyond = "" if COPIES.match(entry.path) else "../"
-            return f"Flux cannot read {beyond}{entry.path}: it is not in the source artifact"
+            path_prefix = "" if COPIES.match(entry.path) else "../"
+            return f"Flux cannot read {path_prefix}{entry.path}: it is not in the source artifact"
         is_ignored = ignored and path in self.files and ignored(path)
         return f"Flux cannot read {path}: its source ignores it" if is_ignored else ""
 
@@ -254,17 +258,19 @@ class Index:
 
     def _parse_kustomization(self, folder: str, document: Document) -> ParsedKustomization:
         parsed = ParsedKustomization()
-        for steps, value in walk(document.body):
-            shape = tuple("*" if isinstance(step, int) else step.lower() for step in steps)
-            if len(shape) == 1 and shape[0] in _HELM:
-                parsed.dropped.append(steps)
-                parsed.unread += _list_remote_charts(document, str(steps[0]))
-            elif (role := _FIELDS.get(shape)) and isinstance(value, str):
-                reference = value.split("=", 1)[-1] if shape[-2:] == ("files", "*") else value
-                unread = self._record_entry(parsed, folder, reference, role, document.at(*steps))
+        for field_path, value in walk(document.body):
+            field_pattern = tuple("*" if isinstance(step, int) else step.lower() for step in field_path)
+            if len(field_pattern) == 1 and field_pattern[0] in _HELM_FIELDS:
+                parsed.dropped.append(field_path)
+                parsed.unread += _list_remote_charts(document, str(field_path[0]))
+            elif (role := _FILE_FIELD_ROLES.get(field_pattern)) and isinstance(value, str):
+                reference = value.split("=", 1)[-1] if field_pattern[-2:] == ("files", "*") else value
+                unread = self._record_entry(parsed, folder, reference, role, document.at(*field_path))
                 if unread is not None:
                     parsed.unread.append(unread)
-                    parsed.dropped.append(steps[:2] if shape[-1] == "path" and role == PATCH else steps)
+                    parsed.dropped.append(
+                        field_path[:2] if field_pattern[-1] == "path" and role == PATCH else field_path
+                    )
         return parsed
 
     def _record_entry(
@@ -343,8 +349,12 @@ class Index:
             if not isinstance(text_or_path, str) or get(patch, "target"):
                 targeted.append(patch)
                 continue
-            written = self.by_file.get(self.files.real(join(folder, text_or_path)))
-            for body in [document.body for document in written] if written else _parse_bodies(text_or_path):
+            patch_documents = self.by_file.get(self.files.real(join(folder, text_or_path)))
+            for body in (
+                [document.body for document in patch_documents]
+                if patch_documents
+                else _parse_bodies(text_or_path)
+            ):
                 target = {
                     "kind": str(get(body, "kind")),
                     "name": re.escape(str(get(body, "metadata", "name"))),

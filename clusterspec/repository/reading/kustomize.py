@@ -42,10 +42,10 @@ __all__ = ["NAMES", "Render", "Rendered", "Renderer", "folder_of", "is_remote", 
 ORIGIN = "config.kubernetes.io/origin"
 COPY = "repository"
 """The name of the folder that holds the staged repository. The wrapper kustomizations are its siblings."""
-_TWIN = re.compile(r"\.flux-[0-9a-f]{12}\b")
+_TWIN_SUFFIX = re.compile(r"\.flux-[0-9a-f]{12}\b")
 _QUOTED_VALUE = re.compile(r"(?:map\[|\[?patch: \"|literal sources? ?\[?|\{\"|`).*", re.DOTALL)
 """Matches the part of an error message that quotes file content, which may be secret."""
-_LONGEST_MESSAGE = 300
+_MAX_MESSAGE_LENGTH = 300
 
 
 @dataclass(frozen=True, slots=True)
@@ -135,21 +135,21 @@ class Renderer:
         self, folder: str, spec: Mapping[str, Any] | None = None, ignored: Ignored | None = None
     ) -> Future[Rendered]:
         """Start rendering a folder in the background, with the overrides from a Flux Kustomization's ``spec``."""
-        reach = self.reach(folder, spec or {}, ignored)
-        if reach.problem is not None:
+        inputs = self.reach(folder, spec or {}, ignored)
+        if inputs.problem is not None:
             refused: Future[Rendered] = Future()
-            refused.set_result(Rendered(error=reach.problem[1], place=reach.problem[0]))
+            refused.set_result(Rendered(error=inputs.problem[1], place=inputs.problem[0]))
             return refused
-        for name in reach.files:
+        for name in inputs.files:
             if name in self._files.copies or not self._files.copies:
                 self._stage(name)
         wrapper_json = json.dumps(self._build_wrapper(folder, spec or {}, ignored), ensure_ascii=False)
         if wrapper_json not in self._renders:
             # The wrapper must be outside the copy; otherwise a root kustomization would contain its own wrapper.
-            place = self.scratch / f"around-{len(self._renders)}"
-            place.mkdir()
-            (place / NAMES[0]).write_text(wrapper_json, encoding="utf-8", errors="surrogateescape")
-            self._renders[wrapper_json] = self.runner.submit(lambda: self._run(place))
+            wrapper_dir = self.scratch / f"around-{len(self._renders)}"
+            wrapper_dir.mkdir()
+            (wrapper_dir / NAMES[0]).write_text(wrapper_json, encoding="utf-8", errors="surrogateescape")
+            self._renders[wrapper_json] = self.runner.submit(lambda: self._run(wrapper_dir))
         return self._renders[wrapper_json]
 
     def _stage(self, name: str) -> None:
@@ -159,17 +159,17 @@ class Renderer:
         if name in self._staged:
             return
         self._staged.add(name)
-        place = self._root / name
+        staged_path = self._root / name
         if f"{folder}/" not in self._staged:
             self._staged.add(f"{folder}/")
-            place.parent.mkdir(parents=True, exist_ok=True)
+            staged_path.parent.mkdir(parents=True, exist_ok=True)
         sanitized = (
             self.known.sanitize_kustomization(folder) if self.known.names.get(folder) == name else None
         )
         if sanitized is None:
-            place.symlink_to(self._files.root.absolute() / self._files.copies.get(name, name))
+            staged_path.symlink_to(self._files.root.absolute() / self._files.copies.get(name, name))
         else:
-            _write(place, sanitized)
+            _write_kustomization(staged_path, sanitized)
 
     def _components(self, folder: str, spec: Mapping[str, Any]) -> list[str]:
         components = [join(folder, str(component)) for component in get(spec, "components", default=[])]
@@ -217,19 +217,21 @@ class Renderer:
             for entry in (self.scratch / staged).iterdir():
                 if entry.name not in NAMES:
                     (twin / entry.name).symlink_to(entry)
-            _write(twin / NAMES[0], changed)
+            _write_kustomization(twin / NAMES[0], changed)
         return name
 
-    def _run(self, place: Path) -> Rendered:
-        output = self.runner.run("kustomize", ["--load-restrictor=LoadRestrictionsNone", str(place)])
-        return Rendered(error=self._extract_cause(output.error, place)) if output.error else output
+    def _run(self, wrapper_dir: Path) -> Rendered:
+        output = self.runner.run("kustomize", ["--load-restrictor=LoadRestrictionsNone", str(wrapper_dir)])
+        return Rendered(error=self._extract_cause(output.error, wrapper_dir)) if output.error else output
 
-    def _extract_cause(self, message: str, place: Path) -> str:
+    def _extract_cause(self, message: str, wrapper_dir: Path) -> str:
         """Extract the root cause from a Kustomize error, with paths relative to the repository."""
         lines = [line for line in message.splitlines() if line.strip() and not line.startswith("#")]
-        message = re.sub(r"^[Ee]rror: ", "", COPIES.sub("", _TWIN.sub("", lines[0] if lines else "")))
+        message = re.sub(r"^[Ee]rror: ", "", COPIES.sub("", _TWIN_SUFFIX.sub("", lines[0] if lines else "")))
         message = message.replace(f"{self._root}/", "").replace(str(self._root), ".")
-        message = message.replace(str(place), "the render").replace(f"{self._files.root.resolve()}/", "")
+        message = message.replace(str(wrapper_dir), "the render").replace(
+            f"{self._files.root.resolve()}/", ""
+        )
         message = message.replace(f"../{COPY}/", "").replace(f"../{COPY}", ".")
         # "accumulating resources: accumulation err='… must build at directory …'" and so on: the last one is the cause.
         causes = re.split(
@@ -242,13 +244,11 @@ class Renderer:
 
 def strip_quoted_content(message: str) -> str:
     """Truncate an error message before any quoted file content."""
-    return _QUOTED_VALUE.sub("…", message)[:_LONGEST_MESSAGE]
+    return _QUOTED_VALUE.sub("…", message)[:_MAX_MESSAGE_LENGTH]
 
 
-def _write(place: Path, kustomization: Mapping[str, Any]) -> None:
-    place.write_text(
-        json.dumps(kustomization, ensure_ascii=False), encoding="utf-8", errors="surrogateescape"
-    )
+def _write_kustomization(path: Path, kustomization: Mapping[str, Any]) -> None:
+    path.write_text(json.dumps(kustomization, ensure_ascii=False), encoding="utf-8", errors="surrogateescape")
 
 
 def _apply_overrides(
@@ -319,7 +319,7 @@ def objects(
 
 def _to_repository_path(path: str) -> str:
     """Convert a path from an origin annotation to a path relative to the repository root."""
-    return join("", _TWIN.sub("", path).removeprefix(f"../{COPY}/")) if path else ""
+    return join("", _TWIN_SUFFIX.sub("", path).removeprefix(f"../{COPY}/")) if path else ""
 
 
 def _pop_origin(body: Map) -> dict[str, str]:

@@ -62,7 +62,10 @@ class NonFluxReader:
     def unused(self) -> list[Object]:
         """The objects that neither Flux nor an Application is known to apply."""
         rendered = (
-            obj for folder, objects in self._top_level_objects.items() if folder not in self._applied_folders for obj in objects
+            obj
+            for folder, objects in self._top_level_objects.items()
+            if folder not in self._applied_folders
+            for obj in objects
         )
         return [*rendered, *(obj for obj in self._written if obj.file not in self._rendering.used)]
 
@@ -74,11 +77,11 @@ class NonFluxReader:
             tell: Whether to report a folder that Kustomize rejects as unread. If False, the folder's files are
                 checked without rendering.
         """
-        inflated = set(self._rendering.folders)
-        tops = (
-            top for top in self._index.tops() if top not in inflated and not NOT_APPLIED.search(f"{top}/")
+        flux_folders = set(self._rendering.folders)
+        top_level_folders = (
+            top for top in self._index.tops() if top not in flux_folders and not NOT_APPLIED.search(f"{top}/")
         )
-        self._top_level_objects = self._rendering.standalone(tops, tell=tell)
+        self._top_level_objects = self._rendering.standalone(top_level_folders, tell=tell)
         self._follow_applications(
             [*flux_objects, *(obj for obj in self.unused if not NOT_APPLIED.search(obj.file))]
         )
@@ -87,8 +90,10 @@ class NonFluxReader:
                 chart_releases = list(
                     charts.kustomization_releases(document, self._helm.own, self._index.by_file)
                 )
-                applied = folder in inflated or any(
-                    folder in self._index.reach(top).folders for top in self._applied_folders if chart_releases
+                applied = folder in flux_folders or any(
+                    folder in self._index.reach(top).folders
+                    for top in self._applied_folders
+                    if chart_releases
                 )
                 (self.releases if applied else self.unused_releases).extend(
                     self._helm.render_releases(chart_releases)
@@ -108,11 +113,11 @@ class NonFluxReader:
         """Read the sources of the Applications among the objects, recursively."""
         files = self._index.files
         folders = files.folders
-        waiting = list(objects)
+        pending_objects = list(objects)
         for _ in range(_MAX_NESTING):
             sources = [
                 source
-                for obj in waiting
+                for obj in pending_objects
                 if argo.is_application(obj)
                 for source in argo.sources(obj, folders, files)
             ]
@@ -135,7 +140,7 @@ class NonFluxReader:
                 replace(output, release=next(rendered)) if output.release else output for output in synced
             )
             self.releases += releases
-            waiting = [
+            pending_objects = [
                 *(obj for output in synced for obj in output.objects),
                 *(obj for release in releases for obj in release.rendered or ()),
             ]
@@ -143,8 +148,8 @@ class NonFluxReader:
     def _collect_output(self, source: Source) -> SourceOutput:
         objects_before, unread_before = len(self.applied), len(self._rendering.unread)
         release = next(iter(self._read_source(source)), None)
-        whole = all(unread.cause == "chart" for unread in self._rendering.unread[unread_before:])
-        return SourceOutput(source, tuple(self.applied[objects_before:]), release, whole)
+        is_complete = all(unread.cause == "chart" for unread in self._rendering.unread[unread_before:])
+        return SourceOutput(source, tuple(self.applied[objects_before:]), release, is_complete)
 
     def _read_source(self, source: Source) -> list[HelmRelease]:
         """Read a source; return its release if it is a chart."""
@@ -181,8 +186,10 @@ class NonFluxReader:
                 if path in self._index.names
                 else self._read_directory(source, path)
             )
-            placed = (replace(obj, namespace=obj.namespace or source.namespace) for obj in objects)
-            self.applied += map(self._rendering.scopes.normalize_namespace, placed)
+            namespaced_objects = (
+                replace(obj, namespace=obj.namespace or source.namespace) for obj in objects
+            )
+            self.applied += map(self._rendering.scopes.normalize_namespace, namespaced_objects)
         return []
 
     def _read_chart_source(self, source: Source, path: str | None) -> list[HelmRelease]:

@@ -48,7 +48,7 @@ def locate_roots(
 ) -> tuple[Root, ...]:
     """Find all root Kustomizations, including those whose folder is missing."""
     folders = known.files.folders
-    synced = {
+    bootstrap_objects = {
         path_of(obj): obj
         for obj in written
         if flux.is_kustomization(obj) and base_of(obj.file) == SYNC and not HIDDEN.search(obj.file)
@@ -60,11 +60,15 @@ def locate_roots(
     }
     # The configured root overrides a file from an earlier bootstrap.
     roots = [
-        _build_root(synced.get(path), path, declaration, _find_artifact_prefix(path, declaration, folders))
+        _build_root(
+            bootstrap_objects.get(path), path, declaration, _find_artifact_prefix(path, declaration, folders)
+        )
         for path, declaration in declared.items()
     ]
     if not any(root.kustomization.path in folders for root in roots):
-        roots += [_build_root(obj, path, None) for path, obj in synced.items() if path not in declared]
+        roots += [
+            _build_root(obj, path, None) for path, obj in bootstrap_objects.items() if path not in declared
+        ]
     for root in roots:
         obj = root.kustomization.object
         sources.adopt(obj.get("spec", "sourceRef"), obj)
@@ -133,9 +137,9 @@ def _find_declared_roots(
             yield join("", path.lstrip("/")), source
 
 
-def _build_root(synced: Object | None, path: str, source: Document | None, prefix: str = "") -> Root:
+def _build_root(root_object: Object | None, path: str, source: Document | None, prefix: str = "") -> Root:
     """Build a root from the object in gotk-sync.yaml, or else synthesize the object that Flux Operator creates."""
-    if synced is None:
+    if root_object is None:
         body = Map(source.line if source else 1)
         body.update(
             apiVersion=f"{flux.GROUP}/v1",
@@ -145,41 +149,45 @@ def _build_root(synced: Object | None, path: str, source: Document | None, prefi
         )
         body.lines = dict.fromkeys(body, body.line)
         document = Document(source.file, source.line, body) if source else None
-        synced = Object(
+        root_object = Object(
             body["apiVersion"], "Kustomization", SYSTEM, SYSTEM, body, document, generated_in=path
         )
-    return Root(flux.kustomization(synced, join(prefix, path), rooted=True), prefix)
+    return Root(flux.kustomization(root_object, join(prefix, path), rooted=True), prefix)
 
 
 def _infer_roots(
-    written: tuple[Object, ...], known: Index, sources: Sources, rooted: list[str], prefix: str
+    written: tuple[Object, ...], known: Index, sources: Sources, configured_paths: list[str], prefix: str
 ) -> Iterator[Root]:
     """Infer roots: Kustomizations that apply themselves, or else the folders of unreferenced Kustomizations."""
     kustomizations = [
         obj for obj in written if flux.is_kustomization(obj) and not NOT_APPLIED.search(obj.file)
     ]
-    if rooted and not any(_CLUSTER_FOLDER.search(root_path) for root_path in rooted):
+    if configured_paths and not any(_CLUSTER_FOLDER.search(root_path) for root_path in configured_paths):
         return
     paths = {id(obj): join(prefix, path) for obj in kustomizations if (path := sources.path(obj)) is not None}
-    applied = {*paths.values(), *rooted} & known.files.folders
-    reached = {path: known.reach(path).files for path in applied}
+    applied = {*paths.values(), *configured_paths} & known.files.folders
+    files_by_path = {path: known.reach(path).files for path in applied}
     self_applying = {
-        paths[id(obj)]: obj for obj in kustomizations if obj.file in reached.get(paths.get(id(obj), "/"), ())
+        paths[id(obj)]: obj
+        for obj in kustomizations
+        if obj.file in files_by_path.get(paths.get(id(obj), "/"), ())
     }
-    if self_applying and not rooted:
+    if self_applying and not configured_paths:
         yield from (Root(flux.kustomization(obj, path, rooted=True)) for path, obj in self_applying.items())
         return
-    included = {name for names in reached.values() for name in names}
+    included = {name for names in files_by_path.values() for name in names}
     # A file in an applied folder that its kustomization does not list is unreachable, not a root.
     unreferenced = [
         obj
         for obj in kustomizations
         if obj.file not in included and not any(is_within(obj.file, path) for path in applied if path)
     ]
-    tops = {top: known.reach(top).files for top in known.tops()} if unreferenced else {}
+    files_by_top_folder = {top: known.reach(top).files for top in known.tops()} if unreferenced else {}
     candidates: dict[str, Object] = {}
     for obj in unreferenced:
-        for folder in [top for top, names in tops.items() if obj.file in names] or [folder_of(obj.file)]:
+        for folder in [top for top, names in files_by_top_folder.items() if obj.file in names] or [
+            folder_of(obj.file)
+        ]:
             candidates.setdefault(folder, obj)
     cluster_folders = [folder for folder in candidates if _CLUSTER_FOLDER.search(folder)]
     chosen: list[str] = []

@@ -11,21 +11,21 @@ from typing import Any
 
 from clusterspec.repository.values import Object, Unread
 
-_POD = """
+_POD_SCHEMA = """
 spec{} spec.containers[] spec.containers.*{} spec.containers.*.image" spec.containers.*.env[] spec.containers.*.env.*{}
 spec.initContainers[] spec.initContainers.*{} spec.initContainers.*.image" spec.volumes[] spec.volumes.*{}
 """
-_EXTERNAL = (
+_EXTERNAL_SECRET_SCHEMA = (
     "spec{} spec.secretStoreRef{} spec.data[] spec.data.*{} spec.dataFrom[] spec.dataFrom.*{} spec.target{}"
 )
-_DEPENDS = 'spec{} spec.dependsOn[] spec.dependsOn.*{} spec.timeout" spec.interval"'
-_SOURCE = 'spec{} spec.url" spec.ref{}'
+_FLUX_COMMON_SCHEMA = 'spec{} spec.dependsOn[] spec.dependsOn.*{} spec.timeout" spec.interval"'
+_FLUX_SOURCE_SCHEMA = 'spec{} spec.url" spec.ref{}'
 
 
 def _build_pod_schema(*prefix: str) -> str:
     levels = [".".join(prefix[: index + 1]) for index in range(len(prefix))]
     return " ".join(
-        (*(f"{path}{{}}" for path in levels), *(".".join((*prefix, path)) for path in _POD.split()))
+        (*(f"{path}{{}}" for path in levels), *(".".join((*prefix, path)) for path in _POD_SCHEMA.split()))
     )
 
 
@@ -43,20 +43,20 @@ _SCHEMAS: Mapping[tuple[str, str], str] = {
     ("batch", "CronJob"): _build_pod_schema("spec", "jobTemplate", "spec", "template"),
     ("batch", "Job"): _build_pod_schema("spec", "template"),
     ("cert-manager.io", "Certificate"): "spec{} spec.issuerRef{}",
-    ("external-secrets.io", "ExternalSecret"): _EXTERNAL,
-    ("helm.toolkit.fluxcd.io", "HelmRelease"): _DEPENDS
+    ("external-secrets.io", "ExternalSecret"): _EXTERNAL_SECRET_SCHEMA,
+    ("helm.toolkit.fluxcd.io", "HelmRelease"): _FLUX_COMMON_SCHEMA
     + " spec.chart{} spec.chart.spec{} spec.chart.spec.sourceRef{} spec.chartRef{} spec.values{} spec.valuesFrom[]",
-    ("kustomize.toolkit.fluxcd.io", "Kustomization"): _DEPENDS
+    ("kustomize.toolkit.fluxcd.io", "Kustomization"): _FLUX_COMMON_SCHEMA
     + ' spec.path" spec.sourceRef{} spec.healthChecks[] spec.healthChecks.*{} spec.components[] spec.images[]'
     + " spec.patches[] spec.patches.*{} spec.postBuild{} spec.postBuild.substitute{} spec.postBuild.substituteFrom[]",
     ("metallb.io", "IPAddressPool"): "spec{} spec.addresses[]",
-    ("source.toolkit.fluxcd.io", "GitRepository"): _SOURCE,
-    ("source.toolkit.fluxcd.io", "OCIRepository"): _SOURCE,
+    ("source.toolkit.fluxcd.io", "GitRepository"): _FLUX_SOURCE_SCHEMA,
+    ("source.toolkit.fluxcd.io", "OCIRepository"): _FLUX_SOURCE_SCHEMA,
 }
 """Expected types by group and kind. A path ends in {} (mapping), [] (list) or " (string); * is any item."""
 _TYPES: Mapping[str, type] = {"}": dict, "]": list, '"': str}
 _TYPE_NAMES: Mapping[type, str] = {dict: "a mapping", list: "a list", str: "a text", bool: "a boolean"}
-_SHAPES = {
+_PARSED_SCHEMAS = {
     kind: [(spec.rstrip('{}[]"').split("."), _TYPES[spec[-1]]) for spec in f"metadata{{}} {text}".split()]
     for kind, text in _SCHEMAS.items()
 }
@@ -65,7 +65,7 @@ _SHAPES = {
 def find_type_errors(objects: Iterable[Object]) -> Iterator[Unread]:
     """Yield an ``Unread`` for each field that has the wrong type."""
     for obj in objects:
-        for steps, expected_type in _SHAPES.get((obj.group, obj.kind), ()):
+        for steps, expected_type in _PARSED_SCHEMAS.get((obj.group, obj.kind), ()):
             for path, value in _select_values(obj.body, steps, ()):
                 is_unresolved = isinstance(value, str) and any(
                     marker in value for marker in ("${", "{{", "ENC[")

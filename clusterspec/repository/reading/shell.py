@@ -157,11 +157,11 @@ def _extract_commands(root: Node, place: Place, variables: Mapping[str, str]) ->
             continue
         command = Command(words, Place(place.file, place.line + node.start_point.row))
         yield command
-        if inner := _text_to_run(words):
+        if inner := _extract_inline_script(words):
             yield from _extract_commands(trees.parse_source("bash", inner.encode()), command.place, variables)
 
 
-def _text_to_run(words: tuple[str, ...]) -> str:
+def _extract_inline_script(words: tuple[str, ...]) -> str:
     """The script that a command passes to a shell (``bash -c``), or ""."""
     for offset, word in enumerate(words[:-2]):
         if word.rpartition("/")[2] in ("bash", "sh") and words[offset + 1] in ("-c", "-ec", "-euc"):
@@ -197,16 +197,16 @@ def _expand_word(node: Node, variables: Mapping[str, str]) -> str:  # noqa: PLR0
             return _text(node)
 
 
-def _expand_parts(node: Node, variables: Mapping[str, str], quotes: int) -> str:
+def _expand_parts(node: Node, variables: Mapping[str, str], quote_length: int) -> str:
     source, begin = node.text or b"", node.start_byte
-    parts, offset = list[str](), quotes
+    parts, offset = list[str](), quote_length
     for child in node.named_children:
         if child.type in ("string_content", "comment"):
             continue
         parts.append(source[offset : child.start_byte - begin].decode("utf-8", "replace"))
         parts.append(_expand_word(child, variables))
         offset = child.end_byte - begin
-    parts.append(source[offset : len(source) - quotes].decode("utf-8", "replace"))
+    parts.append(source[offset : len(source) - quote_length].decode("utf-8", "replace"))
     return "".join(parts)
 
 

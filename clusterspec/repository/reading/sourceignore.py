@@ -47,7 +47,10 @@ def build_ignore_filter(files: Files, of_source: str = "") -> Ignored:
 
     def is_ignored(name: str) -> bool:
         # Unlike in Git, a later pattern can re-include a file in an excluded folder.
-        position = min(find_deciding_pattern(path) for path in (name, *(f"{folder}/" for folder in parents(name) if folder)))
+        position = min(
+            find_deciding_pattern(path)
+            for path in (name, *(f"{folder}/" for folder in parents(name) if folder))
+        )
         return position < len(patterns) and bool(patterns[position][1].include)
 
     return is_ignored

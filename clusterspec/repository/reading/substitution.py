@@ -15,10 +15,10 @@ from clusterspec.repository.reading import limits
 
 VARIABLE = re.compile(r"(\$?)\$\{([A-Za-z_][A-Za-z0-9_]*)(?:(:?[-=])([^}]*))?\}")
 """Matches a simple variable reference: ``${NAME}``, optionally with a default value."""
-_SPECIAL = re.compile(r"\$[${]")
-_HEAD = re.compile(r"\$\{(#?)(\w+)(:[-=?+]|=|:|##?|%%?|/[/#%]?|[,^]{1,2}|(?=\}))")
-_DEFAULTS = {":-", ":=", ":?", ":+", "="}
-_LONGEST_TRIMMED = 4096
+_ESCAPE_OR_VARIABLE = re.compile(r"\$[${]")
+_NAME_AND_OPERATOR = re.compile(r"\$\{(#?)(\w+)(:[-=?+]|=|:|##?|%%?|/[/#%]?|[,^]{1,2}|(?=\}))")
+_DEFAULT_VALUE_OPERATORS = {":-", ":=", ":?", ":+", "="}
+_MAX_TRIM_LENGTH = 4096
 
 
 class BadSubstitution(ValueError):
@@ -46,7 +46,7 @@ class Variables:
         """
         parts: list[str] = []
         offset = size = 0
-        while match := _SPECIAL.search(text, offset):
+        while match := _ESCAPE_OR_VARIABLE.search(text, offset):
             parts.append(text[offset : match.start()])
             value, offset = "$", match.end()
             if match[0] == "${":
@@ -68,7 +68,7 @@ class Variables:
 
     def _expand_variable(self, text: str, offset: int, depth: int) -> tuple[str | None, int]:
         """Evaluate the variable at an offset. Return its value (None if unknown) and its end offset."""
-        head = _HEAD.match(text, offset)
+        head = _NAME_AND_OPERATOR.match(text, offset)
         if head is None or depth > limits.DEEPEST or (head[1] and head[3]):
             raise BadSubstitution("a ${ does not start a valid Flux variable; write $${ to escape it")
         length, name, operator = head.groups()
@@ -82,10 +82,10 @@ class Variables:
             offset += text[offset] != "}"
         last, offset = self._parse_argument(text, offset, depth, "}", operator)
         arguments.append(last)
-        if operator not in _DEFAULTS and name not in self.known and name not in self.hidden:
+        if operator not in _DEFAULT_VALUE_OPERATORS and name not in self.known and name not in self.hidden:
             self.unset.add(name)
         value = self.known.get(name, "" if self.complete and name not in self.hidden else None)
-        if value is not None and operator in _DEFAULTS:
+        if value is not None and operator in _DEFAULT_VALUE_OPERATORS:
             return value or last, offset + 1
         if value is None or None in arguments:
             return None, offset + 1
@@ -93,10 +93,10 @@ class Variables:
         return str(len(value.encode())) if length else _apply_operator(operator, value, operands), offset + 1
 
     def _parse_argument(
-        self, text: str, offset: int, depth: int, ends: str, operator: str
+        self, text: str, offset: int, depth: int, terminators: str, operator: str
     ) -> tuple[str | None, int]:
         parts: list[str | None] = []
-        while offset < len(text) and text[offset] not in ends:
+        while offset < len(text) and text[offset] not in terminators:
             if text.startswith("${", offset):
                 inner, offset = self._expand_variable(text, offset, depth + 1)
                 parts.append(inner)
@@ -133,8 +133,8 @@ def _take_substring(value: str, position: str, length: str) -> str:
 
 
 def _trim_pattern(operator: str, value: str, pattern: str) -> str:
-    if len(value) + len(pattern) > _LONGEST_TRIMMED:
-        raise BadSubstitution(f"a variable is too long to trim; the limit is {_LONGEST_TRIMMED} characters")
+    if len(value) + len(pattern) > _MAX_TRIM_LENGTH:
+        raise BadSubstitution(f"a variable is too long to trim; the limit is {_MAX_TRIM_LENGTH} characters")
     sizes = range(1, len(value) + 1)
     for size in reversed(sizes) if operator[1:] else sizes:
         cut, rest = (value[:size], value[size:]) if operator[0] == "#" else (value[-size:], value[:-size])

@@ -24,16 +24,16 @@ except ImportError:  # PyYAML without libyaml: slower, but with the same results
 
 _TEMPLATE = re.compile(r"\{\{|\{%|<%|#%|#\{")
 """Opening delimiters of Go and Jinja templates, including the custom ones commonly used in YAML."""
-_DEFINITION = "\nkind: CustomResourceDefinition\n"
+_CRD_MARKER = "\nkind: CustomResourceDefinition\n"
 _SCHEMA = re.compile(r"^( {1,12})openAPIV3Schema:\n((?:\1 .*\n|\n)++)", re.MULTILINE)
 _ANCHOR = re.compile(r"[:-] &\w")
-_TYPED = {f"tag:yaml.org,2002:{name}" for name in ("bool", "float", "int", "null")}
-_LONGEST_NUMBER = 64
+_NON_STRING_TAGS = {f"tag:yaml.org,2002:{name}" for name in ("bool", "float", "int", "null")}
+_MAX_NUMBER_LENGTH = 64
 _CHARS_PER_VALUE = 100
 """Number of string characters that count as one value towards the size limit."""
 _TOO_DEEP = f"it is nested too deeply: above the limit of {limits.DEEPEST} levels"
 _NO_KEY, _MERGE = object(), object()
-_SCALARS = yaml.SafeLoader("")
+_SCALAR_LOADER = yaml.SafeLoader("")
 
 
 class _LimitError(yaml.MarkedYAMLError):
@@ -69,7 +69,7 @@ def parse(text: str) -> Iterator[tuple[int, Any]]:
 
 def _without_schemas(text: str) -> str:
     """Replace CRD schemas with blank lines. No rule reads them, and they make up most of the text."""
-    if _DEFINITION not in text:
+    if _CRD_MARKER not in text:
         return text
 
     def blank(match: re.Match[str]) -> str:
@@ -77,7 +77,7 @@ def _without_schemas(text: str) -> str:
         return match[0] if _ANCHOR.search(match[2]) else f"{match[1]}openAPIV3Schema:\n{lines}"
 
     parts = re.split(r"(?m)^(?=---)", text)
-    return "".join(_SCHEMA.sub(blank, part) if _DEFINITION in part else part for part in parts)
+    return "".join(_SCHEMA.sub(blank, part) if _CRD_MARKER in part else part for part in parts)
 
 
 def _build_documents(next_event: Any) -> Iterator[tuple[int, Any]]:  # noqa: C901, PLR0912, PLR0915 - one loop, for speed
@@ -85,7 +85,7 @@ def _build_documents(next_event: Any) -> Iterator[tuple[int, Any]]:  # noqa: C90
     stack: list[tuple[Any, ...]] = []
     container: Any = None
     key: Any = _NO_KEY
-    key_line = count = aliased = deepest = 0
+    key_line = count = aliased_count = deepest = 0
     while (event := next_event()) is not None:
         kind = type(event)
         line = event.start_mark.line + 1
@@ -94,8 +94,8 @@ def _build_documents(next_event: Any) -> Iterator[tuple[int, Any]]:  # noqa: C90
             count += 1 + len(value) // _CHARS_PER_VALUE
             is_key = key is _NO_KEY and type(container) is Map
             if event.implicit[0] and not is_key:
-                value = _parse_plain_scalar(value) if len(value) <= _LONGEST_NUMBER else value
-            elif event.tag in _TYPED and not is_key:
+                value = _parse_plain_scalar(value) if len(value) <= _MAX_NUMBER_LENGTH else value
+            elif event.tag in _NON_STRING_TAGS and not is_key:
                 value = _convert_scalar(event.tag, value)
             if event.anchor:
                 anchors[event.anchor] = value, 1 + len(event.value) // _CHARS_PER_VALUE, 0
@@ -112,18 +112,22 @@ def _build_documents(next_event: Any) -> Iterator[tuple[int, Any]]:  # noqa: C90
             continue
         elif kind is yaml.MappingEndEvent or kind is yaml.SequenceEndEvent:
             value, line = container, getattr(container, "line", line)
-            container, key, key_line, anchor, before, outer = stack.pop()
+            container, key, key_line, anchor, count_at_start, outer_depth = stack.pop()
             if anchor:
-                anchors[anchor] = value, count - before, deepest - len(stack)
-            deepest = max(deepest, outer)
+                anchors[anchor] = value, count - count_at_start, deepest - len(stack)
+            deepest = max(deepest, outer_depth)
         elif kind is yaml.AliasEvent:
             if event.anchor not in anchors:
                 raise ComposerError(
                     None, None, "an alias refers to an undefined or enclosing anchor", event.start_mark
                 )
             value, size, height = anchors[event.anchor]
-            count, aliased, deepest = count + size, aliased + size, max(deepest, len(stack) + height)
-            if aliased > limits.MOST_ALIASED:
+            count, aliased_count, deepest = (
+                count + size,
+                aliased_count + size,
+                max(deepest, len(stack) + height),
+            )
+            if aliased_count > limits.MOST_ALIASED:
                 raise _limit_error(
                     f"its aliases are above the limit of {limits.MOST_ALIASED:,} values", event
                 )
@@ -172,13 +176,15 @@ def _merge(into: Map, value: Any, event: Any) -> None:
 @lru_cache(maxsize=8192)
 def _parse_plain_scalar(text: str) -> Any:
     """Parse an unquoted scalar. Timestamps and base-60 numbers such as 12:30 stay strings, as in Kubernetes."""
-    tag = _SCALARS.resolve(yaml.ScalarNode, text, (True, False))
-    return _convert_scalar(tag, text) if tag in _TYPED and ":" not in text else text
+    tag = _SCALAR_LOADER.resolve(yaml.ScalarNode, text, (True, False))
+    return _convert_scalar(tag, text) if tag in _NON_STRING_TAGS and ":" not in text else text
 
 
 def _convert_scalar(tag: str, text: str) -> Any:
     try:
-        return _SCALARS.yaml_constructors[tag](_SCALARS, yaml.ScalarNode(tag, text[:_LONGEST_NUMBER]))
+        return _SCALAR_LOADER.yaml_constructors[tag](
+            _SCALAR_LOADER, yaml.ScalarNode(tag, text[:_MAX_NUMBER_LENGTH])
+        )
     except (LookupError, ValueError):
         return text
 

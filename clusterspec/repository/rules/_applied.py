@@ -30,11 +30,15 @@ def by_cluster(repo: Repository) -> Iterator[Applied]:
         yield Applied("", tuple(objects), repo.releases)
         return
     for cluster in repo.clusters:
-        foreign = {id(obj) for other in repo.clusters if other is not cluster for obj in other.objects}
-        releases = tuple(release for release in repo.releases if id(release.object) not in foreign)
-        charted = (obj for release in releases for obj in release.rendered or ())
+        other_cluster_ids = {
+            id(obj) for other in repo.clusters if other is not cluster for obj in other.objects
+        }
+        releases = tuple(release for release in repo.releases if id(release.object) not in other_cluster_ids)
+        chart_objects = (obj for release in releases for obj in release.rendered or ())
         yield Applied(
-            cluster.name, (*(obj for obj in repo.objects if id(obj) not in foreign), *charted), releases
+            cluster.name,
+            (*(obj for obj in repo.objects if id(obj) not in other_cluster_ids), *chart_objects),
+            releases,
         )
 
 
@@ -47,8 +51,10 @@ def list_managed_objects(repo: Repository) -> list[Object]:
     def collect_objects() -> list[Object]:
         if repo.clusters:
             return [*repo.objects, *repo.charted]
-        charted = (obj for synced in repo.synced if synced.release for obj in synced.release.rendered or ())
-        return [*(obj for synced in repo.synced for obj in synced.objects), *charted]
+        chart_objects = (
+            obj for synced in repo.synced if synced.release for obj in synced.release.rendered or ()
+        )
+        return [*(obj for synced in repo.synced for obj in synced.objects), *chart_objects]
 
     return repo.once("managed", collect_objects)
 
@@ -61,8 +67,8 @@ def is_left_out(repo: Repository, obj: Object) -> bool:
     files = repo.once("managed files", lambda: {applied.file for applied in list_managed_objects(repo)})
     folders = repo.once("managed folders", lambda: set(map(folder_of, files)))
     is_plain_secret = obj.kind == "Secret" and "sops" not in obj.body
-    is_beside = obj.file not in files and folder_of(obj.file) in folders and not obj.template
-    return is_beside and not is_plain_secret and not NOT_APPLIED.search(obj.file)
+    is_unlisted = obj.file not in files and folder_of(obj.file) in folders and not obj.template
+    return is_unlisted and not is_plain_secret and not NOT_APPLIED.search(obj.file)
 
 
 def written_secret(obj: Object) -> tuple[str, frozenset[str] | None] | None:
@@ -70,14 +76,14 @@ def written_secret(obj: Object) -> tuple[str, frozenset[str] | None] | None:
     if (obj.group, obj.kind) == ("", "Secret"):
         # A controller may add keys to a Secret that is empty, holds a ServiceAccount token, or is annotated for
         # replication.
-        is_filled = "service-account" in str(obj.get("type")) or _has_foreign_annotation(obj)
+        is_filled_by_controller = "service-account" in str(obj.get("type")) or _has_controller_annotation(obj)
         keys = frozenset({*obj.get("data", default={}), *obj.get("stringData", default={})})
-        return obj.name, None if is_filled else keys or None
+        return obj.name, None if is_filled_by_controller else keys or None
     if obj.kind == "SealedSecret":
         keys = frozenset(
             {*obj.get("spec", "encryptedData", default={}), *obj.get("spec", "template", "data", default={})}
         )
-        return obj.name, None if _has_foreign_annotation(obj) else keys or None
+        return obj.name, None if _has_controller_annotation(obj) else keys or None
     if (obj.group, obj.kind) == ("external-secrets.io", "ExternalSecret"):
         return str(obj.get("spec", "target", "name") or obj.name), _external_keys(obj)
     if (obj.group, obj.kind) == ("cert-manager.io", "Certificate"):
@@ -87,7 +93,7 @@ def written_secret(obj: Object) -> tuple[str, frozenset[str] | None] | None:
     return None
 
 
-def _has_foreign_annotation(obj: Object) -> bool:
+def _has_controller_annotation(obj: Object) -> bool:
     """Whether an annotation may make a controller add keys. Annotations of deployment tools do not."""
     harmless = ("argocd.argoproj.io/", "kustomize.", "reloader.", "sealedsecrets.bitnami.com/cluster-wide")
     return any(not key.startswith(harmless) for key in obj.get("metadata", "annotations", default={}))

@@ -20,7 +20,7 @@ _NEVER_ATTACHED = re.compile(
     re.IGNORECASE,
 )
 """Matches shared filesystems, and node-local disks, whose second pod is scheduled to the same node."""
-_ATTACHES = re.compile(r"longhorn|ceph|csi|piraeus|linstor")
+_ATTACHING_DRIVER = re.compile(r"longhorn|ceph|csi|piraeus|linstor")
 _LOCAL_STORAGE_HINT = re.compile(r"\b(?:k3s|k3d|microk8s|minikube|local-path)\b", re.IGNORECASE)
 _ONE_NODE = re.compile(r"\b(?:single|one|1)[- ]node\b", re.IGNORECASE)
 _MIN_PLATFORM_RELEASES = 3
@@ -65,7 +65,7 @@ def _has_only_unattached_storage(repo: Repository, classes: tuple[_StorageClass,
     """
     charts = (*map(_charts.name_of, repo.releases), *_charts.list_preinstalled_charts(repo))
     drivers = [storage_class.driver for storage_class in classes]
-    drivers += (chart for chart in charts if _ATTACHES.search(chart) or "provisioner" in chart)
+    drivers += (chart for chart in charts if _ATTACHING_DRIVER.search(chart) or "provisioner" in chart)
     if drivers:
         return all(map(_NEVER_ATTACHED.search, drivers))
     # A platform that is installed with charts but has no storage chart uses the distribution's local storage.

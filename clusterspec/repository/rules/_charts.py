@@ -75,7 +75,7 @@ GROUPS: dict[str, tuple[str, ...]] = {
 KEYS_OF_CLASSES = ("hostpathclass", "storageclass", "storageclassconfigs", "storageclasses")
 """Helm values keys, in lower case, under which storage driver charts define StorageClasses."""
 
-_COMMON = {"cluster", "config", "gateway", "k8s", "monitoring", "networking", "storage"}
+_GENERIC_WORDS = {"cluster", "config", "gateway", "k8s", "monitoring", "networking", "storage"}
 """Generic words in API groups that do not identify a product."""
 
 WORKLOADS: dict[str, tuple[str, ...]] = {
@@ -136,7 +136,7 @@ def infer_api_groups(chart: str, among: Iterable[str]) -> set[str]:
     if chart in GROUPS:
         return set(GROUPS[chart])
     stem = re.sub(r"(-(?:crds?|controller|operator|helm|chart))+$", "", chart)
-    names = {chart, stem, stem.replace("-", ""), chart.partition("-")[0]} - _COMMON
+    names = {chart, stem, stem.replace("-", ""), chart.partition("-")[0]} - _GENERIC_WORDS
     return {group for group in among if names & set(group.split(".")[:-1])}
 
 

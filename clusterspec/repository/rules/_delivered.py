@@ -19,33 +19,33 @@ from clusterspec.repository.rules import _spelling
 from clusterspec.repository.values import Object, get
 
 _EXPECTED = "a source that delivers it"
-_TERRAFORM = "infra.contrib.fluxcd.io"
+_TERRAFORM_GROUP = "infra.contrib.fluxcd.io"
 
 
 def find_missing_content(repo: Repository) -> Iterator[Violation]:
     """Report each path that an object needs and its source artifact definitely lacks."""
     for supply in repo.supplies:
-        explained = {(defect.place, defect.found) for defect in supply.undelivered}
-        unused = (
-            defect for defect in supply.deliveries.defects() if (defect.place, defect.found) not in explained
+        reported = {(defect.place, defect.found) for defect in supply.undelivered}
+        other_defects = (
+            defect for defect in supply.deliveries.defects() if (defect.place, defect.found) not in reported
         )
-        for defect in (*supply.undelivered, *unused):
+        for defect in (*supply.undelivered, *other_defects):
             yield Violation(
                 defect.place, defect.object, defect.found, _EXPECTED, cause=defect.found, unread=defect.unread
             )
         for obj in supply.objects:
             if field_path := _source_ref_path(obj):
-                yield from _check_consumer(repo, supply, obj, field_path)
+                yield from _check_source_reference(repo, supply, obj, field_path)
 
 
 def _source_ref_path(obj: Object) -> tuple[str, ...]:
     if obj.kind == "HelmRelease":
         return ("spec", "chartRef") if obj.get("spec", "chartRef") else ("spec", "chart", "spec", "sourceRef")
-    is_user = flux.is_kustomization(obj) or (obj.kind, obj.group) == ("Terraform", _TERRAFORM)
-    return ("spec", "sourceRef") if is_user else ()
+    has_source_ref = flux.is_kustomization(obj) or (obj.kind, obj.group) == ("Terraform", _TERRAFORM_GROUP)
+    return ("spec", "sourceRef") if has_source_ref else ()
 
 
-def _check_consumer(
+def _check_source_reference(
     repo: Repository, supply: Supply, obj: Object, field_path: tuple[str, ...]
 ) -> Iterator[Violation]:
     """Check that the source referenced at ``field_path`` contains the object's chart or Terraform code."""
@@ -91,9 +91,9 @@ def _check_missing_generator(
 def _check_terraform(repo: Repository, obj: Object, delivery: Delivery) -> Iterator[Violation]:
     """Check that the source contains a Terraform object's folder and the local modules that it calls."""
     root = path_of(obj)
-    waiting, seen = [root], {root}
-    while waiting:
-        folder = waiting.pop()
+    pending_folders, seen = [root], {root}
+    while pending_folders:
+        folder = pending_folders.pop()
         if delivery.lacks(folder):
             message = (
                 f"its source does not deliver the {'path' if folder == root else 'module'} {folder or '.'}"
@@ -101,7 +101,12 @@ def _check_terraform(repo: Repository, obj: Object, delivery: Delivery) -> Itera
             yield Violation(obj.at("spec", "path"), str(obj), message, _EXPECTED, cause=message)
         files = {file for path, file in delivery.files.items() if folder_of(path) == folder}
         for block in repo.blocks:
-            called = str(block.body.get("source")) if block.kind == "module" and block.file in files else ""
-            if called.startswith(("./", "../")) and (module := join(folder, called)) not in seen:
+            module_source = (
+                str(block.body.get("source")) if block.kind == "module" and block.file in files else ""
+            )
+            if (
+                module_source.startswith(("./", "../"))
+                and (module := join(folder, module_source)) not in seen
+            ):
                 seen.add(module)
-                waiting.append(module)
+                pending_folders.append(module)

@@ -31,11 +31,11 @@ from clusterspec.repository.values import Object, Place, get, maps, walk
 
 OBJECT, KEY, PORT, LISTENER = "object", "key", "port", "listener"
 """The parts of a reference's target that can be missing."""
-_VALUES = "HelmValues"
+_HELM_VALUES_KIND = "HelmValues"
 """Pseudo-kind that wraps the values of an unrendered chart, so that they are searched for references."""
 _GATEWAY_API = "gateway.networking.k8s.io"
-_EXISTING = {"existingClaim": "PersistentVolumeClaim", "existingSecret": "Secret"}
-_AS_REFERENCE = "From"
+_KINDS_BY_VALUES_KEY = {"existingClaim": "PersistentVolumeClaim", "existingSecret": "Secret"}
+_REFERENCE_SUFFIX = "From"
 """The field name suffix by which the cluster rules recognise a reference."""
 _SIMILARITY = 0.8
 
@@ -66,7 +66,7 @@ class Gap:
     def where(self) -> str:
         """A description of the field that holds the reference."""
         where = self.reference.where
-        return where.removesuffix(_AS_REFERENCE) if where.startswith("its existing") else where
+        return where.removesuffix(_REFERENCE_SUFFIX) if where.startswith("its existing") else where
 
     @property
     def place(self) -> Place:
@@ -128,7 +128,7 @@ class Rendered:
             manifests[ref], self.users[ref] = manifest, obj
         manifests |= _collect_secrets(applied)
         for number, release in enumerate(applied.releases):
-            manifest = _build_stub(ref := Ref(_VALUES, release.namespace, str(number))) | {
+            manifest = _build_stub(ref := Ref(_HELM_VALUES_KIND, release.namespace, str(number))) | {
                 "spec": _effective_values(release.values)
             }
             if release.rendered is None and release.local is None and _is_wellformed(manifest):
@@ -170,8 +170,8 @@ class Rendered:
         if obj.namespace and ENCRYPTED not in obj.namespace and namespace not in self.snapshot.objects:
             yield Gap(obj, Reference(namespace, "its namespace"), OBJECT)
         for parent in maps(obj.get("spec", "parentRefs")) if obj.group == _GATEWAY_API else ():
-            kind, within = parent.get("kind", "Gateway"), parent.get("namespace") or obj.namespace
-            gateway = Ref(str(kind), str(within), str(parent.get("name")))
+            kind, gateway_namespace = parent.get("kind", "Gateway"), parent.get("namespace") or obj.namespace
+            gateway = Ref(str(kind), str(gateway_namespace), str(parent.get("name")))
             listeners = maps(get(self.snapshot.get(gateway), "spec", "listeners"))
             names = tuple(str(listener.get("name")) for listener in listeners)
             if names and (section := parent.get("sectionName")) and section not in names:
@@ -260,8 +260,8 @@ def _effective_values(values: Any) -> Any:
         if is_off(values, ()):
             return {}
         existing = {
-            f"{key}{_AS_REFERENCE}": {"kind": kind, "name": values[key]}
-            for key, kind in _EXISTING.items()
+            f"{key}{_REFERENCE_SUFFIX}": {"kind": kind, "name": values[key]}
+            for key, kind in _KINDS_BY_VALUES_KEY.items()
             if isinstance(values.get(key), str)
         }
         return {key: _effective_values(inner) for key, inner in values.items()} | existing

@@ -53,8 +53,8 @@ def compute_prerequisites(cluster: Cluster) -> Mapping[Key, frozenset[Key]]:
     These are its dependencies, everything that they depend on or wait for, and the dependencies of its ancestors.
     """
     kustomizations = by_key(cluster)
-    awaited: dict[Key, set[Key]] = {}
-    needs = {
+    awaited_children: dict[Key, set[Key]] = {}
+    dependencies = {
         key: {
             (other.namespace, other.name)
             for member in (kustomization, *ancestors(cluster, kustomization))
@@ -69,8 +69,8 @@ def compute_prerequisites(cluster: Cluster) -> Mapping[Key, frozenset[Key]]:
             {(check.kind, check.namespace, check.name) for check in owner.health_checks} if owner else ()
         )
         if owner is not None and (owner.wait or ("Kustomization", *key) in checked):
-            awaited.setdefault(owner.key, set()).add(key)
-    return {key: _closure(needs, awaited, key) for key in kustomizations}
+            awaited_children.setdefault(owner.key, set()).add(key)
+    return {key: _closure(dependencies, awaited_children, key) for key in kustomizations}
 
 
 def waits_for(cluster: Cluster, ready_before: Before, later: Key, first: Key) -> bool:
@@ -81,15 +81,17 @@ def waits_for(cluster: Cluster, ready_before: Before, later: Key, first: Key) ->
     return first in ready_before[later] or any(ancestor.key == first for ancestor in owner)
 
 
-def _closure(needs: Mapping[Key, set[Key]], awaited: Mapping[Key, set[Key]], start: Key) -> frozenset[Key]:
+def _closure(
+    dependencies: Mapping[Key, set[Key]], awaited_children: Mapping[Key, set[Key]], start: Key
+) -> frozenset[Key]:
     """Return the transitive dependencies of ``start``, including the children that each dependency waits for."""
     reachable: set[Key] = set()
-    waiting = list(needs.get(start, ()))
-    while waiting:
-        key = waiting.pop()
+    pending = list(dependencies.get(start, ()))
+    while pending:
+        key = pending.pop()
         if key not in reachable:
             reachable.add(key)
-            waiting += (*needs.get(key, ()), *awaited.get(key, ()))
+            pending += (*dependencies.get(key, ()), *awaited_children.get(key, ()))
     return frozenset(reachable)
 
 

@@ -80,7 +80,7 @@ def find_issuer_references(objects: Iterable[Object], releases: Iterable[HelmRel
 
 
 def _find_annotation_references(
-    values: Any, at: Callable[..., Place], by: str, namespace: str
+    values: Any, locate: Callable[..., Place], referrer: str, namespace: str
 ) -> Iterator[Request]:
     for path, value in walk(values):
         if path and (kind := ANNOTATIONS.get(str(path[-1]))) and isinstance(value, str):
@@ -88,7 +88,7 @@ def _find_annotation_references(
             # A different group means an external issuer.
             if annotations.get(f"{GROUP}/issuer-group", GROUP) == GROUP:
                 explicit_kind = annotations.get(f"{GROUP}/issuer-kind") if kind == "Issuer" else None
-                yield Request(by, str(explicit_kind or kind), namespace, value, at(*path))
+                yield Request(referrer, str(explicit_kind or kind), namespace, value, locate(*path))
 
 
 def environment(obj: Object) -> str:

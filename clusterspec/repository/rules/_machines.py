@@ -19,7 +19,7 @@ def values(repo: Repository) -> Iterator[tuple[Callable[..., Place], Path, Any]]
     Calling the locator function with the path returns the file and line of the value.
     """
     for document in repo.documents:
-        if _is_machine(document.body):
+        if _is_machine_config(document.body):
             for path, value in walk(document.body):
                 yield document.at, path, value
     for block in all_blocks(repo.blocks):
@@ -27,7 +27,7 @@ def values(repo: Repository) -> Iterator[tuple[Callable[..., Place], Path, Any]]
             yield block.at, path, value
 
 
-def _is_machine(body: Any) -> bool:
+def _is_machine_config(body: Any) -> bool:
     fields = as_mapping(body)
     talos_keys = {
         "machine",

@@ -32,7 +32,7 @@ _COMMON_KINDS = frozenset(
     "StatefulSet".split()
 )
 """Kinds that any chart or operator may create, under any name."""
-_NAMED_AFTER_THE_RELEASE = frozenset({"app-template"})
+_VALUES_ONLY_CHARTS = frozenset({"app-template"})
 """Charts that create only the objects described in their values."""
 _PASSIVE_GROUPS = re.compile(
     r"|apps|batch|policy|autoscaling|bitnami\.com|(?:.*\.)?(?:k8s\.io|fluxcd\.io|cert-manager\.io|cilium\.io|"
@@ -72,12 +72,12 @@ class Makers:
 
     def find_creators(self, target: Ref) -> Iterator[Maker]:
         """Yield the possible creators of an object lazily, because the later lookups are expensive."""
-        users = {
+        referrer_ids = {
             id(self._rendered.users.get(ref))
             for ref, reference in self._rendered.references.to.get(target, ())
             if reference.need != "perhaps"
         }
-        users |= {
+        referrer_ids |= {
             id(obj)
             for obj in self._custom_resources
             if obj.get("spec", "targetRef") or obj.get("spec", "targetRefs")
@@ -86,8 +86,8 @@ class Makers:
             yield from self._find_namespace_creators(target.name)
         else:
             yield from self._find_requested_controllers(target)
-            yield from self._find_charts(target, users)
-            yield from self._find_operators(target, users)
+            yield from self._find_charts(target, referrer_ids)
+            yield from self._find_operators(target, referrer_ids)
         kind = target.kind.partition(".")[0]
         for written_as in (kind, "ExternalSecret", "SealedSecret") if kind == "Secret" else (kind,):
             yield from (
@@ -98,23 +98,23 @@ class Makers:
 
     def _find_namespace_creators(self, name: str) -> Iterator[Maker]:
         for release in self._unrendered_releases:
-            is_mentioned = release.namespace != name and name in _texts(release.values)
+            is_mentioned = release.namespace != name and name in _collect_strings(release.values)
             if is_mentioned and "namespace" in str(release.values).lower():
                 yield Maker(CHART, str(release), named=False)
         for obj in self._custom_resources:
             if not obj.namespace and name in self._strings_by_id[id(obj)] and not _is_passive(obj):
                 yield Maker(OPERATOR, str(obj), named=False)
 
-    def _find_charts(self, target: Ref, users: set[int]) -> Iterator[Maker]:
+    def _find_charts(self, target: Ref, referrer_ids: set[int]) -> Iterator[Maker]:
         for release in self._unrendered_releases:
             is_in_scope = target.namespace in (release.namespace, "") or not release.namespace
             # Another release may mention the name only to use the object, but the values do not show which.
-            has_name = id(release) not in users and target.name in self._strings_by_id[id(release)]
+            has_name = id(release) not in referrer_ids and target.name in self._strings_by_id[id(release)]
             if is_in_scope and (has_name or any(stem in target.name for stem in _name_prefixes(release))):
-                yield Maker(CHART, str(release), named=id(release) not in users)
-            elif _charts.name_of(release) in _NAMED_AFTER_THE_RELEASE:
+                yield Maker(CHART, str(release), named=id(release) not in referrer_ids)
+            elif _charts.name_of(release) in _VALUES_ONLY_CHARTS:
                 continue
-            elif (is_in_scope and (target.kind in _COMMON_KINDS or id(release) in users)) or (
+            elif (is_in_scope and (target.kind in _COMMON_KINDS or id(release) in referrer_ids)) or (
                 has_name and target.namespace in self._strings_by_id[id(release)] and target.kind != "Gateway"
             ):
                 yield Maker(CHART, str(release), named=False)
@@ -128,9 +128,9 @@ class Makers:
                 yield Maker(OPERATOR, "cert-manager", certain=True)
         for obj in self._applied.objects:
             if obj.name == target.name or (written_secret(obj) or ("",))[0] == target.name:
-                marks = [get(inner, "annotations", default={}) for _, inner in walk(obj.body)]
+                annotation_maps = [get(inner, "annotations", default={}) for _, inner in walk(obj.body)]
                 if _REPLICATION_ANNOTATION.search(
-                    " ".join(key for annotations in marks for key in annotations)
+                    " ".join(key for annotations in annotation_maps for key in annotations)
                 ):
                     yield Maker(OPERATOR, f"a copy of {obj}")
             if (target.kind, target.namespace) == ("PersistentVolumeClaim", obj.namespace) and _creates_pvc(
@@ -143,16 +143,20 @@ class Makers:
             if obj.namespace == target.namespace and target.name in named:
                 yield Maker(OPERATOR, f"an annotation of {obj}", named=False)
 
-    def _find_operators(self, target: Ref, users: set[int]) -> Iterator[Maker]:
+    def _find_operators(self, target: Ref, referrer_ids: set[int]) -> Iterator[Maker]:
         for obj in self._custom_resources:
             is_in_scope = obj.namespace in (target.namespace, "") or not target.namespace
             is_passive = _is_passive(obj)
-            has_name = id(obj) not in users and (
+            has_name = id(obj) not in referrer_ids and (
                 target.name in self._strings_by_id[id(obj)] or obj.name == target.name
             )
             if (has_name and not is_passive) or (is_in_scope and not is_passive and obj.name in target.name):
                 yield Maker(OPERATOR, str(obj))
-            elif target.namespace in self._strings_by_id[id(obj)] and not is_passive and target.kind in _COMMON_KINDS:
+            elif (
+                target.namespace in self._strings_by_id[id(obj)]
+                and not is_passive
+                and target.kind in _COMMON_KINDS
+            ):
                 yield Maker(OPERATOR, str(obj), named=False)
             elif (
                 obj.kind == "Gateway" and is_in_scope and target.kind == "Service" and obj.name in target.name
@@ -167,9 +171,11 @@ class Makers:
 
     @cached_property
     def _strings_by_id(self) -> dict[int, set[str]]:
-        release_strings = {id(release): _texts(release.values) for release in self._unrendered_releases}
+        release_strings = {
+            id(release): _collect_strings(release.values) for release in self._unrendered_releases
+        }
         return release_strings | {
-            id(obj): {obj.namespace, *_texts(obj.body)} for obj in self._custom_resources
+            id(obj): {obj.namespace, *_collect_strings(obj.body)} for obj in self._custom_resources
         }
 
     @cached_property
@@ -238,10 +244,12 @@ def _creates_pvc(obj: Object, claim: Ref) -> bool:
 
 def _is_passive(obj: Object) -> bool:
     """Whether an object's controller creates nothing except the objects that the manifest names."""
-    is_general = obj.kind.startswith(("Cluster", "Bundle", "ArgoCD", "Rollout")) and not obj.kind.endswith(
-        ("Role", "Binding", "Issuer", "Store")
+    may_create_anything = obj.kind.startswith(
+        ("Cluster", "Bundle", "ArgoCD", "Rollout")
+    ) and not obj.kind.endswith(("Role", "Binding", "Issuer", "Store"))
+    return not may_create_anything and bool(
+        _PASSIVE_GROUPS.fullmatch(obj.group) or _PASSIVE_KINDS.fullmatch(obj.kind)
     )
-    return not is_general and bool(_PASSIVE_GROUPS.fullmatch(obj.group) or _PASSIVE_KINDS.fullmatch(obj.kind))
 
 
 def _name_prefixes(release: HelmRelease) -> set[str]:
@@ -252,7 +260,7 @@ def _name_prefixes(release: HelmRelease) -> set[str]:
     return {release.release_name, _charts.name_of(release), *map(str, (*overrides, *global_overrides))} - {""}
 
 
-def _texts(value: object) -> set[str]:
+def _collect_strings(value: object) -> set[str]:
     """Return all keys and strings in a value."""
     entries = list(walk(value))
     return {text for _, text in entries if isinstance(text, str)} | {

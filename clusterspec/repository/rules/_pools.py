@@ -51,9 +51,11 @@ def pools(objects: tuple[Object, ...]) -> tuple[Object, ...]:
 def parts(pool: Object) -> Iterator[AddressRange]:
     """Yield the address ranges of a pool."""
     if pool.kind == "IPAddressPool":
-        written = pool.get("spec", "addresses")
+        addresses = pool.get("spec", "addresses")
         # The field is a string if a Flux variable supplies the whole list.
-        for number, text in enumerate([written] if isinstance(written, str) else _words.as_list(written)):
+        for number, text in enumerate(
+            [addresses] if isinstance(addresses, str) else _words.as_list(addresses)
+        ):
             yield AddressRange(
                 pool, str(text), pool.at("spec", "addresses", number), _words.parse_address_range(str(text))
             )

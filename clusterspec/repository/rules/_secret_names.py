@@ -23,9 +23,9 @@ _LOOKUP = re.compile(
 """Matches a lookup such as ``vault:path``, or a variable name between delimiters."""
 _SEALED = re.compile(r"A[gQ][A-Za-z0-9+/]{300,}={0,2}")
 """Matches SealedSecret ciphertext, whose first bytes encode the length of its RSA block."""
-_NAMES_A_SECRET = re.compile(r"existing\w*secret\w*|\w*secret_?(?:name|ref)|secret", re.IGNORECASE)
-_KEY_OF_A_SECRET = re.compile(r"[\w.-]{1,63}")
-_GENERATED = re.compile(r"(?=.*\d.*\d)[A-Za-z0-9+/=]{16,}|.*[A-Za-z0-9+/]{32}")
+_SECRET_NAME_FIELD = re.compile(r"existing\w*secret\w*|\w*secret_?(?:name|ref)|secret", re.IGNORECASE)
+_VALID_SECRET_KEY = re.compile(r"[\w.-]{1,63}")
+_RANDOM_LOOKING = re.compile(r"(?=.*\d.*\d)[A-Za-z0-9+/=]{16,}|.*[A-Za-z0-9+/]{32}")
 
 
 def is_reference(value: str) -> bool:
@@ -38,7 +38,7 @@ def is_map_of_keys(values: Any, path: tuple[str | int, ...]) -> bool:
     siblings = get(values, *path[:-2], default={})
     is_key_mapping = len(path) > 1 and re.search(r"keys?$|mapping$", str(path[-2]), re.IGNORECASE) is not None
     return is_key_mapping and any(
-        _NAMES_A_SECRET.fullmatch(key) and isinstance(siblings[key], str) for key in siblings
+        _SECRET_NAME_FIELD.fullmatch(key) and isinstance(siblings[key], str) for key in siblings
     )
 
 
@@ -61,7 +61,7 @@ def may_be_name(key: str, value: str) -> bool:
 
     Passwords, environment variables and random-looking values are never names.
     """
-    is_generated = sum(map(str.isdigit, value)) > 1 or _GENERATED.match(value) is not None
+    is_generated = sum(map(str.isdigit, value)) > 1 or _RANDOM_LOOKING.match(value) is not None
     return not (is_generated or key.isupper() or "pass" in key.lower())
 
 
@@ -69,7 +69,11 @@ def is_name(key: str, value: str, siblings: Mapping[str, Any]) -> bool:
     """Whether a setting holds a user name, a Secret name or a Secret key name, judging by its sibling fields."""
     if key.endswith("Secret") and siblings.get(f"{key}Key"):
         return True
-    if not key.lower().endswith("key") or _GENERATED.match(value) or not _KEY_OF_A_SECRET.fullmatch(value):
+    if (
+        not key.lower().endswith("key")
+        or _RANDOM_LOOKING.match(value)
+        or not _VALID_SECRET_KEY.fullmatch(value)
+    ):
         return False
     # An S3 access key is a user name.
     is_user = re.search(r"(?<!secret)(?<!secret_)access[_-]?key$", key, re.IGNORECASE) is not None
@@ -78,4 +82,4 @@ def is_name(key: str, value: str, siblings: Mapping[str, Any]) -> bool:
     # Next to a Secret name field, the value is a key name, even if the Secret name is empty.
     if f"{key.removesuffix('Key')}Name" in siblings:
         return True
-    return any(_NAMES_A_SECRET.fullmatch(other) and siblings[other] for other in siblings if other != key)
+    return any(_SECRET_NAME_FIELD.fullmatch(other) and siblings[other] for other in siblings if other != key)

@@ -18,7 +18,7 @@ _FILLER = re.compile(
 )
 TO_CHANGE = re.compile(r".*change.?(?:me|this).*|(?:my[a-z_-]*)?(?:password|secret|token)", re.IGNORECASE)
 """Matches placeholders such as "changeme"."""
-_ALLOWED = re.compile(r"#\s*(?:pragma: allowlist secret|gitleaks:allow|trufflehog:ignore|ggignore)")
+_ALLOWLIST_COMMENT = re.compile(r"#\s*(?:pragma: allowlist secret|gitleaks:allow|trufflehog:ignore|ggignore)")
 _PEM = re.compile(r"-----BEGIN [A-Z ]+-----(.*?)(?:-----END|\Z)", re.DOTALL)
 _BASE64_LINE = re.compile(r"[A-Za-z0-9+/]{40}")
 _COMMENT = re.compile(r"[ \t]*(?:#|//)\s.*|\s*")
@@ -26,7 +26,7 @@ _WORDS = re.compile(r"[A-Za-z][a-z]*+(?:[-_ A-Z][a-z]{2,}+)*+(?:123(?:456?|4)?)?
 _SECRET_KEY = re.compile(
     r"pass|(?:pwd?|secret|token|key|auth|cred[a-z]*|salt|pin|psk|code|seed|value)s?$", re.IGNORECASE
 )
-_SETTING = re.compile(
+_ORDINARY_VALUE = re.compile(
     r"[A-Za-z]{1,15}(?:[-_/., :]{1,2}[A-Za-z]{1,15})*|[\d.:/, ]{1,20}[A-Za-z]{0,2}|(?:/[\w.-]+)+/?"
 )
 """Matches an ordinary configuration value: words, a number with a unit, an address or a path."""
@@ -41,7 +41,7 @@ def is_named_as_sample(file: str) -> bool:
 def is_allowed(repo: Repository, place: Place) -> bool:
     """Whether a line has a secret scanner's allowlist comment."""
     lines = repo.once(f"lines of {place.file}", lambda: (repo.files.read_lossy(place.file) or "").split("\n"))
-    return any(map(_ALLOWED.search, lines[place.line - 1 : place.line]))
+    return any(map(_ALLOWLIST_COMMENT.search, lines[place.line - 1 : place.line]))
 
 
 def is_setting(key: str, value: str) -> bool:
@@ -49,13 +49,13 @@ def is_setting(key: str, value: str) -> bool:
 
     Such entries are common when a pod loads all its environment variables from one Secret.
     """
-    return not _SECRET_KEY.search(key) and bool(_SETTING.fullmatch(value.strip()))
+    return not _SECRET_KEY.search(key) and bool(_ORDINARY_VALUE.fullmatch(value.strip()))
 
 
 def is_filler(value: str) -> bool:
     """Whether a value is a filler such as "unused", only comments, or PEM markers without a key."""
-    if frame := _PEM.search(value):
-        return not _BASE64_LINE.search(frame[1])
+    if pem_block := _PEM.search(value):
+        return not _BASE64_LINE.search(pem_block[1])
     return bool(_FILLER.fullmatch(value.strip())) or all(map(_COMMENT.fullmatch, value.splitlines()))
 
 

@@ -123,10 +123,10 @@ class ReferenceChecker:
         target, snapshot = gap.target, self._rendered.snapshot
         if not self._is_in_scope(gap) or self._is_created_by_bootstrap(gap):
             return False
-        if namesakes := self._rendered.find_same_name(target):
+        if same_name_refs := self._rendered.find_same_name(target):
             is_strict = isinstance(gap.user, HelmRelease) or _STRICT_GROUPS.fullmatch(gap.user.group)
             # A manifest without a namespace gets one when it is applied.
-            has_namespaces = target.namespace and all(ref.namespace for ref in namesakes)
+            has_namespaces = target.namespace and all(ref.namespace for ref in same_name_refs)
             return bool(is_strict and has_namespaces and target.kind in _NAMESPACED)
         if self._was_defined(target):
             return True
@@ -144,8 +144,13 @@ class ReferenceChecker:
             return False
         if target.kind == "Secret":
             is_own_source = address(str(user.get("spec", "url"))) in self._repo.addresses
-            is_key = get(user.body, "spec", "decryption", "secretRef", "name") == target.name
-            return is_own_source or is_key or user.kind.endswith("SecretStore") or user.kind == "FluxInstance"
+            is_decryption_key = get(user.body, "spec", "decryption", "secretRef", "name") == target.name
+            return (
+                is_own_source
+                or is_decryption_key
+                or user.kind.endswith("SecretStore")
+                or user.kind == "FluxInstance"
+            )
         return target.kind in ("GitRepository", "OCIRepository") and target.name in self._root_sources
 
     @cached_property
@@ -289,23 +294,27 @@ class ReferenceChecker:
 
     def _may_be_created_manually(self, gap: Gap) -> bool:
         target, snapshot, repo = gap.target, self._rendered.snapshot, self._repo
-        has_neighbours = bool(snapshot.of(target.kind, target.namespace))
+        has_same_kind_in_namespace = bool(snapshot.of(target.kind, target.namespace))
         if not (repo.clusters or repo.synced) or any(cluster.guessed for cluster in repo.clusters):
             # The cluster may receive objects other than these manifests.
             return True
         if target.kind in ("Namespace", "Secret"):
-            is_of_an_operator = target.kind == "Namespace" and self._has_only_custom_resources(target.name)
-            return is_of_an_operator or not (has_neighbours and self._is_at_most_one_missing(target.kind))
+            is_operator_namespace = target.kind == "Namespace" and self._has_only_custom_resources(
+                target.name
+            )
+            return is_operator_namespace or not (
+                has_same_kind_in_namespace and self._is_at_most_one_missing(target.kind)
+            )
         if target.kind == "ConfigMap" and not self._is_at_most_one_missing(target.kind):
             return True
         if target.kind in ("Gateway", "GitRepository"):
             return not snapshot.of(target.kind)
         # A bootstrap commonly passes its values to Flux through substituteFrom.
-        is_of_bootstrap = gap.reference.role == "substitutions"
+        is_bootstrap_input = gap.reference.role == "substitutions"
         return (
-            is_of_bootstrap
+            is_bootstrap_input
             or target.kind not in _NAMESPACED
-            or not (has_neighbours or self._is_managed_namespace(target.namespace))
+            or not (has_same_kind_in_namespace or self._is_managed_namespace(target.namespace))
         )
 
     def _has_only_custom_resources(self, namespace: str) -> bool:
@@ -316,9 +325,9 @@ class ReferenceChecker:
     def _is_managed_namespace(self, namespace: str) -> bool:
         """Whether the repository manages a namespace, rather than adding to a separate installation."""
         snapshot = self._rendered.snapshot
-        runs_there = any(snapshot.of(kind, namespace) for kind in (*_pods.KINDS, "HelmRelease"))
+        has_workloads = any(snapshot.of(kind, namespace) for kind in (*_pods.KINDS, "HelmRelease"))
         return (
-            runs_there
+            has_workloads
             or namespace in ("default", SYSTEM)
             or self._rendered.has(Ref("Namespace", "", namespace))
         )

@@ -15,7 +15,7 @@ from clusterspec.repository.rules import _layers, _spelling
 from clusterspec.repository.values import Unread
 
 DEFINITION = "CustomResourceDefinition"
-_DEFINITIONS = re.compile(r"crd|gateway-api", re.IGNORECASE)
+_CRD_ONLY_URL = re.compile(r"crd|gateway-api", re.IGNORECASE)
 """Matches URLs that contain only CRDs."""
 _EMBEDDING_KINDS = {"Composition", "Object", "ResourceSet"}
 """Kinds that hold the manifests of other objects."""
@@ -23,11 +23,11 @@ _EMBEDDING_KINDS = {"Composition", "Object", "ResourceSet"}
 
 def unless_source_unread(repo: Repository, violation: Violation, kind: str, name: str) -> Violation | Unsure:
     """Return a missing-object violation, or ``Unsure`` if an unrendered input may define the object."""
-    if (maker := next(find_unrendered_creators(repo, kind, name), None)) is None:
+    if (creator := next(find_unrendered_creators(repo, kind, name), None)) is None:
         return violation
     if _spelling.find_intended_name(repo, name, {obj.name for obj in repo.kinds(kind)}, violation.place.file):
         return violation
-    reason = f"cannot determine whether {maker} creates the {kind} {name}"
+    reason = f"cannot determine whether {creator} creates the {kind} {name}"
     return Unsure(violation.place, violation.object, reason, cause=f"{kind} {name}")
 
 
@@ -57,7 +57,7 @@ def may_define(unread: Unread, kind: str, name: str) -> bool:
     if unread.text is None:
         return True
     if unread.elsewhere:
-        return kind == DEFINITION or not _DEFINITIONS.search(unread.text)
+        return kind == DEFINITION or not _CRD_ONLY_URL.search(unread.text)
     return kind in unread.text and (name in unread.text or bool(re.search(r"name: .?[{$]", unread.text)))
 
 
