@@ -1,4 +1,7 @@
-"""Read a repository's settings, waivers and baseline files, which are TOML with a schema version."""
+"""Read a repository's settings, waivers and baseline files, which are TOML with a schema version.
+
+Waivers and the baseline both list rule violations that the repository's owner has accepted.
+"""
 
 from __future__ import annotations
 
@@ -21,7 +24,14 @@ class BadFile(ValueError):
 def toml(
     path: Path, shown: str, schema: Format, limit: int = userfiles.MAX_FILE_BYTES
 ) -> tuple[dict[str, Any], str]:
-    """The tables of a file without ``schema``, and its text; ``shown`` is its name in messages. Raises ``BadFile``."""
+    """Read a TOML file. Return its content without the ``schema`` key, and its raw text. Raises ``BadFile``.
+
+    Args:
+        path: The file to read.
+        shown: The file name to use in error messages.
+        schema: The versioned format that the file must have.
+        limit: The maximum file size in bytes.
+    """
     try:
         document, text = schema.current(userfiles.toml(path, limit=limit)), userfiles.text(path, limit=limit)
     except Unreadable as error:

@@ -1,4 +1,4 @@
-"""Value types shared by all readers: parsed data with line numbers, and records of unreadable files.
+"""Value types for a parsed GitOps repository: parsed data with line numbers, and records of unreadable files.
 
 Lines count from 1; files are POSIX paths relative to the repository's root.
 """
@@ -49,7 +49,7 @@ class Unread:
 
     @property
     def object(self) -> str:
-        """The name that a waiver uses: the file."""
+        """The file path, which a waiver (an accepted finding) must name to match this record."""
         return self.place.file
 
 
@@ -79,7 +79,7 @@ class Seq(list[Any]):
 
 
 class Expression(str):
-    """The text of an expression with an unknown value (``var.x``, ``module.a.b``)."""
+    """The source text of a Terraform expression whose value is unknown, such as ``var.x``."""
 
     __slots__ = ()
 
@@ -162,9 +162,12 @@ class Document:
 class Object:
     """A Kubernetes object after rendering and variable substitution, with its origin.
 
-    ``source`` is the original document. For a generated object it is None, and ``generated_in`` is the generator's
-    file. ``renderer`` is the Flux Kustomization or folder that yields the object. ``template`` is the template text
-    for an object from a Helm chart. Unknown variables stay in the body as ``${NAME}``.
+    Attributes:
+        body: The manifest. Variables with unknown values remain as ``${NAME}``.
+        source: The YAML document that defines the object, or None for a generated object.
+        generated_in: The file that generates the object, if it has no ``source``.
+        renderer: The Flux Kustomization, Helm release or folder whose rendering produced the object.
+        template: The template text, for an object from a Helm chart.
     """
 
     api_version: str
@@ -200,7 +203,7 @@ class Object:
         return get(self.body, *path, default=default)
 
     def at(self, *path: str | int) -> Place:
-        """The place of a value, or of its nearest existing parent."""
+        """Return the file and line of the value at a path, or of its nearest existing parent."""
         if self.source is None:
             return Place(self.generated_in, self._line_in_template(path))
         return self.source.at(*path)

@@ -33,7 +33,10 @@ NAME = "clusterspec-waivers.toml"
 FORMAT = Format("file of waivers")
 UNREAD = "unread"
 CHANGE_RULES = ("data-is-kept", "fields-can-change")
-"""The rules of ``--against``. Their waivers are needed for one change, and may stay until they expire."""
+"""The rules that compare two commits (``--against``).
+
+Their waivers are needed for only one change, so they may remain unused until they expire.
+"""
 _KEYS = ("rule", "object", "reason", "expires")
 _HEADER = re.compile(r"^\s*\[\[\s*[\"']?waiver[\"']?\s*\]\]")
 
@@ -63,9 +66,13 @@ class WaiverProblem:
 
 @dataclass(frozen=True, slots=True)
 class Waivers:
-    """All accepted findings: explicit waivers, baseline entries and patterns of excluded files.
+    """All findings that are accepted and do not fail the check.
 
-    ``earlier`` are the findings of the commit that a change is compared with, by ``baseline.identity``.
+    Attributes:
+        waivers: The entries of the waivers file.
+        baseline: The number of occurrences of each finding in the baseline file, which records existing findings.
+        excluded: Glob patterns of files whose findings are ignored.
+        earlier: The number of occurrences of each finding in the ``--against`` commit, by ``baseline.identity``.
     """
 
     waivers: tuple[Waiver, ...] = ()
@@ -74,11 +81,11 @@ class Waivers:
     earlier: Mapping[Entry, int] = field(default_factory=dict[Entry, int], compare=False)
 
     def of_finding(self, rule: str, name: str) -> Waiver | None:
-        """The waiver of a violation."""
+        """Return the waiver that covers a rule's violation by the named object, if any."""
         return self._find(rule, name)
 
     def of_unread(self, unread: Unread) -> Waiver | None:
-        """The waiver of something that could not be read."""
+        """Return the waiver that covers an unreadable file, if any."""
         return self._find(UNREAD, unread.object)
 
     def _find(self, rule: str, name: str) -> Waiver | None:

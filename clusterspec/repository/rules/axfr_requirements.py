@@ -1,4 +1,4 @@
-"""The PowerDNS manifests have the settings that AXFR requires."""
+"""The PowerDNS manifests have the settings that DNS zone transfers (AXFR) require."""
 
 from __future__ import annotations
 
@@ -43,7 +43,10 @@ def _check_sysctl(server: Server) -> Iterator[Violation]:
 
 
 def _get_pod_setting(server: Server, inside: tuple[str, ...], *values: str) -> tuple[Any, Place]:
-    """A setting of the server's pods, from their template or from the chart's values, and its place."""
+    """Return a setting of the server's pods, with its file and line.
+
+    The setting is read from the pod template if the server is a workload, and otherwise from the Helm values.
+    """
     if server.pods is None:
         return server.value(*values)
     path = (*(_pods.template(server.pods) or ()), *inside)
@@ -106,7 +109,7 @@ def _check_pod_security(repo: Repository, server: Server) -> Iterator[Violation]
 
 
 def _check_transfer_settings(repo: Repository, server: Server) -> Iterator[Violation]:
-    """By default, PowerDNS allows transfers only from its own host."""
+    """Report settings that block zone transfers. By default, PowerDNS allows them only from localhost."""
     for place, key, value in _read_settings(repo, server):
         if key == "disable-axfr" and str(value).lower() in {"yes", "true", "on"}:
             yield Violation(place, server.said, "disable-axfr is on", "disable-axfr: no")

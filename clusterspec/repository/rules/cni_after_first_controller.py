@@ -1,4 +1,8 @@
-"""Gates before the CNI use the first control-plane node, not the VIP."""
+"""Terraform waits for the first control-plane node, not the VIP, before it installs the CNI.
+
+The API server VIP may itself need the CNI, so waiting for the VIP can deadlock. A "gate" is a Terraform resource
+whose provisioner does the waiting. A "layer" is a Terraform root module in a numbered folder (01-…, 02-…).
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""CustomResourceDefinitions are applied before their objects."""
+"""Flux applies each CRD before the custom resources that need it.
+
+An object's ``renderer`` is the "namespace/name" of the Flux Kustomization that applies the object.
+"""
 
 from __future__ import annotations
 
@@ -47,6 +50,7 @@ FLUX_GROUPS = (".toolkit.fluxcd.io", "source.extensions.fluxcd.io", "fluxcd.cont
 PREINSTALLED_GROUPS = ("cilium.io", "helm.cattle.io", "k3s.cattle.io", "talos.dev")
 """API groups of distributions and CNI plugins, which must exist before Flux can run."""
 PROJECTS = {"gateway.networking.k8s.io": "gateway-api", "monitoring.coreos.com": "prometheus-operator"}
+"""The project name that appears in the download URLs of each API group's CRDs."""
 _OPERATOR = "flux-operator"
 
 
@@ -83,7 +87,7 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
                     f"the CRDs of {group}"
                 )
                 yield Unsure(place, subject, reason, group)
-            elif not any(provider.sure for provider in providers.get(group, ())) or cluster.guessed:
+            elif not any(provider.is_certain for provider in providers.get(group, ())) or cluster.guessed:
                 yield Unsure(
                     place,
                     subject,
@@ -97,7 +101,7 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
                 )
                 yield Unsure(place, subject, reason, group, outside=True)
             else:
-                provider_name = min(provider.said for provider in providers[group] if provider.sure)
+                provider_name = min(provider.display_name for provider in providers[group] if provider.is_certain)
                 # Flux retries until the CRDs exist, unless their Kustomization waits for this one.
                 may_wait = any(
                     provider.key != key and not _graph.waits_for(cluster, before, provider.key, key)
@@ -136,6 +140,7 @@ def _is_bootstrapped(repo: Repository, group: str) -> bool:
 
 
 def _is_in_bootstrap(repo: Repository, group: str) -> bool:
+    """Whether a file with "bootstrap" in its path contains a manifest URL for the API group."""
     def lines() -> list[str]:
         names = (
             file for file in repo.files.names if "bootstrap" in file.lower() and not file.endswith(".md")
@@ -175,35 +180,38 @@ def _may_have_unread_crds(repo: Repository, keys: set[_graph.Key], group: str) -
 
 @dataclass(frozen=True, slots=True)
 class _Provider:
-    """A CRD, or a Helm release that installs it. ``key`` is its Kustomization and ``said`` its display name.
+    """A CRD, or a Helm release that installs CRDs.
 
-    ``staged`` is true for a plain CRD, which Flux applies before the Kustomization's other objects. ``sure`` is false
-    if the CRD was inferred from the chart name alone.
+    Attributes:
+        key: The namespace and name of the Kustomization that applies the CRD or release.
+        display_name: The name used in messages.
+        is_plain_crd: Whether this is a CRD manifest, which Flux applies before the Kustomization's other objects.
+        is_certain: False if the CRDs were inferred from the chart name alone.
     """
 
     key: _graph.Key
-    said: str
-    staged: bool
-    sure: bool = True
+    display_name: str
+    is_plain_crd: bool
+    is_certain: bool = True
 
     def in_time(
         self, user: _graph.Key, before: Mapping[_graph.Key, frozenset[_graph.Key]], above: set[_graph.Key]
     ) -> bool:
-        """Whether the CRDs exist before the Kustomization ``user``, whose ancestors are ``above``, is applied."""
-        return self.key in before.get(user, ()) or (self.staged and self.key in (user, *above))
+        """Whether the CRDs exist before the given Kustomization is applied."""
+        return self.key in before.get(user, ()) or (self.is_plain_crd and self.key in (user, *above))
 
 
 def _find_providers(repo: Repository, cluster: Cluster, groups: set[str]) -> dict[str, list[_Provider]]:
     providers: dict[str, list[_Provider]] = defaultdict(list)
     for obj in cluster.kinds("CustomResourceDefinition"):
         key = _graph.parse_renderer_key(obj.renderer)
-        providers[str(obj.get("spec", "group"))].append(_Provider(key, str(obj), staged=True))
+        providers[str(obj.get("spec", "group"))].append(_Provider(key, str(obj), is_plain_crd=True))
     for release in repo.releases_in(cluster):
         key = _graph.parse_renderer_key(release.object.renderer)
         crds = (obj for obj in release.rendered or () if obj.kind == "CustomResourceDefinition")
         sure = {*_charts.groups(release), *(str(obj.get("spec", "group")) for obj in crds)}
         for group in sure | _charts.infer_api_groups(_charts.name_of(release), groups):
-            providers[group].append(_Provider(key, str(release), staged=False, sure=group in sure))
+            providers[group].append(_Provider(key, str(release), is_plain_crd=False, is_certain=group in sure))
     return providers
 
 

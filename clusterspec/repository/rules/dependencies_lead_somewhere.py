@@ -38,7 +38,7 @@ def _check_kustomizations(repo: Repository, cluster: Cluster) -> Iterator[Violat
                 yield _report_missing(
                     repo, cluster, place, str(kustomization), "Kustomization", f"{namespace}/{name}"
                 )
-        # A parent that waits is not ready before its children are.
+        # A parent Kustomization with `wait: true` implicitly depends on its children: it is ready only after them.
         for ancestor in _graph.ancestors(cluster, kustomization):
             if ancestor.wait:
                 edges.setdefault(ancestor.key, []).append((key, ancestor.object.at("spec", "wait")))

@@ -1,4 +1,4 @@
-"""Documents contain no IP address from before a renumbering."""
+"""Markdown documents contain no outdated IP addresses from before a network was renumbered."""
 
 from __future__ import annotations
 

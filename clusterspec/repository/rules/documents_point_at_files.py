@@ -15,7 +15,7 @@ from clusterspec.repository.values import Place
 
 LINK = re.compile(r"\[[^\]]*\]\(<?([^)\s>]+)>?(?:\s+[\"'][^)]*)?\)")
 QUOTED = re.compile(r"`((?:\./)?[\w.-]+(?:/[\w.-]+)+\.(?:md|py|sh))`")
-"""A path with a folder, in a code span."""
+"""Matches a file path in inline code, such as `scripts/setup.sh`. The path must include a folder."""
 
 
 def check(repo: Repository) -> Iterator[Violation]:

@@ -1,4 +1,8 @@
-"""Bootstrap gates expect the configured number of nodes."""
+"""Bootstrap gates expect the configured number of nodes.
+
+A "gate" is a script line that waits until `kubectl get nodes` returns a certain count. A "layer" is a Terraform
+root module in a numbered folder (01-…, 02-…).
+"""
 
 from __future__ import annotations
 
@@ -42,7 +46,7 @@ def _find_count_gates(repo: Repository) -> Iterator[tuple[Place, int]]:
 
 
 def _count_configured_nodes(repo: Repository) -> int | None:
-    """How many nodes there will be: from the layers' variables, or from the nodes of a Talos configuration."""
+    """Return the node count from the Terraform layers or from a Talos configuration, or None if it is unknown."""
     for layer in _layers.layers(repo):
         counts = _count_by_role(layer)
         if counts:

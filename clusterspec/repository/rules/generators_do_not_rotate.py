@@ -1,4 +1,7 @@
-"""Generated credentials are refreshed at most once a year."""
+"""Generated credentials are refreshed at most once a year.
+
+An ExternalSecret that uses a random generator gets a new value at every refresh.
+"""
 
 from __future__ import annotations
 
@@ -13,7 +16,7 @@ YEAR = 8760 * 3600.0
 DEFAULT = 3600.0
 """The default refreshInterval of an ExternalSecret, in seconds."""
 RANDOM = {"Password", "SSHKey", "UUID"}
-"""Generators of random values; others request a token that expires."""
+"""Generator kinds that produce random values. Other generators fetch expiring tokens, which must be refreshed."""
 SATISFIES = "a refreshInterval of 8760h or more (or 0), refreshPolicy CreatedOnce, or the value kept in Vault"
 
 

@@ -1,4 +1,4 @@
-"""Health checks refer to existing objects."""
+"""The healthChecks of Flux Kustomizations refer to objects that exist."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from clusterspec.repository.values import Object, get
 WORKLOADS = {"DaemonSet", "Deployment", "StatefulSet"}
 MAKES_SECRETS = {"Certificate", "ExternalSecret", "SealedSecret", "VaultStaticSecret"}
 BUILTIN = {"", "apps", "batch", "autoscaling", "networking.k8s.io", "policy", "rbac.authorization.k8s.io"}
-"""Groups whose objects a chart or an operator may create; those of other groups are in manifests."""
+"""Built-in API groups, whose objects a chart or operator may create. Other objects are expected in manifests."""
 
 
 def check(repo: Repository) -> Iterator[Violation | Unsure]:

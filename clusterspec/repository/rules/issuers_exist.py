@@ -1,4 +1,4 @@
-"""Every referenced Issuer exists."""
+"""Every referenced cert-manager Issuer or ClusterIssuer exists."""
 
 from __future__ import annotations
 
@@ -46,7 +46,7 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
 
 
 def _group_by_cluster(repo: Repository) -> Iterator[tuple[tuple[Object, ...], tuple[HelmRelease, ...]]]:
-    """Yield the objects and releases of each cluster. Without reliable roots, assume a single cluster."""
+    """Yield the objects and releases of each cluster. Assume one cluster if the Flux roots are missing or guessed."""
     if not repo.clusters or any(candidate.guessed for candidate in repo.clusters):
         yield (*repo.objects, *repo.charted), repo.releases
         return

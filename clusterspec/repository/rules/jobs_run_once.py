@@ -1,4 +1,4 @@
-"""Flux applies no Job that deletes itself, and no restore."""
+"""Flux applies no self-deleting Job and no Velero Restore."""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Every Kustomization is reachable from the root."""
+"""Every Flux Kustomization is reachable from a cluster's root Kustomization.
+
+A reachable Kustomization is called "rooted". Files that the owner has deliberately disabled ("parked") are exempt.
+"""
 
 from __future__ import annotations
 
@@ -48,7 +51,7 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
 
 
 def _may_include(unread: Unread) -> bool:
-    """Whether Flux would get to a Kustomization through something that was not rendered."""
+    """Whether an input that Flux applies, but that could not be rendered here, may include a Flux Kustomization."""
     return bool(unread.renderer) and not unread.elsewhere and (unread.text is None or FLUX in unread.text)
 
 

@@ -1,4 +1,7 @@
-"""A Terraform layer depends only on lower-numbered layers."""
+"""A Terraform layer depends only on lower-numbered layers.
+
+A "layer" is a Terraform root module in a numbered folder (01-…, 02-…). Layers are applied in numeric order.
+"""
 
 from __future__ import annotations
 
@@ -49,6 +52,7 @@ def check(repo: Repository) -> Iterator[Violation]:
 
 
 def _is_bootstrap_layer(layer: Layer, *, gitops: bool) -> bool:
+    """Whether a layer installs Flux or Argo CD (if ``gitops`` is true), or creates the cluster (if it is false)."""
     for block in layer.blocks:
         if block.kind != "resource" or not block.labels:
             continue

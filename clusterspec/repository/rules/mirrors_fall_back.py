@@ -37,7 +37,7 @@ def check(repo: Repository) -> Iterator[Violation]:
 
 
 def mirrors(repo: Repository) -> Iterator[tuple[str, dict[str, Any], Place]]:
-    """The mirrored registries, each with its configuration and its place."""
+    """Yield the name, mirror configuration, and file and line of each registry that Talos mirrors."""
     for locate, path, value in _machines.values(repo):
         fields = as_mapping(value)
         if path and path[-1] == "mirrors":

@@ -1,4 +1,7 @@
-"""Namespaces are applied before their objects."""
+"""Flux applies each Namespace before the objects in it.
+
+An object's ``renderer`` is the "namespace/name" of the Flux Kustomization that applies the object.
+"""
 
 from __future__ import annotations
 

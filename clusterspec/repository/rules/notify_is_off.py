@@ -35,7 +35,7 @@ def check(repo: Repository) -> Iterator[Violation]:
 
 
 def _is_server_config(repo: Repository, document: Document) -> bool:
-    """Whether a document configures one of the servers: its objects, its release, its chart's values."""
+    """Whether a YAML document belongs to a PowerDNS server's manifests, Helm release or local chart."""
     for server in _powerdns.servers(repo):
         local = server.release.local if server.release else None
         if (

@@ -1,4 +1,4 @@
-"""One setting selects the ACME environment."""
+"""A single setting selects the ACME environment (staging or production) for a cluster."""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Every object belongs to one Kustomization."""
+"""Every object is applied by only one Flux Kustomization.
+
+An object's ``renderer`` is the "namespace/name" of the Kustomization that applies the object.
+"""
 
 from __future__ import annotations
 
@@ -41,7 +44,10 @@ def check(repo: Repository) -> Iterator[Violation]:
 
 
 def _cause(cluster: Cluster, *renderers: str) -> str:
-    """Return the grouping key: the Kustomization whose folder contains the other's, or else both names."""
+    """Return the key that groups the conflicts between two Kustomizations in the report.
+
+    If one Kustomization's folder contains the other's, the key is the outer one's name. Otherwise it is both names.
+    """
     paths = {"/".join(key): kustomization.path for key, kustomization in cluster.by_key.items()}
     outer, inner = sorted(renderers, key=lambda renderer: len(paths.get(renderer) or ""))
     outer_path, inner_path = paths.get(outer), paths.get(inner)

@@ -1,4 +1,4 @@
-"""Every policy has a rule."""
+"""Every Cilium network policy and Kyverno policy contains at least one rule."""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""MetalLB address pools are exact and do not overlap."""
+"""Load balancer address pools (MetalLB and Cilium) are valid and do not overlap.
+
+In an ``AddressRange``, ``said`` is the range as text, and ``ends`` holds its first and last address. ``is_other``
+marks a range that cannot be checked, because it is IPv6 or contains a variable.
+"""
 
 from __future__ import annotations
 
@@ -20,13 +24,15 @@ ADDRESSES = {
     "io.cilium/lb-ipam-ips",
     "lbipam.cilium.io/ips",
 }
+"""The Service annotations that request specific addresses."""
 POOL = {"metallb.universe.tf/address-pool", "metallb.io/address-pool"}
+"""The Service annotations that request a pool by name."""
 _RANGES, _AUTO_ASSIGN = "ranges", "auto-assign"
 """The values of ``Violation.aspect`` for this rule."""
 
 
 def check(repo: Repository) -> Iterator[Violation]:
-    """Invalid or overlapping ranges, reserved addresses with autoAssign, and Services outside all pools."""
+    """Report invalid or overlapping ranges, auto-assigned reserved addresses, and requests outside all pools."""
     for cluster, pools in _pools.clusters(repo):
         parts = [part for pool in pools for part in _pools.parts(pool) if not part.is_other]
         for part in parts:
@@ -123,7 +129,10 @@ def _check_services(repo: Repository, cluster: Cluster, parts: list[AddressRange
 
 
 def _list_requests(repo: Repository, cluster: Cluster) -> Iterator[tuple[str, Place, str, str]]:
-    """Requests for an address or a pool: the object, the place, the address or "", the pool or ""."""
+    """Yield (requester, location, address, pool name) for each Service or release that requests an address or pool.
+
+    Either the address or the pool name is "".
+    """
     for obj in cluster.kinds("Service"):
         yield from _find_requests_in(obj, str(obj), ())
     for release in repo.releases_in(cluster):

@@ -1,4 +1,4 @@
-"""Advertised routes are valid networks and cover the address pools."""
+"""Advertised Tailscale subnet routes are valid and cover the load balancer address pools."""
 
 from __future__ import annotations
 
@@ -19,7 +19,13 @@ KEYS = {"advertiseRoutes", "advertise_routes", "TS_ROUTES"}
 
 @dataclass(frozen=True, slots=True)
 class Route:
-    """An advertised route. ``said`` is its text, and ``network`` is None if the text is not a valid network."""
+    """An advertised subnet route.
+
+    Attributes:
+        said: The route as it is written in the repository.
+        place: The file and line of the route.
+        network: The parsed route, or None if the text is not a valid network.
+    """
 
     said: str
     place: Place

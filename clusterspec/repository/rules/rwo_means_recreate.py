@@ -1,4 +1,8 @@
-"""Deployments with an RWO volume use strategy Recreate."""
+"""Deployments with a ReadWriteOnce volume use the Recreate strategy.
+
+A rolling update can deadlock: the new pod waits for the volume, and the old pod keeps the volume until the new pod
+is ready.
+"""
 
 from __future__ import annotations
 
@@ -17,6 +21,7 @@ from clusterspec.repository.values import Object, get, maps, walk
 
 SATISFIES = "strategy Recreate"
 _HABIT = "rolling updates"
+"""The label under which the report lists many violations of this rule as one entry."""
 _SETS = ("statefulset", "sts")
 Path = tuple[str, ...]
 
@@ -155,7 +160,7 @@ def _stops_old_pod_first(surge: object, unavailable: object, replicas: object) -
 def _check_release(release: HelmRelease) -> Iterator[Violation | Unsure]:
     chart = _charts.name_of(release)
     if release.local:
-        return  # Its Deployments are rendered, or it is unread.
+        return  # A local chart is checked through its rendered Deployments, or is reported as unreadable.
     if chart in KNOWN:
         yield from _check_known_chart(release, KNOWN[chart])
     elif chart == GRAFANA_INSIDE:

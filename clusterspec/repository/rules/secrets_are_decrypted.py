@@ -53,7 +53,10 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
 
 
 def _bootstrap_decrypts(repo: Repository, cluster: Cluster) -> bool:
-    """Whether a patch next to the root's definition enables decryption, for a root that does not apply itself."""
+    """Whether the bootstrap enables decryption for the root Flux Kustomization through a patch in the same folder.
+
+    This applies only to a root that does not manage its own manifest.
+    """
     root = cluster.root.object
     if any(obj.key == root.key for obj in cluster.objects):
         return False
@@ -69,7 +72,8 @@ def _is_encrypted(obj: Object) -> bool:
         return False
     if obj.get("sops", "mac"):
         return True
-    # A secretGenerator may have embedded encrypted data. An application can decrypt a file, but not a variable.
+    # A secretGenerator may have embedded encrypted data. An application may decrypt a mounted file itself, so only
+    # encrypted variables and Helm values count.
     values = clusters.data(obj).items() if obj.kind == "Secret" else ()
     return any(
         key == "sops_mac"

@@ -64,7 +64,9 @@ LINE = re.compile(
     r"[\"']?[ \t]*[:=][ \t]*[\"']?([^\"'\n]+)",
     re.IGNORECASE | re.MULTILINE,
 )
+"""Matches a line that assigns a secret in an embedded configuration file, and captures the value."""
 SHORT = 3
+"""The minimum length of a value that counts as a secret."""
 _NO_LOGIN = re.compile(r"trustStorePassword=\S+|^(?:mailto|static):[^\s:@]+@")
 """Text that only resembles credentials: a Java trust store password, or an email address."""
 SAMPLE = re.compile(
@@ -361,7 +363,7 @@ def _is_secret_setting(path: tuple[str | int, ...], value: Any) -> bool:
 
 
 def _looks_like_name(key: str, value: str) -> bool:
-    """Whether a value is rather the name of a secret, of a key in one, or of a variable."""
+    """Whether a value looks like the name of a Secret, a Secret key or a variable, rather than a credential."""
     text = value.strip()
     if NOT_SECRET.search(text) or " " in text or "://" in text:
         return True

@@ -1,4 +1,7 @@
-"""SSO client credentials have one source."""
+"""SSO client credentials have one source.
+
+The application and the identity provider must read the same OIDC client secret, or signing in fails.
+"""
 
 from __future__ import annotations
 
@@ -65,7 +68,7 @@ def _check_store_paths(repo: Repository) -> Iterator[Violation]:
 
 
 def _check_terraform(repo: Repository) -> Iterator[Violation]:
-    """Clients of an identity provider with a literal secret, or with one that is not stored in Vault."""
+    """Report OIDC clients in Terraform whose secret is hard-coded, or is generated but not stored in Vault."""
     for block in repo.blocks:
         if block.kind != "resource" or not block.labels or not PROVIDERS.match(block.labels[0]):
             continue

@@ -15,6 +15,7 @@ from clusterspec.repository.rules._words import PLACEHOLDER
 from clusterspec.repository.values import get, maps, walk
 
 NONE = {"", "-"}
+"""The values that request no StorageClass. Helm charts conventionally use "-"."""
 _MANY_FILES = 5
 _SIMILARITY = 0.85
 DEFAULTS = {
@@ -114,7 +115,10 @@ def _classes_in_values(release: HelmRelease) -> Iterator[str]:
 
 
 def _find_unread_driver(repo: Repository, name: str, known: set[str]) -> str:
-    """Return a driver that may create the class, or "" if there is none or the name is a typo or was removed."""
+    """Describe an unrendered storage driver that may create the StorageClass, or return "" if there is none.
+
+    Also return "" if the name looks like a typo, or if the Git change being checked removed the class.
+    """
     if difflib.get_close_matches(name, known, cutoff=_SIMILARITY) or (
         repo.earlier and name in _list_defined_classes(repo.earlier)
     ):
@@ -147,7 +151,7 @@ def _has_class(repo: Repository, chart: str) -> bool:
 
 
 def _is_relied_on(repo: Repository, name: str) -> bool:
-    """Whether so many files use a class that it is not a typo, and the change did not remove it."""
+    """Whether so many files use a StorageClass that it probably exists, unless the checked Git change removed it."""
     files = {claim.class_place.file for claim in _claims.claims(repo) if claim.class_name == name}
     return len(files) >= _MANY_FILES and not (repo.earlier and name in _list_defined_classes(repo.earlier))
 

@@ -1,4 +1,4 @@
-"""Kustomizations time out later than their HelmReleases."""
+"""A Flux Kustomization's timeout is longer than the timeouts of the objects it waits for."""
 
 from __future__ import annotations
 
@@ -38,7 +38,11 @@ def check(repo: Repository) -> Iterator[Violation]:
 
 
 def _cause(kustomization: FluxKustomization, timeout: float, child_timeout: float) -> str:
-    """Return the grouping key. Equal timeouts form one group, as do timeouts from one patch or default."""
+    """Return the key by which the report groups violations that share a fix.
+
+    All cases of equal timeouts form one group. A timeout that is set in the Kustomization's own manifest forms its
+    own group. Timeouts from a patch or a default are grouped by value.
+    """
     if timeout == child_timeout:
         return "equal"
     written = kustomization.object.source and get(kustomization.object.source.body, "spec", "timeout")
@@ -76,7 +80,7 @@ def _effective_timeout(kustomization: FluxKustomization) -> float | None:
 
 
 def _release_timeout(release: HelmRelease) -> float | None:
-    """The longest that one action of a release may take; None when it is not literal."""
+    """Return the longer of a release's install and upgrade timeouts in seconds, or None if either cannot be parsed."""
     configured = [
         release.object.get("spec", *path) for path in (("install", "timeout"), ("upgrade", "timeout"))
     ]

@@ -75,7 +75,7 @@ def _extract_flag(match: re.Match[str] | None) -> str:
 
 def _check_commands(script: Script) -> Iterator[Violation]:
     for command in script.commands:
-        # A word with a space in it is a script of its own, whose commands are in the list too.
+        # Skip arguments that contain spaces: the commands of an inline script (`bash -c "…"`) are listed separately.
         text = " ".join(word for word in command.words if " " not in word)
         # An unconfigured Talos machine has no trusted certificate yet.
         if command.name != "talosctl" and (match := FLAGS.search(text) or CURL.search(text)):

@@ -16,7 +16,7 @@ from clusterspec.repository.values import Object
 
 _PLAIN = re.compile(r"(?<!\$)\$\{(\w+)\}")
 _NAMES_AND_HOSTS = frozenset({"commonName", "dnsNames", "host", "hostname", "hostnames", "hosts", "image"})
-"""Fields in which no program expands a variable later."""
+"""Fields that no application expands at run time, so a variable in them must be meant for Flux."""
 
 
 def check(repo: Repository) -> Iterator[Violation | Unsure]:
@@ -32,6 +32,11 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
 
 
 def _check_undefined(cluster: Cluster, unset: Unset) -> Iterator[Violation | Unsure]:
+    """Report the variables that an object uses but its Kustomization does not define.
+
+    ``unset.unread_sources`` lists the substituteFrom sources whose content is unknown. Such a source may define any
+    variable, unless a manifest such as an ExternalSecret lists its keys.
+    """
     obj, defined, unread = unset.object, set(unset.defined), list[str]()
     for source in unset.unread_sources:
         written = (

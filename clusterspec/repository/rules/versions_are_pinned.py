@@ -1,4 +1,4 @@
-"""Versions are pinned."""
+"""Charts, images, Git and OCI sources, and Terraform providers have pinned versions."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ SIGNS = (
 )
 WANTED = "an exact tag or a digest"
 _IMAGES, _CHARTS, _BRANCHES = "images", "charts", "branches"
-"""The values of ``Violation.habit`` for this rule."""
+"""The labels (``Violation.habit``) under which the report lists many similar violations as one entry."""
 
 
 def check(repo: Repository) -> Iterator[Violation | Unsure]:
@@ -188,7 +188,10 @@ def _check_image(image: str, place: Place, object_name: str) -> Iterator[Violati
 
 
 def _check_remote_bases(repo: Repository) -> Iterator[Violation]:
-    """Bases and manifests that a kustomization takes from a branch of another repository."""
+    """Report remote kustomization resources that follow a branch of another repository.
+
+    Remote resources are never fetched, so they appear in ``repo.unread`` with their URL as ``text``.
+    """
     for unread in repo.unread:
         if unread.cause != "address" or not unread.text:
             continue

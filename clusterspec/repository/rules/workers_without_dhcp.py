@@ -1,4 +1,4 @@
-"""Workers do not use DHCP."""
+"""Talos workers with a static address do not also use DHCP, which would add a second address."""
 
 from __future__ import annotations
 
