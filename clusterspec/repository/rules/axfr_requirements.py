@@ -42,14 +42,14 @@ def _check_sysctl(server: Server) -> Iterator[Violation]:
         )
 
 
-def _get_pod_setting(server: Server, inside: tuple[str, ...], *values: str) -> tuple[Any, Place]:
+def _get_pod_setting(server: Server, template_path: tuple[str, ...], *values_path: str) -> tuple[Any, Place]:
     """Return a setting of the server's pods, with its file and line.
 
     The setting is read from the pod template if the server is a workload, and otherwise from the Helm values.
     """
     if server.pods is None:
-        return server.value(*values)
-    path = (*(_pods.template(server.pods) or ()), *inside)
+        return server.value(*values_path)
+    path = (*(_pods.template(server.pods) or ()), *template_path)
     return server.pods.get(*path), server.pods.at(*path)
 
 
@@ -146,12 +146,12 @@ def _read_settings(repo: Repository, server: Server) -> Iterator[tuple[Place, st
 
 def _check_kubelet(repo: Repository, server: Server) -> Iterator[Violation]:
     """The kubelets must allow the sysctl, if the repository configures the machines."""
-    machines = any("machine_configuration" in text for block in repo.blocks for text in block.labels) or any(
-        "talos" in document.file for document in repo.documents
-    )
+    configures_machines = any(
+        "machine_configuration" in text for block in repo.blocks for text in block.labels
+    ) or any("talos" in document.file for document in repo.documents)
     keys = (str(path) for source in (*repo.documents, *repo.blocks) for path, _ in walk(source.body))
     texts = (text for _, text in _words.list_all_strings(repo))
-    if machines and not any("allowed-unsafe-sysctls" in text for text in chain(texts, keys)):
+    if configures_machines and not any("allowed-unsafe-sysctls" in text for text in chain(texts, keys)):
         message = f"no kubelet allows the sysctl {SYSCTL}, so its pods are rejected"
         yield Violation(
             server.place, server.said, message, f"allowed-unsafe-sysctls: {SYSCTL} in the machines' kubelets"

@@ -58,29 +58,31 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """Report custom resources that are applied before their CRD, once per Kustomization and API group."""
     preinstalled = set(_charts.list_preinstalled_charts(repo))
     for cluster in repo.clusters:
-        before = _graph.compute_prerequisites(cluster)
+        prerequisites = _graph.compute_prerequisites(cluster)
         by_renderer = {"/".join(key): member for key, member in cluster.by_key.items()}
-        used = _group_custom_resources(cluster)
+        custom_resources = _group_custom_resources(cluster)
         # Objects that two Kustomizations apply are reported by the one-owner rule.
         shared = {key for key, count in Counter(obj.key for obj in cluster.objects).items() if count > 1}
-        groups = {group for _, group in used}
-        bootstrap = {group for chart in preinstalled for group in _charts.infer_api_groups(chart, groups)}
-        bootstrap |= {group for group in groups if _is_bootstrapped(repo, group)}
+        groups = {group for _, group in custom_resources}
+        bootstrapped_groups = {
+            group for chart in preinstalled for group in _charts.infer_api_groups(chart, groups)
+        }
+        bootstrapped_groups |= {group for group in groups if _is_bootstrapped(repo, group)}
         providers = _find_providers(repo, cluster, groups)
-        for (renderer, group), objects in used.items():
+        for (renderer, group), objects in custom_resources.items():
             kustomization = by_renderer[renderer]
             key, ancestors = (
                 kustomization.key,
                 {ancestor.key for ancestor in _graph.ancestors(cluster, kustomization)},
             )
-            if group in bootstrap or any(
-                provider.in_time(key, before, ancestors) for provider in providers.get(group, ())
+            if group in bootstrapped_groups or any(
+                provider.in_time(key, prerequisites, ancestors) for provider in providers.get(group, ())
             ):
                 continue
             place = objects[0].at("kind")
             subject = str(objects[0]) + (f" and {len(objects) - 1} more" if len(objects) > 1 else "")
             if _may_have_unread_crds(
-                repo, {key, *ancestors, *before[key], *_children(cluster, before[key])}, group
+                repo, {key, *ancestors, *prerequisites[key], *_children(cluster, prerequisites[key])}, group
             ):
                 reason = (
                     f"some dependencies of Kustomization {renderer} could not be read; they may define "
@@ -101,10 +103,12 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
                 )
                 yield Unsure(place, subject, reason, group, outside=True)
             else:
-                provider_name = min(provider.display_name for provider in providers[group] if provider.is_certain)
+                provider_name = min(
+                    provider.display_name for provider in providers[group] if provider.is_certain
+                )
                 # Flux retries until the CRDs exist, unless their Kustomization waits for this one.
-                may_wait = any(
-                    provider.key != key and not _graph.waits_for(cluster, before, provider.key, key)
+                can_add_dependency = any(
+                    provider.key != key and not _graph.waits_for(cluster, prerequisites, provider.key, key)
                     for provider in providers[group]
                 )
                 yield Violation(
@@ -115,14 +119,14 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
                         f"{provider_name}, which installs them"
                     ),
                     f"a dependency on the Kustomization of {provider_name}"
-                    if may_wait
+                    if can_add_dependency
                     else "these objects in a separate Kustomization that depends on the Kustomization of "
                     f"{provider_name}",
                     cause=renderer
                     if all(provider.key == key for provider in providers[group])
                     else provider_name,
                     habit="order",
-                    minor=may_wait or all(obj.key in shared for obj in objects),
+                    minor=can_add_dependency or all(obj.key in shared for obj in objects),
                 )
 
 
@@ -141,6 +145,7 @@ def _is_bootstrapped(repo: Repository, group: str) -> bool:
 
 def _is_in_bootstrap(repo: Repository, group: str) -> bool:
     """Whether a file with "bootstrap" in its path contains a manifest URL for the API group."""
+
     def lines() -> list[str]:
         names = (
             file for file in repo.files.names if "bootstrap" in file.lower() and not file.endswith(".md")
@@ -195,10 +200,15 @@ class _Provider:
     is_certain: bool = True
 
     def in_time(
-        self, user: _graph.Key, before: Mapping[_graph.Key, frozenset[_graph.Key]], above: set[_graph.Key]
+        self,
+        kustomization_key: _graph.Key,
+        prerequisites: Mapping[_graph.Key, frozenset[_graph.Key]],
+        ancestors: set[_graph.Key],
     ) -> bool:
         """Whether the CRDs exist before the given Kustomization is applied."""
-        return self.key in before.get(user, ()) or (self.is_plain_crd and self.key in (user, *above))
+        return self.key in prerequisites.get(kustomization_key, ()) or (
+            self.is_plain_crd and self.key in (kustomization_key, *ancestors)
+        )
 
 
 def _find_providers(repo: Repository, cluster: Cluster, groups: set[str]) -> dict[str, list[_Provider]]:
@@ -209,9 +219,11 @@ def _find_providers(repo: Repository, cluster: Cluster, groups: set[str]) -> dic
     for release in repo.releases_in(cluster):
         key = _graph.parse_renderer_key(release.object.renderer)
         crds = (obj for obj in release.rendered or () if obj.kind == "CustomResourceDefinition")
-        sure = {*_charts.groups(release), *(str(obj.get("spec", "group")) for obj in crds)}
-        for group in sure | _charts.infer_api_groups(_charts.name_of(release), groups):
-            providers[group].append(_Provider(key, str(release), is_plain_crd=False, is_certain=group in sure))
+        certain_groups = {*_charts.groups(release), *(str(obj.get("spec", "group")) for obj in crds)}
+        for group in certain_groups | _charts.infer_api_groups(_charts.name_of(release), groups):
+            providers[group].append(
+                _Provider(key, str(release), is_plain_crd=False, is_certain=group in certain_groups)
+            )
     return providers
 
 

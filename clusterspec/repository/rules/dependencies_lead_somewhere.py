@@ -25,16 +25,16 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
 
 
 def _check_kustomizations(repo: Repository, cluster: Cluster) -> Iterator[Violation | Unsure]:
-    known = _graph.by_key(cluster)
+    objects_by_key = _graph.by_key(cluster)
     edges: dict[Key, list[tuple[Key, Place]]] = {}
-    for key, kustomization in known.items():
+    for key, kustomization in objects_by_key.items():
         dependencies = [
             ((dependency.namespace, dependency.name), dependency.place)
             for dependency in kustomization.depends_on
         ]
-        edges.setdefault(key, []).extend(edge for edge in dependencies if edge[0] in known)
+        edges.setdefault(key, []).extend(edge for edge in dependencies if edge[0] in objects_by_key)
         for (namespace, name), place in dependencies:
-            if (namespace, name) not in known:
+            if (namespace, name) not in objects_by_key:
                 yield _report_missing(
                     repo, cluster, place, str(kustomization), "Kustomization", f"{namespace}/{name}"
                 )
@@ -46,13 +46,13 @@ def _check_kustomizations(repo: Repository, cluster: Cluster) -> Iterator[Violat
 
 
 def _check_kind(repo: Repository, cluster: Cluster, kind: str) -> Iterator[Violation | Unsure]:
-    known = {
+    objects_by_key = {
         (obj.namespace, obj.name): obj for obj in cluster.kinds(kind) if obj.group == WITH_DEPENDENCIES[kind]
     }
-    edges: dict[Key, list[tuple[Key, Place]]] = {key: [] for key in known}
-    for key, obj in known.items():
+    edges: dict[Key, list[tuple[Key, Place]]] = {key: [] for key in objects_by_key}
+    for key, obj in objects_by_key.items():
         for dependency, place in _dependencies(obj):
-            if dependency in known:
+            if dependency in objects_by_key:
                 edges[key].append((dependency, place))
             else:
                 yield _report_missing(repo, cluster, place, str(obj), kind, "/".join(dependency))

@@ -18,12 +18,12 @@ def check(repo: Repository) -> Iterator[Violation]:
     Other unknown addresses may belong to other networks.
     """
     networks = list_configured_networks(repo)
-    known = sorted(
+    configured_addresses = sorted(
         {network.network_address for network in networks if network.prefixlen == network.max_prefixlen}
     )
-    hosts = {_host_octets(host): host for host in known if host.is_private and host.packed[2]}
-    for text in _documents.current(repo):
-        for line in _documents.lines(text):
+    hosts = {_host_octets(host): host for host in configured_addresses if host.is_private and host.packed[2]}
+    for document in _documents.current(repo):
+        for line in _documents.lines(document):
             for address in dict.fromkeys(_words.addresses(line.text)):
                 current_address = hosts.get(_host_octets(address))
                 if (
@@ -33,7 +33,7 @@ def check(repo: Repository) -> Iterator[Violation]:
                     and _is_same_private_range(address, current_address)
                 ):
                     yield Violation(
-                        Place(text.file, line.number),
+                        Place(document.file, line.number),
                         f"address {address}",
                         f"this address is not in the configuration, which uses {current_address}",
                         str(current_address),

@@ -22,17 +22,19 @@ def check(repo: Repository) -> Iterator[Violation]:
     """Report links and inline code paths whose target does not exist in the repository."""
     names = set(repo.files.names)
     folders = {parent for name in names for parent in _parents(name)}
-    for text in _documents.current(repo):
-        document_folder = posixpath.dirname(text.file)
-        for line in _documents.lines(text):
+    for document in _documents.current(repo):
+        document_folder = posixpath.dirname(document.file)
+        for line in _documents.lines(document):
             for link_text, target in _extract_links(line, document_folder, folders):
-                known = names & _candidate_files(target, link_text, text.file) or target in folders
-                if not known and not (repo.root / target).exists():
+                is_known_target = (
+                    names & _candidate_files(target, link_text, document.file) or target in folders
+                )
+                if not is_known_target and not (repo.root / target).exists():
                     similar = next(
                         (candidate for candidate in sorted(names) if candidate.lower() == target.lower()), ""
                     )
                     hint = f"; there is {similar}" if similar else ""
-                    place = Place(text.file, line.number)
+                    place = Place(document.file, line.number)
                     message = f"{target} does not exist{hint}"
                     yield Violation(place, f"link to {link_text}", message, similar or "a file that exists")
 
@@ -56,8 +58,8 @@ def _extract_links(line: Line, document_folder: str, folders: set[str]) -> Itera
 def _candidate_files(target: str, link_text: str, file: str) -> set[str]:
     """Return the files that a link may refer to, including pages of a generated documentation site."""
     page = posixpath.normpath(posixpath.join(posixpath.splitext(file)[0], link_text.partition("#")[0]))
-    ends = ("", ".md", "/index.md", "/README.md", "/_index.md")
-    return {target, *(f"{path}{end}" for path in (target, page) for end in ends)}
+    suffixes = ("", ".md", "/index.md", "/README.md", "/_index.md")
+    return {target, *(f"{path}{end}" for path in (target, page) for end in suffixes)}
 
 
 def _parents(name: str) -> Iterator[str]:

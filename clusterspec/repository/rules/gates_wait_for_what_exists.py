@@ -94,18 +94,18 @@ def _check_object(repo: Repository, wait: Wait) -> Iterator[Violation | Unsure]:
         return
     if wait.namespace == "kube-system" or (not wait.namespace and wait.kind != "Namespace"):
         return
-    unknown: list[HelmRelease] = []
+    unknown_releases: list[HelmRelease] = []
     workloads: list[str] = []
     for release in (candidate for candidate in repo.releases if candidate.namespace == wait.namespace):
-        known = _charts.workloads(release)
-        if known is None:
-            unknown.append(release)
+        chart_workloads = _charts.workloads(release)
+        if chart_workloads is None:
+            unknown_releases.append(release)
         else:
-            workloads += [f"{kind} {name}" for kind, name in known]
+            workloads += [f"{kind} {name}" for kind, name in chart_workloads]
     if f"{wait.kind} {wait.name}" in workloads:
         return
-    if unknown or wait.kind == "Service":
-        charts = ", ".join(sorted({candidate.chart for candidate in unknown})) or "its charts"
+    if unknown_releases or wait.kind == "Service":
+        charts = ", ".join(sorted({candidate.chart for candidate in unknown_releases})) or "its charts"
         yield Unsure(
             wait.place,
             _display_name(wait),
@@ -122,17 +122,19 @@ def _check_object(repo: Repository, wait: Wait) -> Iterator[Violation | Unsure]:
 
 
 def _check_addresses(repo: Repository) -> Iterator[Violation]:
-    known = list_configured_networks(repo)
+    configured_networks = list_configured_networks(repo)
     api_vips = vips(repo)
     uses_host_network = any(
-        obj.get(*at, "spec", "hostNetwork") for obj in repo.objects if (at := _pods.template(obj)) is not None
+        obj.get(*template_path, "spec", "hostNetwork")
+        for obj in repo.objects
+        if (template_path := _pods.template(obj)) is not None
     )
     for script in repo.scripts:
         for command in script.commands:
             for address, port in _find_polled_urls(script, command):
                 if address.is_loopback or address.is_unspecified:
                     continue
-                if not any(address in network for network in known):
+                if not any(address in network for network in configured_networks):
                     message = f"a script polls {address}, an address that is not in the configuration"
                     yield Violation(
                         command.place, f"gate for {address}", message, "an address that is configured"
@@ -165,9 +167,9 @@ def list_configured_networks(repo: Repository) -> tuple[IPv4Network, ...]:
     for text in texts:
         networks |= {IPv4Network(address) for address in _words.addresses(text)}
         for part in re.findall(r"(?:\d{1,3}\.){3}\d{1,3}(?:/\d{1,2}|\s*-\s*(?:\d{1,3}\.){3}\d{1,3})", text):
-            if (ends := _words.parse_address_range(part)) and int(ends[1]) - int(ends[0]) < 2**16:
+            if (bounds := _words.parse_address_range(part)) and int(bounds[1]) - int(bounds[0]) < 2**16:
                 networks |= (
-                    {IPv4Network(int(address)) for address in range(int(ends[0]), int(ends[1]) + 1)}
+                    {IPv4Network(int(address)) for address in range(int(bounds[0]), int(bounds[1]) + 1)}
                     if "-" in part
                     else {IPv4Network(part)}
                 )

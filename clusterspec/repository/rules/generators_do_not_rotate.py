@@ -24,8 +24,10 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """Report ExternalSecrets that regenerate a random value more often than once a year."""
     for secret in _secrets.list_external_secrets(repo):
         spec = _secrets.spec_path(secret)
-        random = [use for use in _secrets.generators(secret) if use.kind in RANDOM]
-        if not random or secret.get(*spec, "refreshPolicy") in ("CreatedOnce", "OnChange"):
+        random_generators = [
+            generator for generator in _secrets.generators(secret) if generator.kind in RANDOM
+        ]
+        if not random_generators or secret.get(*spec, "refreshPolicy") in ("CreatedOnce", "OnChange"):
             continue
         configured = secret.get(*spec, "refreshInterval")
         interval = (
@@ -39,7 +41,7 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
             yield Violation(
                 place,
                 str(secret),
-                f"{random[0].kind} {random[0].name} generates a new value {frequency}",
+                f"{random_generators[0].kind} {random_generators[0].name} generates a new value {frequency}",
                 SATISFIES,
             )
 

@@ -21,12 +21,12 @@ BUILTIN = {"", "apps", "batch", "autoscaling", "networking.k8s.io", "policy", "r
 def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """Report health checks on objects that do not exist, or that are created only after the check."""
     for cluster in repo.clusters:
-        before = _graph.compute_prerequisites(cluster)
+        prerequisites = _graph.compute_prerequisites(cluster)
         for kustomization in cluster.kustomizations:
             for target in kustomization.health_checks:
                 if "${" not in target.namespace + target.name:
                     # Flux ignores healthChecks when `wait: true` is set.
-                    violations = _check_target(repo, cluster, kustomization, target, before)
+                    violations = _check_target(repo, cluster, kustomization, target, prerequisites)
                     yield from (
                         replace(violation, minor=violation.minor or kustomization.wait)
                         for violation in violations
@@ -38,41 +38,43 @@ def _check_target(
     cluster: Cluster,
     kustomization: FluxKustomization,
     target: Reference,
-    before: Mapping[_graph.Key, frozenset[_graph.Key]],
+    prerequisites: Mapping[_graph.Key, frozenset[_graph.Key]],
 ) -> Iterator[Violation | Unsure]:
     owners = {
         _graph.parse_renderer_key(obj.renderer) for obj in cluster.objects if _matches_target(obj, target)
     }
-    unknown: list[HelmRelease] = []
+    unknown_releases: list[HelmRelease] = []
     for release in repo.releases_in(cluster):
         is_created = _is_created_by(release, target)
         if is_created:
             owners.add(_graph.parse_renderer_key(release.object.renderer))
         elif is_created is None:
-            unknown.append(release)
-    in_time = {
+            unknown_releases.append(release)
+    applied_in_time = {
         kustomization.key,
-        *before[kustomization.key],
+        *prerequisites[kustomization.key],
         *(ancestor.key for ancestor in _graph.ancestors(cluster, kustomization)),
     }
-    if owners & in_time:
+    if owners & applied_in_time:
         return
     if owners:
-        late = "/".join(min(owners))
-        message = f"it has a health check for {target}, which {late} creates, but does not depend on {late}"
+        late_owner = "/".join(min(owners))
+        message = f"it has a health check for {target}, which {late_owner} creates, but does not depend on {late_owner}"
         # The check passes once the other Kustomization is applied, unless that one depends on this one.
-        is_minor = not all(_graph.waits_for(cluster, before, owner, kustomization.key) for owner in owners)
-        expected = f"a dependency on {late}, or no such check"
+        is_minor = not all(
+            _graph.waits_for(cluster, prerequisites, owner, kustomization.key) for owner in owners
+        )
+        expected = f"a dependency on {late_owner}, or no such check"
         yield Violation(
             target.place,
             str(kustomization),
             message,
             expected,
-            cause=f"{kustomization} {late}",
+            cause=f"{kustomization} {late_owner}",
             minor=is_minor,
         )
-    elif unknown:
-        names = ", ".join(sorted({candidate.chart for candidate in unknown}))
+    elif unknown_releases:
+        names = ", ".join(sorted({candidate.chart for candidate in unknown_releases}))
         yield Unsure(
             target.place,
             str(kustomization),
@@ -95,8 +97,10 @@ def _check_target(
 def _matches_target(obj: Object, target: Reference) -> bool:
     group = target.api_version.rpartition("/")[0]
     if obj.kind == target.kind and (obj.group == group or not target.api_version):
-        scoped = obj.namespace == target.namespace or not obj.namespace or obj.kind.startswith("Cluster")
-        return obj.name == target.name and scoped
+        namespace_matches = (
+            obj.namespace == target.namespace or not obj.namespace or obj.kind.startswith("Cluster")
+        )
+        return obj.name == target.name and namespace_matches
     if target.kind == "Secret" and obj.kind in MAKES_SECRETS and obj.namespace == target.namespace:
         names = {str(obj.get("spec", *path, default="")) for path in (("target", "name"), ("secretName",))}
         return target.name in (names - {""} or {obj.name})
@@ -111,22 +115,22 @@ def _is_created_by(release: HelmRelease, target: Reference) -> bool | None:  # n
         release.local and release.local.document.body, "dependencies"
     ):
         return False
-    known = _charts.workloads(release)
+    chart_workloads = _charts.workloads(release)
     if target.kind == "CustomResourceDefinition":
         defined = _charts.groups(release)
-        return target.name.partition(".")[2] in defined if defined or known is not None else None
+        return target.name.partition(".")[2] in defined if defined or chart_workloads is not None else None
     if release.namespace != target.namespace:
         return False
     if target.kind == "CephCluster" and _charts.name_of(release) == "rook-ceph-cluster":
         return target.name == (get(release.values, "clusterName") or release.namespace)
-    if known is None:
+    if chart_workloads is None:
         return None
     if target.api_version.rpartition("/")[0] not in BUILTIN:
         return False
     if target.kind in WORKLOADS:
-        return (target.kind, target.name) in known
+        return (target.kind, target.name) in chart_workloads
     # A Service or Role often has the name of the workload; other names are unknown.
-    return True if target.name in {name for _, name in known} else None
+    return True if target.name in {name for _, name in chart_workloads} else None
 
 
 def _may_come_from_operator(cluster: Cluster, target: Reference) -> bool:

@@ -15,34 +15,37 @@ from clusterspec.repository.values import Object, walk
 def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """Report Certificates, annotations and Helm values that refer to an undefined issuer."""
     for objects, releases in _group_by_cluster(repo):
-        known = _issuers.index_issuers(objects)
-        names = ", ".join(sorted({str(issuer) for issuer in known.values()})) or "none"
+        defined_issuers = _issuers.index_issuers(objects)
+        names = ", ".join(sorted({str(issuer) for issuer in defined_issuers.values()})) or "none"
         # A manifest without a namespace gets one when it is applied.
-        anywhere = {(kind, name) for kind, _, name in known}
-        for request in _issuers.find_issuer_references(objects, releases):
-            cause = f"{request.kind} {request.name}"
-            if request.key in known or (request.kind, "", request.name) in known:
+        kinds_and_names = {(kind, name) for kind, _, name in defined_issuers}
+        for reference in _issuers.find_issuer_references(objects, releases):
+            cause = f"{reference.kind} {reference.name}"
+            if reference.key in defined_issuers or (reference.kind, "", reference.name) in defined_issuers:
                 continue
-            if repo.is_provided(f"{request.kind} {'/'.join(filter(None, request.key[1:]))}"):
+            if repo.is_provided(f"{reference.kind} {'/'.join(filter(None, reference.key[1:]))}"):
                 continue
-            if not request.namespace and (request.kind, request.name) in anywhere:
+            if not reference.namespace and (reference.kind, reference.name) in kinds_and_names:
                 continue
-            if PLACEHOLDER.search(request.name) or any("${" in name for _, name in anywhere):
+            if PLACEHOLDER.search(reference.name) or any("${" in name for _, name in kinds_and_names):
                 yield Unsure(
-                    request.place,
-                    request.by,
-                    f"cannot determine which issuer {request.name} resolves to",
+                    reference.place,
+                    reference.by,
+                    f"cannot determine which issuer {reference.name} resolves to",
                     cause,
                 )
-            elif maker := _find_creating_release(repo, request.name):
+            elif creating_release := _find_creating_release(repo, reference.name):
                 yield Unsure(
-                    request.place, request.by, f"cannot determine whether {maker} creates the {cause}", cause
+                    reference.place,
+                    reference.by,
+                    f"cannot determine whether {creating_release} creates the {cause}",
+                    cause,
                 )
             else:
                 message = f"it refers to {cause}, which is not defined; defined issuers: {names}"
                 expected = "the name and kind of an issuer that is defined"
-                violation = Violation(request.place, request.by, message, expected, cause=cause)
-                yield _unseen.unless_source_unread(repo, violation, request.kind, request.name)
+                violation = Violation(reference.place, reference.by, message, expected, cause=cause)
+                yield _unseen.unless_source_unread(repo, violation, reference.kind, reference.name)
 
 
 def _group_by_cluster(repo: Repository) -> Iterator[tuple[tuple[Object, ...], tuple[HelmRelease, ...]]]:

@@ -37,17 +37,17 @@ _LAYER = re.compile(r"\.\./(\d\d)-[a-z0-9-]+")
 def check(repo: Repository) -> Iterator[Violation]:
     """Report providers that need a later layer, and paths that point into a later layer."""
     all_layers = layers(repo)
-    gitops = min(
+    gitops_layer = min(
         (candidate.number for candidate in all_layers if _is_bootstrap_layer(candidate, gitops=True)),
         default=None,
     )
-    cluster = min(
+    cluster_layer = min(
         (candidate.number for candidate in all_layers if _is_bootstrap_layer(candidate, gitops=False)),
         default=None,
     )
     for layer in all_layers:
         for block in layer.blocks:
-            yield from _check_providers(layer, block, gitops, cluster)
+            yield from _check_providers(layer, block, gitops_layer, cluster_layer)
             yield from _check_paths(layer, block)
 
 
@@ -67,15 +67,23 @@ def _is_bootstrap_layer(layer: Layer, *, gitops: bool) -> bool:
 
 
 def _check_providers(
-    layer: Layer, block: Block, gitops: int | None, cluster: int | None
+    layer: Layer, block: Block, gitops_layer: int | None, cluster_layer: int | None
 ) -> Iterator[Violation]:
     if block.kind != "terraform":
         return
     for required in block.inner("required_providers"):
         for name in required.body:
-            later = gitops if name in SERVICE_PROVIDERS else cluster if name in CLUSTER_PROVIDERS else None
-            too_early = later is not None and (
-                layer.number <= later if name in SERVICE_PROVIDERS else layer.number < later
+            providing_layer = (
+                gitops_layer
+                if name in SERVICE_PROVIDERS
+                else cluster_layer
+                if name in CLUSTER_PROVIDERS
+                else None
+            )
+            too_early = providing_layer is not None and (
+                layer.number <= providing_layer
+                if name in SERVICE_PROVIDERS
+                else layer.number < providing_layer
             )
             if too_early:
                 description = (
@@ -85,8 +93,8 @@ def _check_providers(
                     required.at(name),
                     f"layer {layer.name}",
                     f"it requires the provider {name} ({description}), which is not available until layer "
-                    f"{later:02}",
-                    f"provider {name} and its resources moved to a layer after {later:02}",
+                    f"{providing_layer:02}",
+                    f"provider {name} and its resources moved to a layer after {providing_layer:02}",
                 )
 
 

@@ -20,15 +20,20 @@ _BUILTIN_NAMESPACES = ("default", "kube-node-lease", "kube-public", "kube-system
 def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """Report objects whose namespace is created only by Kustomizations that wait for the object's Kustomization."""
     for cluster in repo.clusters:
-        before, creators = _graph.compute_prerequisites(cluster), _find_namespace_creators(repo, cluster)
+        prerequisites, creators = (
+            _graph.compute_prerequisites(cluster),
+            _find_namespace_creators(repo, cluster),
+        )
         for obj in cluster.objects:
             owner, namespace = _graph.parse_renderer_key(obj.renderer), obj.namespace
             if namespace not in creators or namespace in (*_BUILTIN_NAMESPACES, cluster.root.key[0]):
                 continue
             # Dependency cycles are reported by another rule.
-            if owner in before.get(owner, ()) or repo.is_provided(f"Namespace {namespace}"):
+            if owner in prerequisites.get(owner, ()) or repo.is_provided(f"Namespace {namespace}"):
                 continue
-            if not all(_graph.waits_for(cluster, before, creator, owner) for creator in creators[namespace]):
+            if not all(
+                _graph.waits_for(cluster, prerequisites, creator, owner) for creator in creators[namespace]
+            ):
                 continue
             creator = "/".join(min(creators[namespace]))
             place, cause = obj.at("metadata", "namespace"), f"{obj.renderer} {namespace}"

@@ -17,26 +17,26 @@ SATISFIES = "ReadWriteOnce, or a StorageClass that supports sharing, such as NFS
 
 def check(repo: Repository) -> Iterator[Violation]:
     """Report ReadWriteMany PVCs whose StorageClass does not support that access mode."""
-    for claim in _claims.claims(repo):
-        shared_modes = [mode for mode in claim.modes if mode in {"ReadWriteMany", "RWX"}]
-        if shared_modes and not _can_share(repo, claim):
-            class_description = f"the class {claim.class_name}" if claim.class_name else "the default class"
-            message = f"PVC {claim.name} requests {shared_modes[0]} from {class_description}"
-            yield Violation(claim.modes_place, claim.owner, message, SATISFIES)
+    for pvc in _claims.claims(repo):
+        shared_modes = [mode for mode in pvc.modes if mode in {"ReadWriteMany", "RWX"}]
+        if shared_modes and not _can_share(repo, pvc):
+            class_description = f"the class {pvc.class_name}" if pvc.class_name else "the default class"
+            message = f"PVC {pvc.name} requests {shared_modes[0]} from {class_description}"
+            yield Violation(pvc.modes_place, pvc.owner, message, SATISFIES)
 
 
-def _can_share(repo: Repository, claim: Claim) -> bool:
+def _can_share(repo: Repository, pvc: Claim) -> bool:
     """Whether a PVC binds to a static PersistentVolume, or uses a shared filesystem StorageClass."""
     volumes = [manifest for manifest in repo.written if manifest.kind == "PersistentVolume"]
     for volume in volumes:
-        bound = volume.get("spec", "claimRef", "name") == claim.name or volume.name == claim.volume
-        has_same_class = claim.class_name and volume.get("spec", "storageClassName") == claim.class_name
+        bound = volume.get("spec", "claimRef", "name") == pvc.name or volume.name == pvc.volume
+        has_same_class = pvc.class_name and volume.get("spec", "storageClassName") == pvc.class_name
         if bound or has_same_class:
             return True
     for obj in repo.written:
-        if obj.kind == "StorageClass" and obj.name == claim.class_name:
+        if obj.kind == "StorageClass" and obj.name == pvc.class_name:
             return bool(SHARING.search(str(obj.get("provisioner"))))
-    return bool(claim.class_name and SHARING.search(claim.class_name))
+    return bool(pvc.class_name and SHARING.search(pvc.class_name))
 
 
 DECISION = Decision(

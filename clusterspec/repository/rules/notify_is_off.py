@@ -37,11 +37,11 @@ def check(repo: Repository) -> Iterator[Violation]:
 def _is_server_config(repo: Repository, document: Document) -> bool:
     """Whether a YAML document belongs to a PowerDNS server's manifests, Helm release or local chart."""
     for server in _powerdns.servers(repo):
-        local = server.release.local if server.release else None
+        local_chart = server.release.local if server.release else None
         if (
-            local
-            and document.file.startswith(f"{local.folder}/")
-            and "/charts/" not in document.file.removeprefix(local.folder)
+            local_chart
+            and document.file.startswith(f"{local_chart.folder}/")
+            and "/charts/" not in document.file.removeprefix(local_chart.folder)
         ):
             return True
         if server.release and document.file == server.release.object.file:

@@ -41,7 +41,7 @@ def _check_mixed_environments(repo: Repository, cluster: Cluster) -> Iterator[Vi
 
 def _check_selections(cluster: Cluster) -> Iterator[Violation]:
     """Report each additional Kustomization whose path selects an environment for issuers or trust bundles."""
-    first: tuple[str, str] | None = None
+    first_selection: tuple[str, str] | None = None
     for kustomization in cluster.kustomizations:
         match = CHOICE.search(kustomization.path or "")
         if (
@@ -50,19 +50,19 @@ def _check_selections(cluster: Cluster) -> Iterator[Violation]:
             and _has_acme_objects(cluster, "/".join(kustomization.key))
         ):
             environment = "production" if match[1] == "prod" else match[1]
-            if first:
-                message = f"it selects {environment}, but {first[0]} selects {first[1]}"
+            if first_selection:
+                message = f"it selects {environment}, but {first_selection[0]} selects {first_selection[1]}"
                 yield Violation(
                     kustomization.object.at("spec", "path"), str(kustomization), message, SATISFIES
                 )
-            first = first or (str(kustomization), environment)
+            first_selection = first_selection or (str(kustomization), environment)
 
 
-def _has_acme_objects(cluster: Cluster, renderer: str) -> bool:
+def _has_acme_objects(cluster: Cluster, kustomization_name: str) -> bool:
     return any(
         (obj.kind in {"ClusterIssuer", "Issuer"} and bool(_issuers.environment(obj))) or obj.kind == "Bundle"
         for obj in cluster.objects
-        if obj.renderer == renderer
+        if obj.renderer == kustomization_name
     )
 
 

@@ -38,12 +38,12 @@ def check(repo: Repository) -> Iterator[Violation]:
                     str(other),
                     f"Kustomization {other.renderer} owns it, and so does {first.renderer} ({first.at()})",
                     "the object in one Kustomization only, with the other depending on it",
-                    cause=_cause(cluster, first.renderer, other.renderer),
+                    cause=_build_grouping_key(cluster, first.renderer, other.renderer),
                     habit="owners",
                 )
 
 
-def _cause(cluster: Cluster, *renderers: str) -> str:
+def _build_grouping_key(cluster: Cluster, *renderers: str) -> str:
     """Return the key that groups the conflicts between two Kustomizations in the report.
 
     If one Kustomization's folder contains the other's, the key is the outer one's name. Otherwise it is both names.

@@ -34,23 +34,33 @@ _RANGES, _AUTO_ASSIGN = "ranges", "auto-assign"
 def check(repo: Repository) -> Iterator[Violation]:
     """Report invalid or overlapping ranges, auto-assigned reserved addresses, and requests outside all pools."""
     for cluster, pools in _pools.clusters(repo):
-        parts = [part for pool in pools for part in _pools.parts(pool) if not part.is_other]
-        for part in parts:
-            yield from _check_range(part)
-        yield from _check_overlaps(parts)
-        yield from _check_auto_assign(repo, cluster, parts)
-        yield from _check_services(repo, cluster, parts)
+        pool_ranges = [
+            pool_range for pool in pools for pool_range in _pools.parts(pool) if not pool_range.is_other
+        ]
+        for pool_range in pool_ranges:
+            yield from _check_range(pool_range)
+        yield from _check_overlaps(pool_ranges)
+        yield from _check_auto_assign(repo, cluster, pool_ranges)
+        yield from _check_services(repo, cluster, pool_ranges)
 
 
-def _check_range(part: AddressRange) -> Iterator[Violation]:
-    if part.ends is None:
-        message = _describe_invalid_range(part.said)
+def _check_range(pool_range: AddressRange) -> Iterator[Violation]:
+    if pool_range.ends is None:
+        message = _describe_invalid_range(pool_range.said)
         yield Violation(
-            part.place, str(part.pool), message, "a network without host bits, or FIRST-LAST", _RANGES
+            pool_range.place,
+            str(pool_range.pool),
+            message,
+            "a network without host bits, or FIRST-LAST",
+            _RANGES,
         )
-    elif part.ends[0] > part.ends[1]:
+    elif pool_range.ends[0] > pool_range.ends[1]:
         yield Violation(
-            part.place, str(part.pool), f"{part.said} ends before it begins", "FIRST-LAST", _RANGES
+            pool_range.place,
+            str(pool_range.pool),
+            f"{pool_range.said} ends before it begins",
+            "FIRST-LAST",
+            _RANGES,
         )
 
 
@@ -64,8 +74,8 @@ def _describe_invalid_range(text: str) -> str:
     return f"{text} has host bits set"
 
 
-def _check_overlaps(parts: list[AddressRange]) -> Iterator[Violation]:
-    ranges = [(address_range, address_range.ends) for address_range in parts if address_range.ends]
+def _check_overlaps(pool_ranges: list[AddressRange]) -> Iterator[Violation]:
+    ranges = [(address_range, address_range.ends) for address_range in pool_ranges if address_range.ends]
     for (earlier, (first, last)), (other, (begin, end)) in combinations(ranges, 2):
         # A pool that two Kustomizations apply is reported by the one-owner rule.
         is_same = earlier.pool is not other.pool and earlier.pool.key == other.pool.key
@@ -74,23 +84,25 @@ def _check_overlaps(parts: list[AddressRange]) -> Iterator[Violation]:
             yield Violation(other.place, str(other.pool), message, "pools without a common address", _RANGES)
 
 
-def _check_auto_assign(repo: Repository, cluster: Cluster, parts: list[AddressRange]) -> Iterator[Violation]:
+def _check_auto_assign(
+    repo: Repository, cluster: Cluster, pool_ranges: list[AddressRange]
+) -> Iterator[Violation]:
     """Report single-address pools that one Service requests explicitly but that are auto-assigned to any Service."""
     if not any(obj.kind == "IPAddressPool" for obj in _pools.pools(cluster.objects)):
         return
     requested_ips = {str(ip) for _, _, ip, _ in _list_requests(repo, cluster) if ip}
-    for part in parts:
-        pool = part.pool
-        alone = len(pool.get("spec", "addresses", default=[])) == 1
-        open_to_all = pool.get("spec", "autoAssign", default=True) is True
+    for pool_range in pool_ranges:
+        pool = pool_range.pool
+        is_only_range = len(pool.get("spec", "addresses", default=[])) == 1
+        is_auto_assigned = pool.get("spec", "autoAssign", default=True) is True
         if (
-            part.single
-            and alone
-            and open_to_all
-            and part.said.partition("-")[0].partition("/")[0] in requested_ips
+            pool_range.single
+            and is_only_range
+            and is_auto_assigned
+            and pool_range.said.partition("-")[0].partition("/")[0] in requested_ips
         ):
             message = (
-                f"its only address, {part.said}, is requested explicitly, but autoAssign can give it "
+                f"its only address, {pool_range.said}, is requested explicitly, but autoAssign can give it "
                 "to any Service"
             )
             yield Violation(
@@ -98,10 +110,12 @@ def _check_auto_assign(repo: Repository, cluster: Cluster, parts: list[AddressRa
             )
 
 
-def _check_services(repo: Repository, cluster: Cluster, parts: list[AddressRange]) -> Iterator[Violation]:
-    names = {address_range.pool.name for address_range in parts}
+def _check_services(
+    repo: Repository, cluster: Cluster, pool_ranges: list[AddressRange]
+) -> Iterator[Violation]:
+    names = {address_range.pool.name for address_range in pool_ranges}
     has_all_ranges = not any(
-        part.is_other for pool in _pools.pools(cluster.objects) for part in _pools.parts(pool)
+        pool_range.is_other for pool in _pools.pools(cluster.objects) for pool_range in _pools.parts(pool)
     )
     for requester, place, ip, pool in _list_requests(repo, cluster):
         if pool and pool not in names and "${" not in pool:
@@ -113,12 +127,12 @@ def _check_services(repo: Repository, cluster: Cluster, parts: list[AddressRange
                 _RANGES,
             )
         for address in _words.addresses(ip):
-            inside = [
+            containing_ranges = [
                 address_range
-                for address_range in parts
+                for address_range in pool_ranges
                 if address_range.ends and address_range.ends[0] <= address <= address_range.ends[1]
             ]
-            if not inside and has_all_ranges:
+            if not containing_ranges and has_all_ranges:
                 yield Violation(
                     place,
                     requester,

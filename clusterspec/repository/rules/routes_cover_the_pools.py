@@ -44,10 +44,16 @@ def check(repo: Repository) -> Iterator[Violation]:
         return
     route_list = ", ".join(sorted(map(str, networks)))
     for _, pools in _pools.clusters(repo):
-        for part in (part for pool in pools for part in _pools.parts(pool) if not part.is_other):
-            if part.ends and not all(any(end in network for network in networks) for end in part.ends):
-                message = f"{part.said} is not covered by the advertised routes: {route_list}"
-                yield Violation(part.place, str(part.pool), message, "a route that covers the pool")
+        for pool_range in (
+            pool_range for pool in pools for pool_range in _pools.parts(pool) if not pool_range.is_other
+        ):
+            if pool_range.ends and not all(
+                any(end in network for network in networks) for end in pool_range.ends
+            ):
+                message = f"{pool_range.said} is not covered by the advertised routes: {route_list}"
+                yield Violation(
+                    pool_range.place, str(pool_range.pool), message, "a route that covers the pool"
+                )
     for vip in sorted(vips(repo)):
         if not any(vip in network for network in networks):
             message = f"the API server VIP {vip} is outside the advertised routes: {route_list}"

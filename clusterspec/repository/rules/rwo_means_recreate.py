@@ -22,7 +22,7 @@ from clusterspec.repository.values import Object, get, maps, walk
 SATISFIES = "strategy Recreate"
 _HABIT = "rolling updates"
 """The label under which the report lists many violations of this rule as one entry."""
-_SETS = ("statefulset", "sts")
+_STATEFULSET_TYPES = ("statefulset", "sts")
 Path = tuple[str, ...]
 
 
@@ -97,10 +97,10 @@ NO_DEPLOYMENT_WITH_VOLUME = {
 
 def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """Report Deployments and Helm releases that combine rolling updates with a ReadWriteOnce volume."""
-    claims = {(claim.namespace, claim.name): claim for claim in _claims.claims(repo)}
+    pvcs = {(pvc.namespace, pvc.name): pvc for pvc in _claims.claims(repo)}
     for workload in (*repo.objects, *repo.charted):
         if (workload.group, workload.kind) == ("apps", "Deployment"):
-            yield from _check_deployment(repo, workload, claims)
+            yield from _check_deployment(repo, workload, pvcs)
     for release in (release for release in repo.releases if not _is_vendored(repo, release)):
         # Without the chart's templates, its PVC and rolling update limits can only be inferred.
         yield from (replace(finding, minor=True) for finding in _check_release(release))
@@ -116,7 +116,7 @@ def _is_vendored(repo: Repository, release: HelmRelease) -> bool:
 
 
 def _check_deployment(
-    repo: Repository, workload: Object, claims: dict[tuple[str, str], _claims.Claim]
+    repo: Repository, workload: Object, pvcs: dict[tuple[str, str], _claims.Claim]
 ) -> Iterator[Violation | Unsure]:
     if (
         workload.get("spec", "strategy", "type") == "Recreate"
@@ -133,20 +133,20 @@ def _check_deployment(
         name = get(volume, "persistentVolumeClaim", "claimName")
         if not name:
             continue
-        claim = claims.get((workload.namespace, str(name))) or claims.get(("", str(name)))
+        pvc = pvcs.get((workload.namespace, str(name))) or pvcs.get(("", str(name)))
         place = workload.at("spec", "strategy") if workload.get("spec", "strategy") else workload.at("spec")
-        if claim is None:
+        if pvc is None:
             yield Unsure(
                 place,
                 str(workload),
                 f"cannot determine whether PVC {name} can be mounted twice: no manifest defines it",
             )
-        elif not {"ReadWriteMany", "ReadOnlyMany"} & set(claim.modes):
+        elif not {"ReadWriteMany", "ReadOnlyMany"} & set(pvc.modes):
             strategy = workload.get("spec", "strategy", "type", default="RollingUpdate")
             message = (
-                f"it uses {strategy} with PVC {name}, which is {', '.join(claim.modes) or 'ReadWriteOnce'}"
+                f"it uses {strategy} with PVC {name}, which is {', '.join(pvc.modes) or 'ReadWriteOnce'}"
             )
-            is_minor = _attachment.is_never_attached(repo, claim) and "ReadWriteOncePod" not in claim.modes
+            is_minor = _attachment.is_never_attached(repo, pvc) and "ReadWriteOncePod" not in pvc.modes
             yield Violation(
                 place, str(workload), message, SATISFIES, cause=str(place), minor=is_minor, habit=_HABIT
             )
@@ -205,21 +205,24 @@ def _check_known_chart(
     strategy = get(release.values, *path, default=chart_info.default)
     values = get(release.values, *prefix, default={})
     is_stateful_set = (
-        values.get("useStatefulSet") is True or str(get(values, "persistence", "type")).lower() in _SETS
+        values.get("useStatefulSet") is True
+        or str(get(values, "persistence", "type")).lower() in _STATEFULSET_TYPES
     )
     if strategy == "Recreate" or is_stateful_set or "ReadWriteMany" in str(values.get("persistence")):
         return
     limits = get(release.values, *path[:-1], "rollingUpdate")
     if _stops_old_pod_first(get(limits, "maxSurge"), get(limits, "maxUnavailable"), values.get("replicas")):
         return
-    elsewhere = next((_format_path(at) for at, value in walk(release.values) if value == "Recreate"), "")
-    ignored = f"; {elsewhere} says Recreate, which the chart ignores" if elsewhere else ""
+    misplaced_setting = next(
+        (_format_path(at) for at, value in walk(release.values) if value == "Recreate"), ""
+    )
+    ignored = f"; {misplaced_setting} says Recreate, which the chart ignores" if misplaced_setting else ""
     yield Violation(
         release.at(*path),
         str(release),
         f"the chart {_charts.name_of(release)} has a volume, and its Deployment uses {strategy}{ignored}",
         f"{_format_path(path)}: Recreate",
-        "ignored" if elsewhere else "",
+        "ignored" if misplaced_setting else "",
         habit=_HABIT,
     )
 

@@ -20,16 +20,16 @@ from clusterspec.repository.values import Object
 
 def check(repo: Repository) -> Iterator[Violation]:
     """Report SealedSecrets that are applied after Vault, and ExternalSecrets that are applied before it."""
-    persistent = _read_layer_00(repo)
+    layer_00_text = _read_layer_00(repo)
     for cluster in repo.clusters:
-        before = _graph.compute_prerequisites(cluster)
+        prerequisites = _graph.compute_prerequisites(cluster)
         stores = {
             (obj.kind, obj.name): _graph.parse_renderer_key(obj.renderer)
             for obj in cluster.kinds("ClusterSecretStore", "SecretStore")
         }
         for secret in cluster.kinds("SealedSecret"):
-            yield from _check_sealed_secret(secret, before, stores, persistent)
-        yield from _check_external_secrets(repo, cluster, before, stores)
+            yield from _check_sealed_secret(secret, prerequisites, stores, layer_00_text)
+        yield from _check_external_secrets(repo, cluster, prerequisites, stores)
 
 
 def _read_layer_00(repo: Repository) -> str:
@@ -46,22 +46,22 @@ def _read_layer_00(repo: Repository) -> str:
 
 def _check_sealed_secret(
     secret: Object,
-    before: Mapping[_graph.Key, frozenset[_graph.Key]],
+    prerequisites: Mapping[_graph.Key, frozenset[_graph.Key]],
     stores: Mapping[tuple[str, str], _graph.Key],
-    persistent: str,
+    layer_00_text: str,
 ) -> Iterator[Violation]:
-    after = sorted(
+    earlier_stores = sorted(
         {
             "/".join(key)
             for key in stores.values()
-            if key in before.get(_graph.parse_renderer_key(secret.renderer), ())
+            if key in prerequisites.get(_graph.parse_renderer_key(secret.renderer), ())
         }
     )
-    if after and secret.file not in persistent:
+    if earlier_stores and secret.file not in layer_00_text:
         yield Violation(
             secret.at("kind"),
             str(secret),
-            f"it is sealed, although the secret store of Kustomization {after[0]} is ready "
+            f"it is sealed, although the secret store of Kustomization {earlier_stores[0]} is ready "
             "earlier and could provide it",
             "an ExternalSecret; or a sealed secret that layer 00 writes, if it must survive the cluster",
         )
@@ -70,19 +70,22 @@ def _check_sealed_secret(
 def _check_external_secrets(
     repo: Repository,
     cluster: Cluster,
-    before: Mapping[_graph.Key, frozenset[_graph.Key]],
+    prerequisites: Mapping[_graph.Key, frozenset[_graph.Key]],
     stores: Mapping[tuple[str, str], _graph.Key],
 ) -> Iterator[Violation]:
     cluster_objects = set(map(id, cluster.objects))
     for secret in (obj for obj in _secrets.list_external_secrets(repo) if id(obj) in cluster_objects):
-        user = _graph.parse_renderer_key(secret.renderer)
-        for use in _secrets.stores(secret):
-            provider = stores.get((use.kind, use.name))
-            if provider is not None and user in before.get(provider, ()):
+        secret_owner = _graph.parse_renderer_key(secret.renderer)
+        for store_reference in _secrets.stores(secret):
+            store_owner = stores.get((store_reference.kind, store_reference.name))
+            if store_owner is not None and secret_owner in prerequisites.get(store_owner, ()):
                 yield Violation(
-                    use.place,
+                    store_reference.place,
                     str(secret),
-                    f"{use.kind} {use.name} of Kustomization {'/'.join(provider)} waits for this Kustomization",
+                    (
+                        f"{store_reference.kind} {store_reference.name} of Kustomization "
+                        f"{'/'.join(store_owner)} waits for this Kustomization"
+                    ),
                     "a SealedSecret, because Vault is not yet available at this point",
                 )
 

@@ -67,7 +67,7 @@ LINE = re.compile(
 """Matches a line that assigns a secret in an embedded configuration file, and captures the value."""
 SHORT = 3
 """The minimum length of a value that counts as a secret."""
-_NO_LOGIN = re.compile(r"trustStorePassword=\S+|^(?:mailto|static):[^\s:@]+@")
+_CREDENTIAL_LOOKALIKE = re.compile(r"trustStorePassword=\S+|^(?:mailto|static):[^\s:@]+@")
 """Text that only resembles credentials: a Java trust store password, or an email address."""
 SAMPLE = re.compile(
     r"^<.*>$|^\[.*\]$|^(?:x+|\*+|\.+|__\w+__)$|example|placeholder|dummy|redacted|^your[-_ ]|^todo|^insert|^replace",
@@ -123,25 +123,25 @@ def _scan_repository(repo: Repository) -> Iterator[Violation]:
 
 def _scan_objects(repo: Repository) -> Iterator[Violation]:
     rendered = {obj.at(): obj for obj in reversed(repo.manifests) if obj.source}
-    written: set[tuple[str, str, str]] = set()
-    secrets: set[Place] = set()
+    reported: set[tuple[str, str, str]] = set()
+    reported_secret_places: set[Place] = set()
     for obj in (*repo.written, *_build_generated_secrets(repo)):
         is_sample = obj.at() not in rendered and bool(NOT_APPLIED.search(obj.file))
         for violation in _scan_object(repo, obj, str(rendered.get(obj.at(), obj)), is_sample=is_sample):
-            written.add((obj.kind, obj.name, violation.found))
-            secrets.update([obj.at()] if obj.kind == "Secret" and obj.source else [])
+            reported.add((obj.kind, obj.name, violation.found))
+            reported_secret_places.update([obj.at()] if obj.kind == "Secret" and obj.source else [])
             yield violation
     # Rendering may add more secrets through variables, generators, templates or inline patches.
     for obj in repo.manifests:
-        if obj.kind != "Secret" or obj.at() not in secrets:
+        if obj.kind != "Secret" or obj.at() not in reported_secret_places:
             violations = _scan_object(repo, obj, str(obj), is_sample=False)
             yield from (
-                candidate for candidate in violations if (obj.kind, obj.name, candidate.found) not in written
+                candidate for candidate in violations if (obj.kind, obj.name, candidate.found) not in reported
             )
 
 
 def _scan_object(repo: Repository, obj: Object, name: str, *, is_sample: bool) -> Iterator[Violation]:
-    is_real_secret = partial(_is_written, obj.template, is_sample=is_sample)
+    is_real_secret = partial(_is_hardcoded, obj.template, is_sample=is_sample)
     if obj.kind == "Secret" and not obj.group:
         yield from _scan_secret(repo, obj, name, is_real_secret)
     elif obj.kind == "HelmRelease":
@@ -175,16 +175,16 @@ def _scan_charts(repo: Repository) -> Iterator[Violation]:
         if release.object.kind != "Chart" or base_of(release.place.file) in KUSTOMIZATIONS:
             for layer in layers:
                 yield from _scan_values(
-                    repo, layer.values, layer.at, str(release), _is_written_here, release.values
+                    repo, layer.values, layer.at, str(release), _is_hardcoded_in_values, release.values
                 )
     for document in repo.documents:
-        is_real_secret = partial(_is_written, "", is_sample=bool(NOT_APPLIED.search(document.file)))
+        is_real_secret = partial(_is_hardcoded, "", is_sample=bool(NOT_APPLIED.search(document.file)))
         if "values" in base_of(document.file).lower() and not get(document.body, "apiVersion"):
             yield from _scan_values(repo, document.body, document.at, document.file, is_real_secret)
     yield from _scan_template_inputs(repo, releases)
 
 
-def _is_written(template: str, value: str, *, is_sample: bool) -> bool:
+def _is_hardcoded(template: str, value: str, *, is_sample: bool) -> bool:
     """Whether a real secret is in the file, rather than a sample or a value that a chart template computes."""
     text = value.strip()
     if SAMPLE.search(text) or (is_sample and EXAMPLE_SECRET.search(text)):
@@ -196,7 +196,7 @@ def _is_written(template: str, value: str, *, is_sample: bool) -> bool:
     )
 
 
-_is_written_here = partial(_is_written, "", is_sample=False)
+_is_hardcoded_in_values = partial(_is_hardcoded, "", is_sample=False)
 
 
 def _rendered_secret_values(release: HelmRelease) -> set[str]:
@@ -217,7 +217,7 @@ def _scan_template_inputs(repo: Repository, releases: Iterable[HelmRelease]) -> 
                 if (
                     isinstance(value, str)
                     and value in literals
-                    and _is_written_here(value)
+                    and _is_hardcoded_in_values(value)
                     and not _is_secret_setting(path, value)
                 ):
                     yield Violation(
@@ -305,7 +305,7 @@ def _is_literal(value: Any) -> TypeGuard[str]:
 def _scan_values(
     repo: Repository,
     values: Any,
-    at: Callable[..., Place],
+    locate: Callable[..., Place],
     name: str,
     is_real_secret: Callable[[str], bool],
     merged: Any = None,
@@ -328,7 +328,7 @@ def _scan_values(
             continue
         siblings = get(merged, *path[:-1], default={}) | get(values, *path[:-1], default={})
         if setting or not _secret_names.is_name(str(path[-1]), secret, siblings):
-            place, message = at(*path), f"{setting or _format_path(path)} is in plain text in its values"
+            place, message = locate(*path), f"{setting or _format_path(path)} is in plain text in its values"
             is_minor = (
                 _is_placeholder(repo, place.file, secret)
                 or _secret_samples.is_default(values, path, secret)
@@ -388,7 +388,7 @@ def _scan_environment(
             name, value = str(get(variable, "name", default="")), get(variable, "value")
             if (
                 _is_literal(value)
-                and (holds_secret(_NO_LOGIN.sub("", value)) or _is_secret_setting((name,), value))
+                and (holds_secret(_CREDENTIAL_LOOKALIKE.sub("", value)) or _is_secret_setting((name,), value))
                 and is_real_secret(value)
             ):
                 place, message = obj.at(*path, "env", number), f"{name} is in plain text"
@@ -408,7 +408,7 @@ def _scan_terraform(block: Block) -> Iterator[Violation]:
             and not REFERENCE_KEY.search(key)
             and _is_literal(value)
             and not _looks_like_name(key, value)
-            and _is_written("", value, is_sample=bool(NOT_APPLIED.search(block.file)))
+            and _is_hardcoded("", value, is_sample=bool(NOT_APPLIED.search(block.file)))
         ):
             place = block.at(key if key in block.body else "default")
             message, expected = f"{key} is in plain text", "a variable without a default, or Vault"

@@ -26,9 +26,9 @@ def check(repo: Repository) -> Iterator[Violation]:
     """Report SSO credentials that are generated for one side only, or that have two sources."""
     for external_secret in _secrets.list_external_secrets(repo):
         if _is_credential(external_secret):
-            for use in _secrets.generators(external_secret):
-                message = f"{use.kind} {use.name} generates credentials that differ from the SSO provider's"
-                yield Violation(use.place, str(external_secret), message, SATISFIES)
+            for generator in _secrets.generators(external_secret):
+                message = f"{generator.kind} {generator.name} generates credentials that differ from the SSO provider's"
+                yield Violation(generator.place, str(external_secret), message, SATISFIES)
     yield from _check_store_paths(repo)
     yield from _check_terraform(repo)
 

@@ -48,7 +48,7 @@ STORAGE_CHART_WORDS = (
 
 def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """Report PVCs that request an undefined StorageClass."""
-    known = set(_list_defined_classes(repo))
+    defined_classes = set(_list_defined_classes(repo))
     storage_charts = sorted(
         {
             release.chart
@@ -56,41 +56,41 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
             if any(part in release.chart for part in STORAGE_CHART_WORDS)
         }
     )
-    for claim in _claims.claims(repo):
-        name = claim.class_name
-        if name is None or name in NONE or name in known or claim.volume:
+    for pvc in _claims.claims(repo):
+        name = pvc.class_name
+        if name is None or name in NONE or name in defined_classes or pvc.volume:
             continue
         if repo.is_provided(f"StorageClass {name}"):
             continue
         if PLACEHOLDER.search(name):
             yield Unsure(
-                claim.class_place,
-                claim.owner,
+                pvc.class_place,
+                pvc.owner,
                 f"cannot determine which StorageClass {name} resolves to",
                 name,
             )
         elif not _is_static(repo, name):
-            available = ", ".join(sorted(known))
-            if storage_charts and not known:
+            available = ", ".join(sorted(defined_classes))
+            if storage_charts and not defined_classes:
                 yield Unsure(
-                    claim.class_place,
-                    claim.owner,
+                    pvc.class_place,
+                    pvc.owner,
                     f"cannot determine whether {', '.join(storage_charts)} creates StorageClass {name}",
                     name,
                 )
-            elif (is_usual := PREINSTALLED_CLASSES.fullmatch(name)) or _is_relied_on(repo, name):
+            elif (is_preinstalled := PREINSTALLED_CLASSES.fullmatch(name)) or _is_widely_used(repo, name):
                 reason = f"cannot determine whether the cluster provides StorageClass {name}"
-                yield Unsure(claim.class_place, claim.owner, reason, name, outside=not is_usual)
-            elif driver := _find_unread_driver(repo, name, known):
+                yield Unsure(pvc.class_place, pvc.owner, reason, name, outside=not is_preinstalled)
+            elif driver := _find_unread_driver(repo, name, defined_classes):
                 reason = f"cannot determine whether {driver} creates StorageClass {name}"
-                yield Unsure(claim.class_place, claim.owner, reason, name, outside=True)
+                yield Unsure(pvc.class_place, pvc.owner, reason, name, outside=True)
             else:
                 message = (
-                    f"PVC {claim.name} requests StorageClass {name}, which is not defined; defined "
+                    f"PVC {pvc.name} requests StorageClass {name}, which is not defined; defined "
                     f"classes: {available}"
                 )
                 expected = "the name of a defined StorageClass, or no name to use the default"
-                violation = Violation(claim.class_place, claim.owner, message, expected, cause=name)
+                violation = Violation(pvc.class_place, pvc.owner, message, expected, cause=name)
                 yield _unseen.unless_source_unread(repo, violation, "StorageClass", name)
 
 
@@ -114,12 +114,12 @@ def _classes_in_values(release: HelmRelease) -> Iterator[str]:
                 yield str(name)
 
 
-def _find_unread_driver(repo: Repository, name: str, known: set[str]) -> str:
+def _find_unread_driver(repo: Repository, name: str, defined_classes: set[str]) -> str:
     """Describe an unrendered storage driver that may create the StorageClass, or return "" if there is none.
 
     Also return "" if the name looks like a typo, or if the Git change being checked removed the class.
     """
-    if difflib.get_close_matches(name, known, cutoff=_SIMILARITY) or (
+    if difflib.get_close_matches(name, defined_classes, cutoff=_SIMILARITY) or (
         repo.earlier and name in _list_defined_classes(repo.earlier)
     ):
         return ""
@@ -127,13 +127,13 @@ def _find_unread_driver(repo: Repository, name: str, known: set[str]) -> str:
         chart = _charts.name_of(release)
         if release.rendered is None and any(part in chart for part in STORAGE_CHART_WORDS):
             # A chart with several storage engines creates a class for each, prefixed with the chart name.
-            is_named_after_it = name.startswith(f"{chart}-") and chart != "longhorn"
-            is_defined_there = any(
+            has_chart_prefix = name.startswith(f"{chart}-") and chart != "longhorn"
+            is_in_values = any(
                 value == name and not str(path[-1]).lower().startswith("storageclass")
                 for path, value in walk(release.values)
             )
             has_no_class = chart not in DEFAULTS and not any(_classes_in_values(release))
-            if is_named_after_it or is_defined_there or (has_no_class and not _has_class(repo, chart)):
+            if has_chart_prefix or is_in_values or (has_no_class and not _has_class(repo, chart)):
                 return str(release)
     drivers = rf"[\w-]*(?:{'|'.join(STORAGE_CHART_WORDS)})[\w-]*"
     files = chain(
@@ -150,9 +150,9 @@ def _has_class(repo: Repository, chart: str) -> bool:
     return not words or any(word in provisioner for provisioner in provisioners for word in words)
 
 
-def _is_relied_on(repo: Repository, name: str) -> bool:
+def _is_widely_used(repo: Repository, name: str) -> bool:
     """Whether so many files use a StorageClass that it probably exists, unless the checked Git change removed it."""
-    files = {claim.class_place.file for claim in _claims.claims(repo) if claim.class_name == name}
+    files = {pvc.class_place.file for pvc in _claims.claims(repo) if pvc.class_name == name}
     return len(files) >= _MANY_FILES and not (repo.earlier and name in _list_defined_classes(repo.earlier))
 
 
@@ -165,7 +165,7 @@ def _is_static(repo: Repository, name: str) -> bool:
 
 
 def _skip_reason(repo: Repository) -> str:
-    if not any(claim.class_name not in {None, *NONE} for claim in _claims.claims(repo)):
+    if not any(pvc.class_name not in {None, *NONE} for pvc in _claims.claims(repo)):
         return "no PVC in this repository names a StorageClass"
     if not set(_list_defined_classes(repo)) and not any(
         any(part in release.chart for part in STORAGE_CHART_WORDS) for release in repo.releases

@@ -12,32 +12,36 @@ from clusterspec.repository.rules._secrets import SourceReference
 
 def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """Report references to SecretStores and generators that no manifest defines."""
-    known = {(obj.kind, obj.namespace, obj.name) for obj in (*repo.manifests, *repo.written)}
+    defined_objects = {(obj.kind, obj.namespace, obj.name) for obj in (*repo.manifests, *repo.written)}
     cluster_scoped = {
-        (kind, name) for kind, namespace, name in known if not namespace or kind.startswith("Cluster")
+        (kind, name)
+        for kind, namespace, name in defined_objects
+        if not namespace or kind.startswith("Cluster")
     }
     for secret in _secrets.list_external_secrets(repo):
         for reference in _secrets.stores(secret):
             if reference.kind == "ClusterSecretStore":
                 if (reference.kind, reference.name) not in cluster_scoped:
                     yield from _report_missing(repo, reference)
-            elif not _is_defined(reference, known, cluster_scoped):
+            elif not _is_defined(reference, defined_objects, cluster_scoped):
                 yield from _report_missing(repo, reference)
         for reference in _secrets.generators(secret):
             if (
-                not _is_defined(reference, known, cluster_scoped)
+                not _is_defined(reference, defined_objects, cluster_scoped)
                 and ("ClusterGenerator", reference.name) not in cluster_scoped
             ):
                 yield from _report_missing(repo, reference)
 
 
 def _is_defined(
-    reference: SourceReference, known: set[tuple[str, str, str]], cluster_scoped: set[tuple[str, str]]
+    reference: SourceReference,
+    defined_objects: set[tuple[str, str, str]],
+    cluster_scoped: set[tuple[str, str]],
 ) -> bool:
     # Flux or Kustomize sets the namespace of a manifest that has none.
     if not reference.owner.namespace:
-        return any((kind, name) == (reference.kind, reference.name) for kind, _, name in known)
-    return (reference.kind, reference.owner.namespace, reference.name) in known or (
+        return any((kind, name) == (reference.kind, reference.name) for kind, _, name in defined_objects)
+    return (reference.kind, reference.owner.namespace, reference.name) in defined_objects or (
         reference.kind,
         reference.name,
     ) in cluster_scoped

@@ -33,11 +33,11 @@ def check(repo: Repository) -> Iterator[Violation]:
                         f"it times out after {timeout:g} s, but waits for {child}, which may take "
                         f"{child_timeout:g} s",
                         f"a timeout of more than {child_timeout:g} s",
-                        cause=_cause(kustomization, timeout, child_timeout),
+                        cause=_build_grouping_key(kustomization, timeout, child_timeout),
                     )
 
 
-def _cause(kustomization: FluxKustomization, timeout: float, child_timeout: float) -> str:
+def _build_grouping_key(kustomization: FluxKustomization, timeout: float, child_timeout: float) -> str:
     """Return the key by which the report groups violations that share a fix.
 
     All cases of equal timeouts form one group. A timeout that is set in the Kustomization's own manifest forms its
@@ -45,10 +45,12 @@ def _cause(kustomization: FluxKustomization, timeout: float, child_timeout: floa
     """
     if timeout == child_timeout:
         return "equal"
-    written = kustomization.object.source and get(kustomization.object.source.body, "spec", "timeout")
+    manifest_timeout = kustomization.object.source and get(
+        kustomization.object.source.body, "spec", "timeout"
+    )
     return (
         str(kustomization.object.at())
-        if written and parse_go(written) == timeout
+        if manifest_timeout and parse_go(manifest_timeout) == timeout
         else f"{timeout} {child_timeout}"
     )
 
@@ -59,16 +61,16 @@ def _list_awaited_objects(
     """Yield the name and the timeout in seconds of each object that a Kustomization waits for."""
     checks = () if kustomization.wait else kustomization.health_checks
     checked = {(health_check.kind, health_check.namespace, health_check.name) for health_check in checks}
-    renderer = "/".join(kustomization.key)
+    kustomization_name = "/".join(kustomization.key)
     for obj in (release.object for release in releases.values()):
-        if obj.renderer == renderer and (
+        if obj.renderer == kustomization_name and (
             kustomization.wait or (obj.kind, obj.namespace, obj.name) in checked
         ):
             release = releases.get((str(obj.key), obj.renderer))
             yield str(obj), _release_timeout(release) if release else DEFAULT_HELM_TIMEOUT
     for other in cluster.kustomizations:
         awaited = kustomization.wait or ("Kustomization", *other.key) in checked
-        if awaited and other.object.renderer == renderer and other.key != kustomization.key:
+        if awaited and other.object.renderer == kustomization_name and other.key != kustomization.key:
             yield str(other), _effective_timeout(other)
 
 
@@ -87,8 +89,8 @@ def _release_timeout(release: HelmRelease) -> float | None:
     timeout = release.object.get("spec", "timeout")
     default = DEFAULT_HELM_TIMEOUT if timeout is None else parse_go(timeout)
     timeouts = [default if duration is None else parse_go(duration) for duration in configured]
-    known = [duration for duration in timeouts if duration is not None]
-    return max(known) if len(known) == len(timeouts) else None
+    parsed_timeouts = [duration for duration in timeouts if duration is not None]
+    return max(parsed_timeouts) if len(parsed_timeouts) == len(timeouts) else None
 
 
 DECISION = Decision(

@@ -100,8 +100,12 @@ def _find_insecure_setting(path: tuple[str | int, ...], value: Any) -> str:
         return f"{key}: {str(value).lower()}"
     if isinstance(value, dict) and VARIABLE.fullmatch(str(value.get("name", ""))):
         env_value = str(value.get("value", "")).lower()
-        off = "0" if value["name"] == "NODE_TLS_REJECT_UNAUTHORIZED" else "true"
-        return f"{value['name']}={env_value}" if env_value in {off, "1" if off != "0" else "0"} else ""
+        insecure_value = "0" if value["name"] == "NODE_TLS_REJECT_UNAUTHORIZED" else "true"
+        return (
+            f"{value['name']}={env_value}"
+            if env_value in {insecure_value, "1" if insecure_value != "0" else "0"}
+            else ""
+        )
     if (
         VARIABLE.fullmatch(key)
         and isinstance(value, str | bool | int)

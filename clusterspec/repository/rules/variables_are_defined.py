@@ -14,7 +14,7 @@ from clusterspec.repository.rules import _applied, _graph
 from clusterspec.repository.rules._words import strings
 from clusterspec.repository.values import Object
 
-_PLAIN = re.compile(r"(?<!\$)\$\{(\w+)\}")
+_SIMPLE_VARIABLE = re.compile(r"(?<!\$)\$\{(\w+)\}")
 _NAMES_AND_HOSTS = frozenset({"commonName", "dnsNames", "host", "hostname", "hostnames", "hosts", "image"})
 """Fields that no application expands at run time, so a variable in them must be meant for Flux."""
 
@@ -37,29 +37,31 @@ def _check_undefined(cluster: Cluster, unset: Unset) -> Iterator[Violation | Uns
     ``unset.unread_sources`` lists the substituteFrom sources whose content is unknown. Such a source may define any
     variable, unless a manifest such as an ExternalSecret lists its keys.
     """
-    obj, defined, unread = unset.object, set(unset.defined), list[str]()
+    obj, defined, unknown_sources = unset.object, set(unset.defined), list[str]()
     for source in unset.unread_sources:
-        written = (
+        declared_secrets = (
             _applied.written_secret(other) for other in cluster.objects if other.namespace == source.namespace
         )
         keys = [
-            keys for name, keys in filter(None, written) if (source.kind, source.name) == ("Secret", name)
+            keys
+            for name, keys in filter(None, declared_secrets)
+            if (source.kind, source.name) == ("Secret", name)
         ]
         if keys and None not in keys:
             defined.update(*filter(None, keys))
         else:
-            unread.append(str(source))
+            unknown_sources.append(str(source))
     for name in sorted(unset.names - defined):
         usage = re.compile(rf"^(?![ \t]*#).*(?<!\$)\$\{{#?{name}\b", re.MULTILINE)
         path = next((path for path, text in strings(obj.body) if usage.search(text)), None)
         if path is None:
             continue  # The variable is only in a comment of an embedded file.
-        if unread:
+        if unknown_sources:
             yield Unsure(
                 obj.at(*path),
                 str(obj),
-                f"cannot determine whether {unread[0]} defines the variable {name}",
-                unread[0],
+                f"cannot determine whether {unknown_sources[0]} defines the variable {name}",
+                unknown_sources[0],
             )
             continue
         similar = difflib.get_close_matches(name, defined, n=1, cutoff=0.8)
@@ -79,7 +81,7 @@ def _check_unexpanded(cluster: Cluster, obj: Object) -> Iterator[Violation]:
     for path, text in strings(obj.body):
         if "${" in text and not _NAMES_AND_HOSTS.isdisjoint(path[-2:]):
             # A chart may hand its values to a program that expands them.
-            for name in _PLAIN.findall(text):
+            for name in _SIMPLE_VARIABLE.findall(text):
                 if name in cluster.variables or obj.kind.endswith(
                     ("Ingress", "Route", "Certificate", "Gateway")
                 ):

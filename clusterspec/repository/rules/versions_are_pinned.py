@@ -39,8 +39,8 @@ _IMAGES, _CHARTS, _BRANCHES = "images", "charts", "branches"
 def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """Report charts, images, sources and providers whose version could differ in a rebuild."""
     for finding in _find_unpinned(repo):
-        is_parked = _parked.is_parked(repo, finding.place.file)
-        yield replace(finding, minor=True) if is_parked else finding
+        is_disabled_file = _parked.is_parked(repo, finding.place.file)
+        yield replace(finding, minor=True) if is_disabled_file else finding
 
 
 def _find_unpinned(repo: Repository) -> Iterator[Violation | Unsure]:
@@ -167,15 +167,15 @@ def _check_source(repo: Repository, obj: Object) -> Iterator[Violation]:
 
 
 def _check_image(image: str, place: Place, object_name: str) -> Iterator[Violation | Unsure]:
-    last = image.rpartition("/")[2]
-    name, _, tag = last.partition(":")
+    name_and_tag = image.rpartition("/")[2]
+    name, _, tag = name_and_tag.partition(":")
     if not image or "@" in image or image == "auto":  # Istio injects its own image for "auto".
         return
     if not PLACEHOLDER.search(image) and not _IMAGE_NAME.fullmatch(name):
         return  # A placeholder for a script, or a chart default.
-    if "${" in tag and not last.startswith("$"):
+    if "${" in tag and not name_and_tag.startswith("$"):
         yield Unsure(place, object_name, f"cannot determine the tag of the image {image}")
-    elif not PLACEHOLDER.search(tag or last) and (not tag or _is_floating(tag)):
+    elif not PLACEHOLDER.search(tag or name_and_tag) and (not tag or _is_floating(tag)):
         message = f"image {image}" if tag else f"image {image} without a tag"
         yield Violation(
             place,
