@@ -27,13 +27,19 @@ _OK = range(200, 300)
 UNEXPECTED = (KeyError, TypeError, ValueError)
 """Exceptions that an application's `remove` raises when a response has an unexpected structure."""
 MAIL = "example.org"
-"""RFC 2606: mail to this domain is not delivered."""
+"""The email domain of test users. RFC 2606 reserves it, so no mail is delivered."""
 _NO_HEADERS: Mapping[str, str] = {}
 
 
 @dataclass(frozen=True, slots=True)
 class _Administration:
-    """Implements `applications.application.Administration`. The credential is read only when needed."""
+    """Implements `applications.application.Administration`. The credential is read only when needed.
+
+    Attributes:
+        read: Returns the administrator's username and credential.
+        vantage: The machine from which requests are sent.
+        roots: The trusted CA bundle, or None for the system trust store.
+    """
 
     host: str
     read: Callable[[], Access]
@@ -71,12 +77,19 @@ class _Administration:
 
 
 class Accounts:
-    """The accounts at all relying parties of the inventory."""
+    """Manages user accounts in the inventory's SSO applications (OIDC relying parties)."""
 
     def __init__(
         self, inventory: Inventory, vantage: Vantage, roots: Path | None, credential: Callable[[str], Path]
     ) -> None:
-        """credential: returns the file of a credential by its name."""
+        """Create the account manager.
+
+        Args:
+            inventory: The description of the cluster.
+            vantage: The machine from which requests are sent.
+            roots: The trusted CA bundle, or None for the system trust store.
+            credential: Returns the path of the file that holds a named credential.
+        """
         self._inventory, self._vantage, self._roots, self._credential = inventory, vantage, roots, credential
 
     def remove(self, usernames: Iterable[str]) -> list[str]:

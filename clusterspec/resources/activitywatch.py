@@ -18,17 +18,21 @@ from clusterspec.resources.run import Run
 class Buckets(NamedResourceFactory[tuple[str, Page | NetworkFailure]]):
     """Creates buckets as a signed-in user, and deletes them through ActivityWatch's localhost port.
 
-    place: returns the vantage point and port at which ActivityWatch currently listens.
+    The `place` callback returns where ActivityWatch currently listens: a `Vantage` (the pod or machine from which
+    to send requests) and a port on its localhost.
     """
 
     gone = "ActivityWatch has deleted the scenario's bucket"
 
     def __init__(self, place: Callable[[], tuple[Vantage, int]], run: Run) -> None:
         super().__init__(run)
-        self._place = place
+        self._locate_api = place
 
     def make(self, user: Walker, host: str, text: str) -> tuple[str, Page | NetworkFailure]:
-        """Store an event in a new bucket. Return the URL of the bucket's events and the last response."""
+        """Store an event in a new bucket. Return the URL of the bucket's events and the last response.
+
+        `user` is the HTTP session of a signed-in user.
+        """
         bucket = f"https://{host}/api/0/buckets/{self._note(self.run.new_name())}"
         page = user.post_json(
             bucket, {"client": "clusterspec", "type": "clusterspec", "hostname": "clusterspec"}
@@ -39,13 +43,15 @@ class Buckets(NamedResourceFactory[tuple[str, Page | NetworkFailure]]):
         return f"{bucket}/events", page
 
     def _found(self) -> Iterable[str]:
+        """List the names of all buckets."""
         return self._call_api("GET", "") or ()
 
     def _take_away(self, name: str) -> None:
+        """Delete a bucket."""
         self._call_api("DELETE", f"{name}?force=1")
 
     def _call_api(self, method: str, path: str) -> Any:
-        vantage, port = self._place()
+        vantage, port = self._locate_api()
         status, body = web.request_json(
             vantage, method, f"http://localhost:{port}/api/0/buckets/{path}", None, {}, timeout=10.0
         )

@@ -14,7 +14,10 @@ from clusterspec.resources.run import Run
 
 
 class BackupRuns(Drill):
-    """Creates Jobs from one backup CronJob. The backups that they write are not removed."""
+    """Creates Jobs from one backup CronJob. The backups that they write are not removed.
+
+    The base class, `Drill`, provides the Job handling that is shared with restore tests.
+    """
 
     def __init__(self, target: Target, api: Api, namespace: str, cron_job: str, run: Run) -> None:
         super().__init__(target, api, namespace, run)
@@ -23,7 +26,7 @@ class BackupRuns(Drill):
     def start_owned_job(self) -> str:
         """Start a Job that the CronJob owns and keeps, as `kubectl create job --from` does; return its name.
 
-        Restore tests read the start of the backup from that Job. Raises CannotObserve.
+        Restore tests read the backup's start time from that Job. Raises CannotObserve.
         """
         path = f"/apis/batch/v1/namespaces/{self.namespace}/cronjobs/{self.cron_job}"
         cron_job = self._api.get(f"the CronJob {self.namespace}/{self.cron_job}", path) or {}

@@ -1,4 +1,8 @@
-"""Base classes for the temporary resources that scenarios create and clean up."""
+"""Base classes for the temporary resources that scenarios create and clean up.
+
+A "run" is one execution of the test suite. `CannotObserve` is the error for an operation that the tests could not
+carry out, as opposed to a failed check.
+"""
 
 from __future__ import annotations
 
@@ -13,7 +17,9 @@ from clusterspec.resources.run import Run
 
 T = TypeVar("T")
 REMOVED = Timeouts(within=90.0, every=1.0)
+"""The default cleanup timeouts: retry every second for up to 90 seconds."""
 ONCE = Timeouts(within=0.0)
+"""Timeouts that allow a single attempt."""
 
 
 class ResourceFactory(ABC, Generic[T]):
@@ -43,7 +49,12 @@ class ResourceFactory(ABC, Generic[T]):
 
 
 class NamedResourceFactory(ResourceFactory[T]):
-    """Base class for resources that are identified by name. Subclasses implement creation, listing and deletion."""
+    """Base class for resources that are identified by name. Subclasses implement creation, listing and deletion.
+
+    Attributes:
+        run: The current run, which generates unique resource names.
+        made: The names of the resources that this factory has created and not yet removed.
+    """
 
     gone: str
     """Describes the state that cleanup waits for, in progress and error messages."""
@@ -55,7 +66,7 @@ class NamedResourceFactory(ResourceFactory[T]):
     def remove(self, progress: Progress = SILENT, timeouts: Timeouts | None = None) -> None:
         """Remove everything that this object created; retry, since a scenario may leave the cluster unhealthy.
 
-        timeouts: None uses the default for this kind of resource.
+        If `timeouts` is None, the default for this kind of resource applies.
         """
         self._begin(self.made)
         retry_cleanup(
@@ -77,6 +88,7 @@ class NamedResourceFactory(ResourceFactory[T]):
         """Prepare to remove these resources. Called once, before they are deleted one by one."""
 
     def _timeouts(self) -> Timeouts:
+        """Return the default cleanup timeouts for this kind of resource."""
         return REMOVED
 
     def _found(self) -> Iterable[str]:
@@ -111,7 +123,7 @@ def retry_cleanup(
 ) -> None:
     """Retry ``work`` until it stops raising CannotObserve. Re-raise on timeout, or at once if access is denied.
 
-    expected: describes the state being waited for.
+    ``expected`` describes the awaited state in progress and error messages.
     """
 
     def attempt() -> Denied | None:

@@ -1,4 +1,9 @@
-"""The baseline for settings drift: a JSON file next to the inventory. It has no secrets and belongs in Git."""
+"""Reads and writes the baseline: the accepted settings against which configuration drift is detected.
+
+The baseline is a JSON file next to the inventory file that describes the cluster. It contains no secrets and
+belongs in Git. Settings are grouped by "source", the system that they are read from, such as Vault, the DNS zone or
+RBAC.
+"""
 
 from __future__ import annotations
 
@@ -30,9 +35,11 @@ _MAX_FILE_BYTES = 16 * 2**20
 
 @dataclass(frozen=True, slots=True)
 class CurrentSettings:
-    """The current settings of each source, and the error for each source that could not be read.
+    """The settings that the cluster has now. Sources that the inventory does not configure are omitted.
 
-    Sources that the inventory does not configure appear in neither mapping.
+    Attributes:
+        settings: The settings of each source that was read.
+        unread: The error message for each source that could not be read.
     """
 
     settings: dict[str, Settings] = field(default_factory=dict[str, Settings])
@@ -63,7 +70,7 @@ def read(file: Path) -> dict[str, Settings]:
 
 
 def _locate_error(error: ValidationError) -> str:
-    """Locate the damage so that the user can repair the file. Recreating it would also accept any drift."""
+    """Describe where the file is invalid, so that the user can repair it. Recreating it would accept any drift."""
     first = error.errors()[0]
     if first["type"] == "json_invalid":
         return first["msg"]
@@ -101,7 +108,7 @@ def read_current_settings(target: Target, sources: Iterable[str] = _ALL) -> Curr
 
 
 def accept_first(target: Target, inventory: Path) -> None:
-    """Record the settings of a newly built lab as the baseline, for each source that has no baseline yet."""
+    """Record the settings of a newly built lab cluster as the baseline, for each source that has no baseline yet."""
     accepted = read(file := file_of(inventory))
     if new := read_current_settings(target, (source for source in _ALL if source not in accepted)).settings:
         write(file, {**accepted, **new})

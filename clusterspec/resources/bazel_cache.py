@@ -33,7 +33,12 @@ class Entries:
 
 @dataclass(frozen=True, slots=True)
 class Cache:
-    """A client for one cache. `roots` is the trusted CA bundle, or None for the system trust store."""
+    """A client for one Bazel remote cache.
+
+    Attributes:
+        roots: The trusted CA bundle, or None for the system trust store.
+        access: The username and password for HTTP basic authentication.
+    """
 
     host: str
     roots: Path | None
@@ -42,7 +47,12 @@ class Cache:
     def store(
         self, client: Vantage, *, stranger: bool = False
     ) -> tuple[Entries, tuple[http.Response | NetworkFailure, ...]]:
-        """Upload new entries, and return them with the responses. With `stranger`, upload without credentials."""
+        """Upload new entries, and return them with the responses.
+
+        Args:
+            client: The machine or pod from which requests are sent.
+            stranger: Whether to upload anonymously, without credentials.
+        """
         entries = Entries(f"clusterspec {secrets.token_hex(16)}".encode())
         headers = {} if stranger else basic(self.access)
         return entries, tuple(

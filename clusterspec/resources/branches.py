@@ -15,7 +15,10 @@ from clusterspec.resources.run import PREFIX, Run
 
 @dataclass(frozen=True, slots=True)
 class Branch:
-    """A temporary branch. It exists on the server after the first push."""
+    """A temporary branch. It exists on the server after the first push.
+
+    `vantage` is the machine on which git runs.
+    """
 
     vantage: Vantage
     remote: Remote
@@ -40,11 +43,13 @@ class Branches(NamedResourceFactory[Branch]):
         self._vantage, self._remote = vantage, remote
 
     def make(self) -> Branch:
-        """Return a branch without a commit."""
+        """Reserve a unique branch name and register it for cleanup. Nothing is pushed yet."""
         return Branch(self._vantage, self._remote, self._note(self.run.new_name()))
 
     def _found(self) -> list[str]:
+        """List the test branches of all runs on the server."""
         return [*git.branches(self._vantage, self._remote, f"{PREFIX}*")]
 
     def _take_away(self, name: str) -> None:
+        """Delete a branch from the server."""
         git_repository.remove(self._vantage, self._remote, name)

@@ -15,6 +15,7 @@ from clusterspec.resources.base import ResourceFactory
 from clusterspec.resources.run import Run
 
 KIND = "browsers"
+"""The category name of the locked temporary directories that hold the browsers' files."""
 
 
 class Browsers(ResourceFactory[Browser]):
@@ -38,7 +39,7 @@ class Browsers(ResourceFactory[Browser]):
 
     def remove(self, progress: Progress = SILENT) -> None:
         """Close the browser and remove its files."""
-        del progress  # it takes no time
+        del progress  # closing the browser is too quick to need progress messages
         self._browser = None
         self._stack.close()
 

@@ -2,6 +2,9 @@
 
 Everything runs in the namespace of the backup CronJob, which has the snapshot volume. The pods run as Jobs, so
 Kubernetes removes them even if the run is killed.
+
+Class names call a restore test a "drill". A `Vantage`, usually passed as `place`, runs commands and opens
+connections from inside a pod or machine.
 """
 
 from __future__ import annotations
@@ -83,11 +86,11 @@ class Drill(NamedResourceFactory[str]):
         return name
 
     def take(self) -> str:
-        """Start the platform's CronJob now; return the name of the Job."""
+        """Take a backup now by running the CronJob's Job template. Return the name of the Job."""
         return self.make(self._job())
 
     def place(self, job: str) -> Vantage | None:
-        """Return the vantage point in the pod of a Job; None until it runs."""
+        """Return a `Vantage` that runs commands in a Job's pod, or None if the pod is not running yet."""
         name = part(self._pod(job), "metadata").get("name")
         return vantages.in_pod(self._target, self.namespace, name) if name else None
 
@@ -99,6 +102,7 @@ class Drill(NamedResourceFactory[str]):
         return running[0] if running else {}
 
     def _job(self) -> JsonObject:
+        """Return the Job spec from the backup CronJob's template."""
         path = f"/apis/batch/v1/namespaces/{self.namespace}/cronjobs/{self.cron_job}"
         cron_job = self._api.get(f"the CronJob {self.namespace}/{self.cron_job}", path) or {}
         if not cron_job and self._target.inventory.backups is ASSUMED_BACKUPS:
@@ -106,10 +110,12 @@ class Drill(NamedResourceFactory[str]):
         return part(cron_job, "spec", "jobTemplate", "spec")
 
     def _found(self) -> Iterator[str]:
+        """List the Jobs that any run has created in the namespace."""
         for job in self._api.list("the restore test Jobs", self._jobs, labelSelector=objects.SELECTOR):
             yield job["metadata"]["name"]
 
     def _take_away(self, name: str) -> None:
+        """Delete a Job and its pods."""
         objects.delete(self._api, f"{self._jobs}/{name}", f"the removal of the restore test Job {name}")
 
 
@@ -257,8 +263,8 @@ class VaultDrill(Drill):
 def initialize_vault(client: VaultClient, place: Vantage, seal: JsonObject) -> Secret:
     """Initialize and unseal a new server; return its root token. Raises CannotObserve.
 
-    seal: the seal status of the server whose snapshot will be restored. Its keys are refused by a server that was
-    initialized with another number of keys (seen in Vault 1.14).
+    `seal` is the seal status of the live Vault whose snapshot will be restored. The new server gets the same number
+    of key shares, because it would otherwise reject the live Vault's unseal keys (seen in Vault 1.14).
     """
     shamir = seal.get("type") == _SHAMIR
     # Other seal types keep their key outside Vault and return only recovery keys.

@@ -53,7 +53,11 @@ def _list_persistent_mounts(pod: JsonObject) -> list[str]:
 
 
 class DriveBackup(Drill):
-    """Manages a test file, named after the idle pod's Job. Cleanup deletes it from the Drive and from the backup."""
+    """Uploads a test file to Google Drive, runs the backup, and reads the backed-up file.
+
+    The file is named after the idle pod's Job. Cleanup deletes the file from the Drive and from the backup volume.
+    The base class, `Drill`, provides the Job handling that is shared with restore tests.
+    """
 
     def __init__(self, target: Target, api: Api, cron_job: JsonObject, run: Run) -> None:
         super().__init__(target, api, cron_job["metadata"]["namespace"], run)
@@ -62,30 +66,30 @@ class DriveBackup(Drill):
         remote = source(cron_job)
         self._remote = remote if remote.endswith((":", "/")) else f"{remote}/"
         self._folders = _list_persistent_mounts(part(self._spec, "template", "spec"))
-        self._idle = ""
+        self._idle_job = ""
 
     def put(self, text: str) -> None:
         """Start the idle pod, and upload the test file to the Drive. Raises CannotObserve."""
-        self._idle = self.make(
+        self._idle_job = self.make(
             {"template": {"spec": build_idle_pod_spec(part(self._spec, "template", "spec"))}}
         )
         eventually(
-            lambda: self._run_in_pod(self._idle, "echo"),
+            lambda: self._run_in_pod(self._idle_job, "echo"),
             bool,
             expected="a pod with the backup's settings runs",
             timeouts=self._target.inventory.patience["volume_mounted"],
         )
-        self._run_in_pod(self._idle, "rclone", "rcat", self._remote + self._idle, stdin=text.encode())
+        self._run_in_pod(self._idle_job, "rclone", "rcat", self._remote + self._idle_job, stdin=text.encode())
 
     def delete(self) -> None:
         """Delete the file in the Drive. Raises CannotObserve."""
-        self._run_in_pod(self._idle, "rclone", "deletefile", self._remote + self._idle)
+        self._run_in_pod(self._idle_job, "rclone", "deletefile", self._remote + self._idle_job)
 
     def take(self) -> str:
         """Start the backup on the node where its volume is currently mounted; return the name of the Job."""
         pod = {
             **part(self._spec, "template", "spec"),
-            "nodeName": part(self._pod(self._idle), "spec").get("nodeName"),
+            "nodeName": part(self._pod(self._idle_job), "spec").get("nodeName"),
         }
         return self.make({"template": {"spec": pod}})
 
@@ -100,10 +104,11 @@ class DriveBackup(Drill):
         return next(iter(true_conditions & {"Complete", "Failed"}), "running")
 
     def copies(self) -> tuple[str, ...]:
-        """Return the text of each copy of the file on the volume. Raises CannotObserve."""
-        return tuple(self._run_on_copies(self._idle, "cat").splitlines())
+        """Return the content of each backup of the test file on the backup volume. Raises CannotObserve."""
+        return tuple(self._run_on_copies(self._idle_job, "cat").splitlines())
 
     def _run_on_copies(self, job: str, program: str) -> str:
+        """Run a program on each backup of the Job's test file, and return the output."""
         unreadable = ("-name", "lost+found", "-prune", "-o")
         return self._run_in_pod(
             job, "find", *self._folders, *unreadable, "-name", f"{job}*", "-exec", program, "{}", ";"
@@ -117,6 +122,7 @@ class DriveBackup(Drill):
         return process.stdout
 
     def _take_away(self, name: str) -> None:
+        """Delete a Job. If its pod is running, first delete its test file from the Drive and the backup volume."""
         if vantage := self.place(name):
             # The exit status is ignored, because the scenario may have deleted the file already.
             vantage.run(

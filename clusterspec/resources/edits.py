@@ -26,11 +26,15 @@ class OwnerEdits(NamedResourceFactory[None]):
         self._original: dict[str, str] = {}
 
     def make(self, key: str) -> None:
-        """Change the label on one object. `key` is a `probes.gitops.flux.object_key`. Raises CannotObserve."""
+        """Change the label on one object, and register the object for cleanup. Raises CannotObserve.
+
+        `key` identifies the object, in the format that `probes.gitops.flux.object_key` returns.
+        """
         self._original[key] = ownership.owner(self._api, key).rpartition("/")[2]
         self._set_label(self._note(key), self.run.new_name())
 
     def _take_away(self, name: str) -> None:
+        """Restore an object's original label, unless Flux has already done so."""
         if ownership.owner(self._api, name).rpartition("/")[2] != self._original[name]:
             self._set_label(name, self._original[name])
 

@@ -47,7 +47,7 @@ def scale_down_temporarily(api: Api, namespace: str, name: str, timeouts: Timeou
 
 
 def _reconcile(api: Api, resource: JsonObject) -> None:
-    """Ask Flux to apply the Kustomization of this object now."""
+    """Trigger an immediate reconciliation of the Flux Kustomization that the object's labels name as its owner."""
     labels = part(resource, "metadata", "labels")
     kustomizations = f"/apis/kustomize.{GROUP}/v1/namespaces/{labels[OWNER_SPACE]}/kustomizations"
     annotations = {"reconcile.fluxcd.io/requestedAt": datetime.now(UTC).isoformat()}

@@ -1,4 +1,8 @@
-"""Runs helper programs on another machine, each in its own directory. They time out even if never cleaned up."""
+"""Runs helper programs on another machine, each in its own directory. They time out even if never cleaned up.
+
+Such a program is called a "guest". Examples are a BitTorrent tracker or a Syncthing peer that a scenario needs
+outside the cluster.
+"""
 
 from __future__ import annotations
 
@@ -26,7 +30,13 @@ _STOP = f'if {_IS_RUNNING}; then kill "$(cat pid)"; fi; while {_IS_RUNNING}; do 
 
 @dataclass(frozen=True, slots=True)
 class Guest:
-    """One helper program and its working directory. Every method can raise CannotObserve."""
+    """One helper program and its working directory. Every method can raise CannotObserve.
+
+    Attributes:
+        machine: The connection that runs commands on the other machine.
+        name: The unique name of the working directory.
+        program: The name of the executable.
+    """
 
     machine: Vantage
     name: str
@@ -87,9 +97,11 @@ class Guests(NamedResourceFactory[Guest]):
         return guest
 
     def _found(self) -> Iterable[str]:
+        """List the entries of the parent directory, which include the working directories of all runs."""
         return self.machine.run(["ls", _PARENT_DIRECTORY]).stdout.splitlines()
 
     def _take_away(self, name: str) -> None:
+        """Stop a helper program and delete its working directory."""
         guest = Guest(self.machine, name, name)
         if self.machine.run(["test", "-d", guest.folder]).returncode == 0:
             guest.shell(f'{_STOP}; rm -r "$0"')

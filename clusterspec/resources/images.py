@@ -40,6 +40,7 @@ PUSH_REFUSED = Rule(
 
 
 SHARED, IMAGE = "clusterspec", "pushed"
+"""The two parts of the shared repository's name. In Harbor, the image's own project replaces the first part."""
 _OCI = "application/vnd.oci.image"
 _MANIFEST = f"{_OCI}.manifest.v1+json"
 _HARBOR = "/api/v2.0"
@@ -79,7 +80,15 @@ class Images(NamedResourceFactory[str]):
     def __init__(
         self, run: Run, vantage: Vantage, origin: str, roots: Path | None, administrator: Callable[[], Access]
     ) -> None:
-        """`origin` is "https://HOST". `administrator` returns the admin credential, and is called only for Harbor."""
+        """Create a factory for one registry.
+
+        Args:
+            run: The current test run, which generates unique names.
+            vantage: The machine from which requests are sent.
+            origin: The registry's URL, as "https://HOST".
+            roots: The trusted CA bundle, or None for the system trust store.
+            administrator: Returns the admin credential. Called only for Harbor.
+        """
         super().__init__(run)
         self._vantage, self._origin, self._roots = vantage, origin, roots
         self._host, self._administrator = urlsplit(origin).netloc, administrator
@@ -92,7 +101,11 @@ class Images(NamedResourceFactory[str]):
         return "auth_mode" in (parse_json_object(system_info.body) or {})
 
     def make(self, megabytes: int, architecture: str) -> str:
-        """Push an image, and return its reference by digest. Raises Found if it is rejected, or CannotObserve."""
+        """Push an image, register it for cleanup, and return its reference by digest.
+
+        Raises `Found` (a failed check) if the registry rejects the image, or `CannotObserve` if the push cannot be
+        tested.
+        """
         harbor, name = self._is_harbor, self.run.new_name()
         repository, layer = f"{name if harbor else SHARED}/{IMAGE}", _build_layer(megabytes)
         blob, rootfs = gzip.compress(layer, 0, mtime=0), {"type": "layers", "diff_ids": [digest(layer)]}
@@ -134,6 +147,7 @@ class Images(NamedResourceFactory[str]):
         raise Found([Finding.of(PUSH_REFUSED, Ref("Registry", "", self._host), message, remediation=advice)])
 
     def _found(self) -> Iterable[str]:
+        """List the test images of all runs: Harbor project names, or the tags of the shared repository."""
         if self._is_harbor:
             projects = self._request_expecting(
                 "GET", f"{_HARBOR}/projects?name={PREFIX}&page_size=100", (HTTPStatus.OK,)
@@ -143,6 +157,7 @@ class Images(NamedResourceFactory[str]):
         return (parse_json_object(tags.body) or {}).get("tags") or ()
 
     def _take_away(self, name: str) -> None:
+        """Delete a test image, and in Harbor also its project."""
         if self._is_harbor:
             for path in (f"{name}/repositories/{IMAGE}", name):
                 self._request_expecting("DELETE", f"{_HARBOR}/projects/{path}", _REMOVED)

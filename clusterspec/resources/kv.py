@@ -20,7 +20,7 @@ class ScratchKv:
     """Writes secrets into one temporary Vault folder. `made` is the shared list of folders to clean up."""
 
     def __init__(self, servers: VaultServers, folder: str, made: list[str]) -> None:
-        self._servers, self._folder, self._made, self.mount = servers, folder, made, servers.engine
+        self._servers, self._folder, self._cleanup_folders, self.mount = servers, folder, made, servers.engine
         self._versions: dict[str, int] = {}
 
     def path(self, name: str) -> str:
@@ -29,11 +29,11 @@ class ScratchKv:
 
     def write(self, name: str, **values: str) -> int | NetworkFailure:
         """Write a new version of a secret; return its number."""
-        if is_first_write := self._folder not in self._made:
-            self._made.append(self._folder)  # a write may succeed even if its response is lost
+        if is_first_write := self._folder not in self._cleanup_folders:
+            self._cleanup_folders.append(self._folder)  # a write may succeed even if its response is lost
         reply = self._write_version(name, values)
         if is_first_write and isinstance(reply, VaultRefused):
-            self._made.remove(self._folder)  # with a sealed Vault, cleanup would retry until it times out
+            self._cleanup_folders.remove(self._folder)  # with a sealed Vault, cleanup would retry until it times out
         if isinstance(reply, TimedOut):
             # A busy machine may respond late. Check-and-set prevents the retry from adding a second version.
             last_version = self._versions.get(name, 0)
@@ -66,9 +66,11 @@ class KvFolders(NamedResourceFactory[ScratchKv]):
         return ScratchKv(self._servers, self.run.new_name(), self.made)
 
     def _found(self) -> list[str]:
+        """List the temporary folders of all runs."""
         return [key.strip("/") for key in self._list_keys(ROOT)]
 
     def _take_away(self, name: str) -> None:
+        """Delete a folder with all its secrets."""
         self._remove(f"{ROOT}/{name}")
 
     def _remove(self, path: str) -> None:

@@ -1,4 +1,8 @@
-"""Each process of a run renews a Kubernetes Lease, so that runs on other machines can tell that it is active."""
+"""Each process of a run renews a Kubernetes Lease, so that runs on other machines can tell that it is active.
+
+A "run" is one execution of the test suite, identified by a unique string (its nonce). The Lease keeps other runs
+from deleting an active run's temporary resources as leftovers.
+"""
 
 from __future__ import annotations
 
@@ -27,10 +31,10 @@ class RunLease:
     """The Lease of this process. It exists from the first object that the process creates until `end`."""
 
     def __init__(self, run: Run, api: Callable[[], Api]) -> None:
-        """api: returns the API of the current target."""
+        """Prepare the Lease. `api` returns a Kubernetes API client for the cluster that is currently under test."""
         self._run, self._api = run, api
         self._path = f"{_PATH}/{PREFIX}{run.nonce}-{run.worker or 'gw'}"
-        self._ended = threading.Event()
+        self._stop_requested = threading.Event()
         self._thread: threading.Thread | None = None
 
     def begin(self) -> None:
@@ -42,7 +46,7 @@ class RunLease:
     def end(self) -> None:
         """Stop renewing the Lease and delete it, if it was started. Raises CannotObserve."""
         if self._thread is not None:
-            self._ended.set()
+            self._stop_requested.set()
             self._thread.join()
             objects.delete(self._api(), self._path, "the removal of the run's Lease")
 
@@ -66,11 +70,11 @@ class RunLease:
         return self._api().list(_SUBJECT, _PATH, labelSelector=objects.SELECTOR)
 
     def _renew(self) -> None:
-        while not self._ended.is_set():
-            # A scenario may have taken down the API or removed the target. The Lease outlasts a missed renewal.
+        while not self._stop_requested.is_set():
+            # A scenario may have taken down the API or destroyed the cluster. The Lease outlasts a missed renewal.
             with contextlib.suppress(Exception):
                 self._write()
-            self._ended.wait(RENEWAL_SECONDS)
+            self._stop_requested.wait(RENEWAL_SECONDS)
 
     def _write(self) -> None:
         spec = {

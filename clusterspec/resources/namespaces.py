@@ -22,13 +22,20 @@ from clusterspec.resources.base import NamedResourceFactory, retry_cleanup
 from clusterspec.resources.run import Run, host_label
 
 SETTLED = Timeouts(within=60.0, every=0.1)
+"""The default timeouts for a new namespace to get its default ServiceAccount."""
 APPLY_TIMEOUTS = Timeouts(within=30.0, every=0.5)
 _NAMESPACES = "/api/v1/namespaces"
 
 
 @dataclass
 class Scratch:
-    """A scenario's temporary namespace and the objects applied in it."""
+    """A scenario's temporary namespace and the objects applied in it.
+
+    Attributes:
+        _plurals: The cached API collection path for each API version and kind.
+        _made: The API path of each applied object, by lower-case kind and name.
+        _marks: The labels that `mark` has added to the namespace.
+    """
 
     _api: Api
     namespace: str
@@ -45,10 +52,10 @@ class Scratch:
         return host_label(self.namespace)
 
     def apply(self, manifest: str, **values: object) -> None:
-        """Create or change the objects of a template; an undefined value is an error.
+        """Render the Jinja template named `manifest` and apply its objects. An undefined variable is an error.
 
         Raises:
-            CannotObserve: the API refused an object; with its message.
+            CannotObserve: The API server rejected an object. The error includes the server's message.
 
         """
         for document in self._render_template(manifest, values):
@@ -158,7 +165,7 @@ class Namespaces(NamedResourceFactory[Scratch]):
     ) -> None:
         """`templates` is the manifest directory. `settles` limits the wait for a new namespace to accept pods."""
         super().__init__(run)
-        self._api, self._progress, self._settles = api, progress, settles
+        self._api, self._progress, self._ready_timeouts = api, progress, settles
         self._templates = jinja2.Environment(
             loader=jinja2.FileSystemLoader(templates),
             undefined=jinja2.StrictUndefined,
@@ -184,7 +191,7 @@ class Namespaces(NamedResourceFactory[Scratch]):
             f"{_NAMESPACES}/{name}/serviceaccounts/default",
         )
         retry_cleanup(
-            lambda: self._api.get(expected, path), expected, self._progress, self._settles or SETTLED
+            lambda: self._api.get(expected, path), expected, self._progress, self._ready_timeouts or SETTLED
         )
         return scratch
 
@@ -205,6 +212,7 @@ class Namespaces(NamedResourceFactory[Scratch]):
         ]
 
     def _found(self) -> Iterator[str]:
+        """List the temporary namespaces of all runs."""
         for namespace in self._api.list(
             "the scenarios' namespaces", _NAMESPACES, labelSelector=objects.SELECTOR
         ):
@@ -213,4 +221,5 @@ class Namespaces(NamedResourceFactory[Scratch]):
                 yield namespace["metadata"]["name"]
 
     def _take_away(self, name: str) -> None:
+        """Request the deletion of a namespace."""
         objects.delete(self._api, f"{_NAMESPACES}/{name}", f"the removal of the namespace {name}")

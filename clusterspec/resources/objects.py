@@ -1,4 +1,8 @@
-"""Creates and deletes Kubernetes objects, with labels that identify the run that owns them."""
+"""Creates and deletes Kubernetes objects, with labels that identify the run that owns them.
+
+The `what` parameter describes the request in error messages. `CannotObserve` is the error for an operation that the
+tests could not carry out, as opposed to a failed check.
+"""
 
 from __future__ import annotations
 
@@ -14,7 +18,10 @@ from clusterspec.resources.run import Run
 MANAGER = "clusterspec"
 _MANAGED_BY = "app.kubernetes.io/managed-by"
 SELECTOR = f"{_MANAGED_BY}={MANAGER},{RUN}"
-"""Selects the objects that clusterspec created. The run label is needed because the platform may share the manager."""
+"""The label selector for objects that test runs created.
+
+It requires the run label, because the platform's own objects may have the same managed-by label.
+"""
 JSON = "application/json"
 _NOT_FOUND = 404
 _DENIALS = (401, 403)

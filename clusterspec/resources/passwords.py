@@ -40,7 +40,10 @@ class PasswordLocation:
 
 
 def _extract_run_name(password: str) -> str:
-    """Return the run name, which is the second-to-last part. This also fits earlier releases, which put it first."""
+    """Return the run name from a generated password, which has the form RANDOM_NAME_RANDOM.
+
+    This also works for the form NAME_RANDOM, which earlier releases generated.
+    """
     return password.rpartition("_")[0].rpartition("_")[2]
 
 
@@ -51,7 +54,7 @@ class PasswordChange(NamedResourceFactory[Secret]):
 
     def __init__(self, servers: VaultServers, stored: PasswordLocation, run: Run) -> None:
         super().__init__(run)
-        self._servers, self.stored, self._former = servers, stored, _FORMER + stored.property
+        self._servers, self.stored, self._old_value_key = servers, stored, _FORMER + stored.property
 
     def current(self) -> Secret:
         """Return the password that Vault has. Raises CannotObserve."""
@@ -60,25 +63,28 @@ class PasswordChange(NamedResourceFactory[Secret]):
     def make(self) -> Secret:
         """Write a new password, and return it. Raises CannotObserve."""
         values, version = self._read()
-        if self._former in values:
-            reason = f"the secret has the key {self._former} from another run; remove the key if that run has finished"
+        if self._old_value_key in values:
+            reason = f"the secret has the key {self._old_value_key} from another run; remove the key if that run has finished"
             raise CannotObserve(f"a change of {self.stored}", self._servers.place.name, reason)
         name = self._note(self.run.new_name())
-        # Put the name in the middle: both ends of a secret are redacted everywhere, which would hide object names.
+        # Put the name in the middle. The start and end of every secret are redacted in all output, so a name in
+        # either position would cause similar object names to be redacted too.
         value = "_".join((secrets.token_hex(12), name, secrets.token_hex(12)))
         new, key = Secret(str(self.stored), value), self.stored.property
-        self._write({**values, self._former: values[key], key: new.reveal()}, version)
+        self._write({**values, self._old_value_key: values[key], key: new.reveal()}, version)
         self._refresh(name)
         return new
 
     def _found(self) -> list[str]:
+        """Return the run name in the current password if a change has not been reverted, or else an empty list."""
         values, _ = self._read()
-        return [_extract_run_name(values[self.stored.property])] if self._former in values else []
+        return [_extract_run_name(values[self.stored.property])] if self._old_value_key in values else []
 
     def _take_away(self, name: str) -> None:
+        """Restore the old password, if the current one is still the password generated under this name."""
         values, version = self._read()
-        if self._former in values and _extract_run_name(values[self.stored.property]) == name:
-            values[self.stored.property] = values.pop(self._former)
+        if self._old_value_key in values and _extract_run_name(values[self.stored.property]) == name:
+            values[self.stored.property] = values.pop(self._old_value_key)
             self._write(values, version)
         self._refresh(None)
 
@@ -90,7 +96,7 @@ class PasswordChange(NamedResourceFactory[Secret]):
                 self._servers.place.name,
                 "the Vault secret has no string value under this key",
             )
-        for key in {self.stored.property, self._former} & secret["data"].keys():
+        for key in {self.stored.property, self._old_value_key} & secret["data"].keys():
             sent.announce(str(self.stored), secret["data"][key])
         return secret["data"], int(secret["metadata"]["version"])
 
@@ -108,6 +114,7 @@ class PasswordChange(NamedResourceFactory[Secret]):
         return reply
 
     def _refresh(self, mark: str | None) -> None:
+        """Trigger an ExternalSecret refresh by setting an annotation. None removes the annotation."""
         api, namespace, name = self._servers.api, self.stored.namespace, self.stored.name
         path = f"/apis/{external_secrets.version(api)}/namespaces/{namespace}/externalsecrets/{name}"
         subject, patch = f"a refresh of {namespace}/{name}", {"metadata": {"annotations": {_REFRESH: mark}}}

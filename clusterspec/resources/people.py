@@ -38,10 +38,19 @@ class People(NamedResourceFactory[Person]):
         run: Run,
         say: Callable[[str], None],
     ) -> None:
-        """`allowed` is the group that may sign in, if any. `say` logs retries and accounts that were not removed."""
+        """Create a user factory.
+
+        Args:
+            provider: The identity provider's admin API.
+            vantage: The machine from which requests are sent.
+            allowed: The group whose members may sign in, if there is one.
+            accounts: Removes the users' accounts in the applications.
+            run: The current test run, which generates unique names.
+            say: Logs retries and accounts that could not be removed.
+        """
         super().__init__(run)
-        self._provider, self._vantage, self._allowed = provider, vantage, allowed
-        self._accounts, self._say = accounts, say
+        self._provider, self._vantage, self._sign_in_group = provider, vantage, allowed
+        self._accounts, self._log = accounts, say
         self._is_responding = True
 
     def make(
@@ -52,12 +61,17 @@ class People(NamedResourceFactory[Person]):
         username: str = "",
         password_of: Callable[[str], str] = lambda _name: secrets.token_urlsafe(18),
     ) -> Person:
-        """Create a user in these groups and, unless `outside` is set, in the group that may sign in.
+        """Create a test user.
 
-        username: a name that this run used at an earlier identity provider; by default a new name is generated.
-        password_of: returns the password for the user's name.
+        Args:
+            *groups: The groups to add the user to.
+            enabled: Whether the account is enabled.
+            outside: Whether to leave the user out of the group that may sign in.
+            username: A name that this run used at an earlier identity provider. By default, a new name is
+                generated.
+            password_of: Returns the password for a username.
         """
-        all_groups = groups if outside or self._allowed is None else (self._allowed, *groups)
+        all_groups = groups if outside or self._sign_in_group is None else (self._sign_in_group, *groups)
 
         def create() -> Person:
             # A new name each time, since an interrupted attempt may have created its user.
@@ -109,16 +123,18 @@ class People(NamedResourceFactory[Person]):
     def _begin(self, names: list[str]) -> None:
         """Remove the users' application accounts. Failures are logged and do not fail the scenario."""
         for failure in self._accounts.remove(names):
-            self._say(f"left for the next run: {failure}")
+            self._log(f"left for the next run: {failure}")
 
     def _timeouts(self) -> Timeouts:
         """Return the cleanup timeouts. Cleanup is not retried if the identity provider failed the last request."""
         return REMOVED if self._is_responding else Timeouts(within=0.0)
 
     def _found(self) -> tuple[str, ...]:
+        """List the test users of all runs."""
         return self._call_with_retries("the users of this run", lambda: self._provider.people(PREFIX))
 
     def _take_away(self, name: str) -> None:
+        """Delete a user from the identity provider."""
         self._call_with_retries(f"{name} removed", lambda: self._provider.remove_person(name))
 
     def _call_provider(self, description: str, request: Callable[[], T]) -> T:
@@ -132,7 +148,7 @@ class People(NamedResourceFactory[Person]):
             return request()
         except OSError as error:
             if isinstance(error, ConnectionResetError) and tries > 1:
-                self._say(f"{description}: {error}; the request is repeated")
+                self._log(f"{description}: {error}; the request is repeated")
                 return self._call_with_retries(description, request, tries - 1)
             raise CannotObserve(description, self._vantage.name, str(error)) from None
 
@@ -146,8 +162,8 @@ def create_user_factory(
 ) -> People:
     """Return a user factory for the inventory's identity provider, reached at its public hostname.
 
-    credential: returns the file of a credential by its name. say: see `People`.
-    Raises ValueError: the inventory has no [identity].
+    `credential` returns the path of the file that holds a named credential, and `say` logs a message. Raises
+    ValueError if the inventory has no [identity] section.
     """
     identity, roots = inventory.identity, inventory.public_roots
     if identity is None:

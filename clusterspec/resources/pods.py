@@ -1,4 +1,7 @@
-"""Kill a pod of the platform, and create idle pods as vantage points."""
+"""Kills platform pods, and creates idle pods from which scenarios test the pod network.
+
+A vantage point (`Vantage`) runs commands and opens connections from inside such a pod.
+"""
 
 from __future__ import annotations
 
@@ -36,7 +39,10 @@ class IdlePods:
     def __init__(
         self, target: Target, probe: Probe, api: Api, scratch: Scratch, progress: Progress = SILENT
     ) -> None:
-        """Look up the image of the probe pods, which every node has. Raises CannotObserve."""
+        """Prepare to create pods in the temporary namespace `scratch`. Raises CannotObserve.
+
+        The pods use the image of the `probe` DaemonSet, because every node has already pulled it.
+        """
         self._target, self._api, self._scratch, self._progress = target, api, scratch, progress
         self._image = image_of(api, probe.namespace, probe.daemonset)
 

@@ -31,7 +31,7 @@ class RestoringPower(NamedResourceFactory[None]):
         self._powered_off_at: dict[str, datetime] = {}
 
     def make(self, node: str) -> None:
-        """Cut the power of a host."""
+        """Power a host off, and register it to be powered on during cleanup."""
         if node not in self.made:
             self._note(node)
         self._powered_off_at[node] = datetime.now(UTC)
@@ -53,10 +53,12 @@ class RestoringPower(NamedResourceFactory[None]):
         return tuple(status for node in self._powered_off_at for status in self._find_stale_status(node))
 
     def _begin(self, names: list[str]) -> None:
+        """Start the cleanup by powering all the hosts on."""
         for node in names:
             self._power.on(node)
 
     def _take_away(self, name: str) -> None:
+        """Raise CannotObserve, so that cleanup retries, while the API still shows a status from before the power cut."""
         if stale := self._find_stale_status(name):
             raise CannotObserve("the status after a power cut", self._api.vantage.name, ", ".join(stale))
 
@@ -69,7 +71,7 @@ class RestoringPower(NamedResourceFactory[None]):
 
 @dataclass(frozen=True, slots=True)
 class Router:
-    """The lab's router, without which the cluster reaches neither the internet nor the VPS."""
+    """The router of the local test lab. Without it, the cluster reaches neither the internet nor the VPS."""
 
     power: Power
 

@@ -2,10 +2,10 @@
 
 ::
 
-    <temporary folder>/clusterspec-<kind>-<uid>/<nonce of the run>-<pid>/alive    locked as long as the process lives
+    <temporary folder>/clusterspec-<kind>-<uid>/<unique run ID>-<pid>/alive    locked as long as the process lives
 
-The kernel releases the lock when the process ends, also after SIGKILL. Another run removes a folder whose lock is free,
-and kills its processes. A folder is created under a hidden name, and renamed once it is locked.
+The kernel releases the lock when the process exits, even on SIGKILL. Another run removes a folder whose lock is free,
+and kills the processes that use it. A folder is created under a hidden name, and renamed once it is locked.
 """
 
 from __future__ import annotations
@@ -45,7 +45,10 @@ def _is_owned_directory(parent: Path) -> bool:
 
 @contextlib.contextmanager
 def folder(kind: str, nonce: str) -> Generator[Path]:
-    """Create a folder for this process, readable only for this user, and remove it at the end."""
+    """Create a private folder for this process, and remove it when the context exits.
+
+    `kind` names the folder's purpose, such as "browsers". `nonce` is the unique part of the test run's ID.
+    """
     name = f"{nonce}-{os.getpid()}"
     with contextlib.suppress(FileExistsError):
         get_parent_directory(kind).mkdir(parents=True, mode=0o700)
@@ -80,7 +83,7 @@ def find_orphaned_folders(kind: str) -> tuple[Path, ...]:
 
 
 def remove(directory: Path) -> None:
-    """Kill the processes that use the folder, and remove it. Raises NeverHappened if they do not end."""
+    """Kill the processes that use the folder, and remove it. Raises NeverHappened if they do not exit."""
     from clusterspec.probes.waiting import Timeouts, eventually  # noqa: PLC0415 - slow to import, and rarely needed
 
     eventually(
@@ -135,7 +138,7 @@ def _list_processes_with_ps() -> Iterator[tuple[int, list[bytes]]]:
         for line in output.splitlines():
             pid, _, command_and_environment = line.strip().partition(b" ")
             if pid.isdigit():
-                # A value with a space ends at the next variable or option.
+                # ps does not quote values that contain spaces, so also split only before each variable or option.
                 yield (
                     int(pid),
                     [*command_and_environment.split(), *re.split(rb" (?=\w+=|--)", command_and_environment)],

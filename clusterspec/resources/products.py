@@ -1,4 +1,8 @@
-"""Reads the settings and credential expiry dates of a cluster's products, using administrator credentials."""
+"""Reads the settings and credential expiry dates of a cluster's products, using administrator credentials.
+
+The "products" are the systems listed in `SOURCES`. Their settings are compared with a baseline to detect drift. The
+inventory is the file that describes the cluster and its credentials.
+"""
 
 from __future__ import annotations
 
@@ -54,7 +58,7 @@ class Products:
         )
 
     def vault(self) -> Reader:
-        """Return a reader of any of Vault's servers, with the administrator's token."""
+        """Return a Vault reader that uses the administrator's token and connects from the first worker node."""
         token, node = self._credential(vault.CREDENTIAL), self._inventory.workers[0].name
         pod = vantages.probe_pods(self._api, self._inventory.probe).get(node)
         if pod is None:
@@ -142,6 +146,7 @@ class Products:
 
     @property
     def _external_vantage(self) -> Vantage:
+        """The machine from which to reach public hostnames: one on the internet, or else the API client's machine."""
         return self._target.vantages.get("internet") or self._api.vantage
 
     def _connect_provider(self) -> Keycloak | Authentik:

@@ -1,6 +1,9 @@
 """Creates a test user's repository in Gitea, and runs `git` as that user.
 
 Repositories left by a killed run are removed together with the user's account (`resources.people`).
+
+A `visitor` is the signed-in user's HTTP session. The `Found` exception reports a failed check, and `CannotObserve`
+means that the check could not be carried out.
 """
 
 from __future__ import annotations
@@ -71,8 +74,10 @@ _TOO_LARGE = "raise `nginx.ingress.kubernetes.io/proxy-body-size` of Gitea's Ing
 class Repository:
     """A Git client for one repository. A failed transfer raises Found.
 
-    folder: the directory for local checkouts.
-    roots: the trusted CA bundle, or None for the system trust store.
+    Attributes:
+        vantage: The machine through which git's connections are proxied.
+        roots: The trusted CA bundle, or None for the system trust store.
+        folder: The directory for local checkouts.
     """
 
     url: str
@@ -124,7 +129,7 @@ class Repository:
         return process.stdout.strip()
 
     def _transfer(self, rule: Rule, *arguments: str) -> None:
-        """Run git on this machine, with connections that start at the vantage point."""
+        """Run git on this machine, proxied through `vantage`. Report a failure under the given rule."""
         with (
             contextlib.closing(Relay(self.vantage)) as relay,
             contextlib.closing(memory.File("gitea-token", self.token.reveal().encode())) as token,
@@ -160,7 +165,7 @@ class Repositories(NamedResourceFactory[Repository]):
     gone = "Gitea has removed the scenario's repository"
 
     def __init__(self, run: Run, roots: Path | None, folder: Path) -> None:
-        """roots, folder: as in `Repository`."""
+        """`roots` is the trusted CA bundle (None for the system's), and `folder` holds the local checkouts."""
         super().__init__(run)
         self._roots, self._folder = roots, folder
         self._by_name: dict[str, tuple[str, Repository]] = {}
@@ -183,6 +188,7 @@ class Repositories(NamedResourceFactory[Repository]):
         return repository
 
     def _take_away(self, name: str) -> None:
+        """Delete a repository from Gitea."""
         url, repository = self._by_name[name]
         status, _ = self._call_api(repository.vantage, repository.token, "DELETE", url)
         # A 401 means that the user was already removed, and the repository along with it.

@@ -1,4 +1,7 @@
-"""Generates unique resource names for a run, and recognizes the resources that finished runs left behind."""
+"""Generates unique resource names for a run, and recognizes the resources that finished runs left behind.
+
+A "run" is one execution of the test suite. Each resource name contains its creation time and the run's nonce.
+"""
 
 from __future__ import annotations
 
@@ -24,11 +27,13 @@ def host_label(name: str) -> str:
 class Run:
     """The identity of one process in a run.
 
-    id: the run ID. The part after the last hyphen is the nonce, which is unique to the run.
-    worker: the worker process's name, or "" if there is only one process.
-    is_over: returns whether the run with a given nonce has finished, or None if unknown, as for other machines.
-    is_renewed: returns whether the run with a given nonce is still renewing its Lease in the cluster.
-    begin: called before each resource is created.
+    Attributes:
+        id: The run ID. The part after the last hyphen is the nonce, which is unique to the run.
+        worker: The worker process's name, or "" if there is only one process.
+        is_over: Returns whether the run with a given nonce has finished. Returns None if that is unknown, for
+            example for a run on another machine.
+        is_renewed: Returns whether the run with a given nonce is still renewing its Lease in the cluster.
+        begin: A callback that runs before each resource is created.
     """
 
     id: str

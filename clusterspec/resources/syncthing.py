@@ -40,7 +40,12 @@ _SETTINGS = """\
 
 @dataclass(frozen=True, slots=True)
 class Client:
-    """A Syncthing API client. `place` returns the vantage point and port at which the API currently listens."""
+    """A Syncthing API client.
+
+    Attributes:
+        place: Returns where the API currently listens: a pod or machine (`Vantage`), and a port on its localhost.
+        key: The API key.
+    """
 
     place: Callable[[], tuple[Vantage, int]]
     key: Secret
@@ -66,7 +71,10 @@ class Client:
 
 @dataclass(frozen=True, slots=True)
 class Laptop:
-    """A temporary Syncthing instance that simulates a user's laptop."""
+    """A temporary Syncthing instance that simulates a user's laptop.
+
+    `guest` is the Syncthing process and its working directory on another machine.
+    """
 
     guest: Guest
 
@@ -81,16 +89,24 @@ class Laptop:
 
 
 class Folders(NamedResourceFactory[str]):
-    """Creates folders and devices in the cluster's Syncthing. shell: returns the vantage point in its container."""
+    """Creates folders and devices in the cluster's Syncthing."""
 
     gone = "Syncthing has removed the scenario's folder"
 
     def __init__(self, cluster: Client, shell: Callable[[], Vantage], guests: Guests, address: str) -> None:
+        """Create a folder factory.
+
+        Args:
+            cluster: The API client for the cluster's Syncthing.
+            shell: Returns a `Vantage` that runs commands in the cluster's Syncthing container.
+            guests: Starts helper programs on the machine that simulates the laptops.
+            address: The address of that machine.
+        """
         super().__init__(guests.run)
         self._cluster, self._shell, self._guests, self._address = cluster, shell, guests, address
 
     def make(self) -> str:
-        """Return the name of a new folder."""
+        """Reserve a unique folder name, register it for cleanup, and return it."""
         return self._note(self.run.new_name())
 
     def join(self, folder: str, text: str = "") -> Laptop:
@@ -130,9 +146,11 @@ class Folders(NamedResourceFactory[str]):
         return f"{parent.rstrip('/')}/{folder}"
 
     def _found(self) -> Iterable[str]:
+        """List the device names. Each test device is named after its folder."""
         return {device["name"] for device in require_object_list(self._cluster.ask("GET", "config/devices"))}
 
     def _take_away(self, name: str) -> None:
+        """Remove a folder, its files and its devices from the cluster's Syncthing."""
         self._cluster.ask("DELETE", f"config/folders/{name}")
         shell = self._shell()
         if (process := shell.run(["rm", "-rf", self._resolve_path(name)])).returncode:

@@ -1,4 +1,8 @@
-"""Serves a private test torrent from a machine on the internet, using opentracker and a seeding qBittorrent."""
+"""Serves a private test torrent from a machine on the internet, using opentracker and a seeding qBittorrent.
+
+The cluster's qBittorrent downloads the torrent, which reveals the source address of its traffic. A vantage point
+(`Vantage`) is a pod or machine from which requests are sent.
+"""
 
 from __future__ import annotations
 
@@ -53,7 +57,7 @@ WebUI\\LocalHostAuth=false
 class Client:
     """An API client for a qBittorrent that needs no authentication on localhost.
 
-    place: returns the vantage point and port at which the API currently listens.
+    The `place` callback returns the vantage point and port at which the API currently listens.
     """
 
     place: Callable[[], tuple[Vantage, int]]
@@ -79,7 +83,15 @@ class Client:
 
 @dataclass(frozen=True, slots=True)
 class Swarm:
-    """One torrent with its tracker and its seed, and the cluster's client. Every method raises CannotObserve."""
+    """One test torrent and its participants. Every method can raise CannotObserve.
+
+    Attributes:
+        hash: The torrent's info hash.
+        machine: The machine that runs the tracker and the seed.
+        address: The IP address of that machine.
+        seed: The API client for the seeding qBittorrent.
+        cluster: The API client for the cluster's qBittorrent.
+    """
 
     name: str
     hash: bytes
@@ -137,6 +149,7 @@ class Torrents(NamedResourceFactory[Swarm]):
     gone = "qBittorrent has deleted the scenario's torrent"
 
     def __init__(self, cluster: Client, guests: Guests, address: str) -> None:
+        """`guests` starts the tracker and the seed on the machine whose IP address is `address`."""
         super().__init__(guests.run)
         self._cluster, self._guests, self._address = cluster, guests, address
 
@@ -190,9 +203,11 @@ class Torrents(NamedResourceFactory[Swarm]):
         return seed
 
     def _found(self) -> Iterable[str]:
+        """List the names of all torrents in the cluster's qBittorrent."""
         return self._cluster.torrents()
 
     def _take_away(self, name: str) -> None:
+        """Delete a torrent and its files."""
         if torrent := self._cluster.torrents().get(name):
             self._cluster.ask("torrents/delete", {"hashes": torrent["hash"], "deleteFiles": "true"})
 

@@ -38,4 +38,5 @@ class TunnelOutages(NamedResourceFactory[str]):
         return hop.interface
 
     def _take_away(self, name: str) -> None:
+        """Delete the pod, whose API path is `name`, so that its replacement has a working tunnel."""
         objects.delete(self._api, name, "the replacement of the pod")

@@ -30,10 +30,13 @@ _NO_ADDRESS = "None"
 class VaultServers:
     """The servers of one Vault cluster.
 
-    place: the vantage point from which clients connect.
-    workload: the name of the StatefulSet and of the shared Service, and the prefix of each server's name.
-    engine: the mount path of the KV secrets engine.
-    names: the server names, which are used for both pods and Services.
+    Attributes:
+        place: The node from which clients connect.
+        workload: The name of the StatefulSet and of the shared Service, and the prefix of each server's name.
+        engine: The mount path of the KV secrets engine.
+        names: The server names, which are used for both pods and Services.
+        roots: The file that holds the internal CA certificates.
+        token: The file that holds the administrator's token, or None.
     """
 
     api: Api
@@ -46,7 +49,7 @@ class VaultServers:
     token: Path | None
 
     def client(self, name: str | None = None, *, anonymous: bool = False) -> VaultClient:
-        """Return the client of a server, by default of the common Service.
+        """Return a client for the named server, or by default for the Service that all servers share.
 
         Raises:
             CannotObserve: there is neither a Service nor a pod of this name.
@@ -56,7 +59,7 @@ class VaultServers:
         return self.client_at(self._resolve_address(name), name, anonymous=anonymous)
 
     def client_at(self, address: str, name: str | None = None, *, anonymous: bool = False) -> VaultClient:
-        """Return the client of the server at an address, with this host name or the common one."""
+        """Return a client that connects to an IP address, using the hostname of server `name` or the shared Service."""
         url = f"https://{name or self.workload}.{self.namespace}.svc:{vault.PORT}"
         return VaultClient(Pinned(self.place, address), url, self.roots, None if anonymous else self.token)
 
@@ -73,10 +76,14 @@ class VaultServers:
 
 
 def servers(inventory: Planned, api: Api, place: Vantage, token: Path | None, folder: Path) -> VaultServers:
-    """Return Vault's servers as seen from a vantage point. Raises CannotObserve if Vault is not installed.
+    """Discover Vault's servers. Raises CannotObserve if Vault is not installed.
 
-    token: the file with the administrator's token, or None.
-    folder: the directory to which the internal CA certificates are written.
+    Args:
+        inventory: The description of the cluster.
+        api: The Kubernetes API client.
+        place: The node from which Vault clients connect.
+        token: The file that holds the administrator's token, or None.
+        folder: The directory to which the internal CA certificates are written.
     """
     namespace, vault_config = inventory.services["vault"].namespace, inventory.vault
     ca_namespace = inventory.services["cert-manager"].namespace
@@ -99,7 +106,7 @@ class Seals(NamedResourceFactory[None]):
     gone = "sealed servers are restarted"
 
     def __init__(self, servers: VaultServers, kill: Callable[[str, str], None], run: Run) -> None:
-        """kill: deletes a pod, by namespace and name."""
+        """`kill` is a function that deletes a pod, given its namespace and name."""
         super().__init__(run)
         self._servers, self._kill = servers, kill
 
@@ -111,6 +118,7 @@ class Seals(NamedResourceFactory[None]):
             raise CannotObserve(f"the sealing of {name}", self._servers.place.name, str(response))
 
     def _take_away(self, name: str) -> None:
+        """Restart a server's pod unless the server reports that it is unsealed."""
         member = vault.member(self._servers.client(name), name)
         if not isinstance(member, vault.Member) or not member.unsealed:
             self._kill(self._servers.namespace, name)
