@@ -28,7 +28,7 @@ from clusterspec.state.formats import Format
 
 SUFFIX = ".settings.json"
 FORMAT = Format("file of accepted settings", indented=True)
-_ALL = (*SOURCES, HOLDINGS)
+_ALL_SOURCES = (*SOURCES, HOLDINGS)
 _MIN_SECRET_LENGTH = 8
 _MAX_FILE_BYTES = 16 * 2**20
 
@@ -82,7 +82,7 @@ def write(file: Path, settings: Mapping[str, Settings]) -> None:
     FORMAT.write(file, {"settings": settings})
 
 
-def read_current_settings(target: Target, sources: Iterable[str] = _ALL) -> CurrentSettings:
+def read_current_settings(target: Target, sources: Iterable[str] = _ALL_SOURCES) -> CurrentSettings:
     """Read the current settings of all accessible sources. A source that contains a known secret is not recorded."""
     current, secrets = CurrentSettings(), dict[str, str]()
     with ExitStack() as stack, notify_of_secrets(lambda name, value: secrets.update({value: name})):
@@ -110,5 +110,7 @@ def read_current_settings(target: Target, sources: Iterable[str] = _ALL) -> Curr
 def accept_first(target: Target, inventory: Path) -> None:
     """Record the settings of a newly built lab cluster as the baseline, for each source that has no baseline yet."""
     accepted = read(file := file_of(inventory))
-    if new := read_current_settings(target, (source for source in _ALL if source not in accepted)).settings:
+    if new := read_current_settings(
+        target, (source for source in _ALL_SOURCES if source not in accepted)
+    ).settings:
         write(file, {**accepted, **new})

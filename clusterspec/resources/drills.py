@@ -37,9 +37,9 @@ _JOB_DEADLINE_SECONDS = 1200
 _INIT_TIMEOUT_SECONDS = 90.0
 """The timeout of Vault's initialization in seconds. It is not retried: only its first response contains the keys."""
 _SCRATCH = "/scratch"
-_IDLE = ["/bin/sh", "-c", "while :; do sleep 3600; done"]
+_IDLE_COMMAND = ["/bin/sh", "-c", "while :; do sleep 3600; done"]
 _PEER = "http://127.0.0.1:12380"
-_ETCD = f"""
+_ETCD_RESTORE_SCRIPT = f"""
 etcdutl snapshot restore "$1" --data-dir={_SCRATCH}/etcd --name=drill \\
   --initial-cluster=drill={_PEER} --initial-advertise-peer-urls={_PEER}
 etcd --data-dir={_SCRATCH}/etcd --name=drill --listen-peer-urls={_PEER} --initial-advertise-peer-urls={_PEER} \\
@@ -51,11 +51,16 @@ read -r BAO_TOKEN && export BAO_TOKEN VAULT_TOKEN="$BAO_TOKEN"
 exec "$(command -v bao || echo vault)" operator raft snapshot restore -force "$1"
 """
 """Restores a snapshot with the `bao` or `vault` CLI. Each reads environment variables with its own prefix."""
-_PRODUCTS = ("BAO", "VAULT")
+_ENV_PREFIXES = ("BAO", "VAULT")
 _CLI_SETTINGS = {"ADDR": f"https://127.0.0.1:{vault.PORT}", "CACERT": "/vault/tls/ca.crt"}
 """Settings that the CLI needs in the server container. vault-operator sets them only in its sidecar."""
-_RECOVERY = {"secret_shares": None, "secret_threshold": None, "recovery_shares": 1, "recovery_threshold": 1}
-_UNSEALER, _AUTO = ["bank-vaults", "unseal"], "--auto"
+_AUTO_UNSEAL_SHARES = {
+    "secret_shares": None,
+    "secret_threshold": None,
+    "recovery_shares": 1,
+    "recovery_threshold": 1,
+}
+_UNSEAL_COMMAND, _AUTO = ["bank-vaults", "unseal"], "--auto"
 _SHAMIR = "shamir"
 
 
@@ -126,7 +131,7 @@ def build_idle_pod_spec(template: Mapping[str, Any]) -> JsonObject:
     spec["terminationGracePeriodSeconds"] = 0
     spec.setdefault("volumes", []).append({"name": "scratch", "emptyDir": {}})
     for container in spec["containers"]:
-        container["command"] = _IDLE
+        container["command"] = _IDLE_COMMAND
         container.pop("args", None)
         # The restored server needs more resources than the snapshot tool.
         container.setdefault("resources", {}).pop("limits", None)
@@ -178,18 +183,18 @@ def build_standalone_pod_spec(
 
 
 def _is_unsealer(container: Mapping[str, Any]) -> bool:
-    return list(container.get("command") or ())[:2] == _UNSEALER
+    return list(container.get("command") or ())[:2] == _UNSEAL_COMMAND
 
 
 def _isolate_unsealer(container: Mapping[str, Any]) -> JsonObject:
     """Return the bank-vaults sidecar without --init and --raft, so that it does not join the live Vault cluster."""
     auto = [_AUTO] if _AUTO in container["command"] else []
-    return {**container, "command": [*_UNSEALER, *auto]}
+    return {**container, "command": [*_UNSEAL_COMMAND, *auto]}
 
 
 def _prefix_variables(settings: Mapping[str, str]) -> dict[str, str]:
     """Return these settings as environment variables of OpenBao and of Vault."""
-    return {f"{product}_{name}": value for product in _PRODUCTS for name, value in settings.items()}
+    return {f"{product}_{name}": value for product in _ENV_PREFIXES for name, value in settings.items()}
 
 
 class EtcdDrill(Drill):
@@ -205,7 +210,7 @@ class EtcdDrill(Drill):
 
     def restore(self, place: Vantage, snapshot: Snapshot) -> None:
         """Restore a snapshot into a single-member etcd in the idle pod, and start it. Raises CannotObserve."""
-        process = place.run(["/bin/sh", "-euc", _ETCD, "drill", snapshot.file], timeout=120.0)
+        process = place.run(["/bin/sh", "-euc", _ETCD_RESTORE_SCRIPT, "drill", snapshot.file], timeout=120.0)
         if process.returncode:
             raise NotRestored("a restored etcd", place.name, str(process))
 
@@ -268,7 +273,7 @@ def initialize_vault(client: VaultClient, place: Vantage, seal: JsonObject) -> S
     """
     shamir = seal.get("type") == _SHAMIR
     # Other seal types keep their key outside Vault and return only recovery keys.
-    shares = {"secret_shares": seal["n"], "secret_threshold": seal["t"]} if shamir else _RECOVERY
+    shares = {"secret_shares": seal["n"], "secret_threshold": seal["t"]} if shamir else _AUTO_UNSEAL_SHARES
     init_response = _call_vault(client, place, lambda api: api.sys.initialize(**shares))
     token = Secret("the restore test's root token", str(init_response["root_token"]))
     keys = [*(init_response.get("keys_base64") or ()), *(init_response.get("recovery_keys_base64") or ())]

@@ -12,7 +12,7 @@ from clusterspec.resources import objects
 from clusterspec.resources.base import NamedResourceFactory
 from clusterspec.resources.run import Run
 
-_MERGE = "application/merge-patch+json"
+_MERGE_PATCH = "application/merge-patch+json"
 
 
 class OwnerEdits(NamedResourceFactory[None]):
@@ -42,5 +42,5 @@ class OwnerEdits(NamedResourceFactory[None]):
         subject, path = f"the label {OWNER} of {key}", ownership.place(self._api, key)
         patch = {"metadata": {"labels": {OWNER: value}}}
         objects.require_success(
-            self._api, objects.send_request(self._api, "PATCH", path, subject, patch, _MERGE), subject
+            self._api, objects.send_request(self._api, "PATCH", path, subject, patch, _MERGE_PATCH), subject
         )

@@ -13,7 +13,7 @@ from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.resources import objects
 
-_MERGE = "application/merge-patch+json"
+_MERGE_PATCH = "application/merge-patch+json"
 
 
 @contextlib.contextmanager
@@ -56,4 +56,6 @@ def _reconcile(api: Api, resource: JsonObject) -> None:
 
 def _patch(api: Api, path: str, patch: JsonObject) -> None:
     subject = f"a change of {path}"
-    objects.require_success(api, objects.send_request(api, "PATCH", path, subject, patch, _MERGE), subject)
+    objects.require_success(
+        api, objects.send_request(api, "PATCH", path, subject, patch, _MERGE_PATCH), subject
+    )

@@ -18,7 +18,7 @@ from clusterspec.resources.run import Run
 _PARENT_DIRECTORY = "/tmp"  # noqa: S108 - mkdir fails if the name exists
 _MAX_RUNTIME_SECONDS = 1800
 _STARTUP_TIMEOUTS = Timeouts(within=60.0, every=1.0)
-_ENTER = 'PATH=$PATH:$HOME/.local/bin; cd "$0" || exit; '
+_ENTER_DIRECTORY = 'PATH=$PATH:$HOME/.local/bin; cd "$0" || exit; '
 # The log is private because other users can traverse the directory and it may contain a generated password.
 _START = (
     f'(umask 077; : >log); setsid timeout {_MAX_RUNTIME_SECONDS} "$@" >log 2>&1 </dev/null & echo $! >pid'
@@ -73,7 +73,9 @@ class Guest:
 
     def shell(self, script: str, *arguments: str, stdin: bytes | None = None) -> str:
         """Return the output of a script that runs in the folder."""
-        process = self.machine.run(["sh", "-c", _ENTER + script, self.folder, *arguments], stdin=stdin)
+        process = self.machine.run(
+            ["sh", "-c", _ENTER_DIRECTORY + script, self.folder, *arguments], stdin=stdin
+        )
         if process.returncode:
             raise CannotObserve(self.program, self.machine.name, process.stderr.strip() or "a command failed")
         return process.stdout

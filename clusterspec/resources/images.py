@@ -42,10 +42,10 @@ PUSH_REFUSED = Rule(
 SHARED, IMAGE = "clusterspec", "pushed"
 """The two parts of the shared repository's name. In Harbor, the image's own project replaces the first part."""
 _OCI = "application/vnd.oci.image"
-_MANIFEST = f"{_OCI}.manifest.v1+json"
-_HARBOR = "/api/v2.0"
+_MANIFEST_MEDIA_TYPE = f"{_OCI}.manifest.v1+json"
+_HARBOR_API = "/api/v2.0"
 _TIMEOUT_SECONDS = 60.0
-_REMOVED = (HTTPStatus.OK, HTTPStatus.ACCEPTED, HTTPStatus.NOT_FOUND)
+_SUCCESS_OR_NOT_FOUND = (HTTPStatus.OK, HTTPStatus.ACCEPTED, HTTPStatus.NOT_FOUND)
 _FORBIDDEN = (HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN, HTTPStatus.METHOD_NOT_ALLOWED)
 _ADVICE_BY_STATUS: Mapping[int, str] = {
     HTTPStatus.REQUEST_ENTITY_TOO_LARGE: 'set `nginx.ingress.kubernetes.io/proxy-body-size: "0"` on its Ingress',
@@ -95,7 +95,7 @@ class Images(NamedResourceFactory[str]):
 
     @cached_property
     def _is_harbor(self) -> bool:
-        system_info = http.get(self._vantage, f"{self._origin}{_HARBOR}/systeminfo", verify=self._roots)
+        system_info = http.get(self._vantage, f"{self._origin}{_HARBOR_API}/systeminfo", verify=self._roots)
         if isinstance(system_info, NetworkFailure) or system_info.status >= HTTPStatus.INTERNAL_SERVER_ERROR:
             raise CannotObserve(f"the registry {self._host}", self._vantage.name, str(system_info))
         return "auth_mode" in (parse_json_object(system_info.body) or {})
@@ -116,10 +116,10 @@ class Images(NamedResourceFactory[str]):
             "config": _build_descriptor("config.v1+json", config),
             "layers": [_build_descriptor("layer.v1.tar+gzip", blob)],
         }
-        manifest = json.dumps({"schemaVersion": 2, "mediaType": _MANIFEST, **parts}).encode()
+        manifest = json.dumps({"schemaVersion": 2, "mediaType": _MANIFEST_MEDIA_TYPE, **parts}).encode()
         if harbor:
             project = json.dumps({"project_name": self._note(name), "metadata": {"public": "true"}})
-            self._push("POST", f"{_HARBOR}/projects", project.encode(), "application/json")
+            self._push("POST", f"{_HARBOR_API}/projects", project.encode(), "application/json")
         for content in (blob, config):
             # Use only the path of the upload location, so that the password is never sent to another host.
             upload_url = urlsplit(
@@ -128,7 +128,10 @@ class Images(NamedResourceFactory[str]):
             query = "&".join(filter(None, (upload_url.query, f"digest={digest(content)}")))
             self._push("PUT", f"{upload_url.path}?{query}", content)
         self._push(
-            "PUT", f"/v2/{repository}/manifests/{name if harbor else self._note(name)}", manifest, _MANIFEST
+            "PUT",
+            f"/v2/{repository}/manifests/{name if harbor else self._note(name)}",
+            manifest,
+            _MANIFEST_MEDIA_TYPE,
         )
         return f"{self._host}/{repository}@{digest(manifest)}"
 
@@ -150,25 +153,25 @@ class Images(NamedResourceFactory[str]):
         """List the test images of all runs: Harbor project names, or the tags of the shared repository."""
         if self._is_harbor:
             projects = self._request_expecting(
-                "GET", f"{_HARBOR}/projects?name={PREFIX}&page_size=100", (HTTPStatus.OK,)
+                "GET", f"{_HARBOR_API}/projects?name={PREFIX}&page_size=100", (HTTPStatus.OK,)
             )
             return [str(project["name"]) for project in require_object_list(projects.json() or [])]
-        tags = self._request_expecting("GET", f"/v2/{SHARED}/{IMAGE}/tags/list", _REMOVED)
+        tags = self._request_expecting("GET", f"/v2/{SHARED}/{IMAGE}/tags/list", _SUCCESS_OR_NOT_FOUND)
         return (parse_json_object(tags.body) or {}).get("tags") or ()
 
     def _take_away(self, name: str) -> None:
         """Delete a test image, and in Harbor also its project."""
         if self._is_harbor:
             for path in (f"{name}/repositories/{IMAGE}", name):
-                self._request_expecting("DELETE", f"{_HARBOR}/projects/{path}", _REMOVED)
+                self._request_expecting("DELETE", f"{_HARBOR_API}/projects/{path}", _SUCCESS_OR_NOT_FOUND)
             return
         manifests = f"/v2/{SHARED}/{IMAGE}/manifests"
-        manifest = self._request_expecting("GET", f"{manifests}/{name}", _REMOVED)
+        manifest = self._request_expecting("GET", f"{manifests}/{name}", _SUCCESS_OR_NOT_FOUND)
         if manifest.status == HTTPStatus.OK:
-            self._request_expecting("DELETE", f"{manifests}/{digest(manifest.body)}", _REMOVED)
+            self._request_expecting("DELETE", f"{manifests}/{digest(manifest.body)}", _SUCCESS_OR_NOT_FOUND)
 
     def _request_expecting(self, method: str, path: str, expected: Collection[int]) -> Response:
-        reply = self._send(method, path, None, {"Accept": f"{_MANIFEST}, application/json"})
+        reply = self._send(method, path, None, {"Accept": f"{_MANIFEST_MEDIA_TYPE}, application/json"})
         if isinstance(reply, Response) and reply.status in expected:
             return reply
         error = Denied if getattr(reply, "status", 0) in _FORBIDDEN else CannotObserve

@@ -33,7 +33,9 @@ class ScratchKv:
             self._cleanup_folders.append(self._folder)  # a write may succeed even if its response is lost
         reply = self._write_version(name, values)
         if is_first_write and isinstance(reply, VaultRefused):
-            self._cleanup_folders.remove(self._folder)  # with a sealed Vault, cleanup would retry until it times out
+            self._cleanup_folders.remove(
+                self._folder
+            )  # with a sealed Vault, cleanup would retry until it times out
         if isinstance(reply, TimedOut):
             # A busy machine may respond late. Check-and-set prevents the retry from adding a second version.
             last_version = self._versions.get(name, 0)

@@ -19,10 +19,10 @@ from clusterspec.resources.base import NamedResourceFactory
 from clusterspec.resources.run import Run
 from clusterspec.resources.vault import VaultServers
 
-_FORMER = "clusterspec_former_"
-_REFRESH = "clusterspec/refresh"
+_OLD_VALUE_PREFIX = "clusterspec_former_"
+_REFRESH_ANNOTATION = "clusterspec/refresh"
 """External Secrets refreshes an ExternalSecret whenever one of its annotations changes."""
-_MERGE = "application/merge-patch+json"
+_MERGE_PATCH = "application/merge-patch+json"
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,7 +54,7 @@ class PasswordChange(NamedResourceFactory[Secret]):
 
     def __init__(self, servers: VaultServers, stored: PasswordLocation, run: Run) -> None:
         super().__init__(run)
-        self._servers, self.stored, self._old_value_key = servers, stored, _FORMER + stored.property
+        self._servers, self.stored, self._old_value_key = servers, stored, _OLD_VALUE_PREFIX + stored.property
 
     def current(self) -> Secret:
         """Return the password that Vault has. Raises CannotObserve."""
@@ -64,7 +64,10 @@ class PasswordChange(NamedResourceFactory[Secret]):
         """Write a new password, and return it. Raises CannotObserve."""
         values, version = self._read()
         if self._old_value_key in values:
-            reason = f"the secret has the key {self._old_value_key} from another run; remove the key if that run has finished"
+            reason = (
+                f"the secret has the key {self._old_value_key} from another run; remove the key if that run "
+                "has finished"
+            )
             raise CannotObserve(f"a change of {self.stored}", self._servers.place.name, reason)
         name = self._note(self.run.new_name())
         # Put the name in the middle. The start and end of every secret are redacted in all output, so a name in
@@ -113,11 +116,14 @@ class PasswordChange(NamedResourceFactory[Secret]):
             raise CannotObserve(f"{self.stored} ({method})", self._servers.place.name, str(reply))
         return reply
 
-    def _refresh(self, mark: str | None) -> None:
+    def _refresh(self, annotation_value: str | None) -> None:
         """Trigger an ExternalSecret refresh by setting an annotation. None removes the annotation."""
         api, namespace, name = self._servers.api, self.stored.namespace, self.stored.name
         path = f"/apis/{external_secrets.version(api)}/namespaces/{namespace}/externalsecrets/{name}"
-        subject, patch = f"a refresh of {namespace}/{name}", {"metadata": {"annotations": {_REFRESH: mark}}}
+        subject, patch = (
+            f"a refresh of {namespace}/{name}",
+            {"metadata": {"annotations": {_REFRESH_ANNOTATION: annotation_value}}},
+        )
         objects.require_success(
-            api, objects.send_request(api, "PATCH", path, subject, patch, _MERGE), subject
+            api, objects.send_request(api, "PATCH", path, subject, patch, _MERGE_PATCH), subject
         )

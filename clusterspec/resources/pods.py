@@ -22,7 +22,7 @@ from clusterspec.resources.namespaces import Scratch
 
 READY = "pod_ready"
 """The `[timeouts]` key for waiting until a pod is ready."""
-_DEFAULT = Timeouts(within=60.0)
+_DEFAULT_READY_TIMEOUTS = Timeouts(within=60.0)
 _IDLE = "idle"
 
 
@@ -62,7 +62,7 @@ class IdlePods:
                 describe_unready_pod,
                 lambda unready: not unready,
                 expected=f"the pod {pod} is ready",
-                timeouts=self._target.inventory.patience.get(READY, _DEFAULT),
+                timeouts=self._target.inventory.patience.get(READY, _DEFAULT_READY_TIMEOUTS),
                 progress=self._progress,
             )
         except NeverHappened as timeout:

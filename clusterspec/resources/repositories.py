@@ -55,11 +55,11 @@ TOKEN_REFUSED = Rule(
 
 
 _GITEA = Ref("Application", "", "gitea")
-_TOKENS = "/user/settings/applications"
+_APPLICATION_SETTINGS_PATH = "/user/settings/applications"
 _SCOPES = {"scope-repository": "write:repository", "scope-user": "write:user"}
 """The scope fields of the access token form, since Gitea 1.24."""
 _API_TIMEOUT_SECONDS, _TRANSFER_TIMEOUT_SECONDS = 30.0, 600.0
-_SETTINGS = (
+_GIT_CONFIG = (
     *("user.name=clusterspec", "user.email=clusterspec@localhost"),
     # Random bytes cannot be compressed.
     "core.compression=0",
@@ -67,7 +67,7 @@ _SETTINGS = (
 )
 _STALL_SECONDS = 60.0
 """A transfer that stalls for this long has failed."""
-_TOO_LARGE = "raise `nginx.ingress.kubernetes.io/proxy-body-size` of Gitea's Ingress"
+_BODY_SIZE_ADVICE = "raise `nginx.ingress.kubernetes.io/proxy-body-size` of Gitea's Ingress"
 
 
 @dataclass(frozen=True, slots=True)
@@ -142,7 +142,9 @@ class Repository:
         if process.returncode:
             message = "; ".join((*process.stderr.strip().splitlines(), *map(str, relay.failures.values())))
             advice = (
-                _TOO_LARGE if "HTTP 413" in message else "check Gitea's log and the size limit of its Ingress"
+                _BODY_SIZE_ADVICE
+                if "HTTP 413" in message
+                else "check Gitea's log and the size limit of its Ingress"
             )
             raise Found([Finding.of(rule, _GITEA, message, remediation=advice)])
 
@@ -155,7 +157,7 @@ class Repository:
             "NO_PROXY=",
         )
         stall = f"http.lowSpeedTime={deadlines.scale_timeout(_STALL_SECONDS):.0f}"
-        settings = (word for setting in (*_SETTINGS, stall) for word in ("-c", setting))
+        settings = (word for setting in (*_GIT_CONFIG, stall) for word in ("-c", setting))
         return ("env", *isolated_environment, *remote.command(*settings, *arguments))
 
 
@@ -213,7 +215,7 @@ def open_existing_repository(
 
 def _create_token(visitor: Walker, host: str, name: str) -> Secret:
     """Create an access token through Gitea's web form, and read it from the resulting page."""
-    url = f"https://{host}{_TOKENS}"
+    url = f"https://{host}{_APPLICATION_SETTINGS_PATH}"
     page = visitor.get(url)
     if isinstance(page, Page) and page.status == HTTPStatus.OK:
         inputs = (element.attributes for element in elements(page.text))
@@ -225,4 +227,6 @@ def _create_token(visitor: Walker, host: str, name: str) -> Secret:
     if isinstance(page, Page) and (token := extract_text(page.text, "flash-info")):
         return Secret("gitea-token", token)
     reason = (isinstance(page, Page) and extract_text(page.text, "flash-error")) or str(page)
-    raise Found([Finding.of(TOKEN_REFUSED, _GITEA, f"{_TOKENS} shows no new token: {reason}")])
+    raise Found(
+        [Finding.of(TOKEN_REFUSED, _GITEA, f"{_APPLICATION_SETTINGS_PATH} shows no new token: {reason}")]
+    )

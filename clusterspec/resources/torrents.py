@@ -27,10 +27,10 @@ from clusterspec.resources.guests import Guests
 TRACKER, PEER = 6969, 6899
 """The TCP ports that must be open on that machine."""
 _API_PORT = 8099
-_SIZE = 256 * 1024
+_TORRENT_BYTES = 256 * 1024
 _UPLOAD_LIMIT = 1024
 """The seed's upload limit in bytes per second. It keeps a peer connected long enough to be observed."""
-_NO_TORRENT = bytes(19) + b"\x01"
+_DUMMY_INFO_HASH = bytes(19) + b"\x01"
 """A dummy info hash, announced only to learn which source address the tracker sees."""
 _PEERS = re.compile(rb"5:peers(\d+):")
 _SETTINGS = f"""\
@@ -103,7 +103,7 @@ class Swarm:
     @property
     def url(self) -> str:
         """An announce URL that the tracker serves to any client."""
-        return self._build_announce_url(_NO_TORRENT, self.address)
+        return self._build_announce_url(_DUMMY_INFO_HASH, self.address)
 
     def progress(self) -> float:
         """Return the fraction of the torrent that the cluster has downloaded and verified."""
@@ -124,7 +124,7 @@ class Swarm:
 
     def address_of(self, place: Vantage) -> frozenset[str]:
         """Return the source address that the tracker sees for a vantage point. Call this once, before using `url`."""
-        return self._require_peers(self._query_peers(place, _NO_TORRENT))
+        return self._require_peers(self._query_peers(place, _DUMMY_INFO_HASH))
 
     def _require_peers(self, peers: frozenset[str]) -> frozenset[str]:
         if not peers:
@@ -155,11 +155,11 @@ class Torrents(NamedResourceFactory[Swarm]):
 
     def make(self) -> Swarm:
         """Start a tracker and a slow seed, and let the cluster download from them. Raises CannotObserve."""
-        name, content = self._note(self.run.new_name()), secrets.token_bytes(_SIZE)
+        name, content = self._note(self.run.new_name()), secrets.token_bytes(_TORRENT_BYTES)
         info = b"d6:lengthi%de4:name%b12:piece lengthi%de6:pieces%b7:privatei1ee" % (
-            _SIZE,
+            _TORRENT_BYTES,
             _bencode(name.encode()),
-            _SIZE,
+            _TORRENT_BYTES,
             _bencode(_sha1(content)),
         )
         announce = f"http://{self._address}:{TRACKER}/announce".encode()
@@ -171,7 +171,7 @@ class Torrents(NamedResourceFactory[Swarm]):
 
     def _start_tracker(self, torrent: bytes) -> None:
         tracker = self._guests.make("opentracker")
-        tracker.write("torrents", f"{torrent.hex()}\n{_NO_TORRENT.hex()}\n".encode())
+        tracker.write("torrents", f"{torrent.hex()}\n{_DUMMY_INFO_HASH.hex()}\n".encode())
         tracker.shell("chmod 644 torrents")
         # Debian's build tracks only allowlisted torrents. If started as root, it chroots and switches to user nobody.
         tracker.start("-p", str(TRACKER), "-d", ".", "-u", "nobody", "-w", "torrents")

@@ -25,17 +25,17 @@ class TunnelOutages(NamedResourceFactory[str]):
     def make(self, pod: Running, address: str) -> str:
         """Take down the interface by which a pod reaches an address; return its name. Raises CannotObserve."""
         subject = f"the tunnel of {pod.namespace}/{pod.name}"
-        client = next((container for container in pod.containers if container.routes), None)
-        if client is None:
+        vpn_container = next((container for container in pod.containers if container.routes), None)
+        if vpn_container is None:
             raise CannotObserve(subject, self._api.vantage.name, "no container has the capability NET_ADMIN")
-        vantage = vantages.in_pod(self._target, pod.namespace, pod.name, container=client.name)
-        hop = routes.hops(vantage, [address])[address]
-        if not isinstance(hop, routes.Hop):
-            raise CannotObserve(subject, vantage.name, str(hop))
+        container_shell = vantages.in_pod(self._target, pod.namespace, pod.name, container=vpn_container.name)
+        route = routes.hops(container_shell, [address])[address]
+        if not isinstance(route, routes.Hop):
+            raise CannotObserve(subject, container_shell.name, str(route))
         self._note(f"/api/v1/namespaces/{pod.namespace}/pods/{pod.name}")
-        if (process := vantage.run(["ip", "link", "set", hop.interface, "down"])).returncode:
-            raise CannotObserve(subject, vantage.name, str(process))
-        return hop.interface
+        if (process := container_shell.run(["ip", "link", "set", route.interface, "down"])).returncode:
+            raise CannotObserve(subject, container_shell.name, str(process))
+        return route.interface
 
     def _take_away(self, name: str) -> None:
         """Delete the pod, whose API path is `name`, so that its replacement has a working tunnel."""

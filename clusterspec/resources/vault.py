@@ -23,7 +23,7 @@ from clusterspec.resources.base import NamedResourceFactory
 from clusterspec.resources.run import Run
 
 CREDENTIAL = "vault-root"
-_NO_ADDRESS = "None"
+_HEADLESS_CLUSTER_IP = "None"
 
 
 @dataclass(frozen=True, slots=True)
@@ -65,7 +65,7 @@ class VaultServers:
 
     def _resolve_address(self, name: str) -> str:
         service = kubernetes.service(self.api, self.namespace, name)
-        if service and service.cluster_ip not in {"", _NO_ADDRESS}:
+        if service and service.cluster_ip not in {"", _HEADLESS_CLUSTER_IP}:
             return service.cluster_ip
         pods = kubernetes.pods(self.api, self.namespace)
         pod_ip = next((pod.ip for pod in pods if pod.name == name and pod.ip), "")
