@@ -51,7 +51,7 @@ class Settings:
         return tuple(map(self._configure_rule, rules))
 
     def _configure_rule(self, rule: Decision) -> Decision:
-        """Apply the settings to one rule. An explicitly enabled rule also reports minor violations, and never just warns."""
+        """Apply the settings to one rule. An explicitly enabled rule fails on any violation, even a minor one."""
         if not self.is_on(rule):
             return replace(rule, reads=(), applies=switched_off)
         by_default = {rule.slug, ALL}.isdisjoint(self.enable)

@@ -85,6 +85,7 @@ class Guests(NamedResourceFactory[Guest]):
     """Creates and removes the working directories of helper programs on one machine."""
 
     gone = "the scenario's programs have exited"
+    """The state that cleanup waits for, as shown in progress and error messages."""
 
     def __init__(self, machine: Vantage, run: Run) -> None:
         super().__init__(run)

@@ -76,6 +76,7 @@ class Images(NamedResourceFactory[str]):
     """Pushes test images, which contain only random data."""
 
     gone = "the registry has removed the scenario's image"
+    """The state that cleanup waits for, as shown in progress and error messages."""
 
     def __init__(
         self, run: Run, vantage: Vantage, origin: str, roots: Path | None, administrator: Callable[[], Access]

@@ -23,6 +23,7 @@ class RestoringPower(NamedResourceFactory[None]):
     """
 
     gone = "the API has no status from before the power cut"
+    """The state that cleanup waits for, as shown in progress and error messages."""
 
     def __init__(self, power: Power, api: Api, timeouts: Timeouts, run: Run) -> None:
         """`timeouts` limits the wait for a machine's status to be updated after it is powered on."""
@@ -58,7 +59,7 @@ class RestoringPower(NamedResourceFactory[None]):
             self._power.on(node)
 
     def _take_away(self, name: str) -> None:
-        """Raise CannotObserve, so that cleanup retries, while the API still shows a status from before the power cut."""
+        """Raise CannotObserve, so that cleanup retries, while the API shows a status from before the power cut."""
         if stale := self._find_stale_status(name):
             raise CannotObserve("the status after a power cut", self._api.vantage.name, ", ".join(stale))
 

@@ -70,7 +70,7 @@ class Products:
         return self._stack.enter_context(open_reader(servers.client()))
 
     def settings(self, source: str) -> Settings:
-        """Return the settings of one of `SOURCES`, or `HOLDINGS`."""
+        """Return the settings of one of `SOURCES`, or of `HOLDINGS` (objects such as PVCs and workloads)."""
         read = {
             VAULT: lambda: platform.read_vault_settings(self.vault()),
             IDENTITY: self._read_identity_settings,

@@ -165,6 +165,7 @@ class Repositories(NamedResourceFactory[Repository]):
     """Creates repositories as a signed-in user."""
 
     gone = "Gitea has removed the scenario's repository"
+    """The state that cleanup waits for, as shown in progress and error messages."""
 
     def __init__(self, run: Run, roots: Path | None, folder: Path) -> None:
         """`roots` is the trusted CA bundle (None for the system's), and `folder` holds the local checkouts."""

@@ -92,6 +92,7 @@ class Folders(NamedResourceFactory[str]):
     """Creates folders and devices in the cluster's Syncthing."""
 
     gone = "Syncthing has removed the scenario's folder"
+    """The state that cleanup waits for, as shown in progress and error messages."""
 
     def __init__(self, cluster: Client, shell: Callable[[], Vantage], guests: Guests, address: str) -> None:
         """Create a folder factory.

@@ -17,6 +17,7 @@ class TunnelOutages(NamedResourceFactory[str]):
     """Takes down tunnel interfaces in pods. If the run is killed, the VPN client's health check restores the tunnel."""
 
     gone = "the pod with the cut tunnel is deleted"
+    """The state that cleanup waits for, as shown in progress and error messages."""
 
     def __init__(self, target: Target, api: Api, run: Run) -> None:
         super().__init__(run)

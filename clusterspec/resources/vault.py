@@ -104,6 +104,7 @@ class Seals(NamedResourceFactory[None]):
     """Seals servers. Afterwards, a server that is still sealed is restarted and unseals itself."""
 
     gone = "sealed servers are restarted"
+    """The state that cleanup waits for, as shown in progress and error messages."""
 
     def __init__(self, servers: VaultServers, kill: Callable[[str, str], None], run: Run) -> None:
         """`kill` is a function that deletes a pod, given its namespace and name."""

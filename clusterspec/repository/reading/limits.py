@@ -25,7 +25,7 @@ PARSE_SECONDS = 5
 QUICK_SOURCE = 16 * 1024
 """Files up to this many bytes always parse within the time limit."""
 RULE_SECONDS = 60
-"""Time limit for evaluating one rule."""
+"""CPU time limit for evaluating one rule."""
 RENDER_SECONDS = 600
 """Wall-clock limit for a render, generous enough for a busy machine."""
 RENDER_PROCESSOR_SECONDS = 60

@@ -15,7 +15,7 @@ _POD_SCHEMA = """
 spec{} spec.containers[] spec.containers.*{} spec.containers.*.image" spec.containers.*.env[] spec.containers.*.env.*{}
 spec.initContainers[] spec.initContainers.*{} spec.initContainers.*.image" spec.volumes[] spec.volumes.*{}
 """
-_EXTERNAL_SECRET_SCHEMA = (
+_ESO_SCHEMA = (
     "spec{} spec.secretStoreRef{} spec.data[] spec.data.*{} spec.dataFrom[] spec.dataFrom.*{} spec.target{}"
 )
 _FLUX_COMMON_SCHEMA = 'spec{} spec.dependsOn[] spec.dependsOn.*{} spec.timeout" spec.interval"'
@@ -43,7 +43,7 @@ _SCHEMAS: Mapping[tuple[str, str], str] = {
     ("batch", "CronJob"): _build_pod_schema("spec", "jobTemplate", "spec", "template"),
     ("batch", "Job"): _build_pod_schema("spec", "template"),
     ("cert-manager.io", "Certificate"): "spec{} spec.issuerRef{}",
-    ("external-secrets.io", "ExternalSecret"): _EXTERNAL_SECRET_SCHEMA,
+    ("external-secrets.io", "ExternalSecret"): _ESO_SCHEMA,
     ("helm.toolkit.fluxcd.io", "HelmRelease"): _FLUX_COMMON_SCHEMA
     + " spec.chart{} spec.chart.spec{} spec.chart.spec.sourceRef{} spec.chartRef{} spec.values{} spec.valuesFrom[]",
     ("kustomize.toolkit.fluxcd.io", "Kustomization"): _FLUX_COMMON_SCHEMA

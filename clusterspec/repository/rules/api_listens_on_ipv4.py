@@ -1,4 +1,4 @@
-"""The Kubernetes API listens on IPv4."""
+"""Repository rule: the Kubernetes API listens on IPv4."""
 
 from __future__ import annotations
 
@@ -42,6 +42,7 @@ def _skip_reason(repo: Repository) -> str:
 DECISION = Decision(
     slug="api-listens-on-ipv4",
     optional=True,
+    # An unreadable file that matches this pattern could hide a violation.
     signs=r"(?i)bind|apiserver",
     incident="apiserver-ipv6-bind",
     reads=("yaml", "hcl"),

@@ -1,4 +1,4 @@
-"""The PowerDNS manifests have the settings that DNS zone transfers (AXFR) require."""
+"""Repository rule: the PowerDNS manifests have the settings that DNS zone transfers (AXFR) require."""
 
 from __future__ import annotations
 
@@ -161,6 +161,7 @@ def _check_kubelet(repo: Repository, server: Server) -> Iterator[Violation]:
 DECISION = Decision(
     slug="axfr-requirements",
     optional=True,
+    # An unreadable file that matches this pattern could hide a violation.
     signs=r"(?i)pdns|powerdns|mtu|dnsproxy",
     incident="axfr-pmtud-blackhole",
     reads=("yaml", "rendered", "hcl"),

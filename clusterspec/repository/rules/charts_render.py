@@ -1,4 +1,4 @@
-"""The repository's Helm charts can be rendered."""
+"""Repository rule: the repository's Helm charts can be rendered."""
 
 from __future__ import annotations
 
@@ -23,6 +23,7 @@ def check(repo: Repository) -> Iterator[Violation]:
 
 DECISION = Decision(
     slug="charts-render",
+    # An unreadable file that matches this pattern could hide a violation.
     signs=r"\.Values\b",
     incident="chart-does-not-render",
     check=check,

@@ -1,4 +1,4 @@
-"""Terraform waits for the first control-plane node, not the VIP, before it installs the CNI.
+"""Repository rule: Terraform waits for the first control-plane node, not the VIP, before it installs the CNI.
 
 The API server VIP may itself need the CNI, so waiting for the VIP can deadlock. A "gate" is a Terraform resource
 whose provisioner does the waiting. A "layer" is a Terraform root module in a numbered folder (01-…, 02-…).
@@ -97,6 +97,7 @@ def _skip_reason(repo: Repository) -> str:
 DECISION = Decision(
     slug="cni-after-first-controller",
     optional=True,
+    # An unreadable file that matches this pattern could hide a violation.
     signs=r"(?i)cni|cilium",
     incident="vip-waits-for-cni",
     reads=("hcl", "shell"),

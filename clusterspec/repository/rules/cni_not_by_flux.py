@@ -1,4 +1,4 @@
-"""Flux does not manage the CNI.
+"""Repository rule: Flux does not manage the CNI.
 
 Flux's own pods need the CNI, so Terraform installs it first, in the root module numbered 01 ("layer 01").
 """
@@ -34,6 +34,7 @@ PROGRAMS = {
 }
 """Names of CNI workloads, for installations without a chart."""
 SATISFIES = "the CNI installed by Terraform layer 01 instead of Flux"
+"""The expected state, which is shown with a violation."""
 
 
 def check(repo: Repository) -> Iterator[Violation]:
@@ -56,7 +57,8 @@ def check(repo: Repository) -> Iterator[Violation]:
 DECISION = Decision(
     slug="cni-not-by-flux",
     optional=True,
-    of_flux=True,
+    of_flux=True,  # Checks only objects that Flux applies.
+    # An unreadable file that matches this pattern could hide a violation.
     signs="|".join(sorted(CHARTS | PROGRAMS)),
     incident="flux-manages-cni",
     applies=_graph.no_cluster,

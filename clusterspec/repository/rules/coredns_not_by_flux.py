@@ -1,4 +1,4 @@
-"""Flux does not manage CoreDNS."""
+"""Repository rule: Flux does not manage CoreDNS."""
 
 from __future__ import annotations
 
@@ -10,6 +10,7 @@ from clusterspec.repository.rules import _charts, _graph
 
 KINDS = ("ConfigMap", "DaemonSet", "Deployment", "Service")
 SATISFIES = "CoreDNS managed by Talos, with any customisation in the machine configuration"
+"""The expected state, which is shown with a violation."""
 
 
 def check(repo: Repository) -> Iterator[Violation]:
@@ -29,7 +30,8 @@ def check(repo: Repository) -> Iterator[Violation]:
 DECISION = Decision(
     slug="coredns-not-by-flux",
     optional=True,
-    of_flux=True,
+    of_flux=True,  # Checks only objects that Flux applies.
+    # An unreadable file that matches this pattern could hide a violation.
     signs="coredns|kube-dns",
     incident="coredns-two-masters",
     applies=_graph.no_cluster,

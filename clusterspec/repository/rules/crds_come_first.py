@@ -1,4 +1,4 @@
-"""Flux applies each CRD before the custom resources that need it.
+"""Repository rule: Flux applies each CRD before the custom resources that need it.
 
 An object's ``renderer`` is the "namespace/name" of the Flux Kustomization that applies the object.
 """
@@ -239,8 +239,8 @@ def _group_custom_resources(cluster: Cluster) -> Mapping[tuple[str, str], list[O
 
 DECISION = Decision(
     slug="crds-come-first",
-    of_flux=True,
-    warns=True,
+    of_flux=True,  # Checks only objects that Flux applies.
+    warns=True,  # Violations are warnings by default.
     incident="crd-before-cr",
     applies=_graph.no_cluster,
     check=check,

@@ -1,4 +1,4 @@
-"""Flux dependencies exist and have no cycles."""
+"""Repository rule: Flux dependencies exist and have no cycles."""
 
 from __future__ import annotations
 
@@ -124,7 +124,8 @@ def _walk(
 
 DECISION = Decision(
     slug="dependencies-lead-somewhere",
-    of_flux=True,
+    of_flux=True,  # Checks only objects that Flux applies.
+    # An unreadable file that matches this pattern could hide a violation.
     signs="dependsOn",
     incident="dependson-cycle",
     applies=_graph.no_cluster,

@@ -1,4 +1,4 @@
-"""Markdown documents contain no outdated IP addresses from before a network was renumbered."""
+"""Repository rule: Markdown documents contain no outdated IP addresses from before a network was renumbered."""
 
 from __future__ import annotations
 
@@ -52,6 +52,7 @@ def _is_same_private_range(address: IPv4Address, current_address: IPv4Address) -
 DECISION = Decision(
     slug="documents-name-real-addresses",
     optional=True,
+    # An unreadable file that matches this pattern could hide a violation.
     signs=r"\d\.\d+\.\d+\.\d",
     incident="forward-wrong-vip-after-renumber",
     reads=("yaml", "hcl", "markdown"),

@@ -1,4 +1,4 @@
-"""Links in documents lead to existing files."""
+"""Repository rule: links in documents lead to existing files."""
 
 from __future__ import annotations
 

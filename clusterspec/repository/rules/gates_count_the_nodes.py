@@ -1,4 +1,4 @@
-"""Bootstrap gates expect the configured number of nodes.
+"""Repository rule: bootstrap gates expect the configured number of nodes.
 
 A "gate" is a script line that waits until `kubectl get nodes` returns a certain count. A "layer" is a Terraform
 root module in a numbered folder (01-…, 02-…).
@@ -78,6 +78,7 @@ def _skip_reason(repo: Repository) -> str:
 DECISION = Decision(
     slug="gates-count-the-nodes",
     optional=True,
+    # An unreadable file that matches this pattern could hide a violation.
     signs=r"(?i)node",
     incident="node-count-mismatch",
     reads=("hcl", "shell"),

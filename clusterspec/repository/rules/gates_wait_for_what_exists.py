@@ -1,4 +1,4 @@
-"""Bootstrap gates wait for objects that the manifests create.
+"""Repository rule: bootstrap gates wait for objects that the manifests create.
 
 A "gate" is a script command that blocks until something is ready, such as `kubectl wait` or `curl` in a loop. A
 gate with a wrong name or address can never pass.

@@ -1,4 +1,4 @@
-"""Generated credentials are refreshed at most once a year.
+"""Repository rule: generated credentials are refreshed at most once a year.
 
 An ExternalSecret that uses a random generator gets a new value at every refresh.
 """
@@ -18,6 +18,7 @@ DEFAULT = 3600.0
 RANDOM = {"Password", "SSHKey", "UUID"}
 """Generator kinds that produce random values. Other generators fetch expiring tokens, which must be refreshed."""
 SATISFIES = "a refreshInterval of 8760h or more (or 0), refreshPolicy CreatedOnce, or the value kept in Vault"
+"""The expected state, which is shown with a violation."""
 
 
 def check(repo: Repository) -> Iterator[Violation | Unsure]:
@@ -48,6 +49,7 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
 
 DECISION = Decision(
     slug="generators-do-not-rotate",
+    # An unreadable file that matches this pattern could hide a violation.
     signs="generatorRef",
     incident="eso-generator-rotates",
     applies=lambda repo: (
@@ -55,5 +57,5 @@ DECISION = Decision(
         if any(True for secret in _secrets.list_external_secrets(repo) for _ in _secrets.generators(secret))
         else "no ExternalSecret takes its value from a generator"
     ),
-    check=_parked.only_applied(check),
+    check=_parked.only_applied(check),  # Findings in files that are not deployed count as minor.
 )

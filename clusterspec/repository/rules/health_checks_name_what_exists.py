@@ -1,4 +1,4 @@
-"""The healthChecks of Flux Kustomizations refer to objects that exist."""
+"""Repository rule: the healthChecks of Flux Kustomizations refer to objects that exist."""
 
 from __future__ import annotations
 
@@ -146,9 +146,10 @@ def _may_come_from_operator(cluster: Cluster, target: Reference) -> bool:
 
 DECISION = Decision(
     slug="health-checks-name-what-exists",
-    of_flux=True,
+    of_flux=True,  # Checks only objects that Flux applies.
+    # An unreadable file that matches this pattern could hide a violation.
     signs="healthChecks",
-    warns=True,
+    warns=True,  # Violations are warnings by default.
     incident="health-check-of-nothing",
     applies=lambda repo: (
         _graph.no_cluster(repo)

@@ -1,4 +1,4 @@
-"""Every referenced cert-manager Issuer or ClusterIssuer exists."""
+"""Repository rule: every referenced cert-manager Issuer or ClusterIssuer exists."""
 
 from __future__ import annotations
 
@@ -74,8 +74,9 @@ def _find_creating_release(repo: Repository, name: str) -> str:
 
 DECISION = Decision(
     slug="issuers-exist",
+    # An unreadable file that matches this pattern could hide a violation.
     signs=r"issuerRef|cert-manager\.io/(?:cluster-)?issuer",
     incident="issuer-missing",
     applies=_skip_reason,
-    check=_parked.only_applied(check),
+    check=_parked.only_applied(check),  # Findings in files that are not deployed count as minor.
 )

@@ -1,4 +1,4 @@
-"""Flux applies no self-deleting Job and no Velero Restore."""
+"""Repository rule: Flux applies no self-deleting Job and no Velero Restore."""
 
 from __future__ import annotations
 
@@ -26,7 +26,8 @@ def check(repo: Repository) -> Iterator[Violation]:
 
 DECISION = Decision(
     slug="jobs-run-once",
-    of_flux=True,
+    of_flux=True,  # Checks only objects that Flux applies.
+    # An unreadable file that matches this pattern could hide a violation.
     signs=kinds("Job", "Restore"),
     incident="restore-lives-in-git",
     applies=_graph.no_cluster,

@@ -1,4 +1,4 @@
-"""Every Flux Kustomization is reachable from a cluster's root Kustomization.
+"""Repository rule: every Flux Kustomization is reachable from a cluster's root Kustomization.
 
 A reachable Kustomization is called "rooted". Files that the owner has deliberately disabled ("parked") are exempt.
 """
@@ -70,7 +70,8 @@ def _find_unrooted_cluster(repo: Repository, kustomization: FluxKustomization) -
 
 DECISION = Decision(
     slug="kustomizations-are-rooted",
-    of_flux=True,
+    of_flux=True,  # Checks only objects that Flux applies.
+    # An unreadable file that matches this pattern could hide a violation.
     signs="kustomize.toolkit",
     incident="orphan-kustomization",
     applies=_graph.no_cluster,

@@ -1,4 +1,4 @@
-"""A Terraform layer depends only on lower-numbered layers.
+"""Repository rule: a Terraform layer depends only on lower-numbered layers.
 
 A "layer" is a Terraform root module in a numbered folder (01-…, 02-…). Layers are applied in numeric order.
 """

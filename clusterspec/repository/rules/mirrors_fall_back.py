@@ -1,4 +1,4 @@
-"""Registry mirrors have a fallback."""
+"""Repository rule: registry mirrors have a fallback."""
 
 from __future__ import annotations
 
@@ -51,6 +51,7 @@ def mirrors(repo: Repository) -> Iterator[tuple[str, dict[str, Any], Place]]:
 DECISION = Decision(
     slug="mirrors-fall-back",
     optional=True,
+    # An unreadable file that matches this pattern could hide a violation.
     signs=r"(?i)mirror",
     incident="mirror-without-fallback",
     reads=("yaml", "hcl"),

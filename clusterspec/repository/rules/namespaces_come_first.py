@@ -1,4 +1,4 @@
-"""Flux applies each Namespace before the objects in it.
+"""Repository rule: Flux applies each Namespace before the objects in it.
 
 An object's ``renderer`` is the "namespace/name" of the Flux Kustomization that applies the object.
 """
@@ -71,11 +71,12 @@ def _find_namespace_creators(repo: Repository, cluster: Cluster) -> dict[str, se
 
 DECISION = Decision(
     slug="namespaces-come-first",
-    of_flux=True,
+    of_flux=True,  # Checks only objects that Flux applies.
+    # An unreadable file that matches this pattern could hide a violation.
     signs="namespace",
-    warns=True,
+    warns=True,  # Violations are warnings by default.
     incident="namespace-after-its-objects",
     applies=_graph.no_cluster,
-    only_where_read=True,
+    only_where_read=True,  # Cases that cannot be determined (`Unsure`) do not affect the verdict.
     check=check,
 )

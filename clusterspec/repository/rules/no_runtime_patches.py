@@ -1,4 +1,4 @@
-"""Talos configuration is not patched at run time."""
+"""Repository rule: Talos configuration is not patched at run time."""
 
 from __future__ import annotations
 
@@ -9,6 +9,7 @@ from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _machines
 
 SATISFIES = "the same settings in the initial machine configuration"
+"""The expected state, which is shown with a violation."""
 
 
 def check(repo: Repository) -> Iterator[Violation]:
@@ -31,6 +32,7 @@ def check(repo: Repository) -> Iterator[Violation]:
 DECISION = Decision(
     slug="no-runtime-patches",
     optional=True,
+    # An unreadable file that matches this pattern could hide a violation.
     signs=r"talos",
     incident="talos-mount-race",
     reads=("hcl", "shell"),

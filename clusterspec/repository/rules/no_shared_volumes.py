@@ -1,4 +1,4 @@
-"""No PVC requests ReadWriteMany from a StorageClass that does not support it."""
+"""Repository rule: no PVC requests ReadWriteMany from a StorageClass that does not support it."""
 
 from __future__ import annotations
 
@@ -13,6 +13,7 @@ from clusterspec.repository.rules._claims import Claim
 SHARING = re.compile(r"nfs|smb|cifs|cephfs|\.file\.|glusterfs", re.IGNORECASE)
 """Provisioners and drivers whose volumes may be shared."""
 SATISFIES = "ReadWriteOnce, or a StorageClass that supports sharing, such as NFS"
+"""The expected state, which is shown with a violation."""
 
 
 def check(repo: Repository) -> Iterator[Violation]:
@@ -42,6 +43,7 @@ def _can_share(repo: Repository, pvc: Claim) -> bool:
 DECISION = Decision(
     slug="no-shared-volumes",
     optional=True,
+    # An unreadable file that matches this pattern could hide a violation.
     signs=r"ReadWriteMany|RWX",
     incident="rwx-not-available",
     applies=lambda repo: "" if next(_claims.claims(repo), None) else "this repository has no PVCs",

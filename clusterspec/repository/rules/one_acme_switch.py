@@ -1,4 +1,4 @@
-"""A single setting selects the ACME environment (staging or production) for a cluster."""
+"""Repository rule: a single setting selects the ACME environment (staging or production) for a cluster."""
 
 from __future__ import annotations
 
@@ -13,6 +13,7 @@ from clusterspec.repository.values import Object
 
 CHOICE = re.compile(r"(?:^|/)(staging|production|prod)/?$")
 SATISFIES = "a single setting that selects the ACME environment for both issuers and trust bundles"
+"""The expected state, which is shown with a violation."""
 
 
 def check(repo: Repository) -> Iterator[Violation]:
@@ -69,6 +70,7 @@ def _has_acme_objects(cluster: Cluster, kustomization_name: str) -> bool:
 DECISION = Decision(
     slug="one-acme-switch",
     optional=True,
+    # An unreadable file that matches this pattern could hide a violation.
     signs=r"(?i)issuer",
     incident="profile-mixed",
     applies=lambda repo: (

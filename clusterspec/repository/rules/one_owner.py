@@ -1,4 +1,4 @@
-"""Every object is applied by only one Flux Kustomization.
+"""Repository rule: every object is applied by only one Flux Kustomization.
 
 An object's ``renderer`` is the "namespace/name" of the Kustomization that applies the object.
 """
@@ -64,7 +64,7 @@ def _is_shared(obj: Object) -> bool:
 
 DECISION = Decision(
     slug="one-owner",
-    of_flux=True,
+    of_flux=True,  # Checks only objects that Flux applies.
     incident="duplicate-owner-war",
     applies=_graph.no_cluster,
     check=check,

@@ -1,4 +1,4 @@
-"""ACME issuers use DNS-01 only."""
+"""Repository rule: ACME issuers use DNS-01 only."""
 
 from __future__ import annotations
 
@@ -9,6 +9,7 @@ from clusterspec.repository.repository import Repository
 from clusterspec.repository.values import Object, maps, walk
 
 SATISFIES = "a dns01 solver"
+"""The expected state, which is shown with a violation."""
 ISSUERS = {"ClusterIssuer", "Issuer"}
 
 
@@ -41,6 +42,7 @@ def _find_acme_issuers(repo: Repository) -> Iterator[Object]:
 DECISION = Decision(
     slug="only-dns01",
     optional=True,
+    # An unreadable file that matches this pattern could hide a violation.
     signs=r"(?i)http01|acme",
     incident="http01-unreachable",
     applies=lambda repo: "" if next(_find_acme_issuers(repo), None) else "no ACME issuer is configured here",

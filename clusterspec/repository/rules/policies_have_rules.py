@@ -1,4 +1,4 @@
-"""Every Cilium network policy and Kyverno policy contains at least one rule."""
+"""Repository rule: every Cilium network policy and Kyverno policy contains at least one rule."""
 
 from __future__ import annotations
 
@@ -39,7 +39,8 @@ def check(repo: Repository) -> Iterator[Violation]:
 
 DECISION = Decision(
     slug="policies-have-rules",
+    # An unreadable file that matches this pattern could hide a violation.
     signs=kinds(*(kind for _, kind in _RULES)),
     incident="policy-without-rule",
-    check=_parked.only_applied(check),
+    check=_parked.only_applied(check),  # Findings in files that are not deployed count as minor.
 )

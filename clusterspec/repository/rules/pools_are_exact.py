@@ -1,4 +1,4 @@
-"""Load balancer address pools (MetalLB and Cilium) are valid and do not overlap.
+"""Repository rule: load balancer address pools (MetalLB and Cilium) are valid and do not overlap.
 
 In an ``AddressRange``, ``said`` is the range as text, and ``ends`` holds its first and last address. ``is_other``
 marks a range that cannot be checked, because it is IPv6 or contains a variable.
@@ -167,7 +167,8 @@ def _find_requests_in(
 
 DECISION = Decision(
     slug="pools-are-exact",
-    of_flux=True,
+    of_flux=True,  # Checks only objects that Flux applies.
+    # An unreadable file that matches this pattern could hide a violation.
     signs=r"(?i)IPAddressPool|IPPool|loadBalancerIP|address-pool|lb-?ipam",
     incident="address-pool-drift",
     applies=_pools.why_not_applicable,

@@ -1,4 +1,4 @@
-"""Advertised Tailscale subnet routes are valid and cover the load balancer address pools."""
+"""Repository rule: advertised Tailscale subnet routes are valid and cover the load balancer address pools."""
 
 from __future__ import annotations
 
@@ -94,6 +94,7 @@ def _parse_network(route_text: str) -> IPv4Network | None:
 DECISION = Decision(
     slug="routes-cover-the-pools",
     optional=True,
+    # An unreadable file that matches this pattern could hide a violation.
     signs=r"(?i)advertise|TS_ROUTES|Pool\b",
     incident="tailscale-bad-cidr",
     reads=("yaml", "rendered", "hcl", "shell"),

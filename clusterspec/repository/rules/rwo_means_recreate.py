@@ -1,4 +1,4 @@
-"""Deployments with a ReadWriteOnce volume use the Recreate strategy.
+"""Repository rule: Deployments with a ReadWriteOnce volume use the Recreate strategy.
 
 A rolling update can deadlock: the new pod waits for the volume, and the old pod keeps the volume until the new pod
 is ready.
@@ -20,6 +20,7 @@ from clusterspec.repository.rules._words import as_mapping, is_off
 from clusterspec.repository.values import Object, get, maps, walk
 
 SATISFIES = "strategy Recreate"
+"""The expected state, which is shown with a violation."""
 _HABIT = "rolling updates"
 """The label under which the report lists many violations of this rule as one entry."""
 _STATEFULSET_TYPES = ("statefulset", "sts")
@@ -262,13 +263,14 @@ def _format_path(path: tuple[str | int, ...]) -> str:
 
 DECISION = Decision(
     slug="rwo-means-recreate",
+    # An unreadable file that matches this pattern could hide a violation.
     signs="claimName|persistence",
-    warns=True,
+    warns=True,  # Violations are warnings by default.
     incident="rwo-rolling-deadlock",
     applies=lambda repo: (
         ""
         if repo.releases or repo.kinds("Deployment")
         else "this repository has no Deployments or Helm releases"
     ),
-    check=_parked.only_applied(check),
+    check=_parked.only_applied(check),  # Findings in files that are not deployed count as minor.
 )

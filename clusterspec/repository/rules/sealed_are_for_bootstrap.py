@@ -1,4 +1,4 @@
-"""Only bootstrap secrets are SealedSecrets.
+"""Repository rule: only bootstrap secrets are SealedSecrets.
 
 A secret that is needed before Vault's secret store is ready must be a SealedSecret. A secret that is applied later
 must be an ExternalSecret.
@@ -99,6 +99,7 @@ def _skip_reason(repo: Repository) -> str:
 DECISION = Decision(
     slug="sealed-are-for-bootstrap",
     optional=True,
+    # An unreadable file that matches this pattern could hide a violation.
     signs=kinds("SealedSecret"),
     incident="sealed-at-runtime",
     reads=("yaml", "rendered", "hcl"),

@@ -1,4 +1,4 @@
-"""Decryption is configured for every SOPS-encrypted manifest."""
+"""Repository rule: decryption is configured for every SOPS-encrypted manifest."""
 
 from __future__ import annotations
 
@@ -86,9 +86,10 @@ def _is_encrypted(obj: Object) -> bool:
 
 DECISION = Decision(
     slug="secrets-are-decrypted",
+    # An unreadable file that matches this pattern could hide a violation.
     signs=r"ENC\[AES",
     incident="sops-not-decrypted",
     applies=lambda repo: "" if repo.clusters or repo.synced else "neither Flux nor Argo CD applies anything",
-    only_where_read=True,
+    only_where_read=True,  # Cases that cannot be determined (`Unsure`) do not affect the verdict.
     check=check,
 )

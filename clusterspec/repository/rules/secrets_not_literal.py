@@ -1,4 +1,4 @@
-"""Manifests contain no literal secrets."""
+"""Repository rule: manifests contain no literal secrets."""
 
 from __future__ import annotations
 
@@ -53,6 +53,7 @@ NON_SECRET_KEY = re.compile(
 )
 """Secret keys whose values are not confidential."""
 SATISFIES = "an ExternalSecret or a SealedSecret, and a reference to it"
+"""The expected state, which is shown with a violation."""
 NOT_SECRET = re.compile(
     r"^(?:(?i:true|false|yes|off|none|null)|disabled|enabled|\d{1,6})?$|^[A-Z][A-Z0-9_]+$|^[./]|^-----BEGIN CERT"
 )
@@ -420,8 +421,9 @@ def _scan_terraform(block: Block) -> Iterator[Violation]:
 
 DECISION = Decision(
     slug="secrets-not-literal",
+    # An unreadable file that matches this pattern could hide a violation.
     signs=SIGNS,
-    warns=True,
+    warns=True,  # Violations are warnings by default.
     incident="secret-in-git",
     reads=("yaml", "rendered", "hcl"),
     check=check,

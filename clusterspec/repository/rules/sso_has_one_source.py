@@ -1,4 +1,4 @@
-"""SSO client credentials have one source.
+"""Repository rule: SSO client credentials have one source.
 
 The application and the identity provider must read the same OIDC client secret, or signing in fails.
 """
@@ -20,6 +20,7 @@ from clusterspec.repository.values import Expression, Object, Place
 CREDENTIAL = re.compile(r"client[_-]?secret|oidc|oauth", re.IGNORECASE)
 PROVIDERS = re.compile(r"^(authentik_provider_oauth2|keycloak_openid_client|zitadel_application_oidc)$")
 SATISFIES = "one Vault path that Terraform writes and that both the client and the provider read"
+"""The expected state, which is shown with a violation."""
 
 
 def check(repo: Repository) -> Iterator[Violation]:
@@ -108,6 +109,7 @@ def _skip_reason(repo: Repository) -> str:
 DECISION = Decision(
     slug="sso-has-one-source",
     optional=True,
+    # An unreadable file that matches this pattern could hide a violation.
     signs=r"(?i)client.?secret|oauth|oidc",
     incident="sso-two-sources",
     reads=("yaml", "rendered", "hcl"),

@@ -1,4 +1,4 @@
-"""Every referenced StorageClass exists."""
+"""Repository rule: every referenced StorageClass exists."""
 
 from __future__ import annotations
 
@@ -176,8 +176,9 @@ def _skip_reason(repo: Repository) -> str:
 
 DECISION = Decision(
     slug="storage-classes-exist",
+    # An unreadable file that matches this pattern could hide a violation.
     signs="storageClass",
     incident="storageclass-missing",
     applies=_skip_reason,
-    check=_parked.only_applied(check),
+    check=_parked.only_applied(check),  # Findings in files that are not deployed count as minor.
 )

@@ -1,4 +1,4 @@
-"""Every referenced SecretStore exists."""
+"""Repository rule: every referenced SecretStore exists."""
 
 from __future__ import annotations
 
@@ -75,8 +75,9 @@ def _report_missing(repo: Repository, reference: SourceReference) -> Iterator[Vi
 
 DECISION = Decision(
     slug="stores-resolve",
+    # An unreadable file that matches this pattern could hide a violation.
     signs="(?i)storeRef|generatorRef",
     incident="store-missing",
     applies=_secrets.why_not_applicable,
-    check=_parked.only_applied(check),
+    check=_parked.only_applied(check),  # Findings in files that are not deployed count as minor.
 )

@@ -1,4 +1,4 @@
-"""Every object that a manifest refers to exists."""
+"""Repository rule: every object that a manifest refers to exists."""
 
 from __future__ import annotations
 
@@ -22,9 +22,10 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
 
 DECISION = Decision(
     slug="targets-exist",
+    # An unreadable file that matches this pattern could hide a violation.
     signs=r"Refs?\b|(?:secret|claim|Class|Account)Name|backend|configMap|valuesFrom",
     incident="reference-to-nothing",
     applies=lambda repo: "" if repo.objects or repo.releases else "this repository deploys no objects",
-    only_where_read=True,
+    only_where_read=True,  # Cases that cannot be determined (`Unsure`) do not affect the verdict.
     check=check,
 )

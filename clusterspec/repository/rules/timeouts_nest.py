@@ -1,4 +1,4 @@
-"""A Flux Kustomization's timeout is longer than the timeouts of the objects it waits for."""
+"""Repository rule: a Flux Kustomization's timeout is longer than the timeouts of the objects it waits for."""
 
 from __future__ import annotations
 
@@ -95,7 +95,8 @@ def _release_timeout(release: HelmRelease) -> float | None:
 
 DECISION = Decision(
     slug="timeouts-nest",
-    of_flux=True,
+    of_flux=True,  # Checks only objects that Flux applies.
+    # An unreadable file that matches this pattern could hide a violation.
     signs=kinds("HelmRelease"),
     incident="timeout-race",
     applies=_graph.no_cluster,

@@ -1,4 +1,4 @@
-"""Every variable that Flux substitutes is defined."""
+"""Repository rule: every variable that Flux substitutes is defined."""
 
 from __future__ import annotations
 
@@ -92,10 +92,11 @@ def _check_unexpanded(cluster: Cluster, obj: Object) -> Iterator[Violation]:
 
 DECISION = Decision(
     slug="variables-are-defined",
-    of_flux=True,
+    of_flux=True,  # Checks only objects that Flux applies.
+    # An unreadable file that matches this pattern could hide a violation.
     signs=r"\$\{",
     incident="variable-undefined",
     applies=_graph.no_cluster,
-    only_where_read=True,
+    only_where_read=True,  # Cases that cannot be determined (`Unsure`) do not affect the verdict.
     check=check,
 )

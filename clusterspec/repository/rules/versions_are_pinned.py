@@ -1,4 +1,4 @@
-"""Charts, images, Git and OCI sources, and Terraform providers have pinned versions."""
+"""Repository rule: charts, images, Git and OCI sources, and Terraform providers have pinned versions."""
 
 from __future__ import annotations
 
@@ -32,6 +32,7 @@ SIGNS = (
     + "|required_providers|helmCharts"
 )
 WANTED = "an exact tag or a digest"
+"""The expected state, which is shown with a violation."""
 _IMAGES, _CHARTS, _BRANCHES = "images", "charts", "branches"
 """The labels (``Violation.habit``) under which the report lists many similar violations as one entry."""
 
@@ -246,6 +247,7 @@ def _check_providers(repo: Repository) -> Iterator[Violation]:
 
 DECISION = Decision(
     slug="versions-are-pinned",
+    # An unreadable file that matches this pattern could hide a violation.
     signs=SIGNS,
     incident="chart-or-image-gone",
     reads=("yaml", "rendered", "hcl"),

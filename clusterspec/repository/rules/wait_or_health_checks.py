@@ -1,4 +1,4 @@
-"""Kustomizations use either wait or healthChecks."""
+"""Repository rule: Kustomizations use either wait or healthChecks."""
 
 from __future__ import annotations
 
@@ -25,7 +25,8 @@ def check(repo: Repository) -> Iterator[Violation]:
 
 DECISION = Decision(
     slug="wait-or-health-checks",
-    of_flux=True,
+    of_flux=True,  # Checks only objects that Flux applies.
+    # An unreadable file that matches this pattern could hide a violation.
     signs="healthChecks",
     incident="inert-health-checks",
     applies=_graph.no_cluster,

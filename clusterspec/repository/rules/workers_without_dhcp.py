@@ -1,4 +1,4 @@
-"""Talos workers with a static address do not also use DHCP, which would add a second address."""
+"""Repository rule: Talos workers with a static address do not also use DHCP, which would add a second address."""
 
 from __future__ import annotations
 
@@ -14,6 +14,7 @@ from clusterspec.repository.values import Place, maps, walk
 DHCP = re.compile(r"\bdhcp\s*[=:]\s*(true|false)\b")
 STATIC = re.compile(r"\baddresses?\s*=|linkName\s*=")
 SATISFIES = "dhcp: false on the interface that has an address"
+"""The expected state, which is shown with a violation."""
 
 
 def check(repo: Repository) -> Iterator[Violation]:
@@ -86,6 +87,7 @@ def _format_attributes(body: object) -> str:
 DECISION = Decision(
     slug="workers-without-dhcp",
     optional=True,
+    # An unreadable file that matches this pattern could hide a violation.
     signs=r"(?i)dhcp|interface",
     incident="worker-dual-ip",
     reads=("yaml", "hcl"),
