@@ -2,6 +2,9 @@
 
 Everything runs in the namespace of the backup CronJob, which has the snapshot volume. The pods run as Jobs, so
 Kubernetes removes them even if the run is killed.
+
+Class names call a restore test a "drill". A `Vantage`, usually passed as `place`, runs commands and opens
+connections from inside a pod or machine.
 """
 
 from __future__ import annotations
@@ -34,9 +37,9 @@ _JOB_DEADLINE_SECONDS = 1200
 _INIT_TIMEOUT_SECONDS = 90.0
 """The timeout of Vault's initialization in seconds. It is not retried: only its first response contains the keys."""
 _SCRATCH = "/scratch"
-_IDLE = ["/bin/sh", "-c", "while :; do sleep 3600; done"]
+_IDLE_COMMAND = ["/bin/sh", "-c", "while :; do sleep 3600; done"]
 _PEER = "http://127.0.0.1:12380"
-_ETCD = f"""
+_ETCD_RESTORE_SCRIPT = f"""
 etcdutl snapshot restore "$1" --data-dir={_SCRATCH}/etcd --name=drill \\
   --initial-cluster=drill={_PEER} --initial-advertise-peer-urls={_PEER}
 etcd --data-dir={_SCRATCH}/etcd --name=drill --listen-peer-urls={_PEER} --initial-advertise-peer-urls={_PEER} \\
@@ -48,11 +51,16 @@ read -r BAO_TOKEN && export BAO_TOKEN VAULT_TOKEN="$BAO_TOKEN"
 exec "$(command -v bao || echo vault)" operator raft snapshot restore -force "$1"
 """
 """Restores a snapshot with the `bao` or `vault` CLI. Each reads environment variables with its own prefix."""
-_PRODUCTS = ("BAO", "VAULT")
+_ENV_PREFIXES = ("BAO", "VAULT")
 _CLI_SETTINGS = {"ADDR": f"https://127.0.0.1:{vault.PORT}", "CACERT": "/vault/tls/ca.crt"}
 """Settings that the CLI needs in the server container. vault-operator sets them only in its sidecar."""
-_RECOVERY = {"secret_shares": None, "secret_threshold": None, "recovery_shares": 1, "recovery_threshold": 1}
-_UNSEALER, _AUTO = ["bank-vaults", "unseal"], "--auto"
+_AUTO_UNSEAL_SHARES = {
+    "secret_shares": None,
+    "secret_threshold": None,
+    "recovery_shares": 1,
+    "recovery_threshold": 1,
+}
+_UNSEAL_COMMAND, _AUTO = ["bank-vaults", "unseal"], "--auto"
 _SHAMIR = "shamir"
 
 
@@ -60,6 +68,7 @@ class Drill(NamedResourceFactory[str]):
     """Creates Jobs from the platform's CronJobs. Their snapshots are not removed."""
 
     gone = "the API accepts the deletion of the restore test Jobs"
+    """The state that cleanup waits for, as shown in progress and error messages."""
     cron_job: str
 
     def __init__(self, target: Target, api: Api, namespace: str, run: Run) -> None:
@@ -83,11 +92,11 @@ class Drill(NamedResourceFactory[str]):
         return name
 
     def take(self) -> str:
-        """Start the platform's CronJob now; return the name of the Job."""
+        """Take a backup now by running the CronJob's Job template. Return the name of the Job."""
         return self.make(self._job())
 
     def place(self, job: str) -> Vantage | None:
-        """Return the vantage point in the pod of a Job; None until it runs."""
+        """Return a `Vantage` that runs commands in a Job's pod, or None if the pod is not running yet."""
         name = part(self._pod(job), "metadata").get("name")
         return vantages.in_pod(self._target, self.namespace, name) if name else None
 
@@ -99,6 +108,7 @@ class Drill(NamedResourceFactory[str]):
         return running[0] if running else {}
 
     def _job(self) -> JsonObject:
+        """Return the Job spec from the backup CronJob's template."""
         path = f"/apis/batch/v1/namespaces/{self.namespace}/cronjobs/{self.cron_job}"
         cron_job = self._api.get(f"the CronJob {self.namespace}/{self.cron_job}", path) or {}
         if not cron_job and self._target.inventory.backups is ASSUMED_BACKUPS:
@@ -106,10 +116,12 @@ class Drill(NamedResourceFactory[str]):
         return part(cron_job, "spec", "jobTemplate", "spec")
 
     def _found(self) -> Iterator[str]:
+        """List the Jobs that any run has created in the namespace."""
         for job in self._api.list("the restore test Jobs", self._jobs, labelSelector=objects.SELECTOR):
             yield job["metadata"]["name"]
 
     def _take_away(self, name: str) -> None:
+        """Delete a Job and its pods."""
         objects.delete(self._api, f"{self._jobs}/{name}", f"the removal of the restore test Job {name}")
 
 
@@ -120,7 +132,7 @@ def build_idle_pod_spec(template: Mapping[str, Any]) -> JsonObject:
     spec["terminationGracePeriodSeconds"] = 0
     spec.setdefault("volumes", []).append({"name": "scratch", "emptyDir": {}})
     for container in spec["containers"]:
-        container["command"] = _IDLE
+        container["command"] = _IDLE_COMMAND
         container.pop("args", None)
         # The restored server needs more resources than the snapshot tool.
         container.setdefault("resources", {}).pop("limits", None)
@@ -172,18 +184,18 @@ def build_standalone_pod_spec(
 
 
 def _is_unsealer(container: Mapping[str, Any]) -> bool:
-    return list(container.get("command") or ())[:2] == _UNSEALER
+    return list(container.get("command") or ())[:2] == _UNSEAL_COMMAND
 
 
 def _isolate_unsealer(container: Mapping[str, Any]) -> JsonObject:
     """Return the bank-vaults sidecar without --init and --raft, so that it does not join the live Vault cluster."""
     auto = [_AUTO] if _AUTO in container["command"] else []
-    return {**container, "command": [*_UNSEALER, *auto]}
+    return {**container, "command": [*_UNSEAL_COMMAND, *auto]}
 
 
 def _prefix_variables(settings: Mapping[str, str]) -> dict[str, str]:
     """Return these settings as environment variables of OpenBao and of Vault."""
-    return {f"{product}_{name}": value for product in _PRODUCTS for name, value in settings.items()}
+    return {f"{product}_{name}": value for product in _ENV_PREFIXES for name, value in settings.items()}
 
 
 class EtcdDrill(Drill):
@@ -199,7 +211,7 @@ class EtcdDrill(Drill):
 
     def restore(self, place: Vantage, snapshot: Snapshot) -> None:
         """Restore a snapshot into a single-member etcd in the idle pod, and start it. Raises CannotObserve."""
-        process = place.run(["/bin/sh", "-euc", _ETCD, "drill", snapshot.file], timeout=120.0)
+        process = place.run(["/bin/sh", "-euc", _ETCD_RESTORE_SCRIPT, "drill", snapshot.file], timeout=120.0)
         if process.returncode:
             raise NotRestored("a restored etcd", place.name, str(process))
 
@@ -257,12 +269,12 @@ class VaultDrill(Drill):
 def initialize_vault(client: VaultClient, place: Vantage, seal: JsonObject) -> Secret:
     """Initialize and unseal a new server; return its root token. Raises CannotObserve.
 
-    seal: the seal status of the server whose snapshot will be restored. Its keys are refused by a server that was
-    initialized with another number of keys (seen in Vault 1.14).
+    `seal` is the seal status of the live Vault whose snapshot will be restored. The new server gets the same number
+    of key shares, because it would otherwise reject the live Vault's unseal keys (seen in Vault 1.14).
     """
     shamir = seal.get("type") == _SHAMIR
     # Other seal types keep their key outside Vault and return only recovery keys.
-    shares = {"secret_shares": seal["n"], "secret_threshold": seal["t"]} if shamir else _RECOVERY
+    shares = {"secret_shares": seal["n"], "secret_threshold": seal["t"]} if shamir else _AUTO_UNSEAL_SHARES
     init_response = _call_vault(client, place, lambda api: api.sys.initialize(**shares))
     token = Secret("the restore test's root token", str(init_response["root_token"]))
     keys = [*(init_response.get("keys_base64") or ()), *(init_response.get("recovery_keys_base64") or ())]

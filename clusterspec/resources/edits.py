@@ -12,13 +12,14 @@ from clusterspec.resources import objects
 from clusterspec.resources.base import NamedResourceFactory
 from clusterspec.resources.run import Run
 
-_MERGE = "application/merge-patch+json"
+_MERGE_PATCH = "application/merge-patch+json"
 
 
 class OwnerEdits(NamedResourceFactory[None]):
     """Edits labels, and restores those that Flux did not restore."""
 
     gone = "the edited labels have their original value"
+    """The state that cleanup waits for, as shown in progress and error messages."""
 
     def __init__(self, api: Api, run: Run) -> None:
         super().__init__(run)
@@ -26,11 +27,15 @@ class OwnerEdits(NamedResourceFactory[None]):
         self._original: dict[str, str] = {}
 
     def make(self, key: str) -> None:
-        """Change the label on one object. `key` is a `probes.gitops.flux.object_key`. Raises CannotObserve."""
+        """Change the label on one object, and register the object for cleanup. Raises CannotObserve.
+
+        `key` identifies the object, in the format that `probes.gitops.flux.object_key` returns.
+        """
         self._original[key] = ownership.owner(self._api, key).rpartition("/")[2]
         self._set_label(self._note(key), self.run.new_name())
 
     def _take_away(self, name: str) -> None:
+        """Restore an object's original label, unless Flux has already done so."""
         if ownership.owner(self._api, name).rpartition("/")[2] != self._original[name]:
             self._set_label(name, self._original[name])
 
@@ -38,5 +43,5 @@ class OwnerEdits(NamedResourceFactory[None]):
         subject, path = f"the label {OWNER} of {key}", ownership.place(self._api, key)
         patch = {"metadata": {"labels": {OWNER: value}}}
         objects.require_success(
-            self._api, objects.send_request(self._api, "PATCH", path, subject, patch, _MERGE), subject
+            self._api, objects.send_request(self._api, "PATCH", path, subject, patch, _MERGE_PATCH), subject
         )

@@ -1,4 +1,8 @@
-"""Runs helper programs on another machine, each in its own directory. They time out even if never cleaned up."""
+"""Runs helper programs on another machine, each in its own directory. They time out even if never cleaned up.
+
+Such a program is called a "guest". Examples are a BitTorrent tracker or a Syncthing peer that a scenario needs
+outside the cluster.
+"""
 
 from __future__ import annotations
 
@@ -14,7 +18,7 @@ from clusterspec.resources.run import Run
 _PARENT_DIRECTORY = "/tmp"  # noqa: S108 - mkdir fails if the name exists
 _MAX_RUNTIME_SECONDS = 1800
 _STARTUP_TIMEOUTS = Timeouts(within=60.0, every=1.0)
-_ENTER = 'PATH=$PATH:$HOME/.local/bin; cd "$0" || exit; '
+_ENTER_DIRECTORY = 'PATH=$PATH:$HOME/.local/bin; cd "$0" || exit; '
 # The log is private because other users can traverse the directory and it may contain a generated password.
 _START = (
     f'(umask 077; : >log); setsid timeout {_MAX_RUNTIME_SECONDS} "$@" >log 2>&1 </dev/null & echo $! >pid'
@@ -26,7 +30,13 @@ _STOP = f'if {_IS_RUNNING}; then kill "$(cat pid)"; fi; while {_IS_RUNNING}; do 
 
 @dataclass(frozen=True, slots=True)
 class Guest:
-    """One helper program and its working directory. Every method can raise CannotObserve."""
+    """One helper program and its working directory. Every method can raise CannotObserve.
+
+    Attributes:
+        machine: The connection that runs commands on the other machine.
+        name: The unique name of the working directory.
+        program: The name of the executable.
+    """
 
     machine: Vantage
     name: str
@@ -63,7 +73,9 @@ class Guest:
 
     def shell(self, script: str, *arguments: str, stdin: bytes | None = None) -> str:
         """Return the output of a script that runs in the folder."""
-        process = self.machine.run(["sh", "-c", _ENTER + script, self.folder, *arguments], stdin=stdin)
+        process = self.machine.run(
+            ["sh", "-c", _ENTER_DIRECTORY + script, self.folder, *arguments], stdin=stdin
+        )
         if process.returncode:
             raise CannotObserve(self.program, self.machine.name, process.stderr.strip() or "a command failed")
         return process.stdout
@@ -73,6 +85,7 @@ class Guests(NamedResourceFactory[Guest]):
     """Creates and removes the working directories of helper programs on one machine."""
 
     gone = "the scenario's programs have exited"
+    """The state that cleanup waits for, as shown in progress and error messages."""
 
     def __init__(self, machine: Vantage, run: Run) -> None:
         super().__init__(run)
@@ -87,9 +100,11 @@ class Guests(NamedResourceFactory[Guest]):
         return guest
 
     def _found(self) -> Iterable[str]:
+        """List the entries of the parent directory, which include the working directories of all runs."""
         return self.machine.run(["ls", _PARENT_DIRECTORY]).stdout.splitlines()
 
     def _take_away(self, name: str) -> None:
+        """Stop a helper program and delete its working directory."""
         guest = Guest(self.machine, name, name)
         if self.machine.run(["test", "-d", guest.folder]).returncode == 0:
             guest.shell(f'{_STOP}; rm -r "$0"')

@@ -40,11 +40,12 @@ PUSH_REFUSED = Rule(
 
 
 SHARED, IMAGE = "clusterspec", "pushed"
+"""The two parts of the shared repository's name. In Harbor, the image's own project replaces the first part."""
 _OCI = "application/vnd.oci.image"
-_MANIFEST = f"{_OCI}.manifest.v1+json"
-_HARBOR = "/api/v2.0"
+_MANIFEST_MEDIA_TYPE = f"{_OCI}.manifest.v1+json"
+_HARBOR_API = "/api/v2.0"
 _TIMEOUT_SECONDS = 60.0
-_REMOVED = (HTTPStatus.OK, HTTPStatus.ACCEPTED, HTTPStatus.NOT_FOUND)
+_SUCCESS_OR_NOT_FOUND = (HTTPStatus.OK, HTTPStatus.ACCEPTED, HTTPStatus.NOT_FOUND)
 _FORBIDDEN = (HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN, HTTPStatus.METHOD_NOT_ALLOWED)
 _ADVICE_BY_STATUS: Mapping[int, str] = {
     HTTPStatus.REQUEST_ENTITY_TOO_LARGE: 'set `nginx.ingress.kubernetes.io/proxy-body-size: "0"` on its Ingress',
@@ -75,24 +76,37 @@ class Images(NamedResourceFactory[str]):
     """Pushes test images, which contain only random data."""
 
     gone = "the registry has removed the scenario's image"
+    """The state that cleanup waits for, as shown in progress and error messages."""
 
     def __init__(
         self, run: Run, vantage: Vantage, origin: str, roots: Path | None, administrator: Callable[[], Access]
     ) -> None:
-        """`origin` is "https://HOST". `administrator` returns the admin credential, and is called only for Harbor."""
+        """Create a factory for one registry.
+
+        Args:
+            run: The current test run, which generates unique names.
+            vantage: The machine from which requests are sent.
+            origin: The registry's URL, as "https://HOST".
+            roots: The trusted CA bundle, or None for the system trust store.
+            administrator: Returns the admin credential. Called only for Harbor.
+        """
         super().__init__(run)
         self._vantage, self._origin, self._roots = vantage, origin, roots
         self._host, self._administrator = urlsplit(origin).netloc, administrator
 
     @cached_property
     def _is_harbor(self) -> bool:
-        system_info = http.get(self._vantage, f"{self._origin}{_HARBOR}/systeminfo", verify=self._roots)
+        system_info = http.get(self._vantage, f"{self._origin}{_HARBOR_API}/systeminfo", verify=self._roots)
         if isinstance(system_info, NetworkFailure) or system_info.status >= HTTPStatus.INTERNAL_SERVER_ERROR:
             raise CannotObserve(f"the registry {self._host}", self._vantage.name, str(system_info))
         return "auth_mode" in (parse_json_object(system_info.body) or {})
 
     def make(self, megabytes: int, architecture: str) -> str:
-        """Push an image, and return its reference by digest. Raises Found if it is rejected, or CannotObserve."""
+        """Push an image, register it for cleanup, and return its reference by digest.
+
+        Raises `Found` (a failed check) if the registry rejects the image, or `CannotObserve` if the push cannot be
+        tested.
+        """
         harbor, name = self._is_harbor, self.run.new_name()
         repository, layer = f"{name if harbor else SHARED}/{IMAGE}", _build_layer(megabytes)
         blob, rootfs = gzip.compress(layer, 0, mtime=0), {"type": "layers", "diff_ids": [digest(layer)]}
@@ -103,10 +117,10 @@ class Images(NamedResourceFactory[str]):
             "config": _build_descriptor("config.v1+json", config),
             "layers": [_build_descriptor("layer.v1.tar+gzip", blob)],
         }
-        manifest = json.dumps({"schemaVersion": 2, "mediaType": _MANIFEST, **parts}).encode()
+        manifest = json.dumps({"schemaVersion": 2, "mediaType": _MANIFEST_MEDIA_TYPE, **parts}).encode()
         if harbor:
             project = json.dumps({"project_name": self._note(name), "metadata": {"public": "true"}})
-            self._push("POST", f"{_HARBOR}/projects", project.encode(), "application/json")
+            self._push("POST", f"{_HARBOR_API}/projects", project.encode(), "application/json")
         for content in (blob, config):
             # Use only the path of the upload location, so that the password is never sent to another host.
             upload_url = urlsplit(
@@ -115,7 +129,10 @@ class Images(NamedResourceFactory[str]):
             query = "&".join(filter(None, (upload_url.query, f"digest={digest(content)}")))
             self._push("PUT", f"{upload_url.path}?{query}", content)
         self._push(
-            "PUT", f"/v2/{repository}/manifests/{name if harbor else self._note(name)}", manifest, _MANIFEST
+            "PUT",
+            f"/v2/{repository}/manifests/{name if harbor else self._note(name)}",
+            manifest,
+            _MANIFEST_MEDIA_TYPE,
         )
         return f"{self._host}/{repository}@{digest(manifest)}"
 
@@ -134,26 +151,28 @@ class Images(NamedResourceFactory[str]):
         raise Found([Finding.of(PUSH_REFUSED, Ref("Registry", "", self._host), message, remediation=advice)])
 
     def _found(self) -> Iterable[str]:
+        """List the test images of all runs: Harbor project names, or the tags of the shared repository."""
         if self._is_harbor:
             projects = self._request_expecting(
-                "GET", f"{_HARBOR}/projects?name={PREFIX}&page_size=100", (HTTPStatus.OK,)
+                "GET", f"{_HARBOR_API}/projects?name={PREFIX}&page_size=100", (HTTPStatus.OK,)
             )
             return [str(project["name"]) for project in require_object_list(projects.json() or [])]
-        tags = self._request_expecting("GET", f"/v2/{SHARED}/{IMAGE}/tags/list", _REMOVED)
+        tags = self._request_expecting("GET", f"/v2/{SHARED}/{IMAGE}/tags/list", _SUCCESS_OR_NOT_FOUND)
         return (parse_json_object(tags.body) or {}).get("tags") or ()
 
     def _take_away(self, name: str) -> None:
+        """Delete a test image, and in Harbor also its project."""
         if self._is_harbor:
             for path in (f"{name}/repositories/{IMAGE}", name):
-                self._request_expecting("DELETE", f"{_HARBOR}/projects/{path}", _REMOVED)
+                self._request_expecting("DELETE", f"{_HARBOR_API}/projects/{path}", _SUCCESS_OR_NOT_FOUND)
             return
         manifests = f"/v2/{SHARED}/{IMAGE}/manifests"
-        manifest = self._request_expecting("GET", f"{manifests}/{name}", _REMOVED)
+        manifest = self._request_expecting("GET", f"{manifests}/{name}", _SUCCESS_OR_NOT_FOUND)
         if manifest.status == HTTPStatus.OK:
-            self._request_expecting("DELETE", f"{manifests}/{digest(manifest.body)}", _REMOVED)
+            self._request_expecting("DELETE", f"{manifests}/{digest(manifest.body)}", _SUCCESS_OR_NOT_FOUND)
 
     def _request_expecting(self, method: str, path: str, expected: Collection[int]) -> Response:
-        reply = self._send(method, path, None, {"Accept": f"{_MANIFEST}, application/json"})
+        reply = self._send(method, path, None, {"Accept": f"{_MANIFEST_MEDIA_TYPE}, application/json"})
         if isinstance(reply, Response) and reply.status in expected:
             return reply
         error = Denied if getattr(reply, "status", 0) in _FORBIDDEN else CannotObserve

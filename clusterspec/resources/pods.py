@@ -1,4 +1,7 @@
-"""Kill a pod of the platform, and create idle pods as vantage points."""
+"""Kills platform pods, and creates idle pods from which scenarios test the pod network.
+
+A vantage point (`Vantage`) runs commands and opens connections from inside such a pod.
+"""
 
 from __future__ import annotations
 
@@ -19,7 +22,7 @@ from clusterspec.resources.namespaces import Scratch
 
 READY = "pod_ready"
 """The `[timeouts]` key for waiting until a pod is ready."""
-_DEFAULT = Timeouts(within=60.0)
+_DEFAULT_READY_TIMEOUTS = Timeouts(within=60.0)
 _IDLE = "idle"
 
 
@@ -36,7 +39,10 @@ class IdlePods:
     def __init__(
         self, target: Target, probe: Probe, api: Api, scratch: Scratch, progress: Progress = SILENT
     ) -> None:
-        """Look up the image of the probe pods, which every node has. Raises CannotObserve."""
+        """Prepare to create pods in the temporary namespace `scratch`. Raises CannotObserve.
+
+        The pods use the image of the `probe` DaemonSet, because every node has already pulled it.
+        """
         self._target, self._api, self._scratch, self._progress = target, api, scratch, progress
         self._image = image_of(api, probe.namespace, probe.daemonset)
 
@@ -56,7 +62,7 @@ class IdlePods:
                 describe_unready_pod,
                 lambda unready: not unready,
                 expected=f"the pod {pod} is ready",
-                timeouts=self._target.inventory.patience.get(READY, _DEFAULT),
+                timeouts=self._target.inventory.patience.get(READY, _DEFAULT_READY_TIMEOUTS),
                 progress=self._progress,
             )
         except NeverHappened as timeout:

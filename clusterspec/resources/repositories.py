@@ -1,6 +1,9 @@
 """Creates a test user's repository in Gitea, and runs `git` as that user.
 
 Repositories left by a killed run are removed together with the user's account (`resources.people`).
+
+A `visitor` is the signed-in user's HTTP session. The `Found` exception reports a failed check, and `CannotObserve`
+means that the check could not be carried out.
 """
 
 from __future__ import annotations
@@ -52,11 +55,11 @@ TOKEN_REFUSED = Rule(
 
 
 _GITEA = Ref("Application", "", "gitea")
-_TOKENS = "/user/settings/applications"
+_APPLICATION_SETTINGS_PATH = "/user/settings/applications"
 _SCOPES = {"scope-repository": "write:repository", "scope-user": "write:user"}
 """The scope fields of the access token form, since Gitea 1.24."""
 _API_TIMEOUT_SECONDS, _TRANSFER_TIMEOUT_SECONDS = 30.0, 600.0
-_SETTINGS = (
+_GIT_CONFIG = (
     *("user.name=clusterspec", "user.email=clusterspec@localhost"),
     # Random bytes cannot be compressed.
     "core.compression=0",
@@ -64,15 +67,17 @@ _SETTINGS = (
 )
 _STALL_SECONDS = 60.0
 """A transfer that stalls for this long has failed."""
-_TOO_LARGE = "raise `nginx.ingress.kubernetes.io/proxy-body-size` of Gitea's Ingress"
+_BODY_SIZE_ADVICE = "raise `nginx.ingress.kubernetes.io/proxy-body-size` of Gitea's Ingress"
 
 
 @dataclass(frozen=True, slots=True)
 class Repository:
     """A Git client for one repository. A failed transfer raises Found.
 
-    folder: the directory for local checkouts.
-    roots: the trusted CA bundle, or None for the system trust store.
+    Attributes:
+        vantage: The machine through which git's connections are proxied.
+        roots: The trusted CA bundle, or None for the system trust store.
+        folder: The directory for local checkouts.
     """
 
     url: str
@@ -124,7 +129,7 @@ class Repository:
         return process.stdout.strip()
 
     def _transfer(self, rule: Rule, *arguments: str) -> None:
-        """Run git on this machine, with connections that start at the vantage point."""
+        """Run git on this machine, proxied through `vantage`. Report a failure under the given rule."""
         with (
             contextlib.closing(Relay(self.vantage)) as relay,
             contextlib.closing(memory.File("gitea-token", self.token.reveal().encode())) as token,
@@ -137,7 +142,9 @@ class Repository:
         if process.returncode:
             message = "; ".join((*process.stderr.strip().splitlines(), *map(str, relay.failures.values())))
             advice = (
-                _TOO_LARGE if "HTTP 413" in message else "check Gitea's log and the size limit of its Ingress"
+                _BODY_SIZE_ADVICE
+                if "HTTP 413" in message
+                else "check Gitea's log and the size limit of its Ingress"
             )
             raise Found([Finding.of(rule, _GITEA, message, remediation=advice)])
 
@@ -150,7 +157,7 @@ class Repository:
             "NO_PROXY=",
         )
         stall = f"http.lowSpeedTime={deadlines.scale_timeout(_STALL_SECONDS):.0f}"
-        settings = (word for setting in (*_SETTINGS, stall) for word in ("-c", setting))
+        settings = (word for setting in (*_GIT_CONFIG, stall) for word in ("-c", setting))
         return ("env", *isolated_environment, *remote.command(*settings, *arguments))
 
 
@@ -158,9 +165,10 @@ class Repositories(NamedResourceFactory[Repository]):
     """Creates repositories as a signed-in user."""
 
     gone = "Gitea has removed the scenario's repository"
+    """The state that cleanup waits for, as shown in progress and error messages."""
 
     def __init__(self, run: Run, roots: Path | None, folder: Path) -> None:
-        """roots, folder: as in `Repository`."""
+        """`roots` is the trusted CA bundle (None for the system's), and `folder` holds the local checkouts."""
         super().__init__(run)
         self._roots, self._folder = roots, folder
         self._by_name: dict[str, tuple[str, Repository]] = {}
@@ -183,6 +191,7 @@ class Repositories(NamedResourceFactory[Repository]):
         return repository
 
     def _take_away(self, name: str) -> None:
+        """Delete a repository from Gitea."""
         url, repository = self._by_name[name]
         status, _ = self._call_api(repository.vantage, repository.token, "DELETE", url)
         # A 401 means that the user was already removed, and the repository along with it.
@@ -207,7 +216,7 @@ def open_existing_repository(
 
 def _create_token(visitor: Walker, host: str, name: str) -> Secret:
     """Create an access token through Gitea's web form, and read it from the resulting page."""
-    url = f"https://{host}{_TOKENS}"
+    url = f"https://{host}{_APPLICATION_SETTINGS_PATH}"
     page = visitor.get(url)
     if isinstance(page, Page) and page.status == HTTPStatus.OK:
         inputs = (element.attributes for element in elements(page.text))
@@ -219,4 +228,6 @@ def _create_token(visitor: Walker, host: str, name: str) -> Secret:
     if isinstance(page, Page) and (token := extract_text(page.text, "flash-info")):
         return Secret("gitea-token", token)
     reason = (isinstance(page, Page) and extract_text(page.text, "flash-error")) or str(page)
-    raise Found([Finding.of(TOKEN_REFUSED, _GITEA, f"{_TOKENS} shows no new token: {reason}")])
+    raise Found(
+        [Finding.of(TOKEN_REFUSED, _GITEA, f"{_APPLICATION_SETTINGS_PATH} shows no new token: {reason}")]
+    )

@@ -6,7 +6,7 @@ import os
 import subprocess
 from pathlib import Path
 
-_GIT_SECONDS = 300
+_GIT_TIMEOUT_SECONDS = 300
 _COMMITS_TO_SETTLE = 10
 
 
@@ -24,7 +24,7 @@ def git(root: Path, *arguments: str, stdin: bytes = b"") -> bytes | None:
         input=stdin,
         capture_output=True,
         check=False,
-        timeout=_GIT_SECONDS,
+        timeout=_GIT_TIMEOUT_SECONDS,
     )
     return process.stdout if process.returncode == 0 else None
 
@@ -35,17 +35,18 @@ def is_settled(root: Path, file: str) -> bool:
     A shallow clone cannot tell and returns True, so that it never reports more than a full clone.
     """
 
-    def line(*arguments: str) -> str:
+    def git_output(*arguments: str) -> str:
         return (git(root, *arguments) or b"").decode().strip()
 
     try:
-        if not (last_commit := line("rev-list", "-1", "HEAD", "--", file)):
+        if not (last_commit := git_output("rev-list", "-1", "HEAD", "--", file)):
             return False
-        later_commits = line(
+        later_commits = git_output(
             "rev-list", "--count", f"--max-count={_COMMITS_TO_SETTLE}", f"{last_commit}..HEAD"
         )
         return (
-            later_commits == str(_COMMITS_TO_SETTLE) or line("rev-parse", "--is-shallow-repository") == "true"
+            later_commits == str(_COMMITS_TO_SETTLE)
+            or git_output("rev-parse", "--is-shallow-repository") == "true"
         )
     except (OSError, subprocess.TimeoutExpired):
         return False

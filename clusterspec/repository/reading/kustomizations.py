@@ -1,7 +1,10 @@
 """Index kustomization files: which files each refers to, and which entries are unsafe to render.
 
-Kustomize would fetch URLs, read any file on the machine and run plugins. Such entries are removed and reported as
-unread.
+Kustomize would fetch URLs, read any file on the machine and run plugins. Such entries are removed before rendering.
+Each is recorded as an ``Unread``, an input that the repository checks could not examine.
+
+A "source artifact" is the set of files that a Flux source provides. An artifact may omit files of the repository,
+or contain them under different paths.
 """
 
 from __future__ import annotations
@@ -32,7 +35,7 @@ from clusterspec.repository.values import Document, Map, Place, Unread, get, wal
 NAMES = ("kustomization.yaml", "kustomization.yml", "Kustomization")
 RESOURCE, PATCH, PLUGIN, DATA = "resource", "patch", "plugin", "data"
 _GENERATORS = ("configmapgenerator", "secretgenerator")
-_FIELDS: Mapping[tuple[str, ...], str] = {
+_FILE_FIELD_ROLES: Mapping[tuple[str, ...], str] = {
     **{(key, "*"): RESOURCE for key in ("resources", "bases", "components")},
     **{(key, "*"): PLUGIN for key in ("generators", "transformers", "validators")},
     **{(key, "*"): PATCH for key in ("configurations", "crds", "patches", "patchesstrategicmerge")},
@@ -43,7 +46,7 @@ _FIELDS: Mapping[tuple[str, ...], str] = {
 }
 """Kustomization fields that refer to files, in lower case because Kustomize ignores the case of keys."""
 _PLUGIN_FILE_FIELDS = {"env", "envs", "files", "path", "paths", "targetfilepath"}
-_HELM = ("helmcharts", "helmchartinflationgenerator", "helmglobals")
+_HELM_FIELDS = ("helmcharts", "helmchartinflationgenerator", "helmglobals")
 _REMOTE = re.compile(
     r"^(?:[a-z+]+://|[\w.-]+@[\w.-]+[:/]|[\w-]+(?:\.[\w-]+)*\.[a-z]{2,}[/:][\w.-]+/|git::)|[?&]ref=",
     re.IGNORECASE,
@@ -53,12 +56,20 @@ LOGIN = re.compile(r"(?<=://)[^/@]*@|[?&](?!ref=|version=)[^&]*")
 """The parts of a URL that may contain credentials."""
 
 Steps = tuple[str | int, ...]
+"""The path of a field in a YAML document, as mapping keys and list indexes."""
 Ignored = Callable[[str], bool]
+"""A predicate that tests whether a Flux source excludes a file."""
 
 
 @dataclass(frozen=True, slots=True)
 class Entry:
-    """A file or folder that a kustomization names. ``path`` is relative to the repository."""
+    """A file or folder that a kustomization refers to.
+
+    Attributes:
+        path: The path relative to the repository root.
+        role: How Kustomize uses the path: RESOURCE, PATCH, PLUGIN or DATA.
+        place: The file and line of the reference.
+    """
 
     path: str
     role: str
@@ -67,7 +78,13 @@ class Entry:
 
 @dataclass(slots=True)
 class ParsedKustomization:
-    """One kustomization's local entries, the field paths of its removed entries, and the reasons for removal."""
+    """The entries of one kustomization file.
+
+    Attributes:
+        entries: The references to local files and folders.
+        dropped: The field paths of the unsafe entries, which are removed before rendering.
+        unread: The reasons why entries are removed.
+    """
 
     entries: list[Entry] = field(default_factory=list[Entry])
     dropped: list[Steps] = field(default_factory=list[Steps])
@@ -76,9 +93,14 @@ class ParsedKustomization:
 
 @dataclass(slots=True)
 class RenderInputs:
-    """The inputs of a render: files by role, kustomization folders, and the first blocking problem.
+    """Everything that Kustomize reads to render one folder.
 
-    ``withheld`` means that the problem is a file missing from the source artifact.
+    Attributes:
+        files: The role of each input file, by path.
+        folders: The folders of all included kustomizations.
+        unread: The entries that were removed from those kustomizations.
+        problem: The location and description of the first problem that prevents rendering.
+        withheld: Whether ``problem`` is a file that is missing from the source artifact.
     """
 
     files: dict[str, str] = field(default_factory=dict[str, str])
@@ -89,12 +111,19 @@ class RenderInputs:
 
 
 class Index:
-    """The kustomization files of a repository, by folder."""
+    """The kustomization files of a repository, by folder.
+
+    Attributes:
+        by_file: The YAML documents in each file.
+        names: The path of each folder's kustomization file.
+        documents: The YAML document of each folder's kustomization.
+        own: The direct entries of each folder's kustomization, without those of included kustomizations.
+    """
 
     def __init__(self, files: Files, documents: Iterable[Document], unread: Iterable[Unread] = ()) -> None:
-        """unread: the files that Kustomize must not be given."""
+        """Build the index. ``unread`` lists the unreadable files, which must not be passed to Kustomize."""
         self.files = files
-        self._reached: dict[tuple[str, tuple[str, ...], Ignored | None], RenderInputs] = {}
+        self._inputs_cache: dict[tuple[str, tuple[str, ...], Ignored | None], RenderInputs] = {}
         self.by_file: dict[str, list[Document]] = {}
         for document in documents:
             self.by_file.setdefault(document.file, []).append(document)
@@ -112,7 +141,12 @@ class Index:
         }
 
     def index_artifact(self, copies: Mapping[str, str], opened: Iterable[str]) -> Index:
-        """The index of an artifact: see ``Files``."""
+        """Return an index of the files in a source artifact.
+
+        Args:
+            copies: The repository file behind each path in the artifact.
+            opened: The artifact folders that may also contain unknown files from another source.
+        """
         files = replace(self.files, copies=copies, open=tuple(opened))
         return Index(files, chain.from_iterable(self.by_file.values()), self._unread.values())
 
@@ -162,43 +196,49 @@ class Index:
     def reach(self, folder: str, more: Iterable[str] = (), ignored: Ignored | None = None) -> RenderInputs:
         """Return the inputs for rendering a folder and ``more`` folders. ``ignored`` tests for excluded files."""
         key = (folder, tuple(more), ignored)
-        if key not in self._reached:
-            self._reached[key] = self._collect_inputs(*key)
-        return self._reached[key]
+        if key not in self._inputs_cache:
+            self._inputs_cache[key] = self._collect_inputs(*key)
+        return self._inputs_cache[key]
 
-    def _collect_inputs(self, folder: str, more: tuple[str, ...], ignored: Ignored | None) -> RenderInputs:
+    def _collect_inputs(
+        self, folder: str, extra_folders: tuple[str, ...], ignored: Ignored | None
+    ) -> RenderInputs:
         first = [folder] if folder in self.names else self.made_up(folder, ignored)
-        waiting = [Entry(resource, RESOURCE, Place(folder or ".")) for resource in (*first, *more)][::-1]
+        pending_entries = [
+            Entry(resource, RESOURCE, Place(folder or ".")) for resource in (*first, *extra_folders)
+        ][::-1]
         inputs = RenderInputs()
-        while waiting:
-            entry = waiting.pop()
+        while pending_entries:
+            entry = pending_entries.pop()
             path = self.files.real(entry.path)
             if entry.role == RESOURCE and path in self.names:
                 if path in inputs.folders:
                     continue
                 inputs.folders.add(path)
                 parsed = self.own.get(path, ParsedKustomization())
-                waiting += reversed(parsed.entries)
+                pending_entries += reversed(parsed.entries)
                 inputs.unread += parsed.unread
                 entry = Entry(self.names[path], PATCH, entry.place)
                 path = self.files.real(entry.path)
-            withheld = self._explain_undelivered(entry, path, ignored)
-            if inputs.problem is None and (reason := withheld or self._find_obstacle(entry, path)):
+            missing_reason = self._explain_undelivered(entry, path, ignored)
+            if inputs.problem is None and (reason := missing_reason or self._find_obstacle(entry, path)):
                 # If the kustomization at its own path is missing, Flux generates one.
-                inputs.withheld = bool(withheld) and entry.path != self.names.get(folder)
+                inputs.withheld = bool(missing_reason) and entry.path != self.names.get(folder)
                 inputs.problem = entry.place, COPIES.sub("", reason)
             if path in self.files or path in self._unread:
                 inputs.files[entry.path] = inputs.files[path] = entry.role
         return inputs
 
     def _explain_undelivered(self, entry: Entry, path: str, ignored: Ignored | None) -> str:
+        """Return why Flux cannot find an entry in the source artifact, or "" if it can."""
         if self.files.copies and entry.path not in self.files.copies and entry.path not in self.files.folders:
-            beyond = "" if COPIES.match(entry.path) else "../"
-            return f"Flux cannot read {beyond}{entry.path}: it is not in the source artifact"
+            path_prefix = "" if COPIES.match(entry.path) else "../"
+            return f"Flux cannot read {path_prefix}{entry.path}: it is not in the source artifact"
         is_ignored = ignored and path in self.files and ignored(path)
         return f"Flux cannot read {path}: its source ignores it" if is_ignored else ""
 
     def _find_obstacle(self, entry: Entry, path: str) -> str:
+        """Return why an entry prevents rendering, or "" if the entry is usable."""
         if path in self._unread and (entry.role != DATA or path not in self.files):
             return f"it is not rendered, because {path} could not be read"
         if path in self.files:
@@ -218,17 +258,19 @@ class Index:
 
     def _parse_kustomization(self, folder: str, document: Document) -> ParsedKustomization:
         parsed = ParsedKustomization()
-        for steps, value in walk(document.body):
-            shape = tuple("*" if isinstance(step, int) else step.lower() for step in steps)
-            if len(shape) == 1 and shape[0] in _HELM:
-                parsed.dropped.append(steps)
-                parsed.unread += _list_remote_charts(document, str(steps[0]))
-            elif (role := _FIELDS.get(shape)) and isinstance(value, str):
-                reference = value.split("=", 1)[-1] if shape[-2:] == ("files", "*") else value
-                unread = self._record_entry(parsed, folder, reference, role, document.at(*steps))
+        for field_path, value in walk(document.body):
+            field_pattern = tuple("*" if isinstance(step, int) else step.lower() for step in field_path)
+            if len(field_pattern) == 1 and field_pattern[0] in _HELM_FIELDS:
+                parsed.dropped.append(field_path)
+                parsed.unread += _list_remote_charts(document, str(field_path[0]))
+            elif (role := _FILE_FIELD_ROLES.get(field_pattern)) and isinstance(value, str):
+                reference = value.split("=", 1)[-1] if field_pattern[-2:] == ("files", "*") else value
+                unread = self._record_entry(parsed, folder, reference, role, document.at(*field_path))
                 if unread is not None:
                     parsed.unread.append(unread)
-                    parsed.dropped.append(steps[:2] if shape[-1] == "path" and role == PATCH else steps)
+                    parsed.dropped.append(
+                        field_path[:2] if field_pattern[-1] == "path" and role == PATCH else field_path
+                    )
         return parsed
 
     def _record_entry(
@@ -307,8 +349,12 @@ class Index:
             if not isinstance(text_or_path, str) or get(patch, "target"):
                 targeted.append(patch)
                 continue
-            written = self.by_file.get(self.files.real(join(folder, text_or_path)))
-            for body in [document.body for document in written] if written else _parse_bodies(text_or_path):
+            patch_documents = self.by_file.get(self.files.real(join(folder, text_or_path)))
+            for body in (
+                [document.body for document in patch_documents]
+                if patch_documents
+                else _parse_bodies(text_or_path)
+            ):
                 target = {
                     "kind": str(get(body, "kind")),
                     "name": re.escape(str(get(body, "metadata", "name"))),
@@ -318,7 +364,7 @@ class Index:
 
 
 def index_documents(documents: Iterable[Document]) -> Index:
-    """The index of a repository of which only these documents are known."""
+    """Build an index from parsed documents alone, without access to the repository's files."""
     all_documents = tuple(documents)
     return Index(
         Files(Path(os.devnull), tuple(sorted({document.file for document in all_documents}))), all_documents

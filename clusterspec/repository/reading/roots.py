@@ -1,4 +1,10 @@
-"""The root Kustomization of each cluster: from the bootstrap configuration, else inferred from references."""
+"""Find the root Flux Kustomization of each cluster, which directly or indirectly applies all the others.
+
+Roots are read from the bootstrap configuration, or else inferred from the references between Kustomizations.
+
+In this module, ``written`` holds the Kubernetes objects before rendering, ``blocks`` holds the Terraform blocks,
+and ``known`` is the index of kustomization files.
+"""
 
 from __future__ import annotations
 
@@ -23,7 +29,9 @@ _CLUSTER_FOLDER = re.compile(r"(^|/)clusters/[^/]")
 class Root:
     """The root Kustomization of a cluster.
 
-    ``prefix`` is the folder that an OCI artifact was made of. ``guessed``: the folder may be a part of a cluster.
+    Attributes:
+        prefix: The repository folder from which the root's OCI artifact is built, or "".
+        guessed: Whether this is one of several inferred roots, which may really be parts of a single cluster.
     """
 
     kustomization: FluxKustomization
@@ -40,7 +48,7 @@ def locate_roots(
 ) -> tuple[Root, ...]:
     """Find all root Kustomizations, including those whose folder is missing."""
     folders = known.files.folders
-    synced = {
+    bootstrap_objects = {
         path_of(obj): obj
         for obj in written
         if flux.is_kustomization(obj) and base_of(obj.file) == SYNC and not HIDDEN.search(obj.file)
@@ -52,11 +60,15 @@ def locate_roots(
     }
     # The configured root overrides a file from an earlier bootstrap.
     roots = [
-        _build_root(synced.get(path), path, declaration, _find_artifact_prefix(path, declaration, folders))
+        _build_root(
+            bootstrap_objects.get(path), path, declaration, _find_artifact_prefix(path, declaration, folders)
+        )
         for path, declaration in declared.items()
     ]
     if not any(root.kustomization.path in folders for root in roots):
-        roots += [_build_root(obj, path, None) for path, obj in synced.items() if path not in declared]
+        roots += [
+            _build_root(obj, path, None) for path, obj in bootstrap_objects.items() if path not in declared
+        ]
     for root in roots:
         obj = root.kustomization.object
         sources.adopt(obj.get("spec", "sourceRef"), obj)
@@ -75,7 +87,7 @@ def find(
     documents: Iterable[Document],
     blocks: Iterable[Block],
     folders: frozenset[str],
-    children: Callable[[Object], Iterable[Object]] | None = None,  # noqa: ARG001 - nothing is rendered to find them
+    children: Callable[[Object], Iterable[Object]] | None = None,  # noqa: ARG001 - kept for compatibility
 ) -> tuple[FluxKustomization, ...]:
     """The root Kustomizations whose folder exists."""
     all_documents = tuple(documents)
@@ -98,7 +110,7 @@ def is_foreign(written: Iterable[Object], obj: Object, root: FluxKustomization) 
 
 
 def _find_artifact_prefix(path: str, declared: Document, folders: frozenset[str]) -> str:
-    """For a root in an OCI artifact, the only folder below which its path exists."""
+    """Return the folder from which a root's OCI artifact is built: the only one that contains ``path``, or ""."""
     if path in folders or "oci://" not in str(declared.body):
         return ""
     prefixes = [folder.removesuffix(f"/{path}") for folder in folders if folder.endswith(f"/{path}")]
@@ -108,7 +120,7 @@ def _find_artifact_prefix(path: str, declared: Document, folders: frozenset[str]
 def _find_declared_roots(
     written: Iterable[Object], documents: Iterable[Document], blocks: Iterable[Block]
 ) -> Iterator[tuple[str, Document | None]]:
-    """The root folders in Terraform, in a FluxInstance or in the values of its chart."""
+    """Yield each root path that Terraform, a FluxInstance or flux-instance Helm values declare, with its document."""
     candidates: list[tuple[object, Document | None]] = [
         (block.body.get("path"), Document(block.file, block.line, block.body))
         for block in blocks
@@ -125,9 +137,9 @@ def _find_declared_roots(
             yield join("", path.lstrip("/")), source
 
 
-def _build_root(synced: Object | None, path: str, source: Document | None, prefix: str = "") -> Root:
-    """The root as `flux bootstrap` wrote it, or as the operator will create it."""
-    if synced is None:
+def _build_root(root_object: Object | None, path: str, source: Document | None, prefix: str = "") -> Root:
+    """Build a root from the object in gotk-sync.yaml, or else synthesize the object that Flux Operator creates."""
+    if root_object is None:
         body = Map(source.line if source else 1)
         body.update(
             apiVersion=f"{flux.GROUP}/v1",
@@ -137,41 +149,45 @@ def _build_root(synced: Object | None, path: str, source: Document | None, prefi
         )
         body.lines = dict.fromkeys(body, body.line)
         document = Document(source.file, source.line, body) if source else None
-        synced = Object(
+        root_object = Object(
             body["apiVersion"], "Kustomization", SYSTEM, SYSTEM, body, document, generated_in=path
         )
-    return Root(flux.kustomization(synced, join(prefix, path), rooted=True), prefix)
+    return Root(flux.kustomization(root_object, join(prefix, path), rooted=True), prefix)
 
 
 def _infer_roots(
-    written: tuple[Object, ...], known: Index, sources: Sources, rooted: list[str], prefix: str
+    written: tuple[Object, ...], known: Index, sources: Sources, configured_paths: list[str], prefix: str
 ) -> Iterator[Root]:
     """Infer roots: Kustomizations that apply themselves, or else the folders of unreferenced Kustomizations."""
     kustomizations = [
         obj for obj in written if flux.is_kustomization(obj) and not NOT_APPLIED.search(obj.file)
     ]
-    if rooted and not any(_CLUSTER_FOLDER.search(root_path) for root_path in rooted):
+    if configured_paths and not any(_CLUSTER_FOLDER.search(root_path) for root_path in configured_paths):
         return
     paths = {id(obj): join(prefix, path) for obj in kustomizations if (path := sources.path(obj)) is not None}
-    applied = {*paths.values(), *rooted} & known.files.folders
-    reached = {path: known.reach(path).files for path in applied}
+    applied = {*paths.values(), *configured_paths} & known.files.folders
+    files_by_path = {path: known.reach(path).files for path in applied}
     self_applying = {
-        paths[id(obj)]: obj for obj in kustomizations if obj.file in reached.get(paths.get(id(obj), "/"), ())
+        paths[id(obj)]: obj
+        for obj in kustomizations
+        if obj.file in files_by_path.get(paths.get(id(obj), "/"), ())
     }
-    if self_applying and not rooted:
+    if self_applying and not configured_paths:
         yield from (Root(flux.kustomization(obj, path, rooted=True)) for path, obj in self_applying.items())
         return
-    included = {name for names in reached.values() for name in names}
+    included = {name for names in files_by_path.values() for name in names}
     # A file in an applied folder that its kustomization does not list is unreachable, not a root.
     unreferenced = [
         obj
         for obj in kustomizations
         if obj.file not in included and not any(is_within(obj.file, path) for path in applied if path)
     ]
-    tops = {top: known.reach(top).files for top in known.tops()} if unreferenced else {}
+    files_by_top_folder = {top: known.reach(top).files for top in known.tops()} if unreferenced else {}
     candidates: dict[str, Object] = {}
     for obj in unreferenced:
-        for folder in [top for top, names in tops.items() if obj.file in names] or [folder_of(obj.file)]:
+        for folder in [top for top, names in files_by_top_folder.items() if obj.file in names] or [
+            folder_of(obj.file)
+        ]:
             candidates.setdefault(folder, obj)
     cluster_folders = [folder for folder in candidates if _CLUSTER_FOLDER.search(folder)]
     chosen: list[str] = []

@@ -1,4 +1,8 @@
-"""Check that Flux sources contain the artifacts, paths, bases, modules and charts that objects need."""
+"""Check that Flux sources contain the artifacts, paths, bases, modules and charts that objects need.
+
+A source "delivers" a path if its artifact contains that path. A ``Delivery`` lists the files in one artifact. A
+``Supply`` holds the artifacts of one cluster and the objects that may use them.
+"""
 
 from __future__ import annotations
 
@@ -15,35 +19,36 @@ from clusterspec.repository.rules import _spelling
 from clusterspec.repository.values import Object, get
 
 _EXPECTED = "a source that delivers it"
-_TERRAFORM = "infra.contrib.fluxcd.io"
+_TERRAFORM_GROUP = "infra.contrib.fluxcd.io"
 
 
 def find_missing_content(repo: Repository) -> Iterator[Violation]:
     """Report each path that an object needs and its source artifact definitely lacks."""
     for supply in repo.supplies:
-        explained = {(defect.place, defect.found) for defect in supply.undelivered}
-        unused = (
-            defect for defect in supply.deliveries.defects() if (defect.place, defect.found) not in explained
+        reported = {(defect.place, defect.found) for defect in supply.undelivered}
+        other_defects = (
+            defect for defect in supply.deliveries.defects() if (defect.place, defect.found) not in reported
         )
-        for defect in (*supply.undelivered, *unused):
+        for defect in (*supply.undelivered, *other_defects):
             yield Violation(
                 defect.place, defect.object, defect.found, _EXPECTED, cause=defect.found, unread=defect.unread
             )
         for obj in supply.objects:
             if field_path := _source_ref_path(obj):
-                yield from _check_consumer(repo, supply, obj, field_path)
+                yield from _check_source_reference(repo, supply, obj, field_path)
 
 
 def _source_ref_path(obj: Object) -> tuple[str, ...]:
     if obj.kind == "HelmRelease":
         return ("spec", "chartRef") if obj.get("spec", "chartRef") else ("spec", "chart", "spec", "sourceRef")
-    is_user = flux.is_kustomization(obj) or (obj.kind, obj.group) == ("Terraform", _TERRAFORM)
-    return ("spec", "sourceRef") if is_user else ()
+    has_source_ref = flux.is_kustomization(obj) or (obj.kind, obj.group) == ("Terraform", _TERRAFORM_GROUP)
+    return ("spec", "sourceRef") if has_source_ref else ()
 
 
-def _check_consumer(
+def _check_source_reference(
     repo: Repository, supply: Supply, obj: Object, field_path: tuple[str, ...]
 ) -> Iterator[Violation]:
+    """Check that the source referenced at ``field_path`` contains the object's chart or Terraform code."""
     reference: Any = obj.get(*field_path)
     if get(reference, "kind") not in (ARTIFACT, "GitRepository"):
         return
@@ -65,7 +70,11 @@ def _check_consumer(
 def _check_missing_generator(
     repo: Repository, supply: Supply, obj: Object, field_path: tuple[str, ...]
 ) -> Iterator[Violation]:
-    """Report a missing artifact only if its name is a typo or the change removed it: any controller may create it."""
+    """Report an artifact that no ArtifactGenerator produces.
+
+    Any controller may create an artifact, so it is reported only if its name looks like a typo, or if the artifact
+    existed before the Git change that is being checked.
+    """
     name, place = str(obj.get(*field_path, "name")), obj.at(*field_path)
     similar = sorted(
         other for other in supply.deliveries.artifacts if _spelling.is_one_edit_away(name, other)
@@ -82,9 +91,9 @@ def _check_missing_generator(
 def _check_terraform(repo: Repository, obj: Object, delivery: Delivery) -> Iterator[Violation]:
     """Check that the source contains a Terraform object's folder and the local modules that it calls."""
     root = path_of(obj)
-    waiting, seen = [root], {root}
-    while waiting:
-        folder = waiting.pop()
+    pending_folders, seen = [root], {root}
+    while pending_folders:
+        folder = pending_folders.pop()
         if delivery.lacks(folder):
             message = (
                 f"its source does not deliver the {'path' if folder == root else 'module'} {folder or '.'}"
@@ -92,7 +101,12 @@ def _check_terraform(repo: Repository, obj: Object, delivery: Delivery) -> Itera
             yield Violation(obj.at("spec", "path"), str(obj), message, _EXPECTED, cause=message)
         files = {file for path, file in delivery.files.items() if folder_of(path) == folder}
         for block in repo.blocks:
-            called = str(block.body.get("source")) if block.kind == "module" and block.file in files else ""
-            if called.startswith(("./", "../")) and (module := join(folder, called)) not in seen:
+            module_source = (
+                str(block.body.get("source")) if block.kind == "module" and block.file in files else ""
+            )
+            if (
+                module_source.startswith(("./", "../"))
+                and (module := join(folder, module_source)) not in seen
+            ):
                 seen.add(module)
-                waiting.append(module)
+                pending_folders.append(module)

@@ -1,4 +1,8 @@
-"""Find unrendered inputs that may define a missing object. Such an object is never reported as a violation."""
+"""Find inputs that were not rendered but may define a missing object.
+
+Examples are the values of remote charts, Terraform resources, scripts, and files that could not be read
+(``Unread``). If such an input exists, the result is ``Unsure`` (not checked), unless the name is clearly a typo.
+"""
 
 from __future__ import annotations
 
@@ -11,7 +15,7 @@ from clusterspec.repository.rules import _layers, _spelling
 from clusterspec.repository.values import Unread
 
 DEFINITION = "CustomResourceDefinition"
-_DEFINITIONS = re.compile(r"crd|gateway-api", re.IGNORECASE)
+_CRD_ONLY_URL = re.compile(r"crd|gateway-api", re.IGNORECASE)
 """Matches URLs that contain only CRDs."""
 _EMBEDDING_KINDS = {"Composition", "Object", "ResourceSet"}
 """Kinds that hold the manifests of other objects."""
@@ -19,16 +23,16 @@ _EMBEDDING_KINDS = {"Composition", "Object", "ResourceSet"}
 
 def unless_source_unread(repo: Repository, violation: Violation, kind: str, name: str) -> Violation | Unsure:
     """Return a missing-object violation, or ``Unsure`` if an unrendered input may define the object."""
-    if (maker := next(find_unrendered_creators(repo, kind, name), None)) is None:
+    if (creator := next(find_unrendered_creators(repo, kind, name), None)) is None:
         return violation
     if _spelling.find_intended_name(repo, name, {obj.name for obj in repo.kinds(kind)}, violation.place.file):
         return violation
-    reason = f"cannot determine whether {maker} creates the {kind} {name}"
+    reason = f"cannot determine whether {creator} creates the {kind} {name}"
     return Unsure(violation.place, violation.object, reason, cause=f"{kind} {name}")
 
 
 def find_unrendered_creators(repo: Repository, kind: str, name: str) -> Iterator[str]:
-    """The charts, generators, Terraform, scripts and unread files that may define an object."""
+    """Yield a description of each unrendered input that may define the object."""
     name_pattern = re.compile(rf"(?<![\w-]){re.escape(name)}(?![\w-])")
     manifest_pattern = re.compile(rf"kind\W{{1,6}}{re.escape(kind)}\b.{{0,300}}?metadata", re.DOTALL)
     for description, text in repo.once("not rendered", lambda: tuple(_list_unrendered_texts(repo))):
@@ -44,13 +48,16 @@ def find_unrendered_creators(repo: Repository, kind: str, name: str) -> Iterator
 
 
 def may_define(unread: Unread, kind: str, name: str) -> bool:
-    """Whether an unreadable input could define an object."""
+    """Whether an unreadable input could define an object.
+
+    ``unread.text`` is the input's content, or None if unknown. For a remote input (``elsewhere``), it is the URL.
+    """
     if unread.kind not in ("yaml", "rendered") or unread.text == "":
         return False
     if unread.text is None:
         return True
     if unread.elsewhere:
-        return kind == DEFINITION or not _DEFINITIONS.search(unread.text)
+        return kind == DEFINITION or not _CRD_ONLY_URL.search(unread.text)
     return kind in unread.text and (name in unread.text or bool(re.search(r"name: .?[{$]", unread.text)))
 
 

@@ -1,4 +1,4 @@
-"""The PowerDNS manifests have the settings that AXFR requires."""
+"""Repository rule: the PowerDNS manifests have the settings that DNS zone transfers (AXFR) require."""
 
 from __future__ import annotations
 
@@ -42,11 +42,14 @@ def _check_sysctl(server: Server) -> Iterator[Violation]:
         )
 
 
-def _get_pod_setting(server: Server, inside: tuple[str, ...], *values: str) -> tuple[Any, Place]:
-    """A setting of the server's pods, from their template or from the chart's values, and its place."""
+def _get_pod_setting(server: Server, template_path: tuple[str, ...], *values_path: str) -> tuple[Any, Place]:
+    """Return a setting of the server's pods, with its file and line.
+
+    The setting is read from the pod template if the server is a workload, and otherwise from the Helm values.
+    """
     if server.pods is None:
-        return server.value(*values)
-    path = (*(_pods.template(server.pods) or ()), *inside)
+        return server.value(*values_path)
+    path = (*(_pods.template(server.pods) or ()), *template_path)
     return server.pods.get(*path), server.pods.at(*path)
 
 
@@ -106,7 +109,7 @@ def _check_pod_security(repo: Repository, server: Server) -> Iterator[Violation]
 
 
 def _check_transfer_settings(repo: Repository, server: Server) -> Iterator[Violation]:
-    """By default, PowerDNS allows transfers only from its own host."""
+    """Report settings that block zone transfers. By default, PowerDNS allows them only from localhost."""
     for place, key, value in _read_settings(repo, server):
         if key == "disable-axfr" and str(value).lower() in {"yes", "true", "on"}:
             yield Violation(place, server.said, "disable-axfr is on", "disable-axfr: no")
@@ -143,12 +146,12 @@ def _read_settings(repo: Repository, server: Server) -> Iterator[tuple[Place, st
 
 def _check_kubelet(repo: Repository, server: Server) -> Iterator[Violation]:
     """The kubelets must allow the sysctl, if the repository configures the machines."""
-    machines = any("machine_configuration" in text for block in repo.blocks for text in block.labels) or any(
-        "talos" in document.file for document in repo.documents
-    )
+    configures_machines = any(
+        "machine_configuration" in text for block in repo.blocks for text in block.labels
+    ) or any("talos" in document.file for document in repo.documents)
     keys = (str(path) for source in (*repo.documents, *repo.blocks) for path, _ in walk(source.body))
     texts = (text for _, text in _words.list_all_strings(repo))
-    if machines and not any("allowed-unsafe-sysctls" in text for text in chain(texts, keys)):
+    if configures_machines and not any("allowed-unsafe-sysctls" in text for text in chain(texts, keys)):
         message = f"no kubelet allows the sysctl {SYSCTL}, so its pods are rejected"
         yield Violation(
             server.place, server.said, message, f"allowed-unsafe-sysctls: {SYSCTL} in the machines' kubelets"
@@ -158,6 +161,7 @@ def _check_kubelet(repo: Repository, server: Server) -> Iterator[Violation]:
 DECISION = Decision(
     slug="axfr-requirements",
     optional=True,
+    # An unreadable file that matches this pattern could hide a violation.
     signs=r"(?i)pdns|powerdns|mtu|dnsproxy",
     incident="axfr-pmtud-blackhole",
     reads=("yaml", "rendered", "hcl"),

@@ -1,4 +1,4 @@
-"""The repository's Helm charts can be rendered."""
+"""Repository rule: the repository's Helm charts can be rendered."""
 
 from __future__ import annotations
 
@@ -9,7 +9,10 @@ from clusterspec.repository.repository import Repository
 
 
 def check(repo: Repository) -> Iterator[Violation]:
-    """Report charts that fail to render because of their own templates or values, not for lack of a cluster."""
+    """Report charts that fail to render because of their own templates or values, not for lack of a cluster.
+
+    ``repo.unread`` lists the inputs that could not be rendered. ``broken`` marks those whose own files are invalid.
+    """
     for unread in repo.unread:
         if unread.broken:
             expected = "a chart that `helm template` renders"
@@ -20,6 +23,7 @@ def check(repo: Repository) -> Iterator[Violation]:
 
 DECISION = Decision(
     slug="charts-render",
+    # An unreadable file that matches this pattern could hide a violation.
     signs=r"\.Values\b",
     incident="chart-does-not-render",
     check=check,

@@ -1,4 +1,7 @@
-"""CustomResourceDefinitions are applied before their objects."""
+"""Repository rule: Flux applies each CRD before the custom resources that need it.
+
+An object's ``renderer`` is the "namespace/name" of the Flux Kustomization that applies the object.
+"""
 
 from __future__ import annotations
 
@@ -47,6 +50,7 @@ FLUX_GROUPS = (".toolkit.fluxcd.io", "source.extensions.fluxcd.io", "fluxcd.cont
 PREINSTALLED_GROUPS = ("cilium.io", "helm.cattle.io", "k3s.cattle.io", "talos.dev")
 """API groups of distributions and CNI plugins, which must exist before Flux can run."""
 PROJECTS = {"gateway.networking.k8s.io": "gateway-api", "monitoring.coreos.com": "prometheus-operator"}
+"""The project name that appears in the download URLs of each API group's CRDs."""
 _OPERATOR = "flux-operator"
 
 
@@ -54,36 +58,38 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """Report custom resources that are applied before their CRD, once per Kustomization and API group."""
     preinstalled = set(_charts.list_preinstalled_charts(repo))
     for cluster in repo.clusters:
-        before = _graph.compute_prerequisites(cluster)
+        prerequisites = _graph.compute_prerequisites(cluster)
         by_renderer = {"/".join(key): member for key, member in cluster.by_key.items()}
-        used = _group_custom_resources(cluster)
+        custom_resources = _group_custom_resources(cluster)
         # Objects that two Kustomizations apply are reported by the one-owner rule.
         shared = {key for key, count in Counter(obj.key for obj in cluster.objects).items() if count > 1}
-        groups = {group for _, group in used}
-        bootstrap = {group for chart in preinstalled for group in _charts.infer_api_groups(chart, groups)}
-        bootstrap |= {group for group in groups if _is_bootstrapped(repo, group)}
+        groups = {group for _, group in custom_resources}
+        bootstrapped_groups = {
+            group for chart in preinstalled for group in _charts.infer_api_groups(chart, groups)
+        }
+        bootstrapped_groups |= {group for group in groups if _is_bootstrapped(repo, group)}
         providers = _find_providers(repo, cluster, groups)
-        for (renderer, group), objects in used.items():
+        for (renderer, group), objects in custom_resources.items():
             kustomization = by_renderer[renderer]
             key, ancestors = (
                 kustomization.key,
                 {ancestor.key for ancestor in _graph.ancestors(cluster, kustomization)},
             )
-            if group in bootstrap or any(
-                provider.in_time(key, before, ancestors) for provider in providers.get(group, ())
+            if group in bootstrapped_groups or any(
+                provider.in_time(key, prerequisites, ancestors) for provider in providers.get(group, ())
             ):
                 continue
             place = objects[0].at("kind")
             subject = str(objects[0]) + (f" and {len(objects) - 1} more" if len(objects) > 1 else "")
             if _may_have_unread_crds(
-                repo, {key, *ancestors, *before[key], *_children(cluster, before[key])}, group
+                repo, {key, *ancestors, *prerequisites[key], *_children(cluster, prerequisites[key])}, group
             ):
                 reason = (
                     f"some dependencies of Kustomization {renderer} could not be read; they may define "
                     f"the CRDs of {group}"
                 )
                 yield Unsure(place, subject, reason, group)
-            elif not any(provider.sure for provider in providers.get(group, ())) or cluster.guessed:
+            elif not any(provider.is_certain for provider in providers.get(group, ())) or cluster.guessed:
                 yield Unsure(
                     place,
                     subject,
@@ -97,10 +103,12 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
                 )
                 yield Unsure(place, subject, reason, group, outside=True)
             else:
-                provider_name = min(provider.said for provider in providers[group] if provider.sure)
+                provider_name = min(
+                    provider.display_name for provider in providers[group] if provider.is_certain
+                )
                 # Flux retries until the CRDs exist, unless their Kustomization waits for this one.
-                may_wait = any(
-                    provider.key != key and not _graph.waits_for(cluster, before, provider.key, key)
+                can_add_dependency = any(
+                    provider.key != key and not _graph.waits_for(cluster, prerequisites, provider.key, key)
                     for provider in providers[group]
                 )
                 yield Violation(
@@ -111,14 +119,14 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
                         f"{provider_name}, which installs them"
                     ),
                     f"a dependency on the Kustomization of {provider_name}"
-                    if may_wait
+                    if can_add_dependency
                     else "these objects in a separate Kustomization that depends on the Kustomization of "
                     f"{provider_name}",
                     cause=renderer
                     if all(provider.key == key for provider in providers[group])
                     else provider_name,
                     habit="order",
-                    minor=may_wait or all(obj.key in shared for obj in objects),
+                    minor=can_add_dependency or all(obj.key in shared for obj in objects),
                 )
 
 
@@ -136,6 +144,8 @@ def _is_bootstrapped(repo: Repository, group: str) -> bool:
 
 
 def _is_in_bootstrap(repo: Repository, group: str) -> bool:
+    """Whether a file with "bootstrap" in its path contains a manifest URL for the API group."""
+
     def lines() -> list[str]:
         names = (
             file for file in repo.files.names if "bootstrap" in file.lower() and not file.endswith(".md")
@@ -175,35 +185,45 @@ def _may_have_unread_crds(repo: Repository, keys: set[_graph.Key], group: str) -
 
 @dataclass(frozen=True, slots=True)
 class _Provider:
-    """A CRD, or a Helm release that installs it. ``key`` is its Kustomization and ``said`` its display name.
+    """A CRD, or a Helm release that installs CRDs.
 
-    ``staged`` is true for a plain CRD, which Flux applies before the Kustomization's other objects. ``sure`` is false
-    if the CRD was inferred from the chart name alone.
+    Attributes:
+        key: The namespace and name of the Kustomization that applies the CRD or release.
+        display_name: The name used in messages.
+        is_plain_crd: Whether this is a CRD manifest, which Flux applies before the Kustomization's other objects.
+        is_certain: False if the CRDs were inferred from the chart name alone.
     """
 
     key: _graph.Key
-    said: str
-    staged: bool
-    sure: bool = True
+    display_name: str
+    is_plain_crd: bool
+    is_certain: bool = True
 
     def in_time(
-        self, user: _graph.Key, before: Mapping[_graph.Key, frozenset[_graph.Key]], above: set[_graph.Key]
+        self,
+        kustomization_key: _graph.Key,
+        prerequisites: Mapping[_graph.Key, frozenset[_graph.Key]],
+        ancestors: set[_graph.Key],
     ) -> bool:
-        """Whether the CRDs exist before the Kustomization ``user``, whose ancestors are ``above``, is applied."""
-        return self.key in before.get(user, ()) or (self.staged and self.key in (user, *above))
+        """Whether the CRDs exist before the given Kustomization is applied."""
+        return self.key in prerequisites.get(kustomization_key, ()) or (
+            self.is_plain_crd and self.key in (kustomization_key, *ancestors)
+        )
 
 
 def _find_providers(repo: Repository, cluster: Cluster, groups: set[str]) -> dict[str, list[_Provider]]:
     providers: dict[str, list[_Provider]] = defaultdict(list)
     for obj in cluster.kinds("CustomResourceDefinition"):
         key = _graph.parse_renderer_key(obj.renderer)
-        providers[str(obj.get("spec", "group"))].append(_Provider(key, str(obj), staged=True))
+        providers[str(obj.get("spec", "group"))].append(_Provider(key, str(obj), is_plain_crd=True))
     for release in repo.releases_in(cluster):
         key = _graph.parse_renderer_key(release.object.renderer)
         crds = (obj for obj in release.rendered or () if obj.kind == "CustomResourceDefinition")
-        sure = {*_charts.groups(release), *(str(obj.get("spec", "group")) for obj in crds)}
-        for group in sure | _charts.infer_api_groups(_charts.name_of(release), groups):
-            providers[group].append(_Provider(key, str(release), staged=False, sure=group in sure))
+        certain_groups = {*_charts.groups(release), *(str(obj.get("spec", "group")) for obj in crds)}
+        for group in certain_groups | _charts.infer_api_groups(_charts.name_of(release), groups):
+            providers[group].append(
+                _Provider(key, str(release), is_plain_crd=False, is_certain=group in certain_groups)
+            )
     return providers
 
 
@@ -219,8 +239,8 @@ def _group_custom_resources(cluster: Cluster) -> Mapping[tuple[str, str], list[O
 
 DECISION = Decision(
     slug="crds-come-first",
-    of_flux=True,
-    warns=True,
+    of_flux=True,  # Checks only objects that Flux applies.
+    warns=True,  # Violations are warnings by default.
     incident="crd-before-cr",
     applies=_graph.no_cluster,
     check=check,

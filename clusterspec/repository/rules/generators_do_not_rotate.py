@@ -1,4 +1,7 @@
-"""Generated credentials are refreshed at most once a year."""
+"""Repository rule: generated credentials are refreshed at most once a year.
+
+An ExternalSecret that uses a random generator gets a new value at every refresh.
+"""
 
 from __future__ import annotations
 
@@ -13,16 +16,19 @@ YEAR = 8760 * 3600.0
 DEFAULT = 3600.0
 """The default refreshInterval of an ExternalSecret, in seconds."""
 RANDOM = {"Password", "SSHKey", "UUID"}
-"""Generators of random values; others request a token that expires."""
+"""Generator kinds that produce random values. Other generators fetch expiring tokens, which must be refreshed."""
 SATISFIES = "a refreshInterval of 8760h or more (or 0), refreshPolicy CreatedOnce, or the value kept in Vault"
+"""The expected state, which is shown with a violation."""
 
 
 def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """Report ExternalSecrets that regenerate a random value more often than once a year."""
     for secret in _secrets.list_external_secrets(repo):
         spec = _secrets.spec_path(secret)
-        random = [use for use in _secrets.generators(secret) if use.kind in RANDOM]
-        if not random or secret.get(*spec, "refreshPolicy") in ("CreatedOnce", "OnChange"):
+        random_generators = [
+            generator for generator in _secrets.generators(secret) if generator.kind in RANDOM
+        ]
+        if not random_generators or secret.get(*spec, "refreshPolicy") in ("CreatedOnce", "OnChange"):
             continue
         configured = secret.get(*spec, "refreshInterval")
         interval = (
@@ -36,13 +42,14 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
             yield Violation(
                 place,
                 str(secret),
-                f"{random[0].kind} {random[0].name} generates a new value {frequency}",
+                f"{random_generators[0].kind} {random_generators[0].name} generates a new value {frequency}",
                 SATISFIES,
             )
 
 
 DECISION = Decision(
     slug="generators-do-not-rotate",
+    # An unreadable file that matches this pattern could hide a violation.
     signs="generatorRef",
     incident="eso-generator-rotates",
     applies=lambda repo: (
@@ -50,5 +57,5 @@ DECISION = Decision(
         if any(True for secret in _secrets.list_external_secrets(repo) for _ in _secrets.generators(secret))
         else "no ExternalSecret takes its value from a generator"
     ),
-    check=_parked.only_applied(check),
+    check=_parked.only_applied(check),  # Findings in files that are not deployed count as minor.
 )

@@ -1,4 +1,7 @@
-"""Every Kustomization is reachable from the root."""
+"""Repository rule: every Flux Kustomization is reachable from a cluster's root Kustomization.
+
+A reachable Kustomization is called "rooted". Files that the owner has deliberately disabled ("parked") are exempt.
+"""
 
 from __future__ import annotations
 
@@ -48,7 +51,7 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
 
 
 def _may_include(unread: Unread) -> bool:
-    """Whether Flux would get to a Kustomization through something that was not rendered."""
+    """Whether an input that Flux applies, but that could not be rendered here, may include a Flux Kustomization."""
     return bool(unread.renderer) and not unread.elsewhere and (unread.text is None or FLUX in unread.text)
 
 
@@ -67,7 +70,8 @@ def _find_unrooted_cluster(repo: Repository, kustomization: FluxKustomization) -
 
 DECISION = Decision(
     slug="kustomizations-are-rooted",
-    of_flux=True,
+    of_flux=True,  # Checks only objects that Flux applies.
+    # An unreadable file that matches this pattern could hide a violation.
     signs="kustomize.toolkit",
     incident="orphan-kustomization",
     applies=_graph.no_cluster,

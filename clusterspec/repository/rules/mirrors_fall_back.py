@@ -1,4 +1,4 @@
-"""Registry mirrors have a fallback."""
+"""Repository rule: registry mirrors have a fallback."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ def check(repo: Repository) -> Iterator[Violation]:
 
 
 def mirrors(repo: Repository) -> Iterator[tuple[str, dict[str, Any], Place]]:
-    """The mirrored registries, each with its configuration and its place."""
+    """Yield the name, mirror configuration, and file and line of each registry that Talos mirrors."""
     for locate, path, value in _machines.values(repo):
         fields = as_mapping(value)
         if path and path[-1] == "mirrors":
@@ -51,6 +51,7 @@ def mirrors(repo: Repository) -> Iterator[tuple[str, dict[str, Any], Place]]:
 DECISION = Decision(
     slug="mirrors-fall-back",
     optional=True,
+    # An unreadable file that matches this pattern could hide a violation.
     signs=r"(?i)mirror",
     incident="mirror-without-fallback",
     reads=("yaml", "hcl"),

@@ -1,4 +1,7 @@
-"""Namespaces are applied before their objects."""
+"""Repository rule: Flux applies each Namespace before the objects in it.
+
+An object's ``renderer`` is the "namespace/name" of the Flux Kustomization that applies the object.
+"""
 
 from __future__ import annotations
 
@@ -17,15 +20,20 @@ _BUILTIN_NAMESPACES = ("default", "kube-node-lease", "kube-public", "kube-system
 def check(repo: Repository) -> Iterator[Violation | Unsure]:
     """Report objects whose namespace is created only by Kustomizations that wait for the object's Kustomization."""
     for cluster in repo.clusters:
-        before, creators = _graph.compute_prerequisites(cluster), _find_namespace_creators(repo, cluster)
+        prerequisites, creators = (
+            _graph.compute_prerequisites(cluster),
+            _find_namespace_creators(repo, cluster),
+        )
         for obj in cluster.objects:
             owner, namespace = _graph.parse_renderer_key(obj.renderer), obj.namespace
             if namespace not in creators or namespace in (*_BUILTIN_NAMESPACES, cluster.root.key[0]):
                 continue
             # Dependency cycles are reported by another rule.
-            if owner in before.get(owner, ()) or repo.is_provided(f"Namespace {namespace}"):
+            if owner in prerequisites.get(owner, ()) or repo.is_provided(f"Namespace {namespace}"):
                 continue
-            if not all(_graph.waits_for(cluster, before, creator, owner) for creator in creators[namespace]):
+            if not all(
+                _graph.waits_for(cluster, prerequisites, creator, owner) for creator in creators[namespace]
+            ):
                 continue
             creator = "/".join(min(creators[namespace]))
             place, cause = obj.at("metadata", "namespace"), f"{obj.renderer} {namespace}"
@@ -63,11 +71,12 @@ def _find_namespace_creators(repo: Repository, cluster: Cluster) -> dict[str, se
 
 DECISION = Decision(
     slug="namespaces-come-first",
-    of_flux=True,
+    of_flux=True,  # Checks only objects that Flux applies.
+    # An unreadable file that matches this pattern could hide a violation.
     signs="namespace",
-    warns=True,
+    warns=True,  # Violations are warnings by default.
     incident="namespace-after-its-objects",
     applies=_graph.no_cluster,
-    only_where_read=True,
+    only_where_read=True,  # Cases that cannot be determined (`Unsure`) do not affect the verdict.
     check=check,
 )

@@ -1,4 +1,4 @@
-"""PowerDNS does not send DNS NOTIFY messages."""
+"""Repository rule: PowerDNS does not send DNS NOTIFY messages."""
 
 from __future__ import annotations
 
@@ -15,6 +15,7 @@ from clusterspec.repository.values import Document, Place, get, line, walk
 LINE = re.compile(r"^\s*(also-notify|master|primary)\s*=\s*(\S+)", re.MULTILINE)
 ON = {"yes", "true", "on", "1"}
 SATISFIES = "Native zones that rely on the SOA refresh interval instead of NOTIFY"
+"""The expected state, which is shown with a violation."""
 
 
 def check(repo: Repository) -> Iterator[Violation]:
@@ -35,13 +36,13 @@ def check(repo: Repository) -> Iterator[Violation]:
 
 
 def _is_server_config(repo: Repository, document: Document) -> bool:
-    """Whether a document configures one of the servers: its objects, its release, its chart's values."""
+    """Whether a YAML document belongs to a PowerDNS server's manifests, Helm release or local chart."""
     for server in _powerdns.servers(repo):
-        local = server.release.local if server.release else None
+        local_chart = server.release.local if server.release else None
         if (
-            local
-            and document.file.startswith(f"{local.folder}/")
-            and "/charts/" not in document.file.removeprefix(local.folder)
+            local_chart
+            and document.file.startswith(f"{local_chart.folder}/")
+            and "/charts/" not in document.file.removeprefix(local_chart.folder)
         ):
             return True
         if server.release and document.file == server.release.object.file:
@@ -79,6 +80,7 @@ def _extract_notify_settings(name: str, value: Any) -> Iterator[tuple[str, str]]
 DECISION = Decision(
     slug="notify-is-off",
     optional=True,
+    # An unreadable file that matches this pattern could hide a violation.
     signs=r"(?i)pdns|powerdns",
     incident="notify-source-rejected",
     applies=_powerdns.why_not_applicable,

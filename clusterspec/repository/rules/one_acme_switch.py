@@ -1,4 +1,4 @@
-"""One setting selects the ACME environment."""
+"""Repository rule: a single setting selects the ACME environment (staging or production) for a cluster."""
 
 from __future__ import annotations
 
@@ -13,6 +13,7 @@ from clusterspec.repository.values import Object
 
 CHOICE = re.compile(r"(?:^|/)(staging|production|prod)/?$")
 SATISFIES = "a single setting that selects the ACME environment for both issuers and trust bundles"
+"""The expected state, which is shown with a violation."""
 
 
 def check(repo: Repository) -> Iterator[Violation]:
@@ -41,7 +42,7 @@ def _check_mixed_environments(repo: Repository, cluster: Cluster) -> Iterator[Vi
 
 def _check_selections(cluster: Cluster) -> Iterator[Violation]:
     """Report each additional Kustomization whose path selects an environment for issuers or trust bundles."""
-    first: tuple[str, str] | None = None
+    first_selection: tuple[str, str] | None = None
     for kustomization in cluster.kustomizations:
         match = CHOICE.search(kustomization.path or "")
         if (
@@ -50,25 +51,26 @@ def _check_selections(cluster: Cluster) -> Iterator[Violation]:
             and _has_acme_objects(cluster, "/".join(kustomization.key))
         ):
             environment = "production" if match[1] == "prod" else match[1]
-            if first:
-                message = f"it selects {environment}, but {first[0]} selects {first[1]}"
+            if first_selection:
+                message = f"it selects {environment}, but {first_selection[0]} selects {first_selection[1]}"
                 yield Violation(
                     kustomization.object.at("spec", "path"), str(kustomization), message, SATISFIES
                 )
-            first = first or (str(kustomization), environment)
+            first_selection = first_selection or (str(kustomization), environment)
 
 
-def _has_acme_objects(cluster: Cluster, renderer: str) -> bool:
+def _has_acme_objects(cluster: Cluster, kustomization_name: str) -> bool:
     return any(
         (obj.kind in {"ClusterIssuer", "Issuer"} and bool(_issuers.environment(obj))) or obj.kind == "Bundle"
         for obj in cluster.objects
-        if obj.renderer == renderer
+        if obj.renderer == kustomization_name
     )
 
 
 DECISION = Decision(
     slug="one-acme-switch",
     optional=True,
+    # An unreadable file that matches this pattern could hide a violation.
     signs=r"(?i)issuer",
     incident="profile-mixed",
     applies=lambda repo: (

@@ -1,4 +1,7 @@
-"""Every object belongs to one Kustomization."""
+"""Repository rule: every object is applied by only one Flux Kustomization.
+
+An object's ``renderer`` is the "namespace/name" of the Kustomization that applies the object.
+"""
 
 from __future__ import annotations
 
@@ -35,13 +38,16 @@ def check(repo: Repository) -> Iterator[Violation]:
                     str(other),
                     f"Kustomization {other.renderer} owns it, and so does {first.renderer} ({first.at()})",
                     "the object in one Kustomization only, with the other depending on it",
-                    cause=_cause(cluster, first.renderer, other.renderer),
+                    cause=_build_grouping_key(cluster, first.renderer, other.renderer),
                     habit="owners",
                 )
 
 
-def _cause(cluster: Cluster, *renderers: str) -> str:
-    """Return the grouping key: the Kustomization whose folder contains the other's, or else both names."""
+def _build_grouping_key(cluster: Cluster, *renderers: str) -> str:
+    """Return the key that groups the conflicts between two Kustomizations in the report.
+
+    If one Kustomization's folder contains the other's, the key is the outer one's name. Otherwise it is both names.
+    """
     paths = {"/".join(key): kustomization.path for key, kustomization in cluster.by_key.items()}
     outer, inner = sorted(renderers, key=lambda renderer: len(paths.get(renderer) or ""))
     outer_path, inner_path = paths.get(outer), paths.get(inner)
@@ -58,7 +64,7 @@ def _is_shared(obj: Object) -> bool:
 
 DECISION = Decision(
     slug="one-owner",
-    of_flux=True,
+    of_flux=True,  # Checks only objects that Flux applies.
     incident="duplicate-owner-war",
     applies=_graph.no_cluster,
     check=check,

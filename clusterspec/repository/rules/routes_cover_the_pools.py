@@ -1,4 +1,4 @@
-"""Advertised routes are valid networks and cover the address pools."""
+"""Repository rule: advertised Tailscale subnet routes are valid and cover the load balancer address pools."""
 
 from __future__ import annotations
 
@@ -19,7 +19,13 @@ KEYS = {"advertiseRoutes", "advertise_routes", "TS_ROUTES"}
 
 @dataclass(frozen=True, slots=True)
 class Route:
-    """An advertised route. ``said`` is its text, and ``network`` is None if the text is not a valid network."""
+    """An advertised subnet route.
+
+    Attributes:
+        said: The route as it is written in the repository.
+        place: The file and line of the route.
+        network: The parsed route, or None if the text is not a valid network.
+    """
 
     said: str
     place: Place
@@ -38,10 +44,16 @@ def check(repo: Repository) -> Iterator[Violation]:
         return
     route_list = ", ".join(sorted(map(str, networks)))
     for _, pools in _pools.clusters(repo):
-        for part in (part for pool in pools for part in _pools.parts(pool) if not part.is_other):
-            if part.ends and not all(any(end in network for network in networks) for end in part.ends):
-                message = f"{part.said} is not covered by the advertised routes: {route_list}"
-                yield Violation(part.place, str(part.pool), message, "a route that covers the pool")
+        for pool_range in (
+            pool_range for pool in pools for pool_range in _pools.parts(pool) if not pool_range.is_other
+        ):
+            if pool_range.ends and not all(
+                any(end in network for network in networks) for end in pool_range.ends
+            ):
+                message = f"{pool_range.said} is not covered by the advertised routes: {route_list}"
+                yield Violation(
+                    pool_range.place, str(pool_range.pool), message, "a route that covers the pool"
+                )
     for vip in sorted(vips(repo)):
         if not any(vip in network for network in networks):
             message = f"the API server VIP {vip} is outside the advertised routes: {route_list}"
@@ -82,6 +94,7 @@ def _parse_network(route_text: str) -> IPv4Network | None:
 DECISION = Decision(
     slug="routes-cover-the-pools",
     optional=True,
+    # An unreadable file that matches this pattern could hide a violation.
     signs=r"(?i)advertise|TS_ROUTES|Pool\b",
     incident="tailscale-bad-cidr",
     reads=("yaml", "rendered", "hcl", "shell"),

@@ -1,4 +1,4 @@
-"""Manifests contain no literal secrets."""
+"""Repository rule: manifests contain no literal secrets."""
 
 from __future__ import annotations
 
@@ -53,6 +53,7 @@ NON_SECRET_KEY = re.compile(
 )
 """Secret keys whose values are not confidential."""
 SATISFIES = "an ExternalSecret or a SealedSecret, and a reference to it"
+"""The expected state, which is shown with a violation."""
 NOT_SECRET = re.compile(
     r"^(?:(?i:true|false|yes|off|none|null)|disabled|enabled|\d{1,6})?$|^[A-Z][A-Z0-9_]+$|^[./]|^-----BEGIN CERT"
 )
@@ -64,8 +65,10 @@ LINE = re.compile(
     r"[\"']?[ \t]*[:=][ \t]*[\"']?([^\"'\n]+)",
     re.IGNORECASE | re.MULTILINE,
 )
+"""Matches a line that assigns a secret in an embedded configuration file, and captures the value."""
 SHORT = 3
-_NO_LOGIN = re.compile(r"trustStorePassword=\S+|^(?:mailto|static):[^\s:@]+@")
+"""The minimum length of a value that counts as a secret."""
+_CREDENTIAL_LOOKALIKE = re.compile(r"trustStorePassword=\S+|^(?:mailto|static):[^\s:@]+@")
 """Text that only resembles credentials: a Java trust store password, or an email address."""
 SAMPLE = re.compile(
     r"^<.*>$|^\[.*\]$|^(?:x+|\*+|\.+|__\w+__)$|example|placeholder|dummy|redacted|^your[-_ ]|^todo|^insert|^replace",
@@ -121,25 +124,25 @@ def _scan_repository(repo: Repository) -> Iterator[Violation]:
 
 def _scan_objects(repo: Repository) -> Iterator[Violation]:
     rendered = {obj.at(): obj for obj in reversed(repo.manifests) if obj.source}
-    written: set[tuple[str, str, str]] = set()
-    secrets: set[Place] = set()
+    reported: set[tuple[str, str, str]] = set()
+    reported_secret_places: set[Place] = set()
     for obj in (*repo.written, *_build_generated_secrets(repo)):
         is_sample = obj.at() not in rendered and bool(NOT_APPLIED.search(obj.file))
         for violation in _scan_object(repo, obj, str(rendered.get(obj.at(), obj)), is_sample=is_sample):
-            written.add((obj.kind, obj.name, violation.found))
-            secrets.update([obj.at()] if obj.kind == "Secret" and obj.source else [])
+            reported.add((obj.kind, obj.name, violation.found))
+            reported_secret_places.update([obj.at()] if obj.kind == "Secret" and obj.source else [])
             yield violation
     # Rendering may add more secrets through variables, generators, templates or inline patches.
     for obj in repo.manifests:
-        if obj.kind != "Secret" or obj.at() not in secrets:
+        if obj.kind != "Secret" or obj.at() not in reported_secret_places:
             violations = _scan_object(repo, obj, str(obj), is_sample=False)
             yield from (
-                candidate for candidate in violations if (obj.kind, obj.name, candidate.found) not in written
+                candidate for candidate in violations if (obj.kind, obj.name, candidate.found) not in reported
             )
 
 
 def _scan_object(repo: Repository, obj: Object, name: str, *, is_sample: bool) -> Iterator[Violation]:
-    is_real_secret = partial(_is_written, obj.template, is_sample=is_sample)
+    is_real_secret = partial(_is_hardcoded, obj.template, is_sample=is_sample)
     if obj.kind == "Secret" and not obj.group:
         yield from _scan_secret(repo, obj, name, is_real_secret)
     elif obj.kind == "HelmRelease":
@@ -173,16 +176,16 @@ def _scan_charts(repo: Repository) -> Iterator[Violation]:
         if release.object.kind != "Chart" or base_of(release.place.file) in KUSTOMIZATIONS:
             for layer in layers:
                 yield from _scan_values(
-                    repo, layer.values, layer.at, str(release), _is_written_here, release.values
+                    repo, layer.values, layer.at, str(release), _is_hardcoded_in_values, release.values
                 )
     for document in repo.documents:
-        is_real_secret = partial(_is_written, "", is_sample=bool(NOT_APPLIED.search(document.file)))
+        is_real_secret = partial(_is_hardcoded, "", is_sample=bool(NOT_APPLIED.search(document.file)))
         if "values" in base_of(document.file).lower() and not get(document.body, "apiVersion"):
             yield from _scan_values(repo, document.body, document.at, document.file, is_real_secret)
     yield from _scan_template_inputs(repo, releases)
 
 
-def _is_written(template: str, value: str, *, is_sample: bool) -> bool:
+def _is_hardcoded(template: str, value: str, *, is_sample: bool) -> bool:
     """Whether a real secret is in the file, rather than a sample or a value that a chart template computes."""
     text = value.strip()
     if SAMPLE.search(text) or (is_sample and EXAMPLE_SECRET.search(text)):
@@ -194,7 +197,7 @@ def _is_written(template: str, value: str, *, is_sample: bool) -> bool:
     )
 
 
-_is_written_here = partial(_is_written, "", is_sample=False)
+_is_hardcoded_in_values = partial(_is_hardcoded, "", is_sample=False)
 
 
 def _rendered_secret_values(release: HelmRelease) -> set[str]:
@@ -215,7 +218,7 @@ def _scan_template_inputs(repo: Repository, releases: Iterable[HelmRelease]) -> 
                 if (
                     isinstance(value, str)
                     and value in literals
-                    and _is_written_here(value)
+                    and _is_hardcoded_in_values(value)
                     and not _is_secret_setting(path, value)
                 ):
                     yield Violation(
@@ -303,7 +306,7 @@ def _is_literal(value: Any) -> TypeGuard[str]:
 def _scan_values(
     repo: Repository,
     values: Any,
-    at: Callable[..., Place],
+    locate: Callable[..., Place],
     name: str,
     is_real_secret: Callable[[str], bool],
     merged: Any = None,
@@ -326,7 +329,7 @@ def _scan_values(
             continue
         siblings = get(merged, *path[:-1], default={}) | get(values, *path[:-1], default={})
         if setting or not _secret_names.is_name(str(path[-1]), secret, siblings):
-            place, message = at(*path), f"{setting or _format_path(path)} is in plain text in its values"
+            place, message = locate(*path), f"{setting or _format_path(path)} is in plain text in its values"
             is_minor = (
                 _is_placeholder(repo, place.file, secret)
                 or _secret_samples.is_default(values, path, secret)
@@ -361,7 +364,7 @@ def _is_secret_setting(path: tuple[str | int, ...], value: Any) -> bool:
 
 
 def _looks_like_name(key: str, value: str) -> bool:
-    """Whether a value is rather the name of a secret, of a key in one, or of a variable."""
+    """Whether a value looks like the name of a Secret, a Secret key or a variable, rather than a credential."""
     text = value.strip()
     if NOT_SECRET.search(text) or " " in text or "://" in text:
         return True
@@ -386,7 +389,7 @@ def _scan_environment(
             name, value = str(get(variable, "name", default="")), get(variable, "value")
             if (
                 _is_literal(value)
-                and (holds_secret(_NO_LOGIN.sub("", value)) or _is_secret_setting((name,), value))
+                and (holds_secret(_CREDENTIAL_LOOKALIKE.sub("", value)) or _is_secret_setting((name,), value))
                 and is_real_secret(value)
             ):
                 place, message = obj.at(*path, "env", number), f"{name} is in plain text"
@@ -406,7 +409,7 @@ def _scan_terraform(block: Block) -> Iterator[Violation]:
             and not REFERENCE_KEY.search(key)
             and _is_literal(value)
             and not _looks_like_name(key, value)
-            and _is_written("", value, is_sample=bool(NOT_APPLIED.search(block.file)))
+            and _is_hardcoded("", value, is_sample=bool(NOT_APPLIED.search(block.file)))
         ):
             place = block.at(key if key in block.body else "default")
             message, expected = f"{key} is in plain text", "a variable without a default, or Vault"
@@ -418,8 +421,9 @@ def _scan_terraform(block: Block) -> Iterator[Violation]:
 
 DECISION = Decision(
     slug="secrets-not-literal",
+    # An unreadable file that matches this pattern could hide a violation.
     signs=SIGNS,
-    warns=True,
+    warns=True,  # Violations are warnings by default.
     incident="secret-in-git",
     reads=("yaml", "rendered", "hcl"),
     check=check,

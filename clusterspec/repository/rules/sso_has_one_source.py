@@ -1,4 +1,7 @@
-"""SSO client credentials have one source."""
+"""Repository rule: SSO client credentials have one source.
+
+The application and the identity provider must read the same OIDC client secret, or signing in fails.
+"""
 
 from __future__ import annotations
 
@@ -17,15 +20,16 @@ from clusterspec.repository.values import Expression, Object, Place
 CREDENTIAL = re.compile(r"client[_-]?secret|oidc|oauth", re.IGNORECASE)
 PROVIDERS = re.compile(r"^(authentik_provider_oauth2|keycloak_openid_client|zitadel_application_oidc)$")
 SATISFIES = "one Vault path that Terraform writes and that both the client and the provider read"
+"""The expected state, which is shown with a violation."""
 
 
 def check(repo: Repository) -> Iterator[Violation]:
     """Report SSO credentials that are generated for one side only, or that have two sources."""
     for external_secret in _secrets.list_external_secrets(repo):
         if _is_credential(external_secret):
-            for use in _secrets.generators(external_secret):
-                message = f"{use.kind} {use.name} generates credentials that differ from the SSO provider's"
-                yield Violation(use.place, str(external_secret), message, SATISFIES)
+            for generator in _secrets.generators(external_secret):
+                message = f"{generator.kind} {generator.name} generates credentials that differ from the SSO provider's"
+                yield Violation(generator.place, str(external_secret), message, SATISFIES)
     yield from _check_store_paths(repo)
     yield from _check_terraform(repo)
 
@@ -65,7 +69,7 @@ def _check_store_paths(repo: Repository) -> Iterator[Violation]:
 
 
 def _check_terraform(repo: Repository) -> Iterator[Violation]:
-    """Clients of an identity provider with a literal secret, or with one that is not stored in Vault."""
+    """Report OIDC clients in Terraform whose secret is hard-coded, or is generated but not stored in Vault."""
     for block in repo.blocks:
         if block.kind != "resource" or not block.labels or not PROVIDERS.match(block.labels[0]):
             continue
@@ -105,6 +109,7 @@ def _skip_reason(repo: Repository) -> str:
 DECISION = Decision(
     slug="sso-has-one-source",
     optional=True,
+    # An unreadable file that matches this pattern could hide a violation.
     signs=r"(?i)client.?secret|oauth|oidc",
     incident="sso-two-sources",
     reads=("yaml", "rendered", "hcl"),

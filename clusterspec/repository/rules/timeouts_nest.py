@@ -1,4 +1,4 @@
-"""Kustomizations time out later than their HelmReleases."""
+"""Repository rule: a Flux Kustomization's timeout is longer than the timeouts of the objects it waits for."""
 
 from __future__ import annotations
 
@@ -33,18 +33,24 @@ def check(repo: Repository) -> Iterator[Violation]:
                         f"it times out after {timeout:g} s, but waits for {child}, which may take "
                         f"{child_timeout:g} s",
                         f"a timeout of more than {child_timeout:g} s",
-                        cause=_cause(kustomization, timeout, child_timeout),
+                        cause=_build_grouping_key(kustomization, timeout, child_timeout),
                     )
 
 
-def _cause(kustomization: FluxKustomization, timeout: float, child_timeout: float) -> str:
-    """Return the grouping key. Equal timeouts form one group, as do timeouts from one patch or default."""
+def _build_grouping_key(kustomization: FluxKustomization, timeout: float, child_timeout: float) -> str:
+    """Return the key by which the report groups violations that share a fix.
+
+    All cases of equal timeouts form one group. A timeout that is set in the Kustomization's own manifest forms its
+    own group. Timeouts from a patch or a default are grouped by value.
+    """
     if timeout == child_timeout:
         return "equal"
-    written = kustomization.object.source and get(kustomization.object.source.body, "spec", "timeout")
+    manifest_timeout = kustomization.object.source and get(
+        kustomization.object.source.body, "spec", "timeout"
+    )
     return (
         str(kustomization.object.at())
-        if written and parse_go(written) == timeout
+        if manifest_timeout and parse_go(manifest_timeout) == timeout
         else f"{timeout} {child_timeout}"
     )
 
@@ -55,16 +61,16 @@ def _list_awaited_objects(
     """Yield the name and the timeout in seconds of each object that a Kustomization waits for."""
     checks = () if kustomization.wait else kustomization.health_checks
     checked = {(health_check.kind, health_check.namespace, health_check.name) for health_check in checks}
-    renderer = "/".join(kustomization.key)
+    kustomization_name = "/".join(kustomization.key)
     for obj in (release.object for release in releases.values()):
-        if obj.renderer == renderer and (
+        if obj.renderer == kustomization_name and (
             kustomization.wait or (obj.kind, obj.namespace, obj.name) in checked
         ):
             release = releases.get((str(obj.key), obj.renderer))
             yield str(obj), _release_timeout(release) if release else DEFAULT_HELM_TIMEOUT
     for other in cluster.kustomizations:
         awaited = kustomization.wait or ("Kustomization", *other.key) in checked
-        if awaited and other.object.renderer == renderer and other.key != kustomization.key:
+        if awaited and other.object.renderer == kustomization_name and other.key != kustomization.key:
             yield str(other), _effective_timeout(other)
 
 
@@ -76,20 +82,21 @@ def _effective_timeout(kustomization: FluxKustomization) -> float | None:
 
 
 def _release_timeout(release: HelmRelease) -> float | None:
-    """The longest that one action of a release may take; None when it is not literal."""
+    """Return the longer of a release's install and upgrade timeouts in seconds, or None if either cannot be parsed."""
     configured = [
         release.object.get("spec", *path) for path in (("install", "timeout"), ("upgrade", "timeout"))
     ]
     timeout = release.object.get("spec", "timeout")
     default = DEFAULT_HELM_TIMEOUT if timeout is None else parse_go(timeout)
     timeouts = [default if duration is None else parse_go(duration) for duration in configured]
-    known = [duration for duration in timeouts if duration is not None]
-    return max(known) if len(known) == len(timeouts) else None
+    parsed_timeouts = [duration for duration in timeouts if duration is not None]
+    return max(parsed_timeouts) if len(parsed_timeouts) == len(timeouts) else None
 
 
 DECISION = Decision(
     slug="timeouts-nest",
-    of_flux=True,
+    of_flux=True,  # Checks only objects that Flux applies.
+    # An unreadable file that matches this pattern could hide a violation.
     signs=kinds("HelmRelease"),
     incident="timeout-race",
     applies=_graph.no_cluster,

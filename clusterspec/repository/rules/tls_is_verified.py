@@ -1,4 +1,4 @@
-"""TLS verification is never disabled."""
+"""Repository rule: TLS verification is never disabled."""
 
 from __future__ import annotations
 
@@ -32,6 +32,7 @@ FLAGS = re.compile(
 CURL = re.compile(r"\bcurl\b[^|;&\n]{0,1000}?\s(?:-[a-zA-Z]*k[a-zA-Z]*|--insecure)(?=\s|$)")
 _DESCRIPTIVE_KINDS = ("CustomResourceDefinition", "GrafanaDashboard")
 SATISFIES = "TLS verification enabled, with the issuing CA trusted by the client"
+"""The expected state, which is shown with a violation."""
 _KUBELET_FIX = "serverTLSBootstrap on each kubelet and a CSR approver, after which this flag can be removed"
 
 
@@ -75,7 +76,7 @@ def _extract_flag(match: re.Match[str] | None) -> str:
 
 def _check_commands(script: Script) -> Iterator[Violation]:
     for command in script.commands:
-        # A word with a space in it is a script of its own, whose commands are in the list too.
+        # Skip arguments that contain spaces: the commands of an inline script (`bash -c "…"`) are listed separately.
         text = " ".join(word for word in command.words if " " not in word)
         # An unconfigured Talos machine has no trusted certificate yet.
         if command.name != "talosctl" and (match := FLAGS.search(text) or CURL.search(text)):
@@ -100,8 +101,12 @@ def _find_insecure_setting(path: tuple[str | int, ...], value: Any) -> str:
         return f"{key}: {str(value).lower()}"
     if isinstance(value, dict) and VARIABLE.fullmatch(str(value.get("name", ""))):
         env_value = str(value.get("value", "")).lower()
-        off = "0" if value["name"] == "NODE_TLS_REJECT_UNAUTHORIZED" else "true"
-        return f"{value['name']}={env_value}" if env_value in {off, "1" if off != "0" else "0"} else ""
+        insecure_value = "0" if value["name"] == "NODE_TLS_REJECT_UNAUTHORIZED" else "true"
+        return (
+            f"{value['name']}={env_value}"
+            if env_value in {insecure_value, "1" if insecure_value != "0" else "0"}
+            else ""
+        )
     if (
         VARIABLE.fullmatch(key)
         and isinstance(value, str | bool | int)
@@ -125,6 +130,7 @@ def _display_name(document: Document) -> str:
 
 DECISION = Decision(
     slug="tls-is-verified",
+    # An unreadable file that matches this pattern could hide a violation.
     signs=r"(?i)verif|insecure|no-check-cert|reject_unauth|\bcurl\b.{0,300} -\w*k",
     incident="vault-http-client",
     reads=("yaml", "hcl", "shell"),
