@@ -1,6 +1,7 @@
-"""The suites of a run: the specification of the platform, and the user's own scenarios beside the inventory.
+"""Locates the test suites of a run: the built-in scenarios and, optionally, the user's own.
 
-This module imports only the standard library, because ``--help`` and completion need it.
+A user's suite is usually next to the inventory, the TOML file that describes the cluster. This module imports only
+the standard library, because ``--help`` and shell completion need it.
 """
 
 from __future__ import annotations
@@ -104,7 +105,10 @@ def find_suites(explicit_suite: Path | None, inventory: Path | None) -> tuple[Su
 
 
 def selects(word: str, name: Name) -> bool:
-    """Whether a command-line argument selects a scenario by its id, example row, feature or category."""
+    """Whether the command-line argument ``word`` selects a scenario by id, example row, feature or category.
+
+    A former scenario id also selects its successors, the scenarios that have replaced it.
+    """
     prefix = word.strip("/")
     return any(map(name.matches, (word, *successors(word)))) or f"{name.feature}/".startswith(f"{prefix}/")
 

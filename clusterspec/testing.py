@@ -1,6 +1,8 @@
-"""The public API for your own scenarios: the types of the fixtures, and what steps raise. See docs/your-scenarios.md.
+"""The public API for writing your own scenarios: fixture types, exceptions and probes.
 
-Also public are the shared steps, ``FIXTURES``, and the modules of ``PROBES``. All else may change in any version.
+Probes are the modules that query the cluster or the network. The built-in shared steps, the fixtures named in
+``FIXTURES`` and the modules in ``PROBES`` are also public. Everything else may change in any version. See
+docs/your-scenarios.md.
 """
 # ruff: noqa: E402
 

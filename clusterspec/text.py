@@ -1,4 +1,4 @@
-"""Text that is safe to display, and numbers in readable units."""
+"""Text helpers for reports and messages: escaping, truncation, and formatting of times and sizes."""
 
 from __future__ import annotations
 
@@ -35,9 +35,9 @@ def decode_utf8(content: bytes) -> tuple[str, bool]:
 
 
 def truncate_middle(text: str, limit: int) -> tuple[str, str]:
-    """The text within ``limit`` characters, and a note on what is missing (``""`` if nothing).
+    """Shorten a text to ``limit`` characters. Return it with a note about the omission ("" if there is none).
 
-    The beginning and the end stay, since the cause in a log is at one of them.
+    The middle is removed, because a log usually shows the cause of a failure at its beginning or its end.
     """
     if len(text) <= limit:
         return text, ""

@@ -38,7 +38,10 @@ _TOO_DEEP = f"tables or lists that are nested too deeply (more than {MAX_NESTING
 
 
 class Unreadable(ValueError):
-    """The content is not what was expected. The message is a noun phrase, and quotes nothing of the file."""
+    """A file's content is invalid.
+
+    The message is a noun phrase, such as "text that is not TOML", and never quotes the file's content.
+    """
 
 
 def text(path: Path, *, limit: int = MAX_FILE_BYTES) -> str:

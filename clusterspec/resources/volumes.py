@@ -1,4 +1,8 @@
-"""Cleans up the PersistentVolumes of scenarios. With the Retain reclaim policy, they outlive their namespace."""
+"""Cleans up the PersistentVolumes that test scenarios have provisioned.
+
+A volume with the Retain reclaim policy outlives the scenario's temporary namespace. Changing the policy to Delete
+makes the provisioner remove the volume and its disk.
+"""
 
 from __future__ import annotations
 
@@ -28,10 +32,16 @@ def list_pending_deletions(api: Api, run: Run) -> Iterator[str]:
 
 
 def discard(api: Api, is_chosen: Callable[[str], bool], labels: Mapping[str, str] | None = None) -> list[str]:
-    """Set the Delete reclaim policy and these labels on the volumes of the chosen namespaces; return their names.
+    """Mark the volumes of some namespaces for deletion, and return the names of the changed volumes.
 
     Only volumes named after their PVC's UID are changed, because those were provisioned for the scenario. Any other
-    volume may contain existing data. Raises CannotObserve.
+    volume may contain existing data. Raises CannotObserve if a request fails.
+
+    Args:
+        api: The Kubernetes API client.
+        is_chosen: Takes the namespace of a volume's PVC and returns whether to set the Delete reclaim policy.
+        labels: Additional labels to put on the changed volumes.
+
     """
     changed: list[str] = []
     extra_labels = dict(labels or {})

@@ -25,10 +25,17 @@ def request_json(
 ) -> tuple[int, Any]:
     """Send a request, and return the status and the JSON body (None if the response is not JSON).
 
-    body: the value to send as JSON, or None for no body.
-    roots: a PEM file of trusted CAs, or None for the system trust store.
-
     Raises CannotObserve if there is no response.
+
+    Args:
+        vantage: The machine or network location from which the request is sent.
+        method: The HTTP method.
+        url: The URL to request.
+        body: The value to send as JSON, or None for no body.
+        headers: Additional request headers.
+        roots: A PEM file of trusted CAs, or None for the system trust store.
+        timeout: The request timeout in seconds.
+
     """
     reply = http.request(
         vantage,

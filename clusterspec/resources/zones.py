@@ -44,21 +44,35 @@ class ScratchZone:
 
 
 class Zones(NamedResourceFactory[ScratchZone]):
-    """Creates zones."""
+    """Creates temporary DNS zones for the scenarios of one test run, and deletes them afterwards.
+
+    Attributes:
+        gone: The description of the condition that the base class waits for during clean-up.
+
+    """
 
     gone = "the scenarios' zones are removed"
 
     def __init__(self, vantage: Vantage, server: str, key: Secret, run: Run) -> None:
-        """server: the address of PowerDNS' API."""
+        """Configure access to the PowerDNS API.
+
+        Args:
+            vantage: The machine from which API requests are sent.
+            server: The address of the PowerDNS API.
+            key: The API key.
+            run: The current test run, which generates unique zone names.
+
+        """
         super().__init__(run)
         self._vantage, self._key = vantage, key
         self._base = f"http://{server}:{API_PORT}/api/v1/servers/localhost"
 
     def make(self) -> ScratchZone:
-        """Return a zone; it exists on the server once it is filled."""
+        """Generate a zone name and register it for clean-up. `ScratchZone.fill` creates the zone on the server."""
         return ScratchZone(f"{self._note(self.run.new_name())}{SUFFIX}", self._send)
 
     def _found(self) -> list[str]:
+        """List the temporary zones that exist on the server, without their suffix, for clean-up."""
         existing_zones = self._send("GET", "/zones")
         return [
             name.removesuffix(SUFFIX)
@@ -67,6 +81,7 @@ class Zones(NamedResourceFactory[ScratchZone]):
         ]
 
     def _take_away(self, name: str) -> None:
+        """Delete a temporary zone. A zone that no longer exists is not an error."""
         self._send("DELETE", f"/zones/{name}{SUFFIX}", None, _NOT_FOUND)
 
     def _send(self, method: str, path: str, body: object = None, *allowed_statuses: int) -> Any:

@@ -1,4 +1,8 @@
-"""Prints each root cause once, as soon as any process of the run identifies it."""
+"""Prints each root cause once, as soon as any process of the run identifies it.
+
+The pytest-xdist workers record the printed causes in a shared file to avoid duplicates. Causes that are unconfirmed
+(`suspect`) or that the user has accepted are not printed.
+"""
 
 from __future__ import annotations
 
@@ -22,7 +26,7 @@ _MAX_ANNOUNCEMENTS = 10
 def announce(config: pytest.Config, shared_state: SharedRunState, causes: Iterable[Cause]) -> None:
     """Print newly confirmed root causes, except in `clusterspec check`, which has its own output."""
     for cause in () if check_mode.is_check(config) else causes:
-        # A digest, because this file is not redacted.
+        # Store only a hash, because secrets are not redacted from the shared file.
         key = hashlib.sha256(f"{cause.object} {cause.reason}".encode(errors="replace")).hexdigest()
         announced_keys = {record["key"] for record in shared_state.records(_TOPIC)}
         if (

@@ -28,7 +28,7 @@ COMPARED = pytest.StashKey[tuple[str, str]]()
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_assertrepr_compare(config: pytest.Config, op: str, left: object, right: object) -> None:
-    """Keep the compared values of a failed assertion, except truth values, which say nothing alone."""
+    """Store the operands of a failed assertion. Booleans are skipped: "False, expected True" explains nothing."""
     operands = cast("tuple[object, ...]", left) if isinstance(left, tuple) else (left,)
     if not any(isinstance(operand, bool) for operand in operands):
         config.stash[COMPARED] = format_comparison(op, left, right)
@@ -51,12 +51,15 @@ def format_comparison(op: str, left: object, right: object) -> tuple[str, str]:
 
 
 def find_failing_elements(value: object, until: Callable[[Any], bool]) -> object:
-    """Return the elements of a collection that individually fail a condition, or else the whole value."""
+    """Return the elements of a collection that individually fail the predicate ``until``.
+
+    If ``value`` is not a collection, or no single element is responsible, return the whole value.
+    """
 
     def meets(part: object) -> bool:
         try:
             return until(part)
-        except Exception:  # noqa: BLE001 - the condition needs the whole
+        except Exception:  # noqa: BLE001 - the predicate only works on the whole collection
             return False
 
     if isinstance(value, Mapping):

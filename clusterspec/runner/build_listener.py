@@ -1,4 +1,8 @@
-"""Prints provisioning progress and stores the provisioning phases in the run record."""
+"""Prints progress while the platform is provisioned, and stores the results for the run's report.
+
+Provisioning (a "build") consists of units, which are individual provisioning tasks grouped into layers. A `Phase`
+record holds the duration and outcome of one unit.
+"""
 
 from __future__ import annotations
 
@@ -15,9 +19,9 @@ from clusterspec.runner.progress import note, print_progress, report_wait
 from clusterspec.text import timestamp
 
 SINK = pytest.StashKey[Callable[[Phase], None]]()
-"""Records a phase immediately; set in the xdist controller."""
+"""Stash key of the callback that records a phase immediately. It is set only in the xdist controller."""
 WATCH = pytest.StashKey[Listener]()
-"""Shows the first build of a run, while it lasts."""
+"""Stash key of the listener that displays the run's initial build. It is set only during that build."""
 PENDING = pytest.StashKey[list[Phase]]()
 """Phases of a build that a scenario started in a worker; sent with the scenario's report."""
 
@@ -29,7 +33,7 @@ class BuildListener(NullListener):
         self._config = config
 
     def waiting(self, wait: Wait) -> None:
-        """Show what a gate waits for."""
+        """Show the readiness condition that a provisioning unit is waiting for."""
         if WATCH in self._config.stash:
             self._config.stash[WATCH].waiting(wait)
         else:
@@ -40,7 +44,7 @@ class BuildListener(NullListener):
         if WATCH in self._config.stash:
             self._config.stash[WATCH].finished(event)
         elif event.outcome is Outcome.READY and options.inventory(self._config).cluster.provider == "lab":
-            note(self._config, units.line(event))  # the first build has shown each unit
+            note(self._config, units.line(event))  # only log it: the initial build displayed it already
         else:
             print_progress(self._config, units.line(event))
         sink = self._config.stash.get(SINK, pending(self._config).append)

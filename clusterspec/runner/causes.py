@@ -1,4 +1,8 @@
-"""Repeats the root cause analysis of a saved run, using `tracing.arbitration`."""
+"""Repeats the root cause analysis of a saved run, using `tracing.arbitration`.
+
+This gives an old run the benefit of the current catalogue of known issues. A known issue is a recognised failure
+pattern with a remediation; it is identified by a slug, and run records store it as an `Incident`.
+"""
 
 from __future__ import annotations
 
@@ -16,7 +20,10 @@ from clusterspec.tracing.arbitration import assign_causes
 
 
 def with_causes(run: Run, folder: Path) -> Run:
-    """Return the run with the causes of its red scenarios identified again, in the order in which they started."""
+    """Return the run with new root causes for its failed scenarios, analysed in the order they started.
+
+    ``folder`` is the directory of the saved run, from which attachments are read.
+    """
 
     def read(attachment: Attachment) -> str:
         return (attachments.content(folder, attachment) or b"").decode("utf-8", "replace")
@@ -27,7 +34,8 @@ def with_causes(run: Run, folder: Path) -> Run:
     for scenario in sorted(failed, key=lambda scenario: (scenario.started, scenario.id)):
         # Analyse every failed scenario, because later scenarios reuse its snapshots.
         reanalysed[scenario.id] = assign_causes(scenario, naming, run.settings)
-        # Neither a trace nor the run's --disable and [[accepted]] can be applied again.
+        # Keep the stored causes if they came from tracing the live cluster or were filtered by the run's --disable
+        # and [[accepted]] settings. Neither can be repeated from a saved run.
         if scenario.accepted or any(cause.accepted or not cause.blamed for cause in scenario.diagnosis):
             causes = tuple(_add_rule(_with_safe_advice(cause, run.settings)) for cause in scenario.diagnosis)
             reanalysed[scenario.id] = replace(scenario, diagnosis=causes)

@@ -1,4 +1,10 @@
-"""Selects scenarios for ``clusterspec verify``: the quick ones that depend on a changed object."""
+"""Selects the scenarios that ``clusterspec verify`` runs: fast scenarios that depend on a changed object.
+
+``verify`` passes these hidden pytest options. ``--touched`` is given twice and names the fingerprint files (summaries
+of the cluster's desired state) from before and after the change. ``--with-websites`` also selects the scenarios that
+check all websites. ``--slow-from`` deselects scenarios expected to take longer than this many seconds, and
+``--slow-ones`` names a file that receives their ids.
+"""
 
 from __future__ import annotations
 
@@ -16,7 +22,7 @@ from clusterspec.state import atomic
 from clusterspec.websites.promises import ANSWER, CERTIFICATES, LOGINS, RESOLVE
 
 _WEBSITE_SCENARIOS = (RESOLVE, ANSWER, CERTIFICATES, LOGINS, "logins-reach-provider")
-"""Scenarios about all websites, which can break through a dependency that the graph does not show."""
+"""Scenarios that check all websites. A website can break through a dependency that cannot be inferred."""
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:

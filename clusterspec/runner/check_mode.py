@@ -57,7 +57,7 @@ def is_check(config: pytest.Config) -> bool:
 
 
 def create_api(config: pytest.Config, kubeconfig: Path, vantage: Vantage) -> Api:
-    """Create the Kubernetes API client for this run."""
+    """Create the Kubernetes API client for this run. ``vantage`` is the machine that sends the requests."""
     if not is_check(config):
         return Api(kubeconfig, vantage)
     return NamespaceLimitedApi(kubeconfig, vantage, str(config.getoption("as_check")))
@@ -71,7 +71,10 @@ class NamespaceLimitedApi(Api):
         self._namespace_filter = namespace
 
     def list(self, what: str, path: str, **how: Any) -> list[JsonObject]:
-        """Return the objects of a collection. Raises ``Unsupported``, or as `Api.list`."""
+        """List the objects at an API path. ``what`` describes them in errors; ``how`` is passed to `Api.list`.
+
+        Raises ``Unsupported`` if the objects are outside the namespace or the user may not list them.
+        """
         match = _COLLECTION.fullmatch(path)
         if match is None:
             return super().list(what, path, **how)

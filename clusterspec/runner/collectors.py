@@ -1,6 +1,8 @@
-"""Evidence collected after a failure: events, logs, and differences between the zones of VPS and primary.
+"""Collects evidence after a scenario has failed: events, logs, crashed programs and DNS zone differences.
 
-Each collector takes a target and returns text; `fixtures.evidence` runs them with a time limit.
+Each collector takes the target (the cluster under test) and returns text; `fixtures.evidence` runs them with a time
+limit. The VPS is the platform's public server, which runs a secondary DNS server for the cluster's zone. A vantage
+point is a machine from which requests are sent. The lab is the local test cluster.
 """
 
 from __future__ import annotations
@@ -93,7 +95,7 @@ def _read_log_tail(api: Api, pod: Pod) -> Iterable[str]:
 
 
 def _collect_zone_diff(target: Target) -> str:
-    """The difference between the VPS' zone and the primary's. Raises CannotObserve."""
+    """Compare the records that the VPS serves with the primary DNS server's zone. Raises CannotObserve."""
     if target.inventory.dns is None or not {"vps", "internet"} <= target.vantages.keys():
         return "not collected: the inventory has no [dns], or no vantage points vps and internet"
     domain, primary = target.inventory.cluster.domain, str(target.inventory.vips.dns)

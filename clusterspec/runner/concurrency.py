@@ -22,7 +22,7 @@ from clusterspec.probes import deadlines
 from clusterspec.runner import forks, options
 
 MAX_REMOTE_CONCURRENCY = 6
-"""Maximum concurrency on a cluster other than the lab, which bounds API requests and test pods."""
+"""Maximum concurrency on any cluster but the lab (the local test cluster). It bounds API requests and test pods."""
 _SCENARIOS_PER_CPU, _WORKERS_PER_CPU, _MAX_WORKERS = 3, 8, 32
 """Base concurrency per CPU, workers per CPU, and the maximum number of workers."""
 SAMPLE_SECONDS = 0.4
@@ -66,9 +66,16 @@ def compute_worker_limits(cpu_count: int, *, lab: bool, forked: bool) -> tuple[i
 
 @dataclass(slots=True)
 class ConcurrencyLimiter:
-    """Allows ``usual`` concurrent scenarios, plus one for each sample that shows an idle CPU.
+    """Allows a base number of concurrent scenarios, plus one for each CPU sample that shows idle capacity.
 
-    With ``is_adaptive``, the base concurrency is divided by the slowdown of a starved lab host.
+    Attributes:
+        usual: The base concurrency.
+        processors: The number of available CPUs.
+        busy: Returns the machine's total CPU time in seconds.
+        clock: Returns the current monotonic time in seconds.
+        _since: The clock time and the CPU time at the previous sample.
+        is_adaptive: Whether to divide the base concurrency by the measured slowdown while the host is starved of CPU.
+
     """
 
     usual: int

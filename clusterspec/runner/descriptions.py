@@ -29,7 +29,15 @@ _SHORTEST_PREFIX = 4
 
 @dataclass(frozen=True, slots=True)
 class Dropped:
-    """A description line that looks like a step or heading. ``keyword`` is the intended keyword, or ""."""
+    """A description line that looks like a step or a heading.
+
+    Attributes:
+        line: The line number in the feature file.
+        text: The normalised text of the line.
+        keyword: The Gherkin keyword that the author probably intended, or "" if unknown.
+        outside: Whether the line is outside any Scenario or Background, where steps are not allowed.
+
+    """
 
     line: int
     text: str
@@ -127,6 +135,7 @@ class _Keywords:
         )
 
     def heading(self, text: str, others: Sequence[str] = ()) -> str:
+        """Return the heading keyword that the text starts with, allowing one typo, or ""."""
         if (match := _HEADING.match(text)) is None:
             return ""
         name = f"{match['name'].casefold()}:"
@@ -134,10 +143,12 @@ class _Keywords:
         return next((heading for heading in near if name != f"{heading[:-1].casefold()}s:"), "")
 
     def step(self, text: str) -> str:
+        """Return the step keyword that the text starts with, ignoring case, or ""."""
         word = _first_word(text)
         return next((keyword for keyword in self.steps if keyword.casefold() == word), "")
 
     def mistyped_step(self, text: str) -> str:
+        """Return the step keyword that the first word misspells or begins with, or ""."""
         word = _first_word(text)
         if word in _ENGLISH:
             return ""

@@ -3,6 +3,9 @@
 ``<cache>/durations/<cluster>.json`` maps scenario ids to seconds. It is stored with the lab's artifacts so that new
 checkouts can use it. Missing entries default to the reference durations shipped with the lab. All processes of a run
 use the same values, because they must sort the scenarios identically.
+
+The lab is the local test cluster that a run builds. A phase is a stage of the run (see `scenarios.PHASES`). The
+second bootstrap provisions the running platform again to check that nothing changes.
 """
 
 from __future__ import annotations
@@ -30,7 +33,7 @@ from clusterspec.runner.shared import SelectedScenario
 from clusterspec.state import atomic
 
 BUILD = "the lab is built"
-"""The id of the first build of a run."""
+"""The key under which the duration of the initial lab build is stored."""
 _DEFAULT_SECONDS = 3.0
 """Seconds that a scenario without a known duration is expected to take."""
 _IDLE_FRACTION = 0.4
@@ -49,11 +52,17 @@ _WORKER_INPUT_KEY = "clusterspec_durations"
 class Task:
     """A scenario as the scheduler sees it.
 
-    touches: the resources that it needs exclusively; None means the whole cluster.
-    seconds: its expected duration.
-    group: tasks of the same group run consecutively on one worker.
-    is_urgent: it starts before the rest of its phase.
-    is_watched: it runs last in its phase, and may overlap with conformance tasks that have ``only_watches``.
+    Attributes:
+        id: The pytest node id.
+        phase: The phase of the run that the scenario belongs to.
+        touches: The resources that the scenario needs exclusively; None means the whole cluster.
+        seconds: The expected duration.
+        group: Tasks with the same group name run consecutively on one worker.
+        is_urgent: Whether the task starts before the rest of its phase.
+        is_watched: Whether this is a second bootstrap of the lab. It takes no locks, starts late in its phase, and
+            may overlap with tasks that have ``only_watches``.
+        only_watches: Whether this is a conformance scenario that modifies nothing that the second bootstrap compares.
+
     """
 
     id: str
@@ -77,8 +86,8 @@ class Task:
     def find_prerequisites(self, tasks: Iterable[Task]) -> Iterator[Task]:
         """Yield the tasks that must finish before this one starts. ``tasks`` must be in run order."""
         for other in tasks:
-            # A task that locks the whole cluster never overtakes others: after its power cut, they would have to wait
-            # for every workload to restart.
+            # A task that locks the whole cluster never overtakes others. It may power off the nodes, and the
+            # overtaken tasks would then have to wait for every workload to restart.
             if other.id == self.id or (other.phase == self.phase and self.touches is not None):
                 return
             if not (other.is_watched and self.only_watches):
@@ -103,7 +112,7 @@ def task(config: pytest.Config, node: str, scenario_id: str, phase: str, tags: C
         estimate_seconds(config, scenario_id),
         group,
         is_urgent=is_conformance and "smoke" in tags,
-        # A second apply may harm an owner's nodes, so nothing else runs then.
+        # Provisioning a user's real cluster again may disrupt its nodes, so only the lab allows an overlap.
         is_watched=_SECOND_BOOTSTRAP in tags and options.inventory(config).cluster.provider == "lab",
         only_watches=is_conformance and not _NON_MUTATING_TAGS.isdisjoint(tags),
     )
@@ -161,7 +170,15 @@ def _sum_conflicting_seconds(task: Task, tasks: Iterable[Task]) -> float:
 
 @dataclass(slots=True)
 class Forecast:
-    """The remaining time of a run. build: expected seconds of the target's build."""
+    """Estimates the remaining time of a run.
+
+    Attributes:
+        tasks: The tasks by pytest node id.
+        workers: The number of scenarios that run concurrently.
+        build: The expected time to build the cluster, in seconds.
+        clock: Returns the current monotonic time in seconds.
+
+    """
 
     tasks: dict[str, Task]
     workers: int
@@ -221,12 +238,15 @@ def estimate_seconds(config: pytest.Config, scenario_id: str) -> float:
 
 
 def workers(config: pytest.Config) -> int:
-    """The usual number of scenarios at once."""
+    """Return the number of scenarios that run concurrently under normal load."""
     return concurrency.get_base_concurrency(config)
 
 
 def save_durations(config: pytest.Config, run: Run, build: float) -> None:
-    """Store the mean of this run's durations and the earlier ones. build: seconds of the first build, or 0."""
+    """Store the mean of this run's durations and the earlier ones.
+
+    ``build`` is the duration of the initial lab build in seconds, or 0 if there was none.
+    """
     if options.settings(config).faults:
         return
     measured = {

@@ -1,4 +1,8 @@
-"""Combines the inventory's expectations with ``--strict-findings`` and ``--disable-rule``."""
+"""Combines the inventory's expectations with ``--strict-findings`` and ``--disable-rule``.
+
+The inventory is the TOML file that describes the cluster. Its expectations are the settings that configure the health
+rules, such as disabled rules and files that describe the custom resources of additional operators.
+"""
 
 from __future__ import annotations
 
@@ -13,7 +17,7 @@ from clusterspec.runner import options
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    """Declare the options. pytest has a ``--strict`` of its own."""
+    """Declare the options. The name ``--strict`` is not available, because pytest already uses it."""
     group = parser.getgroup("clusterspec")
     group.addoption("--strict-findings", action="store_true", help="a warning fails its scenario")
     group.addoption(

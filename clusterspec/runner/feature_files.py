@@ -9,7 +9,7 @@ from pathlib import Path
 
 SUFFIX = ".feature"
 _ADDED_BY_EDITORS = frozenset({".txt", ".text", ".rtf", ".doc", ".docx", ".odt"})
-"""Any other ending after ".feature", such as ".off" or ".orig", is meant to keep a file out."""
+"""Extensions that editors append by accident. Any other, such as ".off" or ".orig", disables a file on purpose."""
 
 
 def encoding_of(file: Path) -> str:
@@ -25,7 +25,7 @@ def encoding_of(file: Path) -> str:
 
 
 def find_misnamed_files(folder: Path) -> Iterator[tuple[Path, str]]:
-    """Yield the files that are meant as features and that no run would read, each with its right name."""
+    """Yield each file whose extension looks like a mistyped ".feature", together with its corrected name."""
     for file in sorted(folder.rglob("[!.]*")):
         if file.suffix == SUFFIX or file.name.endswith(("~", "#")) or not file.is_file():
             continue

@@ -121,7 +121,7 @@ class _Pipes(gateway_base.Popen2IO):
             os.kill(self.pid, signal.SIGKILL)
 
     def close(self) -> None:
-        """Close both pipes, which ends a worker that has not begun."""
+        """Close both pipes. A worker that has not started running tests then exits."""
         with contextlib.suppress(OSError):
             self.close_write()
         self.close_read()
@@ -133,7 +133,7 @@ class _Forks:
     NAME = "clusterspec-forks"
 
     def __init__(self, config: pytest.Config) -> None:
-        self._config, self._start = config, gateway_io.create_io
+        self._config, self._original_create_io = config, gateway_io.create_io
         self._workers: list[_Pipes] = []
         self._program: str | None = None
         self._to_fork_server, child_socket = socket.socketpair()
@@ -155,7 +155,7 @@ class _Forks:
         """Replace execnet's ``create_io``: connect to a fork instead of starting a new process."""
         self._program = None
         if not (options.is_specification_run(self._config) or self._config.getoption("forks")):
-            return self._start(spec, execmodel)
+            return self._original_create_io(spec, execmodel)
         if not self._workers:
             self._program = _FIRST_WORKER_SOURCE
             self._workers.append(self._first)
@@ -163,7 +163,7 @@ class _Forks:
             self._program = _FORKED_WORKER_SOURCE
             self._workers.append(forked)
         else:
-            return self._start(spec, execmodel)
+            return self._original_create_io(spec, execmodel)
         return self._workers[-1]
 
     def _request_fork(self) -> _Pipes | None:
@@ -186,11 +186,11 @@ class _Forks:
 
     @pytest.hookimpl(tryfirst=True)
     def pytest_xdist_getremotemodule(self) -> str | None:
-        """The program of the worker that was started last."""
+        """Return the source code that the most recently started worker must execute, or None for xdist's own."""
         return self._program
 
     def close(self) -> None:
-        """End the fork server and with it its workers, and the first worker if it still runs."""
+        """Stop the fork server and its workers, and kill the first worker if it is still running."""
         self._to_fork_server.close()
         with contextlib.suppress(ChildProcessError):
             if not os.waitpid(self._first.pid, os.WNOHANG)[0]:
@@ -226,7 +226,7 @@ def _run_first_worker(to_controller: socket.socket, read_fd: int, write_fd: int)
         os.dup2(devnull, 1)
         sys.stdin, sys.stdout = os.fdopen(0, closefd=False), os.fdopen(1, "w", closefd=False)
         signal.signal(signal.SIGTERM, signal.SIG_DFL)
-        atexit._clear()  # noqa: SLF001 - they are the controller's
+        atexit._clear()  # noqa: SLF001 - the inherited exit handlers belong to the controller
         gc.freeze()
         _PROCESS.to_controller = to_controller
         _serve(read_fd, write_fd)
@@ -278,13 +278,16 @@ def collect_and_work(channel: Any) -> None:
 
 @pytest.hookimpl(wrapper=True, tryfirst=True)
 def pytest_runtestloop(session: pytest.Session) -> Generator[None, Any, Any]:
-    """In the first worker, which has collected: fork the fork server. Its workers return from here too."""
+    """Start the fork server from the first worker, after test collection.
+
+    Each worker that the server forks also continues from this hook into the test loop.
+    """
     to_controller, _PROCESS.to_controller = _PROCESS.to_controller, None
     if to_controller is not None:
         capture: Any = session.config.pluginmanager.getplugin("capturemanager")
         if capture:
-            capture.stop_global_capturing()  # or all would share its files
-        gc.freeze()  # a collection would write to, and so copy, every page
+            capture.stop_global_capturing()  # otherwise all forks would share the same capture files
+        gc.freeze()  # garbage collection would write to every shared memory page and force a copy
         with to_controller, warnings.catch_warnings():
             # The only other thread is execnet's, whose objects no fork uses.
             warnings.simplefilter("ignore", DeprecationWarning)
@@ -303,7 +306,7 @@ def _run_fork_server(to_controller: socket.socket) -> list[int]:
         devnull = os.open(os.devnull, os.O_RDWR)
         for descriptor in _PROCESS.pipes:
             os.dup2(devnull, descriptor, inheritable=False)
-        atexit._clear()  # noqa: SLF001 - they are the first worker's
+        atexit._clear()  # noqa: SLF001 - the inherited exit handlers belong to the first worker
         # Ctrl-C reaches every process of the terminal, and the workers must outlive it to clean up.
         interrupt = signal.signal(signal.SIGINT, signal.SIG_IGN)
         signal.signal(signal.SIGCHLD, signal.SIG_IGN)

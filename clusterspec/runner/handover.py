@@ -1,6 +1,7 @@
-"""Passes the snapshot of ``clusterspec check --network`` to pytest, so both report the same state.
+"""Passes the cluster snapshot of ``clusterspec check --network`` to the pytest run that the command starts.
 
-That pytest run has no workers, so the data stays in the memory of one process.
+The command and pytest therefore report the same cluster state. That pytest run has no workers, so the data stays in
+the memory of one process.
 """
 
 from __future__ import annotations
@@ -20,7 +21,15 @@ _KEY = pytest.StashKey["Handover"]()
 
 @dataclass(frozen=True, eq=False)
 class Handover:
-    """A pytest plugin that carries the snapshot, its cached API lists and the scenarios already evaluated."""
+    """A pytest plugin that carries the data that the command has already read.
+
+    Attributes:
+        snapshot: The cluster's objects at the time of the check.
+        fingerprint: A summary of the cluster's desired state, used to detect changes between runs.
+        lists: The cached responses of API list requests.
+        decided: The scenarios that the command has already evaluated, which pytest must not run again.
+
+    """
 
     snapshot: Snapshot
     fingerprint: Fingerprint

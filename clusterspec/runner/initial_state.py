@@ -1,4 +1,7 @@
-"""The images and objects of the cluster when a run begins, for the comparison with the last green run."""
+"""Reads the cluster's images and objects at the start of a run, for comparison with the last passing run.
+
+The target is the cluster under test. It is either an existing cluster or the lab, a local test cluster.
+"""
 
 from __future__ import annotations
 
@@ -38,7 +41,10 @@ def read_images_and_objects(
 
 
 def fingerprint(target: Target, namespace: str, secrets: Secrets) -> changes.Fingerprint | None:
-    """Return the desired state of the cluster; None if it cannot be read."""
+    """Return a summary of the desired state of the cluster's objects, or None if it cannot be read.
+
+    ``namespace`` limits the summary to one namespace ("" for all). ``secrets`` sets how much of each Secret is read.
+    """
 
     def take() -> changes.Fingerprint:
         api = Api(target.kubeconfig, target.vantages["workstation"], timeout=_LIST_SECONDS, recorded=False)
@@ -49,7 +55,7 @@ def fingerprint(target: Target, namespace: str, secrets: Secrets) -> changes.Fin
 
 def _run_probe(probe: Callable[[Api], Mapping[str, str]], target: Target) -> Mapping[str, str]:
     try:
-        # Do not record these requests: no scenario needs their permissions.
+        # Requests are normally recorded to derive each scenario's RBAC permissions. These belong to no scenario.
         return probe(Api(target.kubeconfig, target.vantages["workstation"], timeout=_SECONDS, recorded=False))
     except CannotObserve:
         return {}

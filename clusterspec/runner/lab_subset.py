@@ -1,4 +1,8 @@
-"""Limits a run on a smaller lab, such as the minimal lab, to the scenarios that its variant lists."""
+"""Limits a run on a reduced lab to the scenarios that this lab supports.
+
+The lab is the local test cluster. A variant such as ``--variant minimal`` builds only part of it and lists the
+scenarios that can still run. A `Pin` is the expected result of one scenario.
+"""
 
 from __future__ import annotations
 
@@ -42,7 +46,11 @@ def derive_pins(config: pytest.Config) -> dict[str, Pin]:
 def deselect_unsupported(
     config: pytest.Config, items: list[pytest.Item], requested: Mapping[str, Sequence[pytest.Item]]
 ) -> None:
-    """Deselect the scenarios that need the full lab. requested: the scenarios of each ``--scenario`` option."""
+    """Deselect the scenarios that need the full lab.
+
+    ``requested`` maps the value of each ``--scenario`` option to the scenarios that it selects. Raises
+    ``pytest.UsageError`` if all scenarios of such an option need the full lab.
+    """
     if not (supported := derive_pins(config)):
         return
     unsupported = {

@@ -1,7 +1,9 @@
-"""Lets pytest find the suites of a run from any folder, without a configuration file.
+"""Lets pytest find the test suites of a run from any directory, without a configuration file.
 
-pytest has one root, one base folder for features and one conftest at the top. A run has up to two suites, and neither
-need be below the root. Only this module uses the internals of pytest that make up for that.
+A suite is a directory with ``features/`` and ``steps/``. A run has the built-in suite (the specification) and
+optionally the user's own (`Suite.own`). pytest supports only one root directory, one base directory for features and
+one top-level conftest, and neither suite need be below that root. The workarounds require pytest internals and are
+confined to this module.
 """
 # pyright: reportPrivateUsage=false
 # ruff: noqa: SLF001
@@ -142,7 +144,7 @@ def _resolve_argument(config: pytest.Config, argument: str) -> Iterable[str]:
 
 
 def _load_conftest(config: pytest.Config, root: Path) -> None:
-    """Load the conftest of the user's suite as one at the top, and let its step modules import their neighbours."""
+    """Load the user's conftest as a top-level conftest, and let the user's step modules import each other."""
     plugins = config.pluginmanager
     plugins._noconftest = False
     # pytest would also read the folders, and load the conftests, that lie between the suites.
@@ -159,12 +161,12 @@ def _load_conftest(config: pytest.Config, root: Path) -> None:
 
 
 def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
-    """Shared steps are plugins, not test modules."""
+    """Do not collect the shared steps in ``steps/vocabulary``: they are plugins, not test modules."""
     return True if collection_path == get_suites(config)[0].steps / "vocabulary" else None
 
 
 def pytest_pycollect_makemodule(module_path: Path, parent: pytest.Collector) -> pytest.Module | None:
-    """A step module, with an id that does not depend on where its suite is."""
+    """Create the collector of a step module, with a node id that is independent of the suite's location."""
     suite = find_suite(parent.config, module_path)
     if suite is None:
         return None
@@ -212,7 +214,7 @@ class Feature(pytest.Module):
         try:
             yield from get_feature(str(self.path.parent), self.path.name).scenarios
         except (exceptions.GherkinParseError, KeyError, UnicodeDecodeError):
-            return  # the checks of the specification report it, with its place
+            return  # `runner.specification` reports the parse error with its file and line
 
 
 def _make_test_function() -> Any:

@@ -1,4 +1,8 @@
-"""Describes the limitations of a passing run for its report."""
+"""Lists the caveats that a report prints, so that readers know what a passing run does not prove.
+
+The lab is the local test cluster. ``tested.toml`` lists the products that were tested outside the lab: on their own
+(``alone``) or only against sample responses (``recorded``). `pins` holds the lab's pinned product versions.
+"""
 
 from __future__ import annotations
 
@@ -12,12 +16,12 @@ from clusterspec.provisioning.target import Target
 TESTED = Path(__file__).with_name("tested.toml")
 _LAB = "All machines of the lab share this machine's kernel, clock and disk; Talos and real machines are not tested."
 _DEBIAN = frozenset({"docker-registry", "nginx", "pdns-server"})
-"""Packages of the lab that are products of the platform, and not tools."""
+"""The lab's Debian packages that are platform components rather than tools."""
 _OUTSIDE = "internet"
 
 
 def describe_provider_limits(provider: str, root: Path | None = None) -> tuple[str, ...]:
-    """Return the limitations that are known before a run. ``root`` is ignored."""
+    """Return the caveats for a provider type, such as "lab" or "existing". ``root`` is ignored."""
     del root
     tested = tomllib.loads(TESTED.read_text(encoding="utf-8"))
     products_by_sentence = {
@@ -36,7 +40,7 @@ def describe_provider_limits(provider: str, root: Path | None = None) -> tuple[s
 
 
 def describe_vantage_limits(target: Target) -> tuple[str, ...]:
-    """Return the limitations that result from missing vantage points."""
+    """Return a caveat if the inventory defines no machine that can send requests from the internet."""
     client = target.vantages.get(_OUTSIDE)
     if client is None or _OUTSIDE in target.inventory.vantages:
         return ()

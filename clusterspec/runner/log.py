@@ -1,4 +1,9 @@
-"""The record of one scenario while it runs."""
+"""Builds the report record of a running scenario: step verdicts, observations, attachments and errors.
+
+An observation is a value that a step has read from the cluster. It is stored as text and as a "fact", the same value
+as structured data for root cause analysis. Its vantage point is the machine from which it was read. A wait is a
+step's polling for a condition.
+"""
 
 from __future__ import annotations
 
@@ -33,7 +38,13 @@ _MAX_OBSERVED_LENGTH = 300
 
 
 class Log:
-    """The record of one scenario while it runs. Its steps are *not run* until they are reached."""
+    """The record of one scenario while it runs. Its steps are *not run* until they are reached.
+
+    Attributes:
+        scenario: The scenario's record, without the progress of its steps.
+        rights: The RBAC permissions that the scenario's API requests have used.
+
+    """
 
     def __init__(self, scenario: Scenario, keep: Keep) -> None:
         self.scenario = scenario
@@ -44,7 +55,7 @@ class Log:
         self._steps = list(scenario.steps)
         self._step_index = -1
         self._running = False
-        self._begun = self._step_begun = time.monotonic()
+        self._started_at = self._step_started_at = time.monotonic()
 
     def observe(
         self,
@@ -120,12 +131,12 @@ class Log:
         self._step_index += 1
         self.failing = None
         self._running = True
-        self._step_begun = time.monotonic()
+        self._step_started_at = time.monotonic()
         self._update_step(verdict=Verdict.UNKNOWN)
 
     def step_ends(self, error: BaseException | None = None, compared: tuple[str, str] | None = None) -> None:
-        """Record the outcome of the step. compared: what a failed assertion observed and expected."""
-        self._update_step(seconds=time.monotonic() - self._step_begun)
+        """Record the outcome of the step. ``compared`` has a failed assertion's observed and expected values."""
+        self._update_step(seconds=time.monotonic() - self._step_started_at)
         if error is None:
             self._update_step(verdict=Verdict.PASS)
         else:
@@ -198,13 +209,13 @@ class Log:
             verdict=outcome.verdict,
             reason=self._describe_failure(outcome) or outcome.reason,
             broken=outcome.broken,
-            seconds=time.monotonic() - self._begun,
+            seconds=time.monotonic() - self._started_at,
             worker=worker,
             rights=tuple(sorted(self.rights)),
         )
 
     def _describe_failure(self, outcome: Outcome) -> str:
-        """The observation that contradicts the specification, or that ended a wait; else ""."""
+        """Summarise the step that failed or timed out while waiting. Return "" if there is no such step."""
         step = next((step for step in self._steps if step.error and step.verdict is outcome.verdict), None)
         return _summarize_step(step) if step and (_has_waited(step) or step.verdict is Verdict.FAIL) else ""
 
@@ -223,7 +234,7 @@ class Log:
 
 
 INCIDENT = "incident"
-"""``@incident:SLUG`` names a possible cause beside those that faults imply."""
+"""The tag ``@incident:SLUG`` names a known issue that may fail the scenario, besides those of injected faults."""
 LOG = pytest.StashKey[Log]()
 
 
@@ -284,5 +295,5 @@ def _make_step_record(step: BddStep) -> Step:
 
 
 def now() -> str:
-    """The current time as in records."""
+    """Return the current time in the timestamp format of run records."""
     return text.timestamp(datetime.now(UTC))

@@ -1,4 +1,8 @@
-"""The markers of scenarios. A plugin declares them, because a user's project has settings of its own."""
+"""Registers the pytest markers that correspond to the Gherkin tags of scenarios.
+
+They are registered by this plugin rather than in pyproject.toml, because a user's project has its own pytest
+configuration.
+"""
 
 from __future__ import annotations
 

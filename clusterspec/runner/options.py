@@ -1,4 +1,8 @@
-"""Declares the pytest options of a run and validates them before anything is built."""
+"""Declares the pytest options of a run and validates them before anything is built.
+
+The inventory is the TOML file that describes the cluster under test (the target). The lab is the local test cluster
+that a run can build. The specification is the built-in suite of Gherkin scenarios.
+"""
 
 from __future__ import annotations
 
@@ -40,7 +44,19 @@ SPECIFICATION = "steps"
 class Settings:
     """The options of one run.
 
-    ``run_id`` is the same in all processes of a run; ``worker`` is empty in the xdist controller.
+    Attributes:
+        root: The pytest root directory.
+        inventory: The path of the inventory file.
+        provider: The value of ``--target``, or None to use the inventory's provider.
+        keep: Whether to keep the lab after the run.
+        confirmed: The name of the cluster that the user allows this run to disrupt (``--confirm-target``).
+        faults: The names of the faults to inject.
+        out: The directory for saved runs.
+        keeps_report: Whether the run's record and report are kept.
+        run_id: The id of the run, which is the same in all its processes.
+        worker: The xdist worker id; empty in the controller.
+        plan: The hash of the Terraform plan that the user has confirmed.
+
     """
 
     root: Path
@@ -57,7 +73,7 @@ class Settings:
 
     @property
     def rebuild(self) -> Consent | None:
-        """The consent to rebuild an owner's cluster, if the run may do that."""
+        """The user's confirmations for rebuilding a real cluster; None without ``--target=terraform``."""
         consent = Consent(self.confirmed, self.plan, inventory=self.inventory)
         return consent if self.provider == "terraform" else None
 
@@ -187,7 +203,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_configure(config: pytest.Config) -> None:
-    """Decide the settings of the run. Raises ``pytest.UsageError`` if its verdicts could not be relied on."""
+    """Store the settings of the run. Raises ``pytest.UsageError`` for options that make results unreliable."""
     _reject_unsafe_options(config)
     worker_input: dict[str, Any] = getattr(config, "workerinput", {})
     # Workers and other child processes inherit the lab's name.
@@ -272,7 +288,7 @@ def pytest_unconfigure(config: pytest.Config) -> None:
 
 
 def die_with_the_parent() -> None:
-    """Kill this worker when the process that has started it ends, so that it no longer changes the target."""
+    """Arrange for this worker to be killed when its parent exits, so that it stops changing the cluster."""
     if prctl := getattr(ctypes.CDLL(None, use_errno=True), "prctl", None):
         prctl(_PR_SET_PDEATHSIG, signal.SIGKILL)
         return

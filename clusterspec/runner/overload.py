@@ -1,4 +1,8 @@
-"""Attributes a step's failure to the lab's host if CPU starvation exhausted one of the scenario's timeouts."""
+"""Attributes a step's failure to an overloaded host if CPU starvation caused a timeout.
+
+The host is the machine that runs the lab (the local test cluster). Such a failure says nothing about the cluster, so
+a finding that names the host is attached to the exception.
+"""
 
 from __future__ import annotations
 
@@ -13,10 +17,11 @@ _ATTRIBUTE = "host_overload"
 
 
 def mark_failure(error: BaseException) -> None:
-    """Mark the error that ended a step, if the host explains it."""
+    """Attach a "host overloaded" finding to a step's exception if CPU starvation explains the failure."""
     overload = deadlines.take_overload()
     if isinstance(error, NeverHappened | NeverObserved):
-        # A wait that had its full time has failed, whatever happened to earlier requests.
+        # These errors mean that polling for a condition timed out. Only an overload during that polling excuses the
+        # failure; an overload during earlier requests does not.
         overload = error.story.overload
     if overload and isinstance(error, AssertionError | CannotObserve):
         setattr(error, _ATTRIBUTE, Finding.of(deadlines.HOST_OVERLOADED, LAB_HOST, str(overload)))

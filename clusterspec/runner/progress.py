@@ -55,7 +55,17 @@ def note(config: pytest.Config, line: str) -> None:
 def report_wait(
     config: pytest.Config, what: str, expected: str, observed: object, elapsed: float, within: float
 ) -> None:
-    """Show what a scenario, a unit or a fault waits for. Times in seconds."""
+    """Report the progress of polling for a condition.
+
+    Args:
+        config: The pytest configuration.
+        what: The name of the scenario, provisioning task or injected fault that is waiting.
+        expected: A description of the awaited condition.
+        observed: The most recently observed value.
+        elapsed: The seconds waited so far.
+        within: The timeout in seconds.
+
+    """
     # Redact before truncating, because a partial secret may not be recognised.
     redact = redactor(config).text
     expected, now = redact(expected), " ".join(redact(format_observation(observed)).split())
@@ -65,21 +75,21 @@ def report_wait(
 
 
 def format_wait(what: str, expected: str, observed: object, elapsed: float, within: float) -> str:
-    """The state of a wait in one line. Times in seconds."""
+    """Format the progress of a wait as one line. The arguments are the same as for `report_wait`."""
     return _format_wait_line(what, expected, " ".join(format_observation(observed).split()), elapsed, within)
 
 
 def send_to_the_controller(config: pytest.Config, shared_state: SharedRunState) -> None:
-    """In a worker: leave all messages from now on in the shared folder."""
+    """Make this worker write its progress messages to the shared folder, where the controller reads them."""
 
-    def leave(message: Message) -> None:
+    def write_message(message: Message) -> None:
         redact = redactor(config).text
         with contextlib.suppress(OSError):  # progress is optional
             shared_state.add_record(
                 TOPIC, asdict(replace(message, line=redact(message.line), what=redact(message.what)))
             )
 
-    config.stash[SINK] = leave
+    config.stash[SINK] = write_message
 
 
 def _send(config: pytest.Config, message: Message) -> None:
@@ -91,7 +101,7 @@ def _send(config: pytest.Config, message: Message) -> None:
 
 
 def _print(config: pytest.Config, line: str) -> None:
-    """Print outside a run of the specification, where there is no display."""
+    """Print a line directly. Used when the run has no progress display, as with ordinary tests."""
     manager: Any = config.pluginmanager.getplugin("capturemanager")
     with manager.global_and_fixture_disabled() if manager else contextlib.nullcontext():
         reporter: Any = config.pluginmanager.getplugin("terminalreporter")

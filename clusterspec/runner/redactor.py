@@ -1,4 +1,4 @@
-"""The redactor of this process."""
+"""Provides the per-process `Redactor`, which removes secrets from text before it is printed or stored."""
 
 from __future__ import annotations
 

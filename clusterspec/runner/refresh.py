@@ -1,4 +1,8 @@
-"""Announces scenarios that wait for a DNS zone refresh on the VPS, and implements ``--without-refresh``."""
+"""Announces scenarios that wait for a DNS zone refresh on the VPS, and implements ``--without-refresh``.
+
+The VPS is the platform's public server. Its secondary DNS server copies the zone from the cluster at the zone's
+refresh interval, so scenarios that wait for a record to appear there are slow.
+"""
 
 from __future__ import annotations
 
@@ -12,7 +16,7 @@ from clusterspec.runner.shared import SelectedScenario
 from clusterspec.text import duration, pluralize
 
 FIXTURE = "within_refresh"
-"""The fixture with the time limit of such a wait; a scenario that uses it waits."""
+"""The fixture that provides the timeout for a zone refresh. Using it marks a scenario as waiting for a refresh."""
 WAITS = pytest.StashKey[bool]()
 """Whether a scenario waits; set at collection."""
 

@@ -1,4 +1,9 @@
-"""Resolves the scenario selectors in the inventory's roadmap to scenario ids."""
+"""Resolves the scenario selectors in the inventory's roadmap to scenario ids.
+
+The roadmap is a file that lists the platform's goals, one per line, with the scenarios that verify each goal. A
+selector is a scenario id, a feature or a category. The roadmap's ``beyond`` list selects scenarios that belong to no
+goal. A planned scenario tests something that is not built yet.
+"""
 
 from __future__ import annotations
 
@@ -37,8 +42,14 @@ def resolve_selectors(
 ) -> Roadmap:
     """Replace each roadmap line's selectors with scenario ids.
 
-    A selector that matches nothing is kept, so that its line cannot pass. ``named`` has the tags of every scenario.
-    ``planned`` and ``built`` are the selectors in ``cluster.planned`` and ``cluster.built``.
+    A selector that matches nothing is kept, so that its line cannot pass.
+
+    Args:
+        written: The roadmap as read from its file.
+        named: The tags of every scenario, by scenario name.
+        planned: The selectors in ``cluster.planned``, which mark additional scenarios as planned.
+        built: The selectors in ``cluster.built``, which override a scenario's ``@planned`` tag.
+
     """
     planned_ids = {str(name) for name, tags in named.items() if is_planned(tags)}
     planned_ids -= {scenario_id for selector in built for scenario_id in _match_ids(selector, named)}
@@ -115,7 +126,7 @@ def _load_scenario_tags(config: pytest.Config) -> dict[Name, frozenset[str]]:
 
 
 def _match_ids(selector: str, tags_by_scenario: Mapping[Name, frozenset[str]]) -> list[str]:
-    # Matching every word against every scenario would add a second to each run.
+    # Matching every selector against every scenario would add a second to each run.
     prefixes = tuple(
         re.split(r"[\[*]", pattern)[0].strip("/") for pattern in (selector, *successors(selector))
     )

@@ -1,7 +1,10 @@
-"""Rows of Examples from the inventory: a table tagged ``@each:pool`` has one row for each address pool.
+"""Generates the rows of Gherkin Examples tables from the inventory, the file that describes the cluster.
 
-Each row of such a table is a pattern, in which ``<pool>`` is replaced. Applications are an exception: each folder of
-``applications/`` has a row, and the scenario of an application that the inventory lacks is *unsupported*.
+For example, a table tagged ``@each:pool`` gets one row per address pool: each written row is a template in which
+``<pool>`` is replaced. ``<nth>`` is a node's ordinal, such as "first".
+
+``<party>`` is an application that uses OIDC (a relying party). These rows do not depend on the inventory: each folder
+of ``applications/`` has a row, and the scenario of an application that the inventory lacks is *unsupported*.
 """
 
 from __future__ import annotations
@@ -24,7 +27,13 @@ Values = Mapping[str, str]
 
 @dataclass(frozen=True, slots=True)
 class Kind:
-    """A source of generated rows. ``names`` are its placeholders, without angle brackets."""
+    """A source of generated rows.
+
+    Attributes:
+        names: The placeholders that it provides, without angle brackets.
+        values: Takes the inventory and returns the placeholder values of each row.
+
+    """
 
     names: frozenset[str]
     values: Callable[[Inventory], list[Values]]

@@ -35,7 +35,7 @@ _TOOLS = frozenset({"credentials", "nodes", "probe", "vantages"})
 """Inventory tables that configure how a scenario observes, not what it tests."""
 _HEALTH_TAG = "health"
 _HOST = re.compile(r"(?<![\w.-])(?:[a-z0-9-]+\.)+[a-z]{2,}(?![\w-])")
-# monitoring/logs
+# Matches "namespace/name", such as monitoring/logs.
 _NAMESPACED_NAME = re.compile(r"(?<![\w./-])([a-z0-9][a-z0-9-]*)/([a-z0-9](?:[a-z0-9.-]*[a-z0-9])?)(?![\w/])")
 _NAMED_BY_A_KEY = ("IngressClass", "StorageClass", "ClusterIssuer", "GatewayClass")
 _MAX_MENTIONED = 20
@@ -47,8 +47,9 @@ _ALL_WEBSITES = re.compile(
 class ScenarioDependencies:
     """Finds the objects that scenarios depend on in one cluster.
 
-    ``settings`` is the flattened inventory. ``before`` is an earlier fingerprint, whose objects may have been deleted
-    since.
+    ``fingerprint`` summarises the cluster's objects and their dependencies. ``before`` is an earlier fingerprint,
+    whose objects may have been deleted since. ``settings`` is the inventory (the cluster's description file),
+    flattened to dotted keys.
     """
 
     def __init__(
@@ -68,9 +69,9 @@ class ScenarioDependencies:
             for ref, state in objects.items()
             if ref.kind == "DaemonSet" and state.fields.get("spec.template.spec.hostNetwork") == "true"
         ]
-        self._by_place: dict[tuple[str, str], list[Ref]] = {}
+        self._by_namespaced_name: dict[tuple[str, str], list[Ref]] = {}
         for ref in objects:
-            self._by_place.setdefault((ref.namespace, ref.name), []).append(ref)
+            self._by_namespaced_name.setdefault((ref.namespace, ref.name), []).append(ref)
         self._services = {key.split(".")[1] for key in settings if key.startswith("services.")}
 
     def starts(self, scenario: Scenario) -> list[Start]:
@@ -117,7 +118,7 @@ class ScenarioDependencies:
             texts += (step.text, step.docstring, *(cell for row in step.table for cell in row))
         failed = next((step for step in scenario.steps if step.error), None)
         failure = Failure(scenario, failed, None, self._settings) if failed else None
-        # A DNS failure does not depend on the backend behind the hostname.
+        # A DNS failure does not depend on the backend behind the hostname, so `alone` stops tracing at the host.
         is_dns_failure = failure is not None and failure.asked == "name"
         for ref in self._find_mentioned(" ".join(texts)):
             yield Start(ref, _NAMED, alone=is_dns_failure, is_subject=True)
@@ -127,7 +128,7 @@ class ScenarioDependencies:
     def _find_mentioned(self, words: str) -> list[Ref]:
         hosts = [Ref("Host", "", host) for host in _HOST.findall(words) if host in self._hosts]
         namesakes = [
-            ref for place in _NAMESPACED_NAME.findall(words) for ref in self._by_place.get(place, ())
+            ref for place in _NAMESPACED_NAME.findall(words) for ref in self._by_namespaced_name.get(place, ())
         ]
         of_named_kind = [ref for ref in namesakes if re.search(rf"\b{re.escape(ref.kind)}s?\b", words)]
         quoted = re.findall(r'\b([A-Z]\w+) "?([a-z0-9][\w.-]*\w)', words)
@@ -144,7 +145,8 @@ class ScenarioDependencies:
         )
         words = _slugify(*titles)
         for service in sorted(self._services):
-            # Such a table is named after a role, and the word means more than its controller.
+            # A service with its own inventory table has a generic name, such as "ingress". That word in a title need
+            # not refer to the service's workload.
             if f"-{service}-" in words and not self._has_table(service):
                 yield from self._find_service_objects(service)
 
@@ -166,6 +168,7 @@ class ScenarioDependencies:
             yield from self._node_agents
 
     def _find_by_needs(self, scenario: Scenario) -> Iterator[Ref]:
+        """Yield the objects behind the inventory keys that the scenario's ``@needs:`` tags name."""
         for need in (tag.removeprefix(needs.TAG) for tag in scenario.tags if tag.startswith(needs.TAG)):
             path, _, argument = need.partition("=")
             table, _, key = path.partition(".")
@@ -206,11 +209,11 @@ class ScenarioDependencies:
             if key == f"{table}.namespace":
                 yield from (ref for ref in self._workloads if ref.namespace == value)
             yield from [Ref("Host", "", value)] if value in self._hosts else self._find_mentioned(value)
-            yield from (ref for ref in self._by_place.get(("", value), ()) if ref.kind in _NAMED_BY_A_KEY)
+            yield from (ref for ref in self._by_namespaced_name.get(("", value), ()) if ref.kind in _NAMED_BY_A_KEY)
 
     def _find_controllers(self, scenario: Scenario) -> Iterator[Ref]:
         permissions = scenario.rights or _load_recorded_permissions().get(scenario.id.partition("[")[0], ())
-        # list externalsecrets.external-secrets.io in *
+        # Extract the API group from permissions such as "list externalsecrets.external-secrets.io in *".
         groups = {
             permission.split()[1].partition("/")[0].partition(".")[2]
             for permission in permissions
@@ -231,7 +234,7 @@ class ScenarioDependencies:
                 yield self._objects[pattern]
             elif re.fullmatch(
                 r"\w+ [\w.-]+/.*\*.*", pattern
-            ):  # not any object of a kind, but of one namespace
+            ):  # expand a wildcard only if it is limited to one namespace
                 yield from (
                     ref for object_name, ref in self._objects.items() if fnmatchcase(object_name, pattern)
                 )

@@ -1,4 +1,9 @@
-"""The scenario behind a collected test: its name, row, tags and phase."""
+"""Looks up the Gherkin scenario behind a collected pytest item: its name, Examples row, tags and phase.
+
+The phases of a run are repository checks (``decision``), provisioning (``bootstrap``), non-disruptive tests
+(``conformance``) and tests that break and restore something (``disruptive``). A profile is a group of scenarios that
+a marker selects. The inventory is the TOML file that describes the cluster under test.
+"""
 
 from __future__ import annotations
 
@@ -28,7 +33,7 @@ TOUCHES, BROWSER = "touches", "browser"
 FOOTPRINTS = frozenset(
     {"checkout", "etcd", "ingress", "powerdns", "registry", "services-pool", "tailnet", "vault"}
 )
-"""Values of ``@touches:``: what a disruptive scenario breaks, and what must not be broken at the same time."""
+"""The resources that a disruptive scenario can reserve for exclusive use with a ``@touches:`` tag."""
 PLANNED_HERE = pytest.StashKey[bool]()
 """Whether the inventory's ``cluster.planned`` names a scenario. It then has the tag ``planned``, but not the marker,
 so that it stays in its profile."""
@@ -81,7 +86,7 @@ def _expand(outline: ScenarioTemplate, inventory: Callable[[], Inventory]) -> No
     seen: set[tuple[tuple[str, str], ...]] = set()
     for table in outline.examples:
         unique_rows = dict.fromkeys(rows.expand(table.tags, table.examples, inventory))
-        # pytest-bdd makes a marker of each tag of a table, without asking a hook.
+        # pytest-bdd turns every table tag into a marker and offers no hook to prevent it, so store these elsewhere.
         vars(table)[needs.TAG] = {tag for tag in table.tags if tag.startswith(needs.TAG)}
         table.tags = {tag for tag in table.tags if not tag.startswith((rows.EACH, needs.TAG))}
         table.examples = [
@@ -126,7 +131,10 @@ def title(item: pytest.Item) -> str:
 
 
 def name(item: pytest.Item) -> Name:
-    """The name by which faults, incidents and pins refer to a scenario. Without a tag ``@id:…`` its id is empty."""
+    """Return the stable name by which injected faults, known issues and expected results refer to a scenario.
+
+    The name's id is empty if the scenario has no ``@id:…`` tag.
+    """
     scenario = render_scenario(item)
     feature = file_of(item).removeprefix("features/").removesuffix(".feature")
     ids = [tag.removeprefix(ID) for tag in scenario.tags if tag.startswith(ID)]
@@ -151,12 +159,12 @@ def tags(item: pytest.Item) -> frozenset[str]:
 
 
 def phase(item: pytest.Item) -> str:
-    """The phase of a scenario. One without a profile, such as a planned one, is conformance."""
+    """Return the phase of a scenario. A scenario without a phase marker belongs to "conformance"."""
     return next((phase_name for phase_name in PHASES if item.get_closest_marker(phase_name)), "conformance")
 
 
 def profile(item: pytest.Item) -> str:
-    """The profile in which this scenario is pinned; a planned one is only planned."""
+    """Return the profile under which the scenario's expected result is stored; "planned" takes precedence."""
     return next(iter(profiles(mark.name for mark in item.iter_markers())), "")
 
 

@@ -32,7 +32,7 @@ _READ_TEXT_SCRIPT = """([fields, covered]) => {
     walk(document);
     return read.join("\\n");
 }"""
-"""Collects all text, including shadow trees and fields."""
+"""JavaScript that collects all text of a page, including shadow DOM trees and unmasked form fields."""
 _TIMEOUT_MS = 5000.0
 
 

@@ -1,18 +1,18 @@
-"""Files below the run's folder by which the processes of one run share state; removed at its end.
+"""Shares state between the pytest-xdist controller and its workers through files in the run's folder.
 
 ::
 
-    turns/selection.json   the collected scenarios: the same in every worker
-    turns/broken           why there is no target; written once, by the xdist controller
-    turns/done             a line for each finished scenario, and a line "! reason" that ends all waiting
-    turns/alive            locked while the xdist controller lives
-    turns/<text>.made      a text that one process computed for all, and when
-    turns/<topic>          records from all processes, a line each (bootstraps, progress)
-    turns/lock             shared by all running scenarios, exclusive for one that touches everything
-    turns/lock-<name>      exclusive for a scenario that touches this
+    turns/selection.json   the collected scenarios, which are the same in every worker
+    turns/broken           why the target (the cluster under test) is unavailable; written by the controller
+    turns/done             one line per finished scenario; a line "! reason" tells workers to stop waiting
+    turns/alive            locked while the controller is running
+    turns/<name>.made      a cached value that one process computed for all, with its timestamp
+    turns/<topic>          JSON records from all processes, one per line (bootstraps, progress)
+    turns/lock             shared lock of running scenarios; exclusive if a scenario needs the whole cluster
+    turns/lock-<name>      exclusive lock of the scenario that needs the resource <name>
 
-The files are not redacted, so only the user can enter the folder.
-The locks need both modes of ``flock``, and to be taken all at once or not at all.
+The files are removed after the run. They may contain secrets, so the folder is accessible only to its owner.
+``flock`` is used directly, because locks must be shared or exclusive, and acquired all together or not at all.
 """
 
 from __future__ import annotations
@@ -39,9 +39,14 @@ STOPPED = "! "
 
 @dataclass(frozen=True, slots=True)
 class SelectedScenario:
-    """A scenario that is going to run: its record so far, its phase, and whether it needs the target.
+    """A scenario that is going to run.
 
-    refresh: whether it waits until the VPS has refreshed the zone.
+    Attributes:
+        scenario: The scenario's initial record.
+        phase: The phase of the run that the scenario belongs to.
+        uses_target: Whether the scenario needs the cluster.
+        refresh: Whether the scenario waits for the secondary DNS server to refresh its zone.
+
     """
 
     scenario: Scenario
@@ -81,12 +86,12 @@ class SharedRunState:
         return ()
 
     def break_target(self, reason: str) -> None:
-        """Record why there is no target: every scenario that needs it is then not run."""
+        """Record why the cluster is unavailable. Scenarios that need the cluster are then not run."""
         self._create_folder()
         atomic.write(self.folder / "broken", reason.encode("utf-8", "backslashreplace"), private=True)
 
     def broken(self) -> str:
-        """Why there is no target; empty if there is one."""
+        """Return why the cluster is unavailable, or "" if it is available."""
         with contextlib.suppress(FileNotFoundError):
             return (self.folder / "broken").read_text(encoding="utf-8")
         return ""
@@ -114,14 +119,22 @@ class SharedRunState:
                 file.seek(offset)
                 complete_lines = b"".join(file.read().rpartition(b"\n")[:2])
             offset += len(complete_lines)
-            with contextlib.suppress(ValueError):  # a full disk has cut a line
+            with contextlib.suppress(ValueError):  # a full disk has truncated a line
                 return [json.loads(line) for line in complete_lines.splitlines()]
             return []
 
         return read_new_records
 
     def cached(self, name: str, make: Callable[[], str], *, seconds: float, after: float = 0.0) -> str:
-        """The text that a process computed in the last ``seconds``, and after this Unix time; else compute it."""
+        """Return a text from the cache that all processes share, computing it if it is missing or too old.
+
+        Args:
+            name: The cache key.
+            make: Computes the text.
+            seconds: The maximum age of a cached text.
+            after: A Unix time. A text that was cached before this time is not used.
+
+        """
         self._create_folder()
         with open(
             self.folder / f"{name}.made", "a+", encoding="utf-8", opener=partial(os.open, mode=0o600)
@@ -141,7 +154,7 @@ class SharedRunState:
         self._append(f"{STOPPED}{reason}")
 
     def done(self) -> tuple[frozenset[str], str]:
-        """The finished scenarios, and why some will never finish (empty: all will)."""
+        """Return the ids of the finished scenarios, and the reason given to `stop` ("" if it was not called)."""
         lines = self._read_lines("done")
         stopped = next((line.removeprefix(STOPPED) for line in lines if line.startswith(STOPPED)), "")
         return frozenset(line for line in lines if not line.startswith(STOPPED)), stopped

@@ -1,6 +1,8 @@
-"""Makes the ``smoke`` profile report the same findings as ``clusterspec check``.
+"""Makes a smoke run (``-m smoke``) report the same findings as ``clusterspec check``.
 
-This holds even if the inventory is incomplete or the RBAC role is restricted.
+Each group of health rules (a `Check`) normally has its own scenario. If the inventory lacks a key that this scenario
+needs, the general "conditions" scenario reports the group's findings instead. A smoke run also tolerates an RBAC role
+that may not list some kinds.
 """
 
 from __future__ import annotations
@@ -18,7 +20,7 @@ from clusterspec.runner import options
 
 _ANY_OBJECT: Check = "conditions"
 _LIKE_A_CHECK = ("smoke", "readonly")
-"""Profiles that report every finding of ``clusterspec check`` even with an incomplete inventory."""
+"""Marker selections that report every finding of ``clusterspec check`` even with an incomplete inventory."""
 
 
 def is_selected(config: pytest.Config) -> bool:

@@ -30,7 +30,13 @@ _QUOTED_CHARACTERS = 100
 
 @dataclass(frozen=True, slots=True)
 class Complaint:
-    """An error in the specification. ``place`` is ``file`` or ``file:line``."""
+    """A lint error.
+
+    Attributes:
+        place: The location, as ``file`` or ``file:line``.
+        sentence: The error message.
+
+    """
 
     place: str
     sentence: str
@@ -93,7 +99,7 @@ def _parse_document(file: Path, _content: str) -> GherkinDocument:
 
 
 def check_step_modules(features: Path, steps: Path, root: Path) -> Iterator[Complaint]:
-    """Features without the step module of the same name."""
+    """Report feature files that have no step module of the same name."""
     for file in sorted(features.rglob("*.feature")):
         step_module = get_step_module(file, features, steps)
         if not step_module.is_file():
@@ -109,7 +115,7 @@ def get_step_module(feature: Path, features: Path, steps: Path) -> Path:
 def check_bindings(
     items: Iterable[pytest.Item], features: Path, steps: Path, root: Path
 ) -> Iterator[Complaint]:
-    """Scenarios that are bound in another module than their feature's, or more than once."""
+    """Report scenarios that are bound to a test more than once, or outside their feature's step module."""
     bound: Counter[tuple[str, str]] = Counter()
     for item in items:
         scenario = scenarios.render_scenario(item)
@@ -150,7 +156,7 @@ def check_unbound_scenarios(
 def check_step_definitions(
     items: Iterable[pytest.Item], definitions: Definitions, root: Path
 ) -> Iterator[Complaint]:
-    """Steps without exactly one definition, and a Then that cannot fail."""
+    """Report steps without exactly one definition, Then steps that cannot fail, and missing fixtures."""
     reported: set[Complaint] = set()
     for item in items:
         scenario = scenarios.render_scenario(item)
@@ -196,7 +202,10 @@ def check_needs_tags(items: Iterable[pytest.Item], root: Path) -> Iterator[Compl
 
 
 def check_pins(items: Iterable[pytest.Item], pins: Mapping[str, Pin], source: str) -> Iterator[Complaint]:
-    """Report differences between the scenarios and the pins file. Requires a full collection."""
+    """Report differences between the scenarios and the pins file, which lists their expected results.
+
+    ``source`` is the name of that file. Requires a full collection.
+    """
     profiles_by_id = {str(scenarios.name(item)): scenarios.profile(item) for item in items}
     moved = sorted(
         name for name in profiles_by_id.keys() & pins.keys() if profiles_by_id[name] != pins[name].profile
@@ -227,7 +236,10 @@ def _check_document(place: str, document: GherkinDocument) -> Iterator[Complaint
 
 
 def _check_ids(place: str, document: GherkinDocument, places: dict[str, str]) -> Iterator[Complaint]:
-    """Scenarios without exactly one id, or with the id of another scenario. ``places``: locations of earlier ids."""
+    """Report scenarios without exactly one id, or with a duplicate id.
+
+    ``id_locations`` maps the ids seen so far to their locations, and is extended with this document's ids.
+    """
     for _, scenario in _scenarios(document):
         location = f"{place}:{scenario.location.line}"
         tags = sorted(_get_tag_names(scenario.tags))

@@ -1,4 +1,4 @@
-"""Shares pytest's terminal with a display that writes from a thread of its own."""
+"""Lets the live progress display, which writes from its own thread, share the terminal with pytest."""
 
 from __future__ import annotations
 
@@ -36,12 +36,12 @@ class _LineForwarder(io.TextIOBase):
     """A stream that passes each complete line to a callback."""
 
     def __init__(self, say: Callable[[str], None]) -> None:
-        self._say, self._partial_line = say, ""
+        self._print_line, self._partial_line = say, ""
 
     def write(self, text: str) -> int:
         *complete_lines, self._partial_line = (self._partial_line + text).split("\n")
         for line in filter(None, complete_lines):
-            self._say(clean(line.rpartition("\r")[2]))
+            self._print_line(clean(line.rpartition("\r")[2]))
         return len(text)
 
 
@@ -62,7 +62,7 @@ def open_uncaptured(reporter: Any) -> Generator[TextIO]:
 
 @contextlib.contextmanager
 def redirect_output(reporter: Any, say: Callable[[str], None]) -> Generator[None]:
-    """Redirect the output of pytest and its plugins to ``say``, so that it does not corrupt a live display."""
+    """Pass each line of pytest's output to the callback ``say``, so that it does not corrupt a live display."""
     writer = reporter._tw
     if writer.width_of_current_line:
         reporter.line("")
@@ -75,12 +75,15 @@ def redirect_output(reporter: Any, say: Callable[[str], None]) -> Generator[None
 
 
 def hide_test_progress(reporter: Any) -> None:
-    """Print no file name and no percentage; the letters themselves come from ``pytest_report_teststatus``."""
+    """Stop pytest from printing file names and percentages. ``pytest_report_teststatus`` controls the dots."""
     reporter.showfspath = reporter._show_progress_info = False
 
 
 def append_to_summary(reporter: Any, words: str, begun: float) -> None:
-    """Append text to pytest's summary line, which must stay last because scripts parse it."""
+    """Append the text ``words`` to pytest's summary line, which must stay last because scripts parse it.
+
+    ``begun`` is the `time.monotonic` value at the start of the run.
+    """
 
     def summary_stats() -> None:
         parts, colour = reporter.build_summary_stats_line()

@@ -14,13 +14,13 @@ from clusterspec.runner.descriptions import normalize_text
 _STRAIGHT = str.maketrans("“”„‟«»‘’", '""""""\'\'')  # noqa: RUF001 - curly quotes
 _QUOTED_OR_WORD = re.compile(r'"[^"]*"|(?P<word>[A-Za-z]{2,})')
 _PARAMETER = re.compile(r"\(\?P<(\w+)>(?:[^()]|\([^()]*\))*\)|\{(\w+)(?::[^}]*)?\}")
-"""As in "(?P<name>[^"]+)" and "{count:d}"."""
+"""Matches a parameter in a step pattern, such as "(?P<name>[^"]+)" or "{count:d}"."""
 _OPTIONAL = re.compile(r"\(\?:[^()]*\)\?")
 _GROUP = re.compile(r"\(\?:([^()]*)\)")
 
 
 def advice(step: Step, defined: Sequence[StepFunctionContext]) -> str:
-    """Return the nearest step that is defined, and where all shared ones are listed."""
+    """Return a hint for an undefined step: the most similar defined step, and how to list the built-in steps."""
     nearest = _correct_step(step, defined) or _nearest_pattern(step, defined)
     suggestion = f"did you mean “{nearest}”? " if nearest else ""
     quotes = "quotes must be straight; " if step.name.translate(_STRAIGHT) != step.name else ""

@@ -1,4 +1,9 @@
-"""The xdist controller's progress display: stages, waits, failures as they happen, and remaining time."""
+"""The xdist controller's progress display: stages, waits, failures as they happen, and remaining time.
+
+The display shows a run as a sequence of stages: building the lab (the local test cluster), each phase of scenarios,
+and removing the lab. Its `Outlook` holds the stages that are still ahead and estimates the remaining time;
+``guessed`` marks that estimate as unreliable.
+"""
 
 from __future__ import annotations
 
@@ -24,14 +29,22 @@ from clusterspec.text import first_line
 DETAILS = "progress.log"
 """The file in a run's folder with every line of its progress."""
 _IDLE_FRACTIONS = {"decision": 0.0, "bootstrap": 0.3, "conformance": 0.4, "disruptive": 0.8}
-"""Rough shares of waiting for timers in each phase. They matter only until the phase itself has been observed."""
+"""The estimated fraction of each phase that is spent waiting. Used only until the phase has been measured."""
 _MIN_SAMPLES = 10
 """Number of scenarios that must finish before unknown durations can be estimated."""
 
 
 @dataclass(frozen=True, slots=True, eq=False)
 class _Phase:
-    """The scenarios of one phase as a stage."""
+    """The display stage for the scenarios of one phase.
+
+    Attributes:
+        name: The name of the phase.
+        forecast: Tracks the finished scenarios and estimates the remaining time.
+        expected: The expected total duration in seconds.
+        idle: The fraction of that duration that is spent waiting rather than computing.
+
+    """
 
     name: str
     forecast: Forecast
@@ -43,6 +56,7 @@ class _Phase:
         return f"{self.forecast.over} of {len(self.forecast.tasks)} scenarios finished"
 
     def rest(self, elapsed: float, stretch: float) -> float:
+        """Estimate the remaining seconds if running scenarios take ``stretch`` times as long as expected."""
         del elapsed
         return self.forecast.left(stretch)
 
@@ -61,7 +75,7 @@ def phases(tasks: Sequence[Task], workers: int) -> dict[str, _Phase]:
 
 
 class Terminal:
-    """Shows a run from its first line to its last scenario and its clean-up. Its hooks work while it is open."""
+    """Displays the progress of a run, including clean-up. It is registered as a pytest plugin until closed."""
 
     def __init__(
         self, config: pytest.Config, selected: Sequence[SelectedScenario], shared_state: SharedRunState
@@ -73,7 +87,7 @@ class Terminal:
         )
         self._removal = Span("removing the lab", reference.load().removal)
         self._read_new_messages = shared_state.follow(progress.TOPIC)
-        self._red: dict[str, str] = {}
+        self._failed_verdicts: dict[str, str] = {}
         self._verbosity: int = getattr(config.option, "verbose", 0)
         self._exit_stack = contextlib.ExitStack()
         self.details = options.settings(config).folder / DETAILS
@@ -109,7 +123,11 @@ class Terminal:
         return enter(display)
 
     def _is_guessed(self) -> bool:
-        """Whether most durations are unknown, of the run or of a long phase, and too few of them were observed."""
+        """Whether the time estimate is unreliable.
+
+        That is the case if most scenarios of the run, or of a long phase, have no known duration and few have
+        finished.
+        """
         known = durations.load_durations(self._config)
         unknown = Counter(entry.phase for entry in self._selected.values() if entry.scenario.id not in known)
         if unknown.total() > len(self._selected) / 2:
@@ -121,12 +139,19 @@ class Terminal:
         )
 
     def close(self) -> None:
-        """Leave the terminal to pytest's summary. It may be called again."""
+        """Stop the display so that pytest can print its summary. Calling this method twice is safe."""
         self._exit_stack.close()
 
     @contextlib.contextmanager
     def building(self, total: int, *, from_nothing: bool, removed: bool) -> Generator[None]:
-        """Show the lab build, which has ``total`` units. ``removed``: whether the run removes the lab at the end."""
+        """Show the progress of the lab build.
+
+        Args:
+            total: The number of provisioning tasks.
+            from_nothing: Whether the lab is built from scratch rather than reused.
+            removed: Whether the run removes the lab at the end.
+
+        """
         from clusterspec.provisioning.lab.artifacts import build_display  # noqa: PLC0415 - only a lab has artifacts
 
         stage = Units("using the running lab", 0.0, {}, total)
@@ -165,13 +190,13 @@ class Terminal:
             self.display.begins(selected.scenario.name)
 
     def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
-        """Print a failure at once; a scenario ends with its teardown, or with its worker."""
+        """Print a failure as soon as its scenario has finished, which is after teardown or a worker crash."""
         if (selected := self._selected.get(report.nodeid)) is None:
             return
         self._poll_workers()
         verdict = getattr(report, "verdict", "unknown")
         if report.failed:
-            self._red.setdefault(report.nodeid, verdict)
+            self._failed_verdicts.setdefault(report.nodeid, verdict)
         if report.when in {"setup", "call"}:
             return
         with self.display.lock:
@@ -179,11 +204,11 @@ class Terminal:
             self.display.ends(selected.scenario.name)
             self.display.outlook.guessed &= self._is_guessed()
         record = getattr(report, "scenario_record", {"reason": report.longreprtext})
-        verdict = self._red.get(report.nodeid) or record.get("verdict", verdict)
+        verdict = self._failed_verdicts.get(report.nodeid) or record.get("verdict", verdict)
         reason = first_line(record.get("reason", ""))
         line = f"{verdict.upper()} {selected.scenario.name} [{selected.scenario.id}]{f': {reason}' if reason else ''}"
         # Scenarios that are not run share their reason, and the summary has it once.
-        if self._red.get(report.nodeid) in {"fail", "unknown"} and self._verbosity <= 0:
+        if self._failed_verdicts.get(report.nodeid) in {"fail", "unknown"} and self._verbosity <= 0:
             self.display.say(line, "bold red")
         else:
             self.display.note(line)

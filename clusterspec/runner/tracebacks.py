@@ -1,6 +1,7 @@
-"""pytest prints the traceback of a red scenario only with -v, or if the user's own Python has raised it.
+"""Hides pytest's traceback of a failed scenario, unless -v is given or the user's own code is involved.
 
-The digest at the end of the run says what failed and why, and the report has every traceback.
+The digest, which is the failure summary that clusterspec prints after a run, already says what failed and why. The
+report contains every traceback.
 """
 
 from __future__ import annotations
@@ -14,7 +15,7 @@ import pytest
 from clusterspec.runner import layout, scenarios
 
 _IN_THE_DIGEST = "in_the_digest"
-"""Attribute of a report, with which it travels to the xdist controller."""
+"""Name of the test report attribute that tells the xdist controller to hide the traceback."""
 _DEFAULT_REPORT_CHARACTERS = "fE"
 
 

@@ -1,14 +1,16 @@
-"""The verdict of a step and of a scenario, from the exception that ended it, and its display by pytest.
+"""Derives the verdict of a step or scenario from the exception that it raised, and reports it to pytest.
 
-* ``AssertionError``: *fail*, the observation contradicts the specification
-* ``CannotObserve``: *unknown*, no observation was possible
-* either of these after the lab's host exhausted a timeout (`overload`): *unknown*
-* ``NotRun``: *not run*, a prerequisite is missing
-* ``Unsupported``, ``LeftOut``, ``CannotDrill``: *unsupported*, the target or the inventory lacks something
-* any other exception: *unknown*, an error of the suite; so is a ``pytest.skip`` or ``pytest.xfail`` in a step
+* ``AssertionError``: *fail*. The cluster does not behave as specified.
+* ``CannotObserve``: *unknown*. The cluster could not be queried.
+* Either of these, if an overloaded test host caused a timeout (see `overload`): *unknown*.
+* ``NotRun``: *not run*. A prerequisite is missing.
+* ``Unsupported``, ``LeftOut``, ``CannotDrill``: *unsupported*. The target (the cluster under test) or its inventory
+  file lacks something that the scenario or restore test needs.
+* Any other exception, or a ``pytest.skip`` or ``pytest.xfail`` in a step: *unknown*. The test code has a bug.
 
-A planned scenario that is red is *planned*, unless the suite's own code failed. Every other red scenario is *failed*
-for pytest, so that its exit status, its JUnit file and every plugin agree.
+A planned scenario tests something that is not built yet. Its failure is reported as *planned*, unless the test code
+has a bug. For all other scenarios, pytest counts *fail*, *unknown* and *not run* as failed, so that its exit status,
+its JUnit file and every plugin agree.
 """
 
 from __future__ import annotations
@@ -126,7 +128,7 @@ def pytest_runtest_setup(item: pytest.Item) -> None:
 
 
 def decide(item: pytest.Item, call: pytest.CallInfo[None], report: pytest.TestReport) -> Outcome:
-    """Add one part of a scenario, and set the outcome of pytest's report to match the verdict."""
+    """Record the result of a scenario's setup, call or teardown, and make pytest's report match the verdict."""
     if call.when == "setup" or OUTCOME not in item.stash:
         item.stash[OUTCOME] = Outcome()
     outcome = item.stash[OUTCOME]
@@ -152,7 +154,7 @@ def _format_short_traceback(excinfo: pytest.ExceptionInfo[BaseException]) -> Ter
 
 
 def _own_frames(excinfo: pytest.ExceptionInfo[BaseException]) -> Traceback:
-    """The traceback without pytest, pytest-bdd and the loop of the waits."""
+    """Return the traceback without the frames of pytest, pytest-bdd and the polling helpers."""
 
     def is_own_frame(entry: TracebackEntry) -> bool:
         path = Path(str(entry.path))

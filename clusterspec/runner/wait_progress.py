@@ -1,4 +1,8 @@
-"""Progress callbacks for polling waits."""
+"""Creates the callbacks that report progress while a scenario polls for a condition.
+
+A callback receives the description of the condition (``expected``), the latest value (``observed``), the seconds
+waited so far (``elapsed``) and the timeout in seconds (``within``).
+"""
 
 from __future__ import annotations
 
@@ -9,7 +13,7 @@ from clusterspec.runner.progress import format_wait, note, report_wait
 
 
 def on_terminal(config: pytest.Config, what: str) -> Progress:
-    """Progress of a wait on the terminal; ``what`` names the waiting scenario or fault."""
+    """Return a callback that shows progress on the terminal. ``what`` names the waiting scenario or fault."""
 
     def progress(expected: str, observed: object, elapsed: float, within: float) -> None:
         report_wait(config, what, expected, observed, elapsed, within)
@@ -18,7 +22,7 @@ def on_terminal(config: pytest.Config, what: str) -> Progress:
 
 
 def once_per_change(config: pytest.Config, what: str) -> Progress:
-    """Progress of a wait in the details only, a line whenever the observation changes."""
+    """Return a callback that adds a line to the verbose log whenever the observed value changes."""
     printed: list[object] = []
 
     def progress(expected: str, observed: object, elapsed: float, within: float) -> None:

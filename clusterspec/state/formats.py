@@ -19,7 +19,7 @@ _DECODING_ERRORS = (ValueError, LookupError, TypeError, AttributeError, EOFError
 
 
 class Unreadable(ValueError):
-    """A stored file is missing, damaged or newer. Without a file, the message completes "FILE cannot be read: "."""
+    """A stored file is missing, damaged or from a newer release. ``why`` is the reason without the file name."""
 
     def __init__(self, why: str, file: Path | None = None) -> None:
         super().__init__(f"{file} cannot be read: {why}" if file else why)

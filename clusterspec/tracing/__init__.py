@@ -1,1 +1,1 @@
-"""Trace a failed scenario to its cause: hop by hop through the network, then through cluster objects."""
+"""Finds the root cause of a failed scenario by following its request through the network and the cluster."""

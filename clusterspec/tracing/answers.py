@@ -1,4 +1,9 @@
-"""Determine whether the pod or the route causes a website's error when all objects look healthy."""
+"""Determine whether the pod or the route causes a website's error when all objects look healthy.
+
+The failed request is sent again, directly to a backend pod. If the pod returns the same error, the pod is at fault.
+If it responds normally, the route (the Ingress or Gateway API route) is at fault. A finding with ``suspect`` set is a
+possible but unconfirmed cause.
+"""
 
 from __future__ import annotations
 
@@ -31,7 +36,17 @@ _QUOTED_CHARACTERS = 4000
 
 
 def compare_with_pod(url: str, trace: Trace, snapshot: Snapshot, ask: Ask) -> Finding | None:
-    """Repeat a request directly at a ready pod and compare responses. Raises CannotObserve or LookupError."""
+    """Repeat a request directly at a ready pod, and return a finding for the pod or the route, if any.
+
+    Raises CannotObserve or LookupError if the request cannot be sent.
+
+    Args:
+        url: The URL that failed.
+        trace: The result of requesting the URL through the ingress controller.
+        snapshot: The cluster's objects.
+        ask: Sends a request from a node.
+
+    """
     parts = urlsplit(trace.url or url)
     pod, address, port = health.backends(snapshot, parts.geturl())[0]
     route = routes(snapshot, parts.hostname or "")[0]

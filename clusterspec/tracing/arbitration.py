@@ -1,12 +1,19 @@
-"""Decides between the three kinds of cause: a finding of an object, a broken hop, and a known issue.
+"""Chooses which root causes to report for a failed scenario when several sources offer one.
 
-1. A confirmed known issue goes first, with the broken hops and the symptoms that it explains.
-2. A finding of an object stays. A known issue of the same object gives it its name and its remediation.
-3. A broken hop stays only if no known issue explains it.
-4. A known issue that is only a suspect is named if there is nothing else.
-5. The step's own cause follows the suspects, unless something is confirmed or the failure is a consequence.
+There are three sources. A health rule reports a finding about a Kubernetes object. A network trace reports the hop
+(such as the DNS server or the VIP) at which a request fails; this is only a symptom, and is marked ``shallow``. A known
+issue is a catalogued failure pattern, identified by a slug. An unconfirmed cause is called a suspect.
 
-An overloaded lab host excludes all of these: its timeouts look like many known issues.
+1. A confirmed known issue is listed first, and absorbs the symptoms that it explains.
+2. A finding about an object is kept. If a known issue concerns the same object, the finding takes over that issue's
+   slug and remediation.
+3. A failing network hop is reported only if no known issue explains it.
+4. An unconfirmed known issue is reported only if there is no other cause.
+5. The cause that the failed step itself declares (``blamed``) is listed after the suspects. It is omitted if a cause
+   is confirmed, or if the failure is only a consequence of a known issue.
+
+If the machine that runs the local test cluster was overloaded, only the overload is reported, because the resulting
+timeouts resemble many known issues.
 """
 
 from __future__ import annotations
@@ -35,8 +42,13 @@ def assign_causes(
 ) -> Scenario:
     """Return a failed scenario with its causes: traced findings, the step's findings and known issues.
 
-    A scenario without a cause of its own may be marked as a consequence of a known issue. settings: the inventory's
-    keys and values.
+    A scenario without a cause of its own may be marked as a consequence of a known issue.
+
+    Args:
+        scenario: The record of the failed scenario.
+        naming: Matches scenarios against the known issues.
+        settings: The cluster's inventory file, flattened to dotted keys.
+
     """
     if any(cause.reason == HOST_OVERLOADED.reason for cause in scenario.diagnosis):
         return replace(scenario, causes=(HOST_OVERLOADED.reason,), root=HOST_OVERLOADED.reason)
@@ -77,7 +89,7 @@ def get_failing_findings(scenario: Scenario) -> tuple[Finding, ...]:
             recorded_finding for recorded_finding in recorded if not recorded_finding.warning
         ]
         if findings:
-            # Findings are equal whatever their messages; their stored forms are not.
+            # Deduplicate by the stored `Cause`, because `Finding` equality ignores the message.
             return tuple({cause_of(finding): finding for finding in findings}.values())
     return ()
 
@@ -124,11 +136,11 @@ def _supersedes(finding: Finding, issue: Finding) -> bool:
 
 
 def _apply_known_issue(finding: Finding, issue: Finding | None) -> Finding:
-    """Return a finding with the name and the remediation of a confirmed known issue of its object."""
+    """Copy the slug and remediation of a confirmed known issue to a finding about the same object."""
     if issue is None or issue.suspect or not discover()[issue.slug].can_be_behind(finding):
         return finding
     if finding.suspect and finding.rule is KEY_NOT_FOUND:
-        return issue  # the key is optional, and an issue of its object does not make it needed
+        return issue  # the missing key is optional, so the known issue does not confirm that finding
     if discover()[issue.slug].is_structural:
         return replace(issue, affects=finding.affects).with_evidence(headline(finding))
     return replace(
@@ -144,7 +156,7 @@ def _apply_known_issue(finding: Finding, issue: Finding | None) -> Finding:
 def _find_explaining_issue(
     symptom: Finding, symptoms: Sequence[Finding], issues: Sequence[Finding]
 ) -> Finding | None:
-    """Return the first of these known issues that says why a request ends where it does."""
+    """Return the first known issue that explains a symptom, or None."""
     for issue in issues:
         if not discover()[issue.slug].can_be_behind(symptom):
             continue
@@ -179,7 +191,7 @@ def _with_own_hosts(issue: Finding, findings: Sequence[Finding]) -> Finding:
 
 
 def _with_symptoms(issue: Finding, symptoms: Sequence[Finding]) -> Finding:
-    """Return a known issue with the place at which requests end because of it."""
+    """Add the affected hosts and the failed request's path to the known issue that explains these symptoms."""
     if not symptoms:
         return issue
     return replace(

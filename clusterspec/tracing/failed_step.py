@@ -1,6 +1,9 @@
 """Extract the hosts, DNS names, logins and objects that a failed step was checking.
 
 They are inferred from the step's text and observed values, so custom steps need not declare anything.
+
+Root cause tracing starts from the results. A "fact" is a value that a step observed, stored as structured data with
+the name of its type. A "wait" is a step's polling for a condition.
 """
 
 from __future__ import annotations
@@ -62,7 +65,12 @@ _MAX_CHARACTERS = 20_000
 class Failure:
     """A failed step.
 
-    value: the last value of the failed wait; None for an assertion. settings: the inventory's keys and values.
+    Attributes:
+        scenario: The record of the scenario.
+        step: The record of the step that failed.
+        value: The last value that the step polled before it timed out; None if an assertion failed.
+        settings: The cluster's inventory file, flattened to dotted keys.
+
     """
 
     scenario: Scenario
@@ -92,7 +100,7 @@ class Failure:
 
     @property
     def party(self) -> str:
-        """The application whose login the scenario is about; "" for none."""
+        """The application (OIDC relying party) whose login the scenario tests, or ""."""
         if not self.signs_in:
             return ""
         words = set(re.findall(r"[\w-]+", f"{self.scenario.name} {self.step.text}".lower()))
@@ -118,13 +126,13 @@ class Failure:
 
     @property
     def vantage(self) -> str:
-        """The name of the vantage point that observed the failure; "" if unknown."""
+        """The name of the machine from which the failure was observed, or "" if unknown."""
         observations = self._latest_observations
         return self.step.vantage or (observations[-1].vantage if observations else "")
 
     @property
     def asked(self) -> Asked | None:
-        """The type of request that the step made; None if it sent none."""
+        """The step's request type: "page" (HTTP), "certificate" (TLS) or "name" (DNS); None if it sent none."""
         text = f"{json.dumps(self.facts)} {self.step.text} {self.step.expected}"
         if self.signs_in or '"probes.http.' in text:
             return "page"
@@ -169,7 +177,7 @@ def find_tls_failure_hosts(scenario: Scenario) -> tuple[str, ...]:
 
 
 def is_scenario_object(ref: Ref) -> bool:
-    """Tell whether a scenario has made an object, or its namespace."""
+    """Whether an object, or its namespace, is a temporary one that a scenario has created."""
     return SCENARIO_NAME_MARKER in ref.namespace or SCENARIO_NAME_MARKER in ref.name
 
 
@@ -206,7 +214,7 @@ def _find_refs_in_text(failure: Failure, snapshot: Snapshot) -> Iterator[Ref]:
         if ref in snapshot.objects or (snapshot.lacks(ref) and str(ref) in failure.step.expected):
             yield ref
             continue
-        # Without its kind, it is the only object of that name, or one whose kind the step mentions.
+        # The kind is missing or wrong. Accept an object if its name is unique or the step mentions its kind.
         namesakes = [
             other for other in snapshot.objects if (other.namespace, other.name) == (namespace, name)
         ]

@@ -15,7 +15,10 @@ from clusterspec.text import join_with_and
 
 
 def check_route_accepted(snapshot: Snapshot, host: PublishedHost, route: Ref) -> Finding | None:
-    """Return a finding if no listener accepts a Gateway API route for a host; None if one does or may."""
+    """Return a finding if no listener accepts a Gateway API route for a host.
+
+    Return None if a listener accepts the route, or if the route's Gateways could not be read.
+    """
     parents = [parent for parent, _ in routes.parents(route, snapshot.get(route))]
     is_known = all(parent in snapshot.objects or snapshot.lacks(parent) for parent in parents)
     if not (parents and is_known) or any(path.listeners for path in host.paths if path.route == route):

@@ -1,4 +1,9 @@
-"""Trace a request through resolver, VPS, tunnel, VIP and ingress controller to the first failing hop."""
+"""Finds the network component (the hop) at which a request to one of the cluster's websites fails.
+
+A request from the internet passes these hops: the DNS resolver, the VPS (a public server that acts as proxy and
+secondary DNS server), the tunnel from the VPS to the cluster's network, the ingress VIP and the ingress controller. A
+`Vantage` is a machine from which test requests are sent.
+"""
 
 from __future__ import annotations
 
@@ -37,9 +42,17 @@ _CONTROLLER = Ref("Ingress", "", "controller")
 class Way:
     """The expected network path to a cluster's websites. Fields for absent components are empty.
 
-    client: where requests start. home: a vantage point in the cluster's network. public: the VPS address. vip: the
-    ingress controller's address. primary: the primary DNS server's address. domain: the DNS domain that uses this
-    path. outside: the client is outside the cluster's network.
+    Attributes:
+        client: The machine from which requests start.
+        home: A machine in the cluster's local network.
+        roots: A PEM file of trusted CAs, or None for the system trust store.
+        vps: The VPS, as a machine from which the tunnel can be tested.
+        public: The public address of the VPS.
+        vip: The address of the ingress controller.
+        primary: The address of the primary DNS server.
+        domain: The DNS domain whose hosts use this path.
+        outside: Whether the client is outside the cluster's network.
+
     """
 
     client: Vantage
@@ -55,11 +68,17 @@ class Way:
 
 @dataclass(frozen=True, slots=True)
 class Trace:
-    """The hops of one request.
+    """The result of tracing one request.
 
-    cause: the first failing hop; None if the request reaches the ingress controller. inside: cluster objects may
-    explain the failure. works: the host responds correctly now. status: the HTTP status. url: the URL at which the
-    redirects fail.
+    Attributes:
+        hops: The hops that the request reached, each with its state.
+        cause: The finding for the first failing hop; None if the request reaches the ingress controller.
+        symptom: The type of failure, such as "dns", "tls", "http" or "timeout".
+        inside: Whether objects inside the cluster may explain the failure.
+        works: Whether the host responds correctly now.
+        status: The HTTP status, or 0 without a response.
+        url: The URL at which a chain of redirects fails, if any.
+
     """
 
     hops: tuple[Link, ...]
@@ -72,7 +91,15 @@ class Trace:
 
 
 def trace(url: str, way: Way, *, name_only: bool = False, from_vip: bool = False) -> Trace:
-    """Follow a request in about half a minute. Raises CannotObserve if the client's vantage point is lost."""
+    """Trace a request, which takes up to about 30 s. Raises CannotObserve if the client is unreachable.
+
+    Args:
+        url: The URL to request.
+        way: The expected network path.
+        name_only: Whether to stop after DNS resolution.
+        from_vip: Whether to skip DNS and the VPS, and request the VIP from the local network.
+
+    """
     host = urlsplit(url).hostname or ""
     planned = way
     foreign = not f".{host}".endswith(f".{way.domain}")
@@ -174,7 +201,7 @@ def _find_missing_record(host: str, way: Way) -> Trace:
 
 
 def _trace_through_vps(url: str, way: Way, previous_hops: tuple[Link, ...]) -> Trace:
-    """Request a URL at the VPS; if that fails, tell the VPS, the tunnel and the VIP apart."""
+    """Request a URL through the VPS. On failure, determine whether the VPS, the tunnel or the VIP is at fault."""
     hop_ref = Ref("VPS", "", way.public)
     if not isinstance(connection := _connect(way.client, way.public, url), Connected):
         return _build_failed_trace(

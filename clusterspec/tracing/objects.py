@@ -1,4 +1,8 @@
-"""Convert the results of root-cause analysis in `health` into findings with dependency paths."""
+"""Convert the results of root-cause analysis in `health` into findings with dependency paths.
+
+A path lists the network hops (DNS, VIP and so on) and the Kubernetes objects that lead from a symptom to its cause. A
+suspect is a possible but unconfirmed cause. A latent finding is a problem that has no effect yet.
+"""
 
 from __future__ import annotations
 
@@ -29,7 +33,10 @@ def trace_named_objects(failure: Failure, snapshot: Snapshot) -> Iterator[health
 
 
 def trace_needed_objects(snapshot: Snapshot, needed: Sequence[str]) -> Iterator[health.Cause]:
-    """Yield why objects that the scenario needs do not work; a workload works while it has a ready pod."""
+    """Yield the confirmed causes of failure of the objects that match the patterns in ``needed``.
+
+    A workload with at least one ready pod counts as working.
+    """
     for ref in snapshot.objects:
         if ref.is_among(needed) and not (ref.kind in WORKLOADS and _count_ready_pods(snapshot, ref)):
             for cause in flatten_causes(health.trace(snapshot, ref)):
@@ -88,7 +95,7 @@ def find_deepest_cause(snapshot: Snapshot, finding: Finding, hops: Sequence[Link
 
 
 def path_of(snapshot: Snapshot, root_cause: health.Cause, hops: Sequence[Link]) -> tuple[Link, ...]:
-    """Return the hops of the network, then the objects; only the last one is broken."""
+    """Return the path to a root cause: network hops, then objects. Only the cause is marked as broken."""
     reasons = {
         finding.object: finding.reason for finding in (*root_cause.symptoms, root_cause.finding) if finding
     }

@@ -1,4 +1,4 @@
-"""Traces a failed request through name, address, Gateway, listener, route, Service and pod."""
+"""Finds the cause of a failed website request along its path: DNS, IP, Gateway, listener, route, Service, pod."""
 
 from __future__ import annotations
 
@@ -19,7 +19,16 @@ from clusterspec.tracing import gateways, objects
 
 @dataclass(frozen=True, slots=True)
 class FailedRequest:
-    """A failed request. path: the route rule that it targeted. seen: a description of the response."""
+    """A failed request to a website.
+
+    Attributes:
+        host: The hostname, with the routes that publish it.
+        endpoint: The address and port that were requested, and the machine that sent the request.
+        path: The route rule that the request targeted.
+        seen: A description of the response or the network error.
+        symptom: The type of failure, such as "http", "tls" or "timeout".
+
+    """
 
     host: PublishedHost
     endpoint: Endpoint
@@ -100,7 +109,15 @@ def _list_auth_services(snapshot: Snapshot, path: Path) -> Iterator[Ref]:
 def attach_request_path(
     cause: Finding, failure: FailedRequest, *behind: Ref, connected: bool = True
 ) -> Finding:
-    """Add the failed request and its path to a cause. `behind` lists the objects after the route."""
+    """Return a cause with the failed request as evidence, and with the request's path up to the cause.
+
+    Args:
+        cause: The finding that explains the failure.
+        failure: The failed request.
+        *behind: The objects after the route, such as the Service. Used if the cause has no path yet.
+        connected: Whether the TCP connection succeeded.
+
+    """
     endpoint, path = failure.endpoint, failure.path
     network_links = [
         Link(Ref("Name", "", endpoint.name), OK, f"resolves to {endpoint.address}"),

@@ -1,4 +1,9 @@
-"""Find the causes of a failed step: the first failing network hop, or the deepest object finding."""
+"""Finds the root causes of a failed step. This is the entry point of the tracing package.
+
+A cause is the first network hop at which a request fails, or the deepest finding among the Kubernetes objects that
+the step depends on. A finding can be a ``suspect`` (unconfirmed), ``shallow`` (it shows only where a request fails,
+not why), ``latent`` (without effect so far) or ``young`` (recent enough to resolve by itself).
+"""
 
 from __future__ import annotations
 
@@ -30,9 +35,14 @@ _MAX_OTHER_PROBLEMS = 50
 def trace(
     failure: Failure, snapshot: Snapshot | None, needed: Sequence[str], network: Network | None
 ) -> tuple[Finding, ...]:
-    """Return the causes of a failure, or else its suspects.
+    """Return the confirmed causes of a failure, or else the possible ones.
 
-    snapshot: None if the API does not answer. needed: patterns of the objects without which the scenario fails.
+    Args:
+        failure: The failed step.
+        snapshot: The cluster's objects, or None if the API server does not respond.
+        needed: Name patterns of the objects that the scenario depends on.
+        network: The functions that probe the network, or None to skip network tracing.
+
     """
     causes = [*_refused_logins(failure)]
     if network is not None:
@@ -46,7 +56,7 @@ def trace(
 
 
 def with_paths(step_findings: Iterable[Finding], snapshot: Snapshot) -> tuple[Finding, ...]:
-    """Return the findings of a step, each with the path from its symptoms and the change before it, if it has them."""
+    """Add to each finding its dependency path and the cluster change that preceded it, where these are known."""
     roots = {
         root: root
         for root in (objects.convert_cause(snapshot, root) for root in snapshot.derived(health.roots))
@@ -84,7 +94,10 @@ def deepen_host_findings(
 def other_problems(
     snapshot: Snapshot, causes: Sequence[Finding], accepted: Iterable[Acceptance] = ()
 ) -> tuple[Finding, ...]:
-    """Return the problems off the paths of these causes that are not accepted, without their evidence."""
+    """Return the cluster's problems that are unrelated to these causes and that the user has not accepted.
+
+    The returned findings carry no evidence.
+    """
     reported_objects = {cause.object for cause in causes} | {
         link.subject for cause in causes for link in cause.path
     }
@@ -101,7 +114,7 @@ def other_problems(
 def find_permanent_failure(
     failure: Failure, snapshot: Snapshot, needed: Sequence[str], within: float
 ) -> str | None:
-    """Return why a wait of `within` seconds cannot succeed; None if it still can."""
+    """Return why a step that polls for ``within`` seconds cannot succeed, or None if it still can."""
     causes = [
         *objects.trace_needed_objects(snapshot, needed),
         *objects.trace_named_objects(failure, snapshot),
@@ -128,7 +141,7 @@ def _is_a_problem(root: health.Cause) -> bool:
 
 
 def _will_persist(finding: Finding, snapshot: Snapshot, wait_seconds: float) -> bool:
-    """Whether a finding will outlast a wait. A warning never ends one: the wait has not failed yet."""
+    """Whether a finding will outlast the polling timeout. A mere warning never justifies giving up early."""
     if finding.level == "warning" or finding.latent or finding.young:
         return False
     rule = finding.rule

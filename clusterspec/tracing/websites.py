@@ -1,4 +1,9 @@
-"""Explain a failing website from its network hops, the objects behind it, or its pods' responses."""
+"""Explain a failing website from its network hops, the objects behind it, or its pods' responses.
+
+The failed request is repeated to find the network hop (DNS, proxy, VIP or ingress controller) at which it fails. If
+the cause may be inside the cluster (`Trace.inside`), the route, Service and pods are examined next. A suspect is a
+possible but unconfirmed cause.
+"""
 
 from __future__ import annotations
 
@@ -33,7 +38,14 @@ _MAX_PODS = 3
 
 @dataclass(frozen=True, slots=True)
 class Network:
-    """Observes the network now. trace: follows a URL. dial: connects from a node to an address and a port."""
+    """The functions that probe the live network.
+
+    Attributes:
+        trace: Requests a URL and reports the state of each hop.
+        dial: Opens a TCP connection, given a node name, an address and a port.
+        ask: Sends an HTTP request from a node directly to a pod; None if that is not possible.
+
+    """
 
     trace: Callable[[str], Trace]
     dial: Callable[[str, str, int], Connected | NetworkFailure]
@@ -57,17 +69,17 @@ class _Request:
         return self.trace.hops
 
     @property
-    def down(self) -> tuple[str, ...]:
+    def failing_hosts(self) -> tuple[str, ...]:
         """The request's host if it was observed to fail; otherwise empty."""
         return () if self.trace.works or not self.trace.hops else (self.host,)
 
     @property
     def broken_hop(self) -> Finding | None:
-        return replace(self.trace.cause, affects=self.down) if self.trace.cause else None
+        return replace(self.trace.cause, affects=self.failing_hosts) if self.trace.cause else None
 
 
 def causes(url: str, failure: Failure, snapshot: Snapshot | None, network: Network) -> list[Finding]:
-    """Return the causes or the suspects of one URL. snapshot: None if the API does not answer."""
+    """Return the confirmed or possible causes of a failing URL. ``snapshot`` is None if the API server is down."""
     request = _Request(url, _repeat_request(url, failure, network), network)
     return [
         replace(cause, symptom=request.trace.symptom) for cause in _find_causes(request, failure, snapshot)
@@ -84,11 +96,11 @@ def _find_causes(request: _Request, failure: Failure, snapshot: Snapshot | None)
     # If the website responds, findings behind it are not proven to break it.
     is_uncertain = trace.works and failure.asked != "certificate" and not failure.saw_server_error
     findings = [
-        replace(cause, affects=request.down, suspect=cause.suspect or is_uncertain) for cause in findings
+        replace(cause, affects=request.failing_hosts, suspect=cause.suspect or is_uncertain) for cause in findings
     ]
     # A mere suspect does not replace an observed failure.
     name_fails = broken_hop is not None and trace.symptom == "dns"
-    if request.down and (not findings or (name_fails and _has_only_suspects(findings))):
+    if request.failing_hosts and (not findings or (name_fails and _has_only_suspects(findings))):
         findings.append(broken_hop or _unexplained_error(request, path))
     return findings
 
@@ -122,7 +134,7 @@ def _trace_in_cluster(request: _Request, snapshot: Snapshot) -> tuple[list[Findi
         objects.convert_cause(snapshot, cause, request.hops) for cause in objects.flatten_causes(root_cause)
     ]
     if (
-        request.down
+        request.failing_hosts
         and _has_only_suspects(findings)
         and (unaccepted := _check_route_accepted(request, snapshot))
     ):
@@ -135,7 +147,7 @@ def _trace_in_cluster(request: _Request, snapshot: Snapshot) -> tuple[list[Findi
         findings = [cause for cause in findings if not cause.suspect]
         for finding in answers.ingress_class_findings(snapshot, request.host):
             findings.append(objects.find_deepest_cause(snapshot, finding, request.hops))
-    elif request.down and trace.symptom not in {"dns", "tls"} and _has_only_suspects(findings):
+    elif request.failing_hosts and trace.symptom not in {"dns", "tls"} and _has_only_suspects(findings):
         findings = _test_pod_connections(request, snapshot, findings, path)
         if _has_only_suspects(findings):
             findings = _test_pod_response(request, snapshot, findings, root_cause.path)
@@ -157,7 +169,7 @@ def _has_only_suspects(findings: list[Finding]) -> bool:
 def _unexplained_error(request: _Request, path: tuple[Link, ...]) -> Finding:
     message = f"{request.trace.hops[-1].note}; no object behind it shows why"
     error = Finding.of(ERROR_ANSWER, Ref("Host", "", request.host), message)
-    return replace(error, suspect=True, affects=request.down, path=path)
+    return replace(error, suspect=True, affects=request.failing_hosts, path=path)
 
 
 def _attribute_to_routes(broken_hop: Finding, host: str, snapshot: Snapshot) -> list[Finding]:
