@@ -16,7 +16,7 @@ MAX_FILE_BYTES = _MIB
 MAX_NESTING_DEPTH = 32
 """The maximum nesting depth of tables and lists, and the maximum number of parts in a dotted key."""
 # UTF-32 comes first, because its little-endian mark begins with that of UTF-16.
-_MARKS = (
+_BYTE_ORDER_MARKS = (
     (codecs.BOM_UTF32_LE, "utf-32"),
     (codecs.BOM_UTF32_BE, "utf-32"),
     (codecs.BOM_UTF16_LE, "utf-16"),
@@ -28,7 +28,7 @@ _COMMENTS_AND_STRINGS = re.compile(
 )
 """Matches comments and strings. Unterminated strings match too, so that no text is scanned twice."""
 _BETWEEN_KEYS = re.compile(r"[\n=,]")
-_PASTED = {
+_PASTE_ARTIFACTS = {
     "\u00a0": "a no-break space",
     "\u200b": "a zero-width space",
     "\u201c": "typographic quotation marks",
@@ -73,7 +73,7 @@ def decode_text(content: bytes) -> str:
 
 
 def _detect_encoding(content: bytes) -> str:
-    for mark, encoding in _MARKS:
+    for mark, encoding in _BYTE_ORDER_MARKS:
         if content.startswith(mark):
             return encoding
     # Without a BOM, detect UTF-16 from the zero byte of the first character, which is ASCII in these files.
@@ -111,7 +111,7 @@ def toml(path: Path, *, limit: int = MAX_FILE_BYTES) -> dict[str, Any]:
 def _describe_paste_artifact(source: str) -> str:
     """Name a hard-to-see copy-and-paste artifact that appears outside strings and comments, if any."""
     syntax = _COMMENTS_AND_STRINGS.sub("", source)
-    return next((f"; it has {name}" for artifact, name in _PASTED.items() if artifact in syntax), "")
+    return next((f"; it has {name}" for artifact, name in _PASTE_ARTIFACTS.items() if artifact in syntax), "")
 
 
 def _is_deeper_than(value: object, levels: int) -> bool:

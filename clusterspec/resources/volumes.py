@@ -25,9 +25,13 @@ def sweep(api: Api, run: Run) -> Iterator[str]:
 def list_pending_deletions(api: Api, run: Run) -> Iterator[str]:
     """Yield this run's volumes whose PVCs are gone, but that the provisioner has not deleted yet."""
     for volume in api.list("the volumes of scenarios", _VOLUMES):
-        is_ours = run.has_named(part(volume, "spec", "claimRef").get("namespace", ""))
+        belongs_to_this_run = run.has_named(part(volume, "spec", "claimRef").get("namespace", ""))
         is_released = part(volume, "status").get("phase") == "Released"
-        if is_ours and is_released and volume["spec"].get("persistentVolumeReclaimPolicy") == "Delete":
+        if (
+            belongs_to_this_run
+            and is_released
+            and volume["spec"].get("persistentVolumeReclaimPolicy") == "Delete"
+        ):
             yield volume["metadata"]["name"]
 
 

@@ -28,12 +28,12 @@ def with_causes(run: Run, folder: Path) -> Run:
     def read(attachment: Attachment) -> str:
         return (attachments.content(folder, attachment) or b"").decode("utf-8", "replace")
 
-    naming = RootCauseMatcher(map_causes_to_scenarios(), read)
+    matcher = RootCauseMatcher(map_causes_to_scenarios(), read)
     failed = [scenario for scenario in run.scenarios if scenario.verdict.red]
     reanalysed: dict[str, Scenario] = {}
     for scenario in sorted(failed, key=lambda scenario: (scenario.started, scenario.id)):
         # Analyse every failed scenario, because later scenarios reuse its snapshots.
-        reanalysed[scenario.id] = assign_causes(scenario, naming, run.settings)
+        reanalysed[scenario.id] = assign_causes(scenario, matcher, run.settings)
         # Keep the stored causes if they came from tracing the live cluster or were filtered by the run's --disable
         # and [[accepted]] settings. Neither can be repeated from a saved run.
         if scenario.accepted or any(cause.accepted or not cause.blamed for cause in scenario.diagnosis):

@@ -51,15 +51,15 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
         items[:] = selected
 
 
-def _is_slow(item: pytest.Item, seconds: float) -> bool:
+def _is_slow(item: pytest.Item, limit_seconds: float) -> bool:
     """Return whether a scenario is too slow to run. Smoke scenarios and the user's own are exempt."""
-    is_shipped = (
+    is_built_in = (
         Path(scenarios.render_scenario(item).feature.filename)
         .resolve()
         .is_relative_to(paths.FEATURES.resolve())
     )
-    is_long = durations.estimate_seconds(item.config, str(scenarios.name(item))) > seconds
-    return is_shipped and is_long and "smoke" not in scenarios.tags(item)
+    is_long = durations.estimate_seconds(item.config, str(scenarios.name(item))) > limit_seconds
+    return is_built_in and is_long and "smoke" not in scenarios.tags(item)
 
 
 def _select_affected(config: pytest.Config, items: list[pytest.Item], files: list[Path]) -> list[pytest.Item]:
@@ -74,6 +74,10 @@ def _select_affected(config: pytest.Config, items: list[pytest.Item], files: lis
     records = {item: log.make_initial_record(item) for item in scenarios.filter_scenarios(items)}
     dependencies = ScenarioDependencies(after, flatten_inventory(options.inventory(config)), before)
     changed = (difference.object for difference in changes.differences(before, after))
-    touched = {scenario.node for scenario in dependencies.touched(records.values(), changed)}
-    always = _WEBSITE_SCENARIOS if config.getoption("with_websites") else ()
-    return [item for item, scenario in records.items() if scenario.node in touched or scenario.id in always]
+    affected_node_ids = {scenario.node for scenario in dependencies.touched(records.values(), changed)}
+    always_selected_ids = _WEBSITE_SCENARIOS if config.getoption("with_websites") else ()
+    return [
+        item
+        for item, scenario in records.items()
+        if scenario.node in affected_node_ids or scenario.id in always_selected_ids
+    ]

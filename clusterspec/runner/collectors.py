@@ -27,7 +27,7 @@ from clusterspec.provisioning.target import Target
 Collector = Callable[[Target], str]
 _MAX_EVENTS = 100
 _LOG_LINES = 25
-_LOGS_AT_ONCE = 8
+_MAX_CONCURRENT_LOG_REQUESTS = 8
 _PROGRAM_LINES = 40
 _PANIC = re.compile(r"(?:^|  )(?:panic|fatal error): ")
 """The first line of a Go crash. s6 prefixes each log line with a timestamp."""
@@ -71,9 +71,15 @@ def _collect_failed_programs(target: Target) -> str:
 def excerpt_log(log: str) -> list[str]:
     """Return the tail of a log, preceded by the start of the last panic if that lies before the tail."""
     lines = log.splitlines()
-    end = max(len(lines) - _PROGRAM_LINES, 0)
-    panic = max((number for number, line in enumerate(lines[:end]) if _PANIC.search(line)), default=None)
-    return lines[end:] if panic is None else [*lines[panic:end][:_PROGRAM_LINES], "…", *lines[end:]]
+    tail_start = max(len(lines) - _PROGRAM_LINES, 0)
+    panic_start = max(
+        (number for number, line in enumerate(lines[:tail_start]) if _PANIC.search(line)), default=None
+    )
+    return (
+        lines[tail_start:]
+        if panic_start is None
+        else [*lines[panic_start:tail_start][:_PROGRAM_LINES], "…", *lines[tail_start:]]
+    )
 
 
 def _collect_logs(target: Target) -> str:
@@ -82,8 +88,8 @@ def _collect_logs(target: Target) -> str:
     namespaces = {services[name].namespace for name in _LOGGED_SERVICES if name in services}
     pods = [pod for pod in kubernetes.pods(_create_api(target, _LIST_SECONDS)) if pod.namespace in namespaces]
     # Each pod of a dead node costs a timeout.
-    logs = map_concurrently(partial(_read_log_tail, api), pods, most=_LOGS_AT_ONCE)
-    return _join_lines(line for pod, end in logs.items() for line in (f"== {pod}", *end))
+    logs = map_concurrently(partial(_read_log_tail, api), pods, most=_MAX_CONCURRENT_LOG_REQUESTS)
+    return _join_lines(line for pod, log_tail in logs.items() for line in (f"== {pod}", *log_tail))
 
 
 def _read_log_tail(api: Api, pod: Pod) -> Iterable[str]:
@@ -99,9 +105,9 @@ def _collect_zone_diff(target: Target) -> str:
     if target.inventory.dns is None or not {"vps", "internet"} <= target.vantages.keys():
         return "not collected: the inventory has no [dns], or no vantage points vps and internet"
     domain, primary = target.inventory.cluster.domain, str(target.inventory.vips.dns)
-    workstation, within = target.vantages["workstation"], _ZONE_COMPARISON_SECONDS
+    workstation, time_limit = target.vantages["workstation"], _ZONE_COMPARISON_SECONDS
     primary_zone = transfer.fetch(
-        workstation, primary, domain, timeout=_REQUEST_SECONDS, idle=_REQUEST_SECONDS, within=within
+        workstation, primary, domain, timeout=_REQUEST_SECONDS, idle=_REQUEST_SECONDS, within=time_limit
     )
     if not isinstance(primary_zone, Transferred):
         return f"zone transfer from the primary: {primary_zone}"
@@ -112,15 +118,15 @@ def _collect_zone_diff(target: Target) -> str:
 
 def _compare_records(records: frozenset[Record], query: Callable[[str, str], Answer | NetworkFailure]) -> str:
     """The difference between the records of one server and the answers of another, name by name."""
-    by_set: dict[tuple[str, str], set[Record]] = {}
+    record_sets: dict[tuple[str, str], set[Record]] = {}
     for record in records:
-        by_set.setdefault((record.name, record.rdtype), set()).add(record)
+        record_sets.setdefault((record.name, record.rdtype), set()).add(record)
     deadline, expected_records, served_records = (
         SYSTEM.now() + _ZONE_COMPARISON_SECONDS,
         set[Record](),
         set[Record](),
     )
-    for (name, rdtype), record_set in sorted(by_set.items()):
+    for (name, rdtype), record_set in sorted(record_sets.items()):
         if SYSTEM.now() > deadline:
             return f"of the first {len(expected_records)}: {zone.compare(expected_records, served_records)}"
         answer = query(name, rdtype)

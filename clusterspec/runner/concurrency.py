@@ -60,8 +60,8 @@ def compute_worker_limits(cpu_count: int, *, lab: bool, forked: bool) -> tuple[i
     """Return the base concurrency and the number of workers for a CPU count."""
     if not lab:
         return min(cpu_count, MAX_REMOTE_CONCURRENCY), min(cpu_count, MAX_REMOTE_CONCURRENCY)
-    usual = min(_SCENARIOS_PER_CPU * cpu_count, _MAX_WORKERS // 2)
-    return usual, min(_WORKERS_PER_CPU * cpu_count, _MAX_WORKERS) if forked else usual
+    base_concurrency = min(_SCENARIOS_PER_CPU * cpu_count, _MAX_WORKERS // 2)
+    return base_concurrency, min(_WORKERS_PER_CPU * cpu_count, _MAX_WORKERS) if forked else base_concurrency
 
 
 @dataclass(slots=True)
@@ -93,10 +93,13 @@ class ConcurrencyLimiter:
         now = self.clock()
         if self._since is not None and now - self._since[0] < SAMPLE_SECONDS:
             return False
-        before, self._since = self._since, (now, self.busy())
-        if before is None:
+        previous_sample, self._since = self._since, (now, self.busy())
+        if previous_sample is None:
             return False
-        return self.processors - (self._since[1] - before[1]) / (now - before[0]) >= _MIN_IDLE_CORES
+        return (
+            self.processors - (self._since[1] - previous_sample[1]) / (now - previous_sample[0])
+            >= _MIN_IDLE_CORES
+        )
 
 
 @pytest.hookimpl(wrapper=True, optionalhook=True)

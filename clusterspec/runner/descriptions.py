@@ -19,7 +19,7 @@ _BULLET = re.compile(r"([-*+•]|\d+[.)])\s*")
 _HEADING = re.compile(r"(?P<name>[^\W\d_]+([ -]?[^\W\d_]+)?) ?:")
 """As in "scenario: It is hot" and "Scenario outline : It is hot"."""
 _END_OF_SENTENCE = re.compile(r"[.!?:][)\"'”’`*]*$")  # noqa: RUF001 - curly quotes
-_ENGLISH = frozenset(
+_ORDINARY_WORDS = frozenset(
     "add an ant any bit bot bug bus buy cut end give gives nut out put ten than the them they thin whenever".split()  # noqa: SIM905
 )
 """Words that are one letter away from a keyword, or begin with one."""
@@ -139,7 +139,11 @@ class _Keywords:
         if (match := _HEADING.match(text)) is None:
             return ""
         name = f"{match['name'].casefold()}:"
-        near = (heading for heading in (*self.headings, *others) if _is_near(name, heading.casefold()))
+        near = (
+            heading
+            for heading in (*self.headings, *others)
+            if _differs_by_at_most_one_typo(name, heading.casefold())
+        )
         return next((heading for heading in near if name != f"{heading[:-1].casefold()}s:"), "")
 
     def step(self, text: str) -> str:
@@ -150,27 +154,35 @@ class _Keywords:
     def mistyped_step(self, text: str) -> str:
         """Return the step keyword that the first word misspells or begins with, or ""."""
         word = _first_word(text)
-        if word in _ENGLISH:
+        if word in _ORDINARY_WORDS:
             return ""
-        glued = (
+        prefix_keywords = (
             name for name in self.steps if len(name) >= _SHORTEST_PREFIX and word.startswith(name.casefold())
         )
-        near = [keyword for keyword in self.steps if _is_near(word, keyword.casefold())]
-        return next(glued, "") or min(near, key=lambda keyword: keyword[0].casefold() != word[0], default="")
+        similar_keywords = [
+            keyword for keyword in self.steps if _differs_by_at_most_one_typo(word, keyword.casefold())
+        ]
+        return next(prefix_keywords, "") or min(
+            similar_keywords, key=lambda keyword: keyword[0].casefold() != word[0], default=""
+        )
 
 
 def _guess_step_keyword(texts: Sequence[str], index: int, keywords: _Keywords, *, takes_steps: bool) -> str:
     """Return the keyword of the step that a line of a description is meant to be; "" if it is prose."""
-    text, before = texts[index], texts[index - 1] if index else ""
+    text, previous_line = texts[index], texts[index - 1] if index else ""
     is_sentence = _ends_as_sentence(texts, index, keywords)
-    continues = bool(before) and not _END_OF_SENTENCE.search(before) and text[0].islower()
+    continues_previous_line = (
+        bool(previous_line) and not _END_OF_SENTENCE.search(previous_line) and text[0].islower()
+    )
     keyword = keywords.step(text)
     if not takes_steps:
         # As in "When this fails, nobody can sign in".
-        is_prose = is_sentence or "," in text or (continues and not keywords.step(before))
+        is_prose = (
+            is_sentence or "," in text or (continues_previous_line and not keywords.step(previous_line))
+        )
         return "" if is_prose else keyword or keywords.mistyped_step(text)
     if keyword:
-        return "" if continues and is_sentence and not keywords.step(before) else keyword
+        return "" if continues_previous_line and is_sentence and not keywords.step(previous_line) else keyword
     return "" if is_sentence else keywords.mistyped_step(text)
 
 
@@ -198,7 +210,7 @@ def _first_word(text: str) -> str:
     return match["word"].casefold() if match else ""
 
 
-def _is_near(word: str, keyword: str) -> bool:
+def _differs_by_at_most_one_typo(word: str, keyword: str) -> bool:
     """Return whether two words differ by at most one insertion, deletion, substitution or transposition."""
     start = next(
         (

@@ -44,7 +44,7 @@ _SNAPSHOT_SCENARIOS = frozenset(subject.id for subject in (*SCENARIOS.values(), 
 _SECOND_BOOTSTRAP = "requires:second-bootstrap"
 _NON_MUTATING_TAGS = frozenset({"readonly", scenarios.BROWSER})
 """Tags of scenarios that do not modify the objects that the second bootstrap compares."""
-_KNOWN = pytest.StashKey[Mapping[str, float]]()
+_DURATIONS_KEY = pytest.StashKey[Mapping[str, float]]()
 _WORKER_INPUT_KEY = "clusterspec_durations"
 
 
@@ -207,12 +207,12 @@ class Forecast:
     def left(self, stretch: float = 1.0) -> float:
         """Estimate the remaining seconds, assuming that running tasks take ``stretch`` times as long."""
         now = self.clock()
-        rest = [
+        remaining_tasks = [
             replace(task, seconds=max(task.seconds - (now - self._running.get(task.id, now)) / stretch, 0.0))
             for task in self.tasks.values()
             if task.id in self._left
         ]
-        return self.build + plan(rest, self.workers)[1]
+        return self.build + plan(remaining_tasks, self.workers)[1]
 
     def __str__(self) -> str:
         minutes = round(self.left() / 60)
@@ -222,14 +222,14 @@ class Forecast:
 
 def load_durations(config: pytest.Config) -> Mapping[str, float]:
     """Return seconds by scenario id as the xdist controller read them: measured, or else the defaults."""
-    if _KNOWN not in config.stash:
+    if _DURATIONS_KEY not in config.stash:
         from_controller = getattr(config, "workerinput", {}).get(_WORKER_INPUT_KEY)
-        config.stash[_KNOWN] = (
+        config.stash[_DURATIONS_KEY] = (
             {**_load_reference_durations(config), **_read(_get_cache_file(config))}
             if from_controller is None
             else from_controller
         )
-    return config.stash[_KNOWN]
+    return config.stash[_DURATIONS_KEY]
 
 
 def estimate_seconds(config: pytest.Config, scenario_id: str) -> float:

@@ -42,11 +42,11 @@ class Handover:
 
     def pytest_collection_modifyitems(self, items: list[pytest.Item]) -> None:
         """Remove the scenarios that already have a verdict."""
-        decided = {scenario.id for scenario in self.decided}
-        left_out = {
-            item for item in scenarios.filter_scenarios(items) if str(scenarios.name(item)) in decided
+        evaluated_ids = {scenario.id for scenario in self.decided}
+        evaluated_items = {
+            item for item in scenarios.filter_scenarios(items) if str(scenarios.name(item)) in evaluated_ids
         }
-        items[:] = [item for item in items if item not in left_out]
+        items[:] = [item for item in items if item not in evaluated_items]
 
 
 def get_handover(config: pytest.Config) -> Handover | None:

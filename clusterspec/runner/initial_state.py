@@ -17,7 +17,7 @@ from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.workloads import workload_images
 from clusterspec.provisioning.target import Target
 
-_SECONDS = 3.0
+_REQUEST_TIMEOUT_SECONDS = 3.0
 _LIST_SECONDS = 10.0
 """Timeout for listing complete objects."""
 
@@ -56,6 +56,13 @@ def fingerprint(target: Target, namespace: str, secrets: Secrets) -> changes.Fin
 def _run_probe(probe: Callable[[Api], Mapping[str, str]], target: Target) -> Mapping[str, str]:
     try:
         # Requests are normally recorded to derive each scenario's RBAC permissions. These belong to no scenario.
-        return probe(Api(target.kubeconfig, target.vantages["workstation"], timeout=_SECONDS, recorded=False))
+        return probe(
+            Api(
+                target.kubeconfig,
+                target.vantages["workstation"],
+                timeout=_REQUEST_TIMEOUT_SECONDS,
+                recorded=False,
+            )
+        )
     except CannotObserve:
         return {}

@@ -109,9 +109,10 @@ def _find_selected_features(config: pytest.Config) -> list[Path]:
 
     If a name is unknown, return an empty list: the error message needs all scenarios to suggest a correction.
     """
-    words: list[str] = config.getoption("scenario") or []
+    selectors: list[str] = config.getoption("scenario") or []
     files_per_name = [
-        [file for suite in get_suites(config) for file in suites.features_of(word, suite)] for word in words
+        [file for suite in get_suites(config) for file in suites.features_of(selector, suite)]
+        for selector in selectors
     ]
     return (
         list(dict.fromkeys(file for files in files_per_name for file in files)) if all(files_per_name) else []
@@ -125,8 +126,8 @@ def _resolve_argument(config: pytest.Config, argument: str) -> Iterable[str]:
     specification = get_suites(config)[0]
     if not path.exists():
         # Outside a checkout, resolve "steps/dns" and pytest node ids against the installed package.
-        inside = specification.root / file.removeprefix("clusterspec/")
-        path = inside if specification.has(inside) and inside.exists() else path
+        packaged_path = specification.root / file.removeprefix("clusterspec/")
+        path = packaged_path if specification.has(packaged_path) and packaged_path.exists() else path
     suite = find_suite(config, path)
     if suite is None or not path.exists():
         return [argument]
@@ -145,17 +146,19 @@ def _resolve_argument(config: pytest.Config, argument: str) -> Iterable[str]:
 
 def _load_conftest(config: pytest.Config, root: Path) -> None:
     """Load the user's conftest as a top-level conftest, and let the user's step modules import each other."""
-    plugins = config.pluginmanager
-    plugins._noconftest = False
+    plugin_manager = config.pluginmanager
+    plugin_manager._noconftest = False
     # pytest would also read the folders, and load the conftests, that lie between the suites.
-    roots = [*(suite.root for suite in get_suites(config)), *filter(None, [plugins._confcutdir])]
-    plugins._is_in_confcutdir = lambda path: any(map(path.is_relative_to, roots))
+    roots = [*(suite.root for suite in get_suites(config)), *filter(None, [plugin_manager._confcutdir])]
+    plugin_manager._is_in_confcutdir = lambda path: any(map(path.is_relative_to, roots))
     # Without this flag, pytest rejects a conftest with pytest_plugins once configuration has begun.
-    plugins._using_pyargs = True
+    plugin_manager._using_pyargs = True
     if str(root) not in sys.path:
         sys.path.append(str(root))
     try:
-        plugins._loadconftestmodules(root, "importlib", config.rootpath, consider_namespace_packages=False)
+        plugin_manager._loadconftestmodules(
+            root, "importlib", config.rootpath, consider_namespace_packages=False
+        )
     except ConftestImportFailure as failure:
         raise pytest.UsageError(f"a conftest cannot be imported: {failure}") from None
 

@@ -14,10 +14,13 @@ from clusterspec.provisioning.lab.artifacts import pins
 from clusterspec.provisioning.target import Target
 
 TESTED = Path(__file__).with_name("tested.toml")
-_LAB = "All machines of the lab share this machine's kernel, clock and disk; Talos and real machines are not tested."
-_DEBIAN = frozenset({"docker-registry", "nginx", "pdns-server"})
+_LAB_CAVEAT = (
+    "All machines of the lab share this machine's kernel, clock and disk; Talos and real machines are not "
+    "tested."
+)
+_PLATFORM_PACKAGES = frozenset({"docker-registry", "nginx", "pdns-server"})
 """The lab's Debian packages that are platform components rather than tools."""
-_OUTSIDE = "internet"
+_EXTERNAL_CLIENT_NAME = "internet"
 
 
 def describe_provider_limits(provider: str, root: Path | None = None) -> tuple[str, ...]:
@@ -34,15 +37,15 @@ def describe_provider_limits(provider: str, root: Path | None = None) -> tuple[s
     }
     listed = {sentence: _format_products(products) for sentence, products in products_by_sentence.items()}
     return (
-        *([_LAB] if provider == "lab" else []),
+        *([_LAB_CAVEAT] if provider == "lab" else []),
         *(sentence.format(products) for sentence, products in listed.items() if products),
     )
 
 
 def describe_vantage_limits(target: Target) -> tuple[str, ...]:
     """Return a caveat if the inventory defines no machine that can send requests from the internet."""
-    client = target.vantages.get(_OUTSIDE)
-    if client is None or _OUTSIDE in target.inventory.vantages:
+    client = target.vantages.get(_EXTERNAL_CLIENT_NAME)
+    if client is None or _EXTERNAL_CLIENT_NAME in target.inventory.vantages:
         return ()
     return (f"Nothing was observed from outside: public services were requested from {client.name}.",)
 
@@ -58,7 +61,9 @@ def _list_lab_products() -> Iterable[tuple[str, str]]:
     ):
         yield product.name, product.version.removeprefix("v")
     yield from (
-        (product.package, product.series) for product in versions.packages if product.package in _DEBIAN
+        (product.package, product.series)
+        for product in versions.packages
+        if product.package in _PLATFORM_PACKAGES
     )
 
 

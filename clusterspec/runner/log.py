@@ -33,7 +33,7 @@ from clusterspec.suites import FEATURES
 
 Keep = Callable[[str, str, str | bytes, str], Attachment]
 """A function that stores an attachment, given the scenario id, name, content and media type."""
-_MARKS = {verdict: f"{verdict.value:>11}" for verdict in Verdict}
+_VERDICT_LABELS = {verdict: f"{verdict.value:>11}" for verdict in Verdict}
 _MAX_OBSERVED_LENGTH = 300
 
 
@@ -80,10 +80,10 @@ class Log:
 
     def find(self, *findings: Violation) -> None:
         """Record repository violations, ignoring duplicates."""
-        fresh = tuple(
+        new_violations = tuple(
             violation for violation in dict.fromkeys(findings) if violation not in self.scenario.findings
         )
-        self.scenario = replace(self.scenario, findings=(*self.scenario.findings, *fresh))
+        self.scenario = replace(self.scenario, findings=(*self.scenario.findings, *new_violations))
 
     def record_non_failing(self, findings: Sorted[Finding]) -> None:
         """Record warnings and accepted findings, ignoring duplicates. Neither fails the scenario."""
@@ -196,7 +196,9 @@ class Log:
 
     def summary(self) -> str:
         """The steps so far, each with its verdict."""
-        return "\n".join(f"{_MARKS[step.verdict]} {step.keyword} {step.text}" for step in self._steps)
+        return "\n".join(
+            f"{_VERDICT_LABELS[step.verdict]} {step.keyword} {step.text}" for step in self._steps
+        )
 
     def so_far(self) -> Scenario:
         """The record with what the steps have observed until now."""
@@ -217,7 +219,9 @@ class Log:
     def _describe_failure(self, outcome: Outcome) -> str:
         """Summarise the step that failed or timed out while waiting. Return "" if there is no such step."""
         step = next((step for step in self._steps if step.error and step.verdict is outcome.verdict), None)
-        return _summarize_step(step) if step and (_has_waited(step) or step.verdict is Verdict.FAIL) else ""
+        return (
+            _summarize_step(step) if step and (_is_failed_wait(step) or step.verdict is Verdict.FAIL) else ""
+        )
 
     def _update_step(self, **changes: Any) -> None:
         self._steps[self._step_index] = replace(self._steps[self._step_index], **changes)
@@ -266,13 +270,13 @@ def make_initial_record(item: pytest.Item) -> Scenario:
     )
 
 
-def _has_waited(step: Step) -> bool:
+def _is_failed_wait(step: Step) -> bool:
     return step.error.startswith("expected: ") and bool(step.observed)
 
 
 def _summarize_step(step: Step) -> str:
     """Summarise the observed and expected values of a failed step in one line."""
-    if not _has_waited(step):
+    if not _is_failed_wait(step):
         return text.first_line(step.error)
     verb = "observed " * (step.verdict is Verdict.FAIL)
     return f"{verb}{text.first_line(step.observed)}; {text.first_line(step.error)}"

@@ -90,7 +90,7 @@ class Settings:
 
 _PR_SET_PDEATHSIG = 1
 
-_PARTIAL_COLLECTION = "lfplugin-collwrapper"
+_LAST_FAILED_PLUGIN = "lfplugin-collwrapper"
 
 SETTINGS = pytest.StashKey[Settings]()
 INVENTORY = pytest.StashKey[Inventory]()
@@ -264,15 +264,15 @@ def pytest_sessionstart(session: pytest.Session) -> None:
         if settings(config).keeps_report and not config.option.collectonly:
             gitignore.create_ignored_folder(settings(config).out)
         # --lf would collect only files with failures; it still deselects what passed.
-        if config.pluginmanager.hasplugin(_PARTIAL_COLLECTION):
-            config.pluginmanager.unregister(name=_PARTIAL_COLLECTION)
+        if config.pluginmanager.hasplugin(_LAST_FAILED_PLUGIN):
+            config.pluginmanager.unregister(name=_LAST_FAILED_PLUGIN)
 
 
 def _reject_unsafe_options(config: pytest.Config) -> None:
     """Refuse options that remove assertions, or a plugin of this project."""
     if config.getoption("assertmode", "plain") == "plain":
         raise pytest.UsageError("--assert=plain removes what was observed from the messages: leave it out")
-    required_plugins = [spelled for name in plugin.MACHINERY for spelled in (name, former.stored(name))]
+    required_plugins = [alias for name in plugin.MACHINERY for alias in (name, former.stored(name))]
     if blocked := [name for name in required_plugins if config.pluginmanager.is_blocked(name)]:
         raise pytest.UsageError(
             f"clusterspec requires the plugin {', '.join(blocked)}: leave out -p no:{blocked[0]}"
@@ -369,11 +369,11 @@ def _apply_kubeconfig_options(config: pytest.Config, loaded: Inventory) -> Inven
             "--kubeconfig and --context need the inventory of your cluster: this is the lab's"
         )
     try:
-        directed = credentials.apply_kubeconfig_overrides(loaded, file, context)
-        credentials.access(directed)
+        overridden = credentials.apply_kubeconfig_overrides(loaded, file, context)
+        credentials.access(overridden)
     except UserError as problem:
         raise pytest.UsageError(str(problem)) from None
-    return directed
+    return overridden
 
 
 def is_specification_run(config: pytest.Config) -> bool:

@@ -68,9 +68,11 @@ def report_wait(
     """
     # Redact before truncating, because a partial secret may not be recognised.
     redact = redactor(config).text
-    expected, now = redact(expected), " ".join(redact(format_observation(observed)).split())
-    awaited = f"{_truncate(expected)} (at most {within:.0f} s); now: {_truncate(now, _MAX_LINE_LENGTH)}"
-    line = _format_wait_line(redact(what), expected, now, elapsed, within)
+    expected, observed_text = redact(expected), " ".join(redact(format_observation(observed)).split())
+    awaited = (
+        f"{_truncate(expected)} (at most {within:.0f} s); now: {_truncate(observed_text, _MAX_LINE_LENGTH)}"
+    )
+    line = _format_wait_line(redact(what), expected, observed_text, elapsed, within)
     _send(config, Message(line, is_detail=True, what=what, awaited=awaited, elapsed=elapsed))
 
 
@@ -120,9 +122,9 @@ def _print(config: pytest.Config, line: str) -> None:
                 reporter.flush()
 
 
-def _format_wait_line(what: str, expected: str, now: str, elapsed: float, within: float) -> str:
+def _format_wait_line(what: str, expected: str, observed_text: str, elapsed: float, within: float) -> str:
     return _truncate(
-        f"  … {elapsed:4.0f} s of {within:.0f} s, {_truncate(what)}: {_truncate(expected)}; now: {now}",
+        f"  … {elapsed:4.0f} s of {within:.0f} s, {_truncate(what)}: {_truncate(expected)}; now: {observed_text}",
         _MAX_LINE_LENGTH,
     )
 

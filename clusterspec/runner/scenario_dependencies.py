@@ -31,13 +31,13 @@ from clusterspec.tracing.failed_step import Failure
 
 _NAMED, _NEEDED, _REQUESTED, _FAULT_TARGET, _INFRASTRUCTURE = 0, 1, 2, 3, 4
 """Initial distance of a starting object in the dependency graph, for each source."""
-_TOOLS = frozenset({"credentials", "nodes", "probe", "vantages"})
+_OBSERVER_TABLES = frozenset({"credentials", "nodes", "probe", "vantages"})
 """Inventory tables that configure how a scenario observes, not what it tests."""
 _HEALTH_TAG = "health"
 _HOST = re.compile(r"(?<![\w.-])(?:[a-z0-9-]+\.)+[a-z]{2,}(?![\w-])")
 # Matches "namespace/name", such as monitoring/logs.
 _NAMESPACED_NAME = re.compile(r"(?<![\w./-])([a-z0-9][a-z0-9-]*)/([a-z0-9](?:[a-z0-9.-]*[a-z0-9])?)(?![\w/])")
-_NAMED_BY_A_KEY = ("IngressClass", "StorageClass", "ClusterIssuer", "GatewayClass")
+_CLUSTER_SCOPED_INVENTORY_KINDS = ("IngressClass", "StorageClass", "ClusterIssuer", "GatewayClass")
 _MAX_MENTIONED = 20
 _ALL_WEBSITES = re.compile(
     r"(?i)\b(?:every|each|all|the) (?:\w+ )?(?:websites|hosts)\b|\bevery (?:\w+ )?(?:website|host)\b"
@@ -125,15 +125,19 @@ class ScenarioDependencies:
         for ref in self._find_mentioned(failure.words if failure else "")[:_MAX_MENTIONED]:
             yield Start(ref, _NAMED, alone=is_dns_failure)
 
-    def _find_mentioned(self, words: str) -> list[Ref]:
-        hosts = [Ref("Host", "", host) for host in _HOST.findall(words) if host in self._hosts]
-        namesakes = [
-            ref for place in _NAMESPACED_NAME.findall(words) for ref in self._by_namespaced_name.get(place, ())
+    def _find_mentioned(self, text: str) -> list[Ref]:
+        hosts = [Ref("Host", "", host) for host in _HOST.findall(text) if host in self._hosts]
+        same_name_refs = [
+            ref
+            for namespaced_name in _NAMESPACED_NAME.findall(text)
+            for ref in self._by_namespaced_name.get(namespaced_name, ())
         ]
-        of_named_kind = [ref for ref in namesakes if re.search(rf"\b{re.escape(ref.kind)}s?\b", words)]
-        quoted = re.findall(r'\b([A-Z]\w+) "?([a-z0-9][\w.-]*\w)', words)
-        of_cluster = filter(None, (self._objects.get(f"{kind} {name}") for kind, name in quoted))
-        return list(dict.fromkeys((*hosts, *(of_named_kind or namesakes), *of_cluster)))
+        of_named_kind = [ref for ref in same_name_refs if re.search(rf"\b{re.escape(ref.kind)}s?\b", text)]
+        kinds_and_names = re.findall(r'\b([A-Z]\w+) "?([a-z0-9][\w.-]*\w)', text)
+        cluster_scoped_refs = filter(
+            None, (self._objects.get(f"{kind} {name}") for kind, name in kinds_and_names)
+        )
+        return list(dict.fromkeys((*hosts, *(of_named_kind or same_name_refs), *cluster_scoped_refs)))
 
     def _find_in_titles(self, scenario: Scenario) -> Iterator[Ref]:
         """Yield the services that the titles mention: "External Secrets" matches external-secrets."""
@@ -172,7 +176,7 @@ class ScenarioDependencies:
         for need in (tag.removeprefix(needs.TAG) for tag in scenario.tags if tag.startswith(needs.TAG)):
             path, _, argument = need.partition("=")
             table, _, key = path.partition(".")
-            if table not in _TOOLS:
+            if table not in _OBSERVER_TABLES:
                 service = argument or (key.partition(".")[0] if table == "services" else table)
                 if service in self._services:
                     yield from self._find_service_objects(service)
@@ -189,15 +193,17 @@ class ScenarioDependencies:
             self._settings.get(f"{key_prefix}namespace", ""),
             self._settings.get(f"{key_prefix}host"),
         )
-        inside = [ref for ref in self._workloads if ref.namespace == namespace]
+        namespace_workloads = [ref for ref in self._workloads if ref.namespace == namespace]
         matching_refs = [
-            ref for ref in inside if ref.name == self._settings.get(f"{key_prefix}workload", name)
+            ref
+            for ref in namespace_workloads
+            if ref.name == self._settings.get(f"{key_prefix}workload", name)
         ]
         is_shared = (
             sum(self._settings.get(f"services.{other}.namespace") == namespace for other in self._services)
             > 1
         )
-        yield from matching_refs if is_shared else (*matching_refs, *inside)
+        yield from matching_refs if is_shared else (*matching_refs, *namespace_workloads)
         if host:
             yield Ref("Host", "", host)
 
@@ -209,7 +215,11 @@ class ScenarioDependencies:
             if key == f"{table}.namespace":
                 yield from (ref for ref in self._workloads if ref.namespace == value)
             yield from [Ref("Host", "", value)] if value in self._hosts else self._find_mentioned(value)
-            yield from (ref for ref in self._by_namespaced_name.get(("", value), ()) if ref.kind in _NAMED_BY_A_KEY)
+            yield from (
+                ref
+                for ref in self._by_namespaced_name.get(("", value), ())
+                if ref.kind in _CLUSTER_SCOPED_INVENTORY_KINDS
+            )
 
     def _find_controllers(self, scenario: Scenario) -> Iterator[Ref]:
         permissions = scenario.rights or _load_recorded_permissions().get(scenario.id.partition("[")[0], ())

@@ -141,8 +141,8 @@ class SharedRunState:
         ) as file:
             fcntl.flock(file, fcntl.LOCK_EX)
             file.seek(0)
-            since, _, text = file.read().partition("\n")
-            if since and float(since) > max(after, time.time() - seconds):
+            cached_at, _, text = file.read().partition("\n")
+            if cached_at and float(cached_at) > max(after, time.time() - seconds):
                 return text
             text = make()
             file.truncate(0)

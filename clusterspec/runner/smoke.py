@@ -18,8 +18,8 @@ from clusterspec.health.scenarios.definitions import SCENARIOS
 from clusterspec.inventory import needs
 from clusterspec.runner import options
 
-_ANY_OBJECT: Check = "conditions"
-_LIKE_A_CHECK = ("smoke", "readonly")
+_FALLBACK_CHECK: Check = "conditions"
+_MARKERS_WITH_ALL_FINDINGS = ("smoke", "readonly")
 """Marker selections that report every finding of ``clusterspec check`` even with an incomplete inventory."""
 
 
@@ -30,13 +30,13 @@ def is_selected(config: pytest.Config) -> bool:
 
 def list_extra_checks(config: pytest.Config, check: Check) -> list[Check]:
     """Return extra checks for this scenario to report, because their own scenarios lack inventory keys."""
-    if check != _ANY_OBJECT or config.getoption("markexpr") not in _LIKE_A_CHECK:
+    if check != _FALLBACK_CHECK or config.getoption("markexpr") not in _MARKERS_WITH_ALL_FINDINGS:
         return []
     inventory, scenarios_by_id = options.inventory(config), verdicts.load_health_scenarios()
     return [
-        other
-        for other, subject in SCENARIOS.items()
-        if needs.explain_first_unmet(inventory, needs.parse_needs(scenarios_by_id[subject.id].tags))
+        other_check
+        for other_check, check_scenario in SCENARIOS.items()
+        if needs.explain_first_unmet(inventory, needs.parse_needs(scenarios_by_id[check_scenario.id].tags))
     ]
 
 

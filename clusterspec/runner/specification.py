@@ -81,7 +81,7 @@ def check_feature_files(
         yield from _check_ids(place, document, places)
 
 
-def _describe_parse_error(place: str, source: str, error: exceptions.GherkinParseError) -> Complaint:
+def _describe_parse_error(feature_path: str, source: str, error: exceptions.GherkinParseError) -> Complaint:
     line = "".join(source.split("\n")[error.line - 1 : error.line])
     advice = (
         f"write “{keyword}”" if (keyword := descriptions.guess_keyword(line)) else str(error).splitlines()[0]
@@ -89,7 +89,7 @@ def _describe_parse_error(place: str, source: str, error: exceptions.GherkinPars
     if keyword and not keyword.endswith(":"):
         advice += " and an ordinary space"
     quoted = f"“{descriptions.normalize_text(line)[:_QUOTED_CHARACTERS]}”: " if line.strip() else ""
-    return Complaint(f"{place}:{error.line}", f"it cannot be read as Gherkin: {quoted}{advice}")
+    return Complaint(f"{feature_path}:{error.line}", f"it cannot be read as Gherkin: {quoted}{advice}")
 
 
 @cache
@@ -162,28 +162,30 @@ def check_step_definitions(
         scenario = scenarios.render_scenario(item)
         for step in scenario.steps:
             defined = definitions.find_matching(item, step)
-            place = f"{_get_feature_path(item, root)}:{step.line_number}"
+            location = f"{_get_feature_path(item, root)}:{step.line_number}"
             complaint = None
             if not defined:
                 advice = suggestions.advice(step, definitions.visible(item))
                 complaint = Complaint(
-                    place, f"no step definition for: {step.type.capitalize()} {step.name}; {advice}"
+                    location, f"no step definition for: {step.type.capitalize()} {step.name}; {advice}"
                 )
             elif len(defined) > 1:
-                places = " and ".join(sorted(definition.place(root) for definition in defined))
-                complaint = Complaint(place, f"{len(defined)} definitions match “{step.name}”: {places}")
+                definition_locations = " and ".join(sorted(definition.place(root) for definition in defined))
+                complaint = Complaint(
+                    location, f"{len(defined)} definitions match “{step.name}”: {definition_locations}"
+                )
             elif step.type == "then" and not next(iter(defined)).has_assertion:
                 where = next(iter(defined)).place(root)
                 complaint = Complaint(
-                    place, f"“{step.name}” asserts nothing: {where} has no assert, no eventually"
+                    location, f"“{step.name}” asserts nothing: {where} has no assert, no eventually"
                 )
             if complaint and complaint not in reported:
                 reported.add(complaint)
                 yield complaint
         for step, name, defined in definitions.missing(item, scenario.steps):
-            place = f"{_get_feature_path(item, root)}:{step.line_number}"
+            location = f"{_get_feature_path(item, root)}:{step.line_number}"
             complaint = Complaint(
-                place, f"“{step.name}” needs {name!r}, which nothing provides: {defined.place(root)}"
+                location, f"“{step.name}” needs {name!r}, which nothing provides: {defined.place(root)}"
             )
             if complaint not in reported:
                 reported.add(complaint)
@@ -221,27 +223,33 @@ def check_pins(items: Iterable[pytest.Item], pins: Mapping[str, Pin], source: st
             )
 
 
-def _check_document(place: str, document: GherkinDocument) -> Iterator[Complaint]:
+def _check_document(feature_path: str, document: GherkinDocument) -> Iterator[Complaint]:
     feature = document.feature
     all_scenarios = list(_scenarios(document))
     if not all_scenarios:
-        yield Complaint(place, "the feature has no scenario")
+        yield Complaint(feature_path, "the feature has no scenario")
     for name, count in Counter(scenario.name for _, scenario in all_scenarios).items():
         if count > 1:
-            yield Complaint(place, f"{count} scenarios are called “{name}”: only the last of them would run")
+            yield Complaint(
+                feature_path, f"{count} scenarios are called “{name}”: only the last of them would run"
+            )
     background = [step for child in feature.children if child.background for step in child.background.steps]
-    known = {text for step in background for text in PARAM_RE.findall(step.text)}
+    background_placeholders = {text for step in background for text in PARAM_RE.findall(step.text)}
     for rule_tags, scenario in all_scenarios:
-        yield from _check_scenario(place, scenario, {*_get_tag_names(feature.tags), *rule_tags}, known)
+        yield from _check_scenario(
+            feature_path, scenario, {*_get_tag_names(feature.tags), *rule_tags}, background_placeholders
+        )
 
 
-def _check_ids(place: str, document: GherkinDocument, places: dict[str, str]) -> Iterator[Complaint]:
+def _check_ids(
+    feature_path: str, document: GherkinDocument, id_locations: dict[str, str]
+) -> Iterator[Complaint]:
     """Report scenarios without exactly one id, or with a duplicate id.
 
     ``id_locations`` maps the ids seen so far to their locations, and is extended with this document's ids.
     """
     for _, scenario in _scenarios(document):
-        location = f"{place}:{scenario.location.line}"
+        location = f"{feature_path}:{scenario.location.line}"
         tags = sorted(_get_tag_names(scenario.tags))
         ids = [tag.removeprefix(scenarios.ID) for tag in tags if tag.startswith(scenarios.ID)]
         if len(ids) != 1 or not _SLUG.fullmatch(ids[0]):
@@ -249,23 +257,23 @@ def _check_ids(place: str, document: GherkinDocument, places: dict[str, str]) ->
             yield Complaint(
                 location, f"“{scenario.name}” needs one tag @id:words-with-hyphens; it has {actual_tags}"
             )
-        elif ids[0] in places:
-            yield Complaint(location, f"“{scenario.name}” has the id {ids[0]} of {places[ids[0]]}")
+        elif ids[0] in id_locations:
+            yield Complaint(location, f"“{scenario.name}” has the id {ids[0]} of {id_locations[ids[0]]}")
         else:
-            places[ids[0]] = location
+            id_locations[ids[0]] = location
 
 
 def _check_scenario(
-    place: str, scenario: Scenario, inherited: set[str], background: set[str]
+    feature_path: str, scenario: Scenario, inherited_tags: set[str], background_placeholders: set[str]
 ) -> Iterator[Complaint]:
-    location = f"{place}:{scenario.location.line}"
+    location = f"{feature_path}:{scenario.location.line}"
     if not any(step.keyword_type == "Outcome" for step in scenario.steps):
         yield Complaint(location, f"“{scenario.name}” has no Then, so it always passes")
     outline = "outline" in scenario.keyword.lower() or "template" in scenario.keyword.lower()
     if outline and not all(map(_has_rows, scenario.examples or [None])):
         yield Complaint(location, f"“{scenario.name}” has a table without rows: nothing would run for it")
     for table in scenario.examples:
-        used = {*_placeholders(scenario), *background}
+        used = {*_placeholders(scenario), *background_placeholders}
         columns = {cell.value for cell in table.table_header.cells} if table.table_header else set[str]()
         for name in sorted(used - columns):
             yield Complaint(location, f"“{scenario.name}” uses <{name}>, which its table does not have")
@@ -273,10 +281,12 @@ def _check_scenario(
             yield Complaint(location, f"“{scenario.name}” has the column <{name}> and never uses it")
         if error := rows.validate_table(_get_tag_names(table.tags), _cells(table)):
             yield Complaint(location, f"“{scenario.name}”: {error}")
-        tags = {*inherited, *_get_tag_names(scenario.tags), *_get_tag_names(table.tags)}
+        tags = {*inherited_tags, *_get_tag_names(scenario.tags), *_get_tag_names(table.tags)}
         yield from _check_phase_tags(location, scenario.name, tags)
     if not scenario.examples:
-        yield from _check_phase_tags(location, scenario.name, {*inherited, *_get_tag_names(scenario.tags)})
+        yield from _check_phase_tags(
+            location, scenario.name, {*inherited_tags, *_get_tag_names(scenario.tags)}
+        )
 
 
 def _check_phase_tags(location: str, name: str, tags: set[str]) -> Iterator[Complaint]:

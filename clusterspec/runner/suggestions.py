@@ -11,7 +11,7 @@ from pytest_bdd.steps import StepFunctionContext
 
 from clusterspec.runner.descriptions import normalize_text
 
-_STRAIGHT = str.maketrans("“”„‟«»‘’", '""""""\'\'')  # noqa: RUF001 - curly quotes
+_TO_STRAIGHT_QUOTES = str.maketrans("“”„‟«»‘’", '""""""\'\'')  # noqa: RUF001 - curly quotes
 _QUOTED_OR_WORD = re.compile(r'"[^"]*"|(?P<word>[A-Za-z]{2,})')
 _PARAMETER = re.compile(r"\(\?P<(\w+)>(?:[^()]|\([^()]*\))*\)|\{(\w+)(?::[^}]*)?\}")
 """Matches a parameter in a step pattern, such as "(?P<name>[^"]+)" or "{count:d}"."""
@@ -23,7 +23,7 @@ def advice(step: Step, defined: Sequence[StepFunctionContext]) -> str:
     """Return a hint for an undefined step: the most similar defined step, and how to list the built-in steps."""
     nearest = _correct_step(step, defined) or _nearest_pattern(step, defined)
     suggestion = f"did you mean “{nearest}”? " if nearest else ""
-    quotes = "quotes must be straight; " if step.name.translate(_STRAIGHT) != step.name else ""
+    quotes = "quotes must be straight; " if step.name.translate(_TO_STRAIGHT_QUOTES) != step.name else ""
     spaces = "it has an unusual or a double space; " if normalize_text(step.name) != step.name else ""
     return f"{quotes}{spaces}{suggestion}`clusterspec explain --steps` lists the shared steps"
 
@@ -33,32 +33,32 @@ def _correct_step(step: Step, defined: Sequence[StepFunctionContext]) -> str:
     vocabulary = sorted(
         {word for context in defined for word in re.findall(r"[A-Za-z]{2,}", context.parser.name)}
     )
-    same_first = sorted(defined, key=lambda context: context.type not in {None, step.type})
-    for sentence in _generate_variants(normalize_text(step.name).translate(_STRAIGHT), vocabulary):
-        for context in same_first:
-            if context.parser.is_matching(sentence):
-                return f"{(context.type or step.type).capitalize()} {sentence}"
+    same_keyword_first = sorted(defined, key=lambda context: context.type not in {None, step.type})
+    for step_text in _generate_variants(normalize_text(step.name).translate(_TO_STRAIGHT_QUOTES), vocabulary):
+        for context in same_keyword_first:
+            if context.parser.is_matching(step_text):
+                return f"{(context.type or step.type).capitalize()} {step_text}"
     return ""
 
 
-def _generate_variants(sentence: str, vocabulary: Sequence[str]) -> Iterator[str]:
-    yield sentence
-    sentence = re.sub(r"(?<!\w)'([^']*)'(?!\w)", r'"\1"', sentence.rstrip("."))
-    yield sentence
-    for match in _QUOTED_OR_WORD.finditer(sentence):
+def _generate_variants(step_text: str, vocabulary: Sequence[str]) -> Iterator[str]:
+    yield step_text
+    step_text = re.sub(r"(?<!\w)'([^']*)'(?!\w)", r'"\1"', step_text.rstrip("."))
+    yield step_text
+    for match in _QUOTED_OR_WORD.finditer(step_text):
         if word := match["word"]:
             for other in dict.fromkeys(
                 (word.capitalize(), word.lower(), *difflib.get_close_matches(word, vocabulary))
             ):
-                yield sentence[: match.start()] + other + sentence[match.end() :]
+                yield step_text[: match.start()] + other + step_text[match.end() :]
 
 
 def _nearest_pattern(step: Step, defined: Sequence[StepFunctionContext]) -> str:
     patterns = [
         _simplify_pattern(context.parser.name) for context in defined if context.type in {None, step.type}
     ]
-    sentence = re.sub(r'"[^"]*"', '"<name>"', normalize_text(step.name).translate(_STRAIGHT))
-    near = difflib.get_close_matches(sentence, patterns, n=1)
+    step_text = re.sub(r'"[^"]*"', '"<name>"', normalize_text(step.name).translate(_TO_STRAIGHT_QUOTES))
+    near = difflib.get_close_matches(step_text, patterns, n=1)
     return f"{step.type.capitalize()} {near[0]}" if near else ""
 
 

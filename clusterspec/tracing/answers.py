@@ -58,10 +58,14 @@ def compare_with_pod(url: str, trace: Trace, snapshot: Snapshot, ask: Ask) -> Fi
         https_response = ask(node, address, port, parts._replace(scheme="https").geturl())
         if isinstance(https_response, Response):
             response, protocol = https_response, "HTTPS"
-    direct = Evidence(f"{pod} at port {port} by {protocol}, from its node", str(response))
+    direct_response_evidence = Evidence(f"{pod} at port {port} by {protocol}, from its node", str(response))
     if not isinstance(response, Response) or response.status == trace.status:
-        return _blame_pod(snapshot, pod, response, direct)
-    return _blame_route(snapshot, route, trace, direct) if response.status < HTTPStatus.BAD_REQUEST else None
+        return _blame_pod(snapshot, pod, response, direct_response_evidence)
+    return (
+        _blame_route(snapshot, route, trace, direct_response_evidence)
+        if response.status < HTTPStatus.BAD_REQUEST
+        else None
+    )
 
 
 def ingress_class_findings(snapshot: Snapshot, host: str) -> list[Finding]:
@@ -79,24 +83,26 @@ def build_pod_finding(
     snapshot: Snapshot, pod: Ref, message: str, *evidence: str, rule: Rule = ERROR_ANSWER
 ) -> Finding:
     """Build the finding for a workload whose ready pod returns the error, quoting the pod's log."""
-    logged = errors.last_logged(snapshot, pod)
+    log_finding = errors.last_logged(snapshot, pod)
     advice = f"Read its log: `{pod.kubectl('logs')}`" if rule is ERROR_ANSWER else None
-    quotes = (*evidence, *(logged.evidence if logged else ()))
+    quotes = (*evidence, *(log_finding.evidence if log_finding else ()))
     return Finding.of(rule, snapshot.derived(Pods).top(pod), message, *quotes, remediation=advice)
 
 
 def _blame_pod(
-    snapshot: Snapshot, pod: Ref, response: Response | NetworkFailure, direct: Evidence
+    snapshot: Snapshot, pod: Ref, response: Response | NetworkFailure, direct_response_evidence: Evidence
 ) -> Finding:
     message = f"its ready pod itself {_describe_response(response)}"
-    logged = errors.last_logged(snapshot, pod)
-    if logged and not logged.suspect:
+    log_finding = errors.last_logged(snapshot, pod)
+    if log_finding and not log_finding.suspect:
         # The failed request confirms the error in the log.
-        evidence = (*logged.evidence, direct)
-        return replace(logged, message=f"{message}; {logged.message}", evidence=evidence, level="problem")
+        evidence = (*log_finding.evidence, direct_response_evidence)
+        return replace(
+            log_finding, message=f"{message}; {log_finding.message}", evidence=evidence, level="problem"
+        )
     # A 404 may only mean that the request was routed to the wrong application.
     is_uncertain = not isinstance(response, Response) or response.status == HTTPStatus.NOT_FOUND
-    return replace(build_pod_finding(snapshot, pod, message, direct), suspect=is_uncertain)
+    return replace(build_pod_finding(snapshot, pod, message, direct_response_evidence), suspect=is_uncertain)
 
 
 def _describe_response(response: Response | NetworkFailure) -> str:
@@ -111,12 +117,12 @@ def _describe_response(response: Response | NetworkFailure) -> str:
     return f"answers HTTP {response.status}: {page}" if page else f"answers HTTP {response.status}"
 
 
-def _blame_route(snapshot: Snapshot, route: Ref, trace: Trace, direct: Evidence) -> Finding:
+def _blame_route(snapshot: Snapshot, route: Ref, trace: Trace, direct_response_evidence: Evidence) -> Finding:
     # A gateway's error may also come from the network between the controller and the pod.
     is_uncertain = not trace.status or trace.status >= HTTPStatus.BAD_GATEWAY
     for finding in snapshot.derived(collect_findings).get(route, ()):
         if finding.suspect and not is_uncertain:
-            return replace(finding, suspect=False, evidence=(*finding.evidence, direct))
+            return replace(finding, suspect=False, evidence=(*finding.evidence, direct_response_evidence))
     annotations = table(snapshot.get(route), "metadata", "annotations")
     settings = [f"{key}: {value}" for key, value in annotations.items() if "ingress" in key]
     settings += (
@@ -126,7 +132,7 @@ def _blame_route(snapshot: Snapshot, route: Ref, trace: Trace, direct: Evidence)
         ERROR_ANSWER,
         route,
         f"its pod serves the request, but its controller returns {trace.hops[-1].note}",
-        direct,
+        direct_response_evidence,
         Evidence(f"settings of {route}", "; ".join(settings)),
         remediation="Check its paths and annotations, and read the log of the ingress controller.",
         suspect=is_uncertain,

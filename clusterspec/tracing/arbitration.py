@@ -121,11 +121,11 @@ def merge_causes(
         *(symptom for symptom, explanation in explained if explanation is None),
     ]
     if any(not cause.suspect for cause in causes):
-        causes = [cause for cause in causes if not _is_remote_suspect(cause)]
+        causes = [cause for cause in causes if not _is_indirect_suspect(cause)]
     return causes or remaining_issues
 
 
-def _is_remote_suspect(cause: Finding) -> bool:
+def _is_indirect_suspect(cause: Finding) -> bool:
     """Whether a suspect is only indirectly related to the failure and takes no host down."""
     return cause.suspect and len(cause.path) > 1 and not cause.affects
 
@@ -166,7 +166,7 @@ def _find_explaining_issue(
             same_host = any(covers(name, host) for name in issue.hosts for host in symptom.affects)
             explains = same_host or symptom.passes(issue.object)
         else:
-            explains = not _is_stray_error(symptom, symptoms, issues[0])
+            explains = not _may_be_unrelated_error(symptom, symptoms, issues[0])
         if explains:
             return issue
     return None
@@ -176,7 +176,7 @@ def _is_host_specific(issue: Finding) -> bool:
     return bool(issue.hosts or (issue.object.kind in _HOST_SPECIFIC_KINDS and issue.object.namespace))
 
 
-def _is_stray_error(symptom: Finding, symptoms: Sequence[Finding], first_issue: Finding) -> bool:
+def _may_be_unrelated_error(symptom: Finding, symptoms: Sequence[Finding], first_issue: Finding) -> bool:
     """Whether an HTTP error may be unrelated: several hosts fail, and the issue is not about this host."""
     several = sum(other.rule is ERROR_ANSWER for other in symptoms) > 1
     issue_names = {first_issue.object.name, *first_issue.hosts}

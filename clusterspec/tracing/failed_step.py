@@ -208,20 +208,22 @@ def objects(failure: Failure, snapshot: Snapshot) -> list[Ref]:
 
 
 def _find_refs_in_text(failure: Failure, snapshot: Snapshot) -> Iterator[Ref]:
-    words = failure.words
-    for kind, namespace, name in _NAMESPACED_OBJECT.findall(words):
+    failure_text = failure.words
+    for kind, namespace, name in _NAMESPACED_OBJECT.findall(failure_text):
         ref = Ref(kind, namespace, name)
         if ref in snapshot.objects or (snapshot.lacks(ref) and str(ref) in failure.step.expected):
             yield ref
             continue
         # The kind is missing or wrong. Accept an object if its name is unique or the step mentions its kind.
-        namesakes = [
+        same_name_refs = [
             other for other in snapshot.objects if (other.namespace, other.name) == (namespace, name)
         ]
         yield from (
-            other for other in namesakes if len(namesakes) == 1 or re.search(rf"\b{other.kind}s?\b", words)
+            other
+            for other in same_name_refs
+            if len(same_name_refs) == 1 or re.search(rf"\b{other.kind}s?\b", failure_text)
         )
-    for kind, name in _CLUSTER_OBJECT.findall(words):
+    for kind, name in _CLUSTER_OBJECT.findall(failure_text):
         if snapshot.get(ref := Ref(kind, "", name)):
             yield ref
 

@@ -101,15 +101,17 @@ def trace(url: str, way: Way, *, name_only: bool = False, from_vip: bool = False
 
     """
     host = urlsplit(url).hostname or ""
-    planned = way
-    foreign = not f".{host}".endswith(f".{way.domain}")
-    if foreign:
+    configured_path = way
+    is_outside_domain = not f".{host}".endswith(f".{way.domain}")
+    if is_outside_domain:
         way = Way(way.client, way.home, way.roots)
     if from_vip and way.vip:
         return _request_at(url, way.home, way.vip, way, ())
     addresses = lookup.addresses(way.client, host)
     if not addresses:
-        return (foreign and _check_outside_zone(host, planned)) or _find_missing_record(host, way)
+        return (is_outside_domain and _check_outside_zone(host, configured_path)) or _find_missing_record(
+            host, way
+        )
     resolver = Link(_RESOLVER, OK, f"{host} is {', '.join(addresses)}")
     if way.outside and way.public and way.public not in addresses:
         message = f"it resolves to {', '.join(addresses)}, and the VPS is {way.public}"
@@ -128,15 +130,15 @@ def _follow_redirects(request_trace: Trace, url: str, address: str, way: Way) ->
     """Return the trace of a website whose redirects loop or end in an error, or else the given one."""
     if request_trace.status not in http.REDIRECTS:
         return request_trace
-    end = pages.follow(Pinned(way.client, address), url, way.roots, timeout=ATTEMPT_TIMEOUT_SECONDS)
-    if not isinstance(end, pages.Page) or not end.dead_end:
+    final_page = pages.follow(Pinned(way.client, address), url, way.roots, timeout=ATTEMPT_TIMEOUT_SECONDS)
+    if not isinstance(final_page, pages.Page) or not final_page.dead_end:
         return request_trace
-    last = replace(request_trace.hops[-1], state=AFFECTED, note=str(end))
+    last = replace(request_trace.hops[-1], state=AFFECTED, note=str(final_page))
     return Trace(
         (*request_trace.hops[:-1], last),
         symptom="http",
-        status=end.response.status,
-        url=end.url.partition("?")[0],
+        status=final_page.response.status,
+        url=final_page.url.partition("?")[0],
     )
 
 
@@ -211,12 +213,12 @@ def _trace_through_vps(url: str, way: Way, previous_hops: tuple[Link, ...]) -> T
     vps_response = _get(way.client, way.public, url, way)
     tunnel = _try_observe(lambda: _connect(way.vps, way.vip, url) if way.vps else None)
     state = OK if isinstance(tunnel, Connected) or _is_served(vps_response) else UNKNOWN
-    passed = (*previous_hops, vps, Link(_TUNNEL, state, str(tunnel or "")))
+    passed_hops = (*previous_hops, vps, Link(_TUNNEL, state, str(tunnel or "")))
     if _is_served(vps_response):
-        return _evaluate_response((*passed, Link(Ref("VIP", "", way.vip), OK)), vps_response)
-    local_trace = _try_observe(lambda: _request_at(url, way.home, way.vip, way, passed))
+        return _evaluate_response((*passed_hops, Link(Ref("VIP", "", way.vip), OK)), vps_response)
+    local_trace = _try_observe(lambda: _request_at(url, way.home, way.vip, way, passed_hops))
     if local_trace is None:
-        return _evaluate_response((*passed, Link(Ref("VIP", "", way.vip), UNKNOWN)), vps_response)
+        return _evaluate_response((*passed_hops, Link(Ref("VIP", "", way.vip), UNKNOWN)), vps_response)
     if local_trace.cause is None and isinstance(tunnel, NetworkFailure):
         message = f"the VPS cannot reach {way.vip}, which responds on the local network: {tunnel}"
         return replace(

@@ -63,20 +63,20 @@ def convert_cause(snapshot: Snapshot, root_cause: health.Cause, hops: Sequence[L
     """
     finding = root_cause.finding or Finding(root_cause.start, "Unknown")
     # Quote the product's own error before the list of objects that refer to a missing object.
-    quoting = sorted(
+    evidence_sources = sorted(
         (finding, *reversed(root_cause.symptoms)), key=lambda link: link.rule in {NOT_FOUND, KEY_NOT_FOUND}
     )
-    under_way = finding.rule is not None and finding.reason in finding.rule.under_way
+    is_in_progress = finding.rule is not None and finding.reason in finding.rule.under_way
     return Finding(
         finding.object,
         finding.reason,
         finding.message,
         finding.remediation,
-        suspect=root_cause.certainty != "cause" or under_way,
+        suspect=root_cause.certainty != "cause" or is_in_progress,
         change=str(root_cause.change or ""),
         path=path_of(snapshot, root_cause, hops),
         rule=finding.rule,
-    ).with_evidence(*{str(quote): quote for link in quoting for quote in link.evidence}.values())
+    ).with_evidence(*{str(quote): quote for link in evidence_sources for quote in link.evidence}.values())
 
 
 def find_causes_behind(

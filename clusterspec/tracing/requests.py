@@ -52,19 +52,19 @@ class FailedRequest:
 
 def find_object_causes(snapshot: Snapshot, failure: FailedRequest) -> list[Finding]:
     """Return the confirmed causes among the objects on a request's path, as the health checks name them."""
-    unaccepted = gateways.check_route_accepted(snapshot, failure.host, failure.path.route)
-    reached = () if unaccepted else [backend.service for backend in failure.path.backends]
+    route_rejection = gateways.check_route_accepted(snapshot, failure.host, failure.path.route)
+    path_backends = () if route_rejection else [backend.service for backend in failure.path.backends]
     # Root-cause analysis follows every backend of a Gateway API route, regardless of the path.
-    other_backends = {service for service in failure.host.services if service not in reached}
+    other_backends = {service for service in failure.host.services if service not in path_backends}
     candidates = _find_confirmed_causes(snapshot, failure.url, failure.symptom)
     causes = [cause for cause in candidates if other_backends.isdisjoint(link.subject for link in cause.path)]
-    if not causes and unaccepted:
-        causes = [objects.find_deepest_cause(snapshot, unaccepted)]
+    if not causes and route_rejection:
+        causes = [objects.find_deepest_cause(snapshot, route_rejection)]
     if not causes and failure.symptom in {"http", "timeout"}:
         causes = [
             cause
-            for needed in _list_auth_services(snapshot, failure.path)
-            for cause in _find_confirmed_causes(snapshot, needed)
+            for auth_service in _list_auth_services(snapshot, failure.path)
+            for cause in _find_confirmed_causes(snapshot, auth_service)
         ]
     return [attach_request_path(cause, failure) for cause in causes]
 
@@ -100,8 +100,8 @@ def _find_confirmed_causes(snapshot: Snapshot, start: Ref | str, symptom: Sympto
 def _list_auth_services(snapshot: Snapshot, path: Path) -> Iterator[Ref]:
     """Yield a path's authentication Services, which root-cause analysis treats as optional."""
     backends = {backend.service for backend in path.backends}
-    for guard in path.logins:
-        for reference in snapshot.derived(References).of.get(guard.object, ()):
+    for auth_config in path.logins:
+        for reference in snapshot.derived(References).of.get(auth_config.object, ()):
             if reference.target.kind == "Service" and reference.target not in backends and not reference.path:
                 yield reference.target
 

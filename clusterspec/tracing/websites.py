@@ -96,11 +96,12 @@ def _find_causes(request: _Request, failure: Failure, snapshot: Snapshot | None)
     # If the website responds, findings behind it are not proven to break it.
     is_uncertain = trace.works and failure.asked != "certificate" and not failure.saw_server_error
     findings = [
-        replace(cause, affects=request.failing_hosts, suspect=cause.suspect or is_uncertain) for cause in findings
+        replace(cause, affects=request.failing_hosts, suspect=cause.suspect or is_uncertain)
+        for cause in findings
     ]
     # A mere suspect does not replace an observed failure.
-    name_fails = broken_hop is not None and trace.symptom == "dns"
-    if request.failing_hosts and (not findings or (name_fails and _has_only_suspects(findings))):
+    is_dns_failure = broken_hop is not None and trace.symptom == "dns"
+    if request.failing_hosts and (not findings or (is_dns_failure and _has_only_suspects(findings))):
         findings.append(broken_hop or _unexplained_error(request, path))
     return findings
 
@@ -117,9 +118,9 @@ def _repeat_request(url: str, failure: Failure, network: Network) -> Trace:
     if failure.asked == "certificate" and trace.symptom not in {"tls", "dns"} and not trace.cause:
         return replace(trace, symptom="tls", works=True)
     # A 4xx status may be intended, so it counts only if the step failed on it: "wiki.example.org: HTTP 403".
-    refuses = HTTPStatus.BAD_REQUEST <= trace.status < HTTPStatus.INTERNAL_SERVER_ERROR
-    refusal = rf"{re.escape(urlsplit(url).hostname or '')}\W+HTTP {trace.status}"
-    if trace.works and refuses and re.search(refusal, failure.words):
+    is_client_error = HTTPStatus.BAD_REQUEST <= trace.status < HTTPStatus.INTERNAL_SERVER_ERROR
+    error_pattern = rf"{re.escape(urlsplit(url).hostname or '')}\W+HTTP {trace.status}"
+    if trace.works and is_client_error and re.search(error_pattern, failure.words):
         last = replace(trace.hops[-1], state=AFFECTED)
         return replace(trace, hops=(*trace.hops[:-1], last), symptom="http", works=False)
     return trace
