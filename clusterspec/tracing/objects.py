@@ -82,7 +82,7 @@ def convert_cause(snapshot: Snapshot, root_cause: health.Cause, hops: Sequence[L
 def find_causes_behind(
     snapshot: Snapshot, start: Ref | str, symptom: Symptom = "", hops: Sequence[Link] = ()
 ) -> list[Finding]:
-    """Return the causes and the suspects behind an object or a URL."""
+    """Return the confirmed and possible causes among the dependencies of an object or a URL."""
     return [
         convert_cause(snapshot, cause, hops)
         for cause in flatten_causes(health.trace(snapshot, start, symptom))

@@ -1,1 +1,1 @@
-"""Verifies one change: waits until the cluster has settled, then reports only new problems."""
+"""Implements ``clusterspec verify``: wait for a change to finish rolling out, then report only new problems."""

@@ -1,4 +1,9 @@
-"""Tracks how far each Argo CD Application has progressed in syncing a commit."""
+"""Tracks how far each Argo CD Application has progressed in syncing a commit.
+
+A `Delivery` is the sync state of one GitOps object. Its stage is, for example, "applied", "failed", "behind" (the
+change will be picked up later) or "held" (waiting will not help, as with a suspended object). The predicate
+``wanted`` tells whether a commit contains the change that ``clusterspec verify`` is checking.
+"""
 
 from __future__ import annotations
 
@@ -36,7 +41,7 @@ def sources(snapshot: Snapshot) -> Iterator[Source]:
 
 
 def deliveries(snapshot: Snapshot, wanted: CommitPredicate | None, change: Change) -> Iterator[Delivery]:
-    """Yield the stage of each Application, and of each ApplicationSet that reads the branch of the change."""
+    """Yield the sync state of each Application, and of each ApplicationSet that reads the changed branch."""
     try:
         yield from [*_compute_deliveries(snapshot, wanted, change)]
     except GitFailed:  # a partial clone lacks a file
@@ -117,7 +122,7 @@ class _Branches:
             if any(map(wanted, flux_source.commits))
         ]
         self.is_fetched = bool(reached or fetched_by_flux)
-        self._reached = {source.target for source, _ in reached} | {
+        self._branches_with_commit = {source.target for source, _ in reached} | {
             flux_source.branch for flux_source in fetched_by_flux
         }
         # One repository may have several addresses; its commits are the same under each.
@@ -133,7 +138,7 @@ class _Branches:
         if not self._repositories and not self.is_fetched:
             unknown = (source for source, commits in source_commits if not (history and commits))
             self._repositories = {repository(source.url) for source in unknown}
-        self._followed = {
+        self._tracked_branches = {
             source.target for source, _ in source_commits if repository(source.url) in self._repositories
         }
 
@@ -142,15 +147,15 @@ class _Branches:
         if repository(url) not in self._repositories:
             return False
         tips = self._get_remote_tips(branch)
-        if branch in self._reached or any(map(self.wanted, tips)):
+        if branch in self._branches_with_commit or any(map(self.wanted, tips)):
             return True
         if not self.is_fetched:
             return not any(
-                self.wanted(tip) for other in self._followed for tip in self._get_remote_tips(other)
+                self.wanted(tip) for other in self._tracked_branches for tip in self._get_remote_tips(other)
             )
         if branch == argocd.DEFAULT_BRANCH:
-            return any(map(self._is_default, self._reached))
-        return argocd.DEFAULT_BRANCH in self._reached and self._is_default(branch)
+            return any(map(self._is_default, self._branches_with_commit))
+        return argocd.DEFAULT_BRANCH in self._branches_with_commit and self._is_default(branch)
 
     def first_seen(self, source: argocd.Source) -> datetime | None:
         """Return the earliest time at which the repo server, shared by all Applications, had the commit."""
@@ -175,7 +180,7 @@ class _Branches:
         default_names = [
             name
             for name in argo_times.USUAL_DEFAULTS
-            if name in self._followed or self._get_remote_tips(name)
+            if name in self._tracked_branches or self._get_remote_tips(name)
         ]
         return branch in default_names or not default_names
 

@@ -1,4 +1,8 @@
-"""Finds the changed files that affect an Application, and changes that Argo CD ignores while Synced."""
+"""Finds which files of a Git change affect an Argo CD Application, for ``clusterspec verify``.
+
+It also finds changes that Argo CD does not apply by itself: edited sync hooks, removed objects that are not pruned,
+and files outside the manifest-generate-paths annotation. A `Files` value of None means that the files are unknown.
+"""
 
 from __future__ import annotations
 
@@ -28,7 +32,10 @@ _KIND = re.compile(r"(?m)^kind: *['\"]?(\w+)")
 def find_application_files(
     application: argocd.Application, followed: Sequence[argocd.Source], change: Change
 ) -> Files:
-    """Return the changed files that affect an Application. ``followed`` lists its sources with the change."""
+    """Return the changed files that affect an Application.
+
+    ``followed`` lists the Application's sources that track the branch containing the change.
+    """
     references = {f"${source.fields['ref']}" for source in followed if source.fields.get("ref")}
     values = [
         path.partition("/")[2]
@@ -144,7 +151,7 @@ def _get_annotations(manifest: JsonObject) -> JsonObject:
 def find_removed_objects(
     left_over: Sequence[AppliedObject], files: frozenset[str], folders: Iterable[str], change: Change
 ) -> list[AppliedObject]:
-    """Return the unpruned objects whose manifests this change removed."""
+    """Return the objects in ``left_over`` (live but no longer in Git) whose manifests this change removed."""
     if (history := change.history) is None:
         return []
     dropped = {

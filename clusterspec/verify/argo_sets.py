@@ -1,4 +1,9 @@
-"""Infers from its Applications whether an ApplicationSet processed a change; it reports no revision."""
+"""Infers whether an Argo CD ApplicationSet has processed a Git change, for ``clusterspec verify``.
+
+An ApplicationSet reports no revision, so its generated Applications are examined instead. The resulting stage is
+"applied", "failed", "behind" (not processed yet) or "held" (waiting will not help). `Change.since` is the commit
+before the change, and `Change.earlier` is the start time of the last run before it.
+"""
 
 from __future__ import annotations
 
@@ -144,6 +149,7 @@ def _get_folder(generator_path: str) -> str:
 
 
 def _has_written(applications: Iterable[JsonObject], since: datetime | None) -> bool:
+    """Whether the ApplicationSet controller has modified any of these Applications since the given time."""
     return any(
         _is_after(write.get("time"), since)
         for item in applications

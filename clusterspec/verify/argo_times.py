@@ -1,4 +1,9 @@
-"""Estimates when a change reached the repository, to date Argo CD statuses that report no revision."""
+"""Estimates when a commit became visible to Argo CD.
+
+Some Application statuses, such as a comparison error, name no revision. ``clusterspec verify`` compares their
+timestamps with these estimates to decide whether they reflect the commit. `Change.asked` is the time at which the
+verification began, and `Change.earlier` is the start time of the last run before the change.
+"""
 
 from __future__ import annotations
 
@@ -25,7 +30,7 @@ def get_earliest_arrival(change: Change, branch: str) -> datetime | None:
 
 
 def get_latest_arrival(change: Change, branch: str) -> datetime | None:
-    """Return the time after which every comparison includes the change, or None if unknown."""
+    """Return the time after which every Argo CD refresh must have seen the change, or None if unknown."""
     pushed = _get_push_time(change, branch) or change.asked
     return pushed + _REVISION_CACHE_TTL if pushed else None
 

@@ -1,4 +1,10 @@
-"""Attributes a new problem to a change, searching its own dependency path first and then wider ones."""
+"""Finds the object change and the Git commit behind a new problem that ``clusterspec verify`` reports.
+
+The search begins with the objects that the failing object depends on (its dependency path). It then widens to the
+dependencies of the affected websites and scenarios, and finally to all changes. A `Difference` is one changed object;
+its ``range`` is the commit range that changed it, if any. A `Blame` names the responsible commit and how to revert
+it.
+"""
 
 from __future__ import annotations
 
@@ -25,8 +31,12 @@ _LOGIN_MISMATCH_KINDS = frozenset({"Client", "IdentityProvider"})
 class Attribution:
     """Finds the change behind a problem.
 
-    ``scenarios`` holds the current results. ``starts`` returns the objects at which a scenario's dependency path
-    begins.
+    Attributes:
+        comparison: The cluster's current state compared with the run before the change.
+        checkout: The Git checkout of the cluster's repository.
+        scenarios: The current scenario results.
+        starts: Returns the objects that a scenario directly depends on.
+
     """
 
     comparison: Comparison
@@ -51,10 +61,10 @@ class Attribution:
             else self._find_commit(nearby_changes)
         )
         if nearby_changes or direct_origin:
-            is_known = self._was_looked_for(entry) or self.comparison.has_snapshot_check(entry.scenarios)
+            is_known = self._was_checked_before(entry) or self.comparison.has_snapshot_check(entry.scenarios)
             cause = _with_change(cause, nearby_changes, blame, "" if is_known else _MAY_BE_OLDER)
             return replace(entry, cause=_blame_changed_side(cause, nearby_changes))
-        if not self._was_looked_for(entry):
+        if not self._was_checked_before(entry):
             return entry
         all_changes = _prefer_significant(self._deliberate_changes or self.comparison.differences)
         blame = self._find_commit(all_changes) if all_changes else self._find_commit_by_revision(before)
@@ -89,12 +99,13 @@ class Attribution:
         )
 
     def _iter_start_points(self, entry: Entry) -> Iterator[list[Start]]:
+        """Yield groups of objects whose dependencies are searched for changes, most relevant group first."""
         cause = entry.cause
         websites = [*dict.fromkeys((*cause.affects, *cause.hosts))]
         hops = [origin.as_ref(hop.name) for hop in cause.path]
         others = [hop.name for hop in hops if hop.kind == "Host" and hop.name not in websites]
         sides = (
-            [websites, others] if not others or self._sends_another_request(websites) else [others, websites]
+            [websites, others] if not others or self._may_login_request_differ(websites) else [others, websites]
         )
         yield from ([Start(Ref("Host", "", name)) for name in side] for side in sides)
         yield [Start(hop) for hop in hops]
@@ -105,7 +116,7 @@ class Attribution:
             for start in self.starts(result)
         ]
 
-    def _sends_another_request(self, websites: Sequence[str]) -> bool:
+    def _may_login_request_differ(self, websites: Sequence[str]) -> bool:
         """Whether a website's login request may have changed. If it has not, the identity provider changed."""
         earlier = self.comparison.earlier
         records = (
@@ -149,7 +160,7 @@ class Attribution:
         unique_blames = {blame.candidates: blame for blame in blames if blame.revert}
         return next(iter(unique_blames.values())) if len(unique_blames) == 1 else Blame()
 
-    def _was_looked_for(self, entry: Entry) -> bool:
+    def _was_checked_before(self, entry: Entry) -> bool:
         """Whether an earlier run checked for this problem. If not, it may be much older than the change."""
         earlier = self.comparison.earlier
         return earlier is not None and any(earlier.last_result(scenario) for scenario in entry.scenarios)

@@ -1,4 +1,8 @@
-"""Chooses the baseline run for a change, so that repeating a verification gives the same result."""
+"""Chooses the baseline of ``clusterspec verify``: the saved run that shows the cluster before a change.
+
+The choice ensures that repeating a verification gives the same result. A fingerprint is a run's summary of the
+desired state of the cluster's objects.
+"""
 
 from __future__ import annotations
 
@@ -30,24 +34,30 @@ _MAX_RUNS = 60
 class Baseline:
     """Selects the last run from before the cluster attempted the target commit.
 
-    Without a target, the baseline is the newest run. If that run is a verification and no object has changed since,
-    its baseline is reused.
-    ``before`` is the run from just before a verified command. If given, it is the baseline.
+    Without a target, the baseline is the newest run. If that run is itself a verification and no object has changed
+    since, its baseline is reused.
+
+    Args:
+        out: The directory of the saved runs.
+        cluster: The name of the cluster.
+        target: The commit to verify, if any.
+        before: The run made just before executing a user's command. If given, it is the baseline.
+
     """
 
     def __init__(
         self, out: Path, cluster: str, target: Target | None, before: BaselineRun | None = None
     ) -> None:
-        self._out, self._cluster, self._target = out, cluster, target
-        self._earlier, self._is_chosen = before, before is not None
+        self._runs_folder, self._cluster, self._target = out, cluster, target
+        self._baseline, self._is_chosen = before, before is not None
 
     def compare(self, snapshot: Snapshot, now: Fingerprint) -> Comparison:
         """Compare a snapshot with the baseline run."""
         if not self._is_chosen:
-            self._earlier, self._is_chosen = self._choose_baseline(snapshot, now), True
+            self._baseline, self._is_chosen = self._choose_baseline(snapshot, now), True
         target = self._target
         committed = target.history.get_commit_time(target.commit) if target else ""
-        return Comparison(self._earlier, now, is_of_a_commit=target is not None, committed=committed)
+        return Comparison(self._baseline, now, is_of_a_commit=target is not None, committed=committed)
 
     def _choose_baseline(self, snapshot: Snapshot, now: Fingerprint) -> BaselineRun | None:
         candidates = self._iter_candidates(snapshot)
@@ -66,7 +76,7 @@ class Baseline:
     def _iter_candidates(self, snapshot: Snapshot) -> Iterator[BaselineRun]:
         """Yield the saved runs that checked this cluster's objects, newest first."""
         uid = uid_of(snapshot)
-        folders = store.folders(self._out)[:_MAX_RUNS]
+        folders = store.folders(self._runs_folder)[:_MAX_RUNS]
         for index, folder in enumerate(folders):
             run = load_cluster_run(folder, uid, self._cluster)
             if run and run.namespace in {"", snapshot.namespace} and _has_checked_objects(run):

@@ -1,4 +1,8 @@
-"""The files changed between two commits, and which of them affect a kustomization or chart."""
+"""The files changed between two commits, and which of them affect a kustomization or chart.
+
+Flux builds from an artifact: the archive that a source produces. Files can be copied into it from other sources, for
+example by a GitRepository include. A `Route` is one such sequence of copy operations.
+"""
 
 from __future__ import annotations
 
@@ -28,9 +32,10 @@ class BuildInputs:
     """The files from which a Kustomization, HelmRelease or Application is built, before or after the change.
 
     Attributes:
-        changed: the changed files, for each route by which files are copied into the artifact.
-        generated: for each input file of a Kustomize generator, the names of the generated objects.
-        dropped: the files used only before the change, because they were deleted or are no longer listed.
+        files: All input files.
+        changed: The changed input files, as one set per `Route`.
+        generated: For each input file of a Kustomize generator, the names of the generated objects.
+        dropped: The files used only before the change, because they were deleted or are no longer listed.
 
     """
 
@@ -41,12 +46,16 @@ class BuildInputs:
 
 
 class Change:
-    """The difference between two commits.
+    """The difference between two commits, as checked by ``clusterspec verify``.
 
     Attributes:
-        files: the changed files, with both names of a renamed file; None unless a checkout has both commits.
-        comparison: the comparison of the latest full snapshot with the baseline; None before the first snapshot.
-        asked: when the verification began.
+        history: The Git checkout, if there is one.
+        since: The commit before the change.
+        commit: The last commit of the change.
+        files: The changed files, with both names of a renamed file; None unless a checkout has both commits.
+        comparison: The latest cluster snapshot compared with the baseline (the last saved run before the change);
+            None before the first snapshot.
+        asked: The time at which the verification began.
 
     """
 
@@ -56,7 +65,7 @@ class Change:
         self.history, self.since, self.commit = history, since, commit
         differing = history.files(since, commit) if history and since and commit else None
         self.files: Files = None if differing is None else frozenset(differing)
-        self._readings: dict[object, BuildInputs | None] = {}
+        self._inputs_cache: dict[object, BuildInputs | None] = {}
         self._artifacts: dict[tuple[Route, ...], Artifact] = {}
 
     @classmethod
@@ -70,12 +79,12 @@ class Change:
 
     @property
     def before(self) -> Fingerprint | None:
-        """The objects of the earlier run."""
+        """The state of the cluster's objects in the baseline run, if known."""
         return self.comparison.before if self.comparison else None
 
     @property
     def earlier(self) -> datetime | None:
-        """When the earlier run began."""
+        """The start time of the baseline run, if there is one."""
         baseline = self.comparison.earlier if self.comparison else None
         return text.moment(baseline.run.started) if baseline else None
 
@@ -91,15 +100,22 @@ class Change:
     def find_inputs(
         self, places: tuple[str, ...], routes: tuple[Route, ...] = ((),), *, whole: bool = False
     ) -> BuildInputs | None:
-        """Return the inputs of folders, charts or files in an artifact. ``whole`` includes all its files."""
+        """Return the repository files needed to build some paths of an artifact, or None if they are unknown.
+
+        Args:
+            places: The folders, charts or files to build, as paths in the artifact.
+            routes: How repository files are copied into the artifact. By default, their paths are unchanged.
+            whole: Whether to treat every file of the artifact as an input.
+
+        """
         key = places, routes, whole
-        if key not in self._readings:
-            self._readings[key] = None
+        if key not in self._inputs_cache:
+            self._inputs_cache[key] = None
             if self.history and self.files is not None:
                 with suppress(GitFailed):
                     artifact = self._artifacts.setdefault(routes, Artifact(self.history, routes))
-                    self._readings[key] = self._read(artifact, places, len(routes), whole=whole)
-        return self._readings[key]
+                    self._inputs_cache[key] = self._read(artifact, places, len(routes), whole=whole)
+        return self._inputs_cache[key]
 
     def _read(self, artifact: Artifact, places: tuple[str, ...], routes: int, *, whole: bool) -> BuildInputs:
         read, generated = [set[str]() for _ in range(routes)], dict[str, set[str]]()

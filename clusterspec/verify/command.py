@@ -1,4 +1,8 @@
-"""Runs the command given to ``clusterspec verify``, making sure that it targets the verified cluster."""
+"""Runs the command given to ``clusterspec verify``, making sure that it targets the verified cluster.
+
+An example is ``clusterspec verify -- helm upgrade …``. In this module, ``words`` is the command's argument list,
+``access`` is the kubeconfig context of the verified cluster, and an identity is the unique id of a cluster.
+"""
 
 from __future__ import annotations
 

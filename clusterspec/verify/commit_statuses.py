@@ -33,7 +33,15 @@ _HINTS = {
 
 @dataclass(frozen=True, slots=True)
 class Forge:
-    """A Git hosting API. ``api`` is its base URL, ``repository`` is "owner/name", ``link`` the status URL."""
+    """A client for the commit status API of a Git hosting service.
+
+    Attributes:
+        api: The base URL of the API.
+        repository: The repository, as "owner/name".
+        token: The API token.
+        link: The URL of the CI run that the status links to, or "".
+
+    """
 
     api: str
     repository: str

@@ -1,4 +1,9 @@
-"""Separates the findings that a change caused from pre-existing and unrelated ones."""
+"""Separates the findings that a change caused from pre-existing and unrelated ones.
+
+``clusterspec verify`` compares the current findings with the baseline, the last saved run before the change. A
+fingerprint is a run's summary of the desired state of the cluster's objects. An object's dependency path consists of
+the objects that it depends on. A snapshot check is a scenario that only evaluates health rules on the listed objects.
+"""
 
 from __future__ import annotations
 
@@ -19,7 +24,7 @@ from clusterspec.verify.earlier import BaselineRun
 from clusterspec.websites import promises
 
 Age = Literal["new", "still there", "older"]
-""""older" means that the baseline run does not have the finding, but the change did not cause it."""
+""""new": caused by the change. "still there": also in the baseline. "older": in neither of these groups."""
 _SNAPSHOT_SCENARIOS = frozenset(subject.id for subject in SCENARIOS.values())
 _CLOCK_SKEW = timedelta(seconds=30)
 """The tolerated clock skew between the nodes and the API server."""
@@ -28,10 +33,15 @@ _CLOCK_SKEW = timedelta(seconds=30)
 class Comparison:
     """Compares the cluster's current state with a baseline run. Without a baseline, every finding is new.
 
-    ``is_of_a_commit`` says that a commit is being verified, even if it changed no object. ``committed`` is its time.
+    Pass ``is_of_a_commit`` if a commit is being verified, even if it changed no object. ``committed`` is the commit's
+    time in ISO 8601.
 
     Attributes:
-        repeated: the baseline's results, if this run repeats its scenarios. Those that passed then must pass now.
+        earlier: The baseline run, if any.
+        before: The fingerprint of the baseline run, if known.
+        now: The current fingerprint.
+        repeated: The baseline's results, if this run repeats its scenarios. Those that passed then must pass now.
+
     """
 
     def __init__(
@@ -46,8 +56,8 @@ class Comparison:
         self._committed = text.moment(committed)
         self.before = earlier.fingerprint if earlier else None
         self.repeated: RunEvaluation | None = None
-        self._old = {identity(cause): cause for cause in (earlier.causes if earlier else ())}
-        self._failing = {name for cause in self._old.values() for name in (cause.object, *cause.effects)}
+        self._baseline_causes = {identity(cause): cause for cause in (earlier.causes if earlier else ())}
+        self._already_failing = {name for cause in self._baseline_causes.values() for name in (cause.object, *cause.effects)}
 
     @classmethod
     def of_repetition(cls, run: Run) -> Comparison:
@@ -88,7 +98,7 @@ class Comparison:
         # A URL that stopped working is a problem only in the first run that notices it.
         if self.earlier is None or (scenario == promises.STILL_SERVED and not cause.warning):
             return "new"
-        if not findings.identities(cause).isdisjoint(self._old) or (
+        if not findings.identities(cause).isdisjoint(self._baseline_causes) or (
             scenario not in _SNAPSHOT_SCENARIOS and self.earlier.had_finding(scenario, cause)
         ):
             return "new" if self._has_spread(cause) else "still there"
@@ -98,8 +108,8 @@ class Comparison:
             return "new" if is_on_a_changed_path and not self._began_before_the_change(cause) else "older"
         if is_on_a_changed_path:
             return "new"
-        # A pod that keeps failing goes from one reason to the next.
-        if scenario in _SNAPSHOT_SCENARIOS and cause.object in self._failing:
+        # An object that was already failing may report a different reason now, as a crashing pod does.
+        if scenario in _SNAPSHOT_SCENARIOS and cause.object in self._already_failing:
             return "older"
         return "older" if self._began_before_the_change(cause) else "new"
 
@@ -118,7 +128,7 @@ class Comparison:
         changed_objects = {
             str(difference.object) for difference in self.differences if _is_active(difference)
         }
-        return any(effect in changed_objects and effect not in self._failing for effect in cause.effects)
+        return any(effect in changed_objects and effect not in self._already_failing for effect in cause.effects)
 
     def _is_on_a_changed_path(self, cause: Cause) -> bool:
         if self.before is None:

@@ -1,4 +1,8 @@
-"""GitOps sources, and the sync state of their consumers: Kustomizations, HelmReleases and Applications."""
+"""Data types that describe GitOps state for ``clusterspec verify``, for both Flux and Argo CD.
+
+A source is a repository that the cluster fetches. A consumer is an object that applies content from a source: a
+Kustomization, HelmRelease, Application or ApplicationSet.
+"""
 
 from __future__ import annotations
 
@@ -11,7 +15,7 @@ from clusterspec.findings.ref import Ref
 from clusterspec.kube.gitops import Stage
 
 CommitPredicate = Callable[[str], bool]
-"""A predicate for the commit under verification and its descendants."""
+"""A function that tells whether a commit SHA is the commit under verification or one of its descendants."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -41,13 +45,16 @@ class Source:
 
 @dataclass(frozen=True, slots=True)
 class Delivery:
-    """The sync state of a Kustomization, HelmRelease, Application or ApplicationSet.
+    """The sync state of one consumer.
 
     Attributes:
-        why: the reason for the stage; for "applied", anything that was deliberately left undone.
-        folder: the consumer's path in the source.
-        files: the changed files that affect the consumer; None if unknown.
-        due: the next scheduled reconciliation of a consumer that is behind; None if unknown.
+        object: The consumer.
+        source: The name of the consumer's source.
+        stage: The sync progress, such as "applied", "behind" or "failed".
+        why: The reason for the stage; for "applied", anything that was deliberately left undone.
+        folder: The consumer's path in the source.
+        files: The changed files that affect the consumer; None if unknown.
+        due: The next scheduled reconciliation of a consumer that is behind; None if unknown.
 
     """
 

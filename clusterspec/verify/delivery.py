@@ -1,4 +1,4 @@
-"""Combines the sources and sync states of Flux and Argo CD."""
+"""Gives ``clusterspec verify`` one view of the Git sources and sync states of both Flux and Argo CD."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ __all__ = ["CommitPredicate", "Delivery", "Source", "applications", "deliveries"
 
 
 def sources(snapshot: Snapshot) -> list[Source]:
-    """Return the repositories from which something is applied."""
+    """Return the repositories that Flux or Argo CD deploys from, merging entries with the same name."""
     by_name: dict[str, Source] = {}
     for source in (*flux_sources.sources(snapshot), *argo_delivery.sources(snapshot)):
         earlier = by_name.get(source.name, source)
@@ -34,9 +34,14 @@ def deliveries(
     unhealthy: Collection[Ref] = (),
     change: Change = UNKNOWN,
 ) -> list[Delivery]:
-    """Return the stage of each consumer.
+    """Return the sync state of the Kustomizations, HelmReleases, Applications and ApplicationSets.
 
-    unhealthy: the Kustomizations whose health checks cannot pass, because one of their objects has failed.
+    Args:
+        snapshot: The cluster's objects.
+        wanted: Tells whether a commit contains the change under verification; None if no commit is verified.
+        unhealthy: The Kustomizations whose health checks cannot pass, because one of their objects has failed.
+        change: The Git change under verification.
+
     """
     return [
         *flux_delivery.deliveries(snapshot, wanted, change, unhealthy, sources(snapshot)),

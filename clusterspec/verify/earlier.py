@@ -1,4 +1,7 @@
-"""Looks up findings in the runs that were saved before a change."""
+"""Looks up findings in the runs that were saved before a change.
+
+``clusterspec verify`` uses them to tell new problems from existing ones.
+"""
 
 from __future__ import annotations
 
@@ -18,9 +21,9 @@ from clusterspec.reports.model import Cause, Run, Scenario, Verdict
 from clusterspec.websites import promises
 
 COMPARED_WITH = "compared with"
-"""The key of the fact in which a verification stores the id of its baseline run."""
+"""The key in a run's metadata (`Run.facts`) under which a verification stores the id of its baseline run."""
 VERIFIED = "verified commit"
-"""The key of the fact in which a verification stores the commit that it waited for."""
+"""The key in a run's metadata under which a verification stores the commit that it waited for."""
 NO_RUN = "no run"
 DECIDED = frozenset({Verdict.PASS, Verdict.FAIL})
 _MAX_RUNS_SEARCHED = 20
@@ -28,7 +31,14 @@ _MAX_RUNS_SEARCHED = 20
 
 @dataclass(frozen=True)
 class BaselineRun:
-    """The last run that checked the cluster's objects before a change, and the folders of all prior runs."""
+    """The last run that checked the cluster's objects before a change.
+
+    Attributes:
+        run: The record of that run.
+        fingerprint: That run's summary of the desired state of all objects, if it was saved.
+        folders: The folders of the runs before the change, newest first. They are searched for scenario results.
+
+    """
 
     run: Run
     fingerprint: Fingerprint | None
@@ -54,7 +64,7 @@ class BaselineRun:
         return (result for run in runs for result in run.scenarios if result.id == scenario)
 
     def had_finding(self, scenario: str, cause: Cause) -> bool:
-        """Whether the last verdict on a scenario had this finding."""
+        """Whether a scenario's latest result before the change had this finding, and that result is not outdated."""
         result = self.last_result(scenario, cause.affects)
         return (
             result is not None
@@ -85,7 +95,7 @@ class BaselineRun:
 
 
 def last_served(out: Path, snapshot: Snapshot, cluster: str) -> Scenario | None:
-    """Return the newest record of what the websites of a cluster have served."""
+    """Return the latest result of the scenario that records which URLs respond. ``out`` holds the saved runs."""
     runs = (
         load_cluster_run(folder, uid_of(snapshot), cluster)
         for folder in store.folders(out)[:_MAX_RUNS_SEARCHED]

@@ -1,4 +1,8 @@
-"""Finds which ConfigMap or Secret keys, or which spec fields, a change edited in one object."""
+"""Finds which ConfigMap or Secret keys, or which spec fields, a Git change edited in one object.
+
+``clusterspec verify`` uses this to decide which Kustomizations and HelmReleases must reconcile. The baseline run is
+the last saved run before the change.
+"""
 
 from __future__ import annotations
 
@@ -22,7 +26,13 @@ _ASSIGNMENT = re.compile(r"(\w+)=(.*)", re.DOTALL)
 
 @dataclass(frozen=True, slots=True)
 class Edit:
-    """The changed keys of an object. ``files`` holds the edit, or is None if only the cluster shows it."""
+    """The edit of one object.
+
+    Attributes:
+        keys: The changed data keys or top-level spec fields.
+        files: The files that contain the edit; None if the edit is visible only in the cluster.
+
+    """
 
     keys: frozenset[str] = frozenset()
     files: Files = frozenset()

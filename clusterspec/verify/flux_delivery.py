@@ -1,4 +1,13 @@
-"""Determines whether each Flux Kustomization and HelmRelease has applied a change, and if not, why."""
+"""Determines whether each Flux Kustomization and HelmRelease has applied a change, and if not, why.
+
+A `Delivery` is the sync state of one GitOps object. Its stage is, for example, "applied", "failed", "behind" (the
+change will be picked up later) or "held" (waiting will not help, as with a suspended object). The predicate
+``wanted`` tells whether a commit contains the change that ``clusterspec verify`` is checking.
+
+A `Content` describes the files that an object takes from its source: ``ways`` are the chains of sources that carry
+the change, and ``reading`` holds all input files. A `Setting` is an edited ConfigMap or Secret that provides
+post-build substitution variables. A lag is a (stage, reason) pair that explains a delay.
+"""
 
 from __future__ import annotations
 
@@ -40,7 +49,7 @@ def deliveries(
     tracked_files = {
         file for delivery in all_deliveries if delivery.object not in pinned for file in delivery.files or ()
     }
-    # A consumer pinned to a tag or another branch is expected to lag behind those that track this branch.
+    # An object pinned to a tag or another branch is expected to lag behind those that track this branch.
     all_deliveries = [
         replace(delivery, files=delivery.files - tracked_files)
         if delivery.object in pinned and delivery.files
@@ -56,6 +65,7 @@ def deliveries(
 
 
 def _is_pinned(inputs: Inputs, content: Content) -> bool:
+    """Whether all sources that could carry the change track a tag or another branch."""
     return {inputs.progress.classify_source(chain.links[0]) for chain in content.ways} == {"elsewhere"}
 
 
@@ -134,6 +144,7 @@ def _apply_change(inputs: Inputs, delivery: Delivery) -> Delivery:
 
 
 def _may_use(change: Change, content: Content, setting: Setting) -> bool:
+    """Whether a Kustomization's manifests may refer to one of the edited substitution variables."""
     if content.reading is None or ANY in setting.edit.keys:
         return True
     return not content.reading.files.isdisjoint(change.find_variable_users(setting.edit.keys))
@@ -144,7 +155,7 @@ def _describe_stale_input(
 ) -> str:
     """Describe an input that changed without triggering a reconciliation, or return ""."""
     source, reconciled_at = flux.Source(inputs.snapshot.get(kustomization.source)), kustomization.reconciled
-    # A composed source may report the revision of a part that did not change.
+    # A source that combines several others may report the revision of one that did not change.
     is_composed = commit_of(source.revision) and any(chain.route for chain in content.ways)
     if is_composed and source.fetched and (reconciled_at is None or reconciled_at < source.fetched):
         return f"the new content of {kustomization.source}"

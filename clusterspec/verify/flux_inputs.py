@@ -1,4 +1,11 @@
-"""Works out which parts of a change affect each Kustomization and HelmRelease."""
+"""Works out which parts of a Git change affect each Flux Kustomization and HelmRelease.
+
+Such an object (a consumer) is affected by changed files in its source, by edits of its own or its source's spec, and
+by edits of the ConfigMaps and Secrets that it reads. A source chain is the sequence of Flux sources that files pass
+through, such as GitRepository and HelmChart. Its first source is "foreign" if it tracks another repository, and
+"elsewhere" if it tracks another branch or a tag. A `Lag` is a (stage, reason) pair that explains a delay: "behind"
+resolves with time, whereas "held" and "failed" do not.
+"""
 
 from __future__ import annotations
 
@@ -23,8 +30,10 @@ from clusterspec.verify.flux_sources import Lag, Progress, SourceChain
 class Content:
     """The files that a Kustomization or HelmRelease takes from its source.
 
-    ``changed`` pairs each source chain from the commit's repository with its changed files. ``reading`` holds all
-    input files, or None if they are unknown or partly come from another repository.
+    Attributes:
+        changed: Each source chain that starts at the commit's repository, paired with its changed files.
+        reading: All input files; None if they are unknown or partly come from another repository.
+
     """
 
     changed: tuple[tuple[SourceChain, Files], ...] = ()
@@ -43,7 +52,15 @@ class Content:
 
 @dataclass(frozen=True, slots=True)
 class Setting:
-    """A ConfigMap or a Secret that the change has edited. written: when, if that is known."""
+    """A ConfigMap or Secret that the change has edited.
+
+    Attributes:
+        object: The ConfigMap or Secret.
+        edit: The changed keys, and the files that changed them.
+        written: When the object was last updated in the cluster, if known.
+        applier: The Flux object that applies it, if known.
+
+    """
 
     object: Ref
     edit: Edit
@@ -69,7 +86,7 @@ class Inputs:
         }
 
     def content(self, source: Ref, places: Sequence[str]) -> Content:
-        """Return the part of the change that affects these folders and files of a source."""
+        """Return the part of the change that affects the folders and files at the paths ``places`` in a source."""
         all_chains = [*flux_sources.find_source_chains(self.snapshot, source)]
         own_chains = [
             chain for chain in all_chains if self.progress.classify_source(chain.links[0]) != "foreign"

@@ -1,4 +1,8 @@
-"""Detects changes that a Kustomization did not apply although it reports success for the revision."""
+"""Detects changes that a Kustomization did not apply although it reports success for the revision.
+
+``clusterspec verify`` must not report such a change as applied. The Kustomization's sync state (its `Delivery`) is
+therefore set to "held", which means that waiting longer will not help.
+"""
 
 from __future__ import annotations
 
@@ -23,7 +27,7 @@ _AFFIXES = ("namePrefix", "nameSuffix")
 def hold_if_incomplete(inputs: Inputs, delivery: Delivery, unread: Collection[str]) -> Delivery:
     """Mark a delivery as held if Flux ignored a new file or an edited object, or kept a deleted object.
 
-    ``unread`` holds the changed files that no consumer uses.
+    ``unread`` holds the changed files that no Kustomization or HelmRelease uses.
     """
     content = inputs.contents.get(delivery.object)
     if delivery.stage != "applied" or content is None or content.reading is None:
@@ -71,20 +75,20 @@ class _ChangedObjects:
     """The objects of a Kustomization whose manifests are in the changed files."""
 
     def __init__(self, inputs: Inputs, applier: Ref, files: frozenset[str], reading: BuildInputs) -> None:
-        self._snapshot, self._change, self._reading = inputs.snapshot, inputs.change, reading
-        self._item, self._files = inputs.snapshot.get(applier), files
-        self._live = appliers.list_applied_objects(inputs.snapshot, applier, self._item)
-        self._before = self._manifests(self._change.since, files | reading.dropped)
-        self._now = self._manifests(self._change.commit, files - reading.dropped)
+        self._snapshot, self._change, self._build_inputs = inputs.snapshot, inputs.change, reading
+        self._kustomization, self._files = inputs.snapshot.get(applier), files
+        self._live = appliers.list_applied_objects(inputs.snapshot, applier, self._kustomization)
+        self._old_manifests = self._manifests(self._change.since, files | reading.dropped)
+        self._new_manifests = self._manifests(self._change.commit, files - reading.dropped)
 
     def find_unpruned(self) -> Iterator[str]:
         """Yield the objects that were removed from Git but still exist."""
         inventory, prunes = (
-            appliers.inventory(self._item),
-            table(self._item, "spec").get("prune") is not False,
+            appliers.inventory(self._kustomization),
+            table(self._kustomization, "spec").get("prune") is not False,
         )
         orphans = [ref for ref in self._live if ref not in inventory] if inventory else []
-        removed = self._before.keys() - self._now.keys()
+        removed = self._old_manifests.keys() - self._new_manifests.keys()
         for ref in {ref for kind, name in removed for ref in self._match_objects(orphans, kind, name)}:
             if not prunes:
                 yield str(ref)
@@ -93,8 +97,8 @@ class _ChangedObjects:
 
     def find_skipped(self) -> Iterator[str]:
         """Yield added or edited objects that Flux skips because of a label or annotation, in Git or live."""
-        for (kind, name), manifests in self._now.items():
-            before = [*map(_strip_flux_metadata, self._before.get((kind, name), ()))]
+        for (kind, name), manifests in self._new_manifests.items():
+            before = [*map(_strip_flux_metadata, self._old_manifests.get((kind, name), ()))]
             for manifest in (
                 candidate for candidate in manifests if _strip_flux_metadata(candidate) not in before
             ):
@@ -113,13 +117,13 @@ class _ChangedObjects:
 
         Flux does not write a skip annotation to an existing object, so it may be visible only in Git.
         """
-        yield {"metadata": table(self._item, "spec", "commonMetadata")}
+        yield {"metadata": table(self._kustomization, "spec", "commonMetadata")}
         commit = self._change.commit
         declaring_files = [
             file for file in self._files if (kind, name) in self._change.list_declared_objects(commit, file)
         ]
-        root = posixpath.normpath(str(table(self._item, "spec").get("path") or ".")).strip("./")
-        for file in self._reading.files - self._reading.dropped:
+        root = posixpath.normpath(str(table(self._kustomization, "spec").get("path") or ".")).strip("./")
+        for file in self._build_inputs.files - self._build_inputs.dropped:
             folder, base = posixpath.split(file)
             if base in KUSTOMIZATIONS and (
                 folder == root or any(path.startswith(f"{folder}/") for path in declaring_files)
@@ -150,7 +154,7 @@ class _ChangedObjects:
         return [ref for ref in matches if ref.namespace == namespace] or matches
 
     def _has_name_affix(self) -> bool:
-        files = (file for file in self._reading.files if posixpath.basename(file) in KUSTOMIZATIONS)
+        files = (file for file in self._build_inputs.files if posixpath.basename(file) in KUSTOMIZATIONS)
         commits = (self._change.since, self._change.commit)
         read = (
             manifest
@@ -158,7 +162,7 @@ class _ChangedObjects:
             for commit in commits
             for manifest in self._change.manifests(commit, file)
         )
-        return any(manifest.get(key) for manifest in (table(self._item, "spec"), *read) for key in _AFFIXES)
+        return any(manifest.get(key) for manifest in (table(self._kustomization, "spec"), *read) for key in _AFFIXES)
 
 
 def _strip_flux_metadata(manifest: JsonObject) -> JsonObject:

@@ -1,4 +1,12 @@
-"""Tracks the HelmReleases that a change affects. The logic follows the source of helm-controller 1.6."""
+"""Tracks the HelmReleases that a change affects. The logic follows the source of helm-controller 1.6.
+
+A `Delivery` is the sync state of one GitOps object. Its stage is, for example, "applied", "failed", "behind" (the
+change will be picked up later) or "held" (waiting will not help, as with a suspended object).
+
+Each ``_check_*`` function returns a `Lag`, a (stage, reason) pair, or None if it finds no delay. `Derived` wraps the
+chart's source object, and its ``maker`` is the upstream object that it is built from. A `Setting` is an edited
+ConfigMap or Secret in ``valuesFrom``.
+"""
 
 from __future__ import annotations
 
@@ -93,7 +101,7 @@ def _check_release(
         if setting.written and not (last_attempt and last_attempt >= setting.written):
             command = f"flux reconcile helmrelease {ref.name} -n {ref.namespace}"
             return "behind", f"it has made no release with the new values of {setting.object} (`{command}`)"
-    # A generated artifact may report the revision of a part that did not change.
+    # An artifact generated from several sources may report the revision of one that did not change.
     is_revision_reliable = (
         release.chart.kind != "ExternalArtifact" or not content.files or chart.revision.endswith(chart.digest)
     )

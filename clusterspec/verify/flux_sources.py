@@ -1,4 +1,10 @@
-"""Follows a commit through chains of Flux sources, and finds where it is delayed."""
+"""Follows a commit through chains of Flux sources, and finds where it is delayed.
+
+A source can be built from others: a HelmChart from a GitRepository, a GitRepository from its includes, or an
+ExternalArtifact by an ArtifactGenerator. `Derived.maker` is the upstream source or generator. A `Lag` is a (stage,
+reason) pair that explains a delay: "behind" resolves with time, whereas "held" and "failed" do not. The predicate
+``wanted`` tells whether a commit contains the change that ``clusterspec verify`` is checking.
+"""
 
 from __future__ import annotations
 
@@ -26,7 +32,13 @@ Lag = tuple[Stage, str]
 
 @dataclass(frozen=True, slots=True)
 class SourceChain:
-    """A chain of sources: the one that fetches, any that copy or package, and the one a consumer uses."""
+    """The Flux sources through which files travel from a repository to a Kustomization or HelmRelease.
+
+    Attributes:
+        links: The sources in order, from the root source that fetches the repository to the source that is used.
+        route: The copy operations that relocate the files on the way.
+
+    """
 
     links: tuple[Ref, ...]
     route: Route = ()
@@ -85,19 +97,19 @@ class Progress:
     ) -> None:
         self._snapshot, self._wanted, self._change = snapshot, wanted, change
         self._sources = {source.name: source for source in all_sources}
-        self._reached = [source for source in all_sources if wanted and any(map(wanted, source.commits))]
+        self._sources_with_commit = [source for source in all_sources if wanted and any(map(wanted, source.commits))]
 
     def classify_source(self, root: Ref) -> Standing:
         """Return how a root source relates to the commit."""
         source, history = self._sources.get(str(root)), self._change.history
         if source is None or self._wanted is None:
             return "foreign"
-        if source in self._reached:
+        if source in self._sources_with_commit:
             return "has it"
         url = source.address.partition(" ")[0]
         same_repository = [
             other
-            for other in self._reached
+            for other in self._sources_with_commit
             if other.address.partition(" ")[0] == url or not set(other.commits).isdisjoint(source.commits)
         ]
         # Shared commits identify a repository better than its URL, which differs for a mirror or a Service.
@@ -106,8 +118,8 @@ class Progress:
             and self._change.files is not None
             and any(map(history.resolve_commit, source.commits[:1]))
         ):
-            same_repository = self._reached
-        elif not same_repository and (self._reached or self._change.files is not None):
+            same_repository = self._sources_with_commit
+        elif not same_repository and (self._sources_with_commit or self._change.files is not None):
             return "foreign"
         pushed = history.list_remote_tips(source.branch) if history and source.branch else ()
         is_on_its_branch = any(map(self._wanted, pushed)) or any(

@@ -1,4 +1,8 @@
-"""``nightly --gate``: run the nightly scenarios before and after an upgrade, and compare the results."""
+"""``nightly --gate``: run the nightly scenarios before and after an upgrade, and compare the results.
+
+The "before" step saves the id of its run in the nightly state file (``config.memory``). The "after" step runs the
+same selection of scenarios (the profile) and advises whether to keep or undo the upgrade.
+"""
 
 from __future__ import annotations
 
@@ -38,7 +42,7 @@ def run(config: NightlyConfig, step: str) -> command.Result:
 
 
 def run_before_upgrade(config: NightlyConfig) -> tuple[Outcome, str]:
-    """Run the profile and remember the run. Scenarios may be red, but they must have been observed."""
+    """Run the scenarios and save the run's id as the baseline. Scenarios may fail, but the run must finish."""
     then, error = _run_profile(config)
     if then is None:
         return Outcome.UNKNOWN, f"do not upgrade: {error}"
@@ -48,7 +52,7 @@ def run_before_upgrade(config: NightlyConfig) -> tuple[Outcome, str]:
 
 
 def run_after_upgrade(config: NightlyConfig) -> tuple[Outcome, str]:
-    """Run the profile again, and compare it with the remembered run."""
+    """Run the scenarios again, and compare the results with the run from before the upgrade."""
     name = memory.read(config.memory).gate
     try:
         then = store.load(store.run_folder(config.out, name))
@@ -61,7 +65,7 @@ def run_after_upgrade(config: NightlyConfig) -> tuple[Outcome, str]:
 
 
 def evaluate_upgrade(then: Run, now: Run) -> tuple[Outcome, str]:
-    """Compare two runs as ``verify`` does, and advise whether to keep the upgrade."""
+    """Compare the runs before (``then``) and after (``now``) an upgrade, and advise whether to keep it."""
     comparison, judged = Comparison.of_repetition(then), evaluate_run(now)
     verification = verdict.compare(comparison, [digest(now, judged)], now.scenarios)
     if verification.colour == "red":

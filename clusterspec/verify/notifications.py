@@ -1,6 +1,6 @@
-"""Sends a verification's verdict through the nightly notification channels.
+"""Sends the result of ``clusterspec verify`` to the notification channels configured for nightly runs.
 
-The heartbeat and metrics are not updated, because that would hide that the nightly runs have stopped.
+The nightly heartbeat and metrics are not updated, because that would hide that the nightly runs have stopped.
 """
 
 from __future__ import annotations
@@ -24,10 +24,17 @@ _KINDS = {"red": apprise.NotifyType.FAILURE, "green": apprise.NotifyType.SUCCESS
 def announce(
     inventory: Inventory, verification: Verification, body: str, key: Callable[[str], Secret]
 ) -> Iterator[str]:
-    """Send a notification, and keep an issue open for each new finding.
+    """Send a notification, open a tracker issue for each new problem, and close the issues of resolved ones.
 
-    A green verdict is sent only if it resolved something. ``key`` reads a secret from ``[credentials]`` by name.
-    Yields an error message for each channel that fails.
+    A passing ("green") result is sent only if it resolved a problem. Yields an error message for each channel that
+    fails.
+
+    Args:
+        inventory: The cluster's configuration, including the notification channels.
+        verification: The result. Its ``place`` names the cluster and commit, and ``mended`` lists resolved problems.
+        body: The text of the notification.
+        key: Reads a secret from ``[credentials]`` by name.
+
     """
     settings, title = inventory.nightly, f"{verification.place}: {verification.summary}"
     if (name := settings.notifications) and (verification.colour != "green" or verification.mended):

@@ -1,4 +1,8 @@
-"""Summarizes in one line what a verification checked and what it skipped."""
+"""Summarizes in one line what ``clusterspec verify`` checked and what it skipped.
+
+The `promises` module holds the ids of the website and alert scenarios. A `NotJudged` entry describes something that
+was not checked.
+"""
 
 from __future__ import annotations
 
@@ -54,7 +58,10 @@ def _join_words(words: Iterable[str]) -> str:
 
 
 def _get_checked_hosts(result: Scenario | None) -> set[str]:
-    """Return the hosts that a scenario checked. `check` records each separately; `run` records one list."""
+    """Return the hosts that a scenario checked.
+
+    ``clusterspec check`` records one observation per host, whereas ``clusterspec run`` records a single list.
+    """
     observations = (
         [observation for step in result.steps for observation in step.observations] if result else []
     )

@@ -24,10 +24,12 @@ _KINDS = {
 
 
 class Poller:
-    """A callable that takes a partial, unredacted snapshot. Use only its names, stages and revisions.
+    """A callable that takes a snapshot of only the GitOps objects and workloads.
+
+    Secrets are not redacted from this snapshot, so report only object names, sync states and revisions from it.
 
     Attributes:
-        forbidden: the kinds that the user may not list.
+        forbidden: The kinds that the user may not list.
 
     """
 

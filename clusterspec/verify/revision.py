@@ -82,7 +82,11 @@ class Target:
     def find_newly_fetched(
         cls, sources: Iterable[Source], history: History, tried: Collection[str]
     ) -> Target | None:
-        """Return a fetched commit that descends from one in ``tried``, if the checkout has it."""
+        """Return a commit that the cluster has fetched since the previous run, if the checkout has it.
+
+        ``tried`` holds the commits that the cluster had attempted to apply by then. The result descends from one of
+        them.
+        """
         fetched = (commit for source in sources for commit in source.commits[:1] if commit not in tried)
         newer = (commit for commit in fetched if any(history.contains(commit, old) for old in tried))
         return next((cls(commit, history) for commit in newer), None)

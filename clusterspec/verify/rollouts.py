@@ -1,4 +1,8 @@
-"""Finds rollouts, Jobs and Helm releases that are still in progress."""
+"""Finds rollouts, Jobs and Helm releases that are still in progress.
+
+``clusterspec verify`` waits for these before it reports. Temporary objects created by test scenarios ("scratch"
+objects) are ignored.
+"""
 
 from __future__ import annotations
 

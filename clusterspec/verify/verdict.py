@@ -1,4 +1,12 @@
-"""Decides the verdict on a change: red only for new problems, green only if the cluster has settled."""
+"""Decides the result of ``clusterspec verify``: red (failed), green (passed) or unknown.
+
+Findings are compared with the baseline, the last saved run before the change. Only a new problem or a failed command
+makes the result red. Green requires that the cluster has settled: all syncs and rollouts have finished.
+
+A `Digest` is the summary of one run. Besides problems and warnings, it lists ``unobserved`` entries (scenarios with
+an unknown result), ``flaws`` (errors of the run itself) and ``gaps`` (things that were not checked). A problem's age
+is "new", "still there" (also in the baseline) or "older" (not in the baseline, but not caused by the change).
+"""
 
 from __future__ import annotations
 
@@ -120,8 +128,16 @@ def _format_causes(causes: Sequence[Cause]) -> list[str]:
 class Evidence:
     """The inputs to a verdict.
 
-    ``digests`` summarize the check and the scenario run, if any. ``starts`` returns the objects at which a scenario's
-    dependency path begins. ``left_out`` lists affected scenarios that were not run.
+    Attributes:
+        look: The last observation of the cluster.
+        digests: The summaries of the health check and, if there was one, of the scenario run.
+        scenarios: The results of all scenarios.
+        history: The Git checkout of the cluster's repository.
+        target: The commit under verification, if any.
+        failed_command: The error of the verified command; "" if it succeeded or there was none.
+        starts: Returns the objects that a scenario directly depends on.
+        left_out: The scenarios that the change affects but that were not run.
+
     """
 
     look: ClusterObservation

@@ -1,4 +1,10 @@
-"""Waits until the cluster has settled after a change, or until the change cannot succeed."""
+"""Waits until the cluster has settled after a change, or until the change cannot succeed.
+
+This is the waiting loop of ``clusterspec verify``. The cluster has settled when no GitOps sync or rollout is in
+progress. The target is the commit to wait for, and the baseline is the last saved run before the change. A `Delivery`
+is the sync state of one GitOps object. Its stage is, for example, "applied", "failed", "behind" (the change will be
+picked up later) or "held" (waiting will not help, as with a suspended object).
+"""
 
 from __future__ import annotations
 
@@ -121,7 +127,7 @@ class Watch:
         self._progress: object = None
         self._quiet_since = 0.0
         self._fetched_at: float | None = None
-        self._moved_at: dict[str, float] = {}
+        self._last_in_progress_at: dict[str, float] = {}
         self._failed_at: dict[str, float] = {}
 
     def settle(
@@ -160,7 +166,7 @@ class Watch:
         now = self._clock.now()
         self._fetched_at = now if self._fetched_at is None else self._fetched_at
         moving = self._find_in_progress(polled, observation.stuck if observation else ())
-        self._moved_at.update(dict.fromkeys(moving, now))
+        self._last_in_progress_at.update(dict.fromkeys(moving, now))
         if (progress := self._progress_of(polled)) != self._progress:
             self._progress, self._quiet_since = progress, now
         is_quiet = now - self._quiet_since >= HOLD_SECONDS
@@ -264,7 +270,7 @@ class Watch:
             **{str(ref): reason for ref, reason in starting if self._any_start or comparison.touches(ref)},
             **self._find_in_progress(snapshot, stuck, is_fetched=not unfetched),
         }
-        self._moved_at.update(dict.fromkeys(pending, self._clock.now()))
+        self._last_in_progress_at.update(dict.fromkeys(pending, self._clock.now()))
         pending |= self._find_unlisted_kinds(snapshot, comparison)
         deliveries = self._list_deliveries(snapshot, stuck)
         observation = ClusterObservation(
@@ -292,10 +298,14 @@ class Watch:
         }
 
     def _may_recover(self, observation: ClusterObservation, cause: Cause) -> bool:
-        """Whether a failure may still recover. After waiting for a dependency, back-off can last as long again."""
+        """Whether a failure may still recover.
+
+        An object that had to wait for a dependency may be in exponential back-off, so it gets the same time again
+        after the other objects have finished.
+        """
         now, own_objects = self._clock.now(), {cause.object, *cause.effects}
         others_ended = max(
-            (at for name, at in self._moved_at.items() if name not in own_objects), default=None
+            (at for name, at in self._last_in_progress_at.items() if name not in own_objects), default=None
         )
         if others_ended is not None and now < 2 * others_ended - (self._fetched_at or others_ended):
             return True

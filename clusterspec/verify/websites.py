@@ -1,4 +1,7 @@
-"""Checks the websites after a change, and retries while a new failure may be transient."""
+"""Checks the websites for ``clusterspec verify``, and retries while a new failure may be transient.
+
+A failure is new if it is attributed to the change, compared with the last run before it (`Comparison.earlier`).
+"""
 
 from __future__ import annotations
 
@@ -12,9 +15,9 @@ from clusterspec.verify.comparison import Comparison
 from clusterspec.verify.watch import ClusterObservation
 
 _ROLLOUT_TIMEOUTS = Timeouts(within=10, every=3)
-"""A proxy learns of new pods a moment after they are ready."""
+"""Retry period for existing hosts, in seconds. A proxy learns of new pods a moment after they are ready."""
 _NEW_HOST_TIMEOUTS = Timeouts(within=180, every=10)
-"""A DNS controller publishes a new hostname within a minute, and resolvers cache its earlier absence."""
+"""Retry period for new hosts. Publishing a DNS record takes up to a minute, and resolvers cache its absence."""
 
 
 def check_until_stable(

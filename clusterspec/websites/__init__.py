@@ -1,1 +1,1 @@
-"""Check a cluster's published hosts as an anonymous visitor, and trace any failures."""
+"""Checks the hostnames of a cluster's Ingresses and routes as an anonymous client, and diagnoses failures."""

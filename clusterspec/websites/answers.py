@@ -1,4 +1,13 @@
-"""Check that the application itself responds for every published host at every IP address."""
+"""Check that the application itself responds for every published host at every IP address.
+
+A `Survey` caches the DNS and HTTP results of the cluster's hosts. Each result is `Kept` (the check passed),
+`Undecided` (it could not be performed) or a `Finding`. A `Visit` is the result of contacting one IP address. A `Path`
+is one rule of an Ingress or route: its ``sample`` is a URL path that matches it, and its ``guards`` are the access
+controls that the proxy enforces.
+
+After a failure, the request is repeated directly at a pod to tell application errors from proxy errors. A suspect is
+a possible but unconfirmed cause.
+"""
 
 from __future__ import annotations
 
@@ -239,7 +248,7 @@ def _evaluate_suspects(snapshot: Snapshot, failure: FailedRequest, *, pod_answer
             yield replace(cause, suspect=not (pod_answers and failure.symptom == "timeout"))
         elif pod_answers and not guards.isdisjoint(link.subject for link in cause.path[:-1]):
             yield replace(cause, suspect=False)
-        # Any word of the proxy's settings may read like the name of a Service.
+        # A missing Service is only inferred from the proxy's settings, where any word may look like a Service name.
         elif not (pod_answers and cause.rule is NOT_FOUND and cause.object.kind == "Service"):
             yield replace(cause, suspect=True)
 

@@ -1,4 +1,7 @@
-"""Fetch a page like a browser without a session, following redirects among the published hosts."""
+"""Fetch a page like a browser without a session, following redirects among the published hosts.
+
+A published host is a hostname of one of the cluster's Ingresses or routes.
+"""
 
 from __future__ import annotations
 
@@ -31,9 +34,12 @@ _MIN_SIMILARITY = 0.4
 
 
 def browse(endpoint: Endpoint, path: str, address_of: AddressOf) -> Answer:
-    """Request a path, and follow its redirects up to a sign-in, a foreign host, or a request that was made before."""
+    """Request a path and follow its redirects.
+
+    Stop at a login on another host, at a host that the cluster does not publish, or at a repeated request.
+    """
     browser = _Browser(endpoint, path, address_of)
-    last = redirects.last_hop(endpoint.url(path), browser.ask, browser.turn_to, requests=MAX_REDIRECTS + 1)
+    last = redirects.last_hop(endpoint.url(path), browser.send_request, browser.prepare_redirect, requests=MAX_REDIRECTS + 1)
     if not isinstance(last, NetworkFailure):
         page = replace(Page.at(last), url=browser.url)
         return replace(page, repeats=True) if last.target and (browser.repeats or page.loops) else page
@@ -48,7 +54,11 @@ def browse(endpoint: Endpoint, path: str, address_of: AddressOf) -> Answer:
 class _Browser:
     """Tracks cookies per host and the endpoint of the next request. Performs no DNS lookups.
 
-    page: the last page that redirected. repeats: the last request was made before with the same cookies.
+    Attributes:
+        endpoint: The host, address and port of the next request.
+        page: The last page that redirected.
+        repeats: Whether the last request had been sent before with the same cookies, which indicates a loop.
+
     """
 
     def __init__(self, endpoint: Endpoint, path: str, address_of: AddressOf) -> None:
@@ -62,7 +72,7 @@ class _Browser:
     def url(self) -> str:
         return self.endpoint.url(self._path)
 
-    def ask(self, _url: str) -> Response | NetworkFailure:
+    def send_request(self, _url: str) -> Response | NetworkFailure:
         cookies = self._cookies.setdefault(self.endpoint.name, {})
         cookie_header = "; ".join(f"{name}={value}" for name, value in cookies.items())
         self.repeats = (self.url, cookie_header) in self._requests
@@ -74,7 +84,7 @@ class _Browser:
             cookies.update(_COOKIE.findall(response.headers.get("set-cookie", "")))
         return response
 
-    def turn_to(self, hop: redirects.Hop[Response]) -> bool:
+    def prepare_redirect(self, hop: redirects.Hop[Response]) -> bool:
         """Point the next request at a redirect's target; return whether the redirect should be followed."""
         self.page, target, current = replace(Page.at(hop), url=self.url), urlsplit(hop.target), self.endpoint
         if self.repeats or self.page.loops:

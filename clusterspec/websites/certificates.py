@@ -1,4 +1,8 @@
-"""Check that a host presents a valid certificate that is not about to expire, at every IP address."""
+"""Check that a host presents a valid certificate that is not about to expire, at every IP address.
+
+A `Survey` caches the DNS and HTTP results of the cluster's hosts. Each result is `Kept` (the check passed),
+`Undecided` (it could not be performed) or a `Finding`.
+"""
 
 from __future__ import annotations
 
@@ -41,17 +45,20 @@ def check_certificates(survey: Survey, host: PublishedHost) -> Iterator[Result]:
     elif not handshakes:
         yield Undecided(host.name, "the host does not use TLS")
     for endpoint, handshake in handshakes.items():
-        is_alone = any(
+        has_better_elsewhere = any(
             other.verified and other.not_after > handshake.not_after for other in handshakes.values()
         )
-        is_alone |= not handshake.verified and any(other.verified for other in handshakes.values())
-        yield from _check_handshake(survey, host, endpoint, handshake, is_alone=is_alone)
+        has_better_elsewhere |= not handshake.verified and any(other.verified for other in handshakes.values())
+        yield from _check_handshake(survey, host, endpoint, handshake, has_better_elsewhere=has_better_elsewhere)
 
 
 def _check_handshake(
-    survey: Survey, host: PublishedHost, endpoint: Endpoint, handshake: Handshake, *, is_alone: bool
+    survey: Survey, host: PublishedHost, endpoint: Endpoint, handshake: Handshake, *, has_better_elsewhere: bool
 ) -> Iterator[Result]:
-    """Check one address's certificate. `is_alone` means that another address has a better certificate."""
+    """Check the certificate served at one address.
+
+    If another address of the host serves a better certificate, a problem is attributed to this address only.
+    """
     snapshot, now = survey.snapshot, datetime.now(UTC)
     failure = FailedRequest(host, endpoint, front_page(host)[0] or host.served[0], str(handshake), "tls")
     declared = _find_certificates(snapshot, host.name)
@@ -60,8 +67,8 @@ def _check_handshake(
     is_for_own_clients = failure.path.protocol == "tls" or (
         is_private(endpoint.address) and any(_has_private_issuer(snapshot, ref) for ref in declared)
     )
-    is_usable = handshake.verified or (is_current and is_for_own_clients and not is_alone)
-    subject = Ref("Address", "", endpoint.address) if is_alone else Ref("Host", "", host.name)
+    is_usable = handshake.verified or (is_current and is_for_own_clients and not has_better_elsewhere)
+    subject = Ref("Address", "", endpoint.address) if has_better_elsewhere else Ref("Host", "", host.name)
     if not is_usable:
         reason = (
             handshake.why_not
@@ -76,8 +83,8 @@ def _check_handshake(
                 "Serve the full certificate chain. For a private CA, set cluster.ca_file in inventory.toml."
             )
             cause = replace(cause, remediation=advice)
-        causes = [] if is_alone else requests.find_object_causes(snapshot, failure)
-        affects = () if is_alone else (host.name,)
+        causes = [] if has_better_elsewhere else requests.find_object_causes(snapshot, failure)
+        affects = () if has_better_elsewhere else (host.name,)
         yield from (
             replace(cause, affects=affects) for cause in causes or [attach_request_path(cause, failure)]
         )

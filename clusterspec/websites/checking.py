@@ -1,4 +1,9 @@
-"""Evaluate the host and alert scenarios of ``clusterspec check --network`` without pytest."""
+"""Evaluate the host and alert scenarios of ``clusterspec check --network`` without pytest.
+
+The results are returned as scenario records, so that reports treat them like those of a pytest run. `promises` holds
+the scenario ids, and `checks.PROMISES` the website requirements. An `Outcome` lists the hosts that meet a requirement
+(``kept``), the findings, and the hosts that were not checked (``gaps``).
+"""
 
 from __future__ import annotations
 
@@ -47,7 +52,12 @@ def check_websites_and_logins(
 ) -> tuple[Scenario, ...]:
     """Return the website scenario records, then the records for logins and for previously served paths.
 
-    starts: additional login paths, by host. earlier: the previous record of `promises.STILL_SERVED`.
+    Args:
+        survey: The cached DNS and HTTP results of the cluster's hosts.
+        accepted: The findings that the user has accepted, which fail no scenario.
+        starts: Additional paths at which a login starts, by host.
+        earlier: The previous run's record of the URLs that were served (`promises.STILL_SERVED`), if any.
+
     """
     website_records = tuple(check_websites(survey, accepted))
     basic = (result for result in website_records if result.id in {promises.RESOLVE, promises.ANSWER})

@@ -1,4 +1,9 @@
-"""The requirements for published hosts, and the functions that evaluate them."""
+"""Lists the requirements that every website of the cluster must meet, and evaluates them.
+
+A published host is a hostname of an Ingress or route. A `Survey` caches the DNS and HTTP results of these hosts. Its
+`Visitor` defines the machines (vantage points) that send the requests: the user's workstation and, optionally, a
+machine on the internet.
+"""
 
 from __future__ import annotations
 
@@ -31,7 +36,13 @@ _ANY_HOST = "published host"
 
 @dataclass(frozen=True, slots=True)
 class Promise:
-    """A website requirement. judge: yields one host's results. noun: describes the hosts it applies to."""
+    """A website requirement.
+
+    Attributes:
+        judge: Checks one host and yields its results.
+        noun: Describes the hosts that the requirement applies to, for the message "there is no …".
+
+    """
 
     judge: Callable[[Survey, PublishedHost], Iterable[Result]]
     noun: str = _ANY_HOST
@@ -53,7 +64,7 @@ PROMISES: Mapping[str, Promise] = {
 
 
 def outcome(survey: Survey, scenario: str) -> Outcome:
-    """Evaluate one of `PROMISES`. Raises CannotObserve if a vantage point is lost."""
+    """Check one requirement, given by scenario id, on all hosts. Raises CannotObserve if a client is unreachable."""
     # Fill the cached properties first, because the hosts are checked in threads that share them.
     _ = survey.names if PROMISES[scenario].judge is names.check_dns else survey.visits
     results = survey.check_each_host(PROMISES[scenario].judge)

@@ -1,4 +1,9 @@
-"""Find the URLs of published hosts at which a login may start."""
+"""Finds the URLs of the cluster's websites at which an SSO login may start.
+
+An `Entrance` is such a URL together with the login that an anonymous client found there. A route rule's ``sample`` is
+a URL path that matches the rule. `offers.rank` is non-zero for URLs that look like login endpoints rather than
+ordinary pages.
+"""
 
 from __future__ import annotations
 
@@ -24,9 +29,10 @@ def addresses(hosts: Mapping[str, PublishedHost]) -> dict[str, Ref]:
 
 
 def websites(entrances: Collection[Entrance], provider: str) -> list[Entrance]:
-    """Return the first entrance of each host whose login leads to a provider.
+    """Return the first login URL of each host that uses the given identity provider.
 
-    A proxy that receives other hosts' callbacks is excluded, because it may have no application behind it.
+    An authentication proxy that receives other hosts' OIDC callbacks is excluded, because it may have no application
+    behind it.
     """
     using_provider = [entrance for entrance in entrances if entrance.provider == provider]
     callbacks = ((entrance.host, entrance.request) for entrance in using_provider)

@@ -2,6 +2,9 @@
 
 A proxy selects the route by the hostname in the request, regardless of DNS. Each internal host is therefore requested
 at the addresses of the public hosts.
+
+A `Survey` caches the DNS and HTTP results of the cluster's hosts. Each result is `Kept` (the check passed),
+`Undecided` (it could not be performed) or a `Finding`. A vantage point is the machine that sends a request.
 """
 
 from __future__ import annotations

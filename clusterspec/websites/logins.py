@@ -1,4 +1,11 @@
-"""Check that every path protected by a policy, middleware or annotation requires a login."""
+"""Check that every path protected by a policy, middleware or annotation requires a login.
+
+A `Survey` caches the DNS and HTTP results of the cluster's hosts. Each result is `Kept` (the check passed),
+`Undecided` (it could not be performed) or a `Finding`. A `Path` is one rule of an Ingress or route: its ``sample`` is
+a URL path that matches it, and its ``guards`` are the access controls that the proxy enforces. A `Barrier` says
+whether a response withheld the content: ``evidence`` is set if it certainly did, and ``doubt`` if the response could
+be either a login page or the content.
+"""
 
 from __future__ import annotations
 
@@ -49,7 +56,7 @@ def check_login_required(survey: Survey, host: PublishedHost) -> Iterator[Result
 
 
 def _find_bypassed_rule(host: PublishedHost, path: Path) -> Path | None:
-    """Return the protected rule that would get the requests of an unprotected one with the same Service."""
+    """Return the protected rule that an unprotected rule bypasses: it covers the same path and Service."""
     covering_rules = (
         protected
         for protected in host.protected

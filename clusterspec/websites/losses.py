@@ -1,6 +1,11 @@
 """Check that everything that was served in the previous run is still served.
 
 A host or path that has no route any more, and that nothing links to, is assumed to be removed on purpose.
+
+A `Served` entry records the state of one aspect of a URL: the page, its scripts and style sheets ("files"), its login
+or its OIDC callback. The main states are "open" (served without a login), "login", "refused" (HTTP 403), "answers"
+(an application error), "missing" (HTTP 404) and "fails". ``seen`` describes the response, and ``lost`` is the time at
+which a regression was first noticed.
 """
 
 from __future__ import annotations
@@ -51,7 +56,12 @@ class Compared:
 def compare(survey: Survey, ways: Sequence[Way], before: Sequence[Served], down: Collection[str]) -> Compared:
     """Request every path of the responding hosts and compare the results with the previous run.
 
-    down: hosts to skip, because their failure is already explained.
+    Args:
+        survey: The cached DNS and HTTP results of the cluster's hosts.
+        ways: The login flows that this run has followed.
+        before: The entries that the previous run recorded.
+        down: The hosts to skip, because their failure is already explained.
+
     """
     endpoints = {
         name: endpoint
@@ -60,7 +70,7 @@ def compare(survey: Survey, ways: Sequence[Way], before: Sequence[Served], down:
         for endpoint in survey.answering(host)[:1]
     }
     comparisons = map_concurrently(
-        lambda name: _Host(survey, endpoints[name], ways, before).compared(), endpoints, most=_HOSTS_AT_ONCE
+        lambda name: _Host(survey, endpoints[name], ways, before).compare(), endpoints, most=_HOSTS_AT_ONCE
     )
     snapshot = survey.snapshot
     sees_all = not snapshot.namespace and snapshot.unread.keys().isdisjoint(ROUTE_KINDS)
@@ -81,22 +91,24 @@ def compare(survey: Survey, ways: Sequence[Way], before: Sequence[Served], down:
 
 
 class _Host:
+    """Requests the paths of one host and compares the responses with the previous run."""
+
     def __init__(
         self, survey: Survey, endpoint: Endpoint, ways: Sequence[Way], before: Sequence[Served]
     ) -> None:
         self._survey, self._endpoint, self._host = survey, endpoint, survey.hosts[endpoint.name]
-        self._ways = [way for way in ways if way.entrance.host == endpoint.name]
+        self._login_flows = [way for way in ways if way.entrance.host == endpoint.name]
         self._before = {previous.key: previous for previous in before if previous.host == endpoint.name}
-        self._front = front_page(self._host)[1]
+        self._front_page_path = front_page(self._host)[1]
         self._titles_of_others = {
             previous.title: previous
             for previous in before
             if previous.host != endpoint.name and previous.title
         }
-        self._declared = _declared(self._host)
+        self._routed_paths = _declared(self._host)
         self._now = {entry.key: entry for entry in self._fetch_all()}
 
-    def compared(self) -> Compared:
+    def compare(self) -> Compared:
         taken = self._survey.snapshot.taken
         baseline, findings = dict(self._now), list[Finding]()
         for key, previous in self._before.items():
@@ -118,7 +130,7 @@ class _Host:
         retained = (
             entry
             for entry in baseline.values()
-            if entry.lost or entry.part != "page" or entry.path in self._declared
+            if entry.lost or entry.part != "page" or entry.path in self._routed_paths
         )
         return Compared(
             tuple(retained),
@@ -127,9 +139,9 @@ class _Host:
 
     def _fetch_all(self) -> Iterator[Served]:
         former = (previous.path for previous in self._before.values() if previous.part == "page")
-        for path in dict.fromkeys((*self._declared[:_MAX_PATHS], *former)):
+        for path in dict.fromkeys((*self._routed_paths[:_MAX_PATHS], *former)):
             yield from self._fetch_path(path)
-        for way in self._ways:
+        for way in self._login_flows:
             yield from self._record_login(way)
 
     def _fetch_path(self, path: str) -> Iterator[Served]:
@@ -145,7 +157,7 @@ class _Host:
         yield Served(
             self._host.name, path, "page", state, seen, services, served.hash_title(answer) if is_own else ""
         )
-        if path == self._front and is_own and isinstance(answer, Page):
+        if path == self._front_page_path and is_own and isinstance(answer, Page):
             yield from self._check_assets(answer)
 
     def _classify_response(self, answer: Answer) -> tuple[State, str]:
@@ -169,9 +181,9 @@ class _Host:
         if failures:
             # A working application may refer to a single missing file.
             state: State = "missing" if len(failures) == len(paths) else "unclear"
-            yield Served(self._host.name, self._front, "files", state, failures[0])
+            yield Served(self._host.name, self._front_page_path, "files", state, failures[0])
         elif paths:
-            yield Served(self._host.name, self._front, "files", "open", "they are served")
+            yield Served(self._host.name, self._front_page_path, "files", "open", "they are served")
 
     def _describe_asset_failure(self, path: str) -> str:
         answer = self._survey.page(self._endpoint, path)
@@ -221,9 +233,9 @@ class _Host:
         return Finding.of(NO_LONGER_SERVED, route, message, affects=(previous.host,))
 
     def _compare_page(self, previous: Served, latest: Served, route: Ref) -> Finding | None:
-        url, is_declared = self._endpoint.url(previous.path), previous.path in self._declared
+        url, is_declared = self._endpoint.url(previous.path), previous.path in self._routed_paths
         message = f"{url} returns {latest.seen}; previously: {previous.seen}"
-        down = (previous.host,) if previous.path == self._front else ()
+        down = (previous.host,) if previous.path == self._front_page_path else ()
         if latest.state in _WORSE_STATES.get(previous.state, ()):
             if is_declared:
                 return Finding.of(NO_LONGER_SERVED, route, message, affects=down)
@@ -268,12 +280,12 @@ class _Host:
     def _describe_remaining_use(self, previous: Served) -> str:
         """Describe an unrouted path whose Service still exists and that the front page still requests, or ""."""
         if (
-            previous.path in {"/", *self._declared}
+            previous.path in {"/", *self._routed_paths}
             or previous.state in {"refused", "fails"}
             or not self._is_unrouted_service(previous.services)
         ):
             return ""
-        front = self._survey.page(self._endpoint, self._front or "/")
+        front = self._survey.page(self._endpoint, self._front_page_path or "/")
         if not (isinstance(front, Page) and front.served):
             return ""
         scripts = (
@@ -304,7 +316,7 @@ class _Host:
     def _is_exposed_by_wider_rule(self, previous: Served, latest: Served) -> bool:
         """Whether a wider rule now leads to the same Service, which has a page of its own at the path."""
         page, front = (
-            self._survey.page(self._endpoint, path) for path in (previous.path, self._front or "/")
+            self._survey.page(self._endpoint, path) for path in (previous.path, self._front_page_path or "/")
         )
         if latest.services != previous.services or not (isinstance(page, Page) and isinstance(front, Page)):
             return False

@@ -1,4 +1,8 @@
-"""Check that every published hostname resolves."""
+"""Checks that every hostname of the cluster's Ingresses and routes resolves in DNS.
+
+A `Survey` caches the DNS and HTTP results of the cluster's hosts. Each result is `Kept` (the check passed),
+`Undecided` (it could not be performed) or a `Finding`.
+"""
 
 from __future__ import annotations
 
@@ -18,7 +22,11 @@ from clusterspec.websites.visits import is_internal_only
 
 
 def check_dns(survey: Survey, host: PublishedHost) -> Iterator[Result]:
-    """Yield the result of one host."""
+    """Yield the DNS result of one host.
+
+    A hostname without an address is not reported if the resolver does not respond at all, or if the host is internal
+    and the client may be outside the cluster's private network (not ``at_home``).
+    """
     name = survey.names[host.name]
     vantage_name = name.vantage.name
     resolving = [survey.hosts[other] for other, resolution in survey.names.items() if resolution.addresses]
@@ -39,7 +47,11 @@ def check_dns(survey: Survey, host: PublishedHost) -> Iterator[Result]:
 def _explain_missing_record(
     snapshot: health.Snapshot, host: PublishedHost, observed: str
 ) -> Iterator[Result]:
-    """Explain a missing DNS record. Records come from a route's status address, which unserved routes lack."""
+    """Explain a missing DNS record.
+
+    DNS controllers create records from the address in a route's status. A route that no ingress controller or Gateway
+    accepts has no such address.
+    """
     unaccepted = filter(None, (gateways.check_route_accepted(snapshot, host, route) for route in host.routes))
     findings = [*answers.ingress_class_findings(snapshot, host.name), *(() if host.listeners else unaccepted)]
     for finding in findings:

@@ -1,4 +1,4 @@
-"""The results of checking one requirement on all hosts."""
+"""Result types for checking one website requirement, such as a valid certificate, on all hosts of a cluster."""
 
 from __future__ import annotations
 
@@ -23,8 +23,11 @@ class Kept:
 class Undecided:
     """A host, or one of its addresses, could not be checked.
 
-    why: the reason; hosts with identical text are grouped. blocked: the requirement applies, but something prevented
-    the check.
+    Attributes:
+        host: The hostname.
+        why: The reason. Reports group hosts that have the same reason.
+        blocked: Whether the requirement applies to the host but something prevented the check.
+
     """
 
     host: str
@@ -38,7 +41,14 @@ NO_ANSWER = "the host does not respond"
 
 @dataclass(frozen=True, slots=True)
 class Outcome:
-    """The results of all hosts. findings: each once, with all hosts that it takes down."""
+    """The results of all hosts.
+
+    Attributes:
+        kept: The hosts that meet the requirement.
+        undecided: The hosts that could not be checked.
+        findings: The distinct problems and warnings. Each lists all hosts that it makes unavailable.
+
+    """
 
     kept: tuple[Kept, ...]
     undecided: tuple[Undecided, ...]

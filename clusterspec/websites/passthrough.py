@@ -2,6 +2,10 @@
 
 Each request is compared with a plain request through the proxy, and with the same request sent directly to a pod.
 Requests use a path that no application has, so that nothing is changed.
+
+A `Survey` caches the DNS and HTTP results of the cluster's hosts. Each result is `Kept` (the check passed),
+`Undecided` (it could not be performed) or a `Finding`. A `Path` is one rule of an Ingress or route: its ``sample`` is
+a URL path that matches it, and its ``guards`` are the access controls that the proxy enforces.
 """
 
 from __future__ import annotations
@@ -54,7 +58,7 @@ class _Way:
     path: Path
 
     @property
-    def unused(self) -> str:
+    def probe_path(self) -> str:
         return f"{self.path.sample.rstrip('/')}/{_UNUSED_NAME}"
 
     def failure(self, observed: str) -> FailedRequest:
@@ -96,10 +100,10 @@ def check_encoded_paths(survey: Survey, host: PublishedHost) -> Iterator[Result]
     if isinstance(target := _select_target(survey, host), Undecided):
         yield target
         return
-    plain = exchange.send_request(target.endpoint, f"{target.unused}-a")
+    plain = exchange.send_request(target.endpoint, f"{target.probe_path}-a")
 
     def refusal(code: str) -> Response | NetworkFailure | None:
-        response = exchange.send_request(target.endpoint, f"{target.unused}{code}a")
+        response = exchange.send_request(target.endpoint, f"{target.probe_path}{code}a")
         is_usual = _get_status(response) in {_get_status(plain), HTTPStatus.OK, *_RATE_LIMITS}
         return None if is_usual else response
 
@@ -109,7 +113,7 @@ def check_encoded_paths(survey: Survey, host: PublishedHost) -> Iterator[Result]
     responses = {code: refusal(code) for code in _ENCODED} if refusal("a".join(_ENCODED)) else {}
     refused = {code: response for code, response in responses.items() if response}
     pod = survey.pod(target.endpoint, target.path) if refused else None
-    direct = {code: pod.ask(f"{target.unused}{code}a") for code in refused} if pod else {}
+    direct = {code: pod.ask(f"{target.probe_path}{code}a") for code in refused} if pod else {}
     refused = {
         code: response
         for code, response in refused.items()
@@ -117,7 +121,7 @@ def check_encoded_paths(survey: Survey, host: PublishedHost) -> Iterator[Result]
     }
     if refused:
         yield _report_rejected_encoding(
-            survey, target, plain, refused, is_witnessed=any(map(direct.get, refused))
+            survey, target, plain, refused, is_confirmed_by_pod=any(map(direct.get, refused))
         )
     else:
         yield Kept(host.name, f"{join_with_and(list(_ENCODED))} pass the proxy at {target.endpoint}")
@@ -129,20 +133,20 @@ def _report_rejected_encoding(
     plain: Response,
     refused: Mapping[str, Response | NetworkFailure],
     *,
-    is_witnessed: bool,
+    is_confirmed_by_pod: bool,
 ) -> Result:
     observed = describe_response(next(iter(refused.values())))
     # Envoy Gateway redirects %2F to / by default, which few applications notice.
     only_redirects = all(_get_status(response) in REDIRECTS for response in refused.values())
     # Some application servers reject %2F, %25 or %3B, but none rejects %23.
     is_sure = (
-        is_witnessed or _get_status(refused.get("%23")) == HTTPStatus.BAD_REQUEST
+        is_confirmed_by_pod or _get_status(refused.get("%23")) == HTTPStatus.BAD_REQUEST
     ) and not only_redirects
     codes = join_with_and(list(refused))
     message = (
         f"a path of {target.host.name} with {codes} gets {observed}, and one without gets HTTP {plain.status}"
     )
-    pod_evidence = "its pod accepts the same path" if is_witnessed else "its pod could not be tested directly"
+    pod_evidence = "its pod accepts the same path" if is_confirmed_by_pod else "its pod could not be tested directly"
     subject = _find_proxy_object(survey, target, "encodedCharacters")
     cause = Finding.of(
         ENCODED_PATH_REFUSED, subject, message, pod_evidence, level="problem" if is_sure else "warning"
@@ -181,17 +185,20 @@ def _find_proxy_object(survey: Survey, target: _Way, setting: str) -> Ref:
 
 
 def check_uploads(survey: Survey, host: PublishedHost) -> Iterator[Result]:
-    """Yield whether the proxy passes a large request. A visitor that may not write only announces one."""
+    """Check that the proxy passes a large upload.
+
+    If the check may not send data, only the request headers are sent, which announce the size of the body.
+    """
     if isinstance(target := _select_target(survey, host), Undecided):
         yield target
         return
 
     def announce(endpoint: Endpoint) -> Response | NetworkFailure:
-        return exchange.announce(endpoint, target.unused, UPLOAD_BYTES, _ANNOUNCE_SECONDS)
+        return exchange.announce(endpoint, target.probe_path, UPLOAD_BYTES, _ANNOUNCE_SECONDS)
 
     def send(endpoint: Endpoint) -> Response | NetworkFailure:
         return exchange.send_request(
-            endpoint, target.unused, body=bytes(UPLOAD_BYTES), timeout=_UPLOAD_SECONDS
+            endpoint, target.probe_path, body=bytes(UPLOAD_BYTES), timeout=_UPLOAD_SECONDS
         )
 
     upload = send if survey.visitor.may_write else announce
@@ -265,7 +272,7 @@ def check_websockets(survey: Survey, host: PublishedHost) -> Iterator[Result]:
         yield Undecided(host.name, _BEHIND_A_LOGIN)
     targets = {path: _Way(host, endpoints[0], rule) for path, rule in unguarded[:_MAX_SOCKET_PATHS]}
     pods = {path: survey.pod(target.endpoint, target.path) for path, target in targets.items()}
-    # A forwarded port is closed a second after the pod has answered.
+    # Test the paths concurrently, because closing each port-forward takes a second after the pod has responded.
     results = map_concurrently(
         lambda path: _test_websocket(survey, targets[path], path), targets, most=len(_USUAL_SOCKETS) + 1
     )
