@@ -187,17 +187,21 @@ class _Branches:
 
 def _evaluate_application(ref: Ref, application: argocd.Application, branches: _Branches) -> Delivery:
     change = branches.change
-    followed = [
+    changed_sources = [
         source for source in _list_git_sources(application) if branches.has_change(source.url, source.target)
     ]
-    files = argo_files.find_application_files(application, followed, change) if followed else frozenset[str]()
-    lags = not all(_has_compared(application, source, branches) for source in followed)
+    files = (
+        argo_files.find_application_files(application, changed_sources, change)
+        if changed_sources
+        else frozenset[str]()
+    )
+    lags = not all(_has_compared(application, source, branches) for source in changed_sources)
     stage, reason = application.stage(lags=lags)
-    if stage == "applied" and files and argo_files.is_passed_over(application, followed, change):
+    if stage == "applied" and files and argo_files.is_passed_over(application, changed_sources, change):
         stage, reason = "held", f"its manifest-generate-paths do not cover {join_with_and(sorted(files))}"
-    elif stage == "applied" and followed and files != frozenset():
-        stage, reason = _check_removals_and_hooks(application, followed, files, change)
-    return _build_delivery(ref, application, followed, stage, reason, files)
+    elif stage == "applied" and changed_sources and files != frozenset():
+        stage, reason = _check_removals_and_hooks(application, changed_sources, files, change)
+    return _build_delivery(ref, application, changed_sources, stage, reason, files)
 
 
 def _has_compared(application: argocd.Application, source: argocd.Source, branches: _Branches) -> bool:
@@ -206,30 +210,30 @@ def _has_compared(application: argocd.Application, source: argocd.Source, branch
         return True
     if not (error := application.comparison_error):
         return False
-    began, compared = (
+    error_since, compared_at = (
         parse_timestamp(error.get("lastTransitionTime")),
         parse_timestamp(application.compared_at),
     )
     earliest = argo_times.get_earliest_arrival(branches.change, source.target)
-    if began and earliest and began >= earliest.replace(microsecond=0):
+    if error_since and earliest and error_since >= earliest.replace(microsecond=0):
         return True
     # The error's transition time does not change while its message stays the same.
     fetched_by_times = (
         argo_times.get_latest_arrival(branches.change, source.target),
         branches.first_seen(source),
     )
-    return any(compared and time and compared > time for time in fetched_by_times)
+    return any(compared_at and time and compared_at > time for time in fetched_by_times)
 
 
 def _check_removals_and_hooks(
-    application: argocd.Application, followed: Sequence[argocd.Source], files: Files, change: Change
+    application: argocd.Application, changed_sources: Sequence[argocd.Source], files: Files, change: Change
 ) -> tuple[Stage, str]:
     """Check the parts of a change that trigger no sync in Argo CD: removed objects and changed hooks."""
     left_over, has_synced = application.left_over, application.has_synced_all
     if files is None:
         unpruned = [] if has_synced else left_over
     else:
-        folders = [source.path for source in followed if source.path]
+        folders = [source.path for source in changed_sources if source.path]
         unpruned = argo_files.find_removed_objects(left_over, files, folders, change) if left_over else []
         # An object that chart values disable does not appear in any changed manifest.
         if not (unpruned or has_synced) and any(
@@ -239,15 +243,15 @@ def _check_removals_and_hooks(
     if unpruned:
         return "held", f"it does not prune, so it has left {_format_objects(unpruned)}"
     if files and not has_synced:
-        last = next(
+        last_synced_revision = next(
             (
                 entry.revision
                 for entry in application.history
-                if _format_source(entry) == _format_source(followed[0])
+                if _format_source(entry) == _format_source(changed_sources[0])
             ),
             "",
         )
-        if hooks := argo_files.changed_hooks(files, last, change):
+        if hooks := argo_files.changed_hooks(files, last_synced_revision, change):
             return "held", f"only a hook differs ({join_with_and(hooks)}), which does not trigger a sync"
     return "applied", f"it does not prune, and still has {_format_objects(left_over)}" if left_over else ""
 
@@ -259,10 +263,10 @@ def _format_objects(objects: Iterable[AppliedObject]) -> str:
 def _build_delivery(
     ref: Ref,
     application: argocd.Application,
-    followed: Sequence[argocd.Source],
+    changed_sources: Sequence[argocd.Source],
     stage: Stage,
     reason: str,
     files: Files,
 ) -> Delivery:
-    source = (followed or _list_git_sources(application) or application.compared)[0]
+    source = (changed_sources or _list_git_sources(application) or application.compared)[0]
     return Delivery(ref, _format_source(source), stage, reason, source.path or ".", files)

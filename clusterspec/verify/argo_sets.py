@@ -48,19 +48,21 @@ def determine_stage(
     if change.history is None or change.files is None:
         unknown = "without a checkout, it is not known whether the change affects its generator"
         return (
-            ("applied", "", None) if _has_written(applications, change.earlier) else ("held", unknown, None)
+            ("applied", "", None)
+            if _has_controller_written(applications, change.earlier)
+            else ("held", unknown, None)
         )
-    before, after = (
+    paths_before, paths_after = (
         {*_match_generator_paths(generators, change.history.tree(commit))}
         for commit in (change.since, change.commit)
     )
-    rewritten = {
+    edited_files = {
         file
-        for file in before & after & change.files
+        for file in paths_before & paths_after & change.files
         if (old := change.history.manifests(change.since, file)) is None
         or old != change.history.manifests(change.commit, file)
     }
-    changed_paths = (before ^ after) | rewritten
+    changed_paths = (paths_before ^ paths_after) | edited_files
     files = frozenset(
         file
         for file in change.files
@@ -70,36 +72,36 @@ def determine_stage(
         return "applied", "", files
     since = max(filter(None, (argo_times.get_commit_time(change, files), change.earlier)), default=None)
     # Any write to an Application since then means that the controller has read the whole revision.
-    has_reconciled = _has_written(applications, since)
+    has_reconciled = _has_controller_written(applications, since)
     stale = [
         generator_path
-        for generator_path in before - after
-        if _has_application(generator_path, applications, after)
+        for generator_path in paths_before - paths_after
+        if _has_application(generator_path, applications, paths_after)
     ]
     not_created = [
         generator_path
-        for generator_path in after - before
-        if not _has_application(generator_path, applications, before)
+        for generator_path in paths_after - paths_before
+        if not _has_application(generator_path, applications, paths_before)
     ]
     policy = str(table(item, "spec", "syncPolicy").get("applicationsSync") or "sync")
     failure = condition(item, "ErrorOccurred")
     if failure.get("status") == "True" and _is_after(failure.get("lastTransitionTime"), since):
         return "failed", f"it fails with {failure.get('reason')}", files
     if (stale and policy in {"create-only", "create-update"}) or (
-        rewritten and policy in {"create-only", "create-delete"}
+        edited_files and policy in {"create-only", "create-delete"}
     ):
         return (
             "held",
-            f"its policy is {policy}, so {join_with_and(sorted(stale or rewritten))} has no effect",
+            f"its policy is {policy}, so {join_with_and(sorted(stale or edited_files))} has no effect",
             files,
         )
     # A deletion leaves no timestamp, so it is visible only if Application paths match the generator's paths.
     unverifiable = (
-        before - after
-        if not all(_has_application(generator_path, applications, ()) for generator_path in after)
+        paths_before - paths_after
+        if not all(_has_application(generator_path, applications, ()) for generator_path in paths_after)
         else set[str]()
     )
-    if awaited := sorted({*stale, *(() if has_reconciled else (*not_created, *rewritten, *unverifiable))}):
+    if awaited := sorted({*stale, *(() if has_reconciled else (*not_created, *edited_files, *unverifiable))}):
         return "behind", f"no Application shows that it has read {join_with_and(awaited)}", files
     return "applied", "", files
 
@@ -148,7 +150,7 @@ def _get_folder(generator_path: str) -> str:
     )
 
 
-def _has_written(applications: Iterable[JsonObject], since: datetime | None) -> bool:
+def _has_controller_written(applications: Iterable[JsonObject], since: datetime | None) -> bool:
     """Whether the ApplicationSet controller has modified any of these Applications since the given time."""
     return any(
         _is_after(write.get("time"), since)
@@ -158,10 +160,10 @@ def _has_written(applications: Iterable[JsonObject], since: datetime | None) -> 
     )
 
 
-def _is_controller_write(write: JsonObject) -> bool:
+def _is_controller_write(managed_fields_entry: JsonObject) -> bool:
     """Whether the ApplicationSet controller made a write. Its manager name varies, but it sets the owner."""
-    scrubbed = "metadata.ownerReferences" in (write.get("fields") or ())
-    return scrubbed or "f:ownerReferences" in table(write, "fieldsV1", "f:metadata")
+    is_in_field_summary = "metadata.ownerReferences" in (managed_fields_entry.get("fields") or ())
+    return is_in_field_summary or "f:ownerReferences" in table(managed_fields_entry, "fieldsV1", "f:metadata")
 
 
 def _is_after(stamp: object, since: datetime | None) -> bool:

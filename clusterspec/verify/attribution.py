@@ -94,7 +94,7 @@ class Attribution:
 
     def _is_plausible(self, changes: Sequence[Difference]) -> bool:
         """Whether changes are a plausible cause. Label changes count only if nothing significant changed."""
-        return not all(map(_is_only_labelled, changes)) or all(
+        return not all(map(_is_metadata_only, changes)) or all(
             map(suspects.is_slight, self._deliberate_changes)
         )
 
@@ -102,13 +102,15 @@ class Attribution:
         """Yield groups of objects whose dependencies are searched for changes, most relevant group first."""
         cause = entry.cause
         websites = [*dict.fromkeys((*cause.affects, *cause.hosts))]
-        hops = [origin.as_ref(hop.name) for hop in cause.path]
-        others = [hop.name for hop in hops if hop.kind == "Host" and hop.name not in websites]
-        sides = (
-            [websites, others] if not others or self._may_login_request_differ(websites) else [others, websites]
+        path_refs = [origin.as_ref(hop.name) for hop in cause.path]
+        other_hosts = [hop.name for hop in path_refs if hop.kind == "Host" and hop.name not in websites]
+        host_groups = (
+            [websites, other_hosts]
+            if not other_hosts or self._may_login_request_differ(websites)
+            else [other_hosts, websites]
         )
-        yield from ([Start(Ref("Host", "", name)) for name in side] for side in sides)
-        yield [Start(hop) for hop in hops]
+        yield from ([Start(Ref("Host", "", name)) for name in host_group] for host_group in host_groups)
+        yield [Start(hop) for hop in path_refs]
         yield [
             start
             for result in self.scenarios
@@ -171,7 +173,7 @@ def _is_derived(difference: Difference) -> bool:
     return is_generated and not (difference.range or difference.is_by_hand)
 
 
-def _is_only_labelled(difference: Difference) -> bool:
+def _is_metadata_only(difference: Difference) -> bool:
     """Whether only metadata changed, which restarts nothing, unlike a change to the pod template."""
     return suspects.is_slight(difference) and all(
         field.path.startswith("metadata.") for field in difference.fields
@@ -183,7 +185,7 @@ def _prefer_significant(changes: Iterable[Difference]) -> list[Difference]:
     return [difference for difference in all_changes if not suspects.is_slight(difference)] or all_changes
 
 
-def _with_change(cause: Cause, changes: Sequence[Difference], blame: Blame, first: str = "") -> Cause:
+def _with_change(cause: Cause, changes: Sequence[Difference], blame: Blame, caveat: str = "") -> Cause:
     descriptions = [f"{difference.object}: {difference.what}" for difference in changes]
     when = changes[0].when if len(changes) == 1 and not blame.range else ""
     rest = (
@@ -193,7 +195,7 @@ def _with_change(cause: Cause, changes: Sequence[Difference], blame: Blame, firs
     )
     return replace(
         cause,
-        change="; ".join(filter(None, (first, *descriptions[:_CHANGES_SHOWN], *rest, when, str(blame)))),
+        change="; ".join(filter(None, (caveat, *descriptions[:_CHANGES_SHOWN], *rest, when, str(blame)))),
         commit=blame.commit.id if blame.commit else "",
         revert=blame.revert,
     )

@@ -62,7 +62,9 @@ class Baseline:
     def _choose_baseline(self, snapshot: Snapshot, now: Fingerprint) -> BaselineRun | None:
         candidates = self._iter_candidates(snapshot)
         if target := self._target:
-            return next((candidate for candidate in candidates if not _has_tried(candidate, target)), None)
+            return next(
+                (candidate for candidate in candidates if not _includes_commit(candidate, target)), None
+            )
         last = next(candidates, None)
         if last is None or COMPARED_WITH not in last.run.facts or not _is_same(last.fingerprint, now):
             return last
@@ -105,7 +107,7 @@ def _is_same(first: Fingerprint | None, second: Fingerprint | None) -> bool:
     )
 
 
-def _has_tried(earlier: BaselineRun, target: Target) -> bool:
+def _includes_commit(earlier: BaselineRun, target: Target) -> bool:
     """Whether a run already included the target commit.
 
     The run's own target is checked first, because an Application that cannot read a commit does not report it.

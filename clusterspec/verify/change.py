@@ -118,7 +118,7 @@ class Change:
         return self._inputs_cache[key]
 
     def _read(self, artifact: Artifact, places: tuple[str, ...], routes: int, *, whole: bool) -> BuildInputs:
-        read, generated = [set[str]() for _ in range(routes)], dict[str, set[str]]()
+        files_by_route, generated = [set[str]() for _ in range(routes)], dict[str, set[str]]()
         present = set[str]()
         for commit in (self.since, self.commit):
             tree = artifact.tree(commit)
@@ -126,12 +126,12 @@ class Change:
             for inputs in (Inputs(artifact, location, (commit,)) for location in places):
                 for path in tree if whole else inputs.read:
                     for route, file in tree[path]:
-                        read[route].add(file)
+                        files_by_route[route].add(file)
                         present.add(file)
                         if path in inputs.generated:
                             generated.setdefault(file, set()).update(inputs.generated[path])
-        changed = tuple(frozenset(files.intersection(self.files or ())) for files in read)
-        all_files = NOTHING.union(*read)
+        changed = tuple(frozenset(files.intersection(self.files or ())) for files in files_by_route)
+        all_files = NOTHING.union(*files_by_route)
         return BuildInputs(all_files, changed, generated, all_files - present)
 
     def find_variable_users(self, variables: Iterable[str]) -> set[str]:

@@ -57,7 +57,9 @@ class Comparison:
         self.before = earlier.fingerprint if earlier else None
         self.repeated: RunEvaluation | None = None
         self._baseline_causes = {identity(cause): cause for cause in (earlier.causes if earlier else ())}
-        self._already_failing = {name for cause in self._baseline_causes.values() for name in (cause.object, *cause.effects)}
+        self._already_failing = {
+            name for cause in self._baseline_causes.values() for name in (cause.object, *cause.effects)
+        }
 
     @classmethod
     def of_repetition(cls, run: Run) -> Comparison:
@@ -126,9 +128,11 @@ class Comparison:
     def _has_spread(self, cause: Cause) -> bool:
         """Whether a pre-existing cause now also breaks an object that the change touched."""
         changed_objects = {
-            str(difference.object) for difference in self.differences if _is_active(difference)
+            str(difference.object) for difference in self.differences if _affects_behaviour(difference)
         }
-        return any(effect in changed_objects and effect not in self._already_failing for effect in cause.effects)
+        return any(
+            effect in changed_objects and effect not in self._already_failing for effect in cause.effects
+        )
 
     def _is_on_a_changed_path(self, cause: Cause) -> bool:
         if self.before is None:
@@ -139,7 +143,7 @@ class Comparison:
             for side in (self.before, self.now)
         ]
         return attempted_revisions[0] != attempted_revisions[1] or any(
-            map(_is_active, origin.find_changes(self.before, self.now, cause))
+            map(_affects_behaviour, origin.find_changes(self.before, self.now, cause))
         )
 
     def _began_before_the_change(self, cause: Cause) -> bool:
@@ -155,7 +159,7 @@ class Comparison:
         return all(moment is not None and began < moment - _CLOCK_SKEW for moment in change_times)
 
 
-def _is_active(difference: Difference) -> bool:
+def _affects_behaviour(difference: Difference) -> bool:
     return not difference.fields or not all(
         suspect_fields.is_inert(difference, field) for field in difference.fields
     )

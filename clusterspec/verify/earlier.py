@@ -78,15 +78,18 @@ class BaselineRun:
         folder = next(
             (folder for folder, run in runs if any(candidate is result for candidate in run.scenarios)), None
         )
-        then, later = folder and changes.of_run(folder), self.fingerprint
-        if not (then and later):
+        old_fingerprint, baseline_fingerprint = folder and changes.of_run(folder), self.fingerprint
+        if not (old_fingerprint and baseline_fingerprint):
             return False
-        starts = [*map(origin.as_ref, filter(None, (cause.object, *cause.affects, *cause.hosts)))]
-        if any(start.kind == "Host" or start in later.objects for start in starts):
-            return bool(changes.changed_on_path(then, later, starts))
+        failing_refs = [*map(origin.as_ref, filter(None, (cause.object, *cause.affects, *cause.hosts)))]
+        if any(start.kind == "Host" or start in baseline_fingerprint.objects for start in failing_refs):
+            return bool(changes.changed_on_path(old_fingerprint, baseline_fingerprint, failing_refs))
         # Other causes have no known dependency path, so use the change to which that run attributed them.
         blamed_text = " ".join(f"{old.object} {old.change}" for old in result.diagnosis)
-        return any(str(difference.object) in blamed_text for difference in changes.differences(then, later))
+        return any(
+            str(difference.object) in blamed_text
+            for difference in changes.differences(old_fingerprint, baseline_fingerprint)
+        )
 
     def _load(self, folder: Path) -> Run | None:
         if folder not in self._loaded:
@@ -119,8 +122,8 @@ def has_checked_host(result: Scenario, hosts: tuple[str, ...]) -> bool:
     """Whether a scenario covered any of these hosts. Only website scenarios can cover a subset."""
     observed = {observation.what for step in result.steps for observation in step.observations}
     affected_hosts = {host for cause in _list_findings(result) for host in cause.affects}
-    is_of_hosts = result.id in promises.HOST_SCENARIOS
-    return not (hosts and is_of_hosts) or not (observed | affected_hosts).isdisjoint(hosts)
+    is_website_scenario = result.id in promises.HOST_SCENARIOS
+    return not (hosts and is_website_scenario) or not (observed | affected_hosts).isdisjoint(hosts)
 
 
 def load_cluster_run(folder: Path, uid: str, name: str) -> Run | None:

@@ -46,16 +46,20 @@ def find_edit(
     ``files`` are the changed files of the object's Kustomization. ``generated`` maps each input file of a Kustomize
     generator to the names of the generated objects.
     """
-    sides: tuple[dict[str, set[str]], ...] = ({}, {})
+    values_before_and_after: tuple[dict[str, set[str]], ...] = ({}, {})
     declaring_files: set[str] = set()
     for file in files:
         is_generated = ref.kind in _GENERATORS and generated_name(ref.name) in generated.get(file, ())
         read = _read_generator_file if is_generated else _read_manifests
-        for side, commit in zip(sides, (change.since, change.commit), strict=True):
+        for values_by_key, commit in zip(values_before_and_after, (change.since, change.commit), strict=True):
             for key, value in read(change, commit, file, ref):
-                side.setdefault(key, set()).add(_normalize_value(value))
+                values_by_key.setdefault(key, set()).add(_normalize_value(value))
                 declaring_files.add(file)
-    if keys := frozenset(key for key in {*sides[0], *sides[1]} if sides[0].get(key) != sides[1].get(key)):
+    if keys := frozenset(
+        key
+        for key in {*values_before_and_after[0], *values_before_and_after[1]}
+        if values_before_and_after[0].get(key) != values_before_and_after[1].get(key)
+    ):
         return Edit(keys, frozenset(declaring_files))
     if declaring_files and ref.kind in _GENERATORS:
         return Edit()
@@ -73,11 +77,15 @@ def _list_changed_keys(difference: Difference) -> Iterator[str]:
     if not difference.fields:
         yield ANY
     for path in (field.path for field in difference.fields):
-        top, _, rest = path.partition(".")
-        if top == "spec":
+        top_level_field, _, rest = path.partition(".")
+        if top_level_field == "spec":
             yield re.split(r"[.\[]", rest)[0]
-        elif top != "metadata":
-            yield rest if top == "data" and path != fields.WRITTEN and re.fullmatch(r"[\w.-]+", rest) else ANY
+        elif top_level_field != "metadata":
+            yield (
+                rest
+                if top_level_field == "data" and path != fields.WRITTEN and re.fullmatch(r"[\w.-]+", rest)
+                else ANY
+            )
 
 
 def _read_generator_file(change: Change, commit: str, file: str, _: Ref) -> Iterator[tuple[str, object]]:
@@ -111,7 +119,9 @@ def _get_declared_values(manifest: JsonObject, kind: str) -> JsonObject:
     if manifest.get("kind") != kind:
         return {}
     return {
-        key: value for top in ("spec", "data", "stringData") for key, value in table(manifest, top).items()
+        key: value
+        for top_level_field in ("spec", "data", "stringData")
+        for key, value in table(manifest, top_level_field).items()
     }
 
 

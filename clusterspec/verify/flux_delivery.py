@@ -40,9 +40,12 @@ def deliveries(
 ) -> list[Delivery]:
     """Return the stage of each Kustomization, and of the HelmReleases that may be affected."""
     inputs = Inputs(snapshot, change, Progress(snapshot, wanted, change, sources))
-    by_status = {ref: _read_status(snapshot, ref) for ref in snapshot.of("Kustomization")}
+    reported_states = {ref: _read_status(snapshot, ref) for ref in snapshot.of("Kustomization")}
     all_deliveries = [
-        *(_apply_change(inputs, _hold_if_blocked(snapshot, ref, by_status, unhealthy)) for ref in by_status),
+        *(
+            _adjust_for_pending_inputs(inputs, _hold_if_blocked(snapshot, ref, reported_states, unhealthy))
+            for ref in reported_states
+        ),
         *flux_releases.deliveries(inputs),
     ]
     pinned = {ref for ref, content in inputs.contents.items() if _is_pinned(inputs, content)}
@@ -56,12 +59,12 @@ def deliveries(
         else delivery
         for delivery in all_deliveries
     ]
-    unread = (
+    unused_files = (
         (change.files or NOTHING)
         - {file for delivery in all_deliveries for file in delivery.files or ()}
         - tracked_files
     )
-    return [flux_omissions.hold_if_incomplete(inputs, delivery, unread) for delivery in all_deliveries]
+    return [flux_omissions.hold_if_incomplete(inputs, delivery, unused_files) for delivery in all_deliveries]
 
 
 def _is_pinned(inputs: Inputs, content: Content) -> bool:
@@ -104,7 +107,7 @@ def _hold_if_blocked(
     return by_ref[ref]
 
 
-def _apply_change(inputs: Inputs, delivery: Delivery) -> Delivery:
+def _adjust_for_pending_inputs(inputs: Inputs, delivery: Delivery) -> Delivery:
     """Adjust a Kustomization's stage for changes that its source or variables have not delivered yet."""
     kustomization, content = (
         flux.Kustomization(inputs.snapshot.get(delivery.object)),
@@ -125,21 +128,21 @@ def _apply_change(inputs: Inputs, delivery: Delivery) -> Delivery:
     if files == NOTHING or delivery.stage in {"under way", "waiting"}:
         return delivery
     lag = source_lag or inputs.lag(content)
-    unread = (
+    stale_input = (
         _describe_stale_input(inputs, kustomization, content, settings)
         if delivery.stage in {"applied", "checking"}
         else ""
     )
-    has_pending_work = lag or unread or inputs.find_spec_edits(delivery.object) != NOTHING
+    has_pending_work = lag or stale_input or inputs.find_spec_edits(delivery.object) != NOTHING
     if kustomization.is_suspended and has_pending_work:
         return replace(delivery, stage="held", why="it is suspended")
     if lag:
         return replace(delivery, stage=lag[0], why=lag[1])
-    if unread:
+    if stale_input:
         command = f"flux reconcile kustomization {delivery.object.name} -n {delivery.object.namespace}"
         is_watched = any(flux.is_watched(inputs.snapshot.get(edited.object)) for edited in settings)
         due = None if is_watched else kustomization.due
-        return replace(delivery, stage="behind", why=f"it has not read {unread} (`{command}`)", due=due)
+        return replace(delivery, stage="behind", why=f"it has not read {stale_input} (`{command}`)", due=due)
     return delivery
 
 

@@ -94,20 +94,20 @@ class Inputs:
         if not own_chains:
             return Content()
         routes = tuple(chain.route for chain in own_chains)
-        reading = self.change.find_inputs(tuple(places), routes)
-        if reading and not reading.files and len(own_chains) < len(all_chains):
+        build_inputs = self.change.find_inputs(tuple(places), routes)
+        if build_inputs and not build_inputs.files and len(own_chains) < len(all_chains):
             # The kustomization is in another repository and cannot be read, so assume that it uses every file.
-            reading = self.change.find_inputs((".",), routes, whole=True)
+            build_inputs = self.change.find_inputs((".",), routes, whole=True)
         # Which folder of a repository has been packed into an OCI artifact is not recorded.
         is_packed = any(chain.links[0].kind != "GitRepository" for chain in own_chains)
-        if reading is None or (is_packed and not (reading.files and places[0].strip("./"))):
+        if build_inputs is None or (is_packed and not (build_inputs.files and places[0].strip("./"))):
             known = (
                 chain for chain in own_chains if self.progress.classify_source(chain.links[0]) != "elsewhere"
             )
             return Content(tuple((chain, None) for chain in known))
         return Content(
-            tuple(zip(own_chains, reading.changed, strict=True)),
-            reading if own_chains == all_chains else None,
+            tuple(zip(own_chains, build_inputs.changed, strict=True)),
+            build_inputs if own_chains == all_chains else None,
         )
 
     def lag(self, content: Content) -> Lag | None:

@@ -52,22 +52,27 @@ def _format_names(names: Sequence[str]) -> str:
     return text.join_with_and([*names[:_NAMES_SHOWN], *([f"{rest:,} more"] if rest > 0 else ())])
 
 
-def _find_unlisted_files(change: Change, read: Collection[str], unread: Collection[str]) -> Iterator[str]:
+def _find_unlisted_files(
+    change: Change, used_files: Collection[str], unused_files: Collection[str]
+) -> Iterator[str]:
     """Yield new manifests that nothing includes, although the nearest kustomization above them is in use."""
-    if change.history is None or not unread:
+    if change.history is None or not unused_files:
         return
-    before = change.history.tree(change.since)
+    old_tree = change.history.tree(change.since)
     # A changed kustomization of another cluster may list these files.
-    if any(file in before and posixpath.basename(file) in KUSTOMIZATIONS for file in unread):
+    if any(file in old_tree and posixpath.basename(file) in KUSTOMIZATIONS for file in unused_files):
         return
-    moved = set(before.values())
-    for file in unread:
+    old_blobs = set(old_tree.values())
+    for file in unused_files:
         blob = change.history.tree(change.commit).get(file)
-        if file in before or blob in moved or not change.list_declared_objects(change.commit, file):
+        if file in old_tree or blob in old_blobs or not change.list_declared_objects(change.commit, file):
             continue
         folders = (file.rsplit("/", depth)[0] for depth in range(1, file.count("/") + 1))
         parent_kustomizations = (f"{folder}/{name}" for folder in folders for name in KUSTOMIZATIONS)
-        if next((candidate for candidate in parent_kustomizations if candidate in before), None) in read:
+        if (
+            next((candidate for candidate in parent_kustomizations if candidate in old_tree), None)
+            in used_files
+        ):
             yield file
 
 
@@ -156,13 +161,17 @@ class _ChangedObjects:
     def _has_name_affix(self) -> bool:
         files = (file for file in self._build_inputs.files if posixpath.basename(file) in KUSTOMIZATIONS)
         commits = (self._change.since, self._change.commit)
-        read = (
+        kustomize_manifests = (
             manifest
             for file in files
             for commit in commits
             for manifest in self._change.manifests(commit, file)
         )
-        return any(manifest.get(key) for manifest in (table(self._kustomization, "spec"), *read) for key in _AFFIXES)
+        return any(
+            manifest.get(key)
+            for manifest in (table(self._kustomization, "spec"), *kustomize_manifests)
+            for key in _AFFIXES
+        )
 
 
 def _strip_flux_metadata(manifest: JsonObject) -> JsonObject:

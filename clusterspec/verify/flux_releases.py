@@ -30,8 +30,8 @@ def deliveries(inputs: Inputs) -> Iterator[Delivery]:
         release = flux.HelmRelease(item)
         chart = Derived(inputs.snapshot.get(release.chart))
         chart_paths = chart.chart_files if release.chart.kind == "HelmChart" else (".",)
-        is_packed = "OCIRepository" in {release.chart.kind, chart.maker.kind}
-        content = Content() if is_packed else inputs.content(release.chart, chart_paths)
+        is_oci_chart = "OCIRepository" in {release.chart.kind, chart.maker.kind}
+        content = Content() if is_oci_chart else inputs.content(release.chart, chart_paths)
         settings = [*inputs.settings(release.values_from)]
         source_files, source_lag = inputs.find_source_edits(release.chart)
         files = union_files(
@@ -105,11 +105,13 @@ def _check_release(
     is_revision_reliable = (
         release.chart.kind != "ExternalArtifact" or not content.files or chart.revision.endswith(chart.digest)
     )
-    is_later = bool(
+    was_attempted_after_fetch = bool(
         last_attempt
         and chart.fetched
         and (last_attempt > chart.fetched if is_revision_reliable else last_attempt >= chart.fetched)
     )
-    if chart.revision and not (is_later or (is_revision_reliable and release.has_tried(chart))):
+    if chart.revision and not (
+        was_attempted_after_fetch or (is_revision_reliable and release.has_tried(chart))
+    ):
         return "behind", f"it has not released the current revision of {release.chart}"
     return ("failed", f"it fails with {reason}") if release.has_failed else None

@@ -97,7 +97,9 @@ class Progress:
     ) -> None:
         self._snapshot, self._wanted, self._change = snapshot, wanted, change
         self._sources = {source.name: source for source in all_sources}
-        self._sources_with_commit = [source for source in all_sources if wanted and any(map(wanted, source.commits))]
+        self._sources_with_commit = [
+            source for source in all_sources if wanted and any(map(wanted, source.commits))
+        ]
 
     def classify_source(self, root: Ref) -> Standing:
         """Return how a root source relates to the commit."""
@@ -135,10 +137,10 @@ class Progress:
     def lag(self, chain: SourceChain) -> Lag | None:
         """Return where the commit is delayed in a source chain, if anywhere."""
         root, source = chain.links[0], flux.Source(self._snapshot.get(chain.links[0]))
-        standing, current_commit = self.classify_source(root), short(commit_of(source.origin)) or "no commit"
-        if standing == "elsewhere":
+        relation, current_commit = self.classify_source(root), short(commit_of(source.origin)) or "no commit"
+        if relation == "elsewhere":
             return "held", f"{root} follows {source.reference}, which is at {current_commit}"
-        if standing == "follows":
+        if relation == "follows":
             return _check_stopped(root, source) or (
                 "behind",
                 f"{root} is at {current_commit}, and has not fetched the commit yet",

@@ -43,31 +43,31 @@ def run(config: NightlyConfig, step: str) -> command.Result:
 
 def run_before_upgrade(config: NightlyConfig) -> tuple[Outcome, str]:
     """Run the scenarios and save the run's id as the baseline. Scenarios may fail, but the run must finish."""
-    then, error = _run_profile(config)
-    if then is None:
+    baseline_run, error = _run_profile(config)
+    if baseline_run is None:
         return Outcome.UNKNOWN, f"do not upgrade: {error}"
-    memory.write(config.memory, replace(memory.read(config.memory), gate=then.id))
-    passed = len(Comparison.of_repetition(then).must_pass)
+    memory.write(config.memory, replace(memory.read(config.memory), gate=baseline_run.id))
+    passed = len(Comparison.of_repetition(baseline_run).must_pass)
     return Outcome.GREEN, f"upgrade: {text.pluralize(passed, 'scenario')} that pass now must pass afterwards"
 
 
 def run_after_upgrade(config: NightlyConfig) -> tuple[Outcome, str]:
     """Run the scenarios again, and compare the results with the run from before the upgrade."""
-    name = memory.read(config.memory).gate
+    baseline_id = memory.read(config.memory).gate
     try:
-        then = store.load(store.run_folder(config.out, name))
+        baseline_run = store.load(store.run_folder(config.out, baseline_id))
     except (ValueError, store.UnreadableRun):
         return Outcome.UNKNOWN, "there is no run from before the upgrade: begin with --gate=before"
-    now, error = _run_profile(config)
-    if now is None:
+    current_run, error = _run_profile(config)
+    if current_run is None:
         return Outcome.UNKNOWN, f"nothing is known about the upgrade: {error}"
-    return evaluate_upgrade(then, now)
+    return evaluate_upgrade(baseline_run, current_run)
 
 
 def evaluate_upgrade(then: Run, now: Run) -> tuple[Outcome, str]:
     """Compare the runs before (``then``) and after (``now``) an upgrade, and advise whether to keep it."""
-    comparison, judged = Comparison.of_repetition(then), evaluate_run(now)
-    verification = verdict.compare(comparison, [digest(now, judged)], now.scenarios)
+    comparison, evaluation = Comparison.of_repetition(then), evaluate_run(now)
+    verification = verdict.compare(comparison, [digest(now, evaluation)], now.scenarios)
     if verification.colour == "red":
         return Outcome.RED, f"undo the upgrade: {_describe_regressions(verification, comparison.must_pass)}"
     if not comparison.must_pass:
@@ -76,7 +76,10 @@ def evaluate_upgrade(then: Run, now: Run) -> tuple[Outcome, str]:
         names = {scenario.id: scenario.name for scenario in (*then.scenarios, *now.scenarios)}
         return Outcome.UNKNOWN, _describe_unknowns(verification, names)
     passed = f"all {len(comparison.must_pass)} scenarios that passed before it pass"
-    return Outcome.GREEN, f"the upgrade may stay: {'; '.join((passed, *_list_notes(verification, judged)))}"
+    return (
+        Outcome.GREEN,
+        f"the upgrade may stay: {'; '.join((passed, *_list_notes(verification, evaluation)))}",
+    )
 
 
 def _run_profile(config: NightlyConfig) -> tuple[Run | None, str]:
@@ -114,11 +117,11 @@ def _describe_unknowns(verification: Verification, names: Mapping[str, str]) -> 
     return f"nothing is known about the upgrade: {verification.flaws[0]}"
 
 
-def _list_notes(verification: Verification, judged: RunEvaluation) -> list[str]:
+def _list_notes(verification: Verification, evaluation: RunEvaluation) -> list[str]:
     explained = {
-        scenario for finding in extract_from_results(judged.results) for scenario in finding.scenarios
+        scenario for finding in extract_from_results(evaluation.results) for scenario in finding.scenarios
     }
-    failed = (result.scenario for result in judged.results if result.verdict is Verdict.FAIL)
+    failed = (result.scenario for result in evaluation.results if result.verdict is Verdict.FAIL)
     unexplained = [scenario.name for scenario in failed if scenario.id not in explained]
     remarks = {
         "resolved": _format_causes(verification.mended),

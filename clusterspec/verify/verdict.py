@@ -191,15 +191,15 @@ def compare(
     entries = _deduplicate_entries(
         entry for digest in digests for entry in digest.problems if not entry.cause.accepted
     )
-    aged = [(entry, _classify_age(comparison, entry)) for entry in entries]
-    fresh = [entry for entry, age in aged if age == "new"]
+    entries_with_age = [(entry, _classify_age(comparison, entry)) for entry in entries]
+    new_entries = [entry for entry, age in entries_with_age if age == "new"]
     new_problems = tuple(
-        entry for entry in fresh if comparison.would_have_shown(entry.cause, entry.scenarios)
+        entry for entry in new_entries if comparison.would_have_shown(entry.cause, entry.scenarios)
     )
     unobserved = [entry for digest in digests for entry in digest.unobserved]
     undecided = (
-        *(entry for entry in unobserved if _was_decided(comparison, entry)),
-        *(entry for entry in fresh if entry not in new_problems),
+        *(entry for entry in unobserved if _casts_doubt_on_change(comparison, entry)),
+        *(entry for entry in new_entries if entry not in new_problems),
         *_find_lost_results(comparison, scenarios, unobserved),
     )
     old_flaws = comparison.repeated.run_reasons if comparison.repeated else ()
@@ -227,8 +227,8 @@ def compare(
         passes=_describe_baseline(comparison),
         compared_with=comparison.earlier.run.id if comparison.earlier else "",
         mended=tuple(_find_resolved(comparison, scenarios, moving)),
-        still_there=tuple(entry.cause for entry, age in aged if age == "still there"),
-        unrelated=tuple(entry.cause for entry, age in aged if age == "older"),
+        still_there=tuple(entry.cause for entry, age in entries_with_age if age == "still there"),
+        unrelated=tuple(entry.cause for entry, age in entries_with_age if age == "older"),
     )
 
 
@@ -307,13 +307,13 @@ def _classify_by_verdicts(comparison: Comparison, entry: Entry) -> Age:
     # If the steps blamed other objects before, an additional object now fails. Otherwise the same failure was traced
     # differently.
     earlier_causes = [cause for result in failures for cause in result.diagnosis]
-    is_further = earlier_causes and all(
+    is_additional_object = earlier_causes and all(
         cause.blamed and cause.object != entry.cause.object for cause in earlier_causes
     )
-    return "new" if entry.cause.blamed and is_further else "older"
+    return "new" if entry.cause.blamed and is_additional_object else "older"
 
 
-def _was_decided(comparison: Comparison, entry: Entry) -> bool:
+def _casts_doubt_on_change(comparison: Comparison, entry: Entry) -> bool:
     """Whether an unknown result casts doubt on the change. It does not if it was always unknown."""
     earlier = comparison.earlier
     if earlier is None or comparison.has_snapshot_check(entry.scenarios):
@@ -331,13 +331,13 @@ def _convert_to_gap(entry: Entry) -> NotJudged:
 
 
 def _find_resolved(
-    comparison: Comparison, scenarios: Sequence[Scenario], moving: Collection[str]
+    comparison: Comparison, scenarios: Sequence[Scenario], in_progress: Collection[str]
 ) -> Iterator[Cause]:
     """Yield the earlier findings whose objects have settled and no longer have a finding."""
     if comparison.earlier is None:
         return
     failing = {identity(cause)[0] for result in scenarios for cause in (*result.diagnosis, *result.accepted)}
-    doubtful = {identity(cause) for result in scenarios for cause in result.warnings}
+    warning_keys = {identity(cause) for result in scenarios for cause in result.warnings}
     resolved: dict[object, Cause] = {}
     for result in scenarios:
         last = (
@@ -346,8 +346,8 @@ def _find_resolved(
             else None
         )
         for cause in last.diagnosis if last else ():
-            is_gone = cause.reason != CHANGED and identity(cause)[0] not in {*failing, *moving}
-            if is_gone and identity(cause) not in doubtful and has_checked_host(result, cause.affects):
+            is_gone = cause.reason != CHANGED and identity(cause)[0] not in {*failing, *in_progress}
+            if is_gone and identity(cause) not in warning_keys and has_checked_host(result, cause.affects):
                 resolved.setdefault(identity(cause), cause)
     yield from resolved.values()
 

@@ -43,8 +43,8 @@ _SNAPSHOT_INTERVAL_SECONDS = 10.0
 """The minimum interval between full snapshots while a sync or rollout is in progress."""
 _RETRY_SECONDS = 20.0
 """How long a new failure may recover. The kubelet restarts a container twice more in this time."""
-_LASTING_SECONDS = 60.0
-_RESTART_SECONDS = 30.0
+_PERSISTENT_FAILURE_SECONDS = 60.0
+_RECENT_RESTART_SECONDS = 30.0
 _LONGEST_GRACE_SECONDS = 300.0
 """Rules with a longer grace period concern schedules rather than startup, and are not waited for."""
 _IN_PROGRESS_STAGES = frozenset({"under way", "waiting", "syncing"})
@@ -165,17 +165,17 @@ class Watch:
             return _State(unfetched)
         now = self._clock.now()
         self._fetched_at = now if self._fetched_at is None else self._fetched_at
-        moving = self._find_in_progress(polled, observation.stuck if observation else ())
-        self._last_in_progress_at.update(dict.fromkeys(moving, now))
+        in_progress = self._find_in_progress(polled, observation.stuck if observation else ())
+        self._last_in_progress_at.update(dict.fromkeys(in_progress, now))
         if (progress := self._progress_of(polled)) != self._progress:
             self._progress, self._quiet_since = progress, now
         is_quiet = now - self._quiet_since >= HOLD_SECONDS
         age = now - (self._observed_at if observation else self._fetched_at)
         was_final = bool(observation and observation.is_final)
         # Reading all objects is the slow part, so it is put off until its result can be the verdict.
-        is_due = age >= HOLD_SECONDS and (was_final or (is_quiet and not moving))
-        if not is_due and age < _SNAPSHOT_INTERVAL_SECONDS + (0 if moving else HOLD_SECONDS):
-            return _State(moving or (observation.pending if observation else {}))
+        is_due = age >= HOLD_SECONDS and (was_final or (is_quiet and not in_progress))
+        if not is_due and age < _SNAPSHOT_INTERVAL_SECONDS + (0 if in_progress else HOLD_SECONDS):
+            return _State(in_progress or (observation.pending if observation else {}))
         self._observation = observation = self._take_observation({})
         self._observed_at = self._clock.now()
         # A large cluster is never quiet; there, two consecutive snapshots must agree.
@@ -304,19 +304,21 @@ class Watch:
         after the other objects have finished.
         """
         now, own_objects = self._clock.now(), {cause.object, *cause.effects}
-        others_ended = max(
+        others_finished_at = max(
             (at for name, at in self._last_in_progress_at.items() if name not in own_objects), default=None
         )
-        if others_ended is not None and now < 2 * others_ended - (self._fetched_at or others_ended):
+        if others_finished_at is not None and now < 2 * others_finished_at - (
+            self._fetched_at or others_finished_at
+        ):
             return True
         observed_seconds = now - self._failed_at.setdefault(cause.object, now)
-        lasted = observation.snapshot.age(cause.since) if text.moment(cause.since) else 0
-        return observed_seconds < _RETRY_SECONDS and lasted < _LASTING_SECONDS
+        failure_age = observation.snapshot.age(cause.since) if text.moment(cause.since) else 0
+        return observed_seconds < _RETRY_SECONDS and failure_age < _PERSISTENT_FAILURE_SECONDS
 
 
 def _find_stuck(snapshot: Snapshot) -> frozenset[Ref]:
     """Return the objects that failed with their current spec, and the releases that wait for them."""
-    failed = {finding.object for finding in walk.findings(snapshot) if _ends_a_rollout(snapshot, finding)}
+    failed = {finding.object for finding in walk.findings(snapshot) if _fails_rollout(snapshot, finding)}
     appliers = revisions.appliers(snapshot)
     releases = {appliers[ref] for ref in failed if ref in appliers}
     # Only a Kustomization's or an Application's own stage says whether it has failed at this revision.
@@ -324,7 +326,7 @@ def _find_stuck(snapshot: Snapshot) -> frozenset[Ref]:
     return frozenset({*failed_objects, *releases, *(appliers[ref] for ref in releases if ref in appliers)})
 
 
-def _ends_a_rollout(snapshot: Snapshot, finding: Finding) -> bool:
+def _fails_rollout(snapshot: Snapshot, finding: Finding) -> bool:
     is_failure = finding.level == "problem" and not (finding.aside or finding.suspect)
     is_own_failure = (
         finding.check in {"workloads", "jobs", "conditions"} and finding.object.kind not in _APPLIERS
@@ -339,13 +341,14 @@ def _find_starting(snapshot: Snapshot) -> Iterator[tuple[Ref, str]]:
         if is_brief and finding.level == "problem" and finding.object.kind not in _APPLIERS:
             yield finding.object, text.first_line(finding.message or finding.reason, 160)
     for pod, workload in snapshot.derived(Pods).workload.items():
-        ends = (
+        terminations = (
             restarts.get_last_termination(status)
             for status in restarts.statuses(snapshot.get(pod))
             if status.get("restartCount")
         )
         if workload.kind in KINDS and any(
-            snapshot.age(end.get("finishedAt")) < _RESTART_SECONDS for end in ends
+            snapshot.age(termination.get("finishedAt")) < _RECENT_RESTART_SECONDS
+            for termination in terminations
         ):
             yield workload, f"a container of pod {pod.name} has just been restarted"
 

@@ -131,8 +131,8 @@ def _explain_connection_failure(survey: Survey, failure: FailedRequest) -> Itera
     if causes := requests.find_gateway_causes(survey.snapshot, failure):
         yield from causes
         return
-    may_be_elsewhere = is_private(endpoint.address) and not ip_address(endpoint.address).is_loopback
-    if may_be_elsewhere and endpoint.vantage is survey.visitor.workstation and not survey.is_at_home:
+    is_on_private_network = is_private(endpoint.address) and not ip_address(endpoint.address).is_loopback
+    if is_on_private_network and endpoint.vantage is survey.visitor.workstation and not survey.is_at_home:
         reason = f"the address is private, and {endpoint.vantage.name} cannot reach any private address"
         yield Undecided(host.name, reason, blocked=True)
         return
@@ -165,14 +165,14 @@ def _check_response(
     if isinstance(answer, Page) and answer.redirects and (last := urlsplit(answer.url)).hostname == host.name:
         # A redirect may have led to another rule, and so to another application.
         path = host.path_for(last.path) or path
-    is_silent = isinstance(answer, TimedOut) or status == HTTPStatus.GATEWAY_TIMEOUT
-    symptom = "tls" if isinstance(answer, TlsFailed) else "timeout" if is_silent else "http"
+    has_timed_out = isinstance(answer, TimedOut) or status == HTTPStatus.GATEWAY_TIMEOUT
+    symptom = "tls" if isinstance(answer, TlsFailed) else "timeout" if has_timed_out else "http"
     failure = FailedRequest(host, endpoint, path, describe_response(answer), symptom)
     passed = Kept(host.name, str(failure))
     wants_certificate = isinstance(answer, TlsFailed) and "CERTIFICATE_REQUIRED" in answer.reason
-    demands = {guard.demands for guard in path.guards}
+    access_requirements = {guard.demands for guard in path.guards}
     if wants_certificate or (
-        demands - {"login"} and HTTPStatus.BAD_REQUEST <= status <= HTTPStatus.FORBIDDEN
+        access_requirements - {"login"} and HTTPStatus.BAD_REQUEST <= status <= HTTPStatus.FORBIDDEN
     ):
         yield Undecided(host.name, "access is restricted by IP address or client certificate")
     elif is_idle(survey.snapshot, path):
@@ -206,30 +206,32 @@ def _explain_error(survey: Survey, failure: FailedRequest, answer: Answer) -> It
         return
     pod = survey.pod(failure.endpoint, path) if path.protocol == "http" and failure.symptom != "tls" else None
     has_bad_redirect = isinstance(answer, Page) and (answer.loops or has_internal_redirect(answer))
-    direct = _request_from_pod(pod, answer) if pod else None
-    evidence = [f"{pod}, requested directly: {describe_response(direct or pod.front)}"] if pod else []
+    pod_response = _request_from_pod(pod, answer) if pod else None
+    evidence = [f"{pod}, requested directly: {describe_response(pod_response or pod.front)}"] if pod else []
     rule = REDIRECT_LOOP if has_bad_redirect else ERROR_ANSWER
     if (
         pod
-        and direct
-        and (direct.status in REDIRECTS if has_bad_redirect else _has_status(answer, direct.status))
+        and pod_response
+        and (
+            pod_response.status in REDIRECTS if has_bad_redirect else _has_status(answer, pod_response.status)
+        )
     ):
         message = f"its ready pod itself answers {failure.seen}"
         cause = answers.build_pod_finding(snapshot, pod.ref, message, *evidence, rule=rule)
         # Only the front page is required to accept a plain GET.
         cause = replace(cause, level="problem" if path.sample == "/" else "warning")
         yield attach_request_path(cause, failure, pod.service, pod.ref)
-    elif pod and not direct and _has_status(answer, HTTPStatus.BAD_GATEWAY):
+    elif pod and not pod_response and _has_status(answer, HTTPStatus.BAD_GATEWAY):
         message = f"its ready pods do not respond to HTTP on its targetPort {pod.endpoint.port}"
         yield attach_request_path(Finding.of(TARGET_PORT_CLOSED, pod.service, message, *evidence), failure)
-    elif suspects := list(_evaluate_suspects(snapshot, failure, pod_answers=direct is not None)):
+    elif suspects := list(_evaluate_suspects(snapshot, failure, pod_answers=pod_response is not None)):
         yield from (attach_request_path(cause.with_evidence(*evidence), failure) for cause in suspects)
     else:
-        pod_note = f", although its pod answers {describe_response(direct)}" if direct else ""
+        pod_note = f", although its pod answers {describe_response(pod_response)}" if pod_response else ""
         cause = Finding.of(rule, path.route, f"{failure.url} returns {failure.seen}{pod_note}", *evidence)
-        if direct or not path.backends:
+        if pod_response or not path.backends:
             advice = "Check its filters and annotations, and read the log of its controller."
-            if direct and _has_status(answer, HTTPStatus.BAD_GATEWAY):
+            if pod_response and _has_status(answer, HTTPStatus.BAD_GATEWAY):
                 advice = (
                     "The pod was tested on its loopback address; make sure that it listens on all "
                     f"addresses. {advice}"
@@ -267,13 +269,13 @@ def _check_response_origin(survey: Survey, failure: FailedRequest, page: Page) -
     if not path.backends or (page.redirects and not is_refusal):
         return
     pod = survey.pod(failure.endpoint, path)
-    direct = _request_from_pod(pod, page) if pod and not path.rewrites else None
-    if direct and is_similar_page(direct, response):
+    pod_response = _request_from_pod(pod, page) if pod and not path.rewrites else None
+    if pod_response and is_similar_page(pod_response, response):
         return
-    is_suspicious = looks_like_a_proxy(response) or _is_shared(survey, host, response)
+    is_suspicious = looks_like_a_proxy(response) or _is_served_by_unrelated_host(survey, host, response)
     if (is_refusal or is_suspicious) and (causes := requests.find_object_causes(snapshot, failure)):
         yield from causes
-    elif pod is None or direct is None:
+    elif pod is None or pod_response is None:
         # Two instances of one application have the same page too.
         is_default = looks_like_a_proxy(response) or (
             is_suspicious and response.status == HTTPStatus.NOT_FOUND
@@ -284,11 +286,15 @@ def _check_response_origin(survey: Survey, failure: FailedRequest, page: Page) -
             yield Undecided(host.name, POD_NOT_COMPARED)
     elif response.status in _REFUSALS:
         yield Undecided(host.name, "a proxy or firewall in front of the application rejects this client")
-    elif is_suspicious or (is_refusal and direct.status < HTTPStatus.BAD_REQUEST) or _is_static(pod, direct):
-        other = "another page" if direct.status == response.status else describe_response(direct)
+    elif (
+        is_suspicious
+        or (is_refusal and pod_response.status < HTTPStatus.BAD_REQUEST)
+        or _is_static(pod, pod_response)
+    ):
+        other = "another page" if pod_response.status == response.status else describe_response(pod_response)
         message = f"{failure.url} returns {failure.seen}, but its pod answers {other}"
         rule = DEFAULT_PAGE if response.status in {HTTPStatus.OK, HTTPStatus.NOT_FOUND} else ERROR_ANSWER
-        is_sure = is_suspicious or (is_refusal and direct.status < HTTPStatus.BAD_REQUEST)
+        is_sure = is_suspicious or (is_refusal and pod_response.status < HTTPStatus.BAD_REQUEST)
         yield attach_request_path(
             Finding.of(
                 rule,
@@ -308,12 +314,12 @@ def _request_from_pod(pod: Pod, page: Answer) -> Response | None:
     return pod.front if isinstance(pod.front, Response) else None
 
 
-def _is_static(pod: Pod, direct: Response) -> bool:
-    retry = pod.ask("/") if direct.status == HTTPStatus.OK else None
-    return retry is not None and retry.body == direct.body
+def _is_static(pod: Pod, pod_response: Response) -> bool:
+    retry = pod.ask("/") if pod_response.status == HTTPStatus.OK else None
+    return retry is not None and retry.body == pod_response.body
 
 
-def _is_shared(survey: Survey, host: PublishedHost, response: Response) -> bool:
+def _is_served_by_unrelated_host(survey: Survey, host: PublishedHost, response: Response) -> bool:
     """Whether a host with different Services returns the identical page, which suggests a default backend."""
     others = (other for other in survey.hosts.values() if {*other.services}.isdisjoint(host.services))
     pages = (

@@ -30,9 +30,11 @@ def held(api: Api) -> Settings:
     """Return the cluster's baseline, extended with routes and backup schedules. Raises CannotObserve."""
     routing = routes.routing(api, {**routes.PLURALS, **_BACKUPS})
     baseline = {name: dict(values) for name, values in holdings.held(api).items()}
-    watched = {*hosts.ROUTE_KINDS, *(kind for kinds in _BACKUPS.values() for kind in kinds)} - {"Ingress"}
+    tracked_kinds = {*hosts.ROUTE_KINDS, *(kind for kinds in _BACKUPS.values() for kind in kinds)} - {
+        "Ingress"
+    }
     for item in routing.items:
-        if item["kind"] in watched and not parts(item, "metadata", "ownerReferences"):
+        if item["kind"] in tracked_kinds and not parts(item, "metadata", "ownerReferences"):
             baseline[str(Ref(item["kind"], *place(item)))] = {}
     by_route = defaultdict[str, defaultdict[str, set[str]]](lambda: defaultdict(set))
     for host in hosts.find_hosts_in_objects(routing.items).values():

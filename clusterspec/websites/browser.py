@@ -39,7 +39,9 @@ def browse(endpoint: Endpoint, path: str, address_of: AddressOf) -> Answer:
     Stop at a login on another host, at a host that the cluster does not publish, or at a repeated request.
     """
     browser = _Browser(endpoint, path, address_of)
-    last = redirects.last_hop(endpoint.url(path), browser.send_request, browser.prepare_redirect, requests=MAX_REDIRECTS + 1)
+    last = redirects.last_hop(
+        endpoint.url(path), browser.send_request, browser.prepare_redirect, requests=MAX_REDIRECTS + 1
+    )
     if not isinstance(last, NetworkFailure):
         page = replace(Page.at(last), url=browser.url)
         return replace(page, repeats=True) if last.target and (browser.repeats or page.loops) else page
@@ -110,8 +112,8 @@ def has_internal_redirect(page: Page) -> bool:
     """Whether a page ends with a redirect to a cluster-internal hostname."""
     location = urlsplit(page.redirects[-1] if page.response.status in REDIRECTS and page.redirects else "")
     name = location.hostname or ""
-    is_inner = "." not in name or name.endswith((".svc", ".cluster.local")) or name.startswith("127.")
-    return location.scheme in {"http", "https"} and is_inner and ":" not in name
+    is_internal_name = "." not in name or name.endswith((".svc", ".cluster.local")) or name.startswith("127.")
+    return location.scheme in {"http", "https"} and is_internal_name and ":" not in name
 
 
 def is_unusable(answer: Answer) -> bool:

@@ -48,12 +48,21 @@ def check_certificates(survey: Survey, host: PublishedHost) -> Iterator[Result]:
         has_better_elsewhere = any(
             other.verified and other.not_after > handshake.not_after for other in handshakes.values()
         )
-        has_better_elsewhere |= not handshake.verified and any(other.verified for other in handshakes.values())
-        yield from _check_handshake(survey, host, endpoint, handshake, has_better_elsewhere=has_better_elsewhere)
+        has_better_elsewhere |= not handshake.verified and any(
+            other.verified for other in handshakes.values()
+        )
+        yield from _check_handshake(
+            survey, host, endpoint, handshake, has_better_elsewhere=has_better_elsewhere
+        )
 
 
 def _check_handshake(
-    survey: Survey, host: PublishedHost, endpoint: Endpoint, handshake: Handshake, *, has_better_elsewhere: bool
+    survey: Survey,
+    host: PublishedHost,
+    endpoint: Endpoint,
+    handshake: Handshake,
+    *,
+    has_better_elsewhere: bool,
 ) -> Iterator[Result]:
     """Check the certificate served at one address.
 
@@ -61,13 +70,18 @@ def _check_handshake(
     """
     snapshot, now = survey.snapshot, datetime.now(UTC)
     failure = FailedRequest(host, endpoint, front_page(host)[0] or host.served[0], str(handshake), "tls")
-    declared = _find_certificates(snapshot, host.name)
-    is_current = handshake.covers(host.name) and handshake.not_before <= now < handshake.not_after
-    # TLS passthrough is often meant for clients that trust a private CA.
-    is_for_own_clients = failure.path.protocol == "tls" or (
-        is_private(endpoint.address) and any(_has_private_issuer(snapshot, ref) for ref in declared)
+    certificate_objects = _find_certificates(snapshot, host.name)
+    has_valid_name_and_dates = (
+        handshake.covers(host.name) and handshake.not_before <= now < handshake.not_after
     )
-    is_usable = handshake.verified or (is_current and is_for_own_clients and not has_better_elsewhere)
+    # TLS passthrough is often meant for clients that trust a private CA.
+    may_use_private_ca = failure.path.protocol == "tls" or (
+        is_private(endpoint.address)
+        and any(_has_private_issuer(snapshot, ref) for ref in certificate_objects)
+    )
+    is_usable = handshake.verified or (
+        has_valid_name_and_dates and may_use_private_ca and not has_better_elsewhere
+    )
     subject = Ref("Address", "", endpoint.address) if has_better_elsewhere else Ref("Host", "", host.name)
     if not is_usable:
         reason = (
@@ -78,7 +92,7 @@ def _check_handshake(
         cause = Finding.of(
             SERVED_CERTIFICATE_INVALID, subject, f"the certificate of {host.name} at {endpoint}: {reason}"
         )
-        if is_current:
+        if has_valid_name_and_dates:
             advice = (
                 "Serve the full certificate chain. For a private CA, set cluster.ca_file in inventory.toml."
             )
@@ -96,7 +110,7 @@ def _check_handshake(
             f"it signed the certificate of {host.name}",
         )
     if handshake.not_after - now > _MIN_VALIDITY or any(
-        _is_renewal_scheduled(item, handshake, now) for item in declared.values()
+        _is_renewal_scheduled(item, handshake, now) for item in certificate_objects.values()
     ):
         yield Kept(host.name, f"{endpoint}: {handshake}")
     else:

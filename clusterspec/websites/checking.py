@@ -60,12 +60,17 @@ def check_websites_and_logins(
 
     """
     website_records = tuple(check_websites(survey, accepted))
-    basic = (result for result in website_records if result.id in {promises.RESOLVE, promises.ANSWER})
-    down = {
-        host for result in basic for cause in (*result.diagnosis, *result.accepted) for host in cause.affects
+    reachability_records = (
+        result for result in website_records if result.id in {promises.RESOLVE, promises.ANSWER}
+    )
+    down_hosts = {
+        host
+        for result in reachability_records
+        for cause in (*result.diagnosis, *result.accepted)
+        for host in cause.affects
     }
-    flows = sign_in.follow_logins(survey, starts, down)
-    compared = losses.compare(survey, flows, [*served.load_served_entries(earlier)], down)
+    flows = sign_in.follow_logins(survey, starts, down_hosts)
+    comparison = losses.compare(survey, flows, [*served.load_served_entries(earlier)], down_hosts)
     logins = Outcome.of(result for flow in flows for result in flow.results)
     login_record = _build_check_scenario(
         promises.SIGN_IN, "every login leads to a provider that accepts it, and back to its callback"
@@ -80,22 +85,30 @@ def check_websites_and_logins(
     regression_record = _build_check_scenario(
         promises.STILL_SERVED, "what an earlier run was served is still served, or no longer published"
     )
-    if compared.served or compared.findings:
-        observations = [entry.observation() for entry in compared.served]
+    if comparison.served or comparison.findings:
+        observations = [entry.observation() for entry in comparison.served]
         regression_record = _apply_findings(
-            regression_record, Outcome.of(compared.findings).findings, observations, survey.snapshot, accepted
+            regression_record,
+            Outcome.of(comparison.findings).findings,
+            observations,
+            survey.snapshot,
+            accepted,
         )
     else:
         regression_record = _with_verdict(regression_record, Verdict.UNSUPPORTED, "there is no website")
     # A script-only page is not a gap in coverage if the host's login was found at another URL.
     hosts_with_login = {flow.entrance.host for flow in flows if flow.entrance.login}
-    hidden = (
+    coverage_results = (
         result
         for flow in flows
         if flow.entrance.login or flow.entrance.host not in hosts_with_login
         for result in flow.results
     )
-    return (*website_records, replace(login_record, not_judged=Outcome.of(hidden).gaps), regression_record)
+    return (
+        *website_records,
+        replace(login_record, not_judged=Outcome.of(coverage_results).gaps),
+        regression_record,
+    )
 
 
 def _build_check_scenario(name: str, requirement: str) -> Scenario:

@@ -12,7 +12,7 @@ from clusterspec.probes.web.pages import Page
 
 def list_asset_paths(page: Page) -> list[str]:
     """Return the paths, including queries, of a page's same-host scripts and style sheets."""
-    reader = _Reader(page.url)
+    reader = _AssetLinkParser(page.url)
     # Python 3.11's HTML parser raises an error at an unknown "<![...]>" section, so break that syntax up.
     reader.feed(page.response.text.replace("<![", "<! ["))
     return list(dict.fromkeys(reader.paths))
@@ -24,7 +24,7 @@ def find_quoted_paths(prefix: str, page: Page) -> list[str]:
     return list(dict.fromkeys(re.findall(quoted, page.response.text, re.ASCII)))
 
 
-class _Reader(HTMLParser):
+class _AssetLinkParser(HTMLParser):
     def __init__(self, url: str) -> None:
         super().__init__()
         self._host, self._base = urlsplit(url).netloc, url

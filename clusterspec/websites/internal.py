@@ -35,20 +35,20 @@ _MAX_PATHS = 3
 def check_internal_host(survey: Survey, host: PublishedHost) -> Iterator[Result]:
     """Yield one result per public endpoint for an internal host; nothing for other hosts."""
     rule = front_page(host)[0]
-    is_on_both = not is_internal_only(host) and _has_only_an_internal_name(survey, host)
-    if rule is None or not (is_internal_only(host) or is_on_both):
+    has_mixed_listeners = not is_internal_only(host) and _has_only_an_internal_name(survey, host)
+    if rule is None or not (is_internal_only(host) or has_mixed_listeners):
         return
-    if not (host.internal or is_on_both) and survey.visitor.internet is None:
+    if not (host.internal or has_mixed_listeners) and survey.visitor.internet is None:
         why = "testing an allowlist of private addresses needs a vantage point on the internet"
         yield Undecided(host.name, why)
         return
     rule, internal_response = _fetch_control_response(survey, host) or (rule, None)
-    entrances = _public_entrances(survey, host)
-    if not entrances:
+    public_endpoints = _find_public_endpoints(survey, host)
+    if not public_endpoints:
         yield Undecided(host.name, "the host is internal, and no public address of the cluster responds")
-    for entrance, is_sure in list(entrances.items())[:_MAX_ADDRESSES]:
-        response = exchange.send_request(entrance, rule.sample)
-        failure = FailedRequest(host, entrance, rule, describe_response(response))
+    for public_endpoint, is_known_public in list(public_endpoints.items())[:_MAX_ADDRESSES]:
+        response = exchange.send_request(public_endpoint, rule.sample)
+        failure = FailedRequest(host, public_endpoint, rule, describe_response(response))
         if (
             internal_response
             and _is_application_response(response)
@@ -57,15 +57,18 @@ def check_internal_host(survey: Survey, host: PublishedHost) -> Iterator[Result]
             internal = next((listener for listener in host.listeners if listener.internal), None)
             restriction = f"it is meant for {internal}" if internal else "it admits only private addresses"
             message = (
-                f"{host.name} is served at {entrance} to {entrance.vantage.name}, although {restriction}"
+                f"{host.name} is served at {public_endpoint} to {public_endpoint.vantage.name}, although "
+                f"{restriction}"
             )
             # With split DNS, the workstation does not see that such a host has a public name too.
-            is_doubtful = not is_sure or (is_on_both and survey.visitor.internet is None)
+            is_doubtful = not is_known_public or (has_mixed_listeners and survey.visitor.internet is None)
             cause = Finding.of(
                 INTERNAL_HOST_PUBLIC, rule.route, message, level="warning" if is_doubtful else "problem"
             )
             advice = "Take the public Gateway out of its parentRefs, unless it is meant to be public."
-            yield attach_request_path(replace(cause, remediation=advice) if is_on_both else cause, failure)
+            yield attach_request_path(
+                replace(cause, remediation=advice) if has_mixed_listeners else cause, failure
+            )
         elif internal_response:
             yield Kept(host.name, str(failure))
         else:
@@ -89,10 +92,10 @@ def _fetch_control_response(survey: Survey, host: PublishedHost) -> tuple[Path, 
     return None
 
 
-def _public_entrances(survey: Survey, host: PublishedHost) -> dict[Endpoint, bool]:
+def _find_public_endpoints(survey: Survey, host: PublishedHost) -> dict[Endpoint, bool]:
     """Return the endpoints of public hosts, each with whether it is known to be internet-reachable."""
     visitor = survey.visitor
-    entrances: dict[Endpoint, bool] = {}
+    public_endpoints: dict[Endpoint, bool] = {}
     for other in (other for other in survey.hosts.values() if not is_internal_only(other)):
         for endpoint in survey.answering(other):
             is_public = any(listener.public for listener in other.listeners)
@@ -101,12 +104,12 @@ def _public_entrances(survey: Survey, host: PublishedHost) -> dict[Endpoint, boo
                 ":" not in endpoint.address or bool(visitor.internet)
             )
             if is_routed or (is_public and host.internal):
-                entrances[replace(endpoint, name=host.name)] = True
+                public_endpoints[replace(endpoint, name=host.name)] = True
     for endpoint in survey.answering(host):
         if not is_private(endpoint.address):
             from_outside = replace(endpoint, vantage=visitor.internet or visitor.workstation)
-            entrances.setdefault(from_outside, bool(visitor.internet))
-    return entrances
+            public_endpoints.setdefault(from_outside, bool(visitor.internet))
+    return public_endpoints
 
 
 def _is_application_response(response: Response | NetworkFailure) -> TypeGuard[Response]:

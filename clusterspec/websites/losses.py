@@ -35,7 +35,7 @@ from clusterspec.websites.visits import front_page
 
 _MAX_PATHS = 20
 _MAX_FILES = 3
-_HOSTS_AT_ONCE = 16
+_MAX_CONCURRENT_HOSTS = 16
 _WARNING_PERIOD = timedelta(days=7)
 """A regression remains a warning for this long. After that it is assumed to be intended."""
 _WORSE_STATES: Mapping[State, Collection[State]] = {
@@ -70,34 +70,41 @@ def compare(survey: Survey, ways: Sequence[Way], before: Sequence[Served], down:
         for endpoint in survey.answering(host)[:1]
     }
     comparisons = map_concurrently(
-        lambda name: _Host(survey, endpoints[name], ways, before).compare(), endpoints, most=_HOSTS_AT_ONCE
+        lambda name: _HostComparison(survey, endpoints[name], ways, before).compare(),
+        endpoints,
+        most=_MAX_CONCURRENT_HOSTS,
     )
     snapshot = survey.snapshot
-    sees_all = not snapshot.namespace and snapshot.unread.keys().isdisjoint(ROUTE_KINDS)
-    others = [previous for previous in before if previous.host not in endpoints]
-    gone = dict.fromkeys(
-        previous.host for previous in others if sees_all and previous.host not in survey.hosts
+    sees_all_routes = not snapshot.namespace and snapshot.unread.keys().isdisjoint(ROUTE_KINDS)
+    unchecked_entries = [previous for previous in before if previous.host not in endpoints]
+    removed_hosts = dict.fromkeys(
+        previous.host
+        for previous in unchecked_entries
+        if sees_all_routes and previous.host not in survey.hosts
     )
     return Compared(
         (
             *(entry for host in comparisons.values() for entry in host.served),
-            *(previous for previous in others if previous.host not in gone),
+            *(previous for previous in unchecked_entries if previous.host not in removed_hosts),
         ),
         (
             *(finding for host in comparisons.values() for finding in host.findings),
-            *(Finding.of(UNPUBLISHED, Ref("Host", "", name), "no route names it any more") for name in gone),
+            *(
+                Finding.of(UNPUBLISHED, Ref("Host", "", name), "no route names it any more")
+                for name in removed_hosts
+            ),
         ),
     )
 
 
-class _Host:
+class _HostComparison:
     """Requests the paths of one host and compares the responses with the previous run."""
 
     def __init__(
         self, survey: Survey, endpoint: Endpoint, ways: Sequence[Way], before: Sequence[Served]
     ) -> None:
         self._survey, self._endpoint, self._host = survey, endpoint, survey.hosts[endpoint.name]
-        self._login_flows = [way for way in ways if way.entrance.host == endpoint.name]
+        self._login_flows = [login_flow for login_flow in ways if login_flow.entrance.host == endpoint.name]
         self._before = {previous.key: previous for previous in before if previous.host == endpoint.name}
         self._front_page_path = front_page(self._host)[1]
         self._titles_of_others = {
@@ -105,7 +112,7 @@ class _Host:
             for previous in before
             if previous.host != endpoint.name and previous.title
         }
-        self._routed_paths = _declared(self._host)
+        self._routed_paths = _list_routed_paths(self._host)
         self._now = {entry.key: entry for entry in self._fetch_all()}
 
     def compare(self) -> Compared:
@@ -141,23 +148,31 @@ class _Host:
         former = (previous.path for previous in self._before.values() if previous.part == "page")
         for path in dict.fromkeys((*self._routed_paths[:_MAX_PATHS], *former)):
             yield from self._fetch_path(path)
-        for way in self._login_flows:
-            yield from self._record_login(way)
+        for login_flow in self._login_flows:
+            yield from self._record_login(login_flow)
 
     def _fetch_path(self, path: str) -> Iterator[Served]:
         rule = self._host.path_for(path)
         if rule and answers.is_idle(self._survey.snapshot, rule):
             return
         answer = self._survey.page(self._endpoint, path)
-        is_own = isinstance(answer, Page) and answer.served and host_of(answer.url) == self._host.name
+        is_served_by_host = (
+            isinstance(answer, Page) and answer.served and host_of(answer.url) == self._host.name
+        )
         state, seen = self._classify_response(answer)
-        if state == "open" and rule and rule.logins and not is_own:
+        if state == "open" and rule and rule.logins and not is_served_by_host:
             state = "login"
         services = " ".join(sorted(str(backend.service) for backend in (rule.backends if rule else ())))
         yield Served(
-            self._host.name, path, "page", state, seen, services, served.hash_title(answer) if is_own else ""
+            self._host.name,
+            path,
+            "page",
+            state,
+            seen,
+            services,
+            served.hash_title(answer) if is_served_by_host else "",
         )
-        if path == self._front_page_path and is_own and isinstance(answer, Page):
+        if path == self._front_page_path and is_served_by_host and isinstance(answer, Page):
             yield from self._check_assets(answer)
 
     def _classify_response(self, answer: Answer) -> tuple[State, str]:
@@ -192,23 +207,23 @@ class _Host:
         is_page = served.hash_title(answer) and path.partition("?")[0].endswith((".js", ".css"))
         return f"{strip_query(path)} returns an HTML page" if is_page else ""
 
-    def _record_login(self, way: Way) -> Iterator[Served]:
-        entrance, request, callback = way.entrance, way.entrance.request, way.callback
-        place = self._host.name, urlsplit(entrance.url).path
-        is_reported = any(isinstance(result, Finding) for result in way.results)
+    def _record_login(self, login_flow: Way) -> Iterator[Served]:
+        entrance, request, callback = login_flow.entrance, login_flow.entrance.request, login_flow.callback
+        host_and_path = self._host.name, urlsplit(entrance.url).path
+        is_reported = any(isinstance(result, Finding) for result in login_flow.results)
         if entrance.login:
             client = (
                 f" as {request.client_id}, back to {strip_query(request.redirect_uri)}" if request else ""
             )
-            yield Served(*place, "login", "login", f"{strip_query(entrance.login)}{client}")
-        elif (*place, "login") in self._before and not (
+            yield Served(*host_and_path, "login", "login", f"{strip_query(entrance.login)}{client}")
+        elif (*host_and_path, "login") in self._before and not (
             is_reported or isinstance(entrance.answer, NetworkFailure)
         ):
-            yield Served(*place, "login", "missing", str(entrance))
+            yield Served(*host_and_path, "login", "missing", str(entrance))
         if request and callback and not isinstance(callback, NetworkFailure):
             state = "unclear" if is_reported else served.classify_status(callback.status)
             yield Served(
-                *place,
+                *host_and_path,
                 "callback",
                 state,
                 f"{strip_query(request.redirect_uri)} returns HTTP {callback.status}",
@@ -218,10 +233,10 @@ class _Host:
         rule, url = self._host.path_for(previous.path), self._endpoint.url(previous.path)
         route = rule.route if rule else self._host.routes[0]
         if previous.part == "page":
-            missed = self._describe_remaining_use(previous)
+            remaining_use = self._describe_remaining_use(previous)
             return (
-                Finding.of(NO_LONGER_SERVED, route, missed)
-                if missed
+                Finding.of(NO_LONGER_SERVED, route, remaining_use)
+                if remaining_use
                 else self._compare_page(previous, latest, route)
             )
         if latest.state != "missing" or previous.state not in _WORSE_STATES:
@@ -323,7 +338,7 @@ class _Host:
         return page.served and page.response.body != front.response.body
 
 
-def _declared(host: PublishedHost) -> list[str]:
+def _list_routed_paths(host: PublishedHost) -> list[str]:
     """Return a path for each rule, the shortest first."""
     samples = {path.sample for path in host.served if path.protocol == "http" and path.sample}
     return sorted(samples, key=lambda sample: (len(sample), sample))

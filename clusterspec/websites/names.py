@@ -27,20 +27,24 @@ def check_dns(survey: Survey, host: PublishedHost) -> Iterator[Result]:
     A hostname without an address is not reported if the resolver does not respond at all, or if the host is internal
     and the client may be outside the cluster's private network (not ``at_home``).
     """
-    name = survey.names[host.name]
-    vantage_name = name.vantage.name
-    resolving = [survey.hosts[other] for other, resolution in survey.names.items() if resolution.addresses]
-    if name.addresses:
-        yield Kept(host.name, f"{', '.join(name.addresses)} for {vantage_name}")
-    elif not (name.denied or resolving):
-        yield Undecided(host.name, f"the resolver of {vantage_name} does not answer", blocked=True)
-    elif is_internal_only(host) and not (survey.visitor.at_home or any(map(is_internal_only, resolving))):
+    host_resolution = survey.names[host.name]
+    client_name = host_resolution.vantage.name
+    resolvable_hosts = [
+        survey.hosts[other] for other, resolution in survey.names.items() if resolution.addresses
+    ]
+    if host_resolution.addresses:
+        yield Kept(host.name, f"{', '.join(host_resolution.addresses)} for {client_name}")
+    elif not (host_resolution.denied or resolvable_hosts):
+        yield Undecided(host.name, f"the resolver of {client_name} does not answer", blocked=True)
+    elif is_internal_only(host) and not (
+        survey.visitor.at_home or any(map(is_internal_only, resolvable_hosts))
+    ):
         yield Undecided(
-            host.name, f"the host is internal, and {vantage_name} resolves no internal name", blocked=True
+            host.name, f"the host is internal, and {client_name} resolves no internal name", blocked=True
         )
     else:
         yield from _explain_missing_record(
-            survey.snapshot, host, f"{host.name} has no address for {vantage_name}"
+            survey.snapshot, host, f"{host.name} has no address for {client_name}"
         )
 
 

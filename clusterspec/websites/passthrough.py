@@ -44,13 +44,13 @@ _ENCODED = ("%23", "%2F", "%3F", "%25", "%3B")
 _RATE_LIMITS = (HTTPStatus.TOO_MANY_REQUESTS, HTTPStatus.SERVICE_UNAVAILABLE)
 _ANNOUNCE_SECONDS = 2.0
 _UPLOAD_SECONDS = 30.0
-_USUAL_SOCKETS = ("/ws", "/websocket", "/api/websocket", "/socket.io/?EIO=4&transport=websocket")
+_COMMON_WEBSOCKET_PATHS = ("/ws", "/websocket", "/api/websocket", "/socket.io/?EIO=4&transport=websocket")
 _MAX_SOCKET_PATHS = 10
 _BEHIND_A_LOGIN = "the application requires a login, so uploads and WebSockets were not tested"
 
 
 @dataclass(frozen=True, slots=True)
-class _Way:
+class _TestTarget:
     """A test target: a host's prefix rule and an endpoint at which the host responds."""
 
     host: PublishedHost
@@ -65,7 +65,7 @@ class _Way:
         return FailedRequest(self.host, self.endpoint, self.path, observed)
 
 
-def _select_target(survey: Survey, host: PublishedHost) -> _Way | Undecided:
+def _select_target(survey: Survey, host: PublishedHost) -> _TestTarget | Undecided:
     paths = [
         path
         for path in host.served
@@ -76,7 +76,7 @@ def _select_target(survey: Survey, host: PublishedHost) -> _Way | Undecided:
     path = min(paths, key=lambda path: (bool(path.guards), len(path.value)))
     for endpoint in survey.answering(host):
         if _is_served(survey, endpoint, path):
-            return _Way(host, endpoint, path)
+            return _TestTarget(host, endpoint, path)
     return Undecided(host.name, NO_ANSWER, blocked=True)
 
 
@@ -100,28 +100,32 @@ def check_encoded_paths(survey: Survey, host: PublishedHost) -> Iterator[Result]
     if isinstance(target := _select_target(survey, host), Undecided):
         yield target
         return
-    plain = exchange.send_request(target.endpoint, f"{target.probe_path}-a")
+    control_response = exchange.send_request(target.endpoint, f"{target.probe_path}-a")
 
     def refusal(code: str) -> Response | NetworkFailure | None:
         response = exchange.send_request(target.endpoint, f"{target.probe_path}{code}a")
-        is_usual = _get_status(response) in {_get_status(plain), HTTPStatus.OK, *_RATE_LIMITS}
+        is_usual = _get_status(response) in {_get_status(control_response), HTTPStatus.OK, *_RATE_LIMITS}
         return None if is_usual else response
 
-    if not isinstance(plain, Response):
+    if not isinstance(control_response, Response):
         yield Undecided(host.name, NO_ANSWER, blocked=True)
         return
     responses = {code: refusal(code) for code in _ENCODED} if refusal("a".join(_ENCODED)) else {}
     refused = {code: response for code, response in responses.items() if response}
     pod = survey.pod(target.endpoint, target.path) if refused else None
-    direct = {code: pod.ask(f"{target.probe_path}{code}a") for code in refused} if pod else {}
+    pod_responses = {code: pod.ask(f"{target.probe_path}{code}a") for code in refused} if pod else {}
     refused = {
         code: response
         for code, response in refused.items()
-        if not direct.get(code) or _get_status(direct[code]) != _get_status(response)
+        if not pod_responses.get(code) or _get_status(pod_responses[code]) != _get_status(response)
     }
     if refused:
         yield _report_rejected_encoding(
-            survey, target, plain, refused, is_confirmed_by_pod=any(map(direct.get, refused))
+            survey,
+            target,
+            control_response,
+            refused,
+            is_confirmed_by_pod=any(map(pod_responses.get, refused)),
         )
     else:
         yield Kept(host.name, f"{join_with_and(list(_ENCODED))} pass the proxy at {target.endpoint}")
@@ -129,8 +133,8 @@ def check_encoded_paths(survey: Survey, host: PublishedHost) -> Iterator[Result]
 
 def _report_rejected_encoding(
     survey: Survey,
-    target: _Way,
-    plain: Response,
+    target: _TestTarget,
+    control_response: Response,
     refused: Mapping[str, Response | NetworkFailure],
     *,
     is_confirmed_by_pod: bool,
@@ -144,9 +148,12 @@ def _report_rejected_encoding(
     ) and not only_redirects
     codes = join_with_and(list(refused))
     message = (
-        f"a path of {target.host.name} with {codes} gets {observed}, and one without gets HTTP {plain.status}"
+        f"a path of {target.host.name} with {codes} gets {observed}, and one without gets HTTP "
+        f"{control_response.status}"
     )
-    pod_evidence = "its pod accepts the same path" if is_confirmed_by_pod else "its pod could not be tested directly"
+    pod_evidence = (
+        "its pod accepts the same path" if is_confirmed_by_pod else "its pod could not be tested directly"
+    )
     subject = _find_proxy_object(survey, target, "encodedCharacters")
     cause = Finding.of(
         ENCODED_PATH_REFUSED, subject, message, pod_evidence, level="problem" if is_sure else "warning"
@@ -154,7 +161,7 @@ def _report_rejected_encoding(
     return attach_request_path(cause, target.failure(observed))
 
 
-def _find_proxy_object(survey: Survey, target: _Way, setting: str) -> Ref:
+def _find_proxy_object(survey: Survey, target: _TestTarget, setting: str) -> Ref:
     """Return the Middleware with a setting, or else the nearest object that stands for the proxy."""
     snapshot = survey.snapshot
     for middleware in target.path.middlewares:
@@ -215,8 +222,8 @@ def check_uploads(survey: Survey, host: PublishedHost) -> Iterator[Result]:
         yield _evaluate_upload(target, response, is_sent=upload is send)
         return
     pod = survey.pod(target.endpoint, target.path)
-    direct = pod.attempt(lambda: upload(pod.endpoint)) if pod else None
-    if _get_status(direct) == HTTPStatus.REQUEST_ENTITY_TOO_LARGE:
+    pod_response = pod.attempt(lambda: upload(pod.endpoint)) if pod else None
+    if _get_status(pod_response) == HTTPStatus.REQUEST_ENTITY_TOO_LARGE:
         yield Kept(host.name, "the application itself refuses a large request")
         return
     limit = _find_body_size_limit(survey.snapshot, target.path)
@@ -230,7 +237,7 @@ def check_uploads(survey: Survey, host: PublishedHost) -> Iterator[Result]:
     )
 
 
-def _evaluate_upload(target: _Way, response: Response | NetworkFailure, *, is_sent: bool) -> Result:
+def _evaluate_upload(target: _TestTarget, response: Response | NetworkFailure, *, is_sent: bool) -> Result:
     if target.path.guards:
         return Undecided(target.host.name, _BEHIND_A_LOGIN)
     # A server that does not know "100 Continue" waits for the body.
@@ -265,16 +272,18 @@ def check_websockets(survey: Survey, host: PublishedHost) -> Iterator[Result]:
         # Few websites have a WebSocket, so a host that is down does not make the result unknown.
         yield Undecided(host.name, NO_ANSWER)
         return
-    candidates = dict.fromkeys((*(path.sample for path in rules), *_USUAL_SOCKETS))
+    candidates = dict.fromkeys((*(path.sample for path in rules), *_COMMON_WEBSOCKET_PATHS))
     by_path = {path: rule for path in candidates if (rule := host.path_for(path.partition("?")[0])) in rules}
     unguarded = [(path, rule) for path, rule in by_path.items() if rule and not rule.guards]
     if by_path and not unguarded:
         yield Undecided(host.name, _BEHIND_A_LOGIN)
-    targets = {path: _Way(host, endpoints[0], rule) for path, rule in unguarded[:_MAX_SOCKET_PATHS]}
+    targets = {path: _TestTarget(host, endpoints[0], rule) for path, rule in unguarded[:_MAX_SOCKET_PATHS]}
     pods = {path: survey.pod(target.endpoint, target.path) for path, target in targets.items()}
     # Test the paths concurrently, because closing each port-forward takes a second after the pod has responded.
     results = map_concurrently(
-        lambda path: _test_websocket(survey, targets[path], path), targets, most=len(_USUAL_SOCKETS) + 1
+        lambda path: _test_websocket(survey, targets[path], path),
+        targets,
+        most=len(_COMMON_WEBSOCKET_PATHS) + 1,
     )
     if result := next(filter(None, results.values()), None):
         yield result
@@ -282,7 +291,7 @@ def check_websockets(survey: Survey, host: PublishedHost) -> Iterator[Result]:
         yield Undecided(host.name, POD_NOT_COMPARED)
 
 
-def _test_websocket(survey: Survey, target: _Way, path: str) -> Result | None:
+def _test_websocket(survey: Survey, target: _TestTarget, path: str) -> Result | None:
     """Test a WebSocket at one path. Without a pod to compare, only success at the route's own path counts."""
     upgrade = {
         "Connection": "Upgrade",
