@@ -1,4 +1,10 @@
-"""Selects scenarios for ``clusterspec verify``: the quick ones that depend on a changed object."""
+"""Selects the scenarios that ``clusterspec verify`` runs: fast scenarios that depend on a changed object.
+
+``verify`` passes these hidden pytest options. ``--touched`` is given twice and names the fingerprint files (summaries
+of the cluster's desired state) from before and after the change. ``--with-websites`` also selects the scenarios that
+check all websites. ``--slow-from`` deselects scenarios expected to take longer than this many seconds, and
+``--slow-ones`` names a file that receives their ids.
+"""
 
 from __future__ import annotations
 
@@ -16,7 +22,7 @@ from clusterspec.state import atomic
 from clusterspec.websites.promises import ANSWER, CERTIFICATES, LOGINS, RESOLVE
 
 _WEBSITE_SCENARIOS = (RESOLVE, ANSWER, CERTIFICATES, LOGINS, "logins-reach-provider")
-"""Scenarios about all websites, which can break through a dependency that the graph does not show."""
+"""Scenarios that check all websites. A website can break through a dependency that cannot be inferred."""
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -45,15 +51,15 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
         items[:] = selected
 
 
-def _is_slow(item: pytest.Item, seconds: float) -> bool:
+def _is_slow(item: pytest.Item, limit_seconds: float) -> bool:
     """Return whether a scenario is too slow to run. Smoke scenarios and the user's own are exempt."""
-    is_shipped = (
+    is_built_in = (
         Path(scenarios.render_scenario(item).feature.filename)
         .resolve()
         .is_relative_to(paths.FEATURES.resolve())
     )
-    is_long = durations.estimate_seconds(item.config, str(scenarios.name(item))) > seconds
-    return is_shipped and is_long and "smoke" not in scenarios.tags(item)
+    is_long = durations.estimate_seconds(item.config, str(scenarios.name(item))) > limit_seconds
+    return is_built_in and is_long and "smoke" not in scenarios.tags(item)
 
 
 def _select_affected(config: pytest.Config, items: list[pytest.Item], files: list[Path]) -> list[pytest.Item]:
@@ -68,6 +74,10 @@ def _select_affected(config: pytest.Config, items: list[pytest.Item], files: lis
     records = {item: log.make_initial_record(item) for item in scenarios.filter_scenarios(items)}
     dependencies = ScenarioDependencies(after, flatten_inventory(options.inventory(config)), before)
     changed = (difference.object for difference in changes.differences(before, after))
-    touched = {scenario.node for scenario in dependencies.touched(records.values(), changed)}
-    always = _WEBSITE_SCENARIOS if config.getoption("with_websites") else ()
-    return [item for item, scenario in records.items() if scenario.node in touched or scenario.id in always]
+    affected_node_ids = {scenario.node for scenario in dependencies.touched(records.values(), changed)}
+    always_selected_ids = _WEBSITE_SCENARIOS if config.getoption("with_websites") else ()
+    return [
+        item
+        for item, scenario in records.items()
+        if scenario.node in affected_node_ids or scenario.id in always_selected_ids
+    ]

@@ -22,7 +22,7 @@ from clusterspec.probes import deadlines
 from clusterspec.runner import forks, options
 
 MAX_REMOTE_CONCURRENCY = 6
-"""Maximum concurrency on a cluster other than the lab, which bounds API requests and test pods."""
+"""Maximum concurrency on any cluster but the lab (the local test cluster). It bounds API requests and test pods."""
 _SCENARIOS_PER_CPU, _WORKERS_PER_CPU, _MAX_WORKERS = 3, 8, 32
 """Base concurrency per CPU, workers per CPU, and the maximum number of workers."""
 SAMPLE_SECONDS = 0.4
@@ -60,15 +60,22 @@ def compute_worker_limits(cpu_count: int, *, lab: bool, forked: bool) -> tuple[i
     """Return the base concurrency and the number of workers for a CPU count."""
     if not lab:
         return min(cpu_count, MAX_REMOTE_CONCURRENCY), min(cpu_count, MAX_REMOTE_CONCURRENCY)
-    usual = min(_SCENARIOS_PER_CPU * cpu_count, _MAX_WORKERS // 2)
-    return usual, min(_WORKERS_PER_CPU * cpu_count, _MAX_WORKERS) if forked else usual
+    base_concurrency = min(_SCENARIOS_PER_CPU * cpu_count, _MAX_WORKERS // 2)
+    return base_concurrency, min(_WORKERS_PER_CPU * cpu_count, _MAX_WORKERS) if forked else base_concurrency
 
 
 @dataclass(slots=True)
 class ConcurrencyLimiter:
-    """Allows ``usual`` concurrent scenarios, plus one for each sample that shows an idle CPU.
+    """Allows a base number of concurrent scenarios, plus one for each CPU sample that shows idle capacity.
 
-    With ``is_adaptive``, the base concurrency is divided by the slowdown of a starved lab host.
+    Attributes:
+        usual: The base concurrency.
+        processors: The number of available CPUs.
+        busy: Returns the machine's total CPU time in seconds.
+        clock: Returns the current monotonic time in seconds.
+        _since: The clock time and the CPU time at the previous sample.
+        is_adaptive: Whether to divide the base concurrency by the measured slowdown while the host is starved of CPU.
+
     """
 
     usual: int
@@ -86,10 +93,13 @@ class ConcurrencyLimiter:
         now = self.clock()
         if self._since is not None and now - self._since[0] < SAMPLE_SECONDS:
             return False
-        before, self._since = self._since, (now, self.busy())
-        if before is None:
+        previous_sample, self._since = self._since, (now, self.busy())
+        if previous_sample is None:
             return False
-        return self.processors - (self._since[1] - before[1]) / (now - before[0]) >= _MIN_IDLE_CORES
+        return (
+            self.processors - (self._since[1] - previous_sample[1]) / (now - previous_sample[0])
+            >= _MIN_IDLE_CORES
+        )
 
 
 @pytest.hookimpl(wrapper=True, optionalhook=True)

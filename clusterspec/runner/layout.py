@@ -1,7 +1,9 @@
-"""Lets pytest find the suites of a run from any folder, without a configuration file.
+"""Lets pytest find the test suites of a run from any directory, without a configuration file.
 
-pytest has one root, one base folder for features and one conftest at the top. A run has up to two suites, and neither
-need be below the root. Only this module uses the internals of pytest that make up for that.
+A suite is a directory with ``features/`` and ``steps/``. A run has the built-in suite (the specification) and
+optionally the user's own (`Suite.own`). pytest supports only one root directory, one base directory for features and
+one top-level conftest, and neither suite need be below that root. The workarounds require pytest internals and are
+confined to this module.
 """
 # pyright: reportPrivateUsage=false
 # ruff: noqa: SLF001
@@ -107,9 +109,10 @@ def _find_selected_features(config: pytest.Config) -> list[Path]:
 
     If a name is unknown, return an empty list: the error message needs all scenarios to suggest a correction.
     """
-    words: list[str] = config.getoption("scenario") or []
+    selectors: list[str] = config.getoption("scenario") or []
     files_per_name = [
-        [file for suite in get_suites(config) for file in suites.features_of(word, suite)] for word in words
+        [file for suite in get_suites(config) for file in suites.features_of(selector, suite)]
+        for selector in selectors
     ]
     return (
         list(dict.fromkeys(file for files in files_per_name for file in files)) if all(files_per_name) else []
@@ -123,8 +126,8 @@ def _resolve_argument(config: pytest.Config, argument: str) -> Iterable[str]:
     specification = get_suites(config)[0]
     if not path.exists():
         # Outside a checkout, resolve "steps/dns" and pytest node ids against the installed package.
-        inside = specification.root / file.removeprefix("clusterspec/")
-        path = inside if specification.has(inside) and inside.exists() else path
+        packaged_path = specification.root / file.removeprefix("clusterspec/")
+        path = packaged_path if specification.has(packaged_path) and packaged_path.exists() else path
     suite = find_suite(config, path)
     if suite is None or not path.exists():
         return [argument]
@@ -142,29 +145,31 @@ def _resolve_argument(config: pytest.Config, argument: str) -> Iterable[str]:
 
 
 def _load_conftest(config: pytest.Config, root: Path) -> None:
-    """Load the conftest of the user's suite as one at the top, and let its step modules import their neighbours."""
-    plugins = config.pluginmanager
-    plugins._noconftest = False
+    """Load the user's conftest as a top-level conftest, and let the user's step modules import each other."""
+    plugin_manager = config.pluginmanager
+    plugin_manager._noconftest = False
     # pytest would also read the folders, and load the conftests, that lie between the suites.
-    roots = [*(suite.root for suite in get_suites(config)), *filter(None, [plugins._confcutdir])]
-    plugins._is_in_confcutdir = lambda path: any(map(path.is_relative_to, roots))
+    roots = [*(suite.root for suite in get_suites(config)), *filter(None, [plugin_manager._confcutdir])]
+    plugin_manager._is_in_confcutdir = lambda path: any(map(path.is_relative_to, roots))
     # Without this flag, pytest rejects a conftest with pytest_plugins once configuration has begun.
-    plugins._using_pyargs = True
+    plugin_manager._using_pyargs = True
     if str(root) not in sys.path:
         sys.path.append(str(root))
     try:
-        plugins._loadconftestmodules(root, "importlib", config.rootpath, consider_namespace_packages=False)
+        plugin_manager._loadconftestmodules(
+            root, "importlib", config.rootpath, consider_namespace_packages=False
+        )
     except ConftestImportFailure as failure:
         raise pytest.UsageError(f"a conftest cannot be imported: {failure}") from None
 
 
 def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
-    """Shared steps are plugins, not test modules."""
+    """Do not collect the shared steps in ``steps/vocabulary``: they are plugins, not test modules."""
     return True if collection_path == get_suites(config)[0].steps / "vocabulary" else None
 
 
 def pytest_pycollect_makemodule(module_path: Path, parent: pytest.Collector) -> pytest.Module | None:
-    """A step module, with an id that does not depend on where its suite is."""
+    """Create the collector of a step module, with a node id that is independent of the suite's location."""
     suite = find_suite(parent.config, module_path)
     if suite is None:
         return None
@@ -212,7 +217,7 @@ class Feature(pytest.Module):
         try:
             yield from get_feature(str(self.path.parent), self.path.name).scenarios
         except (exceptions.GherkinParseError, KeyError, UnicodeDecodeError):
-            return  # the checks of the specification report it, with its place
+            return  # `runner.specification` reports the parse error with its file and line
 
 
 def _make_test_function() -> Any:

@@ -1,4 +1,9 @@
-"""The record of one scenario while it runs."""
+"""Builds the report record of a running scenario: step verdicts, observations, attachments and errors.
+
+An observation is a value that a step has read from the cluster. It is stored as text and as a "fact", the same value
+as structured data for root cause analysis. Its vantage point is the machine from which it was read. A wait is a
+step's polling for a condition.
+"""
 
 from __future__ import annotations
 
@@ -28,12 +33,18 @@ from clusterspec.suites import FEATURES
 
 Keep = Callable[[str, str, str | bytes, str], Attachment]
 """A function that stores an attachment, given the scenario id, name, content and media type."""
-_MARKS = {verdict: f"{verdict.value:>11}" for verdict in Verdict}
+_VERDICT_LABELS = {verdict: f"{verdict.value:>11}" for verdict in Verdict}
 _MAX_OBSERVED_LENGTH = 300
 
 
 class Log:
-    """The record of one scenario while it runs. Its steps are *not run* until they are reached."""
+    """The record of one scenario while it runs. Its steps are *not run* until they are reached.
+
+    Attributes:
+        scenario: The scenario's record, without the progress of its steps.
+        rights: The RBAC permissions that the scenario's API requests have used.
+
+    """
 
     def __init__(self, scenario: Scenario, keep: Keep) -> None:
         self.scenario = scenario
@@ -44,7 +55,7 @@ class Log:
         self._steps = list(scenario.steps)
         self._step_index = -1
         self._running = False
-        self._begun = self._step_begun = time.monotonic()
+        self._started_at = self._step_started_at = time.monotonic()
 
     def observe(
         self,
@@ -69,10 +80,10 @@ class Log:
 
     def find(self, *findings: Violation) -> None:
         """Record repository violations, ignoring duplicates."""
-        fresh = tuple(
+        new_violations = tuple(
             violation for violation in dict.fromkeys(findings) if violation not in self.scenario.findings
         )
-        self.scenario = replace(self.scenario, findings=(*self.scenario.findings, *fresh))
+        self.scenario = replace(self.scenario, findings=(*self.scenario.findings, *new_violations))
 
     def record_non_failing(self, findings: Sorted[Finding]) -> None:
         """Record warnings and accepted findings, ignoring duplicates. Neither fails the scenario."""
@@ -120,12 +131,12 @@ class Log:
         self._step_index += 1
         self.failing = None
         self._running = True
-        self._step_begun = time.monotonic()
+        self._step_started_at = time.monotonic()
         self._update_step(verdict=Verdict.UNKNOWN)
 
     def step_ends(self, error: BaseException | None = None, compared: tuple[str, str] | None = None) -> None:
-        """Record the outcome of the step. compared: what a failed assertion observed and expected."""
-        self._update_step(seconds=time.monotonic() - self._step_begun)
+        """Record the outcome of the step. ``compared`` has a failed assertion's observed and expected values."""
+        self._update_step(seconds=time.monotonic() - self._step_started_at)
         if error is None:
             self._update_step(verdict=Verdict.PASS)
         else:
@@ -185,7 +196,9 @@ class Log:
 
     def summary(self) -> str:
         """The steps so far, each with its verdict."""
-        return "\n".join(f"{_MARKS[step.verdict]} {step.keyword} {step.text}" for step in self._steps)
+        return "\n".join(
+            f"{_VERDICT_LABELS[step.verdict]} {step.keyword} {step.text}" for step in self._steps
+        )
 
     def so_far(self) -> Scenario:
         """The record with what the steps have observed until now."""
@@ -198,15 +211,17 @@ class Log:
             verdict=outcome.verdict,
             reason=self._describe_failure(outcome) or outcome.reason,
             broken=outcome.broken,
-            seconds=time.monotonic() - self._begun,
+            seconds=time.monotonic() - self._started_at,
             worker=worker,
             rights=tuple(sorted(self.rights)),
         )
 
     def _describe_failure(self, outcome: Outcome) -> str:
-        """The observation that contradicts the specification, or that ended a wait; else ""."""
+        """Summarise the step that failed or timed out while waiting. Return "" if there is no such step."""
         step = next((step for step in self._steps if step.error and step.verdict is outcome.verdict), None)
-        return _summarize_step(step) if step and (_has_waited(step) or step.verdict is Verdict.FAIL) else ""
+        return (
+            _summarize_step(step) if step and (_is_failed_wait(step) or step.verdict is Verdict.FAIL) else ""
+        )
 
     def _update_step(self, **changes: Any) -> None:
         self._steps[self._step_index] = replace(self._steps[self._step_index], **changes)
@@ -223,7 +238,7 @@ class Log:
 
 
 INCIDENT = "incident"
-"""``@incident:SLUG`` names a possible cause beside those that faults imply."""
+"""The tag ``@incident:SLUG`` names a known issue that may fail the scenario, besides those of injected faults."""
 LOG = pytest.StashKey[Log]()
 
 
@@ -255,13 +270,13 @@ def make_initial_record(item: pytest.Item) -> Scenario:
     )
 
 
-def _has_waited(step: Step) -> bool:
+def _is_failed_wait(step: Step) -> bool:
     return step.error.startswith("expected: ") and bool(step.observed)
 
 
 def _summarize_step(step: Step) -> str:
     """Summarise the observed and expected values of a failed step in one line."""
-    if not _has_waited(step):
+    if not _is_failed_wait(step):
         return text.first_line(step.error)
     verb = "observed " * (step.verdict is Verdict.FAIL)
     return f"{verb}{text.first_line(step.observed)}; {text.first_line(step.error)}"
@@ -284,5 +299,5 @@ def _make_step_record(step: BddStep) -> Step:
 
 
 def now() -> str:
-    """The current time as in records."""
+    """Return the current time in the timestamp format of run records."""
     return text.timestamp(datetime.now(UTC))

@@ -1,4 +1,9 @@
-"""Trace a request through resolver, VPS, tunnel, VIP and ingress controller to the first failing hop."""
+"""Finds the network component (the hop) at which a request to one of the cluster's websites fails.
+
+A request from the internet passes these hops: the DNS resolver, the VPS (a public server that acts as proxy and
+secondary DNS server), the tunnel from the VPS to the cluster's network, the ingress VIP and the ingress controller. A
+`Vantage` is a machine from which test requests are sent.
+"""
 
 from __future__ import annotations
 
@@ -37,9 +42,17 @@ _CONTROLLER = Ref("Ingress", "", "controller")
 class Way:
     """The expected network path to a cluster's websites. Fields for absent components are empty.
 
-    client: where requests start. home: a vantage point in the cluster's network. public: the VPS address. vip: the
-    ingress controller's address. primary: the primary DNS server's address. domain: the DNS domain that uses this
-    path. outside: the client is outside the cluster's network.
+    Attributes:
+        client: The machine from which requests start.
+        home: A machine in the cluster's local network.
+        roots: A PEM file of trusted CAs, or None for the system trust store.
+        vps: The VPS, as a machine from which the tunnel can be tested.
+        public: The public address of the VPS.
+        vip: The address of the ingress controller.
+        primary: The address of the primary DNS server.
+        domain: The DNS domain whose hosts use this path.
+        outside: Whether the client is outside the cluster's network.
+
     """
 
     client: Vantage
@@ -55,11 +68,17 @@ class Way:
 
 @dataclass(frozen=True, slots=True)
 class Trace:
-    """The hops of one request.
+    """The result of tracing one request.
 
-    cause: the first failing hop; None if the request reaches the ingress controller. inside: cluster objects may
-    explain the failure. works: the host responds correctly now. status: the HTTP status. url: the URL at which the
-    redirects fail.
+    Attributes:
+        hops: The hops that the request reached, each with its state.
+        cause: The finding for the first failing hop; None if the request reaches the ingress controller.
+        symptom: The type of failure, such as "dns", "tls", "http" or "timeout".
+        inside: Whether objects inside the cluster may explain the failure.
+        works: Whether the host responds correctly now.
+        status: The HTTP status, or 0 without a response.
+        url: The URL at which a chain of redirects fails, if any.
+
     """
 
     hops: tuple[Link, ...]
@@ -72,17 +91,27 @@ class Trace:
 
 
 def trace(url: str, way: Way, *, name_only: bool = False, from_vip: bool = False) -> Trace:
-    """Follow a request in about half a minute. Raises CannotObserve if the client's vantage point is lost."""
+    """Trace a request, which takes up to about 30 s. Raises CannotObserve if the client is unreachable.
+
+    Args:
+        url: The URL to request.
+        way: The expected network path.
+        name_only: Whether to stop after DNS resolution.
+        from_vip: Whether to skip DNS and the VPS, and request the VIP from the local network.
+
+    """
     host = urlsplit(url).hostname or ""
-    planned = way
-    foreign = not f".{host}".endswith(f".{way.domain}")
-    if foreign:
+    configured_path = way
+    is_outside_domain = not f".{host}".endswith(f".{way.domain}")
+    if is_outside_domain:
         way = Way(way.client, way.home, way.roots)
     if from_vip and way.vip:
         return _request_at(url, way.home, way.vip, way, ())
     addresses = lookup.addresses(way.client, host)
     if not addresses:
-        return (foreign and _check_outside_zone(host, planned)) or _find_missing_record(host, way)
+        return (is_outside_domain and _check_outside_zone(host, configured_path)) or _find_missing_record(
+            host, way
+        )
     resolver = Link(_RESOLVER, OK, f"{host} is {', '.join(addresses)}")
     if way.outside and way.public and way.public not in addresses:
         message = f"it resolves to {', '.join(addresses)}, and the VPS is {way.public}"
@@ -101,15 +130,15 @@ def _follow_redirects(request_trace: Trace, url: str, address: str, way: Way) ->
     """Return the trace of a website whose redirects loop or end in an error, or else the given one."""
     if request_trace.status not in http.REDIRECTS:
         return request_trace
-    end = pages.follow(Pinned(way.client, address), url, way.roots, timeout=ATTEMPT_TIMEOUT_SECONDS)
-    if not isinstance(end, pages.Page) or not end.dead_end:
+    final_page = pages.follow(Pinned(way.client, address), url, way.roots, timeout=ATTEMPT_TIMEOUT_SECONDS)
+    if not isinstance(final_page, pages.Page) or not final_page.dead_end:
         return request_trace
-    last = replace(request_trace.hops[-1], state=AFFECTED, note=str(end))
+    last = replace(request_trace.hops[-1], state=AFFECTED, note=str(final_page))
     return Trace(
         (*request_trace.hops[:-1], last),
         symptom="http",
-        status=end.response.status,
-        url=end.url.partition("?")[0],
+        status=final_page.response.status,
+        url=final_page.url.partition("?")[0],
     )
 
 
@@ -174,7 +203,7 @@ def _find_missing_record(host: str, way: Way) -> Trace:
 
 
 def _trace_through_vps(url: str, way: Way, previous_hops: tuple[Link, ...]) -> Trace:
-    """Request a URL at the VPS; if that fails, tell the VPS, the tunnel and the VIP apart."""
+    """Request a URL through the VPS. On failure, determine whether the VPS, the tunnel or the VIP is at fault."""
     hop_ref = Ref("VPS", "", way.public)
     if not isinstance(connection := _connect(way.client, way.public, url), Connected):
         return _build_failed_trace(
@@ -184,12 +213,12 @@ def _trace_through_vps(url: str, way: Way, previous_hops: tuple[Link, ...]) -> T
     vps_response = _get(way.client, way.public, url, way)
     tunnel = _try_observe(lambda: _connect(way.vps, way.vip, url) if way.vps else None)
     state = OK if isinstance(tunnel, Connected) or _is_served(vps_response) else UNKNOWN
-    passed = (*previous_hops, vps, Link(_TUNNEL, state, str(tunnel or "")))
+    passed_hops = (*previous_hops, vps, Link(_TUNNEL, state, str(tunnel or "")))
     if _is_served(vps_response):
-        return _evaluate_response((*passed, Link(Ref("VIP", "", way.vip), OK)), vps_response)
-    local_trace = _try_observe(lambda: _request_at(url, way.home, way.vip, way, passed))
+        return _evaluate_response((*passed_hops, Link(Ref("VIP", "", way.vip), OK)), vps_response)
+    local_trace = _try_observe(lambda: _request_at(url, way.home, way.vip, way, passed_hops))
     if local_trace is None:
-        return _evaluate_response((*passed, Link(Ref("VIP", "", way.vip), UNKNOWN)), vps_response)
+        return _evaluate_response((*passed_hops, Link(Ref("VIP", "", way.vip), UNKNOWN)), vps_response)
     if local_trace.cause is None and isinstance(tunnel, NetworkFailure):
         message = f"the VPS cannot reach {way.vip}, which responds on the local network: {tunnel}"
         return replace(

@@ -1,4 +1,8 @@
-"""Convert the results of root-cause analysis in `health` into findings with dependency paths."""
+"""Convert the results of root-cause analysis in `health` into findings with dependency paths.
+
+A path lists the network hops (DNS, VIP and so on) and the Kubernetes objects that lead from a symptom to its cause. A
+suspect is a possible but unconfirmed cause. A latent finding is a problem that has no effect yet.
+"""
 
 from __future__ import annotations
 
@@ -29,7 +33,10 @@ def trace_named_objects(failure: Failure, snapshot: Snapshot) -> Iterator[health
 
 
 def trace_needed_objects(snapshot: Snapshot, needed: Sequence[str]) -> Iterator[health.Cause]:
-    """Yield why objects that the scenario needs do not work; a workload works while it has a ready pod."""
+    """Yield the confirmed causes of failure of the objects that match the patterns in ``needed``.
+
+    A workload with at least one ready pod counts as working.
+    """
     for ref in snapshot.objects:
         if ref.is_among(needed) and not (ref.kind in WORKLOADS and _count_ready_pods(snapshot, ref)):
             for cause in flatten_causes(health.trace(snapshot, ref)):
@@ -56,26 +63,26 @@ def convert_cause(snapshot: Snapshot, root_cause: health.Cause, hops: Sequence[L
     """
     finding = root_cause.finding or Finding(root_cause.start, "Unknown")
     # Quote the product's own error before the list of objects that refer to a missing object.
-    quoting = sorted(
+    evidence_sources = sorted(
         (finding, *reversed(root_cause.symptoms)), key=lambda link: link.rule in {NOT_FOUND, KEY_NOT_FOUND}
     )
-    under_way = finding.rule is not None and finding.reason in finding.rule.under_way
+    is_in_progress = finding.rule is not None and finding.reason in finding.rule.under_way
     return Finding(
         finding.object,
         finding.reason,
         finding.message,
         finding.remediation,
-        suspect=root_cause.certainty != "cause" or under_way,
+        suspect=root_cause.certainty != "cause" or is_in_progress,
         change=str(root_cause.change or ""),
         path=path_of(snapshot, root_cause, hops),
         rule=finding.rule,
-    ).with_evidence(*{str(quote): quote for link in quoting for quote in link.evidence}.values())
+    ).with_evidence(*{str(quote): quote for link in evidence_sources for quote in link.evidence}.values())
 
 
 def find_causes_behind(
     snapshot: Snapshot, start: Ref | str, symptom: Symptom = "", hops: Sequence[Link] = ()
 ) -> list[Finding]:
-    """Return the causes and the suspects behind an object or a URL."""
+    """Return the confirmed and possible causes among the dependencies of an object or a URL."""
     return [
         convert_cause(snapshot, cause, hops)
         for cause in flatten_causes(health.trace(snapshot, start, symptom))
@@ -88,7 +95,7 @@ def find_deepest_cause(snapshot: Snapshot, finding: Finding, hops: Sequence[Link
 
 
 def path_of(snapshot: Snapshot, root_cause: health.Cause, hops: Sequence[Link]) -> tuple[Link, ...]:
-    """Return the hops of the network, then the objects; only the last one is broken."""
+    """Return the path to a root cause: network hops, then objects. Only the cause is marked as broken."""
     reasons = {
         finding.object: finding.reason for finding in (*root_cause.symptoms, root_cause.finding) if finding
     }

@@ -1,4 +1,4 @@
-"""Traces a failed request through name, address, Gateway, listener, route, Service and pod."""
+"""Finds the cause of a failed website request along its path: DNS, IP, Gateway, listener, route, Service, pod."""
 
 from __future__ import annotations
 
@@ -19,7 +19,16 @@ from clusterspec.tracing import gateways, objects
 
 @dataclass(frozen=True, slots=True)
 class FailedRequest:
-    """A failed request. path: the route rule that it targeted. seen: a description of the response."""
+    """A failed request to a website.
+
+    Attributes:
+        host: The hostname, with the routes that publish it.
+        endpoint: The address and port that were requested, and the machine that sent the request.
+        path: The route rule that the request targeted.
+        seen: A description of the response or the network error.
+        symptom: The type of failure, such as "http", "tls" or "timeout".
+
+    """
 
     host: PublishedHost
     endpoint: Endpoint
@@ -43,19 +52,19 @@ class FailedRequest:
 
 def find_object_causes(snapshot: Snapshot, failure: FailedRequest) -> list[Finding]:
     """Return the confirmed causes among the objects on a request's path, as the health checks name them."""
-    unaccepted = gateways.check_route_accepted(snapshot, failure.host, failure.path.route)
-    reached = () if unaccepted else [backend.service for backend in failure.path.backends]
+    route_rejection = gateways.check_route_accepted(snapshot, failure.host, failure.path.route)
+    path_backends = () if route_rejection else [backend.service for backend in failure.path.backends]
     # Root-cause analysis follows every backend of a Gateway API route, regardless of the path.
-    other_backends = {service for service in failure.host.services if service not in reached}
+    other_backends = {service for service in failure.host.services if service not in path_backends}
     candidates = _find_confirmed_causes(snapshot, failure.url, failure.symptom)
     causes = [cause for cause in candidates if other_backends.isdisjoint(link.subject for link in cause.path)]
-    if not causes and unaccepted:
-        causes = [objects.find_deepest_cause(snapshot, unaccepted)]
+    if not causes and route_rejection:
+        causes = [objects.find_deepest_cause(snapshot, route_rejection)]
     if not causes and failure.symptom in {"http", "timeout"}:
         causes = [
             cause
-            for needed in _list_auth_services(snapshot, failure.path)
-            for cause in _find_confirmed_causes(snapshot, needed)
+            for auth_service in _list_auth_services(snapshot, failure.path)
+            for cause in _find_confirmed_causes(snapshot, auth_service)
         ]
     return [attach_request_path(cause, failure) for cause in causes]
 
@@ -91,8 +100,8 @@ def _find_confirmed_causes(snapshot: Snapshot, start: Ref | str, symptom: Sympto
 def _list_auth_services(snapshot: Snapshot, path: Path) -> Iterator[Ref]:
     """Yield a path's authentication Services, which root-cause analysis treats as optional."""
     backends = {backend.service for backend in path.backends}
-    for guard in path.logins:
-        for reference in snapshot.derived(References).of.get(guard.object, ()):
+    for auth_config in path.logins:
+        for reference in snapshot.derived(References).of.get(auth_config.object, ()):
             if reference.target.kind == "Service" and reference.target not in backends and not reference.path:
                 yield reference.target
 
@@ -100,7 +109,15 @@ def _list_auth_services(snapshot: Snapshot, path: Path) -> Iterator[Ref]:
 def attach_request_path(
     cause: Finding, failure: FailedRequest, *behind: Ref, connected: bool = True
 ) -> Finding:
-    """Add the failed request and its path to a cause. `behind` lists the objects after the route."""
+    """Return a cause with the failed request as evidence, and with the request's path up to the cause.
+
+    Args:
+        cause: The finding that explains the failure.
+        failure: The failed request.
+        *behind: The objects after the route, such as the Service. Used if the cause has no path yet.
+        connected: Whether the TCP connection succeeded.
+
+    """
     endpoint, path = failure.endpoint, failure.path
     network_links = [
         Link(Ref("Name", "", endpoint.name), OK, f"resolves to {endpoint.address}"),

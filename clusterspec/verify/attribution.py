@@ -1,4 +1,10 @@
-"""Attributes a new problem to a change, searching its own dependency path first and then wider ones."""
+"""Finds the object change and the Git commit behind a new problem that ``clusterspec verify`` reports.
+
+The search begins with the objects that the failing object depends on (its dependency path). It then widens to the
+dependencies of the affected websites and scenarios, and finally to all changes. A `Difference` is one changed object;
+its ``range`` is the commit range that changed it, if any. A `Blame` names the responsible commit and how to revert
+it.
+"""
 
 from __future__ import annotations
 
@@ -25,8 +31,12 @@ _LOGIN_MISMATCH_KINDS = frozenset({"Client", "IdentityProvider"})
 class Attribution:
     """Finds the change behind a problem.
 
-    ``scenarios`` holds the current results. ``starts`` returns the objects at which a scenario's dependency path
-    begins.
+    Attributes:
+        comparison: The cluster's current state compared with the run before the change.
+        checkout: The Git checkout of the cluster's repository.
+        scenarios: The current scenario results.
+        starts: Returns the objects that a scenario directly depends on.
+
     """
 
     comparison: Comparison
@@ -51,10 +61,10 @@ class Attribution:
             else self._find_commit(nearby_changes)
         )
         if nearby_changes or direct_origin:
-            is_known = self._was_looked_for(entry) or self.comparison.has_snapshot_check(entry.scenarios)
+            is_known = self._was_checked_before(entry) or self.comparison.has_snapshot_check(entry.scenarios)
             cause = _with_change(cause, nearby_changes, blame, "" if is_known else _MAY_BE_OLDER)
             return replace(entry, cause=_blame_changed_side(cause, nearby_changes))
-        if not self._was_looked_for(entry):
+        if not self._was_checked_before(entry):
             return entry
         all_changes = _prefer_significant(self._deliberate_changes or self.comparison.differences)
         blame = self._find_commit(all_changes) if all_changes else self._find_commit_by_revision(before)
@@ -84,20 +94,23 @@ class Attribution:
 
     def _is_plausible(self, changes: Sequence[Difference]) -> bool:
         """Whether changes are a plausible cause. Label changes count only if nothing significant changed."""
-        return not all(map(_is_only_labelled, changes)) or all(
+        return not all(map(_is_metadata_only, changes)) or all(
             map(suspects.is_slight, self._deliberate_changes)
         )
 
     def _iter_start_points(self, entry: Entry) -> Iterator[list[Start]]:
+        """Yield groups of objects whose dependencies are searched for changes, most relevant group first."""
         cause = entry.cause
         websites = [*dict.fromkeys((*cause.affects, *cause.hosts))]
-        hops = [origin.as_ref(hop.name) for hop in cause.path]
-        others = [hop.name for hop in hops if hop.kind == "Host" and hop.name not in websites]
-        sides = (
-            [websites, others] if not others or self._sends_another_request(websites) else [others, websites]
+        path_refs = [origin.as_ref(hop.name) for hop in cause.path]
+        other_hosts = [hop.name for hop in path_refs if hop.kind == "Host" and hop.name not in websites]
+        host_groups = (
+            [websites, other_hosts]
+            if not other_hosts or self._may_login_request_differ(websites)
+            else [other_hosts, websites]
         )
-        yield from ([Start(Ref("Host", "", name)) for name in side] for side in sides)
-        yield [Start(hop) for hop in hops]
+        yield from ([Start(Ref("Host", "", name)) for name in host_group] for host_group in host_groups)
+        yield [Start(hop) for hop in path_refs]
         yield [
             start
             for result in self.scenarios
@@ -105,7 +118,7 @@ class Attribution:
             for start in self.starts(result)
         ]
 
-    def _sends_another_request(self, websites: Sequence[str]) -> bool:
+    def _may_login_request_differ(self, websites: Sequence[str]) -> bool:
         """Whether a website's login request may have changed. If it has not, the identity provider changed."""
         earlier = self.comparison.earlier
         records = (
@@ -149,7 +162,7 @@ class Attribution:
         unique_blames = {blame.candidates: blame for blame in blames if blame.revert}
         return next(iter(unique_blames.values())) if len(unique_blames) == 1 else Blame()
 
-    def _was_looked_for(self, entry: Entry) -> bool:
+    def _was_checked_before(self, entry: Entry) -> bool:
         """Whether an earlier run checked for this problem. If not, it may be much older than the change."""
         earlier = self.comparison.earlier
         return earlier is not None and any(earlier.last_result(scenario) for scenario in entry.scenarios)
@@ -160,7 +173,7 @@ def _is_derived(difference: Difference) -> bool:
     return is_generated and not (difference.range or difference.is_by_hand)
 
 
-def _is_only_labelled(difference: Difference) -> bool:
+def _is_metadata_only(difference: Difference) -> bool:
     """Whether only metadata changed, which restarts nothing, unlike a change to the pod template."""
     return suspects.is_slight(difference) and all(
         field.path.startswith("metadata.") for field in difference.fields
@@ -172,7 +185,7 @@ def _prefer_significant(changes: Iterable[Difference]) -> list[Difference]:
     return [difference for difference in all_changes if not suspects.is_slight(difference)] or all_changes
 
 
-def _with_change(cause: Cause, changes: Sequence[Difference], blame: Blame, first: str = "") -> Cause:
+def _with_change(cause: Cause, changes: Sequence[Difference], blame: Blame, caveat: str = "") -> Cause:
     descriptions = [f"{difference.object}: {difference.what}" for difference in changes]
     when = changes[0].when if len(changes) == 1 and not blame.range else ""
     rest = (
@@ -182,7 +195,7 @@ def _with_change(cause: Cause, changes: Sequence[Difference], blame: Blame, firs
     )
     return replace(
         cause,
-        change="; ".join(filter(None, (first, *descriptions[:_CHANGES_SHOWN], *rest, when, str(blame)))),
+        change="; ".join(filter(None, (caveat, *descriptions[:_CHANGES_SHOWN], *rest, when, str(blame)))),
         commit=blame.commit.id if blame.commit else "",
         revert=blame.revert,
     )

@@ -1,4 +1,13 @@
-"""Determines whether each Flux Kustomization and HelmRelease has applied a change, and if not, why."""
+"""Determines whether each Flux Kustomization and HelmRelease has applied a change, and if not, why.
+
+A `Delivery` is the sync state of one GitOps object. Its stage is, for example, "applied", "failed", "behind" (the
+change will be picked up later) or "held" (waiting will not help, as with a suspended object). The predicate
+``wanted`` tells whether a commit contains the change that ``clusterspec verify`` is checking.
+
+A `Content` describes the files that an object takes from its source: ``ways`` are the chains of sources that carry
+the change, and ``reading`` holds all input files. A `Setting` is an edited ConfigMap or Secret that provides
+post-build substitution variables. A lag is a (stage, reason) pair that explains a delay.
+"""
 
 from __future__ import annotations
 
@@ -31,31 +40,35 @@ def deliveries(
 ) -> list[Delivery]:
     """Return the stage of each Kustomization, and of the HelmReleases that may be affected."""
     inputs = Inputs(snapshot, change, Progress(snapshot, wanted, change, sources))
-    by_status = {ref: _read_status(snapshot, ref) for ref in snapshot.of("Kustomization")}
+    reported_states = {ref: _read_status(snapshot, ref) for ref in snapshot.of("Kustomization")}
     all_deliveries = [
-        *(_apply_change(inputs, _hold_if_blocked(snapshot, ref, by_status, unhealthy)) for ref in by_status),
+        *(
+            _adjust_for_pending_inputs(inputs, _hold_if_blocked(snapshot, ref, reported_states, unhealthy))
+            for ref in reported_states
+        ),
         *flux_releases.deliveries(inputs),
     ]
     pinned = {ref for ref, content in inputs.contents.items() if _is_pinned(inputs, content)}
     tracked_files = {
         file for delivery in all_deliveries if delivery.object not in pinned for file in delivery.files or ()
     }
-    # A consumer pinned to a tag or another branch is expected to lag behind those that track this branch.
+    # An object pinned to a tag or another branch is expected to lag behind those that track this branch.
     all_deliveries = [
         replace(delivery, files=delivery.files - tracked_files)
         if delivery.object in pinned and delivery.files
         else delivery
         for delivery in all_deliveries
     ]
-    unread = (
+    unused_files = (
         (change.files or NOTHING)
         - {file for delivery in all_deliveries for file in delivery.files or ()}
         - tracked_files
     )
-    return [flux_omissions.hold_if_incomplete(inputs, delivery, unread) for delivery in all_deliveries]
+    return [flux_omissions.hold_if_incomplete(inputs, delivery, unused_files) for delivery in all_deliveries]
 
 
 def _is_pinned(inputs: Inputs, content: Content) -> bool:
+    """Whether all sources that could carry the change track a tag or another branch."""
     return {inputs.progress.classify_source(chain.links[0]) for chain in content.ways} == {"elsewhere"}
 
 
@@ -94,7 +107,7 @@ def _hold_if_blocked(
     return by_ref[ref]
 
 
-def _apply_change(inputs: Inputs, delivery: Delivery) -> Delivery:
+def _adjust_for_pending_inputs(inputs: Inputs, delivery: Delivery) -> Delivery:
     """Adjust a Kustomization's stage for changes that its source or variables have not delivered yet."""
     kustomization, content = (
         flux.Kustomization(inputs.snapshot.get(delivery.object)),
@@ -115,25 +128,26 @@ def _apply_change(inputs: Inputs, delivery: Delivery) -> Delivery:
     if files == NOTHING or delivery.stage in {"under way", "waiting"}:
         return delivery
     lag = source_lag or inputs.lag(content)
-    unread = (
+    stale_input = (
         _describe_stale_input(inputs, kustomization, content, settings)
         if delivery.stage in {"applied", "checking"}
         else ""
     )
-    has_pending_work = lag or unread or inputs.find_spec_edits(delivery.object) != NOTHING
+    has_pending_work = lag or stale_input or inputs.find_spec_edits(delivery.object) != NOTHING
     if kustomization.is_suspended and has_pending_work:
         return replace(delivery, stage="held", why="it is suspended")
     if lag:
         return replace(delivery, stage=lag[0], why=lag[1])
-    if unread:
+    if stale_input:
         command = f"flux reconcile kustomization {delivery.object.name} -n {delivery.object.namespace}"
         is_watched = any(flux.is_watched(inputs.snapshot.get(edited.object)) for edited in settings)
         due = None if is_watched else kustomization.due
-        return replace(delivery, stage="behind", why=f"it has not read {unread} (`{command}`)", due=due)
+        return replace(delivery, stage="behind", why=f"it has not read {stale_input} (`{command}`)", due=due)
     return delivery
 
 
 def _may_use(change: Change, content: Content, setting: Setting) -> bool:
+    """Whether a Kustomization's manifests may refer to one of the edited substitution variables."""
     if content.reading is None or ANY in setting.edit.keys:
         return True
     return not content.reading.files.isdisjoint(change.find_variable_users(setting.edit.keys))
@@ -144,7 +158,7 @@ def _describe_stale_input(
 ) -> str:
     """Describe an input that changed without triggering a reconciliation, or return ""."""
     source, reconciled_at = flux.Source(inputs.snapshot.get(kustomization.source)), kustomization.reconciled
-    # A composed source may report the revision of a part that did not change.
+    # A source that combines several others may report the revision of one that did not change.
     is_composed = commit_of(source.revision) and any(chain.route for chain in content.ways)
     if is_composed and source.fetched and (reconciled_at is None or reconciled_at < source.fetched):
         return f"the new content of {kustomization.source}"

@@ -1,4 +1,11 @@
-"""Works out which parts of a change affect each Kustomization and HelmRelease."""
+"""Works out which parts of a Git change affect each Flux Kustomization and HelmRelease.
+
+Such an object (a consumer) is affected by changed files in its source, by edits of its own or its source's spec, and
+by edits of the ConfigMaps and Secrets that it reads. A source chain is the sequence of Flux sources that files pass
+through, such as GitRepository and HelmChart. Its first source is "foreign" if it tracks another repository, and
+"elsewhere" if it tracks another branch or a tag. A `Lag` is a (stage, reason) pair that explains a delay: "behind"
+resolves with time, whereas "held" and "failed" do not.
+"""
 
 from __future__ import annotations
 
@@ -23,8 +30,10 @@ from clusterspec.verify.flux_sources import Lag, Progress, SourceChain
 class Content:
     """The files that a Kustomization or HelmRelease takes from its source.
 
-    ``changed`` pairs each source chain from the commit's repository with its changed files. ``reading`` holds all
-    input files, or None if they are unknown or partly come from another repository.
+    Attributes:
+        changed: Each source chain that starts at the commit's repository, paired with its changed files.
+        reading: All input files; None if they are unknown or partly come from another repository.
+
     """
 
     changed: tuple[tuple[SourceChain, Files], ...] = ()
@@ -43,7 +52,15 @@ class Content:
 
 @dataclass(frozen=True, slots=True)
 class Setting:
-    """A ConfigMap or a Secret that the change has edited. written: when, if that is known."""
+    """A ConfigMap or Secret that the change has edited.
+
+    Attributes:
+        object: The ConfigMap or Secret.
+        edit: The changed keys, and the files that changed them.
+        written: When the object was last updated in the cluster, if known.
+        applier: The Flux object that applies it, if known.
+
+    """
 
     object: Ref
     edit: Edit
@@ -69,7 +86,7 @@ class Inputs:
         }
 
     def content(self, source: Ref, places: Sequence[str]) -> Content:
-        """Return the part of the change that affects these folders and files of a source."""
+        """Return the part of the change that affects the folders and files at the paths ``places`` in a source."""
         all_chains = [*flux_sources.find_source_chains(self.snapshot, source)]
         own_chains = [
             chain for chain in all_chains if self.progress.classify_source(chain.links[0]) != "foreign"
@@ -77,20 +94,20 @@ class Inputs:
         if not own_chains:
             return Content()
         routes = tuple(chain.route for chain in own_chains)
-        reading = self.change.find_inputs(tuple(places), routes)
-        if reading and not reading.files and len(own_chains) < len(all_chains):
+        build_inputs = self.change.find_inputs(tuple(places), routes)
+        if build_inputs and not build_inputs.files and len(own_chains) < len(all_chains):
             # The kustomization is in another repository and cannot be read, so assume that it uses every file.
-            reading = self.change.find_inputs((".",), routes, whole=True)
+            build_inputs = self.change.find_inputs((".",), routes, whole=True)
         # Which folder of a repository has been packed into an OCI artifact is not recorded.
         is_packed = any(chain.links[0].kind != "GitRepository" for chain in own_chains)
-        if reading is None or (is_packed and not (reading.files and places[0].strip("./"))):
+        if build_inputs is None or (is_packed and not (build_inputs.files and places[0].strip("./"))):
             known = (
                 chain for chain in own_chains if self.progress.classify_source(chain.links[0]) != "elsewhere"
             )
             return Content(tuple((chain, None) for chain in known))
         return Content(
-            tuple(zip(own_chains, reading.changed, strict=True)),
-            reading if own_chains == all_chains else None,
+            tuple(zip(own_chains, build_inputs.changed, strict=True)),
+            build_inputs if own_chains == all_chains else None,
         )
 
     def lag(self, content: Content) -> Lag | None:

@@ -1,4 +1,12 @@
-"""Tracks the HelmReleases that a change affects. The logic follows the source of helm-controller 1.6."""
+"""Tracks the HelmReleases that a change affects. The logic follows the source of helm-controller 1.6.
+
+A `Delivery` is the sync state of one GitOps object. Its stage is, for example, "applied", "failed", "behind" (the
+change will be picked up later) or "held" (waiting will not help, as with a suspended object).
+
+Each ``_check_*`` function returns a `Lag`, a (stage, reason) pair, or None if it finds no delay. `Derived` wraps the
+chart's source object, and its ``maker`` is the upstream object that it is built from. A `Setting` is an edited
+ConfigMap or Secret in ``valuesFrom``.
+"""
 
 from __future__ import annotations
 
@@ -22,8 +30,8 @@ def deliveries(inputs: Inputs) -> Iterator[Delivery]:
         release = flux.HelmRelease(item)
         chart = Derived(inputs.snapshot.get(release.chart))
         chart_paths = chart.chart_files if release.chart.kind == "HelmChart" else (".",)
-        is_packed = "OCIRepository" in {release.chart.kind, chart.maker.kind}
-        content = Content() if is_packed else inputs.content(release.chart, chart_paths)
+        is_oci_chart = "OCIRepository" in {release.chart.kind, chart.maker.kind}
+        content = Content() if is_oci_chart else inputs.content(release.chart, chart_paths)
         settings = [*inputs.settings(release.values_from)]
         source_files, source_lag = inputs.find_source_edits(release.chart)
         files = union_files(
@@ -93,15 +101,17 @@ def _check_release(
         if setting.written and not (last_attempt and last_attempt >= setting.written):
             command = f"flux reconcile helmrelease {ref.name} -n {ref.namespace}"
             return "behind", f"it has made no release with the new values of {setting.object} (`{command}`)"
-    # A generated artifact may report the revision of a part that did not change.
+    # An artifact generated from several sources may report the revision of one that did not change.
     is_revision_reliable = (
         release.chart.kind != "ExternalArtifact" or not content.files or chart.revision.endswith(chart.digest)
     )
-    is_later = bool(
+    was_attempted_after_fetch = bool(
         last_attempt
         and chart.fetched
         and (last_attempt > chart.fetched if is_revision_reliable else last_attempt >= chart.fetched)
     )
-    if chart.revision and not (is_later or (is_revision_reliable and release.has_tried(chart))):
+    if chart.revision and not (
+        was_attempted_after_fetch or (is_revision_reliable and release.has_tried(chart))
+    ):
         return "behind", f"it has not released the current revision of {release.chart}"
     return ("failed", f"it fails with {reason}") if release.has_failed else None

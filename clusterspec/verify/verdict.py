@@ -1,4 +1,12 @@
-"""Decides the verdict on a change: red only for new problems, green only if the cluster has settled."""
+"""Decides the result of ``clusterspec verify``: red (failed), green (passed) or unknown.
+
+Findings are compared with the baseline, the last saved run before the change. Only a new problem or a failed command
+makes the result red. Green requires that the cluster has settled: all syncs and rollouts have finished.
+
+A `Digest` is the summary of one run. Besides problems and warnings, it lists ``unobserved`` entries (scenarios with
+an unknown result), ``flaws`` (errors of the run itself) and ``gaps`` (things that were not checked). A problem's age
+is "new", "still there" (also in the baseline) or "older" (not in the baseline, but not caused by the change).
+"""
 
 from __future__ import annotations
 
@@ -120,8 +128,16 @@ def _format_causes(causes: Sequence[Cause]) -> list[str]:
 class Evidence:
     """The inputs to a verdict.
 
-    ``digests`` summarize the check and the scenario run, if any. ``starts`` returns the objects at which a scenario's
-    dependency path begins. ``left_out`` lists affected scenarios that were not run.
+    Attributes:
+        look: The last observation of the cluster.
+        digests: The summaries of the health check and, if there was one, of the scenario run.
+        scenarios: The results of all scenarios.
+        history: The Git checkout of the cluster's repository.
+        target: The commit under verification, if any.
+        failed_command: The error of the verified command; "" if it succeeded or there was none.
+        starts: Returns the objects that a scenario directly depends on.
+        left_out: The scenarios that the change affects but that were not run.
+
     """
 
     look: ClusterObservation
@@ -175,15 +191,15 @@ def compare(
     entries = _deduplicate_entries(
         entry for digest in digests for entry in digest.problems if not entry.cause.accepted
     )
-    aged = [(entry, _classify_age(comparison, entry)) for entry in entries]
-    fresh = [entry for entry, age in aged if age == "new"]
+    entries_with_age = [(entry, _classify_age(comparison, entry)) for entry in entries]
+    new_entries = [entry for entry, age in entries_with_age if age == "new"]
     new_problems = tuple(
-        entry for entry in fresh if comparison.would_have_shown(entry.cause, entry.scenarios)
+        entry for entry in new_entries if comparison.would_have_shown(entry.cause, entry.scenarios)
     )
     unobserved = [entry for digest in digests for entry in digest.unobserved]
     undecided = (
-        *(entry for entry in unobserved if _was_decided(comparison, entry)),
-        *(entry for entry in fresh if entry not in new_problems),
+        *(entry for entry in unobserved if _casts_doubt_on_change(comparison, entry)),
+        *(entry for entry in new_entries if entry not in new_problems),
         *_find_lost_results(comparison, scenarios, unobserved),
     )
     old_flaws = comparison.repeated.run_reasons if comparison.repeated else ()
@@ -211,8 +227,8 @@ def compare(
         passes=_describe_baseline(comparison),
         compared_with=comparison.earlier.run.id if comparison.earlier else "",
         mended=tuple(_find_resolved(comparison, scenarios, moving)),
-        still_there=tuple(entry.cause for entry, age in aged if age == "still there"),
-        unrelated=tuple(entry.cause for entry, age in aged if age == "older"),
+        still_there=tuple(entry.cause for entry, age in entries_with_age if age == "still there"),
+        unrelated=tuple(entry.cause for entry, age in entries_with_age if age == "older"),
     )
 
 
@@ -291,13 +307,13 @@ def _classify_by_verdicts(comparison: Comparison, entry: Entry) -> Age:
     # If the steps blamed other objects before, an additional object now fails. Otherwise the same failure was traced
     # differently.
     earlier_causes = [cause for result in failures for cause in result.diagnosis]
-    is_further = earlier_causes and all(
+    is_additional_object = earlier_causes and all(
         cause.blamed and cause.object != entry.cause.object for cause in earlier_causes
     )
-    return "new" if entry.cause.blamed and is_further else "older"
+    return "new" if entry.cause.blamed and is_additional_object else "older"
 
 
-def _was_decided(comparison: Comparison, entry: Entry) -> bool:
+def _casts_doubt_on_change(comparison: Comparison, entry: Entry) -> bool:
     """Whether an unknown result casts doubt on the change. It does not if it was always unknown."""
     earlier = comparison.earlier
     if earlier is None or comparison.has_snapshot_check(entry.scenarios):
@@ -315,13 +331,13 @@ def _convert_to_gap(entry: Entry) -> NotJudged:
 
 
 def _find_resolved(
-    comparison: Comparison, scenarios: Sequence[Scenario], moving: Collection[str]
+    comparison: Comparison, scenarios: Sequence[Scenario], in_progress: Collection[str]
 ) -> Iterator[Cause]:
     """Yield the earlier findings whose objects have settled and no longer have a finding."""
     if comparison.earlier is None:
         return
     failing = {identity(cause)[0] for result in scenarios for cause in (*result.diagnosis, *result.accepted)}
-    doubtful = {identity(cause) for result in scenarios for cause in result.warnings}
+    warning_keys = {identity(cause) for result in scenarios for cause in result.warnings}
     resolved: dict[object, Cause] = {}
     for result in scenarios:
         last = (
@@ -330,8 +346,8 @@ def _find_resolved(
             else None
         )
         for cause in last.diagnosis if last else ():
-            is_gone = cause.reason != CHANGED and identity(cause)[0] not in {*failing, *moving}
-            if is_gone and identity(cause) not in doubtful and has_checked_host(result, cause.affects):
+            is_gone = cause.reason != CHANGED and identity(cause)[0] not in {*failing, *in_progress}
+            if is_gone and identity(cause) not in warning_keys and has_checked_host(result, cause.affects):
                 resolved.setdefault(identity(cause), cause)
     yield from resolved.values()
 

@@ -1,6 +1,11 @@
 """Check that everything that was served in the previous run is still served.
 
 A host or path that has no route any more, and that nothing links to, is assumed to be removed on purpose.
+
+A `Served` entry records the state of one aspect of a URL: the page, its scripts and style sheets ("files"), its login
+or its OIDC callback. The main states are "open" (served without a login), "login", "refused" (HTTP 403), "answers"
+(an application error), "missing" (HTTP 404) and "fails". ``seen`` describes the response, and ``lost`` is the time at
+which a regression was first noticed.
 """
 
 from __future__ import annotations
@@ -30,7 +35,7 @@ from clusterspec.websites.visits import front_page
 
 _MAX_PATHS = 20
 _MAX_FILES = 3
-_HOSTS_AT_ONCE = 16
+_MAX_CONCURRENT_HOSTS = 16
 _WARNING_PERIOD = timedelta(days=7)
 """A regression remains a warning for this long. After that it is assumed to be intended."""
 _WORSE_STATES: Mapping[State, Collection[State]] = {
@@ -51,7 +56,12 @@ class Compared:
 def compare(survey: Survey, ways: Sequence[Way], before: Sequence[Served], down: Collection[str]) -> Compared:
     """Request every path of the responding hosts and compare the results with the previous run.
 
-    down: hosts to skip, because their failure is already explained.
+    Args:
+        survey: The cached DNS and HTTP results of the cluster's hosts.
+        ways: The login flows that this run has followed.
+        before: The entries that the previous run recorded.
+        down: The hosts to skip, because their failure is already explained.
+
     """
     endpoints = {
         name: endpoint
@@ -60,43 +70,52 @@ def compare(survey: Survey, ways: Sequence[Way], before: Sequence[Served], down:
         for endpoint in survey.answering(host)[:1]
     }
     comparisons = map_concurrently(
-        lambda name: _Host(survey, endpoints[name], ways, before).compared(), endpoints, most=_HOSTS_AT_ONCE
+        lambda name: _HostComparison(survey, endpoints[name], ways, before).compare(),
+        endpoints,
+        most=_MAX_CONCURRENT_HOSTS,
     )
     snapshot = survey.snapshot
-    sees_all = not snapshot.namespace and snapshot.unread.keys().isdisjoint(ROUTE_KINDS)
-    others = [previous for previous in before if previous.host not in endpoints]
-    gone = dict.fromkeys(
-        previous.host for previous in others if sees_all and previous.host not in survey.hosts
+    sees_all_routes = not snapshot.namespace and snapshot.unread.keys().isdisjoint(ROUTE_KINDS)
+    unchecked_entries = [previous for previous in before if previous.host not in endpoints]
+    removed_hosts = dict.fromkeys(
+        previous.host
+        for previous in unchecked_entries
+        if sees_all_routes and previous.host not in survey.hosts
     )
     return Compared(
         (
             *(entry for host in comparisons.values() for entry in host.served),
-            *(previous for previous in others if previous.host not in gone),
+            *(previous for previous in unchecked_entries if previous.host not in removed_hosts),
         ),
         (
             *(finding for host in comparisons.values() for finding in host.findings),
-            *(Finding.of(UNPUBLISHED, Ref("Host", "", name), "no route names it any more") for name in gone),
+            *(
+                Finding.of(UNPUBLISHED, Ref("Host", "", name), "no route names it any more")
+                for name in removed_hosts
+            ),
         ),
     )
 
 
-class _Host:
+class _HostComparison:
+    """Requests the paths of one host and compares the responses with the previous run."""
+
     def __init__(
         self, survey: Survey, endpoint: Endpoint, ways: Sequence[Way], before: Sequence[Served]
     ) -> None:
         self._survey, self._endpoint, self._host = survey, endpoint, survey.hosts[endpoint.name]
-        self._ways = [way for way in ways if way.entrance.host == endpoint.name]
+        self._login_flows = [login_flow for login_flow in ways if login_flow.entrance.host == endpoint.name]
         self._before = {previous.key: previous for previous in before if previous.host == endpoint.name}
-        self._front = front_page(self._host)[1]
+        self._front_page_path = front_page(self._host)[1]
         self._titles_of_others = {
             previous.title: previous
             for previous in before
             if previous.host != endpoint.name and previous.title
         }
-        self._declared = _declared(self._host)
+        self._routed_paths = _list_routed_paths(self._host)
         self._now = {entry.key: entry for entry in self._fetch_all()}
 
-    def compared(self) -> Compared:
+    def compare(self) -> Compared:
         taken = self._survey.snapshot.taken
         baseline, findings = dict(self._now), list[Finding]()
         for key, previous in self._before.items():
@@ -118,7 +137,7 @@ class _Host:
         retained = (
             entry
             for entry in baseline.values()
-            if entry.lost or entry.part != "page" or entry.path in self._declared
+            if entry.lost or entry.part != "page" or entry.path in self._routed_paths
         )
         return Compared(
             tuple(retained),
@@ -127,25 +146,33 @@ class _Host:
 
     def _fetch_all(self) -> Iterator[Served]:
         former = (previous.path for previous in self._before.values() if previous.part == "page")
-        for path in dict.fromkeys((*self._declared[:_MAX_PATHS], *former)):
+        for path in dict.fromkeys((*self._routed_paths[:_MAX_PATHS], *former)):
             yield from self._fetch_path(path)
-        for way in self._ways:
-            yield from self._record_login(way)
+        for login_flow in self._login_flows:
+            yield from self._record_login(login_flow)
 
     def _fetch_path(self, path: str) -> Iterator[Served]:
         rule = self._host.path_for(path)
         if rule and answers.is_idle(self._survey.snapshot, rule):
             return
         answer = self._survey.page(self._endpoint, path)
-        is_own = isinstance(answer, Page) and answer.served and host_of(answer.url) == self._host.name
+        is_served_by_host = (
+            isinstance(answer, Page) and answer.served and host_of(answer.url) == self._host.name
+        )
         state, seen = self._classify_response(answer)
-        if state == "open" and rule and rule.logins and not is_own:
+        if state == "open" and rule and rule.logins and not is_served_by_host:
             state = "login"
         services = " ".join(sorted(str(backend.service) for backend in (rule.backends if rule else ())))
         yield Served(
-            self._host.name, path, "page", state, seen, services, served.hash_title(answer) if is_own else ""
+            self._host.name,
+            path,
+            "page",
+            state,
+            seen,
+            services,
+            served.hash_title(answer) if is_served_by_host else "",
         )
-        if path == self._front and is_own and isinstance(answer, Page):
+        if path == self._front_page_path and is_served_by_host and isinstance(answer, Page):
             yield from self._check_assets(answer)
 
     def _classify_response(self, answer: Answer) -> tuple[State, str]:
@@ -169,9 +196,9 @@ class _Host:
         if failures:
             # A working application may refer to a single missing file.
             state: State = "missing" if len(failures) == len(paths) else "unclear"
-            yield Served(self._host.name, self._front, "files", state, failures[0])
+            yield Served(self._host.name, self._front_page_path, "files", state, failures[0])
         elif paths:
-            yield Served(self._host.name, self._front, "files", "open", "they are served")
+            yield Served(self._host.name, self._front_page_path, "files", "open", "they are served")
 
     def _describe_asset_failure(self, path: str) -> str:
         answer = self._survey.page(self._endpoint, path)
@@ -180,23 +207,23 @@ class _Host:
         is_page = served.hash_title(answer) and path.partition("?")[0].endswith((".js", ".css"))
         return f"{strip_query(path)} returns an HTML page" if is_page else ""
 
-    def _record_login(self, way: Way) -> Iterator[Served]:
-        entrance, request, callback = way.entrance, way.entrance.request, way.callback
-        place = self._host.name, urlsplit(entrance.url).path
-        is_reported = any(isinstance(result, Finding) for result in way.results)
+    def _record_login(self, login_flow: Way) -> Iterator[Served]:
+        entrance, request, callback = login_flow.entrance, login_flow.entrance.request, login_flow.callback
+        host_and_path = self._host.name, urlsplit(entrance.url).path
+        is_reported = any(isinstance(result, Finding) for result in login_flow.results)
         if entrance.login:
             client = (
                 f" as {request.client_id}, back to {strip_query(request.redirect_uri)}" if request else ""
             )
-            yield Served(*place, "login", "login", f"{strip_query(entrance.login)}{client}")
-        elif (*place, "login") in self._before and not (
+            yield Served(*host_and_path, "login", "login", f"{strip_query(entrance.login)}{client}")
+        elif (*host_and_path, "login") in self._before and not (
             is_reported or isinstance(entrance.answer, NetworkFailure)
         ):
-            yield Served(*place, "login", "missing", str(entrance))
+            yield Served(*host_and_path, "login", "missing", str(entrance))
         if request and callback and not isinstance(callback, NetworkFailure):
             state = "unclear" if is_reported else served.classify_status(callback.status)
             yield Served(
-                *place,
+                *host_and_path,
                 "callback",
                 state,
                 f"{strip_query(request.redirect_uri)} returns HTTP {callback.status}",
@@ -206,10 +233,10 @@ class _Host:
         rule, url = self._host.path_for(previous.path), self._endpoint.url(previous.path)
         route = rule.route if rule else self._host.routes[0]
         if previous.part == "page":
-            missed = self._describe_remaining_use(previous)
+            remaining_use = self._describe_remaining_use(previous)
             return (
-                Finding.of(NO_LONGER_SERVED, route, missed)
-                if missed
+                Finding.of(NO_LONGER_SERVED, route, remaining_use)
+                if remaining_use
                 else self._compare_page(previous, latest, route)
             )
         if latest.state != "missing" or previous.state not in _WORSE_STATES:
@@ -221,9 +248,9 @@ class _Host:
         return Finding.of(NO_LONGER_SERVED, route, message, affects=(previous.host,))
 
     def _compare_page(self, previous: Served, latest: Served, route: Ref) -> Finding | None:
-        url, is_declared = self._endpoint.url(previous.path), previous.path in self._declared
+        url, is_declared = self._endpoint.url(previous.path), previous.path in self._routed_paths
         message = f"{url} returns {latest.seen}; previously: {previous.seen}"
-        down = (previous.host,) if previous.path == self._front else ()
+        down = (previous.host,) if previous.path == self._front_page_path else ()
         if latest.state in _WORSE_STATES.get(previous.state, ()):
             if is_declared:
                 return Finding.of(NO_LONGER_SERVED, route, message, affects=down)
@@ -268,12 +295,12 @@ class _Host:
     def _describe_remaining_use(self, previous: Served) -> str:
         """Describe an unrouted path whose Service still exists and that the front page still requests, or ""."""
         if (
-            previous.path in {"/", *self._declared}
+            previous.path in {"/", *self._routed_paths}
             or previous.state in {"refused", "fails"}
             or not self._is_unrouted_service(previous.services)
         ):
             return ""
-        front = self._survey.page(self._endpoint, self._front or "/")
+        front = self._survey.page(self._endpoint, self._front_page_path or "/")
         if not (isinstance(front, Page) and front.served):
             return ""
         scripts = (
@@ -304,14 +331,14 @@ class _Host:
     def _is_exposed_by_wider_rule(self, previous: Served, latest: Served) -> bool:
         """Whether a wider rule now leads to the same Service, which has a page of its own at the path."""
         page, front = (
-            self._survey.page(self._endpoint, path) for path in (previous.path, self._front or "/")
+            self._survey.page(self._endpoint, path) for path in (previous.path, self._front_page_path or "/")
         )
         if latest.services != previous.services or not (isinstance(page, Page) and isinstance(front, Page)):
             return False
         return page.served and page.response.body != front.response.body
 
 
-def _declared(host: PublishedHost) -> list[str]:
+def _list_routed_paths(host: PublishedHost) -> list[str]:
     """Return a path for each rule, the shortest first."""
     samples = {path.sample for path in host.served if path.protocol == "http" and path.sample}
     return sorted(samples, key=lambda sample: (len(sample), sample))
