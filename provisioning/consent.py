@@ -1,4 +1,9 @@
-"""Disrupt a cluster only if the user named it and it has the pinned identity."""
+"""Require the user's confirmation before the cluster under test (the target) is disrupted.
+
+The user must name the cluster on the command line. In addition, the cluster's identity (the UID of its
+kube-system namespace) must match ``cluster.identity`` in the inventory. The lab, a disposable local cluster, is
+exempt.
+"""
 
 from __future__ import annotations
 
@@ -21,9 +26,14 @@ PLAN_OPTION = "--confirm-plan"
 class Consent:
     """The command-line confirmation of a rebuild.
 
-    name: the cluster name. plan: the SHA-256 of the confirmed plan.
-    procedure: how `resume` handles a procedure that has already run; None repeats it unless it built every layer.
-    inventory: the inventory file, used in suggested commands.
+    Attributes:
+        name: The cluster name that the user confirmed.
+        plan: The SHA-256 of the rebuild plan that the user confirmed.
+        resume: Whether to continue an interrupted rebuild.
+        procedure: Whether a resumed rebuild repeats or skips the user's own bootstrap command (the procedure)
+            if that has already run. None repeats the command unless it built every Terraform layer.
+        inventory: The inventory file, which appears in suggested commands.
+
     """
 
     name: str | None

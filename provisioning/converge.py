@@ -1,7 +1,9 @@
-"""Bring up a graph of units in parallel: each unit starts as soon as its needs are ready.
+"""Provision a cluster by running a dependency graph of units in parallel.
 
-A unit waits for its artifacts, runs ``start`` and then waits for its gate. While gates wait, every supervised process
-is checked, so that a dead process ends the build at once and not after the gate's timeouts.
+A unit is one provisioning step, such as starting a service. It belongs to a layer (a stage of the build), and
+begins as soon as the units that it needs are ready. A unit waits for its artifacts (downloaded or compiled
+files), runs its ``start`` function and then polls its gate, which is its readiness check. Supervised processes
+are checked during polling, so that a dead process fails the build at once instead of after the gate's timeout.
 """
 
 from __future__ import annotations
@@ -72,7 +74,7 @@ class Context(Protocol):
 C = TypeVar("C", bound=Context)
 T = TypeVar("T")
 Lacking = Callable[[Sequence[str]], Sequence[str]]
-"""Waits a moment for artifacts, and returns those that are still missing. Raises if one cannot be built."""
+"""A callback that waits briefly for artifacts and returns the missing ones. It raises if one cannot be built."""
 
 
 def no_missing_artifacts(_artifacts: Sequence[str]) -> tuple[()]:
@@ -81,10 +83,14 @@ def no_missing_artifacts(_artifacts: Sequence[str]) -> tuple[()]:
 
 
 class ProvisioningFailed(UserError):
-    """One unit did not become ready.
+    """One unit did not become ready. The original exception is ``__cause__``.
 
-    ``cause`` is the error or the report of the wait; ``last`` is the gate's last observation, None if there was none;
-    ``never_started`` are the units that were not started. The original exception is ``__cause__``.
+    Attributes:
+        cause: The error message, or the description of the wait that timed out.
+        last: The last value that the readiness check observed; None if there was none.
+        never_started: The names of the units that were not started.
+        others: The names of other units that failed at the same time.
+
     """
 
     def __init__(
@@ -179,7 +185,7 @@ def _check_timeouts(units: Iterable[Unit[Any]], table: Mapping[str, Timeouts]) -
 
 
 def wait_for_unit_threads(within: float = 120.0) -> None:
-    """Wait, at most ``within`` seconds, for starts that an interrupted build of this process left running."""
+    """Wait at most ``within`` seconds for the unit threads that an interrupted build left running."""
     until = time.monotonic() + within
     for thread in threading.enumerate():
         if thread.name.startswith(_THREAD):
@@ -187,7 +193,7 @@ def wait_for_unit_threads(within: float = 120.0) -> None:
 
 
 class _Build:
-    """The state of one run. Only the thread that called ``run`` starts units and changes ``names``."""
+    """The state of one build. Only the thread that called ``run`` starts units and updates the topological sorter."""
 
     def __init__(
         self,
@@ -203,13 +209,13 @@ class _Build:
         self.context = context
         self.build = build
         self.listener = listener
-        self.reporting = threading.Lock()
+        self.listener_lock = threading.Lock()
         self.clock = clock
         self.lacking = lacking
         self.stopping = threading.Event()
         self.process_check_lock = threading.Lock()
         self.last_process_check = clock.now() - PROCESS_CHECK_SECONDS
-        self.ended: queue.SimpleQueue[tuple[Unit[Any], BaseException | None]] = queue.SimpleQueue()
+        self.results: queue.SimpleQueue[tuple[Unit[Any], BaseException | None]] = queue.SimpleQueue()
         self.running: set[str] = set()
         self.done_events: dict[str, threading.Event] = {}
         self.waiting_to_start = set(self.units)
@@ -253,12 +259,12 @@ class _Build:
         until = None if within is None else self.clock.now() + within
         for done_event in self.done_events.values():
             done_event.wait(None if until is None else max(0.0, until - self.clock.now()))
-        while not self.ended.empty():
+        while not self.results.empty():
             self._collect_result(lambda _name: None)
 
     def _collect_result(self, done: Callable[[str], None]) -> None:
         """Wait until one unit has ended."""
-        unit, failure = self.ended.get()
+        unit, failure = self.results.get()
         self.running.discard(unit.name)
         if failure is None:
             done(unit.name)
@@ -285,12 +291,12 @@ class _Build:
             failure, outcome, detail = error, Outcome.FAILED, _format_error(error)
         event = PhaseEvent(self.build, layer, unit.name, started, self.clock.now() - begin, outcome, detail)
         try:
-            with self.reporting:
+            with self.listener_lock:
                 self.listener.finished(event)
         except BaseException as error:  # noqa: BLE001 - as above; the unit's own failure takes precedence
             failure = failure or error
         finally:
-            self.ended.put((unit, failure))
+            self.results.put((unit, failure))
             self.done_events[unit.name].set()
 
     def _await_artifacts(self, unit: Unit[Any]) -> str:
@@ -300,7 +306,7 @@ class _Build:
         def report(missing: Sequence[str]) -> None:
             expected, elapsed = "its artifacts are built", self.clock.now() - begin
             seen = f"{', '.join(missing) or 'none'} missing"
-            with self.reporting:
+            with self.listener_lock:
                 self.listener.waiting(Wait(str(unit.layer), unit.name, expected, seen, elapsed, math.inf))
 
         while missing := self._list_missing_artifacts(unit):
@@ -350,7 +356,7 @@ class _Build:
             return gate.observe(self.context)
 
         def progress(expected: str, observed: object, elapsed: float, within: float) -> None:
-            with self.reporting:
+            with self.listener_lock:
                 self.listener.waiting(Wait(str(unit.layer), unit.name, expected, observed, elapsed, within))
 
         timeouts = self.context.inventory.patience[gate.timeouts]

@@ -1,4 +1,7 @@
-"""Send requests directly to an application's ready pod, bypassing the proxy."""
+"""Send requests directly to an application's ready pod, bypassing the proxy.
+
+The website checks compare the pod's response with the proxy's to find out which of the two causes a failure.
+"""
 
 from __future__ import annotations
 
@@ -23,9 +26,15 @@ POD_NOT_COMPARED = (
 
 @dataclass(frozen=True, slots=True)
 class Pod:
-    """A ready pod behind a path.
+    """A ready pod that serves one path of an Ingress or route.
 
-    headers: the headers that a proxy would add. front: the pod's response for the path itself.
+    Attributes:
+        ref: The pod.
+        service: The Service through which the route reaches the pod.
+        endpoint: The connection details of the pod's port, which is reached by port forwarding.
+        headers: The headers that a proxy would add to each request.
+        front: The pod's response to the first request, which was for the route's own path.
+
     """
 
     ref: Ref
@@ -54,7 +63,10 @@ class Pod:
 
 
 def probe_backend_pod(snapshot: Snapshot, visitor: Visitor, front: Endpoint, path: Path) -> Pod | None:
-    """Request a path from one of its backend pods. Return None if none is ready or access is denied."""
+    """Request a path from one of its backend pods. Return None if none is ready or access is denied.
+
+    `front` is the proxy's endpoint. Its hostname and scheme are passed to the pod in the request headers.
+    """
     ready = (
         (pod, backend.service, port)
         for backend in path.backends

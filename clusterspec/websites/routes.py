@@ -1,4 +1,7 @@
-"""The routes of a running cluster, for the scenarios that compare its websites with an inventory."""
+"""List the Ingresses, HTTPRoutes and IngressRoutes of a running cluster in one common form.
+
+Scenarios compare this list with the websites that the inventory declares.
+"""
 
 from __future__ import annotations
 
@@ -14,7 +17,10 @@ from clusterspec.probes.web.ingresses import Ingress, Route
 
 
 def list_http_routes(api: Api, selector: str = NOT_OURS) -> tuple[Ingress, ...]:
-    """Return the Ingresses with these labels, then the routes that serve HTTP. Raises CannotObserve."""
+    """Return the Ingresses that match the label selector, followed by the other routes that serve HTTP.
+
+    The default selector excludes objects that clusterspec created. Raises CannotObserve if listing fails.
+    """
     hosts = published.find_hosts_in_objects(routes.list_routing_objects(api)).values()
     return (*ingresses.ingresses(api, selector=selector), *collect_host_routes(hosts))
 
@@ -31,6 +37,11 @@ def collect_host_routes(hosts: Iterable[PublishedHost]) -> list[Route]:
 
 
 def _build_route(route: Ref, paths: list[tuple[str, Path]]) -> Route:
+    """Summarize one route object from its (hostname, path rule) pairs.
+
+    In the result, `rootless` lists the hosts without a rule for "/", and `filtered` says whether any path has
+    an IP allowlist.
+    """
     hosts = tuple(dict.fromkeys(host for host, _ in paths))
     listeners = [(host, listener) for host, path in paths for listener in path.listeners]
     return Route(

@@ -78,7 +78,7 @@ def classify_response(answer: Answer) -> State:
     """Classify a response from a visitor's point of view."""
     if not isinstance(answer, Page) or answer.loops or has_internal_redirect(answer):
         return "fails"
-    # A page with a password field is still the application's own page.
+    # Only a redirect counts as "login": a page with a password field is still the application's own page.
     is_sent_to_a_provider = answer.asks and answer.response.status in REDIRECTS
     return "login" if is_sent_to_a_provider else classify_status(answer.response.status)
 

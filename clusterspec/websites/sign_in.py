@@ -1,4 +1,8 @@
-"""Follow each SSO login from the website to the identity provider and back to the callback."""
+"""Follow each SSO login from the website to the identity provider and back to the callback.
+
+No credentials are sent: the client (`Stranger`) is anonymous. An `Entrance` records where a website's URL sends
+that client to log in. Each check yields a `Finding` (failed), `Kept` (passed) or `Undecided` (not checked).
+"""
 
 from __future__ import annotations
 
@@ -53,7 +57,15 @@ _MAX_CONCURRENT_LOGINS = 8
 
 @dataclass(frozen=True, slots=True)
 class Way:
-    """The login flow from one URL. route: the URL's route. callback: the callback's response, if requested."""
+    """The result of following the login flow that starts at one URL.
+
+    Attributes:
+        entrance: The start URL and the login URL to which it leads.
+        route: The Ingress or route that serves the start URL.
+        results: The results of the checks of this flow.
+        callback: The response of the OIDC callback URL; None if that URL was not requested.
+
+    """
 
     entrance: Entrance
     route: Ref
@@ -62,7 +74,14 @@ class Way:
 
 
 def follow_logins(survey: Survey, starts: Mapping[str, Sequence[str]], down: Collection[str]) -> list[Way]:
-    """Follow the logins of the responding hosts. `starts` lists additional login paths by host."""
+    """Follow the logins of all hosts that respond over HTTPS.
+
+    Args:
+        survey: The hosts and their cached responses.
+        starts: Additional paths at which a login starts, by hostname.
+        down: The hostnames that are known to be unavailable, which are skipped.
+
+    """
     start_points = [
         (host, endpoint.url(path), route)
         for host in survey.hosts.values()
@@ -80,7 +99,7 @@ def follow_logins(survey: Survey, starts: Mapping[str, Sequence[str]], down: Col
 
 
 def create_anonymous_client(survey: Survey, host: PublishedHost) -> Stranger:
-    """Return an anonymous client at the vantage point used for a host."""
+    """Return an anonymous client that connects from the machine on which the host's DNS name was resolved."""
     return Stranger(survey.names[host.name].vantage, survey.visitor.roots, frozenset(survey.hosts))
 
 
@@ -91,7 +110,7 @@ def client_of(entrance: Entrance) -> Ref:
 
 
 def rejection(entrance: Entrance, reply: Reply) -> Finding:
-    """Return the finding of a provider's refusal."""
+    """Return the finding that the identity provider rejected an authorization request."""
     request = entrance.request
     sent = (f"redirect_uri={request.redirect_uri} scope={' '.join(request.scopes)}",) if request else ()
     message = f"{entrance.provider} rejects the login of {strip_query(entrance.url)} with {reply}"
@@ -164,7 +183,7 @@ def _check_provider(
 
 
 def _attach_login_path(entrance: Entrance, finding: Finding) -> Finding:
-    """Add both the website and the provider to a finding's path, because either may have changed."""
+    """Add the website and the provider to a finding's dependency path, because either may have changed."""
     sides = (Link(Ref("Host", "", name), OK) for name in dict.fromkeys((entrance.host, entrance.provider)))
     return replace(finding, path=(*sides, Link(finding.object, BROKEN, finding.reason)))
 

@@ -1,4 +1,8 @@
-"""Request the published hosts of a snapshot and cache their responses."""
+"""Send requests to the websites that a cluster publishes, and cache the responses for all website checks.
+
+A published host is a hostname in an Ingress or route of the cluster snapshot. A vantage point is a machine or
+network from which requests are sent, such as the operator's workstation.
+"""
 
 from __future__ import annotations
 
@@ -41,7 +45,7 @@ class Survey:
         self._pods: dict[tuple[str, Path], Pod | None] = {}
 
     def check_each_host(self, judge: Callable[[Survey, PublishedHost], Iterable[Result]]) -> list[Result]:
-        """Run a check on all hosts concurrently and return the results."""
+        """Call the check function `judge` for all hosts concurrently and return the combined results."""
         results_by_host = map_concurrently(
             lambda name: list(judge(self, self.hosts[name])), self.hosts, most=_HOSTS_AT_ONCE
         )
@@ -49,14 +53,17 @@ class Survey:
 
     @cached_property
     def names(self) -> Mapping[str, Name]:
-        """The addresses of each host."""
+        """The DNS lookup result of each host, by hostname."""
         return map_concurrently(
             lambda name: visits.resolve(self.hosts[name], self.visitor), self.hosts, most=_HOSTS_AT_ONCE
         )
 
     @cached_property
     def visits(self) -> Mapping[str, Mapping[str, Visit]]:
-        """The first visit per host and IP address, omitting addresses that the vantage point cannot route to."""
+        """The result of the first request to each host, by hostname and then by IP address.
+
+        Addresses to which the vantage point has no route are omitted.
+        """
         names = self.names
         return map_concurrently(
             lambda name: visits.visit_all(self.hosts[name], names[name], self.visitor, self.address_of),

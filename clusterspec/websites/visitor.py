@@ -1,4 +1,7 @@
-"""The anonymous client that checks websites: its vantage points, trusted CAs and permissions."""
+"""The anonymous client that checks websites: its vantage points, trusted CAs and permissions.
+
+A vantage point is a machine or network from which requests are sent, such as the operator's workstation.
+"""
 
 from __future__ import annotations
 
@@ -21,21 +24,25 @@ _PRIVATE = (
     *map(ip_network, ("fc00::/7", "fe80::/10", "::1/128")),
     _SHARED,
 )
-"""Unlike Python's `is_private`, this excludes documentation ranges, which act as the internet in a lab."""
+"""The private address ranges.
+
+Unlike Python's `is_private`, this list omits the documentation ranges, which simulate the internet in tests.
+"""
 
 
 @dataclass(frozen=True, slots=True)
 class Visitor:
-    """A client without an account.
+    """The settings of a client that visits websites without logging in.
 
     Attributes:
-        workstation: the vantage point for internal hosts, and all others if there is no `internet`.
-        roots: PEM file of the trusted CAs; None for the system trust store.
-        internet: a vantage point outside the private network.
-        in_pod: returns the vantage point within a pod, to compare its own answer with the proxy's.
-        at_home: the workstation is known to be in the cluster's private network.
-        may_write: it may send an upload; otherwise it sends only GET.
-        public_paths: by host, the paths that are configured to need no login.
+        workstation: The vantage point for internal hosts. It is used for all hosts if `internet` is None.
+        roots: The PEM file of the trusted CAs; None for the system trust store.
+        internet: A vantage point outside the private network.
+        in_pod: A function that returns a vantage point inside a pod, so that the pod's response can be compared
+            with the proxy's.
+        at_home: Whether the workstation is known to be in the cluster's private network.
+        may_write: Whether the client may send uploads. Otherwise it sends only GET requests.
+        public_paths: The paths that are configured to need no login, by hostname.
 
     """
 

@@ -1,4 +1,8 @@
-"""The first requests to a host: a DNS lookup, then a TLS handshake and one page per IP address."""
+"""The first requests to a host: a DNS lookup, then a TLS handshake and one page per IP address.
+
+The website checks evaluate these results. A visit is the attempt to load a page from one IP address. A vantage
+point is a machine or network from which requests are sent, such as the operator's workstation.
+"""
 
 from __future__ import annotations
 
@@ -32,7 +36,14 @@ _RETRY_SECONDS = 1.0
 
 @dataclass(frozen=True, slots=True)
 class Name:
-    """A host's DNS result at a vantage point. denied: the resolver reported that there is no record."""
+    """The result of resolving a hostname.
+
+    Attributes:
+        vantage: The vantage point at which the hostname was resolved.
+        addresses: The IP addresses; empty if the lookup failed.
+        denied: Whether the resolver reported that there is no record, as opposed to failing temporarily.
+
+    """
 
     vantage: Vantage
     addresses: tuple[str, ...]
@@ -44,11 +55,11 @@ class Visit:
     """The result of contacting one IP address of a host.
 
     Attributes:
-        endpoint: the address and port at which a browser ends up.
-        no_connection: why no port accepted a connection.
-        handshake: None without TLS.
-        answer: None if the host speaks no HTTP, or no path of it is known.
-        earlier: the failure of the first attempt, if this visit is a retry.
+        endpoint: The address and port that a browser uses after any redirect to HTTPS.
+        no_connection: The connection error, if no port accepted a connection.
+        handshake: The result of the TLS handshake; None without TLS.
+        answer: The HTTP response or error; None if the host serves no HTTP or has no known path.
+        earlier: The failure of the first attempt, if this visit is a retry.
 
     """
 
@@ -129,7 +140,7 @@ def visit_all(
 ) -> Mapping[str, Visit]:
     """Visit each routable address of a host, retrying once on failure."""
 
-    def twice(address: str) -> Visit:
+    def visit_with_retry(address: str) -> Visit:
         first = visit(host, Endpoint(name.vantage, host.name, address, 0, tls=False), visitor, address_of)
         if first.failure is None:
             return first
@@ -137,7 +148,7 @@ def visit_all(
         return replace(visit(host, first.endpoint, visitor, address_of), earlier=first.failure)
 
     return map_concurrently(
-        twice, (address for address in name.addresses if has_route(name.vantage, address))
+        visit_with_retry, (address for address in name.addresses if has_route(name.vantage, address))
     )
 
 
