@@ -50,7 +50,7 @@ START_TIMEOUTS = Timeouts(within=60.0, every=1.0)
 _MAX_CAUSE_LINES = 16
 """The maximum number of lines of a cause in an error."""
 
-_THREAD = "unit "
+_THREAD_NAME_PREFIX = "unit "
 """The prefix of the names of the units' threads."""
 
 
@@ -188,7 +188,7 @@ def wait_for_unit_threads(within: float = 120.0) -> None:
     """Wait at most ``within`` seconds for the unit threads that an interrupted build left running."""
     until = time.monotonic() + within
     for thread in threading.enumerate():
-        if thread.name.startswith(_THREAD):
+        if thread.name.startswith(_THREAD_NAME_PREFIX):
             thread.join(max(0.0, until - time.monotonic()))
 
 
@@ -223,31 +223,33 @@ class _Build:
         self.failed_optional: set[str] = set()
 
     def run(self, parallel: int) -> None:
-        names = sorter(self.units.values())
-        names.prepare()
+        unit_sorter = sorter(self.units.values())
+        unit_sorter.prepare()
         ready: list[Unit[Any]] = []
         try:
-            while names.is_active() and not self.failures:
-                ready = sorted([*ready, *(self.units[name] for name in names.get_ready())], key=order)
+            while unit_sorter.is_active() and not self.failures:
+                ready = sorted([*ready, *(self.units[name] for name in unit_sorter.get_ready())], key=order)
                 while ready and len(self.running) < parallel:
                     self._launch(ready.pop(0))
-                self._collect_result(names.done)
+                self._collect_result(unit_sorter.done)
         except BaseException:
             self._stop_and_join(INTERRUPT_GRACE_SECONDS)
             raise
         self._stop_and_join()
         if self.failures:
-            first = self.failures[0][1]
-            if isinstance(first, _ArtifactFailed) and first.__cause__:
-                raise first.__cause__
-            raise self._build_error() from first
+            first_error = self.failures[0][1]
+            if isinstance(first_error, _ArtifactFailed) and first_error.__cause__:
+                raise first_error.__cause__
+            raise self._build_error() from first_error
 
     def _launch(self, unit: Unit[Any]) -> None:
         self.running.add(unit.name)
         self.waiting_to_start.discard(unit.name)
         # A daemon, so that a start that hangs does not keep the process alive.
         self.done_events[unit.name] = threading.Event()
-        threading.Thread(target=self._run_unit, args=(unit,), name=_THREAD + unit.name, daemon=True).start()
+        threading.Thread(
+            target=self._run_unit, args=(unit,), name=_THREAD_NAME_PREFIX + unit.name, daemon=True
+        ).start()
 
     def _stop_and_join(self, within: float | None = None) -> None:
         """Stop all waits, and join the unit threads for at most ``within`` seconds.
@@ -301,7 +303,7 @@ class _Build:
 
     def _await_artifacts(self, unit: Unit[Any]) -> str:
         """Wait for a unit's artifacts and describe the delay, if any. Each download has its own timeout."""
-        begin, reported = self.clock.now(), None
+        begin, last_reported_at = self.clock.now(), None
 
         def report(missing: Sequence[str]) -> None:
             expected, elapsed = "its artifacts are built", self.clock.now() - begin
@@ -312,10 +314,10 @@ class _Build:
         while missing := self._list_missing_artifacts(unit):
             if self.stopping.is_set():
                 raise _Abandoned
-            if reported is None or self.clock.now() - reported >= REPEAT:
-                reported = self.clock.now()
+            if last_reported_at is None or self.clock.now() - last_reported_at >= REPEAT:
+                last_reported_at = self.clock.now()
                 report(missing)
-        if reported is None:
+        if last_reported_at is None:
             return ""
         report(())
         return f"started after {self.clock.now() - begin:.0f} s of waiting for {', '.join(unit.artifacts)}"

@@ -79,8 +79,8 @@ def classify_response(answer: Answer) -> State:
     if not isinstance(answer, Page) or answer.loops or has_internal_redirect(answer):
         return "fails"
     # Only a redirect counts as "login": a page with a password field is still the application's own page.
-    is_sent_to_a_provider = answer.asks and answer.response.status in REDIRECTS
-    return "login" if is_sent_to_a_provider else classify_status(answer.response.status)
+    redirects_to_login = answer.asks and answer.response.status in REDIRECTS
+    return "login" if redirects_to_login else classify_status(answer.response.status)
 
 
 def classify_status(status: int) -> State:

@@ -214,21 +214,26 @@ def _is_unreachable(response: Page | NetworkFailure) -> bool:
 def _check_callback(
     survey: Survey, entrance: Entrance, route: Ref, response: Page | NetworkFailure | None
 ) -> Iterator[Result]:
-    if not (address := _get_callback_url(entrance)):
+    if not (callback_url := _get_callback_url(entrance)):
         return
-    host = survey.hosts.get(host_of(address))
-    returns = f"the login of {entrance.host} returns to {address}"
-    if response is None and is_cluster_internal(host_of(address)):
+    host = survey.hosts.get(host_of(callback_url))
+    message_prefix = f"the login of {entrance.host} returns to {callback_url}"
+    if response is None and is_cluster_internal(host_of(callback_url)):
         yield Finding.of(
-            CALLBACK_NOT_SERVED, route, f"{returns}, which is not a public address", affects=(entrance.host,)
+            CALLBACK_NOT_SERVED,
+            route,
+            f"{message_prefix}, which is not a public address",
+            affects=(entrance.host,),
         )
     elif response is None or (host and not survey.answering(host)):
         yield Undecided(entrance.host, "the login callback is on a host that was not reached")
     elif _is_unreachable(response):
-        yield Finding.of(CALLBACK_NOT_SERVED, route, f"{returns}: {response}", affects=(entrance.host,))
+        yield Finding.of(
+            CALLBACK_NOT_SERVED, route, f"{message_prefix}: {response}", affects=(entrance.host,)
+        )
     elif isinstance(response, Page) and response.status == HTTPStatus.NOT_FOUND:
-        if host and host.path_for(urlsplit(address).path or "/"):
+        if host and host.path_for(urlsplit(callback_url).path or "/"):
             yield Undecided(entrance.host, "the login callback returns 404 without an authorization code")
         else:
-            message = f"{returns}, which no route serves: HTTP 404"
+            message = f"{message_prefix}, which no route serves: HTTP 404"
             yield Finding.of(CALLBACK_NOT_SERVED, route, message, affects=(entrance.host,))

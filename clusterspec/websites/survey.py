@@ -21,7 +21,7 @@ from clusterspec.websites.pods import Pod
 from clusterspec.websites.visitor import Visitor, is_private
 from clusterspec.websites.visits import Name, Visit
 
-_HOSTS_AT_ONCE = 16
+_MAX_CONCURRENT_HOSTS = 16
 
 
 class Survey:
@@ -47,7 +47,7 @@ class Survey:
     def check_each_host(self, judge: Callable[[Survey, PublishedHost], Iterable[Result]]) -> list[Result]:
         """Call the check function `judge` for all hosts concurrently and return the combined results."""
         results_by_host = map_concurrently(
-            lambda name: list(judge(self, self.hosts[name])), self.hosts, most=_HOSTS_AT_ONCE
+            lambda name: list(judge(self, self.hosts[name])), self.hosts, most=_MAX_CONCURRENT_HOSTS
         )
         return [result for results in results_by_host.values() for result in results]
 
@@ -55,7 +55,9 @@ class Survey:
     def names(self) -> Mapping[str, Name]:
         """The DNS lookup result of each host, by hostname."""
         return map_concurrently(
-            lambda name: visits.resolve(self.hosts[name], self.visitor), self.hosts, most=_HOSTS_AT_ONCE
+            lambda name: visits.resolve(self.hosts[name], self.visitor),
+            self.hosts,
+            most=_MAX_CONCURRENT_HOSTS,
         )
 
     @cached_property
@@ -68,7 +70,7 @@ class Survey:
         return map_concurrently(
             lambda name: visits.visit_all(self.hosts[name], names[name], self.visitor, self.address_of),
             self.hosts,
-            most=_HOSTS_AT_ONCE,
+            most=_MAX_CONCURRENT_HOSTS,
         )
 
     @cached_property
@@ -95,12 +97,14 @@ class Survey:
 
     def page(self, endpoint: Endpoint, path: str) -> Answer:
         """Return the response for a path after following redirects. A failed request is retried once."""
-        first = self.visits.get(endpoint.name, {}).get(endpoint.address)
-        is_front = (
-            first and first.endpoint == endpoint and visits.front_page(self.hosts[endpoint.name])[1] == path
+        first_visit = self.visits.get(endpoint.name, {}).get(endpoint.address)
+        is_front_page = (
+            first_visit
+            and first_visit.endpoint == endpoint
+            and visits.front_page(self.hosts[endpoint.name])[1] == path
         )
-        if first and first.answer and is_front:
-            return first.answer
+        if first_visit and first_visit.answer and is_front_page:
+            return first_visit.answer
         if (endpoint, path) not in self._pages:
             answer = browser.browse(endpoint, path, self.address_of)
             final_response = (

@@ -17,12 +17,12 @@ from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.nameservers import lookup
 from clusterspec.probes.vantage import Vantage
 
-_SHARED = ip_network("100.64.0.0/10")
+_CGNAT_NETWORK = ip_network("100.64.0.0/10")
 """The shared address space used by carrier-grade NAT and Tailscale."""
-_PRIVATE = (
+_PRIVATE_NETWORKS = (
     *map(ip_network, ("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "127.0.0.0/8", "169.254.0.0/16")),
     *map(ip_network, ("fc00::/7", "fe80::/10", "::1/128")),
-    _SHARED,
+    _CGNAT_NETWORK,
 )
 """The private address ranges.
 
@@ -68,9 +68,13 @@ class Visitor:
 
 def is_private(address: str) -> bool:
     """Whether an address is not routed on the internet."""
-    return any(ip_address(address) in network for network in _PRIVATE)
+    return any(ip_address(address) in network for network in _PRIVATE_NETWORKS)
 
 
 def is_lan_address(address: str) -> bool:
     """Whether an address is reachable only from its LAN. Loopback is excluded, since it may be a tunnel."""
-    return is_private(address) and not ip_address(address).is_loopback and ip_address(address) not in _SHARED
+    return (
+        is_private(address)
+        and not ip_address(address).is_loopback
+        and ip_address(address) not in _CGNAT_NETWORK
+    )

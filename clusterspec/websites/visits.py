@@ -120,8 +120,8 @@ def has_route(vantage: Vantage, address: str) -> bool:
         script = '! command -v ip >/dev/null || ip route get "$1"'
         return ":" not in address or not vantage.run(("sh", "-c", script, "sh", address)).returncode
     try:
-        with vantage.dial_udp(address, HTTPS_PORT) as unsent:
-            source = str(unsent.getsockname()[0])
+        with vantage.dial_udp(address, HTTPS_PORT) as udp_socket:
+            source = str(udp_socket.getsockname()[0])
     except OSError:
         return False
     return ":" not in address or is_private(address) or not is_private(source.partition("%")[0])
@@ -155,13 +155,13 @@ def visit_all(
 def visit(host: PublishedHost, at: Endpoint, visitor: Visitor, address_of: AddressOf) -> Visit:
     """Visit a host at an endpoint's address, using the first port that accepts a connection."""
     endpoints = [replace(at, port=port, tls=secure) for port, secure in _list_candidate_ports(host)]
-    refusals: list[NetworkFailure] = []
-    untrusted: Visit | None = None
+    connection_errors: list[NetworkFailure] = []
+    untrusted_visit: Visit | None = None
     for endpoint in endpoints:
         if not isinstance(
             connection := tcp.connect(at.vantage, at.address, endpoint.port, CONNECT_SECONDS), Connected
         ):
-            refusals.append(connection)
+            connection_errors.append(connection)
             continue
         attempt = _visit_at(host, endpoint, visitor, address_of)
         is_trusted = isinstance(attempt.handshake, Handshake) and attempt.handshake.verified
@@ -169,10 +169,14 @@ def visit(host: PublishedHost, at: Endpoint, visitor: Visitor, address_of: Addre
             return attempt
         if endpoint.tls:
             # A proxy shows its default certificate for a host that is meant to be plain HTTP.
-            untrusted = attempt
+            untrusted_visit = attempt
         else:
-            return untrusted if untrusted and _is_served(untrusted) and not _is_served(attempt) else attempt
-    return untrusted or Visit(endpoints[0], refusals[0])
+            return (
+                untrusted_visit
+                if untrusted_visit and _is_served(untrusted_visit) and not _is_served(attempt)
+                else attempt
+            )
+    return untrusted_visit or Visit(endpoints[0], connection_errors[0])
 
 
 def _is_served(attempt: Visit) -> bool:
