@@ -16,11 +16,14 @@ from clusterspec.provisioning import credentials
 
 
 def file(inventory: Inventory, api: Api, name: str, stack: ExitStack) -> Path:
-    """Return a credential's path. Credentials from other sources use an in-memory file until the stack closes.
+    """Return the path of a file that contains the inventory's credential `name`.
+
+    A credential that comes from an environment variable, a command or a Kubernetes Secret is written to an
+    in-memory file, which exists until `stack` is closed.
 
     Raises:
-        LeftOut: the inventory has no such credential.
-        CannotObserve: it cannot be read.
+        LeftOut: The inventory has no such credential.
+        CannotObserve: The credential cannot be read.
 
     """
     configured_file = inventory.credentials[name].file

@@ -1,4 +1,8 @@
-"""Resolve a credential of the inventory to a `Secret` or a path, when it is needed."""
+"""Read the credentials that the inventory's ``[credentials]`` table declares, and locate the kubeconfig.
+
+A credential comes from a file, an environment variable, a command or a Kubernetes Secret, and is read on
+demand.
+"""
 
 from __future__ import annotations
 
@@ -28,11 +32,11 @@ ReadSecret = Callable[[str, str], Mapping[str, str]]
 
 
 def secret(inventory: Inventory, name: str, read_secret: ReadSecret) -> Secret:
-    """Return the secret of one name in ``[credentials]``; ``read_secret`` is called only if it is needed.
+    """Return the value of the credential `name`. `read_secret` is called only for a Kubernetes Secret.
 
     Raises:
-        UserError: the name, the file, the variable or the Secret's key does not exist, the command fails, or it is
-            empty.
+        UserError: The credential or its file, variable or Secret key does not exist, its command fails, or its
+            value is empty.
 
     """
     credential = _get_credential(inventory, name)
@@ -53,11 +57,12 @@ def read_secret(api: Api, namespace: str, name: str) -> dict[str, str]:
 
 
 def access(inventory: Inventory, *, server: str = "") -> Kubeconfig:
-    """Return the kubeconfig context of the inventory's cluster, read from the current files. See `kubeconfig.find`.
+    """Return the kubeconfig context of the inventory's cluster. For `server`, see `kubeconfig.find`.
 
     Raises:
-        Refusal: it belongs to a lab, but the inventory's workstation is not in that lab; or the current context,
-            used by default, does not match `cluster.name`.
+        Refusal: The context belongs to a lab (a local test cluster), but requests would be sent from outside
+            that lab's network. Also raised if the current context is used by default and does not match
+            `cluster.name`.
 
     """
     context = find(_find_kubeconfig_files(inventory), inventory.cluster.context, server=server)
@@ -75,7 +80,7 @@ def access(inventory: Inventory, *, server: str = "") -> Kubeconfig:
 
 
 def refuse_outside_its_lab(inventory: Inventory) -> None:
-    """Raise only the Refusal of `access`, for commands that can continue without the API."""
+    """Apply the safety checks of `access` but ignore its other errors, for commands that work without the API."""
     try:
         access(inventory)
     except Refusal:
@@ -85,12 +90,13 @@ def refuse_outside_its_lab(inventory: Inventory) -> None:
 
 
 def kubeconfig(inventory: Inventory) -> Path:
-    """Return the path of a kubeconfig for the inventory's cluster; the redactor then knows its secrets.
+    """Return the path of a kubeconfig for the inventory's cluster, and register its secrets for redaction.
 
-    This is the inventory's own file if that suffices. Its current context can change, so runs use ``access(…).path``.
+    If the inventory names exactly one file and no context, that file is returned. The user can switch its
+    current context at any time, so test runs use ``access(…).path`` instead.
 
     Raises:
-        UserError: the file does not exist, or is not a kubeconfig.
+        UserError: The file does not exist or is not a kubeconfig.
 
     """
     paths = _find_kubeconfig_files(inventory)
@@ -116,7 +122,7 @@ def apply_kubeconfig_overrides(
 def _with_name(inventory: Inventory) -> Inventory:
     """Take the cluster name from the kubeconfig if the inventory has none."""
     if inventory.cluster.name == UNNAMED:
-        with suppress(UserError):  # whoever needs the cluster reports it
+        with suppress(UserError):  # reported later, when the cluster is accessed
             name = find(_find_kubeconfig_files(inventory), inventory.cluster.context).cluster_name
             return replace(inventory, cluster=replace(inventory.cluster, name=name))
     return inventory

@@ -1,4 +1,9 @@
-"""Build events, their listeners, and the event log file."""
+"""The progress events of a cluster build, their listeners, and the event log file.
+
+A unit is one provisioning step, such as starting a service. Each unit belongs to a layer (a stage of the
+build). A unit first waits for its artifacts (downloaded or compiled files), then starts, and then polls its
+gate (its readiness check).
+"""
 
 from __future__ import annotations
 
@@ -32,7 +37,15 @@ class Outcome(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class PhaseEvent:
-    """The end of one unit in one build. ``started`` is a Unix time; ``seconds`` is the duration."""
+    """The result of one unit in one build.
+
+    Attributes:
+        build: The label of the build, such as "bootstrap 1".
+        started: The unit's start, as Unix time.
+        seconds: The unit's duration.
+        detail: A summary of the unit's work, or its error.
+
+    """
 
     build: str
     layer: str
@@ -45,9 +58,14 @@ class PhaseEvent:
 
 @dataclass(frozen=True, slots=True)
 class Wait:
-    """A gate that has waited for more than two seconds, and its last observation; times in seconds.
+    """A progress event of a unit that is waiting for artifacts, or for more than two seconds for its gate.
 
-    With an infinite ``within``, it is a unit that waits for its artifacts, and has not started.
+    Attributes:
+        expected: A description of the awaited condition.
+        observed: The latest observed value.
+        elapsed: The seconds waited so far.
+        within: The timeout in seconds; infinite while the unit waits for artifacts.
+
     """
 
     layer: str
@@ -134,7 +152,7 @@ class Pauses(NullListener):
         self._work.append((event.started, event.started + event.seconds))
 
     def after(self, moment: float) -> float:
-        """Return the seconds of the pauses after a Unix time."""
+        """Return the seconds after the Unix time `moment` in which the build only waited for artifacts."""
         spans = (*self._waits.values(), *self._work)
         ends = sorted({moment, *(end for span in spans for end in span if end > moment)})
         return sum(

@@ -1,4 +1,9 @@
-"""The provider that attaches to a running cluster. It never builds or destroys one."""
+"""The provider that attaches to a running cluster. It never builds or destroys one.
+
+A provider supplies the cluster under test (the target). A cluster's identity is the UID of its kube-system
+namespace; the inventory can record it so that the wrong cluster is never tested. A vantage point is a machine
+or network from which requests are sent, such as the operator's workstation.
+"""
 
 from __future__ import annotations
 
@@ -25,21 +30,21 @@ class WrongCluster(Refusal):
 
 
 class ExistingProvider:
-    """Attaches by the kubeconfig and the vantage points of the inventory."""
+    """Connects to a cluster with the kubeconfig and the vantage points that the inventory declares."""
 
     def __init__(self, inventory: Inventory, options: Options | None = None) -> None:
-        self._described = inventory
-        self._verified = options.identity if options else ""
+        self._inventory = inventory
+        self._verified_identity = options.identity if options else ""
         self._inherited_kubeconfig = options.kubeconfig if options else None
 
     @property
     def inventory(self) -> Inventory:
         """The expected configuration of the cluster."""
-        return self._described
+        return self._inventory
 
     @property
     def capabilities(self) -> frozenset[str]:
-        """The capabilities that the inventory allows; ``load`` has checked their prerequisites."""
+        """The optional operations, such as power control, that the inventory allows. Loading has validated them."""
         return self.inventory.capabilities.granted()
 
     def check(self) -> None:
@@ -53,7 +58,7 @@ class ExistingProvider:
         self._verify_cluster(self._find_context(), workstation)
 
     def attach(self) -> Target:
-        """Return the target, after ``check`` unless the options have its identity."""
+        """Return the target. The cluster is verified as in `check`, unless another process has already done so."""
         access, verified = self._access()
         vantage_points = vantages.open_with_internet_fallback(self.inventory)
         cluster_id = verified or self._verify_cluster(access, vantage_points["workstation"])
@@ -83,9 +88,9 @@ class ExistingProvider:
     def _access(self) -> tuple[Kubeconfig, str]:
         """Return the kubeconfig context, and its cluster identity if another process has verified it."""
         if self._inherited_kubeconfig is None:
-            return self._find_context(), self._verified
+            return self._find_context(), self._verified_identity
         with suppress(UserError):
-            return kubeconfig.adopt_context(self._inherited_kubeconfig), self._verified
+            return kubeconfig.adopt_context(self._inherited_kubeconfig), self._verified_identity
         return self._find_context(), ""
 
     def _refuse(self, verb: str) -> NoReturn:
@@ -100,16 +105,16 @@ class ExistingProvider:
         expected_version = cluster.kubernetes_version
         try:
             api = Api(access.path, workstation)
-            actual_identity = _read_identity(api, needed=bool(self._verified or cluster.identity))
+            actual_identity = _read_identity(api, needed=bool(self._verified_identity or cluster.identity))
             version = _read_version(api)
         except CannotObserve as error:
             raise UserError(
                 str(error),
                 f"correct {access}, or make the API reachable from {workstation.name}",
             ) from error
-        if self._verified and actual_identity != self._verified:
+        if self._verified_identity and actual_identity != self._verified_identity:
             raise WrongCluster(
-                f"{access} leads to the cluster {actual_identity}, but this run began with {self._verified}",
+                f"{access} leads to the cluster {actual_identity}, but this run began with {self._verified_identity}",
                 "set cluster.context, and start the run again",
             )
         if cluster.identity is not None and actual_identity != cluster.identity:

@@ -1,4 +1,8 @@
-"""The condition under which a unit is ready, a fault has an effect, or a target is healthy."""
+"""A gate is a condition that is polled until it is met, like a readiness probe.
+
+Gates detect that a provisioning step is complete, that an injected fault has taken effect, or that a cluster is
+healthy.
+"""
 
 from __future__ import annotations
 
@@ -14,13 +18,16 @@ C = TypeVar("C")
 
 @dataclass(frozen=True, slots=True)
 class Gate(Generic[C]):
-    """An observation, the condition that it must meet, and how long that may take.
+    """An observation, the condition that it must meet, and the time limit for meeting it.
 
-    observe: makes one observation; it is repeated after ``CannotObserve`` too.
-    expected: the condition in words ("5 of 5 nodes Ready"), for progress and for the failure.
-    until: the condition on that observation; by default that it is empty, such as a list of problems.
-    timeouts: a name from the inventory's ``[timeouts]``; "" where the caller sets it.
-    abort_if: returns why waiting longer is pointless, or None.
+    Attributes:
+        observe: A function that reads the current state. Polling continues if it raises ``CannotObserve``.
+        expected: The condition in words, such as "5 of 5 nodes Ready", for progress and error messages.
+        until: A predicate on the observed value. By default the value, such as a list of problems, must be
+            empty.
+        timeouts: The name of an entry in the inventory's ``[timeouts]``; "" if the caller sets the time limit.
+        abort_if: A function of the observed value that returns a reason to stop waiting early, or None.
+
     """
 
     observe: Callable[[C], Any]

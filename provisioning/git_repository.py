@@ -1,4 +1,8 @@
-"""Authenticates to the platform's Git repository, and pushes and deletes test branches."""
+"""Authenticates to the platform's Git repository, and pushes and deletes test branches.
+
+The `vantage` argument is the environment in which git runs, such as the operator's workstation. It must share
+this machine's file system.
+"""
 
 from __future__ import annotations
 
@@ -16,7 +20,7 @@ from clusterspec.probes.vantage import Vantage
 from clusterspec.provisioning import credential_files
 
 KEY, KNOWN_HOSTS, TOKEN = "git-key", "git-known-hosts", "git-token"
-"""The credentials for the Git server."""
+"""The names of the inventory's credentials for the Git server."""
 PUSH = "git-push"
 """A separate key or token for pushes, because a deploy key may be read-only."""
 _AS_IS = "surrogateescape"
@@ -27,13 +31,14 @@ _COMMIT = (
 
 
 def remote(inventory: Inventory, api: Api, stack: ExitStack, *, pushes: bool = False) -> Remote:
-    """Return the repository with the inventory's login, whose files exist until the stack is closed.
+    """Return the repository's URL and credentials. Temporary credential files exist until `stack` is closed.
 
-    pushes: use the push credential, if there is one. An HTTP repository without credentials is assumed to be public.
+    If `pushes` is true and the inventory has a push credential, that credential is used. An HTTP repository
+    without credentials is assumed to be public.
 
     Raises:
-        LeftOut: the inventory has no [gitops], or no credential for the repository.
-        CannotObserve: the GitRepository or a credential cannot be read.
+        LeftOut: The inventory has no [gitops], or no credential for the repository.
+        CannotObserve: The Flux GitRepository or a credential cannot be read.
 
     """
     if inventory.gitops is None:
@@ -55,9 +60,9 @@ def remote(inventory: Inventory, api: Api, stack: ExitStack, *, pushes: bool = F
 
 
 def push(vantage: Vantage, remote: Remote, branch: str, files: Mapping[str, str]) -> str:
-    """Make a branch of one commit without a parent, with these files (path and text); return its hash.
+    """Push a branch that consists of a single commit, and return the commit's hash.
 
-    An existing branch is replaced. vantage: runs git, with the files of this machine. Raises CannotObserve.
+    `files` maps each path in the commit to its text. An existing branch is replaced. Raises CannotObserve.
     """
     with tempfile.TemporaryDirectory(prefix="clusterspec-") as folder:
         for path, text in files.items():

@@ -1,6 +1,7 @@
-"""The graph of units: its definition, its checks, and its text form.
+"""Defines, validates and prints the dependency graph of a cluster bootstrap.
 
-``converge.py`` brings the units up. The whole graph is checked before anything starts.
+A unit is one provisioning step, such as starting a service. Its gate is its readiness check, and its needs are
+the units that it depends on. ``converge.py`` runs the units, after the whole graph has been validated.
 """
 
 from __future__ import annotations
@@ -21,7 +22,7 @@ ANYWHERE = "anywhere"
 
 
 class Layer(Enum):
-    """The layers of the roadmap's bootstrap, in order. A unit never needs one of a later layer."""
+    """The stages of the bootstrap, in order. A unit must not depend on a unit of a later layer."""
 
     PERSISTENT_AUTH = "00-persistent-auth"
     INFRASTRUCTURE = "01-infrastructure"
@@ -36,21 +37,26 @@ class Layer(Enum):
 
 
 def nothing(_context: object) -> None:
-    """The start of a unit that only waits for its gate."""
+    """Do nothing. This is the default `Unit.start`, for a unit that only waits for its gate."""
 
 
 @dataclass(frozen=True, slots=True)
 class Unit(Generic[C]):
     """One step of the bootstrap.
 
-    name: its name in every message.
-    needs: names of the units that must be ready before this one starts.
-    on: the machines on which it runs, as text ("controlplanes", "vps").
-    start: does the work and may return a short summary. It must be idempotent: a second bootstrap runs it again, and
-    it is retried after CannotObserve or ConnectionError.
-    gate: the condition that shows that it is ready; without one it is ready when ``start`` returns.
-    artifacts: the artifacts that must be built before it starts, in addition to those of its dependencies.
-    optional: its failure is reported, and the bootstrap goes on without it and without the optional units that need it.
+    Attributes:
+        name: The name that messages use for the unit.
+        layer: The stage to which the unit belongs.
+        needs: The names of the units that must be ready before this unit starts.
+        on: A description of the machines on which the unit runs, such as "controlplanes" or "vps".
+        start: The function that does the work and may return a short summary. It must be idempotent: a second
+            bootstrap runs it again, and it is retried after CannotObserve or ConnectionError.
+        gate: The readiness check. Without one, the unit is ready when ``start`` returns.
+        artifacts: The names of the downloaded or compiled files that the unit requires, in addition to the
+            artifacts of its dependencies.
+        optional: Whether the bootstrap continues if the unit fails. The failure is reported, and the optional
+            units that depend on this unit do not run.
+
     """
 
     name: str
@@ -75,10 +81,11 @@ class PlanError(UserError):
 
 
 def plan(units: Iterable[Unit[C]]) -> tuple[tuple[Unit[C], ...], ...]:
-    """The units in batches: each batch needs only earlier ones. The result is deterministic.
+    """Group the units into deterministic batches, each of which depends only on earlier batches.
 
     Raises:
-        PlanError: names every duplicate name, unknown need and need of a later layer, or the units of a cycle.
+        PlanError: The graph has duplicate names, a cycle, or a dependency on a unit that is unknown or in a
+            later layer, or a required unit depends on an optional one.
 
     """
     units = tuple(units)

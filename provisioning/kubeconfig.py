@@ -1,4 +1,4 @@
-"""Find the cluster as kubectl does. The redactor learns the secrets of the kubeconfig before the first request."""
+"""Find and load kubeconfig files as kubectl does, and register their secrets for redaction before any request."""
 
 from __future__ import annotations
 
@@ -41,9 +41,10 @@ def find(
     """Return a kubeconfig context. Its `path` keeps pointing to that cluster even if the files change.
 
     Args:
-        file: see `files`.
-        context: its name; None: the current one.
-        server: without `context`, prefer the last context with this API server to a current one with another.
+        file: The kubeconfig file or files; None for kubectl's default. See `files`.
+        context: The name of the context; None for the current context.
+        server: An API server URL, used only without `context`. If the current context points to a different
+            server, the last context with this URL is chosen, if there is one.
 
     Raises:
         UserError: there is no such file or context, or the file is not a kubeconfig.
@@ -59,12 +60,15 @@ def find(
 
 
 def files(given: Path | str | None = None, source: str = "--kubeconfig") -> tuple[Path, ...]:
-    """Return the files of a path, or of a list as in KUBECONFIG; None: those of KUBECONFIG, or else ~/.kube/config.
+    """Return the kubeconfig files that exist. As in kubectl, missing files in a list are ignored.
 
-    As for kubectl, a list may name files that do not exist. source: the setting that names them, for the message.
+    Args:
+        given: A path, or a list of paths in the format of $KUBECONFIG. None means $KUBECONFIG, or
+            ~/.kube/config if that variable is not set.
+        source: The option or setting that supplied the paths, for error messages.
 
     Raises:
-        UserError: none of them exists.
+        UserError: None of the files exists.
 
     """
     if not given and os.environ.get(VARIABLE):
@@ -95,13 +99,13 @@ def _expand_path(path: str) -> Path:
 
 
 def load_context(path: Path) -> Kubeconfig:
-    """Return the context behind a `Kubeconfig.path`, or the current one of another file. Raises UserError."""
+    """Return the context stored at a `Kubeconfig.path`, or an ordinary file's current context. Raises UserError."""
     with _as_problem():
         return kubeconfig.load_context(path)
 
 
 def adopt_context(path: Path) -> Kubeconfig:
-    """Return the context behind the `Kubeconfig.path` of another process. Raises UserError if that has ended."""
+    """Load the context at another process's `Kubeconfig.path`. Raises UserError if that process has exited."""
     with _as_problem():
         context = kubeconfig.load_from_process(path)
     _register_secrets([context.user], [context.cluster])
@@ -138,7 +142,7 @@ def _as_problem() -> Generator[None]:
 
 
 def _register_secrets(users: Iterable[JsonObject], clusters: Iterable[JsonObject]) -> None:
-    # A malformed entry is reported when it is used; that of another context must not stop the run.
+    # Ignore malformed entries here. They are reported on use, and an unused one must not stop the run.
     for user in users:
         with contextlib.suppress(AttributeError, KeyError, OSError, TypeError, ValueError):
             for name, value in _find_secrets(user):

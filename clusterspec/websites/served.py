@@ -36,10 +36,14 @@ class Served:
     """The observed state of one aspect of a URL.
 
     Attributes:
-        seen: a description of the response or, for a login, of the authorization request.
-        services: the route's backend Services.
-        title: a digest of the page title; "" if there is none.
-        lost: when this state stopped being observed, in ISO 8601; "" if it still holds.
+        host: The hostname of the URL.
+        path: The path of the URL.
+        part: The aspect that was checked.
+        state: The classification of the response.
+        seen: A description of the response or, for a login, of the authorization request.
+        services: The route's backend Services.
+        title: A digest of the page title; "" if there is none.
+        lost: The time, in ISO 8601, at which a run no longer observed this state; "" if the state still holds.
 
     """
 

@@ -1,4 +1,8 @@
-"""Finds the kubeconfig contexts that a command would use, and the clusters behind them."""
+"""Finds the kubeconfig contexts that a command would use, and the clusters behind them.
+
+`clusterspec rebuild` and `clusterspec verify` use this to make sure that a user-supplied command acts on the
+cluster that the user confirmed. A cluster's identity is the UID of its kube-system namespace.
+"""
 
 from __future__ import annotations
 
@@ -28,7 +32,7 @@ _CONTEXT_SETTINGS = (*_CONTEXT_OPTIONS, *_CONTEXT_VARIABLES)
 
 @dataclass(frozen=True, slots=True)
 class Command:
-    """A user command with its environment and working directory."""
+    """A user-supplied command: its argument list (`words`), environment and working directory."""
 
     words: Sequence[str]
     environment: Mapping[str, str]
@@ -45,7 +49,7 @@ class Command:
     def find_overrides(self, default_files: Sequence[Path]) -> Iterator[tuple[str, Kubeconfig]]:
         """Yield each option or variable that selects a context, with that context.
 
-        A value that is no context or kubeconfig is left to the program: talosctl has a `--context` too.
+        Values that name no kubeconfig or context are ignored, since talosctl has an unrelated `--context`.
         """
         variables = ((name, self.environment.get(name)) for name in (*_CONTEXT_VARIABLES, *FILE_VARIABLES))
         settings = [(name, value) for name, value in (*variables, *_parse_settings(self.words)) if value]
@@ -59,7 +63,10 @@ class Command:
 
 @dataclass(frozen=True, slots=True)
 class Identities:
-    """Queries and caches cluster identities. Create a new instance for each command."""
+    """Queries and caches cluster identities. Create a new instance for each command.
+
+    `vantage` is the machine or network from which the API requests are sent.
+    """
 
     vantage: Vantage
     _responses: dict[str, str | CannotObserve] = field(
@@ -108,7 +115,10 @@ def is_same_connection(first: Kubeconfig, second: Kubeconfig) -> bool:
 
 
 def read_context(files: Sequence[Path], name: str | None = None) -> Kubeconfig | None:
-    """Return a context, by default the current one, if the files have it. Pipes are left for their reader."""
+    """Return the named context, by default the current one; None if the files do not contain it.
+
+    Pipes are skipped, because reading one would consume the input that is meant for the command.
+    """
     try:
         return kubeconfig.find([file for file in files if file.is_file()], name)
     except (UserError, OSError):
@@ -127,7 +137,7 @@ def read_contexts(files: Sequence[Path]) -> list[Kubeconfig]:
 
 
 def _parse_settings(words: Sequence[str]) -> Iterator[tuple[str, str]]:
-    """Yield each word as a name with the value after = or in the next word; also within `sh -c …`."""
+    """Yield a pair for each possible `name=value` or `name value` in the arguments, also inside `sh -c …`."""
     tokens = [token for word in words for token in _split_word(word)]
     for token, following in zip(tokens, [*tokens[1:], ""], strict=False):
         name, equals, value = token.partition("=")

@@ -1,4 +1,8 @@
-"""Gives a command a private kubeconfig that holds only the confirmed cluster."""
+"""Gives a user-supplied command a private copy of the kubeconfig with only the cluster that the user confirmed.
+
+`clusterspec rebuild` and `clusterspec verify` use the copy so that a context switch cannot redirect the command
+to another cluster.
+"""
 
 from __future__ import annotations
 
@@ -23,7 +27,10 @@ from clusterspec.provisioning.guard.contexts import Command
 
 _PREFIX = "clusterspec-kubeconfig-"
 _POLL_SECONDS = 0.005
-"""Shorter than the start of kubectl, which a script may call right after it has written a kubeconfig."""
+"""The interval at which the user's kubeconfig files are checked for changes.
+
+It is shorter than kubectl's startup time, because a script may call kubectl right after writing a kubeconfig.
+"""
 
 
 @contextlib.contextmanager
@@ -39,12 +46,15 @@ def isolate(
     """Yield the command's environment; afterwards merge its kubeconfig changes into the user's files.
 
     Args:
-        command: its variables are the basis of the result.
-        files: the user's kubeconfig files.
-        allowed: the contexts that the command may use; the first becomes the current one.
-        state_directory: holds the copy for a command that can outlive this process. Otherwise it is in memory.
-        follow: pass on a new kubeconfig that the command writes to the user's files by their own path.
-        is_running: whether the command still needs the copy at the end, which `recover` then removes later.
+        command: The command whose environment is extended to point to the private kubeconfig.
+        files: The user's kubeconfig files.
+        allowed: The contexts that the command may use. The first becomes the current context.
+        state_directory: The directory for the private kubeconfig of a command that can outlive this process.
+            With None, the private kubeconfig is held in memory where possible.
+        follow: Whether to update the private kubeconfig when the command writes a rebuilt cluster's context
+            directly to the user's files.
+        is_running: A function that says whether the command is still running when the block exits. If so, the
+            private kubeconfig is left for `recover` to remove.
 
     """
     if state_directory is None:
@@ -68,14 +78,14 @@ def isolate(
 
 
 def recover(state_directory: Path) -> None:
-    """Merge and remove the copies of a killed run, whose commands have exited. Raises UserError."""
+    """Merge and remove the private kubeconfigs of a killed run whose commands have exited. Raises UserError."""
     for directory in state_directory.glob(f"{_PREFIX}*"):
         _Copy(directory).close()
 
 
 @dataclass(frozen=True, slots=True)
 class _Copy:
-    """A private directory with the kubeconfig, and a record of its origin that has no credentials."""
+    """A directory with the private kubeconfig and `origin.json`, which lists its source files and context hashes."""
 
     directory: Path
 
@@ -163,13 +173,13 @@ def _follow_files(copy: _Copy, files: Sequence[Path], allowed: Sequence[Kubeconf
 def _find_successor(
     files: Sequence[Path], allowed: Sequence[Kubeconfig], initial_contexts: Sequence[Kubeconfig]
 ) -> Kubeconfig | None:
-    """Return the context that replaces the confirmed one. A context switch yields none."""
+    """Return the newly written context that replaces the confirmed one; None after a mere context switch."""
     candidates = [
         context
         for context in contexts.read_contexts(files)
         if not any(contexts.is_same_connection(context, initial) for initial in initial_contexts)
     ]
-    if not allowed:  # the destroy has deleted the context
+    if not allowed:  # destroying the cluster deleted its context
         current = contexts.read_context(files)
         return current if current in candidates else None
     for confirmed in allowed:

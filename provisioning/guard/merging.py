@@ -1,4 +1,9 @@
-"""Merges what a command wrote to its private kubeconfig into the user's files, without harming other contexts."""
+"""Merges what a command wrote to its private kubeconfig into the user's files, without harming other contexts.
+
+`clusterspec rebuild` and `clusterspec verify` run user-supplied commands with a private copy of the kubeconfig
+(see `isolation`). Such a command may write to the copy, for example to store the credentials of a rebuilt
+cluster.
+"""
 
 from __future__ import annotations
 
@@ -41,10 +46,16 @@ def write_private(file: Path, content: bytes) -> None:
 
 
 def merge_changes(private: Path, files: Sequence[Path], digests: Mapping[str, str], current: str) -> None:
-    """Merge new, changed and deleted contexts. digests, current: of the private file before the command.
+    """Apply the contexts that a command added, changed or deleted to the user's kubeconfig files.
+
+    Args:
+        private: The private kubeconfig after the command has run.
+        files: The user's kubeconfig files.
+        digests: The hash of each context in the private kubeconfig before the command ran, by name.
+        current: The private kubeconfig's current context before the command ran.
 
     Raises:
-        OSError, Unusable: one of the user's files cannot be read or written.
+        OSError, Unusable: One of the user's files cannot be read or written.
 
     """
     changed = [
@@ -52,7 +63,7 @@ def merge_changes(private: Path, files: Sequence[Path], digests: Mapping[str, st
         for context in contexts.read_contexts([private])
         if digests.get(context.context) != hash_context(context)
     ]
-    # A file that was replaced or removed as a whole deletes nothing.
+    # If the command replaced or removed the whole private file, do not treat its former contexts as deleted.
     remaining: JsonObject = {} if changed else _parse_leniently(private)
     deleted = (
         set(digests).difference(_get_entries([remaining], "context"))

@@ -1,1 +1,1 @@
-"""The identity provider's administration: users and groups."""
+"""Admin API clients that manage users and groups at an SSO identity provider (Keycloak or authentik)."""

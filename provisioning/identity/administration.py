@@ -68,16 +68,16 @@ class Administration(Protocol):
 def administration(
     inventory: Inventory, vantage: Vantage, secret: Secret, roots: Path | None
 ) -> Administration:
-    """Return the administration of the inventory's provider; no request is sent before its first method is called.
+    """Return an admin client for the inventory's identity provider. No request is sent yet.
 
     Args:
-        inventory: must have an [identity] section.
-        vantage: the origin of the requests, which go to the provider's public hostname.
-        secret: the credential `identity-admin`.
-        roots: PEM file of the CAs to trust; None for the system's CAs.
+        inventory: The cluster's inventory, which must have an [identity] section.
+        vantage: The machine or network from which requests are sent to the provider's public hostname.
+        secret: The administrator's password or token (the credential `identity-admin`).
+        roots: The PEM file of the CAs to trust; None for the system's CAs.
 
     Raises:
-        ValueError: the inventory has no [identity].
+        ValueError: The inventory has no [identity].
 
     """
     identity = inventory.identity
@@ -96,5 +96,5 @@ def origin(identity: Identity) -> str:
 
 
 def realm_of(identity: Identity) -> str:
-    """Return the realm of a Keycloak: the last part of its issuer."""
+    """Return the Keycloak realm, which is the last path segment of the issuer URL."""
     return identity.issuer.rstrip("/").rpartition("/")[2]

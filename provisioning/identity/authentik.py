@@ -1,7 +1,8 @@
-"""Authentik's administration: users as in `Administration`.
+"""An admin client that manages users in authentik. It implements the `Administration` protocol.
 
-Source: authentik's HTTP API (`/api/v3/`, OpenAPI document schema.yml), with the API token of an administrator
-(Authorization: Bearer). Not tested on a running authentik: the lab has none.
+The client follows authentik's HTTP API (`/api/v3/`, OpenAPI document schema.yml) and sends an administrator's
+API token as a bearer token. It has not been tested against a running authentik, because the test cluster has
+none.
 """
 
 from __future__ import annotations
@@ -33,11 +34,19 @@ class Authentik:
     """Manages authentik users. All methods raise OSError with authentik's error, never with a secret."""
 
     def __init__(self, vantage: Vantage, base: str, token: Secret, roots: Path | None) -> None:
-        """base: "https://auth.example.org"; roots: PEM, None for the machine's."""
+        """Store the connection settings.
+
+        Args:
+            vantage: The machine or network from which requests are sent.
+            base: The server's URL without a path, such as "https://auth.example.org".
+            token: An administrator's API token.
+            roots: The PEM file of the CAs to trust; None for the system's CAs.
+
+        """
         self._server, self._token = Server(vantage, base, roots), token
 
     def create_person(self, person: Person, groups: Iterable[str], *, enabled: bool = True) -> None:
-        """See `Administration`. Authentik has one field for the whole name."""
+        """Create a user in the given groups and set the password. authentik has one field for the full name."""
         body = {
             "username": person.username,
             "name": f"{person.given_name} {person.family_name}",
@@ -50,22 +59,22 @@ class Authentik:
         self._call("POST", f"/core/users/{user['pk']}/set_password/", {"password": person.password.reveal()})
 
     def remove_person(self, username: str) -> None:
-        """See `Administration`."""
+        """Delete a user, if the user exists."""
         user = self._find_user(username)
         if user is not None:
             self._call("DELETE", f"/core/users/{user['pk']}/", optional=True)
 
     def people(self, prefix: str) -> tuple[str, ...]:
-        """See `Administration`."""
+        """Return the usernames that begin with `prefix`, sorted."""
         names = (str(user["username"]) for user in self._paginate("/core/users/", search=prefix))
         return tuple(sorted(name for name in names if name.startswith(prefix)))
 
     def groups_of(self, username: str) -> frozenset[str]:
-        """See `Administration`."""
+        """Return the names of a user's groups."""
         return frozenset(str(group["name"]) for group in self._require_user(username).get("groups_obj") or ())
 
     def join(self, username: str, group: str) -> None:
-        """See `Administration`."""
+        """Add a user to a group."""
         self._call(
             "POST",
             f"/core/groups/{self._get_group_id(group)}/add_user/",
@@ -73,7 +82,7 @@ class Authentik:
         )
 
     def leave(self, username: str, group: str) -> None:
-        """See `Administration`."""
+        """Remove a user from a group."""
         self._call(
             "POST",
             f"/core/groups/{self._get_group_id(group)}/remove_user/",
@@ -81,11 +90,11 @@ class Authentik:
         )
 
     def enable(self, username: str, enabled: bool) -> None:  # noqa: FBT001 - as `Administration` has it
-        """See `Administration`."""
+        """Enable or disable a user."""
         self._call("PATCH", f"/core/users/{self._require_user(username)['pk']}/", {"is_active": enabled})
 
     def end_sessions(self, username: str) -> None:
-        """See `Administration`."""
+        """Log a user out of all sessions."""
         for session in list(self._paginate("/core/authenticated_sessions/", user__username=username)):
             self._call("DELETE", f"/core/authenticated_sessions/{session['uuid']}/", optional=True)
 

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from clusterspec.probes.web.http import Response
 
 SECONDS = 15.0
-"""The timeout of a request: the first ones after a start are slow."""
+"""The request timeout in seconds. It is long because a provider responds slowly right after it starts."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -33,7 +33,15 @@ class Person:
 
 @dataclass(frozen=True, slots=True)
 class Server:
-    """An identity provider's server. base: the URL without a path. roots: a CA file; None for the system's CAs."""
+    """An HTTP client for an identity provider's server.
+
+    Attributes:
+        vantage: The machine or network from which requests are sent.
+        base: The server's URL without a path.
+        roots: The PEM file of the CAs to trust; None for the system's CAs.
+        timeout: The request timeout in seconds.
+
+    """
 
     vantage: Vantage
     base: str
@@ -41,10 +49,7 @@ class Server:
     timeout: float = SECONDS
 
     def send(self, method: str, path: str, headers: Mapping[str, str], body: bytes | None) -> Response:
-        """Return the response, with any status.
-
-        Raises ConnectionError if there is none, as `build_connection_error`.
-        """
+        """Send a request and return the response, whatever its status. Raises ConnectionError if none arrives."""
         try:
             reply = http.request(
                 self.vantage,

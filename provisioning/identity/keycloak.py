@@ -1,4 +1,4 @@
-"""Keycloak's administration: users as in `Administration`, and the settings of a realm.
+"""An admin client for the users and settings of a Keycloak realm. It implements the `Administration` protocol.
 
 Every `put_…` creates what is missing and changes what differs, so that it can be repeated.
 Source: Keycloak 26, Admin REST API.
@@ -23,12 +23,12 @@ _MAX_RESULTS = "1000"
 
 
 class Keycloak(KeycloakApi):
-    """A realm: its users, clients, groups and scopes. All methods raise OSError, as `call`."""
+    """Manages a realm's users, clients, groups and scopes. All methods raise OSError if a request fails."""
 
     # users
 
     def create_person(self, person: Person, groups: Iterable[str], *, enabled: bool = True) -> None:
-        """See `Administration`."""
+        """Create a user with a password, and add the user to the given groups."""
         body = {
             "username": person.username,
             "email": person.email,
@@ -40,19 +40,19 @@ class Keycloak(KeycloakApi):
         }
         group_ids = {
             group: self._group_id(group) for group in groups
-        }  # first: a missing group leaves no user behind
+        }  # looked up first, so that no user is created if a group is missing
         self.call("POST", "/users", body)
         for group in group_ids:
             self.join(person.username, group)
 
     def remove_person(self, username: str) -> None:
-        """See `Administration`."""
+        """Delete a user, if the user exists."""
         user = self._find_person(username)
         if user is not None:
             self.call("DELETE", f"/users/{user['id']}", optional=True)
 
     def people(self, prefix: str) -> tuple[str, ...]:
-        """See `Administration`."""
+        """Return the usernames that begin with `prefix`, sorted."""
         users: list[JsonObject] = self.call(
             "GET", "/users", username=prefix, max=_MAX_RESULTS, briefRepresentation="true"
         )
@@ -61,31 +61,31 @@ class Keycloak(KeycloakApi):
         )
 
     def groups_of(self, username: str) -> frozenset[str]:
-        """See `Administration`."""
+        """Return the names of a user's groups."""
         groups: list[JsonObject] = self.call(
             "GET", f"/users/{self._person_id(username)}/groups", max=_MAX_RESULTS
         )
         return frozenset(str(group["name"]) for group in groups)
 
     def join(self, username: str, group: str) -> None:
-        """See `Administration`."""
+        """Add a user to a group."""
         self.call("PUT", f"/users/{self._person_id(username)}/groups/{self._group_id(group)}")
 
     def leave(self, username: str, group: str) -> None:
-        """See `Administration`."""
+        """Remove a user from a group."""
         self.call("DELETE", f"/users/{self._person_id(username)}/groups/{self._group_id(group)}")
 
     def enable(self, username: str, enabled: bool) -> None:  # noqa: FBT001 - as `Administration` has it
-        """See `Administration`."""
+        """Enable or disable a user."""
         user = self._require_person(username)
         self.call("PUT", f"/users/{user['id']}", {**user, "enabled": enabled})
 
     def end_sessions(self, username: str) -> None:
-        """See `Administration`."""
+        """Log a user out of all sessions."""
         self.call("POST", f"/users/{self._person_id(username)}/logout")
 
     def subject(self, username: str) -> str:
-        """Return the claim `sub` of a user's tokens."""
+        """Return the OIDC `sub` claim of a user's tokens."""
         return self._person_id(username)
 
     def _find_person(self, username: str) -> JsonObject | None:

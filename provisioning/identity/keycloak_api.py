@@ -41,30 +41,30 @@ class KeycloakApi:
         secret: Secret,
         roots: Path | None,
     ) -> None:
-        """Store the settings; no request is sent yet.
+        """Store the connection settings. No request is sent yet.
 
         Args:
-            vantage: the origin of the requests.
-            base: address of the server without a path: "https://auth.example.org".
-            realm: the realm name.
-            administrator: account of the realm `master`.
-            secret: its password.
-            roots: PEM file of the CAs to trust; None for the system's CAs.
+            vantage: The machine or network from which requests are sent.
+            base: The server's URL without a path, such as "https://auth.example.org".
+            realm: The name of the realm to manage.
+            administrator: The username of an administrator in the `master` realm.
+            secret: The administrator's password.
+            roots: The PEM file of the CAs to trust; None for the system's CAs.
 
         """
         self.realm_name = realm
         self._server = Server(vantage, base, roots)
         self._administrator, self._secret = administrator, secret
         self._token: Secret | None = None
-        self._since = 0.0
+        self._token_issued_at = 0.0
 
     def call(
         self, method: str, path: str, body: object = None, *, optional: bool = False, **query: str
     ) -> Any:
-        """Send a request to the realm; return the JSON, None if there is none. Raises OSError.
+        """Send a request and return the parsed JSON response, or None for an empty body. Raises OSError.
 
-        path: begins with "/"; the realm itself is "".
-        optional: a 404 is None and no error.
+        `path` is relative to the realm's admin URL: it begins with "/", or is "" for the realm itself. If
+        `optional` is true, HTTP 404 returns None instead of raising.
         """
         realm = quote(self.realm_name, safe="")
         return self.call_path(method, f"/admin/realms/{realm}{path}", body, optional=optional, **query)
@@ -84,13 +84,14 @@ class KeycloakApi:
         if reply.status == _NOT_FOUND and optional:
             return None
         if reply.status not in _OK:
-            # A conflict comes from an earlier request that timed out and that Keycloak still completes: to be retried.
+            # HTTP 409 means that Keycloak is still completing an earlier request that timed out. Raise
+            # ConnectionError, which callers retry.
             kind = ConnectionError if reply.status == _CONFLICT else OSError
             raise kind(f"Keycloak: {method} {path}: {_describe_error(reply)}")
         return reply.json() if reply.body else None
 
     def _get_token(self) -> Secret:
-        if self._token is None or time.monotonic() - self._since > _TOKEN_REFRESH_SECONDS:
+        if self._token is None or time.monotonic() - self._token_issued_at > _TOKEN_REFRESH_SECONDS:
             form = {
                 "grant_type": "password",
                 "client_id": "admin-cli",
@@ -105,7 +106,7 @@ class KeycloakApi:
                 raise OSError(
                     f"Keycloak rejects the login of '{self._administrator}': {_describe_error(reply)}"
                 )
-            self._token, self._since = Secret("keycloak-token", str(token)), time.monotonic()
+            self._token, self._token_issued_at = Secret("keycloak-token", str(token)), time.monotonic()
         return self._token
 
 

@@ -20,11 +20,20 @@ if TYPE_CHECKING:
 BUILT_IN = "browser"
 """The built-in flow of every realm."""
 ALLOWED_ONLY = "browser for the allowed"
+"""The alias of the browser flow that admits only users with a required role."""
 
 
 @dataclass(frozen=True, slots=True)
 class Step:
-    """One step of a flow: an authenticator of Keycloak, or a subflow with steps (then `name` is its alias)."""
+    """One step of a login flow: a Keycloak authenticator or a subflow.
+
+    Attributes:
+        name: The authenticator's provider id, or the subflow's alias.
+        requirement: Keycloak's requirement level, such as "REQUIRED" or "ALTERNATIVE".
+        steps: The steps of a subflow; empty for an authenticator.
+        settings: The authenticator's configuration.
+
+    """
 
     name: str
     requirement: str
@@ -35,7 +44,7 @@ class Step:
 def allowed_only(role: str) -> tuple[Step, ...]:
     """Return the steps that admit only users with this role; others get an error message.
 
-    The check of the role follows both ways to authenticate, so that an existing session does not bypass it.
+    The role is checked after both cookie and password authentication, so an existing session cannot bypass it.
     """
     authentication = Step(
         "known to the realm",
@@ -82,7 +91,7 @@ def flows(keycloak: Keycloak) -> dict[str, JsonObject]:
 
 
 def executions(keycloak: Keycloak, alias: str) -> list[JsonObject]:
-    """Return the steps of a flow in order, each followed by its own steps, with "level". Raises OSError."""
+    """Return a flow's steps in depth-first order. The key "level" holds the nesting depth. Raises OSError."""
     path = f"/authentication/flows/{quote(alias, safe='')}/executions"
     return cast("list[JsonObject]", keycloak.call("GET", path))
 

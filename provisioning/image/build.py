@@ -1,4 +1,7 @@
-"""Builds the image with umoci. Layers are cached, so a change only rebuilds the layers above it."""
+"""Builds the clusterspec container image with umoci, a tool that creates OCI images.
+
+Layers are cached, so a change rebuilds only the changed layer and the layers above it.
+"""
 
 from __future__ import annotations
 
@@ -26,7 +29,7 @@ _RECIPE = b"1"  # increase it when this module's output changes for the same inp
 
 @dataclass(frozen=True, slots=True)
 class BuiltImage:
-    """A built image. layout: the cached OCI layout directory that contains the image as `TAG`."""
+    """A built image. `layout` is the cached OCI layout directory that contains the image under the tag `TAG`."""
 
     layout: Path
 
@@ -43,7 +46,7 @@ class BuiltImage:
 
 
 def build(progress: Progress = silent, root: Path | None = None) -> BuiltImage:
-    """Return the image of this checkout; the first build takes minutes. root: the cache folder.
+    """Return the image of this checkout; the first build takes minutes. `root` is the cache folder.
 
     Raises UserError if Debian's mirrors do not answer, or a build fails.
     """
@@ -67,7 +70,15 @@ def build(progress: Progress = silent, root: Path | None = None) -> BuiltImage:
 def stack_layers(
     stack: Sequence[Layer], configuration: Sequence[str], place: CacheLayout, progress: Progress
 ) -> BuiltImage:
-    """Return an image of these layers, the lowest first. configuration: the options of `umoci config`."""
+    """Build an image from layers, reusing the cached ones.
+
+    Args:
+        stack: The layers, lowest first.
+        configuration: The options for `umoci config`.
+        place: The cache directories.
+        progress: The callback that receives progress updates.
+
+    """
     below: Path | None = None
     for number, layer in enumerate(stack, start=1):
         last = configuration if number == len(stack) else ()
@@ -84,7 +95,7 @@ def stack_layers(
 def _add_layer(
     layer: Layer, below: Path | None, configuration: Sequence[str], log: Path, task: Task, folder: Path
 ) -> None:
-    """Create a layout in ``folder`` with the layers of the one below and this one."""
+    """Create an OCI layout in `folder` by adding `layer` to the image in the cache entry `base_entry`, if any."""
     log.parent.mkdir(parents=True, exist_ok=True)
     log.write_text("")
     layout_path, root, image = folder / _LAYOUT, folder / "root", f"{folder / _LAYOUT}:{TAG}"
@@ -118,7 +129,7 @@ def _link_or_copy(source: str, target: str) -> None:
 
 
 def _reset_timestamps(root: Path, began: float) -> None:
-    """Set the times of all files that the build has written to 0. Those of Debian's packages are kept."""
+    """Set the timestamps of newly written files to 0 for reproducibility. Debian package files keep theirs."""
     for path in (root, *root.rglob("*")):
         if path.lstat().st_mtime >= began:
             os.utime(path, (0, 0), follow_symlinks=False)

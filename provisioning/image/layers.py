@@ -1,4 +1,7 @@
-"""The image layers, from least to most frequently changed: Debian packages, Python packages, this checkout."""
+"""The layers of the clusterspec container image.
+
+From least to most frequently changed, they are Debian packages, Python packages and this Git checkout.
+"""
 
 from __future__ import annotations
 
@@ -19,14 +22,14 @@ CHECKOUT = Path("opt/clusterspec")
 RESULTS = "/var/lib/clusterspec-nightly"
 USER = 10001
 _ACCOUNT = f"clusterspec:x:{USER}:"
-_SUITE = "bookworm"  # its Python compiles the packages
+_SUITE = "bookworm"  # the Debian release whose Python byte-compiles the packages
 _PACKAGES = (
     "ca-certificates",
     "chromium-headless-shell",  # Chromium without windows, which is smaller
     "fonts-liberation",
     "git",
     "iproute2",
-    "libatomic1",  # of Playwright's own Node.js
+    "libatomic1",  # needed by Playwright's bundled Node.js
     "libnss-wrapper",
     "libnss3-tools",
     "libpython3.11-stdlib",
@@ -70,7 +73,15 @@ _INSTALLED = re.compile(r"^Inst (\S+) \((\S+)", re.MULTILINE)
 
 @dataclass(frozen=True, slots=True)
 class Layer:
-    """A layer. inputs: all that its files depend on, for the cache key; fill: writes them into an image's root."""
+    """One layer of the image.
+
+    Attributes:
+        name: The name used in the cache and in progress output.
+        inputs: Everything that determines the layer's content. The cache key is computed from these values.
+        fill: A function that writes the layer's files, given the root directory, a log file and a progress
+            reporter.
+
+    """
 
     name: str
     inputs: Mapping[str, bytes]
@@ -110,7 +121,7 @@ def debian() -> Layer:
 
 
 def packages(lock: str) -> Layer:
-    """The Python packages that a run imports, with kubectl."""
+    """Return the layer with kubectl and the runtime Python packages. `lock` is the text of requirements.lock."""
     needed = remove_from_lock(lock, _LOCK_WITHOUT)
 
     def fill(root: Path, log: Path, task: Task) -> None:
@@ -135,7 +146,7 @@ def packages(lock: str) -> Layer:
 
 
 def remove_from_lock(lock: str, left_out: Collection[str]) -> str:
-    """Return a lock without these packages, and without those that only they need."""
+    """Return the lock file's text without the packages in `left_out` and the dependencies that only they need."""
     entries = {match[1]: match[0] for match in _REQUIREMENT.finditer(lock)}
     if unknown := left_out - entries.keys():
         raise UserError(f"requirements.lock has no {', '.join(sorted(unknown))}", "correct the list")

@@ -1,1 +1,1 @@
-"""The lab: the platform in miniature, on one machine."""
+"""The lab: a small, disposable copy of the whole Kubernetes platform that runs on one machine for testing."""

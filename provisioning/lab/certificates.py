@@ -1,4 +1,4 @@
-"""Create X.509 certificate authorities of the lab, and certificates signed by them."""
+"""Create X.509 CAs for the lab (the local test cluster), and issue certificates with them."""
 
 from __future__ import annotations
 
@@ -39,7 +39,10 @@ def create_ca(base: Path, name: str) -> None:
 
 
 def add_lab_to_subject(base: Path, lab: str) -> None:
-    """Add the lab's name to the subject of the CA at `base`.crt, before the CA signs anything. See `labs.Guard`."""
+    """Add the lab's name to the subject of the CA at `base`.crt. Call this before the CA signs anything.
+
+    `labs.Guard` uses the name to recognise a lab's kubeconfig.
+    """
     old = x509.load_pem_x509_certificate(base.with_suffix(".crt").read_bytes())
     subject = x509.Name(
         [
@@ -60,9 +63,16 @@ def add_lab_to_subject(base: Path, lab: str) -> None:
 def sign(
     authority_at: Path, target: Path, name: str, group: str = "", *, serves: tuple[str, ...] = ()
 ) -> None:
-    """Write `target`.crt and .key for `name` in `group`, signed by the CA at `authority_at`.crt and .key.
+    """Issue a certificate, and write it with its new private key.
 
-    With `serves` it is a serving certificate for these names and IPv4 addresses, otherwise a client certificate.
+    Args:
+        authority_at: The path of the CA's .crt and .key files, without the suffix.
+        target: The path of the new .crt and .key files, without the suffix.
+        name: The subject's common name.
+        group: The subject's organization, which Kubernetes treats as a group.
+        serves: The hostnames and IP addresses of a server certificate. If empty, a client certificate is
+            issued.
+
     """
     issuer = x509.load_pem_x509_certificate(authority_at.with_suffix(".crt").read_bytes())
     signer = private_key(authority_at.with_suffix(".key").read_bytes())

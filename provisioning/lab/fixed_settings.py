@@ -1,4 +1,8 @@
-"""Check a lab's inventory against the values that are hard-coded in the platform repository and pins.toml."""
+"""Check a lab's inventory against the values that are hard-coded in the platform repository and pins.toml.
+
+The lab (the local test cluster) is built from the manifests in platform/k8s, so its inventory cannot freely
+choose values such as namespaces and address pools. pins.toml lists the available Kubernetes versions.
+"""
 
 from __future__ import annotations
 
@@ -9,6 +13,7 @@ from clusterspec.provisioning.lab.lab import REPOSITORY
 from clusterspec.provisioning.lab.variants import composition
 
 DESCRIBED = REPOSITORY.parent / "inventories/lab.toml"
+"""The reference inventory, whose values match the manifests."""
 
 
 def check(inventory: Inventory) -> None:

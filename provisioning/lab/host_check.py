@@ -2,6 +2,8 @@
 
 `setup.sh` runs this file before installing anything, so it imports only the standard library and must also work with
 the older Python of an unsupported system.
+
+The lab is a disposable test cluster whose nodes run in Linux namespaces on this machine.
 """
 
 from __future__ import annotations
@@ -83,7 +85,14 @@ def _unshare() -> str:
 
 @dataclass(frozen=True)
 class System:
-    """The machine to examine: its files are below `root`."""
+    """The machine to examine. Tests can replace each attribute.
+
+    Attributes:
+        root: The directory below which the machine's files, such as /proc, are read.
+        free: A function that returns the free bytes of the file system that contains a path.
+        unshare: A function that tries to create namespaces and returns the error text, or "".
+
+    """
 
     root: Path = Path("/")
     kernel: str = field(default_factory=platform.system)
@@ -221,7 +230,8 @@ def _check_cgroups(system: System) -> Iterator[Obstacle]:
         )
     elif "ro" in system.mount(Path("/", top, "" if unified else "memory")).options:
         yield Obstacle(f"/{top} is read-only", _PRIVILEGED)
-    # Only the kernel's own root group has no type, and only that one may have both processes and controllers.
+    # Only the host's root cgroup lacks cgroup.type, and only that cgroup may both hold processes and delegate
+    # controllers.
     elif system.has(f"{top}/cgroup.type") and system.read(f"{top}/cgroup.procs"):
         yield Obstacle(
             "the root cgroup of this container has processes, so it cannot delegate controllers",

@@ -1,4 +1,4 @@
-"""Adjust the host's kernel settings for a lab. The changes last until the next reboot."""
+"""Adjust the host's kernel settings for the lab (the local test cluster). The changes last until a reboot."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from clusterspec.provisioning.lab import host_check
 
 
 def prepare() -> None:
-    """Raise the limits that are too low, and load the one module that the kernel does not load on demand."""
+    """Raise the sysctl limits that are too low, and load br_netfilter, which the kernel does not load on demand."""
     system = host_check.System()
     for name, minimum in host_check.low_limits(system).items():
         Path("/proc/sys", name).write_text(str(minimum))

@@ -1,4 +1,11 @@
-"""The `Lab` context that every bootstrap unit receives: paths, and access to the machines and Kubernetes API."""
+"""The `Lab` context that every bootstrap unit receives: paths, and access to the machines and Kubernetes API.
+
+The lab is the disposable test cluster that clusterspec builds on the local machine. Its machines are simulated
+with Linux namespaces; the one with the role "parent" holds the Git server and the backup store. A unit is one
+provisioning step, such as starting a service. A variant is an optional lab configuration, and artifacts are the
+cached programs and images. Layer 00 is the persistent provisioning layer, which holds keys and other state that
+survives a rebuild.
+"""
 
 from __future__ import annotations
 
@@ -54,16 +61,16 @@ class Lab:
     topology: Topology
     artifacts: Artifacts
     forgiven: Mapping[tuple[str, str], int] = field(default_factory=dict[tuple[str, str], int])
-    """Crashes of (host, program) before this build, which do not count as its failures."""
+    """The number of crashes per (host, program) before this build. They do not count towards `CRASH_LOOP`."""
 
     @property
     def state(self) -> Path:
-        """The folder that a destroy removes."""
+        """The folder with the lab's runtime state, which is removed when the lab is destroyed."""
         return HOME / self.name
 
     @property
     def persistent(self) -> Path:
-        """The folder of layer 00, which a destroy keeps."""
+        """The folder of layer 00, which is preserved when the lab is destroyed."""
         return HOME / "persistent" / self.name
 
     @property
@@ -136,7 +143,7 @@ class Lab:
 
     @property
     def front(self) -> Vps:
-        """The section `[vps]`."""
+        """The section `[vps]`, which describes the public server in front of the cluster."""
         return require_section(self.inventory.vps, "vps")
 
     @property
@@ -164,7 +171,7 @@ class Lab:
         return self.state / "hosts" / host / "root"
 
     def vantage(self, host: str) -> NamespaceVantage:
-        """The vantage point on a host of the lab, with that host's DNS resolvers."""
+        """Return an object that runs commands and opens connections in a host's network, with its DNS resolvers."""
         nameservers = (str(self.inventory.lab.resolver),)
         uses_cilium = self.inventory.cni.cilium is not None and any(node.name == host for node in self.nodes)
         cgroup = machine.socket_cgroup(self.name, host) if uses_cilium else None
@@ -233,7 +240,7 @@ class Lab:
         ]
 
     def crashes(self) -> dict[tuple[str, str], tuple[int, str]]:
-        """Return for each (host, program) that has died its crashes since boot, and the last exit."""
+        """Return the crash count since boot and the last exit status of each (host, program) that has crashed."""
         return {
             (host.name, state.name): (state.crashes, state.last_exit)
             for host in self.machines
@@ -298,7 +305,7 @@ class Lab:
     def kustomize(self, name: str, *products: str, **values: object) -> str:
         """Build the kustomization `manifests/<name>/` over the product's own manifests; return the objects as YAML.
 
-        products: the manifests of each are in `upstream/<product>/`.
+        The upstream manifests of each name in `products` are copied to `upstream/<product>/`.
         """
         folder = self.state / "kustomize" / name
         shutil.rmtree(folder, ignore_errors=True)
@@ -322,7 +329,7 @@ class Lab:
             text=True,
             check=False,
             input=stdin,
-            # The marker lets a sweep find the process after this one has died.
+            # The marker variable lets a later clean-up find the tool's process if clusterspec is killed.
             env={
                 "PATH": f"{self.artifacts.bin}:{tools.folder()}:/usr/sbin:/usr/bin:/sbin:/bin",
                 machine.MARK: self.name,

@@ -1,1 +1,5 @@
-"""The programs that the lab runs: pinned as data in pins.toml, built once, cached by content."""
+"""Builds and caches the lab's artifacts, whose versions are pinned in pins.toml.
+
+An artifact is a program, Helm chart or other set of files that the lab (the local test cluster) needs, and that
+is downloaded or built once and then cached.
+"""

@@ -1,4 +1,10 @@
-"""Show artifact builds on the progress display, and record their durations for future time estimates."""
+"""Show artifact builds on the progress display, and record their durations for future time estimates.
+
+An artifact is a program, Helm chart or other set of files that the lab (the local test cluster) needs, and that
+is downloaded or built once and then cached. A tick is one progress update of a build. Estimates start from
+reference timings (`Artifact`), which are recorded durations of earlier builds. `stretch` is the factor by which
+this machine is slower than those timings.
+"""
 
 from __future__ import annotations
 
@@ -35,6 +41,7 @@ class _BuildProgress:
     seconds: float = 0.0
     """This build's share of the elapsed time, which is divided among concurrent builds."""
     packages: list[tuple[float, int]] = field(default_factory=list[tuple[float, int]])
+    """Samples of (seconds into this build, number of Go packages compiled so far)."""
 
     def at(self, seconds: float) -> int:
         """The number of compiled packages at this moment."""
@@ -58,7 +65,7 @@ class Artifacts:
     idle = 0.1
 
     def __init__(self, missing: Mapping[str, Artifact], clock: Callable[[], float] = time.monotonic) -> None:
-        self._missing, self._clock, self._at = dict(missing), clock, clock()
+        self._missing, self._clock, self._updated_at = dict(missing), clock, clock()
         self._building: dict[str, _BuildProgress] = {}
         self._ended: set[str] = set()
         self._total = 0
@@ -108,20 +115,20 @@ class Artifacts:
         return Artifact(round(built.seconds, 1), tuple(map(built.at, moments)))
 
     def _advance(self) -> None:
-        before, self._at = self._at, self._clock()
+        before, self._updated_at = self._updated_at, self._clock()
         for building in self._building.values():
-            building.seconds += (self._at - before) / len(self._building)
+            building.seconds += (self._updated_at - before) / len(self._building)
 
 
 class Watch:
     """A thread-safe progress callback that prints a line for each built artifact, and none for cached ones."""
 
     def __init__(self, display: Display, stage: Callable[[], Artifacts], root: Path) -> None:
-        self._display, self._make, self._root = display, stage, root
+        self._display, self._create_stage, self._root = display, stage, root
         self._cached: list[Tick] = []
         self._built: dict[str, Artifact] = {}
-        self._noted: dict[str, float] = {}
-        self._interrupted: Stage | None = None
+        self._next_log_at: dict[str, float] = {}
+        self._suspended_stage: Stage | None = None
         self.stage: Artifacts | None = None
         """None until something has to be built."""
 
@@ -136,14 +143,14 @@ class Watch:
             if tick.state.final:
                 display.ends(tick.name)
                 self._report_finished(tick)
-                if self._interrupted and self.stage and self.stage.is_over:
-                    display.stage(self._interrupted)
+                if self._suspended_stage and self.stage and self.stage.is_over:
+                    display.stage(self._suspended_stage)
             else:
-                if tick.name not in self._noted:
+                if tick.name not in self._next_log_at:
                     display.begins(tick.name)
                 display.waits(tick.name, tick.detail or tick.state.value)
-                if tick.elapsed >= self._noted.get(tick.name, 0.0):
-                    self._noted[tick.name] = tick.elapsed + 15
+                if tick.elapsed >= self._next_log_at.get(tick.name, 0.0):
+                    self._next_log_at[tick.name] = tick.elapsed + 15
                     display.note(progress.line(tick))
             if built is not None:
                 self._built[tick.name] = built
@@ -152,13 +159,14 @@ class Watch:
                     _save_durations(durations_file(self._root), self._built)
 
     def _start_stage(self, first: Tick) -> Artifacts:
-        self.stage = self._make()
+        self.stage = self._create_stage()
         for tick in (*self._cached, first):
             self.stage.record_tick(tick)
         outlook = self._display.outlook
         if outlook.stage is not None:
-            # Suspend the lab build stage. Its first units keep running, but most need the last artifact.
-            self._interrupted = outlook.stage
+            # Suspend the display's lab build stage. The first provisioning steps keep running, but most steps need
+            # the last artifact.
+            self._suspended_stage = outlook.stage
             outlook.ahead.insert(0, outlook.stage)
         self._display.stage(self.stage)
         return self.stage
@@ -187,14 +195,14 @@ def create_build_stage(cached: Iterable[str], factor: float = 1.0) -> Artifacts:
 def report_to_display(
     display: Display, factor: float = 1.0, variants: Sequence[str] = ()
 ) -> contextlib.AbstractContextManager[None]:
-    """Show on this display the artifacts that a build of the lab obtains by itself."""
+    """Return a context manager that shows on `display` the artifact builds that a lab build triggers."""
     return progress.redirect_progress(
         Watch(display, lambda: create_build_stage(_artifacts_to_skip(variants), factor), cache.default_root())
     )
 
 
 def _artifacts_to_skip(variants: Sequence[str] = ()) -> list[str]:
-    """Return the artifacts of the reference that take no time: they are cached, or this lab does not have them."""
+    """Return the artifacts to omit from the estimate, because they are cached or this lab does not use them."""
     missing = {
         build.IMAGES,
         *(status.name for status in build.status(variants=variants) if not status.cached),

@@ -29,7 +29,11 @@ from clusterspec.inventory.problem import UserError
 MANIFEST = "manifest.json"
 _DIGITS = 12
 _TIMESTAMP_RESOLUTION = 0.05
-"""The resolution of file timestamps, in seconds. An entry that is hashed faster is cheap to verify again."""
+"""The resolution of file timestamps, in seconds.
+
+A new entry is marked as verified only if hashing it took longer than this. Otherwise a later change could leave
+the timestamps unchanged, and such a small entry is cheap to verify again.
+"""
 _POLL = 1.0  # seconds between two calls of `waiting`
 
 Make = Callable[[Path], None]
@@ -37,7 +41,7 @@ Waiting = Callable[[], None]
 
 
 def key(inputs: Mapping[str, bytes]) -> str:
-    """SHA-256 over named inputs in any order; lengths separate names and contents."""
+    """Return a SHA-256 of named inputs, independent of their order. Length prefixes keep the parts unambiguous."""
     digest = hashlib.sha256()
     for name in sorted(inputs):
         for part in (name.encode(), inputs[name]):

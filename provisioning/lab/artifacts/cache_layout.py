@@ -1,4 +1,8 @@
-"""The folder layout of the artifact cache, and cache lookups that report progress."""
+"""The folder layout of the artifact cache, and cache lookups that report progress.
+
+An artifact is a program, Helm chart or other set of files that the lab (the local test cluster) needs, and that
+is downloaded or built once and then cached.
+"""
 
 from __future__ import annotations
 
@@ -32,7 +36,16 @@ class CacheLayout:
 
 
 def obtain(name: str, key: str, make: cache.Make, place: CacheLayout, task: Task) -> Path:
-    """Return a cache entry, built if necessary; the task shows whether it is cached, awaited or being built."""
+    """Return the folder of a cache entry, building it if it is missing or damaged.
+
+    Args:
+        name: The artifact's name.
+        key: The hash of the build's inputs.
+        make: The function that builds the artifact into an empty folder.
+        place: The cache directories.
+        task: The progress reporter, which is told whether the entry is cached, awaited or being built.
+
+    """
     was_built = False
 
     def build(folder: Path) -> None:

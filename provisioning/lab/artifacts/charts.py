@@ -1,4 +1,4 @@
-"""Pack the charts in the products' sources as a Helm repository: archives and their index."""
+"""Package the Helm charts in upstream Go modules as a Helm repository for the lab (the local test cluster)."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ _INDEX_KEYS = (
 def read(chart: Chart, source: Path, version: str) -> Files:
     """Read a chart from a module's source. A chart without a version gets the module's version."""
     folder = source / chart.folder
-    # Helm would take a README among the templates for a manifest.
+    # Skip Markdown files, because Helm would treat a README in templates/ as a manifest.
     paths = (
         file.relative_to(folder) for file in folder.rglob("*") if file.is_file() and file.suffix != ".md"
     )

@@ -1,4 +1,7 @@
-"""Programs from conda-forge's packages, as an artifact."""
+"""Download prebuilt programs, such as kubectl, from conda-forge and cache them.
+
+A pin is the entry in pins.toml that fixes the version and hashes of a program's packages.
+"""
 
 from __future__ import annotations
 
@@ -30,7 +33,10 @@ def programs(name: str, version: str | None = None, progress: Progress = silent)
 
 
 def install(names: Iterable[str], folder: Path) -> None:
-    """Copy the programs of these pins into ``folder``. Links would lead into a cache that only its user can read."""
+    """Copy the programs of the named pins into ``folder``. Symlinks would not work for other users of the machine.
+
+    The cache that they would point to is readable only by its owner.
+    """
     for name in names:
         for program in pins.load().conda(name).programs:
             (folder / program).unlink(missing_ok=True)
@@ -49,7 +55,7 @@ def key(pin: CondaPrograms) -> str:
 
 
 def obtain(pin: CondaPrograms, place: CacheLayout, task: Task) -> Path:
-    """Return the folder with the programs of ``pin``, from the cache or downloaded now."""
+    """Return the folder with the programs of ``pin``, downloading them unless they are in the cache (`place`)."""
     return cache_layout.obtain(
         pin.name, key(pin), lambda into: _download_programs(pin, into, place.log(pin.name), task), place, task
     )

@@ -1,4 +1,8 @@
-"""Build the programs of one pinned Go module."""
+"""Compile the programs of one Go module for the lab (the local test cluster).
+
+The module's pin, its entry in pins.toml, gives the version, build settings, patches and program names. Its
+go.mod folder is the directory in this repository that holds the go.mod and go.sum for the build.
+"""
 
 from __future__ import annotations
 
@@ -16,7 +20,7 @@ from clusterspec.provisioning.lab.artifacts.pins import Check, GoModule
 from clusterspec.provisioning.lab.artifacts.progress import State, Task
 from clusterspec.provisioning.lab.artifacts.toolchain import Go
 
-_MEMORY_OF_A_JOB = 3 << 30  # see toolchain._COLLECTOR
+_MEMORY_OF_A_JOB = 3 << 30  # covers the GOMEMLIMIT that `toolchain` sets
 _VERSION_SUFFIX = re.compile(r"/v\d+$")
 
 
@@ -115,7 +119,7 @@ def prepare_build_folder(module: GoModule, go: Go, build_cache: Path) -> Generat
 
 
 def _rename_binaries(binaries: Mapping[str, str], folder: Path) -> None:
-    """Rename a program from Go's name (the last part of its package, without /v3) to the lab's."""
+    """Rename each binary from Go's default (the last package path element, without /vN) to its pinned name."""
     for name, package in binaries.items():
         built = folder / Path(_VERSION_SUFFIX.sub("", package)).name
         built.rename(folder / name)

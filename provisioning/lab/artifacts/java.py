@@ -1,4 +1,7 @@
-"""Configure the lab's Java and Maven with the host's CA certificates and proxy for one download."""
+"""Configure the lab's Java and Maven with the host's CA certificates and proxy for one download.
+
+The lab (the local test cluster) has its own Java installation, which does not know the host's network settings.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""The products' own Kubernetes manifests and Helm charts, from the same Go modules as their programs."""
+"""Extract upstream Kubernetes manifests and Helm charts for the lab (the local test cluster).
+
+They come from the same Go modules as the programs, at the versions pinned in pins.toml.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Find mmdebstrap, Debian's keys, and this machine's mirrors and proxy, without installing anything."""
+"""Find mmdebstrap, Debian's keys, and this machine's mirrors and proxy, without installing anything.
+
+mmdebstrap creates the Debian root file system of the lab (the local test cluster). The `tick` arguments are
+progress callbacks that are called about once a second.
+"""
 
 from __future__ import annotations
 
@@ -82,7 +86,7 @@ def prepare(scratch: Path, log: Path, tick: Callable[[], None], suite: str = SUI
 
 
 def download(packages: Sequence[str], into: Path, log: Path, tick: Callable[[], None]) -> list[Path]:
-    """Return the files of these packages of `SUITE`, without their dependencies, whatever this machine's release is."""
+    """Download these packages of the Debian release `SUITE`, without dependencies, and return the .deb files."""
     (scratch := into / "scratch").mkdir()
     source = prepare(scratch, log, tick)
     hook = f'cd {shlex.quote(str(into))} && APT_CONFIG="$MMDEBSTRAP_APT_CONFIG" apt-get download {shlex.join(packages)}'
@@ -101,7 +105,7 @@ def connection(configuration: str) -> str:
 def sources(repositories: Sequence[tuple[str, str]], chosen: str = "", suite: str = SUITE) -> str:
     """Return a sources.list for a suite from a machine's repositories (label, address); "" if none is Debian's.
 
-    chosen: overrides the repositories with a mirror URL, optionally followed by a space and a security mirror URL.
+    `chosen` overrides them with a mirror URL, optionally followed by a space and a security mirror URL.
     """
     addresses = dict(zip(_SUFFIXES, chosen.split(), strict=False)) or {
         # dpkg runs inside the new system, where a folder or a disc of this machine is absent.

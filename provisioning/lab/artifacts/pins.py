@@ -1,4 +1,10 @@
-"""Read pins.toml, and check it against the go.mod folders."""
+"""Read pins.toml, and check it against the go.mod folders.
+
+pins.toml fixes the version of every program in the lab (the local test cluster); one entry is called a pin. A
+go.mod folder is a directory below `modules/` with the go.mod and go.sum of a build. "The product" is the
+upstream source of a Go module, which the lab may patch. A variant is an optional lab configuration that adds
+pins, borrows them from another variant, or keeps only a subset.
+"""
 
 from __future__ import annotations
 
@@ -87,9 +93,15 @@ class Chart:
 
 @dataclass(frozen=True, slots=True)
 class Edit:
-    """The replacement of a text that occurs once in a file of the product's source.
+    """A text replacement in one file of the upstream source.
 
-    With ``until``, the replacement extends to the next occurrence of that text, or to the end of the file if empty.
+    Attributes:
+        file: The path of the file in the module.
+        text: The text to replace, which must occur exactly once.
+        by: The replacement.
+        until: If set, everything up to the next occurrence of this text is replaced too; "" means the end of
+            the file.
+
     """
 
     file: str
@@ -100,30 +112,42 @@ class Edit:
 
 @dataclass(frozen=True, slots=True)
 class GoModule:
-    """Programs built from one Go module graph; ``binaries`` maps the lab's name of a program to its package."""
+    """A pinned Go module and the programs that are built from it.
+
+    Attributes:
+        go_sum: The SHA-256 of the go.sum file.
+        binaries: The Go package of each program, by the program's name in the lab.
+        settings: The common build settings combined with this module's own.
+        folder: The go.mod folder.
+        manifests: Glob patterns of the Kubernetes manifests to extract. They do not affect compilation.
+        charts: The Helm charts to extract. They do not affect compilation.
+        instead: Maps upstream files to the files in `folder` that replace them.
+        edits: Text replacements in upstream files.
+        folders: Maps upstream folders to their paths in an image. They do not affect compilation.
+        without: Glob patterns of the upstream files to delete.
+        unimported: Maps upstream files to the imports that are removed from them.
+        beside: The other patched modules that share this go.mod.
+        copy: The path of the patched source, relative to the go.mod folder.
+
+    """
 
     name: str
     module: str
     version: str
     go_sum: str
     binaries: Mapping[str, str]
-    settings: BuildSettings  # the common ones and this module's own
+    settings: BuildSettings
     check: Check | None
     folder: Path
-    manifests: tuple[
-        str, ...
-    ] = ()  # patterns of files in the module, for manifests.py; not an input of the build
-    charts: tuple[Chart, ...] = ()  # likewise
-    # Maps files of the product's source to the files of ``folder`` that replace them.
+    manifests: tuple[str, ...] = ()
+    charts: tuple[Chart, ...] = ()
     instead: Mapping[str, str] = field(default_factory=dict[str, str])
     edits: tuple[Edit, ...] = ()
-    # Maps folders of the product's source to their places in an image; not an input of the build.
     folders: Mapping[str, str] = field(default_factory=dict[str, str])
-    without: tuple[str, ...] = ()  # patterns of files of the product's source that are left out
-    # Maps files of the product's source to the imports that are removed from them.
+    without: tuple[str, ...] = ()
     unimported: Mapping[str, tuple[str, ...]] = field(default_factory=dict[str, tuple[str, ...]])
-    beside: tuple[GoModule, ...] = ()  # the other changed modules of the same go.mod
-    copy: str = PRODUCT  # the place of the changed copy below the go.mod folder
+    beside: tuple[GoModule, ...] = ()
+    copy: str = PRODUCT
 
     @property
     def changes_product(self) -> bool:
@@ -132,7 +156,7 @@ class GoModule:
 
     @property
     def changed(self) -> tuple[GoModule, ...]:
-        """Every changed module of the go.mod, by name."""
+        """All patched modules that share this go.mod, sorted by name."""
         modules = (replace(self, beside=()), *self.beside)
         return tuple(
             sorted((module for module in modules if module.changes_product), key=lambda module: module.name)
@@ -194,9 +218,12 @@ class CondaPrograms:
 
 @dataclass(frozen=True, slots=True)
 class Wheel:
-    """A Python package of the lock that contains programs; ``name`` is the artifact's.
+    """A Python package in the project's lock file that contains programs.
 
-    ``within`` is their folder in the package; None if they are installed as scripts.
+    Attributes:
+        name: The name under which the programs are cached.
+        within: The programs' folder below site-packages; None if they are installed as scripts.
+
     """
 
     name: str
@@ -223,10 +250,15 @@ class PythonTree:
 
 @dataclass(frozen=True, slots=True)
 class MavenTree:
-    """An archive from Maven's repositories, "group:name" of a type ("zip"), unpacked.
+    """An archive from a Maven repository that is unpacked into an image.
 
-    ``within`` is the used folder of the archive, ``prepare`` a program in it with arguments that runs once, and
-    ``without`` are patterns of paths that are omitted afterwards.
+    Attributes:
+        artifact: The Maven coordinates, as "group:name".
+        type: The archive type, such as "zip".
+        within: The folder to take from the archive.
+        prepare: A program in that folder, with its arguments, that runs once after unpacking.
+        without: Glob patterns of the paths to omit afterwards.
+
     """
 
     name: str
@@ -263,7 +295,16 @@ class DebianTree:
 
 @dataclass(frozen=True, slots=True)
 class Pins:
-    """All of pins.toml."""
+    """The contents of pins.toml.
+
+    Attributes:
+        packages: The Debian packages that are installed in the lab's root file system.
+        condas: The lab's programs from conda-forge, with one entry per supported version.
+        tools: Further conda-forge programs, which are downloaded only on demand.
+        libraries: Go modules that supply only patched dependencies, manifests or charts.
+        unpacked: The Debian packages that are unpacked into images.
+
+    """
 
     toolchain: Toolchain
     modules: tuple[GoModule, ...]

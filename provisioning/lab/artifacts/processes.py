@@ -46,7 +46,8 @@ def run(
             command.wait()
             raise
     if code != 0:
-        # Skip enter.sh and the system folder, which do not identify the program.
+        # enter.sh is a wrapper that runs a program in another root file system. Skip it and its first argument, so
+        # that the error names the real program.
         words = argv[2:] if Path(argv[0]).name == "enter.sh" else argv
         raise UserError(
             f"{called or ' '.join(words[:2])} exited with status {code}:\n{tail(log)}", f"read {log}"

@@ -1,4 +1,8 @@
-"""Progress updates (ticks) of artifact builds, and plain text output for commands without a progress display."""
+"""Progress updates (ticks) of artifact builds, and plain text output for commands without a progress display.
+
+An artifact is a program, Helm chart or other set of files that the lab (the local test cluster) needs, and that
+is downloaded or built once and then cached.
+"""
 
 from __future__ import annotations
 
@@ -29,7 +33,14 @@ class State(Enum):
 
 @dataclass(frozen=True, slots=True)
 class Tick:
-    """The progress of one artifact: ``number`` of ``total``; ``elapsed`` in seconds since its start."""
+    """One progress update of an artifact's build.
+
+    Attributes:
+        number: The artifact's position among all artifacts, starting at 1.
+        total: The number of artifacts.
+        elapsed: The seconds since work on this artifact began.
+
+    """
 
     name: str
     number: int

@@ -2,6 +2,9 @@
 
 The image takes the interpreter from Debian. The dependencies are wheels that a separate lock file pins by hash,
 independently of the project's environment.
+
+A `PythonTree` is the application's entry in pins.toml; its `without` lists the paths to omit. `system` is the
+Debian root file system that provides the interpreter and the standard library.
 """
 
 from __future__ import annotations
@@ -17,10 +20,10 @@ from clusterspec.provisioning.lab.artifacts.pins import PythonTree
 from clusterspec.provisioning.lab.artifacts.progress import State, Task
 from clusterspec.provisioning.lab.artifacts.system_path import SystemPath
 
-INTERPRETER = "python3.11-minimal"  # the Debian package whose version is an input
+INTERPRETER = "python3.11-minimal"  # the Debian package whose version is part of the cache key
 _PROGRAM = SystemPath("/usr/bin/python3.11")
 _LIBRARY = SystemPath("/usr/lib/python3.11")
-# Where Debian's interpreter finds packages from elsewhere.
+# The directory in which Debian's Python looks for packages that pip installed.
 _PACKAGES = "usr/local/lib/python3.11/dist-packages"
 # Parts of the standard library that no server needs, and compiled files, whose timestamps would not match.
 _LIBRARY_WITHOUT = (

@@ -1,4 +1,4 @@
-"""Save entries of the cache to one file, and restore them on another machine.
+"""Save entries of the build cache (programs for the local test cluster) to one file, and restore them on another machine.
 
 The file is a compressed tar with the entries' folders, each beginning with its manifest. A restored entry is compared
 with that manifest, which detects damage; a hash of the whole file, transferred separately, detects tampering.
@@ -88,7 +88,7 @@ def _restore_entry(archive: tarfile.TarFile, members: Iterator[tarfile.TarInfo],
 
 
 def _extract(archive: tarfile.TarFile, member: tarfile.TarInfo, folder: Path) -> None:
-    """Create one new file, folder or link, and never through a link."""
+    """Extract one file, folder or symlink. Paths that leave `folder` or pass through a symlink are rejected."""
     _, *parts = PurePosixPath(member.name).parts
     path = folder.resolve().joinpath(*parts)
     if not parts or ".." in parts or path.parent.resolve() != path.parent:

@@ -1,4 +1,9 @@
-"""Download the source of a pinned Go module and apply the lab's patches to a copy."""
+"""Download the source of a pinned Go module and apply the lab's patches to a copy.
+
+The lab is the local test cluster. pins.toml declares four kinds of patches: `without` deletes files, `instead`
+replaces files, `unimported` removes imports, and `edits` replaces text. A go.mod folder holds the go.mod and
+go.sum of a build, and `product` is the directory with the unmodified upstream source.
+"""
 
 from __future__ import annotations
 
@@ -28,7 +33,7 @@ def download_source(module: GoModule, go: Go, build_cache: Path) -> Path:
     # Without a line in go.sum, Go would ask a checksum server for the hash.
     if not any(line.startswith(line_prefix) for line in go_sum.read_text().splitlines()):
         raise UserError(f"{go_sum} has no hash of {module.module} {module.version}", "add the line")
-    # In the pinned folder Go would look for the changed copies, which do not exist yet.
+    # Use a temporary go.mod, because the real one refers to patched copies that do not exist yet.
     with TemporaryDirectory(prefix="go-sum-") as folder:
         Path(folder, "go.mod").write_text("module download\n")
         shutil.copyfile(go_sum, Path(folder, "go.sum"))
@@ -41,7 +46,7 @@ def download_source(module: GoModule, go: Go, build_cache: Path) -> Path:
 
 
 def lay_out(module: GoModule, go: Go, build_cache: Path, folder: Path) -> Path:
-    """Create ``folder`` as the module's go.mod folder, with all its changed modules."""
+    """Create ``folder`` as a build directory with the module's go.mod and a copy of every patched module."""
     for patched_module in module.changed:
         create_patched_copy(patched_module, download_source(patched_module, go, build_cache), folder)
     return folder
@@ -59,7 +64,7 @@ def create_patched_copy(module: GoModule, product: Path, folder: Path) -> Path:
             (folder / name).unlink()
             (folder / name).symlink_to(module.folder / name)
     copy = folder / module.copy
-    # Without modes: the files in Go's module cache are read-only.
+    # Do not copy permissions, because the files in Go's module cache are read-only.
     shutil.copytree(product, copy, copy_function=shutil.copyfile, ignore=_NOT_COMPILED)
     for parent, _, _ in os.walk(copy):
         Path(parent).chmod(0o755)

@@ -3,6 +3,10 @@
 All images form one artifact, which the `containerd` unit waits for, so everything is built before the first pod
 starts. Variants and already running labs wait for all artifacts first. Waiting for an artifact does not count against
 the unit's readiness timeout, nor against `timeouts.bootstrap` while no other unit is working.
+
+An artifact is a program, Helm chart or other set of files that the lab (the local test cluster) needs, and that
+is downloaded or built once and then cached. A unit is one provisioning step, such as starting a service. A
+variant is an optional lab configuration. A lane is a sequence of build jobs that runs in its own thread.
 """
 
 from __future__ import annotations
@@ -31,7 +35,7 @@ class Supply:
         self._changed = threading.Condition()
 
     def job(self, name: str, obtain: Callable[[Task], object]) -> Callable[[], None]:
-        """Return the job of a lane that obtains one artifact."""
+        """Return a job that builds one artifact by calling `obtain`, and then marks the artifact as ready."""
 
         def run() -> None:
             obtain(Task(self.lanes.progress, name, self.names.index(name) + 1, len(self.names)))

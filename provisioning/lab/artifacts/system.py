@@ -6,6 +6,10 @@ installation, and saved caches omit the system.
 
 Every function that takes a system folder also accepts `HOST`, the host's root. A path inside a system is a
 `SystemPath`; `file` converts it to a host path that can be opened.
+
+The lab is the disposable test cluster that clusterspec builds on the local machine. `pins` is the content of
+pins.toml, and `place` gives the cache directories. A smaller lab is a reduced configuration that has its own
+package list (`pins.system_packages`).
 """
 
 from __future__ import annotations
@@ -46,7 +50,11 @@ _DOWNLOADS = "downloads"
 
 
 def packages(pins: Pins) -> list[str]:
-    """Return the pinned packages, plus a smaller lab's own list or debian-packages.txt without its `host` level."""
+    """Return the names of the Debian packages to install.
+
+    These are the packages in pins.toml, plus either a smaller lab's own list or all sections of
+    debian-packages.txt except `# level host`.
+    """
     level, names = "", {pin.package for pin in pins.packages}
     if pins.system_packages:
         return sorted({*names, *pins.system_packages})
@@ -83,7 +91,7 @@ def _download_options(pins: Pins, place: CacheLayout, folder: Path) -> list[str]
     """Return mmdebstrap's options that reuse the .deb files of cached systems, and keep those of a smaller lab."""
     archives = '"$1"/var/cache/apt/archives'
     options = ["--skip=download/empty", "--skip=essential/unlink", f"--setup-hook=mkdir -p {archives}"]
-    # apt compares only the size of a file that it finds, so a damaged one must not get there.
+    # apt checks only the size of an already downloaded .deb file, so reuse only downloads that are intact.
     cached = filter(cache.is_intact, sorted(place.store.root.glob(f"{NAME}-*/{_DOWNLOADS}")))
     options += [f"--setup-hook=cp -a {shlex.quote(str(downloads))}/. {archives}" for downloads in cached]
     if pins.system_packages:
@@ -107,7 +115,7 @@ def _install(names: Iterable[str], folder: Path, log: Path, task: Task, options:
     source = mirrors.prepare(scratch, log, tick)
     processes.run(
         [
-            # mmdebstrap mounts /proc, /sys and /dev. In these namespaces no mount outlives it, however it ends.
+            # mmdebstrap mounts /proc, /sys and /dev. Private namespaces remove these mounts even if it is killed.
             *(
                 "unshare",
                 "--mount",

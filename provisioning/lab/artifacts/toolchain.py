@@ -1,4 +1,4 @@
-"""Find the pinned Go toolchain, and run it so that only the pins determine the result."""
+"""Find the Go toolchain that pins.toml specifies, and isolate builds from the host's Go settings."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from clusterspec.provisioning.lab.artifacts.pins import BuildSettings, Pins, Too
 
 # The variables for downloads and caches, which the machine may set; any other GO* could change the result.
 _INHERITED_VARIABLES = ("GOPROXY", "GOMODCACHE", "GOPATH", "GONOPROXY")
-# Compiler and linker collect garbage only at the limit; this does not change the result.
+# The compiler and linker collect garbage only when they reach the memory limit. The output is unaffected.
 _COLLECTOR = {"GOGC": "off", "GOMEMLIMIT": "2500MiB"}
 
 

@@ -1,6 +1,8 @@
-"""The programs of the lab's Debian system that run outside its machines: a folder of launchers, for PATH.
+"""Put tools from the lab's Debian system, such as `ip` and `chromium`, on the host's PATH.
 
-`tools` in the cache is a link to the newest such folder, so that a process finds it without building anything.
+The lab (the local test cluster) has its own Debian root file system, called the system. A launcher is a shell
+script that runs one of its programs on the host. The symlink `tools` in the cache points to the newest folder
+of launchers, so that a process finds them without building anything.
 """
 
 from __future__ import annotations
@@ -27,14 +29,15 @@ _SYSTEM = "system"
 
 
 def folder(root: Path | None = None) -> Path:
-    """The folder for PATH, whether it exists or not. root: the cache."""
+    """Return the launcher folder in the cache directory `root`, whether or not the folder exists."""
     return (root or cache.default_root()) / _LINK / "bin"
 
 
 def provide(system: Path, root: Path, *, is_partial: bool = False) -> None:
-    """Point `folder` to the programs of this system. root: the cache.
+    """Create launchers for the programs of `system` in the cache directory `root`, and point `folder` to them.
 
-    A partial system does not replace a complete one, whose other programs a running lab may need.
+    `is_partial` means that the system has only some of the programs. Its launchers do not replace a complete
+    set, which a running lab may need.
     """
     if (
         is_partial
@@ -55,7 +58,7 @@ def provide(system: Path, root: Path, *, is_partial: bool = False) -> None:
             (entry / "bin" / name).write_text(text)
             (entry / "bin" / name).chmod(0o755)
 
-    # With a copy of the script, the folder outlives the checkout that has made it.
+    # The launchers call a cached copy of enter.sh, so that they keep working after this checkout is deleted.
     enter = root / _LINK / systems.ENTER.name
     program_paths = (SystemPath(f"/usr/{part}/{name}") for name in PROGRAMS for part in ("sbin", "bin"))
     launchers = {

@@ -1,4 +1,8 @@
-"""Directory trees for images, built from Go sources, Python applications, Maven archives or Debian packages."""
+"""Directory trees for images, built from Go sources, Python applications, Maven archives or Debian packages.
+
+The container images of the lab (the local test cluster) include these trees, which pins.toml declares. `system`
+is the Debian root file system whose tools build them.
+"""
 
 from __future__ import annotations
 
@@ -18,7 +22,16 @@ _Make = Callable[[CacheLayout, Path, Task], None]
 
 @dataclass(frozen=True, slots=True)
 class Tree:
-    """A folder: its name in an image's definition, its version, its cache key and the function that fills it."""
+    """A cached directory tree.
+
+    Attributes:
+        name: The name by which image definitions refer to the tree.
+        version: The version of the software in the tree.
+        key: The cache key.
+        make: The function that builds the tree, given the cache directories, an empty folder and a progress
+            reporter.
+
+    """
 
     name: str
     version: str
@@ -26,7 +39,7 @@ class Tree:
     make: _Make
 
     def obtain(self, place: CacheLayout, task: Task) -> Path:
-        """The folder, from the cache or built now."""
+        """Return the tree's folder, building it unless it is in the cache (`place`)."""
         return cache_layout.obtain(
             self.name, self.key, lambda folder: self.make(place, folder, task), place, task
         )

@@ -2,6 +2,9 @@
 
 apt verifies the packages against its signed lists. Debian replaces a release with its security update, so only the
 release series is pinned.
+
+A series is a version prefix, such as "1.6". A `DebianTree` is the entry in pins.toml that lists the packages,
+the series and the paths to omit (`without`). The lab is the local test cluster.
 """
 
 from __future__ import annotations
@@ -23,7 +26,7 @@ _RECIPE = b"1"  # increase it when this module's output changes for the same inp
 
 
 def key(tree: DebianTree) -> str:
-    """The cache key: the pin."""
+    """Return the cache key, a hash of the entry in pins.toml."""
     return cache.key({"recipe": _RECIPE, "pin": json.dumps(asdict(tree), sort_keys=True).encode()})
 
 
@@ -40,7 +43,7 @@ def build(tree: DebianTree, into: Path, log: Path, task: Task, system: Path = sy
 
 
 def unpack(tree: DebianTree, files: Iterable[Path], into: Path, log: Path) -> None:
-    """Unpack the files of the packages, without what the pin omits and the links that an image cannot have."""
+    """Extract .deb files, then delete the omitted paths and all symlinks that do not point to a file in `into`."""
     for file in files:
         if file.name.startswith(f"{tree.packages[0]}_"):
             _check_series(tree, file)

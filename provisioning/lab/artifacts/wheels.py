@@ -1,4 +1,8 @@
-"""Copy programs out of a Python package in the project's lock file, as an artifact."""
+"""Copy programs from an installed Python package into the build cache of the lab (the local test cluster).
+
+A `Wheel` is the package's entry in pins.toml. Its `within` is the programs' folder below site-packages, and its
+`check` is a command that must print the expected version.
+"""
 
 from __future__ import annotations
 
@@ -15,7 +19,7 @@ from clusterspec.provisioning.lab.artifacts.pins import Wheel
 
 
 def key(wheel: Wheel) -> str:
-    """The cache key: the pin. pip has verified the package's hash from the lock."""
+    """Return the cache key, a hash of the entry in pins.toml. pip has already verified the package's content."""
     check = [wheel.check.command, wheel.check.prints]
     pin = json.dumps([wheel.package, wheel.version, wheel.programs, check, *filter(None, [wheel.within])])
     return cache.key({"wheel": pin.encode()})

@@ -1,12 +1,21 @@
-"""The definitions of the images, from the TOML files beside this module.
+"""Load the container image definitions of the lab (the local test cluster) from TOML files in this folder.
 
-Keys of a definition: ``description``; ``version_of`` (the artifact or Debian package with the image's version);
-``base`` (the image below); ``entrypoint``, ``command``, ``environment``; ``directories``, ``files`` and ``trees``;
-``applets`` (a busybox that gets a link for each of its applets); ``user`` (by number; root by default). A file has
-``to`` and exactly one source: ``program`` (built here, static), ``host`` (of the lab's Debian system, with the
-libraries that it needs), ``text`` or ``base64``. A tree is a folder with all its files. It has ``to``, exactly one
-source, ``artifact`` (built here) or ``host``, and ``without``, patterns of omitted paths. Libraries of its programs are
-not added.
+A variant (an optional lab configuration) can add images, borrow them from another variant, or select a subset.
+
+Keys of a definition:
+    ``description``, ``entrypoint``, ``command``, ``environment``: The usual image settings.
+    ``version_of``: The name of the built program or Debian package whose version becomes the image tag.
+    ``base``: The name of the base image.
+    ``user``: The numeric user id; root by default.
+    ``applets``: The path of a BusyBox binary. A symlink is created for each of its applets.
+    ``directories``: The directories to create, with their modes.
+    ``files``: Single files. Each has a destination (``to``) and exactly one source: ``program`` (a static
+        program built for the lab), ``host`` (a file in the lab's Debian root file system, with the libraries
+        that it needs), ``text`` or ``base64``.
+    ``trees``: Whole folders. Each has a destination (``to``), patterns of omitted paths (``without``) and
+        exactly one source: ``artifact`` (a folder built for the lab) or ``host``. Shared libraries are not
+        added.
+
 """
 
 from __future__ import annotations
@@ -36,7 +45,7 @@ _KEYS = {
 
 @dataclass(frozen=True, slots=True)
 class File:
-    """One file of an image: ``kind`` is the key of its source, ``source`` that key's value."""
+    """A file at the path `to` in an image. `kind` is the source type, such as "text", and `source` is its value."""
 
     to: PurePosixPath
     kind: str
@@ -46,7 +55,7 @@ class File:
 
 @dataclass(frozen=True, slots=True)
 class Tree:
-    """A folder of an image: ``kind`` is the key of its source, ``source`` that key's value."""
+    """A folder at the path `to` in an image. `kind` is "artifact" or "host", and `source` is its name or path."""
 
     to: PurePosixPath
     kind: str
@@ -69,7 +78,7 @@ class Image:
     files: tuple[File, ...]
     trees: tuple[Tree, ...]
     applets: PurePosixPath | None
-    user: str = field(default="", repr=False)  # see layout.key
+    user: str = field(default="", repr=False)  # `layout.key` hashes this separately from the repr
 
     def reference(self, versions: Mapping[str, str]) -> str:
         """The reference in manifests, such as "clusterspec.lab/pause:0.1.7"."""

@@ -1,6 +1,9 @@
 """Build all images as one OCI layout, in a tar for `ctr images import`.
 
 The layers are not compressed: they are unpacked at once, on the same machine.
+
+The images belong to the lab (the local test cluster). Their files come from cached builds and from the Debian
+system, which is the lab's root file system.
 """
 
 from __future__ import annotations
@@ -34,7 +37,7 @@ def tar(folder: Path) -> Path:
 
 
 def key(images: Sequence[Image], sources: ImageSources, versions: Mapping[str, str]) -> str:
-    """Return the cache key, which covers the image definitions, references, file sources and recipe version.
+    """Return the cache key, which covers the image definitions, references, file sources and cache version.
 
     Only the Debian system has to exist yet. The other sources are identified by their folder names, which contain the
     hash of their inputs.

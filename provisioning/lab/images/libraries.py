@@ -1,4 +1,8 @@
-"""The shared libraries of a program in a Debian system."""
+"""Find the shared libraries that must be copied into a container image together with a program.
+
+`system` is the folder of the Debian root file system in which `ldd` runs, and a `SystemPath` is a path inside
+it.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Copy the images to a node, with hard links for all files that never change."""
+"""Preload container images onto a node of the lab (the local test cluster).
+
+The seed is a cached containerd data directory in which all images are unpacked. Each node gets a copy of it,
+with hard links for the files that never change.
+"""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
-"""Write images directly into the folder of a registry (distribution's file system driver).
+"""Write container images directly into the storage folder of a Docker registry (CNCF Distribution).
 
-Neither a registry nor a push is needed: a registry that starts with this folder serves the images.
+No running registry or push is needed: a registry that starts with this folder serves the images.
 """
 
 from __future__ import annotations

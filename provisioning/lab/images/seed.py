@@ -1,4 +1,8 @@
-"""A containerd root with all images imported and unpacked, so that no node needs to do that."""
+"""Create the image seed: a containerd data directory (root) with all images imported and unpacked.
+
+Each node of the lab (the local test cluster) starts with a copy, so no node has to import images. `system` is
+the Debian root file system that provides containerd.
+"""
 
 from __future__ import annotations
 
@@ -18,7 +22,7 @@ def root(folder: Path) -> Path:
 
 
 def key(tar: Path, versions: Mapping[str, str]) -> str:
-    """The cache key for the images of an archive that exists."""
+    """Return the seed's cache key for the existing image archive `tar`."""
     return key_of(cache.content_hash(tar), versions)
 
 

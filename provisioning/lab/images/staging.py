@@ -1,4 +1,8 @@
-"""Create the folder of an image's layer from its definition."""
+"""Create the folder of an image's layer from its definition.
+
+The images belong to the lab (the local test cluster). A tree is a folder that is copied as a whole. It is
+either an artifact (a cached build result) or part of the Debian system, which is the lab's root file system.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +24,15 @@ from clusterspec.provisioning.lab.images.definitions import Image, Tree
 
 @dataclass(frozen=True, slots=True)
 class Copy:
-    """A file to copy into an image at ``to``. If set, ``known`` identifies the content, so it need not be hashed."""
+    """A file to copy into an image.
+
+    Attributes:
+        source: The file's path on this machine.
+        to: The destination path in the image.
+        mode: The permission bits; None keeps the source's permissions.
+        known: An id of the content that makes hashing it unnecessary; None if the file must be hashed.
+
+    """
 
     source: Path
     to: PurePosixPath

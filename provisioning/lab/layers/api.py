@@ -2,6 +2,10 @@
 
 `POST /METHOD/ARGUMENT/…` calls a method of `Operations`. The serving thread handles one request at a time, so that an
 interrupt reaches the bootstrap units and no work outlives this process.
+
+The lab is the disposable test cluster that clusterspec builds on the local machine. A unit is one provisioning
+step, such as starting a service. Its gate is its readiness check. A layer is one stage of the bootstrap, with
+its own Terraform apply. To converge a layer is to run its remaining units and wait until they are ready.
 """
 
 from __future__ import annotations
@@ -40,13 +44,17 @@ if TYPE_CHECKING:
 class Operations:
     """The operations that the Terraform provider and `bootstrap.sh` can request.
 
-    units: the bootstrap units, by name.
-    complete: called when the last layer has converged.
-    ready: the units that have run during this apply; each runs once, however many resources it creates.
-    failure: the first error of this apply.
-    hurried: the script does not wait for the last layer to converge.
-    owed: the script requested convergence of the last layer, and that work was deferred.
-    lacking: returns which of a unit's artifacts are still being built.
+    Attributes:
+        units: The bootstrap units, by name.
+        build: The label of this build's progress events.
+        complete: A function that is called when the last layer has converged.
+        ready: The units that have run during this apply. Each runs once, however many resources it creates.
+        failure: The first error of this apply.
+        hurried: Whether `bootstrap.sh` may exit without waiting for the last layer to converge.
+        owed: Whether convergence of the last layer was requested and deferred, so that `catch_up` must do it.
+        lacking: A function that returns which of a unit's artifacts (programs and images) are still being
+            built.
+
     """
 
     lab: Lab
@@ -152,7 +160,7 @@ class Operations:
         )
 
     def _run_units(self, layer: Layer, only: set[str] | None = None) -> None:
-        """Run units of one layer. The script has converged the layers below, or started above them."""
+        """Run a layer's pending units. Dependencies on earlier layers are assumed to be ready."""
         pending = {name for name, unit in self.units.items() if unit.layer is layer} - self.ready
         names = pending if only is None else pending & only
         units = (self.units[name] for name in sorted(names))

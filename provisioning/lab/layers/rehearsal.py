@@ -1,6 +1,7 @@
-"""Rehearse a cluster rebuild on the lab, by running the real rebuild command in the lab's checkout.
+"""Test `clusterspec rebuild` by running it against the lab (the local test cluster).
 
-Every rehearsal kills the command once, in the middle of layer 01, and then resumes it.
+A rebuild destroys and recreates the cluster's Terraform layers, except the persistent one. To test recovery,
+every rehearsal kills the command once while it destroys layer 01 (the infrastructure), and then resumes it.
 """
 
 from __future__ import annotations
@@ -26,7 +27,7 @@ if TYPE_CHECKING:
     from clusterspec.provisioning.lab.layers.workspace import Shell
 
 NAME = "rebuild"
-"""The name of the rebuild's log, and the label of the events after the destroy."""
+"""The name of the rebuild's log, and the label of the progress events while the cluster is recreated."""
 Say = Callable[[str], None]
 """A callback that tells the user which step the rehearsal takes on the cluster owner's behalf."""
 
@@ -54,7 +55,7 @@ class Rehearsal:
 
     @property
     def journal(self) -> Journal:
-        """The newest journal, as it is now."""
+        """The journal in which the latest rebuild records its progress."""
         return Journal.below(self._lab.workspace / "state")[-1]
 
     def plan(self, say: Say = discard_message) -> str:
@@ -85,7 +86,10 @@ class Rehearsal:
         self.shell.serve(lambda: journal.working)
 
     def command(self, *options: str, kill: Callable[[], bool] = bool) -> tuple[int, str]:
-        """Run the command once; return its status and its output. kill: as in `Shell.run`."""
+        """Run the rebuild command once, and return its exit status and output.
+
+        `kill` is polled while the command runs, and the command is killed when `kill` returns true.
+        """
         program = (
             "env",
             f"PATH={path_outside(self._lab)}",
@@ -104,7 +108,7 @@ class Rehearsal:
     def _run_rebuild(self, *options: str, kill: Callable[[], bool] | None = None) -> None:
         """Run the rebuild command until it exits or is killed, and forward its events to the listener."""
         seen_events = len(events.read(self.journal.phases))
-        # In one timeline, a resource's deletion and its creation would share a row.
+        # Use separate labels, or the report's timeline would show a resource's deletion and creation in one row.
         label = "destroy" if "--destroy-only" in options else NAME
         try:
             self.shell.require(
