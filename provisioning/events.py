@@ -154,10 +154,10 @@ class Pauses(NullListener):
     def after(self, moment: float) -> float:
         """Return the seconds after the Unix time `moment` in which the build only waited for artifacts."""
         spans = (*self._waits.values(), *self._work)
-        ends = sorted({moment, *(end for span in spans for end in span if end > moment)})
+        boundaries = sorted({moment, *(end for span in spans for end in span if end > moment)})
         return sum(
             end - start
-            for start, end in itertools.pairwise(ends)
+            for start, end in itertools.pairwise(boundaries)
             if _covers(self._waits.values(), start) and not _covers(self._work, start)
         )
 

@@ -23,8 +23,8 @@ KEY, KNOWN_HOSTS, TOKEN = "git-key", "git-known-hosts", "git-token"
 """The names of the inventory's credentials for the Git server."""
 PUSH = "git-push"
 """A separate key or token for pushes, because a deploy key may be read-only."""
-_AS_IS = "surrogateescape"
-_COMMIT = (
+_PRESERVE_INVALID_BYTES = "surrogateescape"
+_COMMIT_ARGUMENTS = (
     *("-c", "user.name=clusterspec", "-c", "user.email=clusterspec@localhost", "-c", "commit.gpgsign=false"),
     *("commit", "--quiet", "--allow-empty", "--message=Test of clusterspec"),
 )
@@ -69,10 +69,10 @@ def push(vantage: Vantage, remote: Remote, branch: str, files: Mapping[str, str]
             file = Path(folder) / path
             file.parent.mkdir(parents=True, exist_ok=True)
             file.write_text(text, encoding="utf-8")
-        for args in (("init", "--quiet"), ("add", "--all"), _COMMIT):
+        for args in (("init", "--quiet"), ("add", "--all"), _COMMIT_ARGUMENTS):
             _run_git(vantage, remote, "-C", folder, *args)
-        target = f"+HEAD:refs/heads/{branch}"
-        _push(vantage, remote, folder, target)
+        refspec = f"+HEAD:refs/heads/{branch}"
+        _push(vantage, remote, folder, refspec)
         return _run_git(vantage, remote, "-C", folder, "rev-parse", "HEAD")
 
 
@@ -93,8 +93,12 @@ def edit(vantage: Vantage, remote: Remote, branch: str, path: str, change: Calla
         file = Path(clone, path).resolve()
         if not file.is_relative_to(Path(clone).resolve()) or not file.is_file():
             raise CannotObserve(f"{path} on {branch}", vantage.name, "the branch has no such file")
-        file.write_bytes(change(file.read_bytes().decode(errors=_AS_IS)).encode(errors=_AS_IS))
-        _run_git(vantage, remote, "-C", clone, *_COMMIT, "--all")
+        file.write_bytes(
+            change(file.read_bytes().decode(errors=_PRESERVE_INVALID_BYTES)).encode(
+                errors=_PRESERVE_INVALID_BYTES
+            )
+        )
+        _run_git(vantage, remote, "-C", clone, *_COMMIT_ARGUMENTS, "--all")
         _push(vantage, remote, clone, f"HEAD:refs/heads/{branch}")
 
 
@@ -125,8 +129,8 @@ def _find_repository_url(api: Api, namespace: str, name: str) -> str:
     raise CannotObserve(subject, api.vantage.name, reason)
 
 
-def _push(vantage: Vantage, remote: Remote, folder: str, target: str) -> None:
-    process = git.run(vantage, remote, "-C", folder, "push", "--quiet", remote.url, target, timeout=60.0)
+def _push(vantage: Vantage, remote: Remote, folder: str, refspec: str) -> None:
+    process = git.run(vantage, remote, "-C", folder, "push", "--quiet", remote.url, refspec, timeout=60.0)
     if process.returncode:
         raise CannotObserve(f"a branch of {remote.url}", vantage.name, git.get_error_message(process))
 

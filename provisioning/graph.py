@@ -127,18 +127,18 @@ def order(unit: Unit[Any]) -> tuple[str, str]:
 
 
 def _build_batches(by_name: Mapping[str, Unit[C]]) -> tuple[tuple[Unit[C], ...], ...]:
-    names = sorter(by_name.values())
+    unit_sorter = sorter(by_name.values())
     try:
-        names.prepare()
+        unit_sorter.prepare()
     except CycleError as error:
         # graphlib lists the cycle from a need to the unit that needs it; the message reads the other way round.
         path = " needs ".join(f"'{name}'" for name in reversed(error.args[1]))
         raise PlanError([f"units need each other in a cycle: {path}"]) from None
     batches: list[tuple[Unit[C], ...]] = []
-    while names.is_active():
-        ready = names.get_ready()
+    while unit_sorter.is_active():
+        ready = unit_sorter.get_ready()
         batches.append(tuple(sorted((by_name[name] for name in ready), key=order)))
-        names.done(*ready)
+        unit_sorter.done(*ready)
     return tuple(batches)
 
 
@@ -162,8 +162,8 @@ def format_plan(units: Iterable[Unit[Any]]) -> str:
 
 
 def _format_unit(number: int, unit: Unit[Any], width: int) -> Iterable[str]:
-    place = "" if unit.on == ANYWHERE else f"  on {unit.on}"
+    location = "" if unit.on == ANYWHERE else f"  on {unit.on}"
     needs = f"  <- {', '.join(sorted(unit.needs))}" if unit.needs else ""
-    yield f"  {number:>2}  {unit.name:<{width}}{place}{needs}".rstrip()
+    yield f"  {number:>2}  {unit.name:<{width}}{location}{needs}".rstrip()
     if unit.gate is not None:
         yield f"  {'':>2}  {'':<{width}}  until {unit.gate.expected} [{unit.gate.timeouts}]"

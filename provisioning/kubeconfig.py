@@ -28,11 +28,11 @@ __all__ = [
     "register_secrets",
 ]
 VARIABLE = "KUBECONFIG"
-_DEFAULT = "~/.kube/config"
-_SECRET = re.compile(r"(?i)(key-data|password|secret|token)$")
-_FILES = frozenset({"client-key", "tokenFile"})
-_VARIABLE = re.compile(r"(?i)(key|pass\w*|pwd|secret|token)$")
-_OPTION = re.compile(r"--[\w-]*(?:key|password|secret|token)[= ]([^\s-]\S+)")
+_DEFAULT_PATH = "~/.kube/config"
+_SECRET_KEY = re.compile(r"(?i)(key-data|password|secret|token)$")
+_SECRET_FILE_KEYS = frozenset({"client-key", "tokenFile"})
+_SECRET_VARIABLE = re.compile(r"(?i)(key|pass\w*|pwd|secret|token)$")
+_SECRET_OPTION = re.compile(r"--[\w-]*(?:key|password|secret|token)[= ]([^\s-]\S+)")
 
 
 def find(
@@ -50,7 +50,7 @@ def find(
         UserError: there is no such file or context, or the file is not a kubeconfig.
 
     """
-    with _as_problem():
+    with _convert_to_user_error():
         contexts = Contexts(files(file) if isinstance(file, Path | str | None) else file)
         _register_secrets(contexts.users.values(), contexts.clusters.values())
         matching_names = contexts.find_by_server(server) if server and not context else []
@@ -73,7 +73,7 @@ def files(given: Path | str | None = None, source: str = "--kubeconfig") -> tupl
     """
     if not given and os.environ.get(VARIABLE):
         given, source = os.environ[VARIABLE], f"${VARIABLE}"
-    path_list = str(given or _DEFAULT)
+    path_list = str(given or _DEFAULT_PATH)
     paths = [path_list] if os.path.lexists(_expand_path(path_list)) else path_list.split(os.pathsep)
     candidates = [_expand_path(path) for path in paths if path]
     if existing_files := tuple(dict.fromkeys(filter(_is_file_or_pipe, candidates))):
@@ -100,13 +100,13 @@ def _expand_path(path: str) -> Path:
 
 def load_context(path: Path) -> Kubeconfig:
     """Return the context stored at a `Kubeconfig.path`, or an ordinary file's current context. Raises UserError."""
-    with _as_problem():
+    with _convert_to_user_error():
         return kubeconfig.load_context(path)
 
 
 def adopt_context(path: Path) -> Kubeconfig:
     """Load the context at another process's `Kubeconfig.path`. Raises UserError if that process has exited."""
-    with _as_problem():
+    with _convert_to_user_error():
         context = kubeconfig.load_from_process(path)
     _register_secrets([context.user], [context.cluster])
     return context
@@ -119,7 +119,7 @@ def register_secrets(path: Path) -> None:
         UserError: it is not a kubeconfig.
 
     """
-    with _as_problem():
+    with _convert_to_user_error():
         if kubeconfig.is_copy(path):
             context = kubeconfig.load_context(path)
             _register_secrets([context.user], [context.cluster])
@@ -134,7 +134,7 @@ def cluster_name(path: Path) -> str:
 
 
 @contextlib.contextmanager
-def _as_problem() -> Generator[None]:
+def _convert_to_user_error() -> Generator[None]:
     try:
         yield
     except Unusable as error:
@@ -156,14 +156,14 @@ def _register_secrets(users: Iterable[JsonObject], clusters: Iterable[JsonObject
 
 def _find_secrets(user: JsonObject) -> Iterator[tuple[str, str]]:
     for name, value in (*user.items(), *part(user, "auth-provider", "config").items()):
-        if name in _FILES and Path(value).is_file():
+        if name in _SECRET_FILE_KEYS and Path(value).is_file():
             yield name, Path(value).read_text(encoding="utf-8", errors="replace")
-        elif value and _SECRET.search(name):
+        elif value and _SECRET_KEY.search(name):
             yield name, str(value)
             if name.endswith("-data"):
                 yield name, b64decode(value).decode(errors="replace")
     for variable in parts(user, "exec", "env"):
-        if _VARIABLE.search(variable["name"]):
+        if _SECRET_VARIABLE.search(variable["name"]):
             yield variable["name"], str(variable["value"])
-    for option in _OPTION.finditer(" ".join(map(str, parts(user, "exec", "args")))):
+    for option in _SECRET_OPTION.finditer(" ".join(map(str, parts(user, "exec", "args")))):
         yield "option", option[1]

@@ -59,32 +59,37 @@ def isolate(
     """
     if state_directory is None:
         _remove_abandoned_directories()
-    copy = _Copy(Path(tempfile.mkdtemp(prefix=f"{_PREFIX}{os.getpid()}-", dir=state_directory)))
+    private_kubeconfig = _PrivateKubeconfig(
+        Path(tempfile.mkdtemp(prefix=f"{_PREFIX}{os.getpid()}-", dir=state_directory))
+    )
     with contextlib.ExitStack() as stack:
         if state_directory is None and memory.available():
             # kubectl creates a lock file beside the path, which it cannot do in /proc.
             in_memory = stack.enter_context(contextlib.closing(memory.File("kubeconfig", b"")))
-            copy.config.symlink_to(in_memory.path)
-        stack.callback(lambda: None if is_running() else copy.close())
-        copy.write(files, allowed)
+            private_kubeconfig.config.symlink_to(in_memory.path)
+        stack.callback(lambda: None if is_running() else private_kubeconfig.close())
+        private_kubeconfig.write(files, allowed)
         if follow:
-            stack.enter_context(_follow_files(copy, files, allowed))
+            stack.enter_context(_follow_files(private_kubeconfig, files, allowed))
         redirected = [
             name
             for name in contexts.FILE_VARIABLES
             if (value := command.environment.get(name)) and set(command.resolve_paths(value)) <= set(files)
         ]
-        yield {**command.environment, **dict.fromkeys([kubeconfig.VARIABLE, *redirected], str(copy.config))}
+        yield {
+            **command.environment,
+            **dict.fromkeys([kubeconfig.VARIABLE, *redirected], str(private_kubeconfig.config)),
+        }
 
 
 def recover(state_directory: Path) -> None:
     """Merge and remove the private kubeconfigs of a killed run whose commands have exited. Raises UserError."""
     for directory in state_directory.glob(f"{_PREFIX}*"):
-        _Copy(directory).close()
+        _PrivateKubeconfig(directory).close()
 
 
 @dataclass(frozen=True, slots=True)
-class _Copy:
+class _PrivateKubeconfig:
     """A directory with the private kubeconfig and `origin.json`, which lists its source files and context hashes."""
 
     directory: Path
@@ -144,22 +149,24 @@ def _build_document(allowed: Sequence[Kubeconfig]) -> JsonObject:
 
 
 @contextlib.contextmanager
-def _follow_files(copy: _Copy, files: Sequence[Path], allowed: Sequence[Kubeconfig]) -> Generator[None]:
+def _follow_files(
+    private_kubeconfig: _PrivateKubeconfig, files: Sequence[Path], allowed: Sequence[Kubeconfig]
+) -> Generator[None]:
     stopped, initial_state, initial_contexts = (
         threading.Event(),
         _stat_files(files),
         contexts.read_contexts(files),
     )
-    initial_copy_state = _stat_files([copy.config])
+    initial_copy_state = _stat_files([private_kubeconfig.config])
 
     def poll() -> None:
         state, copy_state = initial_state, initial_copy_state
         # Once the command has written to the copy, that is the newest kubeconfig.
-        while not stopped.wait(_POLL_SECONDS) and _stat_files([copy.config]) == copy_state:
+        while not stopped.wait(_POLL_SECONDS) and _stat_files([private_kubeconfig.config]) == copy_state:
             previous, state = state, _stat_files(files)
             if state != previous and (successor := _find_successor(files, allowed, initial_contexts)):
-                copy.write(files, [successor])
-                copy_state = _stat_files([copy.config])
+                private_kubeconfig.write(files, [successor])
+                copy_state = _stat_files([private_kubeconfig.config])
 
     thread = threading.Thread(target=poll, name="kubeconfig follower", daemon=True)
     thread.start()

@@ -26,7 +26,7 @@ from clusterspec.provisioning.guard import contexts
 from clusterspec.state import atomic
 
 CA = "certificate-authority-data"
-_CURRENT = "current-context"
+_CURRENT_CONTEXT_KEY = "current-context"
 
 
 def hash_context(context: Kubeconfig) -> str:
@@ -77,21 +77,27 @@ def merge_changes(private: Path, files: Sequence[Path], digests: Mapping[str, st
         file: kubefiles.parse_file(file) if file.exists() else {} for file in existing
     }
     documents = [dict(copy.deepcopy(document)) for document in originals.values()]
-    endpoints = {context.context: context for context in contexts.read_contexts(files)}
+    user_contexts = {context.context: context for context in contexts.read_contexts(files)}
     selected = contexts.read_context([private])
     for name in deleted:
         _delete_context(documents, name, remaining)
     for context in changed:
-        namesake = endpoints.get(context.context)
-        is_own = context.context in digests or (namesake is not None and namesake.server == context.server)
+        same_name_context = user_contexts.get(context.context)
+        may_overwrite = context.context in digests or (
+            same_name_context is not None and same_name_context.server == context.server
+        )
         name = (
-            context.context if is_own else _choose_name(context.context, _get_entries(documents, "context"))
+            context.context
+            if may_overwrite
+            else _choose_name(context.context, _get_entries(documents, "context"))
         )
         _put_context(documents, name, context, {name, *digests}, private.parent)
-        holder = next((document for document in documents if document.get(_CURRENT)), documents[0])
+        target_document = next(
+            (document for document in documents if document.get(_CURRENT_CONTEXT_KEY)), documents[0]
+        )
         # If the user has switched to another context meanwhile, that choice stays.
-        if context == selected and (holder.get(_CURRENT) or current) == current:
-            holder[_CURRENT] = name
+        if context == selected and (target_document.get(_CURRENT_CONTEXT_KEY) or current) == current:
+            target_document[_CURRENT_CONTEXT_KEY] = name
     for (file, original), document in zip(originals.items(), documents, strict=True):
         if document != original:
             write_private(file, serialize({"apiVersion": "v1", "kind": "Config", **document}))
@@ -118,8 +124,8 @@ def _delete_context(documents: Sequence[dict[str, Any]], name: str, remaining: J
             if target in _get_entries([document], key):
                 document[f"{key}s"] = [item for item in parts(document, f"{key}s") if item["name"] != target]
     for document in documents:
-        if document.get(_CURRENT) == name:
-            document[_CURRENT] = ""
+        if document.get(_CURRENT_CONTEXT_KEY) == name:
+            document[_CURRENT_CONTEXT_KEY] = ""
 
 
 def _put_context(
@@ -175,9 +181,13 @@ def _get_entries(documents: Sequence[JsonObject], key: str) -> dict[str, JsonObj
 
 def _put_entry(documents: Sequence[dict[str, Any]], key: str, name: str, entry: JsonObject) -> None:
     """As with kubectl, an entry stays in its file, and a new entry goes to the first file."""
-    holder = next((document for document in documents if name in _get_entries([document], key)), documents[0])
-    entries = {**_get_entries([holder], key), name: entry}
-    holder[f"{key}s"] = [{"name": entry_name, key: dict(value)} for entry_name, value in entries.items()]
+    target_document = next(
+        (document for document in documents if name in _get_entries([document], key)), documents[0]
+    )
+    entries = {**_get_entries([target_document], key), name: entry}
+    target_document[f"{key}s"] = [
+        {"name": entry_name, key: dict(value)} for entry_name, value in entries.items()
+    ]
 
 
 def _choose_name(name: str, taken: Container[str]) -> str:

@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from clusterspec.provisioning.identity.common import Person
     from clusterspec.provisioning.secret import Secret
 
-_PAGE = 100
+_PAGE_SIZE = 100
 _OK = range(200, 300)
 _NOT_FOUND = 404
 _MAX_ERROR_LENGTH = 300
@@ -130,7 +130,7 @@ class Authentik:
         """Yield a whole list, page by page; `pagination.next` is 0 on the last one."""
         page = 1
         while page:
-            query_string = urlencode({"page": page, "page_size": _PAGE, **query})
+            query_string = urlencode({"page": page, "page_size": _PAGE_SIZE, **query})
             response = self._call("GET", f"{path}?{query_string}")
             yield from response["results"]
             page = int(response["pagination"]["next"])

@@ -173,8 +173,8 @@ class Keycloak(KeycloakApi):
         path = f"/clients/{self._require_client(client_id)['id']}/protocol-mappers/models"
         return cast("list[JsonObject]", self.call("GET", path))
 
-    def _put_mappers(self, owner: str, wanted: Iterable[Mapping[str, Any]]) -> None:
-        path = f"{owner}/protocol-mappers/models"
+    def _put_mappers(self, resource_path: str, wanted: Iterable[Mapping[str, Any]]) -> None:
+        path = f"{resource_path}/protocol-mappers/models"
         existing_mappers: list[JsonObject] = self.call("GET", path)
         ids = {str(definition["name"]): str(definition["id"]) for definition in existing_mappers}
         for definition in wanted:
@@ -211,12 +211,12 @@ class Keycloak(KeycloakApi):
         }
         attributes = {**part(client_settings, "attributes"), **part(revealed, "attributes")}
         mappers: list[Mapping[str, Any]] = revealed.pop("protocolMappers", [])
-        owner = f"/clients/{client['id']}"
-        self.call("PUT", owner, {**client_settings, **revealed, "attributes": attributes})
-        self._put_mappers(owner, mappers)
+        resource_path = f"/clients/{client['id']}"
+        self.call("PUT", resource_path, {**client_settings, **revealed, "attributes": attributes})
+        self._put_mappers(resource_path, mappers)
         for scope_type in ("default", "optional"):
             for name in revealed.get(f"{scope_type}ClientScopes", ()):
-                self.call("PUT", f"{owner}/{scope_type}-client-scopes/{self._scope_id(name)}")
+                self.call("PUT", f"{resource_path}/{scope_type}-client-scopes/{self._scope_id(name)}")
 
     def remove_client(self, client_id: str) -> None:
         """Remove a client; a missing one is no error."""

@@ -86,8 +86,8 @@ class KeycloakApi:
         if reply.status not in _OK:
             # HTTP 409 means that Keycloak is still completing an earlier request that timed out. Raise
             # ConnectionError, which callers retry.
-            kind = ConnectionError if reply.status == _CONFLICT else OSError
-            raise kind(f"Keycloak: {method} {path}: {_describe_error(reply)}")
+            error_type = ConnectionError if reply.status == _CONFLICT else OSError
+            raise error_type(f"Keycloak: {method} {path}: {_describe_error(reply)}")
         return reply.json() if reply.body else None
 
     def _get_token(self) -> Secret:

@@ -96,20 +96,20 @@ def executions(keycloak: Keycloak, alias: str) -> list[JsonObject]:
     return cast("list[JsonObject]", keycloak.call("GET", path))
 
 
-def _create_steps(keycloak: Keycloak, top: str, parent: str, steps: tuple[Step, ...]) -> None:
-    owner = f"/authentication/flows/{quote(parent, safe='')}/executions"
+def _create_steps(keycloak: Keycloak, top_level_alias: str, parent: str, steps: tuple[Step, ...]) -> None:
+    parent_path = f"/authentication/flows/{quote(parent, safe='')}/executions"
     for step in steps:
         if step.steps:
-            keycloak.call("POST", f"{owner}/flow", {"alias": step.name, "type": "basic-flow"})
-            _create_steps(keycloak, top, step.name, step.steps)
+            keycloak.call("POST", f"{parent_path}/flow", {"alias": step.name, "type": "basic-flow"})
+            _create_steps(keycloak, top_level_alias, step.name, step.steps)
         else:
-            keycloak.call("POST", f"{owner}/execution", {"provider": step.name})
+            keycloak.call("POST", f"{parent_path}/execution", {"provider": step.name})
         created_execution = next(
             execution
-            for execution in executions(keycloak, top)
+            for execution in executions(keycloak, top_level_alias)
             if _get_execution_name(execution) == step.name
         )
-        path = f"/authentication/flows/{quote(top, safe='')}/executions"
+        path = f"/authentication/flows/{quote(top_level_alias, safe='')}/executions"
         keycloak.call("PUT", path, {**created_execution, "requirement": step.requirement})
         if step.settings:
             config = {"alias": step.name, "config": dict(step.settings)}

@@ -24,7 +24,7 @@ from clusterspec.provisioning.lab.images import definitions, layout
 ROOT = paths.ROOT
 TAG = "clusterspec"
 _LAYOUT = "layout"
-_RECIPE = b"1"  # increase it when this module's output changes for the same inputs
+_CACHE_VERSION = b"1"  # increase it when this module's output changes for the same inputs
 
 
 @dataclass(frozen=True, slots=True)
@@ -79,21 +79,23 @@ def stack_layers(
         progress: The callback that receives progress updates.
 
     """
-    below: Path | None = None
+    base_entry: Path | None = None
     for number, layer in enumerate(stack, start=1):
-        last = configuration if number == len(stack) else ()
+        layer_configuration = configuration if number == len(stack) else ()
         inputs = {f"of the layer: {name}": value for name, value in layer.inputs.items()}
-        inputs |= {"recipe": _RECIPE, "below": below.name.encode() if below else b""}
+        inputs |= {"recipe": _CACHE_VERSION, "below": base_entry.name.encode() if base_entry else b""}
         name, task = f"image-{layer.name}", Task(progress, layer.name, number, len(stack))
-        make = partial(_add_layer, layer, below, last, place.log(name), task)
-        below = obtain(name, cache.key(inputs | {"configuration": repr(last).encode()}), make, place, task)
-    if below is None:
+        make = partial(_add_layer, layer, base_entry, layer_configuration, place.log(name), task)
+        base_entry = obtain(
+            name, cache.key(inputs | {"configuration": repr(layer_configuration).encode()}), make, place, task
+        )
+    if base_entry is None:
         raise ValueError("an image needs a layer")
-    return BuiltImage(below / _LAYOUT)
+    return BuiltImage(base_entry / _LAYOUT)
 
 
 def _add_layer(
-    layer: Layer, below: Path | None, configuration: Sequence[str], log: Path, task: Task, folder: Path
+    layer: Layer, base_entry: Path | None, configuration: Sequence[str], log: Path, task: Task, folder: Path
 ) -> None:
     """Create an OCI layout in `folder` by adding `layer` to the image in the cache entry `base_entry`, if any."""
     log.parent.mkdir(parents=True, exist_ok=True)
@@ -105,15 +107,15 @@ def _add_layer(
             ["umoci", *arguments], log=log, tick=lambda: task.report_state(State.BUILDING, arguments[0])
         )
 
-    if below is None:
+    if base_entry is None:
         umoci("init", "--layout", str(layout_path))
         umoci("new", "--image", image)
     else:
-        shutil.copytree(below / _LAYOUT, layout_path, copy_function=_link_or_copy)
+        shutil.copytree(base_entry / _LAYOUT, layout_path, copy_function=_link_or_copy)
     root.mkdir(mode=0o755)
-    began = root.stat().st_mtime
+    started_at = root.stat().st_mtime
     layer.fill(root, log, task)
-    _reset_timestamps(root, began)
+    _reset_timestamps(root, started_at)
     history = (f"--history.created={layout.EPOCH}", f"--history.created_by=clusterspec: {layer.name}")
     umoci("insert", *history, "--image", image, str(root), "/")
     umoci("config", "--no-history", f"--created={layout.EPOCH}", "--image", image, *configuration)
@@ -128,8 +130,8 @@ def _link_or_copy(source: str, target: str) -> None:
         shutil.copyfile(source, target)
 
 
-def _reset_timestamps(root: Path, began: float) -> None:
+def _reset_timestamps(root: Path, started_at: float) -> None:
     """Set the timestamps of newly written files to 0 for reproducibility. Debian package files keep theirs."""
     for path in (root, *root.rglob("*")):
-        if path.lstat().st_mtime >= began:
+        if path.lstat().st_mtime >= started_at:
             os.utime(path, (0, 0), follow_symlinks=False)

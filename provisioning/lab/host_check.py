@@ -47,11 +47,11 @@ _AUTOLOADED = (
 )
 _CAPABILITIES = {"CAP_SYS_ADMIN": 21, "CAP_NET_ADMIN": 12}
 # The file systems that cannot be the upper layer of an overlay.
-_NO_LAYERS = re.compile(
+_UNSUPPORTED_FILE_SYSTEMS = re.compile(
     r"overlay|9p|drvfs|virtiofs|nfs4?|cifs|smb3|vfat|exfat|ntfs3?|ecryptfs|fuse(blk|\..*)?"
 )
-_VIRTUAL_MACHINE = "run the lab in a virtual machine with Debian or Ubuntu for x86-64"
-_PRIVILEGED = "start the container in privileged mode, or use a virtual machine"
+_USE_VM_ADVICE = "run the lab in a virtual machine with Debian or Ubuntu for x86-64"
+_PRIVILEGED_ADVICE = "start the container in privileged mode, or use a virtual machine"
 
 
 class Obstacle(NamedTuple):
@@ -121,9 +121,9 @@ class System:
         best = _Mount(Path("/"), [], "")
         for line in self.read("proc/self/mountinfo").splitlines():
             words = line.split()
-            point = Path(re.sub(r"\\([0-7]{3})", lambda code: chr(int(code[1], 8)), words[4]))
-            if point in (place, *place.parents) and len(point.parts) >= len(best.point.parts):
-                best = _Mount(point, words[5].split(","), words[words.index("-", 6) + 1])
+            mount_point = Path(re.sub(r"\\([0-7]{3})", lambda code: chr(int(code[1], 8)), words[4]))
+            if mount_point in (place, *place.parents) and len(mount_point.parts) >= len(best.point.parts):
+                best = _Mount(mount_point, words[5].split(","), words[words.index("-", 6) + 1])
         return best
 
 
@@ -136,9 +136,9 @@ def default_cache() -> Path:
 def obstacles(system: System, state: Path, cache: Path, *, minimal: bool = False) -> list[Obstacle]:
     """Return every obstacle to running a lab with these folders, except missing tools."""
     if system.kernel != "Linux":
-        return [Obstacle(f"the lab needs Linux, and this is {system.kernel}", _VIRTUAL_MACHINE)]
+        return [Obstacle(f"the lab needs Linux, and this is {system.kernel}", _USE_VM_ADVICE)]
     if system.read("proc/sys/kernel/osrelease").endswith("-Microsoft"):
-        return [Obstacle("WSL 1 has no Linux kernel", _VIRTUAL_MACHINE)]
+        return [Obstacle("WSL 1 has no Linux kernel", _USE_VM_ADVICE)]
     return [
         *_check_distribution(system, cache),
         *_check_privileges(system),
@@ -153,7 +153,7 @@ def obstacles(system: System, state: Path, cache: Path, *, minimal: bool = False
 def _check_distribution(system: System, cache: Path) -> Iterator[Obstacle]:
     if system.architecture != "x86_64":
         yield Obstacle(
-            f"the lab's programs are for x86-64, and this is {system.architecture}", _VIRTUAL_MACHINE
+            f"the lab's programs are for x86-64, and this is {system.architecture}", _USE_VM_ADVICE
         )
     if not any(system.has(f"{folder}/apt-get") for folder in ("usr/bin", "usr/local/bin")):
         name = system.value("etc/os-release", "PRETTY_NAME") or "this system"
@@ -161,9 +161,9 @@ def _check_distribution(system: System, cache: Path) -> Iterator[Obstacle]:
             f"the lab's Debian system is built by apt and mmdebstrap, and {name} has no apt",
             "install apt, dpkg, mmdebstrap and Debian's archive keyring (docs/lab.md#the-host)",
         )
-    if covered := {Path("/usr"), Path("/etc")} & set(Path(os.path.realpath(cache)).parents):
+    if hidden_parents := {Path("/usr"), Path("/etc")} & set(Path(os.path.realpath(cache)).parents):
         yield Obstacle(
-            f"the cache is below {covered.pop()}, which the lab's Debian system hides from the lab's programs",
+            f"the cache is below {hidden_parents.pop()}, which the lab's Debian system hides from the lab's programs",
             "set CLUSTERSPEC_CACHE to another folder",
         )
 
@@ -180,15 +180,15 @@ def _check_privileges(system: System) -> Iterator[Obstacle]:
     if status("Uid").split()[1:2] != ["0"]:
         yield Obstacle("this user is not root", "run the command as root")
     elif system.read("proc/self/uid_map").split() not in ([], ["0", "0", "4294967295"]):
-        yield Obstacle("this process is root only in a user namespace, not on the host", _PRIVILEGED)
+        yield Obstacle("this process is root only in a user namespace, not on the host", _PRIVILEGED_ADVICE)
     elif missing := [name for name, bit in _CAPABILITIES.items() if not int(status("CapEff"), 16) >> bit & 1]:
-        yield Obstacle(f"root lacks {', '.join(missing)}", _PRIVILEGED)
+        yield Obstacle(f"root lacks {', '.join(missing)}", _PRIVILEGED_ADVICE)
     elif error := system.unshare():
         profile = system.read("proc/self/attr/apparmor/current")
         if profile.endswith("(enforce)"):
             yield Obstacle(
                 f"namespaces cannot be created under AppArmor's profile {profile} ({error})",
-                f"run the command unconfined: {_PRIVILEGED}",
+                f"run the command unconfined: {_PRIVILEGED_ADVICE}",
             )
         else:
             yield Obstacle(
@@ -218,24 +218,27 @@ def _check_kernel_modules(system: System) -> Iterator[Obstacle]:
 
 
 def _check_cgroups(system: System) -> Iterator[Obstacle]:
-    top = "sys/fs/cgroup"
-    unified = system.has(f"{top}/cgroup.controllers")
-    offered = system.read(f"{top}/cgroup.controllers").split()
+    cgroup_root = "sys/fs/cgroup"
+    unified = system.has(f"{cgroup_root}/cgroup.controllers")
+    offered = system.read(f"{cgroup_root}/cgroup.controllers").split()
     if missing := [
-        name for name in CONTROLLERS if name not in offered and not system.has(f"{top}/{name}/tasks")
+        name for name in CONTROLLERS if name not in offered and not system.has(f"{cgroup_root}/{name}/tasks")
     ]:
         yield Obstacle(
-            f"/{top} lacks the controllers {', '.join(missing)}",
+            f"/{cgroup_root} lacks the controllers {', '.join(missing)}",
             "mount cgroup2 there, and boot without cgroup_disable; delegate them to a container",
         )
-    elif "ro" in system.mount(Path("/", top, "" if unified else "memory")).options:
-        yield Obstacle(f"/{top} is read-only", _PRIVILEGED)
+    elif "ro" in system.mount(Path("/", cgroup_root, "" if unified else "memory")).options:
+        yield Obstacle(f"/{cgroup_root} is read-only", _PRIVILEGED_ADVICE)
     # Only the host's root cgroup lacks cgroup.type, and only that cgroup may both hold processes and delegate
     # controllers.
-    elif system.has(f"{top}/cgroup.type") and system.read(f"{top}/cgroup.procs"):
+    elif system.has(f"{cgroup_root}/cgroup.type") and system.read(f"{cgroup_root}/cgroup.procs"):
         yield Obstacle(
             "the root cgroup of this container has processes, so it cannot delegate controllers",
-            f"move them: `cd /{top}; mkdir init; for p in $(cat cgroup.procs); do echo $p >init/cgroup.procs; done`",
+            (
+                f"move them: `cd /{cgroup_root}; mkdir init; for p in $(cat cgroup.procs); do echo $p "
+                ">init/cgroup.procs; done`"
+            ),
         )
 
 
@@ -250,7 +253,7 @@ def low_limits(system: System) -> dict[str, int]:
 
 def _check_kernel_settings(system: System) -> Iterator[Obstacle]:
     if "ro" in system.mount(Path("/proc/sys/net")).options:
-        yield Obstacle("/proc/sys/net is read-only", _PRIVILEGED)
+        yield Obstacle("/proc/sys/net is read-only", _PRIVILEGED_ADVICE)
     low = low_limits(system)
     if read_only_limits := [name for name in low if "ro" in system.mount(Path("/proc/sys", name)).options]:
         settings = " ".join(f"{name.replace('/', '.')}={low[name]}" for name in read_only_limits)
@@ -258,7 +261,7 @@ def _check_kernel_settings(system: System) -> Iterator[Obstacle]:
             "kernel limits are too low and cannot be raised from here", f"run `sysctl {settings}` on the host"
         )
     if not system.has("dev/kmsg"):
-        yield Obstacle("/dev/kmsg is missing, and the kubelet cannot start without it", _PRIVILEGED)
+        yield Obstacle("/dev/kmsg is missing, and the kubelet cannot start without it", _PRIVILEGED_ADVICE)
 
 
 def _check_memory(system: System, *, minimal: bool) -> Iterator[Obstacle]:
@@ -283,14 +286,14 @@ def _check_disks(system: System, state: Path, cache: Path, *, minimal: bool) -> 
     ):
         mount = system.mount(Path(os.path.realpath(folder)))
         needed[mount.point] = needed.get(mount.point, 0) + required_bytes
-        if _NO_LAYERS.fullmatch(mount.kind):
+        if _UNSUPPORTED_FILE_SYSTEMS.fullmatch(mount.kind):
             yield Obstacle(f"{folder} is on {mount.kind}, which cannot hold container image layers", advice)
         elif "noexec" in mount.options:
             yield Obstacle(f"{folder} is on a file system that is mounted noexec", advice)
-    for point, required_bytes in needed.items():
-        if (free := system.free(point)) < required_bytes:
+    for mount_point, required_bytes in needed.items():
+        if (free := system.free(mount_point)) < required_bytes:
             yield Obstacle(
-                f"{point} has {free // 2**20} MiB free",
+                f"{mount_point} has {free // 2**20} MiB free",
                 f"free some space: {required_bytes // 2**20} MiB are needed",
             )
 

@@ -45,7 +45,7 @@ _CONNECTION_ERRORS = re.compile(
     "connection refused|connection reset|connection lost|i/o timeout|TLS handshake timeout|EOF|etcdserver:"
 )
 """Errors of kubectl that mean that the API did not answer."""
-_USUAL_NODES = 5
+_DEFAULT_NODE_COUNT = 5
 MEMORY = 6000 * 2**20
 """The default lab's memory limit. Its processes need about 4.2 GiB; the limit keeps the page cache from growing."""
 CRASH_LOOP = 3
@@ -199,7 +199,7 @@ class Lab:
             disks,
             system=self.artifacts.system,
         )
-        if not self.inventory.cluster.variants and len(self.nodes) <= _USUAL_NODES:
+        if not self.inventory.cluster.variants and len(self.nodes) <= _DEFAULT_NODE_COUNT:
             machine.limit_memory(self.name, MEMORY)
 
     def declare(self, host: str, name: str, *argv: object, **environment: str) -> bool:

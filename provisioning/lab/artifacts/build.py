@@ -135,53 +135,53 @@ def build_in_background(
     Yields the future locations of the artifacts, and a `Supply` that tracks which are ready. The block starts when
     the Debian system is ready, and exits when all artifacts are. An error in the block cancels the builds.
     """
-    place = CacheLayout(root or cache.default_root())
+    cache_dirs = CacheLayout(root or cache.default_root())
     pins = pinned.load(variants=variants)
-    installed, images = pins.conda_pins(kubernetes), definitions.load(variants=variants)
+    conda_pins, images = pins.conda_pins(kubernetes), definitions.load(variants=variants)
     go = toolchain.find_if_needed(pins)
-    system = systems.folder_of(pins, place)
+    system = systems.folder_of(pins, cache_dirs)
     folders = trees.list_trees(pins, go, _pinned_debian_versions(pins), system)
     image_sources = ImageSources(
-        _link_programs(pins, installed, go, place),
-        {tree.name: place.store.entry(tree.name, tree.key) for tree in folders},
+        _link_programs(pins, conda_pins, go, cache_dirs),
+        {tree.name: cache_dirs.store.entry(tree.name, tree.key) for tree in folders},
         system,
     )
-    pinned_here = (*installed, *pins.modules, *pins.wheels, *pins.pythons, *pins.mavens, *pins.unpacked)
+    versioned_pins = (*conda_pins, *pins.modules, *pins.wheels, *pins.pythons, *pins.mavens, *pins.unpacked)
     versions: dict[str, str] = {}
 
     def build_system_and_record_versions(task: Task) -> None:
-        versions.update(debian.versions(pins.packages, _obtain_system(pins, place, task)))
-        versions.update({pin.name: pin.version for pin in pinned_here})
+        versions.update(debian.versions(pins.packages, _obtain_system(pins, cache_dirs, task)))
+        versions.update({pin.name: pin.version for pin in versioned_pins})
 
     def build_images() -> None:
         supply.wait([*compiled, *fetched, *prebuilt], supply.lanes.raise_if_cancelled)
         if compiled:
-            gobuild.discard(place.build_cache)  # the images need the disk space
-        supply.job(IMAGES, partial(_obtain_image_seed, images, image_sources, versions, place))()
+            gobuild.discard(cache_dirs.build_cache)  # the images need the disk space
+        supply.job(IMAGES, partial(_obtain_image_seed, images, image_sources, versions, cache_dirs))()
 
     def jobs(makers: Mapping[str, Callable[[Task], object]]) -> list[Callable[[], None]]:
         return [supply.job(name, make) for name, make in makers.items()]
 
-    compiled = {pin.name: partial(program, pin, go, place) for pin in pins.modules}
-    prebuilt = {pin.name: partial(conda.obtain, pin, place) for pin in installed}
+    compiled = {pin.name: partial(program, pin, go, cache_dirs) for pin in pins.modules}
+    prebuilt = {pin.name: partial(conda.obtain, pin, cache_dirs) for pin in conda_pins}
     fetched = {
         systems.NAME: build_system_and_record_versions,  # first, because building the trees needs it
-        **{pin.name: partial(_obtain_wheel_programs, pin, place) for pin in pins.wheels},
-        MANIFESTS: partial(_obtain_manifests, pins, go, place),
-        **{tree.name: partial(tree.obtain, place) for tree in folders},
+        **{pin.name: partial(_obtain_wheel_programs, pin, cache_dirs) for pin in pins.wheels},
+        MANIFESTS: partial(_obtain_manifests, pins, go, cache_dirs),
+        **{tree.name: partial(tree.obtain, cache_dirs) for tree in folders},
     }
     supply = Supply([*compiled, *fetched, *prebuilt, IMAGES], progress)
-    downloads = _source_download_jobs(pins, go, place, supply.lanes)
+    downloads = _source_download_jobs(pins, go, cache_dirs, supply.lanes)
     with supply.run_in_background(
         [*jobs(compiled), build_images], jobs(fetched), jobs(prebuilt), downloads, niceness=niceness
     ):
         supply.wait([systems.NAME])
         artifacts = Artifacts(
             bin=image_sources.binaries,
-            image_seed=seed.root(place.store.entry(IMAGES, _seed_key(images, image_sources, versions))),
+            image_seed=seed.root(cache_dirs.store.entry(IMAGES, _seed_key(images, image_sources, versions))),
             images={image.name: image.reference(versions) for image in images},
             versions=versions,
-            manifests=place.store.entry(MANIFESTS, manifests.key(pins)),
+            manifests=cache_dirs.store.entry(MANIFESTS, manifests.key(pins)),
             system=system,
         )
         yield artifacts, supply
@@ -201,9 +201,9 @@ def debian_system(progress: Progress = silent, root: Path | None = None) -> Path
     )
 
 
-def _obtain_system(pins: Pins, place: CacheLayout, task: Task) -> Path:
-    system = systems.obtain(pins, place, task)
-    tools.provide(system, place.root, is_partial=bool(pins.system_packages))
+def _obtain_system(pins: Pins, cache_dirs: CacheLayout, task: Task) -> Path:
+    system = systems.obtain(pins, cache_dirs, task)
+    tools.provide(system, cache_dirs.root, is_partial=bool(pins.system_packages))
     return system
 
 
@@ -213,16 +213,18 @@ def _pinned_debian_versions(pins: Pins) -> Versions:
 
 
 def _source_download_jobs(
-    pins: Pins, go: toolchain.Go, place: CacheLayout, lanes: Lanes
+    pins: Pins, go: toolchain.Go, cache_dirs: CacheLayout, lanes: Lanes
 ) -> list[Callable[[], None]]:
     """Return jobs that download the sources of the later go.mod folders while the first one compiles."""
     missing: dict[Path, list[GoModule]] = {}
     for module in pins.modules:
-        if not place.store.holds(module.name, gobuild.key(module, go)):
+        if not cache_dirs.store.holds(module.name, gobuild.key(module, go)):
             missing.setdefault(module.folder, []).append(module)
-    download = partial(gobuild.download, go=go, build_cache=place.build_cache, tick=lanes.raise_if_cancelled)
+    download = partial(
+        gobuild.download, go=go, build_cache=cache_dirs.build_cache, tick=lanes.raise_if_cancelled
+    )
     return [
-        partial(download, first, more=more, log=place.log(f"{folder.name}-sources"))
+        partial(download, first, more=more, log=cache_dirs.log(f"{folder.name}-sources"))
         for folder, (first, *more) in list(missing.items())[1:]
     ]
 
@@ -232,10 +234,10 @@ def build_artifact(name: str, progress: Progress = silent, root: Path | None = N
     if name == systems.NAME:
         return debian_system(progress, root)
     pins = _load_pins_for(name)
-    place, task = CacheLayout(root or cache.default_root()), Task(progress, name, 1, 1)
+    cache_dirs, task = CacheLayout(root or cache.default_root()), Task(progress, name, 1, 1)
     if name in {pin.name for pin in (*pins.condas, *pins.tools)}:
-        return conda.obtain(pins.conda(name), place, task)
-    return program(pins.module(name), toolchain.find(pins.toolchain), place, task)
+        return conda.obtain(pins.conda(name), cache_dirs, task)
+    return program(pins.module(name), toolchain.find(pins.toolchain), cache_dirs, task)
 
 
 def _load_pins_for(name: str) -> Pins:
@@ -254,21 +256,21 @@ def _load_pins_for(name: str) -> Pins:
 def prepare_source_folder(name: str, root: Path | None = None) -> Path:
     """Return the permanent folder in which one Go artifact is built, with the changed modules of its go.mod."""
     pins = _load_pins_for(name)
-    place = CacheLayout(root or cache.default_root())
+    cache_dirs = CacheLayout(root or cache.default_root())
     module = pins.module(name)
     if not module.changed:
         return module.folder
-    folder = place.root / "source" / name
+    folder = cache_dirs.root / "source" / name
     if folder.exists():
         shutil.rmtree(folder)
-    return source.lay_out(module, toolchain.find(pins.toolchain), place.build_cache, folder)
+    return source.lay_out(module, toolchain.find(pins.toolchain), cache_dirs.build_cache, folder)
 
 
 def status(root: Path | None = None, variants: Sequence[str] = ()) -> tuple[Status, ...]:
     """Return the artifacts that do not depend on this machine, and whether each is cached; nothing is built."""
     pins = pinned.load(variants=variants)
-    place = CacheLayout(root or cache.default_root())
-    store, system = place.store, systems.folder_of(pins, place)
+    cache_dirs = CacheLayout(root or cache.default_root())
+    store, system = cache_dirs.store, systems.folder_of(pins, cache_dirs)
     go = toolchain.find_if_needed(pins)
     keys = [(module.name, module.version, gobuild.key(module, go)) for module in pins.modules]
     keys += [(pin.name, pin.version, conda.key(pin)) for pin in pins.conda_pins()]
@@ -305,33 +307,35 @@ def restore(file: Path, sha256: str | None = None, root: Path | None = None) -> 
     return saving.restore(file, CacheLayout(root or cache.default_root()).store, sha256)
 
 
-def program(module: GoModule, go: toolchain.Go, place: CacheLayout, task: Task) -> Path:
-    """Return the folder with one Go module's programs, compiling them unless they are in the cache (`place`)."""
+def program(module: GoModule, go: toolchain.Go, cache_dirs: CacheLayout, task: Task) -> Path:
+    """Return the folder with one Go module's programs, compiling them unless they are in the cache (`cache_dirs`)."""
 
     def make(folder: Path) -> None:
         gobuild.build(
-            module, go, folder, build_cache=place.build_cache, log=place.log(module.name), task=task
+            module, go, folder, build_cache=cache_dirs.build_cache, log=cache_dirs.log(module.name), task=task
         )
 
-    return obtain(module.name, gobuild.key(module, go), make, place, task)
+    return obtain(module.name, gobuild.key(module, go), make, cache_dirs, task)
 
 
-def _obtain_wheel_programs(wheel: Wheel, place: CacheLayout, task: Task) -> Path:
+def _obtain_wheel_programs(wheel: Wheel, cache_dirs: CacheLayout, task: Task) -> Path:
     """Return the folder with the programs of one Python package."""
-    return obtain(wheel.name, wheels.key(wheel), lambda folder: wheels.copy(wheel, folder), place, task)
+    return obtain(wheel.name, wheels.key(wheel), lambda folder: wheels.copy(wheel, folder), cache_dirs, task)
 
 
 def _link_programs(
-    pins: Pins, installed: Sequence[CondaPrograms], go: toolchain.Go, place: CacheLayout
+    pins: Pins, conda_pins: Sequence[CondaPrograms], go: toolchain.Go, cache_dirs: CacheLayout
 ) -> Path:
     """Return a folder for PATH with a symlink to every program."""
     keyed = (
         *((pin.name, gobuild.key(pin, go), pin.binaries) for pin in pins.modules),
-        *((pin.name, conda.key(pin), pin.programs) for pin in installed),
+        *((pin.name, conda.key(pin), pin.programs) for pin in conda_pins),
         *((pin.name, wheels.key(pin), pin.programs) for pin in pins.wheels),
     )
     targets = {
-        binary: place.store.entry(name, key) / binary for name, key, binaries in keyed for binary in binaries
+        binary: cache_dirs.store.entry(name, key) / binary
+        for name, key, binaries in keyed
+        for binary in binaries
     }
 
     def make(folder: Path) -> None:
@@ -341,16 +345,16 @@ def _link_programs(
             (folder / "bin" / binary).symlink_to(Path("..", "..", target.parent.name, binary))
 
     key = cache.key({binary: target.parent.name.encode() for binary, target in targets.items()})
-    return place.store.obtain("programs", key, make) / "bin"
+    return cache_dirs.store.obtain("programs", key, make) / "bin"
 
 
-def _obtain_manifests(pins: Pins, go: toolchain.Go, place: CacheLayout, task: Task) -> Path:
+def _obtain_manifests(pins: Pins, go: toolchain.Go, cache_dirs: CacheLayout, task: Task) -> Path:
     """Return the folder with the products' own manifests."""
 
     def make(folder: Path) -> None:
-        manifests.export(pins, go, folder, build_cache=place.build_cache)
+        manifests.export(pins, go, folder, build_cache=cache_dirs.build_cache)
 
-    return obtain(MANIFESTS, manifests.key(pins), make, place, task)
+    return obtain(MANIFESTS, manifests.key(pins), make, cache_dirs, task)
 
 
 def _seed_key(images: Sequence[definitions.Image], image_sources: ImageSources, versions: Versions) -> str:
@@ -361,14 +365,14 @@ def _obtain_image_seed(
     images: Sequence[definitions.Image],
     image_sources: ImageSources,
     versions: Versions,
-    place: CacheLayout,
+    cache_dirs: CacheLayout,
     task: Task,
 ) -> Path:
     """Return the folder with a containerd root, in which all images are imported and unpacked."""
 
     def make(folder: Path) -> None:
-        layout.build(images, image_sources, versions, folder=folder, log=place.log("images"), task=task)
-        seed.prepare(layout.tar(folder), folder, place.log(IMAGES), task, image_sources.system)
+        layout.build(images, image_sources, versions, folder=folder, log=cache_dirs.log("images"), task=task)
+        seed.prepare(layout.tar(folder), folder, cache_dirs.log(IMAGES), task, image_sources.system)
         layout.tar(folder).unlink()
 
-    return obtain(IMAGES, _seed_key(images, image_sources, versions), make, place, task)
+    return obtain(IMAGES, _seed_key(images, image_sources, versions), make, cache_dirs, task)

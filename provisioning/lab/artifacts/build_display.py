@@ -28,7 +28,7 @@ from clusterspec.provisioning.terminal.reference import Artifact
 from clusterspec.provisioning.terminal.status import minutes
 
 _PACKAGES = re.compile(r"(\d+) packages")
-_STEPS = 20
+_SAMPLE_INTERVALS = 20
 
 
 def durations_file(root: Path) -> Path:
@@ -111,7 +111,11 @@ class Artifacts:
             self._missing.pop(tick.name, None)
         if built is None or tick.state is not State.BUILT:
             return None
-        moments = (built.seconds * step / _STEPS for step in range(_STEPS + 1)) if built.packages else ()
+        moments = (
+            (built.seconds * step / _SAMPLE_INTERVALS for step in range(_SAMPLE_INTERVALS + 1))
+            if built.packages
+            else ()
+        )
         return Artifact(round(built.seconds, 1), tuple(map(built.at, moments)))
 
     def _advance(self) -> None:

@@ -27,14 +27,14 @@ from typing import Any
 from clusterspec.inventory.problem import UserError
 
 MANIFEST = "manifest.json"
-_DIGITS = 12
+_KEY_PREFIX_LENGTH = 12
 _TIMESTAMP_RESOLUTION = 0.05
 """The resolution of file timestamps, in seconds.
 
 A new entry is marked as verified only if hashing it took longer than this. Otherwise a later change could leave
 the timestamps unchanged, and such a small entry is cheap to verify again.
 """
-_POLL = 1.0  # seconds between two calls of `waiting`
+_LOCK_POLL_SECONDS = 1.0  # seconds between two calls of `waiting`
 
 Make = Callable[[Path], None]
 Waiting = Callable[[], None]
@@ -63,7 +63,7 @@ class Store:
 
     def entry(self, name: str, digest: str) -> Path:
         """Return the path of an entry, whether it exists or not."""
-        return self.root / f"{name}-{digest[:_DIGITS]}"
+        return self.root / f"{name}-{digest[:_KEY_PREFIX_LENGTH]}"
 
     def holds(self, name: str, digest: str) -> bool:
         """Return whether the entry exists; its files are not read."""
@@ -112,11 +112,11 @@ class Store:
         entry = self.entry(name, digest)
         if not self.holds(name, digest):
             return False
-        state, verified = _metadata_hash(entry, digest), self._verification_marker(entry)
-        if not verified.exists() or verified.read_text() != state:
+        metadata_hash, marker_file = _metadata_hash(entry, digest), self._verification_marker(entry)
+        if not marker_file.exists() or marker_file.read_text() != metadata_hash:
             if self.damage(name, digest) is not None:
                 return False
-            verified.write_text(state)
+            marker_file.write_text(metadata_hash)
         return True
 
     def _verification_marker(self, entry: Path) -> Path:
@@ -130,7 +130,7 @@ class Store:
             # The lock is awaited in a thread, so that the caller can show progress.
             lock_thread = threading.Thread(target=fcntl.flock, args=(lock, fcntl.LOCK_EX), daemon=True)
             lock_thread.start()
-            while lock_thread.join(_POLL) or lock_thread.is_alive():
+            while lock_thread.join(_LOCK_POLL_SECONDS) or lock_thread.is_alive():
                 waiting()
             yield
 
@@ -148,10 +148,10 @@ def _metadata_hash(entry: Path, digest: str) -> str:
 def content_hash(file: Path) -> bytes:
     """Return a file's SHA-256. For a top-level file of a cache entry, use the hash in the verified manifest."""
     manifest = file.with_name(MANIFEST)
-    facts = (
+    file_info = (
         json.loads(manifest.read_bytes())["files"][file.name] if manifest.exists() else _describe_path(file)
     )
-    return bytes.fromhex(facts["sha256"])
+    return bytes.fromhex(file_info["sha256"])
 
 
 def describe(folder: Path) -> dict[str, dict[str, Any]]:
@@ -171,13 +171,13 @@ def walk(folder: Path) -> Iterator[str]:
 
 def _describe_path(path: Path) -> dict[str, Any]:
     status = path.lstat()
-    facts: dict[str, Any] = {"mode": oct(status.st_mode)}
+    file_info: dict[str, Any] = {"mode": oct(status.st_mode)}
     if stat.S_ISLNK(status.st_mode):
-        facts["to"] = str(path.readlink())
+        file_info["to"] = str(path.readlink())
     elif stat.S_ISREG(status.st_mode):
         with path.open("rb") as file:
-            facts["sha256"] = hashlib.file_digest(file, "sha256").hexdigest()
-    return facts
+            file_info["sha256"] = hashlib.file_digest(file, "sha256").hexdigest()
+    return file_info
 
 
 def difference(expected: Mapping[str, Mapping[str, Any]], folder: Path) -> str | None:
@@ -185,8 +185,8 @@ def difference(expected: Mapping[str, Mapping[str, Any]], folder: Path) -> str |
     actual_paths = set(walk(folder))
     for path in sorted(expected.keys() ^ actual_paths):
         return f"{path} is {'missing' if path in expected else 'not in the manifest'}"
-    for path, facts in expected.items():
-        if _describe_path(folder / path) != facts:
+    for path, file_info in expected.items():
+        if _describe_path(folder / path) != file_info:
             return f"{path} has changed"
     return None
 
@@ -198,7 +198,9 @@ def is_intact(folder: Path) -> bool:
     except (OSError, ValueError, KeyError):
         return False
     prefix = f"{folder.name}/"
-    expected = {path.removeprefix(prefix): facts for path, facts in files.items() if path.startswith(prefix)}
+    expected = {
+        path.removeprefix(prefix): file_info for path, file_info in files.items() if path.startswith(prefix)
+    }
     return difference(expected, folder) is None
 
 
@@ -207,8 +209,8 @@ def refuse_mounts(folder: Path) -> None:
     table, top = Path("/proc/self/mountinfo"), folder.resolve()
     for line in table.read_bytes().splitlines() if table.exists() else ():
         unescaped = re.sub(rb"\\([0-7]{3})", lambda code: bytes([int(code[1], 8)]), line.split()[4])
-        if top in (point := Path(os.fsdecode(unescaped))).parents:
-            raise UserError(f"{folder} was not removed, because {point} is a mount point", "unmount it")
+        if top in (mount_point := Path(os.fsdecode(unescaped))).parents:
+            raise UserError(f"{folder} was not removed, because {mount_point} is a mount point", "unmount it")
 
 
 def remove(path: Path) -> None:

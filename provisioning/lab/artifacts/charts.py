@@ -44,8 +44,8 @@ def read(chart: Chart, source: Path, version: str) -> Files:
     files = {
         str(path): (folder / path).read_bytes() for path in paths if path.parts[0] not in _EXCLUDED_FOLDERS
     }
-    for pattern, to in chart.added.items():
-        files |= {f"{to}/{file.name}": file.read_bytes() for file in source.glob(pattern)}
+    for pattern, destination in chart.added.items():
+        files |= {f"{destination}/{file.name}": file.read_bytes() for file in source.glob(pattern)}
     if template := files.pop("Chart.template.yaml", None):
         metadata = yaml.safe_load(template) | {"version": version, "appVersion": version}
         files["Chart.yaml"] = yaml.safe_dump(metadata).encode()

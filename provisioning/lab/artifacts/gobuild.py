@@ -20,7 +20,7 @@ from clusterspec.provisioning.lab.artifacts.pins import Check, GoModule
 from clusterspec.provisioning.lab.artifacts.progress import State, Task
 from clusterspec.provisioning.lab.artifacts.toolchain import Go
 
-_MEMORY_OF_A_JOB = 3 << 30  # covers the GOMEMLIMIT that `toolchain` sets
+_BYTES_PER_COMPILER = 3 << 30  # covers the GOMEMLIMIT that `toolchain` sets
 _VERSION_SUFFIX = re.compile(r"/v\d+$")
 
 
@@ -64,7 +64,7 @@ def build(module: GoModule, go: Go, into: Path, *, build_cache: Path, log: Path,
 def _compiler_count() -> int:
     """Return the number of parallel compiler processes, which does not affect the build output."""
     memory = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
-    return max(2, min(len(os.sched_getaffinity(0)), memory // _MEMORY_OF_A_JOB))
+    return max(2, min(len(os.sched_getaffinity(0)), memory // _BYTES_PER_COMPILER))
 
 
 def download(

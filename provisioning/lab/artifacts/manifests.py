@@ -17,18 +17,18 @@ from clusterspec.provisioning.lab.artifacts.toolchain import Go
 
 CHARTS = "charts"
 """The folder with the files of a Helm repository."""
-_RECIPE = b"4"  # increase it when the output changes for the same inputs
+_CACHE_VERSION = b"4"  # increase it when the output changes for the same inputs
 
 
 def key(pins: Pins) -> str:
     """The cache key: the files and charts, with their modules' versions."""
     modules = {module.name: _serialize_pin(module) for module in _modules_with_manifests(pins)}
-    return cache.key({"recipe": _RECIPE} | modules)
+    return cache.key({"recipe": _CACHE_VERSION} | modules)
 
 
 def _serialize_pin(module: GoModule) -> bytes:
-    packed = [asdict(chart) for chart in module.charts]
-    pin = [module.module, module.version, module.go_sum, module.manifests, packed]
+    chart_settings = [asdict(chart) for chart in module.charts]
+    pin = [module.module, module.version, module.go_sum, module.manifests, chart_settings]
     return json.dumps(pin, sort_keys=True).encode()
 
 

@@ -22,13 +22,13 @@ from clusterspec.provisioning.lab.artifacts.pins import MavenTree
 from clusterspec.provisioning.lab.artifacts.progress import State, Task
 
 _PLUGIN = "org.apache.maven.plugins:maven-dependency-plugin:3.6.1:get"
-_RECIPE = b"1"  # increase it when this module's output changes for the same inputs
+_CACHE_VERSION = b"1"  # increase it when this module's output changes for the same inputs
 
 
 def key(tree: MavenTree) -> str:
     """The cache key: the archive's hash, and the options of the preparation."""
     pin = [tree.artifact, tree.version, tree.type, tree.sha256, tree.within, tree.prepare, tree.without]
-    return cache.key({"recipe": _RECIPE, "archive": json.dumps(pin).encode()})
+    return cache.key({"recipe": _CACHE_VERSION, "archive": json.dumps(pin).encode()})
 
 
 def build(tree: MavenTree, into: Path, log: Path, task: Task, system: Path = systems.HOST) -> None:
@@ -58,8 +58,15 @@ def build(tree: MavenTree, into: Path, log: Path, task: Task, system: Path = sys
 def _download(tree: MavenTree, scratch: Path, log: Path, task: Task, system: Path) -> Path:
     """Download the archive with Maven, verify the pinned hash and return the archive's path."""
     group, name = tree.artifact.split(":")
-    local = scratch / "maven"
-    command = ["mvn", "--quiet", "--batch-mode", _PLUGIN, "-Dtransitive=false", f"-Dmaven.repo.local={local}"]
+    local_repository = scratch / "maven"
+    command = [
+        "mvn",
+        "--quiet",
+        "--batch-mode",
+        _PLUGIN,
+        "-Dtransitive=false",
+        f"-Dmaven.repo.local={local_repository}",
+    ]
     processes.run(
         systems.command(
             system,
@@ -70,7 +77,9 @@ def _download(tree: MavenTree, scratch: Path, log: Path, task: Task, system: Pat
         environment=java.environment() | {"MAVEN_OPTS": java.write_trust_store(scratch)},
         tick=lambda: task.report_state(State.BUILDING, "downloading"),
     )
-    archive = local.joinpath(*group.split("."), name, tree.version, f"{name}-{tree.version}.{tree.type}")
+    archive = local_repository.joinpath(
+        *group.split("."), name, tree.version, f"{name}-{tree.version}.{tree.type}"
+    )
     with archive.open("rb") as file:
         actual_digest = hashlib.file_digest(file, "sha256").hexdigest()
     if actual_digest != tree.sha256:

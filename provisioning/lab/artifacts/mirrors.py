@@ -22,10 +22,10 @@ from clusterspec.provisioning.lab.artifacts import cache, processes
 SUITE = "bookworm"
 MIRROR_VARIABLE = "CLUSTERSPEC_DEBIAN_MIRROR"
 _KEYRING = "usr/share/keyrings/debian-archive-keyring.gpg"
-_NEEDED = {"mmdebstrap": "usr/bin/mmdebstrap", "debian-archive-keyring": _KEYRING}
+_REQUIRED_FILES_BY_PACKAGE = {"mmdebstrap": "usr/bin/mmdebstrap", "debian-archive-keyring": _KEYRING}
 _SUFFIXES = {"Debian": "", "Debian-Security": "-security"}
 """The suite suffix for each repository label. The labels are the same in every release and on every mirror."""
-_CONNECTION = re.compile(
+_CONNECTION_SETTING = re.compile(
     r'Acquire::(https?::|Check-|ForceIPv|Retries|Max-FutureTime)\S* ".+";', re.IGNORECASE
 )
 _CREDENTIALS = 'Dir::Etc::netrc "/etc/apt/auth.conf";\nDir::Etc::netrcparts "/etc/apt/auth.conf.d";\n'
@@ -53,32 +53,38 @@ def prepare(scratch: Path, log: Path, tick: Callable[[], None], suite: str = SUI
             "the lab's Debian system is built by mmdebstrap, and this machine has no apt",
             "install apt and mmdebstrap, and Debian's archive keyring as /" + _KEYRING,
         )
-    missing = [package for package, file in _NEEDED.items() if not Path("/", file).exists()]
+    missing = [
+        package for package, file in _REQUIRED_FILES_BY_PACKAGE.items() if not Path("/", file).exists()
+    ]
     if shutil.which("mmdebstrap") and "mmdebstrap" in missing:
         missing.remove("mmdebstrap")
-    lists: list[str] = []
-    if missing or not _list_repositories(lists):
+    apt_list_options: list[str] = []
+    if missing or not _list_repositories(apt_list_options):
         # The host's package lists may be missing or outdated. Download private ones and leave the host's alone.
         (scratch / "lists/partial").mkdir(parents=True)
-        lists = [
+        apt_list_options = [
             f"-oDir::State::Lists={scratch / 'lists'}",
             "-oDir::Cache::pkgcache=",
             "-oDir::Cache::srcpkgcache=",
         ]
         # Ignore errors: a third-party repository may fail while Debian's works.
-        processes.run(["sh", "-c", '"$@" || true', "sh", "apt-get", *lists, "update"], log=log, tick=tick)
+        processes.run(
+            ["sh", "-c", '"$@" || true', "sh", "apt-get", *apt_list_options, "update"], log=log, tick=tick
+        )
     if missing:
-        processes.run(["apt-get", "download", *lists, *missing], log=log, cwd=scratch, tick=tick)
+        processes.run(["apt-get", "download", *apt_list_options, *missing], log=log, cwd=scratch, tick=tick)
         for package in scratch.glob("*.deb"):
             processes.run(["dpkg-deb", "--extract", str(package), str(scratch)], log=log)
     # mmdebstrap starts a helper of its package, which is written in Python.
-    search = os.pathsep.join([str(scratch / "usr/bin"), os.environ["PATH"], str(Path(sys.executable).parent)])
-    program = ("env", f"PATH={search}", f"TMPDIR={scratch}", "mmdebstrap")
+    search_path = os.pathsep.join(
+        [str(scratch / "usr/bin"), os.environ["PATH"], str(Path(sys.executable).parent)]
+    )
+    program = ("env", f"PATH={search_path}", f"TMPDIR={scratch}", "mmdebstrap")
     keyring = (scratch if "debian-archive-keyring" in missing else Path("/")) / _KEYRING
     options = _write_private_file(
         scratch / "apt.conf", connection(_command_output(["apt-config", "dump"])) + _CREDENTIALS
     )
-    lines = sources(_list_repositories(lists), os.environ.get(MIRROR_VARIABLE, ""), suite)
+    lines = sources(_list_repositories(apt_list_options), os.environ.get(MIRROR_VARIABLE, ""), suite)
     return Source(
         (*program, f"--keyring={keyring}", f"--aptopt={options}"),
         (str(_write_private_file(scratch / "mirrors.list", lines)),) if lines else (),
@@ -99,7 +105,7 @@ def download(packages: Sequence[str], into: Path, log: Path, tick: Callable[[], 
 
 def connection(configuration: str) -> str:
     """Return the lines of `apt-config dump` that configure connections: proxies, certificates and retries."""
-    return "".join(f"{line}\n" for line in configuration.splitlines() if _CONNECTION.fullmatch(line))
+    return "".join(f"{line}\n" for line in configuration.splitlines() if _CONNECTION_SETTING.fullmatch(line))
 
 
 def sources(repositories: Sequence[tuple[str, str]], chosen: str = "", suite: str = SUITE) -> str:

@@ -395,10 +395,10 @@ def _load(path: Path, modules: Path, base_pins: Pins | None) -> Pins:
         raise UserError(
             f"{path} cannot be read: {type(error).__name__}: {error}", "correct that file"
         ) from error
-    mistakes = [*_unknown_keys(data), *_inconsistencies(pins)]
-    if mistakes:
+    errors = [*_unknown_keys(data), *_inconsistencies(pins)]
+    if errors:
         raise UserError(
-            f"{path} is inconsistent:\n  " + "\n  ".join(mistakes), "correct that file or the go.mod folder"
+            f"{path} is inconsistent:\n  " + "\n  ".join(errors), "correct that file or the go.mod folder"
         )
     return pins
 
@@ -549,30 +549,30 @@ def _unknown_keys(data: Mapping[str, Any]) -> list[str]:
 
 
 def _inconsistencies(pins: Pins) -> list[str]:
-    mistakes: list[str] = []
+    errors: list[str] = []
     prebuilt = (*pins.conda_pins(), *pins.wheels)
     names = [pin.name for pin in (*prebuilt, *pins.tools, *pins.modules, *pins.pythons, *pins.mavens)]
     binaries = [binary for module in pins.modules for binary in module.binaries]
     binaries += [program for pin in prebuilt for program in pin.programs]
     packages = [package.package for package in pins.packages]
     for kind, pinned_names in (("artifact", names), ("binary", binaries), ("package", packages)):
-        mistakes += [
+        errors += [
             f"{kind} {name!r} is pinned twice"
             for name in sorted({n for n in pinned_names if pinned_names.count(n) > 1})
         ]
     for module in (*pins.modules, *pins.libraries):
-        mistakes += [f"go {module.name!r}: {mistake}" for mistake in _check_module_folder(module)]
-    mistakes += [
+        errors += [f"go {module.name!r}: {mistake}" for mistake in _check_module_folder(module)]
+    errors += [
         f"conda {pin.name!r}: check runs {pin.check.command[0]!r}, which is not among its programs"
         for pin in (*pins.condas, *pins.tools)
         if pin.check.command[0] not in pin.programs
     ]
     for tree in pins.pythons:
         if not tree.lock.is_file():
-            mistakes.append(f"python {tree.name!r}: {tree.lock} is missing")
+            errors.append(f"python {tree.name!r}: {tree.lock} is missing")
         elif f"{tree.package}=={tree.version}" not in re.split(r"[ \n]", tree.lock.read_text()):
-            mistakes.append(f"python {tree.name!r}: {tree.lock} does not pin {tree.package}=={tree.version}")
-    return mistakes
+            errors.append(f"python {tree.name!r}: {tree.lock} does not pin {tree.package}=={tree.version}")
+    return errors
 
 
 def _check_module_folder(module: GoModule) -> list[str]:
@@ -581,22 +581,22 @@ def _check_module_folder(module: GoModule) -> list[str]:
         go_sum = (module.folder / "go.sum").read_bytes()
     except OSError as error:
         return [f"{error.filename} cannot be read"]
-    mistakes: list[str] = []
+    errors: list[str] = []
     if (actual_digest := hashlib.sha256(go_sum).hexdigest()) != module.go_sum:
-        mistakes.append(f"go_sum is {module.go_sum}, but {module.folder / 'go.sum'} has {actual_digest}")
+        errors.append(f"go_sum is {module.go_sum}, but {module.folder / 'go.sum'} has {actual_digest}")
     lines = [line.strip().removeprefix("require ").removeprefix("tool ") for line in go_mod.splitlines()]
     if f"{module.module} {module.version}" not in lines:
-        mistakes.append(f"go.mod does not require {module.module} {module.version}")
-    mistakes += [
+        errors.append(f"go.mod does not require {module.module} {module.version}")
+    errors += [
         f"go.mod has no tool {package}" for package in module.binaries.values() if package not in lines
     ]
     if module.check and module.check.command[0] not in module.binaries:
-        mistakes.append(f"check runs {module.check.command[0]!r}, which is not built here")
+        errors.append(f"check runs {module.check.command[0]!r}, which is not built here")
     if module.changes_product and f"replace {module.module} => ./{module.copy}" not in lines:
-        mistakes.append(f"the product is changed, and go.mod does not replace it by ./{module.copy}")
-    mistakes += [
+        errors.append(f"the product is changed, and go.mod does not replace it by ./{module.copy}")
+    errors += [
         f"{replacement}, to be used instead of {path}, is missing"
         for path, replacement in module.instead.items()
         if not (module.folder / replacement).is_file()
     ]
-    return mistakes
+    return errors

@@ -10,7 +10,7 @@ from pathlib import Path
 
 from clusterspec.inventory.problem import UserError
 
-_TAIL = 15  # lines of the log shown in an error
+_LOG_TAIL_LINES = 15  # lines of the log shown in an error
 _TICK = 1.0  # seconds
 
 
@@ -83,6 +83,6 @@ def output(argv: Sequence[str], environment: Mapping[str, str] | None = None, *,
     return process.stdout.strip()
 
 
-def tail(log: Path, lines: int = _TAIL) -> str:
+def tail(log: Path, lines: int = _LOG_TAIL_LINES) -> str:
     """The last lines of a log, indented."""
     return "\n".join("    " + line for line in log.read_text(errors="replace").splitlines()[-lines:])

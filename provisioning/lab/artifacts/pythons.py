@@ -21,18 +21,18 @@ from clusterspec.provisioning.lab.artifacts.progress import State, Task
 from clusterspec.provisioning.lab.artifacts.system_path import SystemPath
 
 INTERPRETER = "python3.11-minimal"  # the Debian package whose version is part of the cache key
-_PROGRAM = SystemPath("/usr/bin/python3.11")
-_LIBRARY = SystemPath("/usr/lib/python3.11")
+_PYTHON = SystemPath("/usr/bin/python3.11")
+_STDLIB = SystemPath("/usr/lib/python3.11")
 # The directory in which Debian's Python looks for packages that pip installed.
 _PACKAGES = "usr/local/lib/python3.11/dist-packages"
 # Parts of the standard library that no server needs, and compiled files, whose timestamps would not match.
-_LIBRARY_WITHOUT = (
+_STDLIB_EXCLUDES = (
     *("__pycache__", "config-*", "ensurepip", "idlelib"),
     *("lib2to3", "pydoc_data", "test", "tkinter"),
 )
-_RECIPE = b"1"  # increase it when this module's output changes for the same inputs
+_CACHE_VERSION = b"1"  # increase it when this module's output changes for the same inputs
 # The platforms of accepted wheels, independent of the interpreter that runs pip.
-_TARGET = (
+_PIP_PLATFORM_OPTIONS = (
     *("--implementation", "cp", "--python-version", "3.11"),
     *("--platform", "manylinux_2_34_x86_64", "--platform", "manylinux_2_28_x86_64"),
     *("--platform", "manylinux_2_17_x86_64", "--platform", "manylinux2014_x86_64"),
@@ -43,7 +43,7 @@ _TARGET = (
 def key(tree: PythonTree, interpreter: str) -> str:
     """The cache key: the lock, the omitted paths, and the version of the interpreter."""
     inputs = {
-        "recipe": _RECIPE,
+        "recipe": _CACHE_VERSION,
         "interpreter": interpreter.encode(),
         "lock": tree.lock.read_bytes(),
         "without": json.dumps(tree.without).encode(),
@@ -57,9 +57,9 @@ def build(tree: PythonTree, into: Path, log: Path, task: Task, system: Path = sy
     log.write_text("")
     install(tree, into, log, task)
     shutil.copytree(
-        systems.file(system, _LIBRARY),
-        _LIBRARY.copy_in(into),
-        ignore=shutil.ignore_patterns(*_LIBRARY_WITHOUT),
+        systems.file(system, _STDLIB),
+        _STDLIB.copy_in(into),
+        ignore=shutil.ignore_patterns(*_STDLIB_EXCLUDES),
         copy_function=lambda source, to: shutil.copy2(systems.resolve_in_system(system, Path(source)), to),
     )
     compile_all(into, log, task, system)
@@ -70,7 +70,7 @@ def install(tree: PythonTree, into: Path, log: Path, task: Task) -> Path:
     packages = into / _PACKAGES
     pip = (sys.executable, "-m", "pip", "install", "--quiet", "--disable-pip-version-check", "--no-compile")
     strict = ("--no-deps", "--only-binary=:all:", "--require-hashes")
-    argv = (*pip, *strict, *_TARGET, "--target", str(packages), "-r", str(tree.lock))
+    argv = (*pip, *strict, *_PIP_PLATFORM_OPTIONS, "--target", str(packages), "-r", str(tree.lock))
     processes.run(argv, log=log, tick=lambda: task.report_state(State.BUILDING, "installing"))
     for pattern in tree.without:
         for path in sorted(packages.glob(pattern)):
@@ -85,7 +85,7 @@ def compile_all(root: Path, log: Path, task: Task, system: Path = systems.HOST) 
     """
     compiler = ("-m", "compileall", "-q", "--invalidation-mode", "unchecked-hash", "-s", str(root), "-p", "/")
     processes.run(
-        systems.command(system, (str(_PROGRAM), *compiler, str(root))),
+        systems.command(system, (str(_PYTHON), *compiler, str(root))),
         log=log,
         tick=lambda: task.report_state(State.BUILDING, "compiling"),
     )

@@ -21,7 +21,7 @@ from clusterspec.provisioning.lab.artifacts import cache
 
 _NAME = re.compile(r"[a-z][a-z0-9-]*")
 _KEY = re.compile(r"[0-9a-f]{64}")
-_LARGEST_MANIFEST = 64 << 20
+_MAX_MANIFEST_BYTES = 64 << 20
 
 
 def save(entries: Iterable[Path], file: Path) -> str:
@@ -66,7 +66,11 @@ def restore(file: Path, store: cache.Store, sha256: str | None = None) -> list[s
 
 def _restore_entry(archive: tarfile.TarFile, members: Iterator[tarfile.TarInfo], store: cache.Store) -> str:
     first = next(members)
-    if first.name.partition("/")[2] != cache.MANIFEST or not first.isreg() or first.size > _LARGEST_MANIFEST:
+    if (
+        first.name.partition("/")[2] != cache.MANIFEST
+        or not first.isreg()
+        or first.size > _MAX_MANIFEST_BYTES
+    ):
         raise ValueError(f"{first.name!r} is not the manifest of an artifact")
     try:
         manifest = json.load(archive.extractfile(first))  # pyright: ignore[reportArgumentType] - a regular file

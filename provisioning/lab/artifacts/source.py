@@ -63,32 +63,32 @@ def create_patched_copy(module: GoModule, product: Path, folder: Path) -> Path:
         for name in ("go.mod", "go.sum"):
             (folder / name).unlink()
             (folder / name).symlink_to(module.folder / name)
-    copy = folder / module.copy
+    patched_source = folder / module.copy
     # Do not copy permissions, because the files in Go's module cache are read-only.
-    shutil.copytree(product, copy, copy_function=shutil.copyfile, ignore=_NOT_COMPILED)
-    for parent, _, _ in os.walk(copy):
+    shutil.copytree(product, patched_source, copy_function=shutil.copyfile, ignore=_NOT_COMPILED)
+    for parent, _, _ in os.walk(patched_source):
         Path(parent).chmod(0o755)
-    _apply_patches(module, copy)
+    _apply_patches(module, patched_source)
     return folder
 
 
-def _apply_patches(module: GoModule, copy: Path) -> None:
+def _apply_patches(module: GoModule, patched_source: Path) -> None:
     for pattern in module.without:
-        for path in _match_files(module, copy, pattern, "without"):
+        for path in _match_files(module, patched_source, pattern, "without"):
             path.unlink()
     for replaced, replacement in module.instead.items():
-        for path in _match_files(module, copy, replaced, "instead"):
+        for path in _match_files(module, patched_source, replaced, "instead"):
             shutil.copyfile(module.folder / replacement, path)
     for file, imports in module.unimported.items():
-        for path in _match_files(module, copy, file, "unimported"):
+        for path in _match_files(module, patched_source, file, "unimported"):
             path.write_text(_remove_imports(module, file, path.read_text(), imports))
     for edit in module.edits:
-        path = copy / edit.file
+        path = patched_source / edit.file
         path.write_text(_apply_edit(module, edit, path.read_text() if path.is_file() else ""))
 
 
-def _match_files(module: GoModule, copy: Path, pattern: str, key: str) -> list[Path]:
-    if not (matching_paths := sorted(copy.glob(pattern))):
+def _match_files(module: GoModule, patched_source: Path, pattern: str, key: str) -> list[Path]:
+    if not (matching_paths := sorted(patched_source.glob(pattern))):
         raise UserError(f"{module.module} {module.version} has no {pattern}", f"correct `{key}` in pins.toml")
     return matching_paths
 
@@ -124,7 +124,7 @@ def key(module: GoModule) -> str:
 
 def export(folders: Mapping[str, str], product: Path, into: Path) -> None:
     """Copy folders of a module's source; ``folders`` maps a path in it to a path below ``into``."""
-    for path, to in folders.items():
-        shutil.copytree(product / path, into / to, copy_function=shutil.copyfile)
+    for path, destination in folders.items():
+        shutil.copytree(product / path, into / destination, copy_function=shutil.copyfile)
     for path in into.rglob("*"):
         path.chmod(0o755 if path.is_dir() else 0o644)

@@ -32,7 +32,7 @@ from clusterspec.provisioning.lab.artifacts.system_path import SystemPath
 NAME = "debian"
 HOST = Path("/")
 ENTER = Path(__file__).parents[1] / "scripts" / "enter.sh"
-_RECIPE = b"1"  # increase it when this module's output changes for the same inputs
+_CACHE_VERSION = b"1"  # increase it when this module's output changes for the same inputs
 _MAX_SYMLINKS = 40
 _DPKG_OPTIONS = (
     "force-unsafe-io",
@@ -68,7 +68,7 @@ def packages(pins: Pins) -> list[str]:
 
 def key(pins: Pins) -> str:
     """The cache key: the names of the packages. A security update does not change it."""
-    return cache.key({"recipe": _RECIPE, "packages": " ".join(packages(pins)).encode()})
+    return cache.key({"recipe": _CACHE_VERSION, "packages": " ".join(packages(pins)).encode()})
 
 
 def folder_of(pins: Pins, place: CacheLayout) -> Path:
@@ -87,12 +87,12 @@ def obtain(pins: Pins, place: CacheLayout, task: Task) -> Path:
     return folder_of(pins, place)
 
 
-def _download_options(pins: Pins, place: CacheLayout, folder: Path) -> list[str]:
+def _download_options(pins: Pins, cache_dirs: CacheLayout, folder: Path) -> list[str]:
     """Return mmdebstrap's options that reuse the .deb files of cached systems, and keep those of a smaller lab."""
     archives = '"$1"/var/cache/apt/archives'
     options = ["--skip=download/empty", "--skip=essential/unlink", f"--setup-hook=mkdir -p {archives}"]
     # apt checks only the size of an already downloaded .deb file, so reuse only downloads that are intact.
-    cached = filter(cache.is_intact, sorted(place.store.root.glob(f"{NAME}-*/{_DOWNLOADS}")))
+    cached = filter(cache.is_intact, sorted(cache_dirs.store.root.glob(f"{NAME}-*/{_DOWNLOADS}")))
     options += [f"--setup-hook=cp -a {shlex.quote(str(downloads))}/. {archives}" for downloads in cached]
     if pins.system_packages:
         target = shlex.quote(str(folder / _DOWNLOADS))

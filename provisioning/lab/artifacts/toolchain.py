@@ -15,7 +15,7 @@ from clusterspec.provisioning.lab.artifacts.pins import BuildSettings, Pins, Too
 # The variables for downloads and caches, which the machine may set; any other GO* could change the result.
 _INHERITED_VARIABLES = ("GOPROXY", "GOMODCACHE", "GOPATH", "GONOPROXY")
 # The compiler and linker collect garbage only when they reach the memory limit. The output is unaffected.
-_COLLECTOR = {"GOGC": "off", "GOMEMLIMIT": "2500MiB"}
+_GC_SETTINGS = {"GOGC": "off", "GOMEMLIMIT": "2500MiB"}
 
 
 @dataclass(frozen=True, slots=True)
@@ -61,4 +61,4 @@ def environment(settings: BuildSettings, build_cache: Path) -> dict[str, str]:
     if not {"GOMODCACHE", "GOPATH"} & variables.keys():
         # Keep GOPATH inside the cache, so that removing the cache removes it too.
         variables["GOPATH"] = str(build_cache.with_name("go"))
-    return {**variables, **_COLLECTOR, **settings.environment, "GOCACHE": str(build_cache)}
+    return {**variables, **_GC_SETTINGS, **settings.environment, "GOCACHE": str(build_cache)}

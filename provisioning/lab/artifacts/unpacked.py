@@ -22,12 +22,12 @@ from clusterspec.provisioning.lab.artifacts import system as systems
 from clusterspec.provisioning.lab.artifacts.pins import DebianTree
 from clusterspec.provisioning.lab.artifacts.progress import State, Task
 
-_RECIPE = b"1"  # increase it when this module's output changes for the same inputs
+_CACHE_VERSION = b"1"  # increase it when this module's output changes for the same inputs
 
 
 def key(tree: DebianTree) -> str:
     """Return the cache key, a hash of the entry in pins.toml."""
-    return cache.key({"recipe": _RECIPE, "pin": json.dumps(asdict(tree), sort_keys=True).encode()})
+    return cache.key({"recipe": _CACHE_VERSION, "pin": json.dumps(asdict(tree), sort_keys=True).encode()})
 
 
 def build(tree: DebianTree, into: Path, log: Path, task: Task, system: Path = systems.HOST) -> None:

@@ -24,10 +24,12 @@ from clusterspec.provisioning.lab.images import staging
 from clusterspec.provisioning.lab.images.definitions import Image
 from clusterspec.provisioning.lab.images.staging import ImageSources
 
-_RECIPE = b"2"  # increase it when the output of this module or of `staging` changes for the same inputs
+_CACHE_VERSION = (
+    b"2"  # increase it when the output of this module or of `staging` changes for the same inputs
+)
 EPOCH = "1970-01-01T00:00:00Z"
-_TYPE = "application/vnd.oci.image."
-_BUFFER = 1 << 20
+_MEDIA_TYPE_PREFIX = "application/vnd.oci.image."
+_BUFFER_BYTES = 1 << 20
 _Descriptor = dict[str, Any]
 
 
@@ -42,7 +44,7 @@ def key(images: Sequence[Image], sources: ImageSources, versions: Mapping[str, s
     Only the Debian system has to exist yet. The other sources are identified by their folder names, which contain the
     hash of their inputs.
     """
-    inputs: dict[str, bytes] = {"recipe": _RECIPE, "system": _system_fingerprint(images, sources)}
+    inputs: dict[str, bytes] = {"recipe": _CACHE_VERSION, "system": _system_fingerprint(images, sources)}
     for image in images:
         inputs[image.name] = repr(
             (image, image.reference(versions), *_source_folder_names(image, sources))
@@ -84,14 +86,14 @@ def build(
 ) -> None:
     """Build every image; ``folder`` then contains only the archive, and ``log`` the size of each layer."""
     log.parent.mkdir(parents=True, exist_ok=True)
-    planned = staging.plan(images, sources)
+    copies_by_image = staging.plan(images, sources)
     layers: dict[str, list[_Descriptor]] = {}
     manifests: list[_Descriptor] = []
-    with log.open("w") as sizes, tarfile.TarFile(tar(folder), "w", copybufsize=_BUFFER) as archive:
+    with log.open("w") as size_log, tarfile.TarFile(tar(folder), "w", copybufsize=_BUFFER_BYTES) as archive:
         for image in images:
             task.report_state(State.BUILDING, image.name)
-            top_layer = _add_layer(archive, image, planned[image.name], folder)
-            sizes.write(f"{image.name}: {top_layer['size']} bytes\n")
+            top_layer = _add_layer(archive, image, copies_by_image[image.name], folder)
+            size_log.write(f"{image.name}: {top_layer['size']} bytes\n")
             layers[image.name] = [*(layers[image.base] if image.base else ()), top_layer]
             manifests.append(_add_manifest(archive, image, versions, layers[image.name]))
         _add_file(archive, "index.json", _json_stream({"schemaVersion": 2, "manifests": manifests}))
@@ -126,7 +128,7 @@ def _add_layer(
     staged, file = folder / "staged", folder / "layer.tar"
     staged.mkdir(mode=0o755)
     staging.stage(image, copies, staged)
-    with tarfile.TarFile(file, "w", format=tarfile.GNU_FORMAT, copybufsize=_BUFFER) as layer:
+    with tarfile.TarFile(file, "w", format=tarfile.GNU_FORMAT, copybufsize=_BUFFER_BYTES) as layer:
         layer.add(staged, ".", filter=_set_root_owner)
     shutil.rmtree(staged)
     with file.open("rb") as content:
@@ -161,7 +163,7 @@ def _add_manifest(
     }
     manifest = {
         "schemaVersion": 2,
-        "mediaType": f"{_TYPE}manifest.v1+json",
+        "mediaType": f"{_MEDIA_TYPE_PREFIX}manifest.v1+json",
         "config": _add_blob(archive, "config.v1+json", _json_stream(config)),
         "layers": layers,
     }
@@ -175,7 +177,7 @@ def _add_manifest(
 def _add_blob(archive: tarfile.TarFile, kind: str, content: io.BytesIO | io.BufferedReader) -> _Descriptor:
     digest = hashlib.file_digest(content, "sha256").hexdigest()
     size = _add_file(archive, f"blobs/sha256/{digest}", content)
-    return {"mediaType": _TYPE + kind, "digest": f"sha256:{digest}", "size": size}
+    return {"mediaType": _MEDIA_TYPE_PREFIX + kind, "digest": f"sha256:{digest}", "size": size}
 
 
 def _add_file(archive: tarfile.TarFile, path: str, content: IO[bytes]) -> int:

@@ -15,10 +15,10 @@ from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab.artifacts import system as systems
 from clusterspec.provisioning.lab.artifacts.system_path import SystemPath
 
-_ELF = b"\x7fELF"
-_HEAD = 8192  # bytes; the name of the loader follows the headers
+_ELF_MAGIC = b"\x7fELF"
+_HEADER_BYTES = 8192  # bytes; the name of the loader follows the headers
 _LOADER = re.compile(rb"/lib\w*/ld-linux[\w.-]+")
-_STATIC = ("statically linked", "not a dynamic executable")
+_STATIC_LDD_MESSAGES = ("statically linked", "not a dynamic executable")
 
 
 @functools.cache
@@ -28,12 +28,12 @@ def list_shared_libraries(program: Path, system: Path) -> tuple[SystemPath, ...]
     Plugins that the program loads at run time are not included. Raises UserError if a library is missing.
     """
     with program.open("rb") as file:
-        head = file.read(_HEAD)
-    if not head.startswith(_ELF):
+        head = file.read(_HEADER_BYTES)
+    if not head.startswith(_ELF_MAGIC):
         return ()
     ldd = systems.command(system, ["ldd", str(systems.path_in_system(system, program))])
     process = subprocess.run(ldd, capture_output=True, text=True, timeout=30, check=False)
-    if any(word in process.stdout + process.stderr for word in _STATIC):
+    if any(word in process.stdout + process.stderr for word in _STATIC_LDD_MESSAGES):
         # ldd also reports this for a position-independent program that needs the loader but no libraries.
         loader = _LOADER.search(head)
         return (SystemPath(loader[0].decode()),) if loader else ()

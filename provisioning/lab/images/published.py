@@ -16,10 +16,10 @@ from typing import TYPE_CHECKING, Any
 if TYPE_CHECKING:
     from pathlib import Path
 
-_TREE = "docker/registry/v2"
-_MANIFEST = "application/vnd.docker.distribution.manifest.v2+json"
-_CONFIG = "application/vnd.docker.container.image.v1+json"
-_LAYER = "application/vnd.docker.image.rootfs.diff.tar.gzip"
+_STORAGE_PREFIX = "docker/registry/v2"
+_MANIFEST_TYPE = "application/vnd.docker.distribution.manifest.v2+json"
+_CONFIG_TYPE = "application/vnd.docker.container.image.v1+json"
+_LAYER_TYPE = "application/vnd.docker.image.rootfs.diff.tar.gzip"
 
 
 def publish(folder: Path, name: str, tag: str, busybox: bytes) -> bool:
@@ -27,7 +27,7 @@ def publish(folder: Path, name: str, tag: str, busybox: bytes) -> bool:
 
     All images of a folder share the layer with BusyBox.
     """
-    repository = folder / _TREE / "repositories" / name
+    repository = folder / _STORAGE_PREFIX / "repositories" / name
     current = repository / "_manifests/tags" / tag / "current/link"
     if current.exists():
         return False
@@ -40,13 +40,13 @@ def publish(folder: Path, name: str, tag: str, busybox: bytes) -> bool:
         "history": [{"created": "1970-01-01T00:00:00Z"}] * len(layers),
         "created": "1970-01-01T00:00:00Z",
     }
-    blobs = [(_CONFIG, _json(config)), *((_LAYER, packed) for _plain, packed in layers)]
+    blobs = [(_CONFIG_TYPE, _json(config)), *((_LAYER_TYPE, packed) for _plain, packed in layers)]
     descriptors = [
         {"mediaType": kind, "size": len(blob), "digest": _add_repository_blob(folder, repository, blob)}
         for kind, blob in blobs
     ]
     manifest = _json(
-        {"schemaVersion": 2, "mediaType": _MANIFEST, "config": descriptors[0], "layers": descriptors[1:]}
+        {"schemaVersion": 2, "mediaType": _MANIFEST_TYPE, "config": descriptors[0], "layers": descriptors[1:]}
     )
     _tag_image(repository, tag, _store_blob(folder, manifest))
     return True
@@ -59,7 +59,7 @@ def copy(folder: Path, name: str, tag: str, layout: Path) -> None:
     def blob(digest: str) -> bytes:
         return (layout / "blobs" / digest.replace(":", "/")).read_bytes()
 
-    repository, manifest = folder / _TREE / "repositories" / name, blob(image["digest"])
+    repository, manifest = folder / _STORAGE_PREFIX / "repositories" / name, blob(image["digest"])
     content = json.loads(manifest)
     for descriptor in (content["config"], *content["layers"]):
         _add_repository_blob(folder, repository, blob(descriptor["digest"]))
@@ -95,7 +95,7 @@ def _add_repository_blob(folder: Path, repository: Path, blob: bytes) -> str:
 def _store_blob(folder: Path, blob: bytes) -> str:
     digest = _digest(blob)
     kind, _, hex_digest = digest.partition(":")
-    data = folder / _TREE / "blobs" / kind / hex_digest[:2] / hex_digest / "data"
+    data = folder / _STORAGE_PREFIX / "blobs" / kind / hex_digest[:2] / hex_digest / "data"
     data.parent.mkdir(parents=True, exist_ok=True)
     if not data.exists():
         data.write_bytes(blob)
