@@ -33,14 +33,14 @@ class ExistingProvider:
     """Connects to a cluster with the kubeconfig and the vantage points that the inventory declares."""
 
     def __init__(self, inventory: Inventory, options: Options | None = None) -> None:
-        self._inventory = inventory
+        self._described = inventory
         self._verified_identity = options.identity if options else ""
         self._inherited_kubeconfig = options.kubeconfig if options else None
 
     @property
     def inventory(self) -> Inventory:
         """The expected configuration of the cluster."""
-        return self._inventory
+        return self._described
 
     @property
     def capabilities(self) -> frozenset[str]:

@@ -307,15 +307,15 @@ def restore(file: Path, sha256: str | None = None, root: Path | None = None) -> 
     return saving.restore(file, CacheLayout(root or cache.default_root()).store, sha256)
 
 
-def program(module: GoModule, go: toolchain.Go, cache_dirs: CacheLayout, task: Task) -> Path:
-    """Return the folder with one Go module's programs, compiling them unless they are in the cache (`cache_dirs`)."""
+def program(module: GoModule, go: toolchain.Go, place: CacheLayout, task: Task) -> Path:
+    """Return the folder with one Go module's programs, compiling them unless they are in the cache (`place`)."""
 
     def make(folder: Path) -> None:
         gobuild.build(
-            module, go, folder, build_cache=cache_dirs.build_cache, log=cache_dirs.log(module.name), task=task
+            module, go, folder, build_cache=place.build_cache, log=place.log(module.name), task=task
         )
 
-    return obtain(module.name, gobuild.key(module, go), make, cache_dirs, task)
+    return obtain(module.name, gobuild.key(module, go), make, place, task)
 
 
 def _obtain_wheel_programs(wheel: Wheel, cache_dirs: CacheLayout, task: Task) -> Path:
