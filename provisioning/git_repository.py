@@ -1,4 +1,8 @@
-"""Authenticates to the platform's Git repository, and pushes and deletes test branches."""
+"""Authenticates to the platform's Git repository, and pushes and deletes test branches.
+
+The `vantage` argument is the environment in which git runs, such as the operator's workstation. It must share
+this machine's file system.
+"""
 
 from __future__ import annotations
 
@@ -16,24 +20,25 @@ from clusterspec.probes.vantage import Vantage
 from clusterspec.provisioning import credential_files
 
 KEY, KNOWN_HOSTS, TOKEN = "git-key", "git-known-hosts", "git-token"
-"""The credentials for the Git server."""
+"""The names of the inventory's credentials for the Git server."""
 PUSH = "git-push"
 """A separate key or token for pushes, because a deploy key may be read-only."""
-_AS_IS = "surrogateescape"
-_COMMIT = (
+_PRESERVE_INVALID_BYTES = "surrogateescape"
+_COMMIT_ARGUMENTS = (
     *("-c", "user.name=clusterspec", "-c", "user.email=clusterspec@localhost", "-c", "commit.gpgsign=false"),
     *("commit", "--quiet", "--allow-empty", "--message=Test of clusterspec"),
 )
 
 
 def remote(inventory: Inventory, api: Api, stack: ExitStack, *, pushes: bool = False) -> Remote:
-    """Return the repository with the inventory's login, whose files exist until the stack is closed.
+    """Return the repository's URL and credentials. Temporary credential files exist until `stack` is closed.
 
-    pushes: use the push credential, if there is one. An HTTP repository without credentials is assumed to be public.
+    If `pushes` is true and the inventory has a push credential, that credential is used. An HTTP repository
+    without credentials is assumed to be public.
 
     Raises:
-        LeftOut: the inventory has no [gitops], or no credential for the repository.
-        CannotObserve: the GitRepository or a credential cannot be read.
+        LeftOut: The inventory has no [gitops], or no credential for the repository.
+        CannotObserve: The Flux GitRepository or a credential cannot be read.
 
     """
     if inventory.gitops is None:
@@ -55,19 +60,19 @@ def remote(inventory: Inventory, api: Api, stack: ExitStack, *, pushes: bool = F
 
 
 def push(vantage: Vantage, remote: Remote, branch: str, files: Mapping[str, str]) -> str:
-    """Make a branch of one commit without a parent, with these files (path and text); return its hash.
+    """Push a branch that consists of a single commit, and return the commit's hash.
 
-    An existing branch is replaced. vantage: runs git, with the files of this machine. Raises CannotObserve.
+    `files` maps each path in the commit to its text. An existing branch is replaced. Raises CannotObserve.
     """
     with tempfile.TemporaryDirectory(prefix="clusterspec-") as folder:
         for path, text in files.items():
             file = Path(folder) / path
             file.parent.mkdir(parents=True, exist_ok=True)
             file.write_text(text, encoding="utf-8")
-        for args in (("init", "--quiet"), ("add", "--all"), _COMMIT):
+        for args in (("init", "--quiet"), ("add", "--all"), _COMMIT_ARGUMENTS):
             _run_git(vantage, remote, "-C", folder, *args)
-        target = f"+HEAD:refs/heads/{branch}"
-        _push(vantage, remote, folder, target)
+        refspec = f"+HEAD:refs/heads/{branch}"
+        _push(vantage, remote, folder, refspec)
         return _run_git(vantage, remote, "-C", folder, "rev-parse", "HEAD")
 
 
@@ -88,8 +93,12 @@ def edit(vantage: Vantage, remote: Remote, branch: str, path: str, change: Calla
         file = Path(clone, path).resolve()
         if not file.is_relative_to(Path(clone).resolve()) or not file.is_file():
             raise CannotObserve(f"{path} on {branch}", vantage.name, "the branch has no such file")
-        file.write_bytes(change(file.read_bytes().decode(errors=_AS_IS)).encode(errors=_AS_IS))
-        _run_git(vantage, remote, "-C", clone, *_COMMIT, "--all")
+        file.write_bytes(
+            change(file.read_bytes().decode(errors=_PRESERVE_INVALID_BYTES)).encode(
+                errors=_PRESERVE_INVALID_BYTES
+            )
+        )
+        _run_git(vantage, remote, "-C", clone, *_COMMIT_ARGUMENTS, "--all")
         _push(vantage, remote, clone, f"HEAD:refs/heads/{branch}")
 
 
@@ -120,8 +129,8 @@ def _find_repository_url(api: Api, namespace: str, name: str) -> str:
     raise CannotObserve(subject, api.vantage.name, reason)
 
 
-def _push(vantage: Vantage, remote: Remote, folder: str, target: str) -> None:
-    process = git.run(vantage, remote, "-C", folder, "push", "--quiet", remote.url, target, timeout=60.0)
+def _push(vantage: Vantage, remote: Remote, folder: str, refspec: str) -> None:
+    process = git.run(vantage, remote, "-C", folder, "push", "--quiet", remote.url, refspec, timeout=60.0)
     if process.returncode:
         raise CannotObserve(f"a branch of {remote.url}", vantage.name, git.get_error_message(process))
 

@@ -1,4 +1,4 @@
-"""Find the cluster as kubectl does. The redactor learns the secrets of the kubeconfig before the first request."""
+"""Find and load kubeconfig files as kubectl does, and register their secrets for redaction before any request."""
 
 from __future__ import annotations
 
@@ -28,11 +28,11 @@ __all__ = [
     "register_secrets",
 ]
 VARIABLE = "KUBECONFIG"
-_DEFAULT = "~/.kube/config"
-_SECRET = re.compile(r"(?i)(key-data|password|secret|token)$")
-_FILES = frozenset({"client-key", "tokenFile"})
-_VARIABLE = re.compile(r"(?i)(key|pass\w*|pwd|secret|token)$")
-_OPTION = re.compile(r"--[\w-]*(?:key|password|secret|token)[= ]([^\s-]\S+)")
+_DEFAULT_PATH = "~/.kube/config"
+_SECRET_KEY = re.compile(r"(?i)(key-data|password|secret|token)$")
+_SECRET_FILE_KEYS = frozenset({"client-key", "tokenFile"})
+_SECRET_VARIABLE = re.compile(r"(?i)(key|pass\w*|pwd|secret|token)$")
+_SECRET_OPTION = re.compile(r"--[\w-]*(?:key|password|secret|token)[= ]([^\s-]\S+)")
 
 
 def find(
@@ -41,15 +41,16 @@ def find(
     """Return a kubeconfig context. Its `path` keeps pointing to that cluster even if the files change.
 
     Args:
-        file: see `files`.
-        context: its name; None: the current one.
-        server: without `context`, prefer the last context with this API server to a current one with another.
+        file: The kubeconfig file or files; None for kubectl's default. See `files`.
+        context: The name of the context; None for the current context.
+        server: An API server URL, used only without `context`. If the current context points to a different
+            server, the last context with this URL is chosen, if there is one.
 
     Raises:
         UserError: there is no such file or context, or the file is not a kubeconfig.
 
     """
-    with _as_problem():
+    with _convert_to_user_error():
         contexts = Contexts(files(file) if isinstance(file, Path | str | None) else file)
         _register_secrets(contexts.users.values(), contexts.clusters.values())
         matching_names = contexts.find_by_server(server) if server and not context else []
@@ -59,17 +60,20 @@ def find(
 
 
 def files(given: Path | str | None = None, source: str = "--kubeconfig") -> tuple[Path, ...]:
-    """Return the files of a path, or of a list as in KUBECONFIG; None: those of KUBECONFIG, or else ~/.kube/config.
+    """Return the kubeconfig files that exist. As in kubectl, missing files in a list are ignored.
 
-    As for kubectl, a list may name files that do not exist. source: the setting that names them, for the message.
+    Args:
+        given: A path, or a list of paths in the format of $KUBECONFIG. None means $KUBECONFIG, or
+            ~/.kube/config if that variable is not set.
+        source: The option or setting that supplied the paths, for error messages.
 
     Raises:
-        UserError: none of them exists.
+        UserError: None of the files exists.
 
     """
     if not given and os.environ.get(VARIABLE):
         given, source = os.environ[VARIABLE], f"${VARIABLE}"
-    path_list = str(given or _DEFAULT)
+    path_list = str(given or _DEFAULT_PATH)
     paths = [path_list] if os.path.lexists(_expand_path(path_list)) else path_list.split(os.pathsep)
     candidates = [_expand_path(path) for path in paths if path]
     if existing_files := tuple(dict.fromkeys(filter(_is_file_or_pipe, candidates))):
@@ -95,14 +99,14 @@ def _expand_path(path: str) -> Path:
 
 
 def load_context(path: Path) -> Kubeconfig:
-    """Return the context behind a `Kubeconfig.path`, or the current one of another file. Raises UserError."""
-    with _as_problem():
+    """Return the context stored at a `Kubeconfig.path`, or an ordinary file's current context. Raises UserError."""
+    with _convert_to_user_error():
         return kubeconfig.load_context(path)
 
 
 def adopt_context(path: Path) -> Kubeconfig:
-    """Return the context behind the `Kubeconfig.path` of another process. Raises UserError if that has ended."""
-    with _as_problem():
+    """Load the context at another process's `Kubeconfig.path`. Raises UserError if that process has exited."""
+    with _convert_to_user_error():
         context = kubeconfig.load_from_process(path)
     _register_secrets([context.user], [context.cluster])
     return context
@@ -115,7 +119,7 @@ def register_secrets(path: Path) -> None:
         UserError: it is not a kubeconfig.
 
     """
-    with _as_problem():
+    with _convert_to_user_error():
         if kubeconfig.is_copy(path):
             context = kubeconfig.load_context(path)
             _register_secrets([context.user], [context.cluster])
@@ -130,7 +134,7 @@ def cluster_name(path: Path) -> str:
 
 
 @contextlib.contextmanager
-def _as_problem() -> Generator[None]:
+def _convert_to_user_error() -> Generator[None]:
     try:
         yield
     except Unusable as error:
@@ -138,7 +142,7 @@ def _as_problem() -> Generator[None]:
 
 
 def _register_secrets(users: Iterable[JsonObject], clusters: Iterable[JsonObject]) -> None:
-    # A malformed entry is reported when it is used; that of another context must not stop the run.
+    # Ignore malformed entries here. They are reported on use, and an unused one must not stop the run.
     for user in users:
         with contextlib.suppress(AttributeError, KeyError, OSError, TypeError, ValueError):
             for name, value in _find_secrets(user):
@@ -152,14 +156,14 @@ def _register_secrets(users: Iterable[JsonObject], clusters: Iterable[JsonObject
 
 def _find_secrets(user: JsonObject) -> Iterator[tuple[str, str]]:
     for name, value in (*user.items(), *part(user, "auth-provider", "config").items()):
-        if name in _FILES and Path(value).is_file():
+        if name in _SECRET_FILE_KEYS and Path(value).is_file():
             yield name, Path(value).read_text(encoding="utf-8", errors="replace")
-        elif value and _SECRET.search(name):
+        elif value and _SECRET_KEY.search(name):
             yield name, str(value)
             if name.endswith("-data"):
                 yield name, b64decode(value).decode(errors="replace")
     for variable in parts(user, "exec", "env"):
-        if _VARIABLE.search(variable["name"]):
+        if _SECRET_VARIABLE.search(variable["name"]):
             yield variable["name"], str(variable["value"])
-    for option in _OPTION.finditer(" ".join(map(str, parts(user, "exec", "args")))):
+    for option in _SECRET_OPTION.finditer(" ".join(map(str, parts(user, "exec", "args")))):
         yield "option", option[1]

@@ -1,4 +1,8 @@
-"""Follow each SSO login from the website to the identity provider and back to the callback."""
+"""Follow each SSO login from the website to the identity provider and back to the callback.
+
+No credentials are sent: the client (`Stranger`) is anonymous. An `Entrance` records where a website's URL sends
+that client to log in. Each check yields a `Finding` (failed), `Kept` (passed) or `Undecided` (not checked).
+"""
 
 from __future__ import annotations
 
@@ -53,7 +57,15 @@ _MAX_CONCURRENT_LOGINS = 8
 
 @dataclass(frozen=True, slots=True)
 class Way:
-    """The login flow from one URL. route: the URL's route. callback: the callback's response, if requested."""
+    """The result of following the login flow that starts at one URL.
+
+    Attributes:
+        entrance: The start URL and the login URL to which it leads.
+        route: The Ingress or route that serves the start URL.
+        results: The results of the checks of this flow.
+        callback: The response of the OIDC callback URL; None if that URL was not requested.
+
+    """
 
     entrance: Entrance
     route: Ref
@@ -62,7 +74,14 @@ class Way:
 
 
 def follow_logins(survey: Survey, starts: Mapping[str, Sequence[str]], down: Collection[str]) -> list[Way]:
-    """Follow the logins of the responding hosts. `starts` lists additional login paths by host."""
+    """Follow the logins of all hosts that respond over HTTPS.
+
+    Args:
+        survey: The hosts and their cached responses.
+        starts: Additional paths at which a login starts, by hostname.
+        down: The hostnames that are known to be unavailable, which are skipped.
+
+    """
     start_points = [
         (host, endpoint.url(path), route)
         for host in survey.hosts.values()
@@ -80,7 +99,7 @@ def follow_logins(survey: Survey, starts: Mapping[str, Sequence[str]], down: Col
 
 
 def create_anonymous_client(survey: Survey, host: PublishedHost) -> Stranger:
-    """Return an anonymous client at the vantage point used for a host."""
+    """Return an anonymous client that connects from the machine on which the host's DNS name was resolved."""
     return Stranger(survey.names[host.name].vantage, survey.visitor.roots, frozenset(survey.hosts))
 
 
@@ -91,7 +110,7 @@ def client_of(entrance: Entrance) -> Ref:
 
 
 def rejection(entrance: Entrance, reply: Reply) -> Finding:
-    """Return the finding of a provider's refusal."""
+    """Return the finding that the identity provider rejected an authorization request."""
     request = entrance.request
     sent = (f"redirect_uri={request.redirect_uri} scope={' '.join(request.scopes)}",) if request else ()
     message = f"{entrance.provider} rejects the login of {strip_query(entrance.url)} with {reply}"
@@ -164,7 +183,7 @@ def _check_provider(
 
 
 def _attach_login_path(entrance: Entrance, finding: Finding) -> Finding:
-    """Add both the website and the provider to a finding's path, because either may have changed."""
+    """Add the website and the provider to a finding's dependency path, because either may have changed."""
     sides = (Link(Ref("Host", "", name), OK) for name in dict.fromkeys((entrance.host, entrance.provider)))
     return replace(finding, path=(*sides, Link(finding.object, BROKEN, finding.reason)))
 
@@ -195,21 +214,26 @@ def _is_unreachable(response: Page | NetworkFailure) -> bool:
 def _check_callback(
     survey: Survey, entrance: Entrance, route: Ref, response: Page | NetworkFailure | None
 ) -> Iterator[Result]:
-    if not (address := _get_callback_url(entrance)):
+    if not (callback_url := _get_callback_url(entrance)):
         return
-    host = survey.hosts.get(host_of(address))
-    returns = f"the login of {entrance.host} returns to {address}"
-    if response is None and is_cluster_internal(host_of(address)):
+    host = survey.hosts.get(host_of(callback_url))
+    message_prefix = f"the login of {entrance.host} returns to {callback_url}"
+    if response is None and is_cluster_internal(host_of(callback_url)):
         yield Finding.of(
-            CALLBACK_NOT_SERVED, route, f"{returns}, which is not a public address", affects=(entrance.host,)
+            CALLBACK_NOT_SERVED,
+            route,
+            f"{message_prefix}, which is not a public address",
+            affects=(entrance.host,),
         )
     elif response is None or (host and not survey.answering(host)):
         yield Undecided(entrance.host, "the login callback is on a host that was not reached")
     elif _is_unreachable(response):
-        yield Finding.of(CALLBACK_NOT_SERVED, route, f"{returns}: {response}", affects=(entrance.host,))
+        yield Finding.of(
+            CALLBACK_NOT_SERVED, route, f"{message_prefix}: {response}", affects=(entrance.host,)
+        )
     elif isinstance(response, Page) and response.status == HTTPStatus.NOT_FOUND:
-        if host and host.path_for(urlsplit(address).path or "/"):
+        if host and host.path_for(urlsplit(callback_url).path or "/"):
             yield Undecided(entrance.host, "the login callback returns 404 without an authorization code")
         else:
-            message = f"{returns}, which no route serves: HTTP 404"
+            message = f"{message_prefix}, which no route serves: HTTP 404"
             yield Finding.of(CALLBACK_NOT_SERVED, route, message, affects=(entrance.host,))

@@ -1,4 +1,8 @@
-"""The first requests to a host: a DNS lookup, then a TLS handshake and one page per IP address."""
+"""The first requests to a host: a DNS lookup, then a TLS handshake and one page per IP address.
+
+The website checks evaluate these results. A visit is the attempt to load a page from one IP address. A vantage
+point is a machine or network from which requests are sent, such as the operator's workstation.
+"""
 
 from __future__ import annotations
 
@@ -32,7 +36,14 @@ _RETRY_SECONDS = 1.0
 
 @dataclass(frozen=True, slots=True)
 class Name:
-    """A host's DNS result at a vantage point. denied: the resolver reported that there is no record."""
+    """The result of resolving a hostname.
+
+    Attributes:
+        vantage: The vantage point at which the hostname was resolved.
+        addresses: The IP addresses; empty if the lookup failed.
+        denied: Whether the resolver reported that there is no record, as opposed to failing temporarily.
+
+    """
 
     vantage: Vantage
     addresses: tuple[str, ...]
@@ -44,11 +55,11 @@ class Visit:
     """The result of contacting one IP address of a host.
 
     Attributes:
-        endpoint: the address and port at which a browser ends up.
-        no_connection: why no port accepted a connection.
-        handshake: None without TLS.
-        answer: None if the host speaks no HTTP, or no path of it is known.
-        earlier: the failure of the first attempt, if this visit is a retry.
+        endpoint: The address and port that a browser uses after any redirect to HTTPS.
+        no_connection: The connection error, if no port accepted a connection.
+        handshake: The result of the TLS handshake; None without TLS.
+        answer: The HTTP response or error; None if the host serves no HTTP or has no known path.
+        earlier: The failure of the first attempt, if this visit is a retry.
 
     """
 
@@ -109,8 +120,8 @@ def has_route(vantage: Vantage, address: str) -> bool:
         script = '! command -v ip >/dev/null || ip route get "$1"'
         return ":" not in address or not vantage.run(("sh", "-c", script, "sh", address)).returncode
     try:
-        with vantage.dial_udp(address, HTTPS_PORT) as unsent:
-            source = str(unsent.getsockname()[0])
+        with vantage.dial_udp(address, HTTPS_PORT) as udp_socket:
+            source = str(udp_socket.getsockname()[0])
     except OSError:
         return False
     return ":" not in address or is_private(address) or not is_private(source.partition("%")[0])
@@ -129,7 +140,7 @@ def visit_all(
 ) -> Mapping[str, Visit]:
     """Visit each routable address of a host, retrying once on failure."""
 
-    def twice(address: str) -> Visit:
+    def visit_with_retry(address: str) -> Visit:
         first = visit(host, Endpoint(name.vantage, host.name, address, 0, tls=False), visitor, address_of)
         if first.failure is None:
             return first
@@ -137,20 +148,20 @@ def visit_all(
         return replace(visit(host, first.endpoint, visitor, address_of), earlier=first.failure)
 
     return map_concurrently(
-        twice, (address for address in name.addresses if has_route(name.vantage, address))
+        visit_with_retry, (address for address in name.addresses if has_route(name.vantage, address))
     )
 
 
 def visit(host: PublishedHost, at: Endpoint, visitor: Visitor, address_of: AddressOf) -> Visit:
     """Visit a host at an endpoint's address, using the first port that accepts a connection."""
     endpoints = [replace(at, port=port, tls=secure) for port, secure in _list_candidate_ports(host)]
-    refusals: list[NetworkFailure] = []
-    untrusted: Visit | None = None
+    connection_errors: list[NetworkFailure] = []
+    untrusted_visit: Visit | None = None
     for endpoint in endpoints:
         if not isinstance(
             connection := tcp.connect(at.vantage, at.address, endpoint.port, CONNECT_SECONDS), Connected
         ):
-            refusals.append(connection)
+            connection_errors.append(connection)
             continue
         attempt = _visit_at(host, endpoint, visitor, address_of)
         is_trusted = isinstance(attempt.handshake, Handshake) and attempt.handshake.verified
@@ -158,10 +169,14 @@ def visit(host: PublishedHost, at: Endpoint, visitor: Visitor, address_of: Addre
             return attempt
         if endpoint.tls:
             # A proxy shows its default certificate for a host that is meant to be plain HTTP.
-            untrusted = attempt
+            untrusted_visit = attempt
         else:
-            return untrusted if untrusted and _is_served(untrusted) and not _is_served(attempt) else attempt
-    return untrusted or Visit(endpoints[0], refusals[0])
+            return (
+                untrusted_visit
+                if untrusted_visit and _is_served(untrusted_visit) and not _is_served(attempt)
+                else attempt
+            )
+    return untrusted_visit or Visit(endpoints[0], connection_errors[0])
 
 
 def _is_served(attempt: Visit) -> bool:

@@ -20,11 +20,20 @@ if TYPE_CHECKING:
 BUILT_IN = "browser"
 """The built-in flow of every realm."""
 ALLOWED_ONLY = "browser for the allowed"
+"""The alias of the browser flow that admits only users with a required role."""
 
 
 @dataclass(frozen=True, slots=True)
 class Step:
-    """One step of a flow: an authenticator of Keycloak, or a subflow with steps (then `name` is its alias)."""
+    """One step of a login flow: a Keycloak authenticator or a subflow.
+
+    Attributes:
+        name: The authenticator's provider id, or the subflow's alias.
+        requirement: Keycloak's requirement level, such as "REQUIRED" or "ALTERNATIVE".
+        steps: The steps of a subflow; empty for an authenticator.
+        settings: The authenticator's configuration.
+
+    """
 
     name: str
     requirement: str
@@ -35,7 +44,7 @@ class Step:
 def allowed_only(role: str) -> tuple[Step, ...]:
     """Return the steps that admit only users with this role; others get an error message.
 
-    The check of the role follows both ways to authenticate, so that an existing session does not bypass it.
+    The role is checked after both cookie and password authentication, so an existing session cannot bypass it.
     """
     authentication = Step(
         "known to the realm",
@@ -82,25 +91,25 @@ def flows(keycloak: Keycloak) -> dict[str, JsonObject]:
 
 
 def executions(keycloak: Keycloak, alias: str) -> list[JsonObject]:
-    """Return the steps of a flow in order, each followed by its own steps, with "level". Raises OSError."""
+    """Return a flow's steps in depth-first order. The key "level" holds the nesting depth. Raises OSError."""
     path = f"/authentication/flows/{quote(alias, safe='')}/executions"
     return cast("list[JsonObject]", keycloak.call("GET", path))
 
 
-def _create_steps(keycloak: Keycloak, top: str, parent: str, steps: tuple[Step, ...]) -> None:
-    owner = f"/authentication/flows/{quote(parent, safe='')}/executions"
+def _create_steps(keycloak: Keycloak, top_level_alias: str, parent: str, steps: tuple[Step, ...]) -> None:
+    parent_path = f"/authentication/flows/{quote(parent, safe='')}/executions"
     for step in steps:
         if step.steps:
-            keycloak.call("POST", f"{owner}/flow", {"alias": step.name, "type": "basic-flow"})
-            _create_steps(keycloak, top, step.name, step.steps)
+            keycloak.call("POST", f"{parent_path}/flow", {"alias": step.name, "type": "basic-flow"})
+            _create_steps(keycloak, top_level_alias, step.name, step.steps)
         else:
-            keycloak.call("POST", f"{owner}/execution", {"provider": step.name})
+            keycloak.call("POST", f"{parent_path}/execution", {"provider": step.name})
         created_execution = next(
             execution
-            for execution in executions(keycloak, top)
+            for execution in executions(keycloak, top_level_alias)
             if _get_execution_name(execution) == step.name
         )
-        path = f"/authentication/flows/{quote(top, safe='')}/executions"
+        path = f"/authentication/flows/{quote(top_level_alias, safe='')}/executions"
         keycloak.call("PUT", path, {**created_execution, "requirement": step.requirement})
         if step.settings:
             config = {"alias": step.name, "config": dict(step.settings)}

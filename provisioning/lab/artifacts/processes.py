@@ -10,7 +10,7 @@ from pathlib import Path
 
 from clusterspec.inventory.problem import UserError
 
-_TAIL = 15  # lines of the log shown in an error
+_LOG_TAIL_LINES = 15  # lines of the log shown in an error
 _TICK = 1.0  # seconds
 
 
@@ -46,7 +46,8 @@ def run(
             command.wait()
             raise
     if code != 0:
-        # Skip enter.sh and the system folder, which do not identify the program.
+        # enter.sh is a wrapper that runs a program in another root file system. Skip it and its first argument, so
+        # that the error names the real program.
         words = argv[2:] if Path(argv[0]).name == "enter.sh" else argv
         raise UserError(
             f"{called or ' '.join(words[:2])} exited with status {code}:\n{tail(log)}", f"read {log}"
@@ -82,6 +83,6 @@ def output(argv: Sequence[str], environment: Mapping[str, str] | None = None, *,
     return process.stdout.strip()
 
 
-def tail(log: Path, lines: int = _TAIL) -> str:
+def tail(log: Path, lines: int = _LOG_TAIL_LINES) -> str:
     """The last lines of a log, indented."""
     return "\n".join("    " + line for line in log.read_text(errors="replace").splitlines()[-lines:])

@@ -1,4 +1,4 @@
-"""Save entries of the cache to one file, and restore them on another machine.
+"""Save build cache entries (programs for the local test cluster) to one file, and restore them on another machine.
 
 The file is a compressed tar with the entries' folders, each beginning with its manifest. A restored entry is compared
 with that manifest, which detects damage; a hash of the whole file, transferred separately, detects tampering.
@@ -21,7 +21,7 @@ from clusterspec.provisioning.lab.artifacts import cache
 
 _NAME = re.compile(r"[a-z][a-z0-9-]*")
 _KEY = re.compile(r"[0-9a-f]{64}")
-_LARGEST_MANIFEST = 64 << 20
+_MAX_MANIFEST_BYTES = 64 << 20
 
 
 def save(entries: Iterable[Path], file: Path) -> str:
@@ -66,7 +66,11 @@ def restore(file: Path, store: cache.Store, sha256: str | None = None) -> list[s
 
 def _restore_entry(archive: tarfile.TarFile, members: Iterator[tarfile.TarInfo], store: cache.Store) -> str:
     first = next(members)
-    if first.name.partition("/")[2] != cache.MANIFEST or not first.isreg() or first.size > _LARGEST_MANIFEST:
+    if (
+        first.name.partition("/")[2] != cache.MANIFEST
+        or not first.isreg()
+        or first.size > _MAX_MANIFEST_BYTES
+    ):
         raise ValueError(f"{first.name!r} is not the manifest of an artifact")
     try:
         manifest = json.load(archive.extractfile(first))  # pyright: ignore[reportArgumentType] - a regular file
@@ -88,7 +92,7 @@ def _restore_entry(archive: tarfile.TarFile, members: Iterator[tarfile.TarInfo],
 
 
 def _extract(archive: tarfile.TarFile, member: tarfile.TarInfo, folder: Path) -> None:
-    """Create one new file, folder or link, and never through a link."""
+    """Extract one file, folder or symlink. Paths that leave `folder` or pass through a symlink are rejected."""
     _, *parts = PurePosixPath(member.name).parts
     path = folder.resolve().joinpath(*parts)
     if not parts or ".." in parts or path.parent.resolve() != path.parent:

@@ -1,4 +1,9 @@
-"""Download the source of a pinned Go module and apply the lab's patches to a copy."""
+"""Download the source of a pinned Go module and apply the lab's patches to a copy.
+
+The lab is the local test cluster. pins.toml declares four kinds of patches: `without` deletes files, `instead`
+replaces files, `unimported` removes imports, and `edits` replaces text. A go.mod folder holds the go.mod and
+go.sum of a build, and `product` is the directory with the unmodified upstream source.
+"""
 
 from __future__ import annotations
 
@@ -28,7 +33,7 @@ def download_source(module: GoModule, go: Go, build_cache: Path) -> Path:
     # Without a line in go.sum, Go would ask a checksum server for the hash.
     if not any(line.startswith(line_prefix) for line in go_sum.read_text().splitlines()):
         raise UserError(f"{go_sum} has no hash of {module.module} {module.version}", "add the line")
-    # In the pinned folder Go would look for the changed copies, which do not exist yet.
+    # Use a temporary go.mod, because the real one refers to patched copies that do not exist yet.
     with TemporaryDirectory(prefix="go-sum-") as folder:
         Path(folder, "go.mod").write_text("module download\n")
         shutil.copyfile(go_sum, Path(folder, "go.sum"))
@@ -41,7 +46,7 @@ def download_source(module: GoModule, go: Go, build_cache: Path) -> Path:
 
 
 def lay_out(module: GoModule, go: Go, build_cache: Path, folder: Path) -> Path:
-    """Create ``folder`` as the module's go.mod folder, with all its changed modules."""
+    """Create ``folder`` as a build directory with the module's go.mod and a copy of every patched module."""
     for patched_module in module.changed:
         create_patched_copy(patched_module, download_source(patched_module, go, build_cache), folder)
     return folder
@@ -58,32 +63,32 @@ def create_patched_copy(module: GoModule, product: Path, folder: Path) -> Path:
         for name in ("go.mod", "go.sum"):
             (folder / name).unlink()
             (folder / name).symlink_to(module.folder / name)
-    copy = folder / module.copy
-    # Without modes: the files in Go's module cache are read-only.
-    shutil.copytree(product, copy, copy_function=shutil.copyfile, ignore=_NOT_COMPILED)
-    for parent, _, _ in os.walk(copy):
+    patched_source = folder / module.copy
+    # Do not copy permissions, because the files in Go's module cache are read-only.
+    shutil.copytree(product, patched_source, copy_function=shutil.copyfile, ignore=_NOT_COMPILED)
+    for parent, _, _ in os.walk(patched_source):
         Path(parent).chmod(0o755)
-    _apply_patches(module, copy)
+    _apply_patches(module, patched_source)
     return folder
 
 
-def _apply_patches(module: GoModule, copy: Path) -> None:
+def _apply_patches(module: GoModule, patched_source: Path) -> None:
     for pattern in module.without:
-        for path in _match_files(module, copy, pattern, "without"):
+        for path in _match_files(module, patched_source, pattern, "without"):
             path.unlink()
     for replaced, replacement in module.instead.items():
-        for path in _match_files(module, copy, replaced, "instead"):
+        for path in _match_files(module, patched_source, replaced, "instead"):
             shutil.copyfile(module.folder / replacement, path)
     for file, imports in module.unimported.items():
-        for path in _match_files(module, copy, file, "unimported"):
+        for path in _match_files(module, patched_source, file, "unimported"):
             path.write_text(_remove_imports(module, file, path.read_text(), imports))
     for edit in module.edits:
-        path = copy / edit.file
+        path = patched_source / edit.file
         path.write_text(_apply_edit(module, edit, path.read_text() if path.is_file() else ""))
 
 
-def _match_files(module: GoModule, copy: Path, pattern: str, key: str) -> list[Path]:
-    if not (matching_paths := sorted(copy.glob(pattern))):
+def _match_files(module: GoModule, patched_source: Path, pattern: str, key: str) -> list[Path]:
+    if not (matching_paths := sorted(patched_source.glob(pattern))):
         raise UserError(f"{module.module} {module.version} has no {pattern}", f"correct `{key}` in pins.toml")
     return matching_paths
 
@@ -119,7 +124,7 @@ def key(module: GoModule) -> str:
 
 def export(folders: Mapping[str, str], product: Path, into: Path) -> None:
     """Copy folders of a module's source; ``folders`` maps a path in it to a path below ``into``."""
-    for path, to in folders.items():
-        shutil.copytree(product / path, into / to, copy_function=shutil.copyfile)
+    for path, destination in folders.items():
+        shutil.copytree(product / path, into / destination, copy_function=shutil.copyfile)
     for path in into.rglob("*"):
         path.chmod(0o755 if path.is_dir() else 0o644)

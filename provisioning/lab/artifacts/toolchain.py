@@ -1,4 +1,4 @@
-"""Find the pinned Go toolchain, and run it so that only the pins determine the result."""
+"""Find the Go toolchain that pins.toml specifies, and isolate builds from the host's Go settings."""
 
 from __future__ import annotations
 
@@ -14,8 +14,8 @@ from clusterspec.provisioning.lab.artifacts.pins import BuildSettings, Pins, Too
 
 # The variables for downloads and caches, which the machine may set; any other GO* could change the result.
 _INHERITED_VARIABLES = ("GOPROXY", "GOMODCACHE", "GOPATH", "GONOPROXY")
-# Compiler and linker collect garbage only at the limit; this does not change the result.
-_COLLECTOR = {"GOGC": "off", "GOMEMLIMIT": "2500MiB"}
+# The compiler and linker collect garbage only when they reach the memory limit. The output is unaffected.
+_GC_SETTINGS = {"GOGC": "off", "GOMEMLIMIT": "2500MiB"}
 
 
 @dataclass(frozen=True, slots=True)
@@ -61,4 +61,4 @@ def environment(settings: BuildSettings, build_cache: Path) -> dict[str, str]:
     if not {"GOMODCACHE", "GOPATH"} & variables.keys():
         # Keep GOPATH inside the cache, so that removing the cache removes it too.
         variables["GOPATH"] = str(build_cache.with_name("go"))
-    return {**variables, **_COLLECTOR, **settings.environment, "GOCACHE": str(build_cache)}
+    return {**variables, **_GC_SETTINGS, **settings.environment, "GOCACHE": str(build_cache)}
