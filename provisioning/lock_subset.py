@@ -1,6 +1,8 @@
 """Prints the entries of requirements.lock that one level of `setup.sh` installs, with their hashes.
 
 `setup.sh` runs this file before it installs anything, so it imports only the standard library.
+
+A level selects how much is installed: "minimal" is for the minimal lab, and "unit" is for the unit tests.
 """
 
 from __future__ import annotations

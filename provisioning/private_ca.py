@@ -11,7 +11,13 @@ from clusterspec.inventory.problem import UserError
 
 @contextlib.contextmanager
 def trust_ca(ca_file: Path | None, setting: str = "cluster.ca_file") -> Generator[Path | None]:
-    """Yield the combined CA bundle, or None without a file. setting: where the user set it. Raises UserError."""
+    """Trust the CA during this block, and yield the path of the combined bundle. Raises UserError.
+
+    Args:
+        ca_file: The CA certificate file. If it is None, nothing changes and None is yielded.
+        setting: The inventory key or option that supplied the file, for error messages.
+
+    """
     if ca_file is None:
         yield None
         return

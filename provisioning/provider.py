@@ -1,4 +1,8 @@
-"""The interface and selection of target providers."""
+"""Defines the interface of providers and selects the provider for a test run.
+
+A provider builds or connects to the target, which is the cluster under test: an existing cluster, the lab (a test
+cluster on this machine), or a user's cluster that is rebuilt first.
+"""
 
 from __future__ import annotations
 
@@ -22,13 +26,16 @@ __all__ = ["Options", "Provider", "Residue", "UserError", "provider_for"]
 class Options:
     """The user's options for one run.
 
-    keep: do not destroy a built target after the run.
-    build: the label of this build's events.
-    listener: receives the events of a build.
-    rebuild: the command-line confirmation to rebuild the user's cluster; None to only attach.
-    identity: the cluster identity, if another process of this run has verified it. Attaching then needs no API call.
-    kubeconfig: that process's kubeconfig copy, which still reaches the cluster if the original files change.
-    obstacles: finds problems in a checkout's files that would make its rebuild fail.
+    Attributes:
+        keep: Whether to leave a newly built cluster running after the run.
+        build: The label that identifies this build in progress events.
+        listener: Receives the progress events of a build.
+        rebuild: The command-line confirmation to rebuild the user's cluster; None to only attach to it.
+        identity: The cluster's identity, if another process of this run has verified it. Attaching then needs no
+            API call.
+        kubeconfig: That process's copy of the kubeconfig, which still works if the original files change.
+        obstacles: Finds problems in a checkout's files that would make a rebuild fail.
+
     """
 
     keep: bool = False
@@ -76,7 +83,7 @@ class Provider(Protocol):
         ...
 
     def destroy(self) -> None:
-        """Remove everything that ``build`` made, except layer 00. Succeeds if there is nothing to remove."""
+        """Remove everything that ``build`` created, except the persistent keys. Succeeds if nothing exists."""
         ...
 
 
@@ -92,7 +99,7 @@ def provider_for(inventory: Inventory, options: Options) -> Provider:
     """Return the provider that the inventory names; nothing is checked yet.
 
     Raises:
-        UserError: the inventory only says how another platform of the lab is built.
+        UserError: the inventory is for building a standalone lab variant, and cannot be used for a test run.
 
     """
     if variant := variants.standalone(inventory.cluster.variants):

@@ -33,8 +33,14 @@ _SWITCHED = Timeouts(within=40.0)
 class Proxmox:
     """A Proxmox VE host. Every method raises UserError if an API request fails.
 
-    url: "https://HOST:PORT". host: its name in Proxmox. ids: the only machines that may be switched.
-    token: "USER@REALM!NAME=SECRET". roots: a PEM file; None for those of the system.
+    Attributes:
+        url: The API's base URL, "https://HOST:PORT".
+        host: The host's node name in Proxmox.
+        ids: The IDs of the only VMs that may be powered on or off.
+        token: The API token, "USER@REALM!NAME=SECRET".
+        roots: A PEM file with the CA certificates to trust, or None to use the system's CAs.
+        timeouts: How long to wait for a Proxmox task, and for the VM to reach the new state.
+
     """
 
     url: str

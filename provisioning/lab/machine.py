@@ -33,6 +33,7 @@ browsers run. At 16 times, a browser needs 45 s to load the Vault UI while the l
 _WEIGHT = 130
 """The equivalent cgroup v2 weight. There, the test run and its browsers (about 6 processes) share weight 100."""
 _DELEGATED_CONTROLLERS = ("cpu", "cpuset", "hugetlb", "io", "memory", "pids")
+# The environment variables that mark a process as belonging to a lab, and to one of its hosts.
 MARK = "CLUSTERSPEC_LAB"
 HOST_MARK = "CLUSTERSPEC_HOST"
 _EXIT_TIMEOUTS = Timeouts(within=30.0, every=0.02)

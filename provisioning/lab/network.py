@@ -1,7 +1,7 @@
-"""Create the namespaces, bridges, links, addresses, routes and kernel settings of a topology.
+"""Create the lab's virtual network: namespaces, bridges, links, addresses, routes and kernel settings.
 
-Every segment's bridge has a namespace of its own, and both ends of every link are created inside namespaces, so this
-machine gets no link, address, route or rule.
+Every segment's bridge has a namespace of its own, and both ends of every link are created inside namespaces, so
+this machine gets no link, address, route or rule.
 """
 
 from __future__ import annotations
@@ -83,7 +83,7 @@ def connect_host(lab: str, topology: Topology, host: Host) -> None:
     """Create a host's namespace, interfaces, addresses, routes and kernel settings."""
     netns = namespace(lab, host.name)
     _run_ip_batch([f"netns add {netns}"])
-    # First, because an interface gets the defaults of the moment when it is created.
+    # Apply the sysctls first, because an interface copies the defaults when it is created.
     settings = [*_HOST_SETTINGS, *(_NODE_SETTINGS if host.forwards else ())]
     if any(nic.ipv6 for nic in host.nics):
         settings += ["net.ipv6.conf.all.disable_ipv6=0", "net.ipv6.conf.default.disable_ipv6=0"]
@@ -109,6 +109,7 @@ def connect_host(lab: str, topology: Topology, host: Host) -> None:
             netns,
         )
     _run_ip_batch(["link set lo up", *map(_route_command, host.routes)], netns)
+    # `hides_behind` names the interface on which the host performs NAT.
     if host.hides_behind:
         run_in_namespace(netns, ["iptables-restore"], stdin=_MASQUERADE_RULES.format(card=host.hides_behind))
     for port in host.open_ports:

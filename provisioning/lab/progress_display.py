@@ -21,6 +21,7 @@ from clusterspec.redaction.redactor import Redactor
 def show_lab_progress(provider: LabProvider) -> Generator[Path]:
     """Show the provider's progress on standard error during this block, and yield the path of the detailed log."""
     total, is_running, redactor = len(provider.units()), bool(provider.generation()), Redactor()
+    # The stage counts finished bootstrap steps (units). The outlook estimates the remaining time.
     stage = Units("converging the running lab", 0.0, {}, total) if is_running else units.stage(total)
     outlook = Outlook(slowness=reference.slowness())
     outlook.guessed = is_running

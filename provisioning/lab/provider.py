@@ -1,4 +1,10 @@
-"""The provider that builds the lab, attaches to it and destroys it."""
+"""The provider that builds the lab, attaches to it and destroys it.
+
+The lab is a test cluster whose machines are Linux namespaces on this host. Its bootstrap consists of steps (units),
+grouped into Terraform root modules (layers). The first layer, layer 00, holds the keys that survive a rebuild.
+Artifacts are the cached programs and images that the lab runs. Variants are optional changes to the default lab,
+such as another CNI plugin.
+"""
 
 from __future__ import annotations
 
@@ -130,7 +136,7 @@ class LabProcesses:
 class LabProvider:
     """Builds the inventory's cluster in miniature on this machine.
 
-    A lock in layer 00 prevents two runs from building or destroying the same lab at once.
+    A lock file in the lab's persistent folder prevents two runs from building or destroying the same lab at once.
     """
 
     def __init__(self, inventory: Inventory, options: Options) -> None:
@@ -262,7 +268,7 @@ class LabProvider:
             raise
 
     def begin_rebuild(self, say: rehearsal.Say = rehearsal.discard_message) -> None:
-        """Destroy the running lab as an owner's cluster is destroyed: by saved plans of its layers."""
+        """Destroy the running lab with saved Terraform plans, like a real cluster. `say` receives progress messages."""
         self.attach()
         with self.open_rehearsal() as rebuild:
             rebuild.destroy(say)
@@ -300,9 +306,12 @@ class LabProvider:
     def _operations(
         self, pending_artifacts: artifacts.Artifacts | None = None, lacking: Lacking = no_missing_artifacts
     ) -> Operations:
-        """Prepare this machine for the layers, and check the graph of all units.
+        """Prepare this machine, validate the units' dependency graph, and return the operations that build the lab.
 
-        pending_artifacts: artifacts that are being built; otherwise all are obtained first.
+        Args:
+            pending_artifacts: The artifacts that are still being built. If None, all artifacts are obtained first.
+            lacking: Reports which of the artifacts that a unit needs are not ready yet.
+
         """
         self._check_variants()
         units = {unit.name: unit for batch in plan(self.units()) for unit in batch}
@@ -357,7 +366,7 @@ class LabProvider:
         if not self.generation():
             raise self.not_running_error()
         self._check_variants()
-        if not network.namespaces(self.name):  # its files outlast a boot of this machine
+        if not network.namespaces(self.name):  # after a reboot, only the lab's files remain
             raise self.not_running_error()
         deadlines.set_compensation(enabled=True)
         lab = self._lab()
@@ -409,6 +418,7 @@ class LabProvider:
             )
         lay_out = next(discovery.collect_from_variants("topology", self.variants), topology.from_inventory)
         lab = Lab(self.name, self.inventory, lay_out(self.inventory), self._artifacts)
+        # Record the current crash counts, so that earlier crashes are not counted as new failures.
         return replace(
             lab, forgiven={program_key: crashes for program_key, (crashes, _) in lab.crashes().items()}
         )

@@ -1,4 +1,4 @@
-"""Remove everything that labs have put on this machine: every lab, its layer 00 keys, and the cache.
+"""Remove everything that labs (local test clusters) have put on this machine, including their keys and the cache.
 
 The cache folder comes from an environment variable, so it could be a checkout or a symlink to a home directory.
 Therefore only entries that the cache demonstrably created are removed.
@@ -16,6 +16,7 @@ from clusterspec.provisioning.lab import sweep
 from clusterspec.provisioning.lab.artifacts import cache
 from clusterspec.provisioning.lab.lab import HOME
 
+# A store is a subfolder of the cache whose entries are named NAME-HASH.
 _STORES = re.compile(r"artifacts|corpus|variants")
 _MARKER = ".locks"
 """Every release creates this folder in a cache store before the first entry."""
@@ -62,7 +63,7 @@ def _find_cache_entries(root: Path) -> list[Path]:
     others = [entry for entry in entries if entry not in recognized]
     if recognized:
         return entries if all(_GENERIC_NAMES.fullmatch(entry.name) for entry in others) else recognized
-    # Without a lab, runs keep only how long their scenarios took.
+    # If no lab was ever built, the cache contains only the recorded scenario durations.
     only_durations = [entry.name for entry in others] == ["durations"]
     return others if only_durations and all(child.suffix == ".json" for child in _entries(others[0])) else []
 

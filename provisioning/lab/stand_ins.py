@@ -1,4 +1,9 @@
-"""The substitutes and simulators (`StandIn`) that the lab runs instead of the platform's real products."""
+"""The substitutes and simulators (`StandIn`) that the lab runs instead of the platform's real products.
+
+Reports list them, so that readers know which products were not really tested. Each entry gives what the lab runs,
+the product that it replaces, the reason, and a kind: another real product (PRODUCT), a different build of the same
+product (BUILD), or a simulator (IMITATION). Variants, the optional lab configurations, add and remove entries.
+"""
 
 from __future__ import annotations
 
@@ -146,7 +151,11 @@ def for_variants(variant_names: Sequence[str]) -> dict[str, tuple[str, str]]:
 
 
 def complete_run(run: Run, attached_variants: Sequence[str] | None) -> Run:
-    """Add the kind of each substitute. With variants, also add the substitutes that an attached run lacks."""
+    """Return a copy of a test run's record in which each substitute has its kind filled in.
+
+    A run that attached to the lab as an existing cluster does not know the lab's substitutes. For such a run, pass
+    the lab's variants as `attached_variants` to add them; otherwise pass None.
+    """
     entries = {} if attached_variants is None else for_variants(attached_variants)
     stand_ins = {name: StandIn(name, *entry) for name, entry in sorted(entries.items())}
     stand_ins |= {stand_in.name: stand_in for stand_in in run.stand_ins}

@@ -32,10 +32,19 @@ class Program:
 
 @dataclass(frozen=True, slots=True)
 class State:
-    """The state of a program; exits are counted since boot, at most the last 100.
+    """The state of a supervised program. Exits are counted since boot, up to the last 100.
 
-    `deaths` counts all exits, `crashes` only exit codes other than 0 and signals other than SIGTERM, which the
-    supervisor sends for a restart.
+    Attributes:
+        name: The program's name.
+        up: Whether the program is running.
+        wanted: Whether the supervisor is meant to keep the program running.
+        seconds: How long the program has been up or down.
+        pid: The process ID, or None if the program is down.
+        deaths: The number of exits for any reason.
+        crashes: The number of exits with a nonzero status, or by a signal other than SIGTERM, which a restart
+            sends.
+        last_exit: The exit status or signal of the last exit, as text; "" if there was none.
+
     """
 
     name: str
@@ -100,7 +109,7 @@ def send_command(root: Path, name: str, *flags: str) -> None:
 def states(root: Path, *, died: bool = False) -> tuple[State, ...]:
     """Return the state of every declared program; empty if the machine is off.
 
-    died: include only programs that have exited at least once.
+    If `died` is True, include only programs that have exited at least once.
     """
     service_folder = root / "run/service"
     if not (service_folder / ".s6-svscan").exists():
@@ -110,7 +119,7 @@ def states(root: Path, *, died: bool = False) -> tuple[State, ...]:
 
 
 def _has_died(folder: Path) -> bool:
-    """Return whether s6 has recorded an exit. Starts no process, because gates poll every program frequently."""
+    """Return whether s6 has recorded an exit. Only checks a file, because readiness checks call this often."""
     try:
         return (folder / "supervise/death_tally").stat().st_size > 0
     except FileNotFoundError:

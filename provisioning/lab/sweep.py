@@ -1,7 +1,7 @@
-"""Remove everything that a lab left on this machine, however it ended.
+"""Remove everything that a lab (a local test cluster) left on this machine, even after a crash.
 
-Every process, namespace, cgroup and file of a lab has the lab's name, so no record is needed. A sweep can be
-interrupted and repeated.
+Every process, namespace, cgroup and file of a lab carries the lab's name, so no record of them is needed. The
+cleanup (sweep) can be interrupted and repeated.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ from clusterspec.provisioning.lab.lab import HOME, WORKSPACE
 
 
 def sweep(lab: str) -> None:
-    """Remove everything of `lab` except layer 00.
+    """Remove the lab's processes, networks and files, except the keys that survive a rebuild.
 
     Raises:
         OSError: something could not be removed; the error has the path.

@@ -35,7 +35,7 @@ class Network:
 class Nic:
     """One interface of a host: `device` on segment `network` with `address` (without prefix length).
 
-    `ipv6`: an additional IPv6 address in a /64.
+    `ipv6` is an optional additional IPv6 address in a /64.
     """
 
     device: str
@@ -48,7 +48,7 @@ class Nic:
 class Route:
     """A static route: `to` is `default` or a network, `via` a next hop.
 
-    `advmss` in bytes: the largest TCP segment that the other side may send; 0 uses the interface's default.
+    `advmss` is the largest TCP segment, in bytes, that the other side may send; 0 uses the interface's default.
     """
 
     to: str
@@ -58,10 +58,19 @@ class Route:
 
 @dataclass(frozen=True, slots=True)
 class Host:
-    """One machine. `role`: a role of the inventory's nodes, or `gateway`, `vps`, `internet`, `parent`, `workstation`.
+    """One host in the lab's network.
 
-    `hides_behind`: the interface on which the host masquerades (NAT); it accepts no new connection there, except
-    on the TCP ports in `open_ports`. The role `router` is a gateway that runs programs.
+    Attributes:
+        name: The hostname.
+        role: A node role from the inventory, or `gateway`, `router` (a gateway that runs programs), `vps`,
+            `internet` (public clients and services), `parent` (the server of the parent DNS zones) or
+            `workstation`.
+        nics: The network interfaces.
+        routes: The static routes.
+        forwards: Whether IP forwarding is enabled.
+        hides_behind: The interface on which the host masquerades (NAT) and drops new incoming connections, if any.
+        open_ports: The TCP ports that accept connections on that interface nevertheless.
+
     """
 
     name: str

@@ -1,4 +1,9 @@
-"""Saves a rebuild plan (the agreement) and ties the user's confirmation to its exact content."""
+"""Saves a rebuild plan (the agreement) and ties the user's confirmation to its exact content.
+
+A layer is a Terraform root module. The rebuild destroys the ephemeral layers and must not change the persistent
+ones. The `Site` holds the layers, the Git checkout and the other rebuild settings. The agreement is stored next to
+the journal, the on-disk log of one rebuild.
+"""
 
 from __future__ import annotations
 
@@ -41,11 +46,15 @@ _STORES = {"etcd": "etcd: every object that is not in Git", "vault": "Vault: eve
 
 @dataclass(frozen=True, slots=True)
 class Agreement:
-    """A rebuild plan, which the user confirms by the SHA-256 of its file.
+    """A rebuild plan that the user reviews and confirms.
 
-    content: the cluster name and identity, the commit, the fingerprints of persistent layers, the reported data loss
-    and obstacles, and each ephemeral layer's state, plan digest and deletions. A two-command rebuild has no layers
-    and adds the entries from `terms`.
+    Attributes:
+        digest: The SHA-256 of the agreement file. The user confirms the plan by passing this value.
+        content: The cluster's name and identity, the Git commit, the fingerprints of the persistent layers, the
+            expected data loss, the problems found in the checkout, and each ephemeral layer's state hash, plan hash
+            and deletions. A rebuild with the user's own destroy command has no layers, and has the entries
+            described in `terms.Terms` as well.
+
     """
 
     digest: str

@@ -1,4 +1,9 @@
-"""Checks that a rebuilt cluster is new and has all the GitOps resources of the old cluster."""
+"""Checks that a rebuilt cluster is new and has all the GitOps resources of the old cluster.
+
+These checks apply when `clusterspec rebuild` uses the user's own destroy command. They compare the cluster with the
+`Agreement`, the plan that the user confirmed. Its "delivered" entry lists the Flux and Argo CD resources that were
+ready before the destroy.
+"""
 
 from __future__ import annotations
 
@@ -41,7 +46,11 @@ def _is_ready(item: JsonObject) -> bool:
 
 
 def wait_for_new_cluster(site: Site, journal: Journal, agreed: Agreement) -> str:
-    """Wait for the nodes; return the identity. Raises UserError, also for a cluster from before the rebuild."""
+    """Wait until the nodes are Ready, and return the identity of their cluster.
+
+    Raises UserError if the nodes do not become Ready, or if they belong to another cluster that predates the
+    rebuild.
+    """
     identity = live.wait_for_nodes(site.inventory, at_least=min(agreed.content["nodes"], 1))
     if identity != agreed.content["identity"]:
         refuse_an_older_cluster(site, journal)

@@ -46,7 +46,16 @@ _HOST = re.compile(r"[a-z0-9_][a-z0-9_.-]*|[0-9a-f:]+")
 
 @dataclass(frozen=True, slots=True)
 class Backend:
-    """A Terraform root's backend. folder: relative to the checkout. hosts: includes "" for an unparsable address."""
+    """The state backend of one Terraform root module.
+
+    Attributes:
+        folder: The module's folder, relative to the checkout.
+        type: The backend type, such as "s3" or "local".
+        workspace: The selected Terraform workspace.
+        hosts: The hosts that the backend connects to. An address that cannot be parsed appears as "".
+        settings: The backend configuration that `init` recorded, which may contain secrets.
+
+    """
 
     folder: str
     type: str

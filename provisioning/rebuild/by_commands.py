@@ -1,4 +1,9 @@
-"""Starts or resumes a two-command rebuild."""
+"""Starts or resumes a two-command rebuild, which runs the user's destroy command and bootstrap command.
+
+The bootstrap command is called the procedure. Before anything runs, the user confirms an `Agreement`: a saved plan
+whose content (the terms) names the cluster, the commands and the data that will be lost. The `Journal` records the
+progress on disk, so that an interrupted rebuild can resume.
+"""
 
 from __future__ import annotations
 
@@ -26,7 +31,15 @@ from clusterspec.provisioning.rebuild.site import Site
 def begin(
     rebuild_site: Site, consent: Consent, agrees: Callable[[Agreement], bool], obstacles: Obstacles | None
 ) -> Run:
-    """Return a rebuild that may begin, or continue. Raises as `start.rebuild`."""
+    """Return a confirmed rebuild that is ready to start or resume. Raises UserError if it is not allowed.
+
+    Args:
+        rebuild_site: The resolved `[rebuild]` settings.
+        consent: The confirmation options from the command line.
+        agrees: Shows a plan to the user and returns whether the user accepts it.
+        obstacles: Finds problems in the checkout's files that would make the rebuild fail.
+
+    """
     if consent.resume and not _was_only_agreed(rebuild_site, consent):
         return _resume_rebuild(rebuild_site, consent, agrees)
     if interrupted := journal.find_unconverged(rebuild_site.name):
@@ -103,7 +116,10 @@ def _resume_rebuild(rebuild_site: Site, consent: Consent, agrees: Callable[[Agre
 
 
 def _correct_journal(record: Journal, present: str, *, again: bool) -> None:
-    """Update the journal's destroy phases to match the reachable cluster."""
+    """Update the journal's destroy phases to match the result of `_identify_cluster`.
+
+    `again` is True if the destroy command is about to run again. The "residue" phase checks for leftover resources.
+    """
     for phase in (teardown.PHASE, "residue"):
         if present == "by hand" and not record.done(phase):
             record.write("done", phase=phase, seconds=0.0)
@@ -114,7 +130,11 @@ def _correct_journal(record: Journal, present: str, *, again: bool) -> None:
 def _identify_cluster(
     rebuild_site: Site, interrupted: Journal, consent: Consent
 ) -> Literal["old", "by hand", ""]:
-    """Identify the cluster that is reachable before the procedure starts. Raises Refusal for an unrelated cluster."""
+    """Determine which cluster the kubeconfig reaches. Raises Refusal for an unrelated cluster.
+
+    Returns "old" for the cluster that is to be destroyed, "by hand" for a replacement that the user built manually,
+    and "" if no cluster responds or the procedure has already started.
+    """
     old = agreement.load_agreement(interrupted).content["identity"]
     if rebuild_site.inventory.cluster.identity not in {
         old,
@@ -148,7 +168,10 @@ def _renew_agreement(
     *,
     destroys: bool,
 ) -> str:
-    """Return the hash of a new agreement. destroys: the old cluster is still reachable and must be destroyed."""
+    """Save a new plan for the remaining steps, have the user confirm it, and return its hash.
+
+    `destroys` is True if the old cluster is still reachable and must be destroyed.
+    """
     if destroys:
         # Keep the original expectations, because a partly destroyed cluster has fewer nodes and resources.
         before, current_terms = (

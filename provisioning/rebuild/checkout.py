@@ -21,15 +21,22 @@ _UPSTREAM = "@{upstream}"
 
 @dataclass(frozen=True, slots=True)
 class Checkout:
-    """A Git checkout with an upstream branch. environment: without variables that name another repository."""
+    """A Git checkout with an upstream branch.
+
+    Attributes:
+        root: The checkout's folder.
+        environment: The environment for Git commands, without variables such as GIT_DIR that select another
+            repository.
+
+    """
 
     root: Path
     environment: Mapping[str, str]
 
     def require_pushed_commit(self) -> str:
-        """Return the commit.
+        """Return the hash of HEAD.
 
-        Raises UserError unless nothing is uncommitted and the upstream branch is at this commit.
+        Raises UserError if there are uncommitted files, or if HEAD differs from the upstream branch.
         """
         if self._git("status", "--porcelain"):
             raise UserError(
@@ -46,11 +53,13 @@ class Checkout:
         return local_commit
 
     def remote(self) -> str:
-        """The address of the upstream branch's repository, perhaps with a login. Raises UserError."""
+        """Return the URL of the upstream repository, which may contain credentials. Raises UserError."""
         return self._git("ls-remote", "--get-url")
 
     def follow(self) -> list[str]:
-        """Fast-forward over the commits of Flux' provider, up to the first other commit; return their subjects.
+        """Fast-forward over the commits that Flux's Terraform provider pushed, and return their subjects.
+
+        The merge stops before the first commit of any other kind.
 
         Raises:
             UserError: the fetch failed, or the branches have diverged.

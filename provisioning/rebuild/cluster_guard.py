@@ -1,4 +1,9 @@
-"""Decides which cluster a rebuild's commands may reach: first the old one, then none, then the new one."""
+"""Decides which cluster a rebuild's commands may reach: first the old one, then none, then the new one.
+
+Before each command, the guard checks the kubeconfig contexts that the command would use. A cluster's identity is
+the UID of its kube-system namespace. The journal, the on-disk log of the rebuild, shows which cluster to expect:
+its "procedure" phase runs the user's bootstrap command, and its "converge" phase waits for the new nodes.
+"""
 
 from __future__ import annotations
 
@@ -34,7 +39,15 @@ _CONTEXTS = "contexts"
 
 @dataclass(frozen=True, slots=True)
 class ClusterGuard:
-    """The guard of one rebuild. journal: None while the rebuild is planned."""
+    """Prevents the commands of one rebuild from running against the wrong cluster.
+
+    Attributes:
+        inventory: The description of the cluster that is being rebuilt.
+        environment: The environment variables of the user's commands.
+        root: The checkout in which the commands run.
+        journal: The rebuild's journal, or None while the rebuild is only being planned.
+
+    """
 
     inventory: Inventory
     environment: Mapping[str, str]
@@ -43,7 +56,15 @@ class ClusterGuard:
 
     @contextlib.contextmanager
     def protect(self, words: Sequence[str] = (), *, builds: bool = False) -> Generator[Mapping[str, str]]:
-        """Check the cluster, and yield the environment for one command. Raises WrongCluster."""
+        """Check the cluster, and yield the environment for one command. Raises WrongCluster.
+
+        If the kubeconfig also has other contexts, the command gets a private copy with only the allowed ones.
+
+        Args:
+            words: The command and its arguments.
+            builds: Whether this is the bootstrap command, which creates the new cluster.
+
+        """
         command, identities = Command(words, self.environment, self.root), self._create_identities()
         files = command.resolve_paths()
         checked = self._check_contexts(command, identities, built_by_hand=False)
@@ -158,6 +179,7 @@ class ClusterGuard:
         )
 
     def _find_objection(self, context: Kubeconfig, identities: Identities, *, built_by_hand: bool) -> str:
+        """Return why commands must not use this context, or "" if they may use it."""
         identity, journal = identities.query(context), self.journal
         if identity == self._get_expected_identity():
             return ""
@@ -177,7 +199,7 @@ class ClusterGuard:
         return f"leads to the cluster {identity}, which is older than this rebuild" if is_older else ""
 
     def _may_be_down(self, context: Kubeconfig, error: CannotObserve) -> bool:
-        """Whether a context without an identity can be that of the destroyed or half-built cluster."""
+        """Return whether a context whose cluster cannot be identified may belong to the cluster being rebuilt."""
         if self.journal is None:
             return False
         servers = self._get_recorded("servers") or [

@@ -1,4 +1,4 @@
-"""Runs a destroy or build command so that the journal records it even if this process is killed."""
+"""Runs a rebuild's destroy or bootstrap command, and saves its exit status even if this process is killed."""
 
 from __future__ import annotations
 
@@ -14,8 +14,8 @@ from clusterspec.provisioning.rebuild.journal import Journal
 from clusterspec.provisioning.rebuild.site import Site
 from clusterspec.provisioning.rebuild.watch import CommandExit, Limits
 
-# This wrapper waits for a line on the pipe $1, survives interrupts and this process, and writes the exit status to
-# $0.
+# This shell wrapper starts the command only after it reads a line from the pipe $1, so the process is recorded in the
+# journal first. It survives SIGINT and the exit of this process, and writes the exit status to the file $0.
 _GATED = (
     'read -r _ < "$1" || exit; shift; trap : INT; "$@"; status=$?; umask 77; '
     'echo $status > "$0.new"; mv "$0.new" "$0"; exit $status'
@@ -30,7 +30,17 @@ def run(
     limits: Limits,
     begins: Callable[[], None] = lambda: None,
 ) -> CommandExit:
-    """Run a command with output to the log. begins: called just before. Raises WrongCluster, or as `watch.run`."""
+    """Run a command and return how it exited. Raises WrongCluster, and the errors of `watch.run`.
+
+    Args:
+        site: The resolved `[rebuild]` settings.
+        journal: The rebuild's on-disk log, which records the command's process group.
+        command: The command and its arguments.
+        log: The file that receives the command's output.
+        limits: The command's timeouts.
+        begins: Called immediately before the command starts.
+
+    """
     file = log.with_suffix(".status")
     read_fd, write_fd = os.pipe()
 
@@ -69,7 +79,7 @@ def status(log: Path) -> int | None:
 
 
 def fingerprint(site: Site, salt: str) -> str:
-    """Hash all settings that determine the two commands and the checks around them."""
+    """Hash all settings that determine the destroy and bootstrap commands and the checks around them."""
     rebuild = site.rebuild
     settings = (
         *(salt, str(site.checkout.root), rebuild.destroy, rebuild.procedure, rebuild.environment),

@@ -16,9 +16,13 @@ NAMESPACE, DEFINITION = "namespace", "definition of a kind"
 
 @dataclass(frozen=True, slots=True)
 class Effect:
-    """The effect of a deletion.
+    """The data loss that deleting a resource causes.
 
-    what: the kind of valuable resource lost, or "". why: the explanation. judged: False if the effect is unknown.
+    Attributes:
+        what: The category of what is lost, such as "disk" or "namespace"; "" if no loss is known.
+        why: An explanation for the user; may be empty.
+        judged: False if the effect could not be determined.
+
     """
 
     what: str = ""
@@ -58,7 +62,7 @@ _DESTRUCTIVE_FLAG = re.compile(
 
 
 def classify_deletion(resource_type: str, before: JsonObject) -> Effect:
-    """Return what is lost with a resource that has these attributes."""
+    """Return what deleting a resource destroys. `before` holds the resource's current attributes from the plan."""
     name = valuables.without_version(resource_type)
     # siderolabs/terraform-provider-talos, docs/resources/machine_configuration_apply.md, 6d1a91c
     if _get_block(before, "on_destroy").get("reset") is True:

@@ -1,6 +1,8 @@
-"""Finds the dependencies of a two-command rebuild: Terraform states, Git servers and backup storage.
+"""Finds what a rebuild depends on: Terraform states, Git servers and backup storage.
 
-Each must be outside the cluster. `rebuild.outside` resolves uncertain cases but cannot override an in-cluster one.
+This check applies when the user's own command destroys the cluster. Each dependency must be hosted outside the
+cluster, or the destroy would delete it. If a location is uncertain ("doubt"), the user can list the dependency in
+the inventory's `rebuild.outside`. That setting has no effect on a dependency known to be inside the cluster.
 """
 
 from __future__ import annotations
@@ -35,7 +37,14 @@ _REQUIRED_KINDS = (
 
 @dataclass(frozen=True, slots=True)
 class Dependency:
-    """A dependency of the rebuild. what: the subject for messages. name: its name in `rebuild.outside`."""
+    """Something that must survive the destroy for the rebuild to succeed.
+
+    Attributes:
+        what: A description for messages, such as "the checkout's Git server".
+        name: The name under which the user can list the dependency in `rebuild.outside`.
+        place: Whether the dependency is inside or outside the cluster, with the evidence.
+
+    """
 
     what: str
     name: str
@@ -146,14 +155,14 @@ def _locate_address(
 
 def _locate_backup_store(address_map: AddressMap, backup: Backup) -> Iterator[Dependency]:
     store, name = stores.locate_store(address_map.snapshot, backup), str(backup.plan)
-    if store.is_snapshot:  # it has no store; the table of losses does not count it
+    if store.is_snapshot:  # a volume snapshot has no backup storage to locate
         return
     subject = f"the backup store of the {backup.plan}"
     if servers := (*store.services, *store.nodes):
         side = "doubt" if backup.guess else "inside"
         yield Dependency(subject, name, Place(side, f"is the {servers[0]}"))
     elif store.is_on_node or store.claims:
-        # Either may be a mount of another machine.
+        # A node's folder or a PVC may be backed by a mount from another machine.
         where = f"is the {store.claims[0]}" if store.claims else "is a folder of a node"
         yield Dependency(subject, name, Place("doubt", where))
     elif store.hosts:

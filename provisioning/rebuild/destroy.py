@@ -1,4 +1,8 @@
-"""Destroys a Terraform layer with plans that contain only confirmed deletions."""
+"""Destroys one layer (a Terraform root module) of a rebuild, deleting only what the user confirmed.
+
+Some resources only run a cleanup command when they are destroyed. If that command fails and the layer's `forgets`
+setting lists the resource, the resource is forgotten (`terraform state rm`) and the destroy is retried.
+"""
 
 from __future__ import annotations
 
@@ -23,7 +27,17 @@ from clusterspec.provisioning.rebuild.watch import Limits
 
 @dataclass(frozen=True, slots=True)
 class Destroy:
-    """The destroy of one rebuild. build: the label of its events."""
+    """Destroys the layers of one rebuild.
+
+    Attributes:
+        site: The resolved `[rebuild]` settings.
+        journal: The on-disk log of the rebuild's progress.
+        agreement: The plan that the user confirmed.
+        limits: The timeouts for each `apply`.
+        listener: Receives a progress event for each resource.
+        build: The label that identifies this rebuild in progress events.
+
+    """
 
     site: Site
     journal: Journal
@@ -33,7 +47,11 @@ class Destroy:
     build: str
 
     def layer(self, layer: Layer) -> str:
-        """Apply the saved plan, or a new one after an interruption, `state rm` or refresh. Raises UserError."""
+        """Destroy a layer and return a summary. Raises UserError.
+
+        The saved plan is applied if it is still valid. After an interruption or a `state rm`, or if the layer needs
+        a refresh, a new plan is created and validated.
+        """
         if not self.journal.applied:
             self._rehearse(layer)
         # Each unsuccessful iteration removes at least one resource from the state.
@@ -123,9 +141,10 @@ class Destroy:
             self.listener.finished(expected if event.unit in forgotten else event)
 
     def _may_forget(self, layer: Layer) -> bool:
-        """Whether a failed cleanup can be ignored.
+        """Return whether a failed cleanup command can be ignored.
 
-        If the API was down, only the hypervisor can reveal leftover volumes.
+        If the Kubernetes API was down, the cleanup may have left volumes behind. Ignoring the failure then requires
+        `rebuild.residue.volumes`, the user's command that finds leftover volumes on the hypervisor.
         """
         apply_entries = (entry for entry in self.journal.entries if entry["what"] == f"{APPLIES}{layer.name}")
         return (

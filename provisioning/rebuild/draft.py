@@ -1,4 +1,8 @@
-"""A draft of `[rebuild]`, from the checkout and from the plans of its layers."""
+"""Generates a draft of the inventory's `[rebuild]` section from a checkout and its Terraform plans.
+
+Each folder with a Terraform state becomes a layer. A rebuild destroys the ephemeral layers and keeps the persistent
+ones. It then runs the procedure, which is the user's bootstrap script.
+"""
 
 from __future__ import annotations
 
@@ -36,11 +40,13 @@ Change = Mapping[str, Any]
 
 
 def draft(root: Path, ephemeral: Sequence[str], known: Rebuild | None = None) -> str:
-    """Return the section as TOML. Nothing is applied, and no state changes.
+    """Return the `[rebuild]` section as TOML, without applying anything or changing any state.
 
-    ephemeral: the folders of the layers that a rebuild destroys, or their last parts. Only these are planned: a plan
-    runs external programs, which may replace the credentials of a persistent layer. known: the present section, whose
-    commands are kept.
+    Args:
+        root: The checkout's folder.
+        ephemeral: The folders of the layers to destroy; trailing path components are enough. Only these layers are
+            planned, because a plan runs external programs that may replace a persistent layer's credentials.
+        known: The existing `[rebuild]` section, if any. Its commands are kept.
 
     Raises:
         UserError: the layers are not named, or a plan fails.
@@ -138,7 +144,7 @@ def _format_header(rebuild: Rebuild) -> Iterator[str]:
 
 
 def _plan_layer(tool: Tool, layer: Layer, file: Path, deleted: list[Change]) -> list[str]:
-    """Return the keys of an ephemeral layer, and add what it deletes to the list."""
+    """Return the TOML lines for an ephemeral layer, and append its planned deletions to `deleted`."""
     if layer.state().empty:
         raise UserError(f"the layer {layer.name} has no resources", "draft while the cluster runs")
     tool.plan_destroy(layer, file)
@@ -180,7 +186,7 @@ def machines(deleted: Sequence[Change]) -> list[str]:
 
 
 def globs(addresses: Iterable[str]) -> list[str]:
-    """One pattern for all instances of a resource, and for those of its modules."""
+    """Replace each resource or module index in Terraform addresses with `[*]`, and return the unique patterns."""
     return sorted({_INDEX.sub("[*]", address) for address in addresses})
 
 

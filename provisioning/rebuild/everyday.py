@@ -41,9 +41,13 @@ _INDEX = re.compile(r'\[(?:\d+|"(?:[^"\\]|\\.)*")\]')
 class Loss:
     """A resource that the plan destroys in whole or in part.
 
-    what: such as "machine", "disk", "key", "namespace" or "protected resource"; "" for anything else.
-    action: such as "is replaced", "is deleted" or "loses a disk". why: "" if the plan does not say.
-    judged: False if it is not known what is lost.
+    Attributes:
+        address: The resource's Terraform address.
+        what: Its category, such as "machine", "disk", "key", "namespace" or "protected resource"; otherwise "".
+        action: What happens to the resource, such as "is replaced", "is deleted" or "loses a disk".
+        why: The reason for the action; "" if the plan gives none.
+        judged: False if the data loss could not be determined.
+
     """
 
     address: str
@@ -57,7 +61,11 @@ class Loss:
 class PlanEvaluation:
     """The result of checking a plan.
 
-    changes: the number of changed resources. doubts: why it may do more than shown.
+    Attributes:
+        changes: The number of changed resources.
+        losses: The resources that the plan destroys in whole or in part.
+        doubts: The reasons why applying the plan may do more than the plan shows.
+
     """
 
     changes: int
@@ -86,7 +94,14 @@ def load(file: Path) -> JsonObject:
 def evaluate_plan(
     plan: JsonObject, protected: Sequence[str] = (), machines: Sequence[str] = ()
 ) -> PlanEvaluation:
-    """Return what a plan destroys. protected, machines: globs of addresses that count whatever their type."""
+    """Return what a plan destroys.
+
+    Args:
+        plan: The parsed output of `terraform show -json`.
+        protected: Glob patterns of addresses to treat as protected resources, regardless of their type.
+        machines: Glob patterns of addresses to treat as machines, regardless of their type.
+
+    """
     doubts = list(_list_doubts(plan))
     losses: list[Loss] = []
     changes = 0

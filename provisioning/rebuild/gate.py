@@ -2,6 +2,8 @@
 
 The plan is the JSON of `tofu show -json` or `terraform show -json`, format 1.x:
 https://developer.hashicorp.com/terraform/internals/json-format. OpenTofu's has no `complete`.
+
+A layer is a Terraform root module listed in the inventory's `[rebuild]`. Persistent layers must survive a rebuild.
 """
 
 from __future__ import annotations
@@ -39,7 +41,13 @@ class Refused(UserError):
 
 @dataclass(frozen=True, slots=True, order=True)
 class Deletion:
-    """One resource that a plan deletes. id: the beginning of the SHA-256 of its id, as an id may be a secret."""
+    """One resource that a plan deletes.
+
+    Attributes:
+        address: The resource's Terraform address.
+        id: A truncated SHA-256 of the resource's ID. The ID is hashed because it may be a secret.
+
+    """
 
     address: str
     id: str
@@ -49,7 +57,12 @@ class Deletion:
 class Rules:
     """The deletions allowed in one layer.
 
-    protected: globs that override the layer's `deletes`. kept: the objects managed by persistent layers.
+    Attributes:
+        layer: The layer's settings. Its `deletes` globs select what may be deleted, and `most` limits the count.
+        protected: Globs of addresses that must not be deleted, even if they match `deletes`.
+        kept: The objects that persistent layers manage, which must not be deleted either.
+        machines: The machines that may be deleted, if the inventory lists them.
+
     """
 
     layer: RebuildLayer

@@ -1,4 +1,7 @@
-"""Determines whether a host is part of the cluster, using cluster objects, the inventory and local DNS."""
+"""Determines whether a host is part of the cluster, using cluster objects, the inventory and local DNS.
+
+`clusterspec rebuild` uses this to detect servers, such as a Git server, that would be destroyed with the cluster.
+"""
 
 from __future__ import annotations
 
@@ -23,7 +26,13 @@ _SECONDS = 10.0
 
 @dataclass(frozen=True, slots=True)
 class Place:
-    """A location relative to the cluster. why: a predicate for messages, such as "is on this machine"."""
+    """The location of a host relative to the cluster.
+
+    Attributes:
+        side: Whether the host is "inside" or "outside" the cluster; "doubt" if that is uncertain.
+        why: The evidence, worded to follow a subject in a message, such as "is on this machine".
+
+    """
 
     side: Literal["inside", "doubt", "outside"]
     why: str
@@ -31,14 +40,17 @@ class Place:
 
 @dataclass(frozen=True)
 class AddressMap:
-    """The addresses of one cluster. server: the URL of its API."""
+    """Maps hostnames and IP addresses to the parts of one cluster. `server` is the URL of its API server."""
 
     snapshot: Snapshot
     inventory: Inventory
     server: str
 
     def place(self, host: str, namespace: str = "") -> Place:
-        """Locate a host. namespace: the namespace of the pod that resolves the name; "" for this machine."""
+        """Return whether a host is inside or outside the cluster.
+
+        `namespace` is the namespace of the pod that resolves the hostname, or "" if this machine resolves it.
+        """
         if not host:
             return Place("doubt", "has an address that cannot be read")
         service = resolve_service(self.snapshot, host, namespace)
@@ -58,7 +70,7 @@ class AddressMap:
 
     @property
     def is_local(self) -> bool:
-        """Whether this machine is the workstation, so that its resolver says something about the cluster."""
+        """Whether this machine is the operator's workstation, so that local DNS lookups apply to the cluster."""
         return self.inventory.vantages["workstation"].kind not in {"namespace", "ssh"}
 
     def find_owner(self, host: str, namespace: str = "") -> str:
@@ -99,6 +111,7 @@ class AddressMap:
         }
 
     def _list_doubts(self, host: str, addresses: list[str]) -> Iterator[str]:
+        """Yield the reasons why a host with these IP addresses might be part of the cluster."""
         inventory, ips = self.inventory, [*filter(None, map(_parse_address, addresses))]
         if not addresses:
             yield "which this machine cannot resolve"

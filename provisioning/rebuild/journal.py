@@ -1,4 +1,8 @@
-"""The rebuild journal. Each step is on disk before the next begins, so that another process can resume."""
+"""The rebuild journal. Each step is on disk before the next begins, so that another process can resume.
+
+Each rebuild has a folder with `journal.jsonl`, the saved Terraform plans, and Terraform's JSON logs (streams). A
+journal entry is a JSON object whose "what" key holds the entry type and whose "at" key holds the time.
+"""
 
 from __future__ import annotations
 
@@ -94,7 +98,7 @@ class Journal:
         return entry["group"] if entry["group"] and watch.is_group_running(entry["group"]) else 0
 
     def write(self, what: str, **more: Any) -> None:
-        """Append an entry; it is on disk when this returns."""
+        """Append an entry of type `what` with the additional fields `more`, and flush it to disk."""
         version = {} if self.entries else FORMAT.add_version({})
         entry = {**version, "what": what, "at": datetime.now(UTC).isoformat(), **more}
         path = self.folder / "journal.jsonl"
@@ -119,12 +123,12 @@ class Journal:
 
     @property
     def applied(self) -> bool:
-        """Whether a plan was applied: something may be destroyed."""
+        """Whether a destroy plan or the destroy command was started, so that resources may have been deleted."""
         return any(entry["what"].startswith(APPLIES) for entry in self.entries)
 
     @property
     def incomplete(self) -> bool:
-        """Whether a plan was applied, and a phase is left."""
+        """Whether the destroy was started and the rebuild has not finished all its phases."""
         return self.applied and self.last(COMPLETE) is None
 
     @property

@@ -1,4 +1,7 @@
-"""Queries the running cluster during a rebuild: its identity, the data at risk, and its readiness."""
+"""Queries the running cluster during a rebuild: its identity, the data at risk, and its readiness.
+
+A cluster's identity is the UID of its kube-system namespace, so a rebuilt cluster has a new identity.
+"""
 
 from __future__ import annotations
 
@@ -42,7 +45,10 @@ _DEFAULT = Timeouts(within=900.0, every=2.0, hold=5.0)
 
 
 def require_confirmed_identity(inventory: Inventory, confirmed: str | None) -> str:
-    """Return the identity of the cluster, if the user named it and the inventory pins it. Raises UserError."""
+    """Return the cluster's identity if it matches the inventory and `confirmed` is the cluster's name.
+
+    Raises UserError otherwise.
+    """
     target = ExistingProvider(inventory).attach()
     require_consent(target, confirmed)
     return target.identity
@@ -65,7 +71,9 @@ def require_same_or_unreachable(inventory: Inventory) -> None:
 
 
 def risks(inventory: Inventory, rebuild: Rebuild, rebuilt: Sequence[datetime]) -> Iterator[UserError]:
-    """Yield risks to the cluster's data and certificates. rebuilt: the times of earlier rebuilds.
+    """Yield an error for each outdated backup, and one if a rebuild would exceed the ACME rate limit.
+
+    `rebuilt` holds the times of earlier rebuilds, each of which requested all certificates again.
 
     Raises:
         CannotObserve: the cluster cannot be queried.
@@ -151,7 +159,7 @@ def list_backup_rows(snapshot: Snapshot, inventory: Inventory) -> list[table.Row
 
 
 def name_row(row: table.Row) -> str:
-    """Return the name of a row in a plan."""
+    """Return "KIND NAMESPACE/NAME" for a row of the backup table, as the rebuild plan shows it."""
     return f"{row.kind} {row.namespace}/{row.name}"
 
 
@@ -202,7 +210,7 @@ def _is_kubelet_reachable(workstation: Vantage, address: str) -> bool:
 
 
 def state(inventory: Inventory) -> str:
-    """Describe the cluster's current state. A procedure may fail after creating the cluster."""
+    """Describe the cluster's current state. The bootstrap command may fail after creating the cluster."""
     try:
         ready = sum(node.ready for node in kubernetes.nodes(_api(inventory)))
     except CannotObserve:
@@ -215,7 +223,7 @@ def state(inventory: Inventory) -> str:
 def wait_for_nodes(inventory: Inventory, *, at_least: int | None = None) -> str:
     """Wait until every node is Ready; return the identity of the new cluster.
 
-    at_least: allow nodes that are not in the inventory, and require this many Ready nodes in total.
+    If `at_least` is set, nodes outside the inventory are allowed, and at least that many nodes must be Ready.
 
     Raises:
         UserError: with the nodes that are not Ready.
@@ -269,7 +277,7 @@ def wait_for_workloads(inventory: Inventory, seconds: float, progress: Progress 
 
 
 def answers(inventory: Inventory) -> bool:
-    """Whether the API answers."""
+    """Return whether the Kubernetes API server responds."""
     try:
         kubernetes.identity(_api(inventory))
     except CannotObserve:

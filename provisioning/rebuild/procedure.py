@@ -1,4 +1,8 @@
-"""Runs the user's bootstrap procedure and determines what it built, even if the rebuild was killed meanwhile."""
+"""Runs the user's bootstrap procedure and determines what it built, even if the rebuild was killed meanwhile.
+
+The procedure is the command in the inventory's `rebuild.procedure`. It must recreate the ephemeral layers, which
+are the Terraform root modules that the rebuild has destroyed.
+"""
 
 from __future__ import annotations
 
@@ -24,8 +28,14 @@ _TIMEOUT = 124
 class Attempt:
     """One run of the procedure.
 
-    code: the exit status; None if it never finished. unbuilt: the ephemeral layers without resources.
-    reported: the user has seen the result. opaque: there are no layers, so only the exit status shows success.
+    Attributes:
+        log: The file with the procedure's output.
+        code: The exit status, or None if the procedure never finished.
+        streams: The JSON log messages of each `terraform apply` that the procedure ran.
+        unbuilt: The names of the ephemeral layers that still have no resources.
+        reported: Whether the user has already seen this result.
+        opaque: True if the rebuild has no layers to inspect, so that only the exit status indicates success.
+
     """
 
     log: Path
@@ -96,9 +106,8 @@ def run(site: Site, journal: Journal, limits: Limits) -> tuple[Attempt, CommandE
             started=lambda group: journal.write("process", group=group),
             tick=collector.tick,
         )
-        journal.write(
-            "process", group=0
-        )  # a server that it leaves behind must not keep the private kubeconfig
+        # Mark the command as finished, so that a daemon it started does not delay removing the private kubeconfig.
+        journal.write("process", group=0)
     attempt = _build_attempt(site, log, collector.taken, ended.code, reported=True)
     record_attempt(journal, attempt)
     return attempt, ended

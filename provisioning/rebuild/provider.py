@@ -1,4 +1,8 @@
-"""The provider that destroys and rebuilds a user's cluster (`--target=terraform`)."""
+"""The provider that destroys and rebuilds a user's cluster (`--target=terraform`).
+
+A layer is a Terraform root module. A rebuild destroys the ephemeral layers, keeps the persistent ones, and then
+runs the procedure, which is the user's bootstrap command.
+"""
 
 from __future__ import annotations
 
@@ -19,7 +23,13 @@ from clusterspec.provisioning.target import Target
 
 @dataclass(frozen=True, slots=True)
 class Built:
-    """A phase of the construction, or a resource that it made. needs: the phases before it."""
+    """A phase of the build, or a Terraform resource that the build planned to change.
+
+    Attributes:
+        name: The phase's name or the resource's address.
+        needs: The names of the preceding phases; empty for a resource.
+
+    """
 
     name: str
     needs: Sequence[str] = ()
@@ -72,7 +82,7 @@ class RebuildProvider(ExistingProvider):
             rebuild_run.run_phases(rebuild_run.destruction)
 
     def build(self) -> Target:
-        """Build the destroyed cluster by the user's procedure, or run that on the running one; return the target."""
+        """Run the procedure, either to recreate the destroyed cluster or again on the running one; return the target."""
         interrupted = journal.find_unconverged(self._described.cluster.name)
         begin = start.rebuild if interrupted else start.repeat_procedure
         with begin(

@@ -1,4 +1,8 @@
-"""Assesses whether the cluster's data can be restored, and detects regressions since the plan was made."""
+"""Assesses whether the cluster's data can be restored, and detects regressions since the plan was made.
+
+The assessment is part of the plan that the user confirms before `clusterspec rebuild` destroys a cluster. A row is
+one entry, such as a PVC or a database, in the table that `clusterspec backups` prints.
+"""
 
 from __future__ import annotations
 
@@ -24,16 +28,19 @@ _RANKS = {
     "no backup": -1,
     "lost": -1,
 }
-"""Higher is better; the other states of a row have 0."""
+"""The rank of each backup state; higher is better. States that are not listed have rank 0."""
 
 
 def take_snapshot(inventory: Inventory) -> Snapshot:
-    """Read the cluster, with the names of Secrets: a backup needs its credentials. Raises CannotObserve."""
+    """Read the cluster, including Secret names, which identify backup credentials. Raises CannotObserve."""
     return health.take(live.api(inventory), secrets="names")
 
 
 def assess(inventory: Inventory, snapshot: Snapshot | None = None) -> dict[str, Any]:
-    """Return the plan's entries about losses, backups and restore needs. Raises UserError."""
+    """Return the plan entries that list the data to be lost, its backups, and what a restore requires.
+
+    Raises UserError if the data cannot be listed.
+    """
     losses = live.losses(inventory)
     try:
         snapshot = take_snapshot(inventory) if snapshot is None else snapshot
@@ -53,7 +60,10 @@ def assess(inventory: Inventory, snapshot: Snapshot | None = None) -> dict[str, 
 
 
 def find_regressions(planned: Mapping[str, Any], present: Mapping[str, Any]) -> Iterator[str]:
-    """Yield each way in which a restore is less likely than the plan said. Older plans lack some entries."""
+    """Compare two results of `assess`, and describe everything that has become harder to restore.
+
+    `planned` was saved with the plan and may lack entries if an earlier release wrote it. `present` is current.
+    """
     lost = set(planned.get("saved", ())) - set(present.get("saved", ()))
     yield from (f"{name} has lost its backup" for name in sorted(lost))
     for name, state in present.get("backup_states", {}).items():

@@ -1,4 +1,8 @@
-"""Explains a failed rebuild: the state of the cluster and the command to continue with."""
+"""Explains a failed rebuild: the state of the cluster and the command to continue with.
+
+The advice is based on the journal, the on-disk log of the rebuild's phases. After the destroy, "residue" checks for
+leftover resources, "procedure" runs the user's bootstrap command, and "converge" waits for the new nodes.
+"""
 
 from __future__ import annotations
 
@@ -22,7 +26,7 @@ class Outdated(UserError):
 
 
 def command(site: Site, file: Path | None, plan: str | None, *options: str) -> str:
-    """Return the command line of a rebuild. file: of the inventory, if it is known."""
+    """Return a `clusterspec rebuild` command line for the inventory `file` and the plan hash `plan`, if known."""
     target_options = (f"--inventory={file.absolute() if file else 'FILE'}", f"{OPTION}={site.name}")
     return shlex.join(
         ("clusterspec", "rebuild", *target_options, *([f"{PLAN_OPTION}={plan}"] if plan else []), *options)
@@ -98,7 +102,7 @@ def _suggest_next_step(problem: Exception, site: Site, journal: Journal, file: P
 def record_command_end(
     journal: Journal, ended: CommandExit, what: str, event_streams: Sequence[Stream]
 ) -> None:
-    """Record that a command has ended. Raises UserError if it was interrupted."""
+    """Record that a command has exited. If it was interrupted, raise a UserError that refers to it as `what`."""
     if (journal.last("process") or {}).get("group"):
         journal.write("process", group=0)
     if ended.stopped:

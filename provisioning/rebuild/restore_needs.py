@@ -1,7 +1,8 @@
-"""Lists what a restore needs and the destroy removes: keys, backup credentials, registries and DNS resolvers.
+"""Lists what a restore requires but destroying the cluster removes: keys, credentials, registries and DNS servers.
 
-These are listed and not refused, because no object shows whether the user has a copy or a fallback.
-A line has no counts or pod names, so that it stays the same between the plan and its confirmation.
+The plan of `clusterspec rebuild` shows this list. It does not block the rebuild, because the cluster cannot reveal
+whether the user has a copy or a fallback elsewhere. The lines contain no counts or pod names, so that they stay the
+same between planning and confirmation.
 """
 
 from __future__ import annotations
@@ -31,7 +32,7 @@ _LOOPBACK = ("localhost", "127.0.0.1", "::1")
 
 
 def list_needs(cluster: AddressMap) -> list[str]:
-    """Return one line for each need."""
+    """Return one line for each key, credential or server that a restore requires and the cluster hosts."""
     groups = (
         _list_keys(cluster.snapshot),
         _list_backup_credentials(cluster.snapshot),

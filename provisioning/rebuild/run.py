@@ -1,4 +1,13 @@
-"""The phases of a rebuild. Each is journaled, so an interrupted rebuild resumes at the first unfinished phase."""
+"""The phases of a rebuild. Each is journaled, so an interrupted rebuild resumes at the first unfinished phase.
+
+A layer is a Terraform root module; ephemeral layers are destroyed and persistent layers must not change. If
+`site.by_commands` is set, there are no layers and the user's own command destroys the cluster.
+
+The phases run in this order. "sentinels" writes marker values that must survive the rebuild. "destroy" removes the
+cluster, and "residue" checks for leftover resources. "procedure" runs the user's bootstrap command. "converge"
+waits for the nodes and "services" for the workloads. "again" checks that a new Terraform plan has no changes.
+"judge" reads the marker values back.
+"""
 
 from __future__ import annotations
 
@@ -31,13 +40,21 @@ from clusterspec.provisioning.rebuild.streams import Stream
 from clusterspec.provisioning.rebuild.watch import Limits
 
 LAYER = "rebuild"
-"""The layer of the phases that belong to no layer."""
+"""The layer name in the progress events of phases that do not belong to a Terraform layer."""
 _SLOWDOWN_FACTOR = 1.5
 
 
 @dataclass(frozen=True, slots=True)
 class Phase:
-    """A rebuild phase. work: runs the phase and returns a summary. over: checks whether it is already complete."""
+    """One phase of a rebuild.
+
+    Attributes:
+        name: The phase's name in the journal and in progress events.
+        layer: The layer under which the phase is reported.
+        work: Runs the phase and returns a summary.
+        over: Returns True if nothing is left to do, in which case `work` is skipped.
+
+    """
 
     name: str
     layer: str
@@ -49,9 +66,17 @@ class Phase:
 class Run:
     """The execution of a confirmed rebuild.
 
-    grace: seconds for an interrupted tool to save its state. asked: see `Consent.procedure`. file: the inventory
-    file.
-    thorough: after a failure that leaves the cluster running, run the remaining phases and raise at the end.
+    Attributes:
+        site: The resolved `[rebuild]` settings.
+        journal: The on-disk log of the rebuild's progress.
+        agreement: The plan that the user confirmed.
+        listener: Receives progress events.
+        build: The label that identifies this rebuild in progress events.
+        grace: The seconds that an interrupted command gets to save its state.
+        asked: The value of the `--procedure` option: "skip", "repeat" or None.
+        file: The inventory file, for the commands that error messages suggest.
+        thorough: If True, a failure that leaves the cluster running is raised only after the remaining phases.
+
     """
 
     site: Site
@@ -61,7 +86,7 @@ class Run:
     build: str = LAYER
     grace: float = 900.0
     planned: set[str] = field(default_factory=set[str])
-    """The names of the units that this run had to build."""
+    """The addresses of the Terraform resources that this run had to build."""
     asked: str | None = None
     file: Path | None = None
     thorough: bool = False
@@ -93,7 +118,7 @@ class Run:
         )
 
     def run_phases(self, phases: Sequence[Phase], *, after: Sequence[Phase] = ()) -> None:
-        """Run the unfinished phases. after: phases that must already be complete.
+        """Run those of `phases` that are unfinished. The phases in `after` must already be complete.
 
         Raises:
             UserError: a phase failed, or a persistent layer changed. The message includes the cluster's state and
@@ -138,7 +163,7 @@ class Run:
                     return
 
     def _can_continue_after(self, phase: Phase) -> bool:
-        """Whether the next phases can be done although this one has failed. An interrupt ends all."""
+        """Return whether later phases can run although this phase failed. An interrupted procedure stops the run."""
         if phase.name != "procedure":
             return self.journal.done("converge")
         attempt = procedure.find_last_attempt(self.site, self.journal)
@@ -194,7 +219,10 @@ class Run:
         return "; ".join(["nothing", *commits])
 
     def _follow_upstream(self) -> list[str]:
-        """Return what happened in Git. Nothing there may stop a rebuild whose cluster is already destroyed."""
+        """Merge Flux's commits into the checkout, and return their subjects and any warnings.
+
+        Git errors become warnings, because they must not stop a rebuild whose cluster is already destroyed.
+        """
         subjects: list[str] = []
         try:
             subjects = self.site.checkout.follow()
@@ -235,7 +263,7 @@ class Run:
         return f"it exited with status 0 after {ended.seconds:.0f} s"
 
     def _report(self, apply_streams: Sequence[Stream]) -> None:
-        """Report the resources of each stream under the layer whose state has them."""
+        """Emit an event for each resource in the `apply` logs, under the layer whose state matches that log best."""
         addresses_by_layer = {layer.name: layer.state().addresses for layer in self.site.layers}
         for stream in apply_streams:
             planned = streams.list_planned_addresses(stream)

@@ -1,6 +1,9 @@
-"""Runs the user's commands that write and read sentinels (data that must survive a rebuild) and find leftovers.
+"""Runs the user's commands that test whether data survives a rebuild, and those that find leftover resources.
 
-variables: the commands' environment, a function that provides it per command, or None to inherit it.
+A sentinel is a random marker value that is written ("planted") before the destroy and read back after the rebuild.
+
+In every function, `variables` supplies the environment of the commands. It is a mapping, a function that returns a
+context manager with the environment for a given command, or None to inherit this process's environment.
 """
 
 from __future__ import annotations
@@ -38,7 +41,7 @@ def plant(rebuild: Rebuild, variables: Variables = None) -> dict[str, str]:
 def find_lost_sentinels(
     rebuild: Rebuild, planted: Mapping[str, str], variables: Variables = None
 ) -> list[str]:
-    """The sentinels whose text is no longer there."""
+    """Return the names of the sentinels whose current value differs from the value in `planted`."""
     current_values: dict[str, str] = {
         name: _read(sentinel, rebuild, variables) for name, sentinel in rebuild.sentinels.items()
     }

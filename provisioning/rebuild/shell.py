@@ -1,4 +1,4 @@
-"""Loads the user's shell environment and checks that the procedure can start in it."""
+"""Loads the user's shell environment and checks that a rebuild's bootstrap command (the procedure) can start in it."""
 
 from __future__ import annotations
 
@@ -65,7 +65,10 @@ def variables(rebuild: Rebuild) -> dict[str, str]:
 
 
 def check(rebuild: Rebuild, environment: Mapping[str, str], log: Path) -> None:
-    """Raise UserError if the procedure cannot start, or the user's check fails. Its output replaces the log."""
+    """Raise UserError if the procedure or the destroy command cannot start, or if `rebuild.check` fails.
+
+    The output of the `rebuild.check` command overwrites the file `log`.
+    """
     for key, command in {"procedure": rebuild.procedure, "destroy": rebuild.destroy}.items():
         if command and (reason := _find_start_problem(command[0], rebuild.root, environment)):
             reason = (
@@ -92,12 +95,13 @@ def check(rebuild: Rebuild, environment: Mapping[str, str], log: Path) -> None:
 
 
 def _find_start_problem(name: str, root: Path, environment: Mapping[str, str]) -> str:
+    """Return why a program or the interpreter in its shebang line cannot be run, or "" if both exist."""
     def find(program: str) -> str | None:
         return shutil.which(root / program if os.sep in program else program, path=environment.get("PATH"))
 
     if (program := find(name)) is None:
         return f"{name} is not an executable file"
-    with open(program, "rb") as file:  # noqa: PTH123 - it is text
+    with open(program, "rb") as file:  # noqa: PTH123 - the path is a str
         first = file.readline(256)
     words = os.fsdecode(first[2:]).partition("\n")[0].split(" ") if first.startswith(b"#!") else []
     words = [word for word in words if word and not word.startswith("-") and "=" not in word]

@@ -1,4 +1,8 @@
-"""The resources that a rebuild operates on, and its preflight checks."""
+"""The resources that a rebuild operates on, and its preflight checks.
+
+A layer is a Terraform root module. A rebuild destroys the ephemeral layers and keeps the persistent ones. It then
+runs the procedure, which is the user's bootstrap command.
+"""
 
 from __future__ import annotations
 
@@ -68,11 +72,14 @@ class Site:
 
     @property
     def by_commands(self) -> bool:
-        """Whether this is a two-command rebuild, which has no layers."""
+        """Whether the user's own destroy command is used instead of Terraform layers."""
         return bool(self.rebuild.destroy)
 
     def guard(self, record: Journal | None = None) -> ClusterGuard:
-        """Return the guard that every user command runs under. record: None while the rebuild is planned."""
+        """Return the guard that keeps the user's commands away from other clusters.
+
+        `record` is the rebuild's journal, or None while the rebuild is only being planned.
+        """
         return ClusterGuard(self.inventory, self.tool.environment, self.checkout.root, record)
 
     @contextlib.contextmanager
@@ -146,7 +153,7 @@ def _find_blockers(site: Site) -> Iterator[UserError]:
     yield from _find_risks(site)
     log = journal.private_home(site.name) / "check.log"
     can_begin = partial(_run_check, site, log)
-    # The checkout last: the user's check may be a formatter, which changes files.
+    # Check the checkout last, because the user's check command may run a formatter that changes files.
     checks: tuple[Callable[[], object], ...] = (
         site.require_idle,
         site.verify_persistent_layers,

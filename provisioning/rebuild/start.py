@@ -1,4 +1,9 @@
-"""The only entry point to a rebuild. It requires the cluster's name and the hash of the reviewed plan."""
+"""The only entry point to a rebuild. It requires the cluster's name and the hash of the reviewed plan.
+
+`Consent` holds these two values from the command line. An `Agreement` is the saved plan, a `Site` holds the
+resolved `[rebuild]` settings, and a `Journal` is the on-disk log from which an interrupted rebuild resumes. The
+procedure is the user's bootstrap command.
+"""
 
 from __future__ import annotations
 
@@ -41,7 +46,14 @@ def rebuild(
     agrees: Agrees = _decline,
     obstacles: Obstacles | None = None,
 ) -> Generator[Run]:
-    """Yield a rebuild that may begin, or continue. agrees: asks the user, on a terminal.
+    """Lock the cluster, and yield a confirmed rebuild that is ready to start or resume.
+
+    Args:
+        inventory: The description of the cluster.
+        consent: The confirmation options from the command line.
+        listener: Receives progress events.
+        agrees: Shows a plan on the terminal and returns whether the user accepts it. The default declines.
+        obstacles: Finds problems in the checkout's files that would make the rebuild fail.
 
     Raises:
         UserError: the rebuild is not allowed. Without `consent.plan`, the plans are only created and listed.
@@ -66,7 +78,7 @@ def rebuild(
 
 @contextlib.contextmanager
 def repeat_procedure(inventory: Inventory, consent: Consent, listener: Listener) -> Generator[Run]:
-    """Yield a run by which the procedure can be repeated on the cluster that it has built. Raises UserError."""
+    """Yield a run that repeats the procedure on the rebuilt cluster, without destroying it. Raises UserError."""
     rebuild_site = _require_confirmed_name(inventory, consent)
     with _lock_rebuild(rebuild_site):
         _, agreed = agreement.find(rebuild_site, consent.plan or "")
@@ -87,6 +99,7 @@ def _lock_rebuild(rebuild_site: Site) -> Generator[None]:
 
 
 def _refuse_method_change(rebuild_site: Site) -> None:
+    """Raise Refusal if the inventory switched between `layers` and `destroy` during an unfinished rebuild."""
     interrupted = journal.find_unconverged(rebuild_site.name)
     if interrupted and bool(interrupted.last(teardown.BEGUN)) != rebuild_site.by_commands:
         key = "layers" if rebuild_site.by_commands else "destroy"

@@ -1,6 +1,8 @@
 """Reads the layers' Terraform state files, without running commands or writing anything.
 
 Only local states are read: https://opentofu.org/docs/language/settings/backends/local/.
+
+A layer is a Terraform root module listed in the inventory's `[rebuild]`. Persistent layers must survive a rebuild.
 """
 
 from __future__ import annotations
@@ -31,10 +33,18 @@ class ManagedObject(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class State:
-    """One state file. digest: SHA-256 of its bytes. prints: fingerprints of its outputs and resources, by name.
+    """A summary of one Terraform state file.
 
-    addresses: the managed resource addresses, without indexes. things: the managed objects.
-    size: the number of managed resource instances. reads: whether the state has a data source.
+    Attributes:
+        lineage: The unique ID that Terraform assigned when it created the state.
+        serial: The counter that Terraform increments when the state changes.
+        digest: The SHA-256 of the file.
+        prints: A short hash (fingerprint) of each output and resource, by name.
+        addresses: The addresses of the managed resources, without instance indexes.
+        things: The type and ID of each managed object.
+        size: The number of managed resource instances.
+        reads: Whether the state contains a data source.
+
     """
 
     lineage: str
@@ -92,7 +102,11 @@ class Layer:
 
     @property
     def refreshes(self) -> bool:
-        """Whether its destroy needs a refresh: any plan since the last apply may have replaced a token in its state."""
+        """Whether the layer's destroy plan needs a refresh.
+
+        By default it does if the state has a data source. A data source may issue a new token on every plan, which
+        invalidates the token stored by the last apply.
+        """
         return self.state().reads if self.spec.refresh is None else self.spec.refresh
 
     def is_locked(self) -> bool:
@@ -108,7 +122,7 @@ class Layer:
 
 
 def read(path: Path) -> State:
-    """Read a state file; `NONE` if there is none. Its sensitive outputs become known to the redactors."""
+    """Read a state file, or return `NONE` if it is missing or empty. Sensitive outputs are registered for redaction."""
     try:
         data = path.read_bytes()
     except FileNotFoundError:
@@ -164,12 +178,11 @@ def _fingerprint(value: str) -> str:
 
 
 def resolve(rebuild: Rebuild) -> tuple[Layer, ...]:
-    """Return the layers by their real paths, in the file's order.
+    """Return the layers with their paths resolved, in the inventory's order.
 
     Raises:
-        UserError: a folder is missing or outside of the root, a state is elsewhere, or two layers share a folder, a
-            state
-            file or a lineage.
+        UserError: a folder is missing or outside the checkout, a state is not local or not in the default workspace,
+            or two layers share a folder, a state file or a lineage.
 
     """
     layers = tuple(_resolve_layer(rebuild.root.resolve(), spec) for spec in rebuild.layers)

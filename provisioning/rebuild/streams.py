@@ -1,7 +1,7 @@
-"""The event streams of OpenTofu and Terraform, as phases of the timeline.
+"""Parses the JSON logs (streams) of OpenTofu and Terraform into events for a rebuild's timeline.
 
-Only addresses, actions, times and summaries leave a stream: other fields may contain secrets. The format:
-https://developer.hashicorp.com/terraform/internals/machine-readable-ui.
+Only addresses, actions, times and summaries are extracted, because other fields may contain secrets. The format is
+described at https://developer.hashicorp.com/terraform/internals/machine-readable-ui.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from clusterspec.provisioning.events import Outcome, PhaseEvent
 
 _ENDS = {"apply_complete": Outcome.READY, "apply_errored": Outcome.FAILED}
 _NO_WORK = frozenset({"read", "noop", "move", "import", "remove", "forget", "open", "renew", "close"})
-"""Actions that a plan lists, and that change no object. A data source is one if it is read during the apply."""
+"""Planned actions that change no infrastructure, such as reading a data source during the apply."""
 _RUNS_ONLY_COMMANDS = ("null_resource", "terraform_data")
 Stream = Sequence[Mapping[str, Any]]
 """The messages of one or more commands."""
@@ -26,10 +26,15 @@ Stream = Sequence[Mapping[str, Any]]
 
 @dataclass(slots=True)
 class Streams:
-    """The streams of an unedited procedure, which applies several layers.
+    """Collects the streams of the user's unmodified bootstrap script, which runs `apply` several times.
 
-    Each `apply` truncates the file that `-json-into` names. So a file is renamed as soon as it exists: its writer keeps
-    it open, and the next `apply` creates another one.
+    Each `apply` truncates the file passed to `-json-into`. The file is therefore renamed as soon as it exists: the
+    running `apply` keeps writing to it, and the next `apply` creates a new file.
+
+    Attributes:
+        folder: The folder for the stream files.
+        taken: The files that have been collected and renamed so far.
+
     """
 
     folder: Path
@@ -41,7 +46,7 @@ class Streams:
         return self.folder / "stream.jsonl"
 
     def forget(self) -> None:
-        """Ignore streams left by an earlier run of the procedure, but keep their files."""
+        """Ignore streams left by an earlier run of the bootstrap script, but keep their files."""
         self.tick()
         self.taken.clear()
 
@@ -76,7 +81,7 @@ def split_applies(log: Path) -> Iterator[Stream]:
 
 
 def phases(stream: Stream, build: str, layer: str) -> Iterator[PhaseEvent]:
-    """One phase for each resource that was created, changed, replaced or deleted."""
+    """Yield an event for each created, changed, replaced or deleted resource, labelled with `build` and `layer`."""
     events: dict[str, PhaseEvent] = {}
     for message in stream:
         outcome = _ENDS.get(message["type"])
@@ -122,7 +127,7 @@ def list_unfinished_addresses(stream: Stream) -> list[str]:
 
 
 def list_planned_addresses(stream: Stream) -> frozenset[str]:
-    """The addresses that an `apply` meant to change: they tell which layer a stream belongs to."""
+    """Return the addresses that an `apply` planned to change. They identify the stream's Terraform root module."""
     changes = (message["change"] for message in stream if message["type"] == "planned_change")
     return frozenset(change["resource"]["addr"] for change in changes if change.get("action") not in _NO_WORK)
 

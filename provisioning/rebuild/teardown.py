@@ -1,4 +1,8 @@
-"""Runs the user's destroy command: once per confirmation, and only while the confirmed cluster is reachable."""
+"""Runs the user's destroy command: once per confirmation, and only while the confirmed cluster is reachable.
+
+The `Agreement` is the rebuild plan that the user confirmed. The `Journal`, the rebuild's on-disk log, records which
+agreements have already been used.
+"""
 
 from __future__ import annotations
 
@@ -20,12 +24,15 @@ from clusterspec.provisioning.rebuild.watch import Limits
 
 PHASE = "destroy"
 BEGUN = f"{APPLIES}the command"
-"""The entry before the command begins, with the plan that allows it. No layer can have this name."""
+"""The journal entry written just before the destroy command starts; it records the hash of the confirmed plan.
+
+Entries for Terraform layers have the same prefix, but no layer can be named "the command".
+"""
 _API_STATUSES = frozenset({HTTPStatus.OK, HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN})
 
 
 def destroy_once(site: Site, journal: Journal, agreed: Agreement, limits: Limits) -> str:
-    """Run the command, unless this consent has been used. Raises UserError unless it has exited with status 0."""
+    """Run the destroy command unless it already ran for this agreement. Raises UserError if it did not succeed."""
     if not agreed.content["destroys"]:
         return "the command is not run again"
     if may_run(journal, agreed):
@@ -49,7 +56,7 @@ def destroy_once(site: Site, journal: Journal, agreed: Agreement, limits: Limits
 
 
 def may_run(journal: Journal, agreed: Agreement) -> bool:
-    """Whether this agreement allows the command, and has not been used. After a build has begun, none does."""
+    """Return whether the agreement allows a destroy, is still unused, and the bootstrap has not started yet."""
     used = any(entry["what"] == BEGUN and entry["plan"] == agreed.digest for entry in journal.entries)
     return agreed.content["destroys"] and not used and not journal.begun("procedure")
 
@@ -58,7 +65,7 @@ def describe_failure(journal: Journal) -> str:
     """Describe the destroy command's last failure, with its log; return "" if it succeeded."""
     log = journal.folder / (journal.last(BEGUN) or {"log": "none"})["log"]
     interrupt, code = journal.last("interrupted"), commands.status(log)
-    # A script may end with 0 after an interrupt.
+    # A script may exit with status 0 after an interrupt.
     if interrupt and interrupt["log"] == log.name:
         return f"the destroy command was interrupted: {interrupt['why']} ({log})"
     if code == 0:

@@ -1,4 +1,8 @@
-"""The terms that a user confirms for a two-command rebuild: the cluster, the commands, and the data to be lost."""
+"""The terms that a user confirms for a two-command rebuild: the cluster, the commands, and the data to be lost.
+
+A two-command rebuild runs the user's own destroy command and then the user's bootstrap command. The terms are saved
+as an `Agreement`, and are compared with the live cluster again just before the destroy.
+"""
 
 from __future__ import annotations
 
@@ -31,9 +35,10 @@ from clusterspec.provisioning.rebuild.site import Site
 Terms = Mapping[str, Any]
 """The content of an agreement.
 
-destroys: the destroy command is allowed. commands, states: salted fingerprints. uids: the PVC UIDs.
-saved: the data with a backup outside the cluster. nodes: the node count.
-delivered: the resources that Flux or Argo CD has applied.
+"destroys" says whether the destroy command may run. "commands" and "states" are salted hashes of the command
+settings and of the Terraform backends. "uids" maps each PVC to its UID. "saved" lists the data that has a backup
+outside the cluster. "nodes" is the number of nodes. "delivered" lists the Flux and Argo CD resources that are
+ready. "kept" and "layers" describe Terraform layers, so they are empty in a two-command rebuild.
 """
 
 

@@ -1,4 +1,7 @@
-"""Runs OpenTofu or Terraform. Plans are stored privately and applied exactly as they were validated."""
+"""Runs OpenTofu or Terraform. Plans are stored privately and applied exactly as they were validated.
+
+A layer is a Terraform root module. Commands run only in ephemeral layers, which are those that a rebuild destroys.
+"""
 
 from __future__ import annotations
 
@@ -59,11 +62,14 @@ class Tool:
     program: Path
     environment: Mapping[str, str]
     streams: bool
-    """Whether it has `-json-into`, as OpenTofu has since 1.12."""
+    """Whether the program supports `-json-into` for writing its JSON log to a file (OpenTofu 1.12 and later)."""
 
     @classmethod
     def find(cls, name: str, variables: Mapping[str, str] | None = None) -> Tool:
-        """The program of this name or path. variables: its environment, if not this process'. Raises UserError."""
+        """Locate the executable by name or path, and detect its version. Raises UserError.
+
+        `variables` is the environment to run it in; the default is this process's environment.
+        """
         clean = environment(os.environ if variables is None else variables)
         path = shutil.which(name, path=clean.get("PATH"))
         if path is None:
@@ -76,10 +82,11 @@ class Tool:
         return cls(tool.program, clean, streams="OpenTofu" in output and recent)
 
     def plan_destroy(self, layer: Layer, to: Path, *, refresh: bool = False) -> None:
-        """Save the plan to destroy a layer.
+        """Save a destroy plan for a layer in the file `to`.
 
-        Without a refresh it has no effects, but gives the providers what the data sources returned at the last apply.
-        With one it runs external programs, and lacks the objects that a provider no longer finds.
+        Without `refresh`, planning has no side effects, but providers get the data source values from the last
+        apply. With `refresh`, planning runs external programs, and the plan omits objects that a provider no longer
+        finds.
         """
         _require_ephemeral(layer)
         options = (f"-refresh={str(refresh).lower()}", "-input=false", "-no-color", f"-out={to}")

@@ -1,4 +1,7 @@
-"""Detects data loss from in-place updates of machines and disks. Results contain only attribute names."""
+"""Detects data loss from in-place updates of machines and disks in a Terraform plan.
+
+Results contain only attribute names, because values may be secrets.
+"""
 
 from __future__ import annotations
 
@@ -10,7 +13,8 @@ from typing import Any, cast
 from clusterspec.jsonobjects import JsonObject, table, tables
 
 _DISK_BLOCK = re.compile(r"(?:[a-z0-9_]+_)?(?:disks?|block_device|mount_?points?|volumes)|rootfs|tpm_state")
-# Telmate's provider has one list for each bus and slot, down to disks.scsi.scsi1.disk; bpg's one list of all disks.
+# The Telmate Proxmox provider nests one list per bus and slot, as in disks.scsi.scsi1.disk. The bpg Proxmox provider
+# has a single list of all disks.
 _SLOT = re.compile(r"(?:ide|sata|scsi|virtio)\d*|disk|passthrough")
 _MEDIA = frozenset({"cdrom", "cloudinit"})
 _SLOT_ATTRIBUTES = ("slot", "interface", "unit_number", "lun", "device_name")
@@ -25,7 +29,11 @@ _SYSTEMS = ("image", "image_id", "image_name", "operating_system", "os", "os_id"
 class Harm:
     """A destructive effect of an update.
 
-    action: such as "loses a disk". judged: False if the plan leaves it uncertain.
+    Attributes:
+        action: What happens to the resource, such as "loses a disk".
+        why: The attribute change that causes the effect.
+        judged: False if the plan does not show for certain that the effect occurs.
+
     """
 
     action: str

@@ -1,4 +1,8 @@
-"""The resource types of the lab's Terraform provider, and how each is created, read and deleted."""
+"""The resource types of the lab's Terraform provider, and how each is created, read and deleted.
+
+The lab is a test cluster on this machine. Most resources are created by running a unit, which is one step of the
+lab's bootstrap. Units are grouped into layers, each of which is a Terraform root module.
+"""
 
 from __future__ import annotations
 
@@ -24,10 +28,14 @@ if TYPE_CHECKING:
 class Kind:
     """A Terraform resource type. Each function takes the lab and the resource's name.
 
-    unit: the bootstrap unit that creates all resources of this type, after its dependencies.
-    read: returns the id, which is never a secret, or "" if the object does not exist. Raises if that is unknown.
-    create: if set, creates a single resource instead of running the unit.
-    whole_layer: run all other units of the layer concurrently with the unit.
+    Attributes:
+        unit: The bootstrap unit that creates all resources of this type. Its dependencies run first.
+        read: Returns the resource's ID, which is never a secret, or "" if the resource does not exist. Raises an
+            error if that cannot be determined.
+        delete: Deletes the resource.
+        create: If set, creates a single resource instead of running the unit.
+        whole_layer: Whether all other units of the layer run concurrently with the unit.
+
     """
 
     unit: str
@@ -42,7 +50,10 @@ def _fingerprint(file: Path) -> str:
 
 
 def _persistent_file_kind(unit: str, public: str, *private: str) -> Kind:
-    """Return a resource type for layer 00 files with these suffixes. The id is the public file's fingerprint."""
+    """Return a resource type for key files that survive a rebuild.
+
+    `public` and `private` are file name suffixes. The resource's ID is the fingerprint of the public file.
+    """
 
     def files(lab: Lab, name: str) -> list[Path]:
         return [lab.persistent / f"{name}{suffix}" for suffix in (public, *private)]

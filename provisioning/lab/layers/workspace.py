@@ -1,4 +1,8 @@
-"""Run commands in the lab's platform checkout, which holds the Terraform states, while serving the lab API."""
+"""Run commands in the lab's platform checkout, which holds the Terraform states, while serving the lab API.
+
+The lab is a test cluster on this machine, built by the checkout's `bootstrap.sh` with OpenTofu. The lab's Terraform
+provider calls the lab API, a Unix socket served by this process, to run the bootstrap steps (units).
+"""
 
 from __future__ import annotations
 
@@ -50,7 +54,7 @@ class Shell:
     ) -> int:
         """Run a command and return its exit status. If it fails after a lab API error, raise that error instead.
 
-        kill: polled during the run; when it returns True, the command gets SIGKILL and its children keep running.
+        `kill` is polled during the run. When it returns True, the command gets SIGKILL and its children keep running.
         """
         process = subprocess.Popen(
             argv,
@@ -81,7 +85,10 @@ class Shell:
         return status, log.read_text(errors="replace")
 
     def require(self, name: str, ended: tuple[int, str], status: int = 0) -> None:
-        """Raise UserError, quoting the end of the output, unless the script exited with the expected status."""
+        """Raise UserError, quoting the last lines of output, unless a script exited with `status`.
+
+        `ended` is the exit status and the output that `script` returned for the script called `name`.
+        """
         if ended[0] != status:
             output_tail = "\n".join(ended[1].splitlines()[-_TAIL_LINES:])
             log = self.operations.lab.workspace / f"{name}.log"
@@ -165,12 +172,12 @@ def path_outside(lab: Lab) -> str:
 
 
 def _environment(lab: Lab, socket: Path, configuration: Path) -> dict[str, str]:
-    # A killed provider leaves its socket behind; here a sweep removes it.
+    # A killed provider leaves its socket in TMPDIR. Inside the workspace, it is removed together with the lab.
     temporary = lab.workspace / "tmp"
     temporary.mkdir(exist_ok=True)
     inventory = lab.inventory
     return {
-        # The user's settings are meant for other layers.
+        # Drop the user's Terraform settings, which are meant for the user's own modules.
         **{
             name: value
             for name, value in os.environ.items()

@@ -1,7 +1,7 @@
-"""Random passwords and keys, stored only in Kubernetes Secrets.
+"""Generate the lab's random passwords and keys, which are stored only in Kubernetes Secrets.
 
-On the platform a generator and a Secret replicator do this. The values never appear in an argument list,
-a file or a log.
+On the platform a generator and a Secret replicator do this. The values never appear in an argument list, a file or
+a log.
 """
 
 from __future__ import annotations
@@ -37,9 +37,9 @@ def symmetric_key() -> str:
 def ensure_secret(
     lab: Lab, name: str, key: str, namespace: str, *copies: str, make: Callable[[], str] = password
 ) -> Secret:
-    """Return the value of a Secret with one key, created if missing, and copied to the given namespaces.
+    """Return the value of a Secret with one key, created if missing, and copied to the namespaces in `copies`.
 
-    Missing namespaces are created, so that the Secret exists before its users.
+    `make` generates a new value. Missing namespaces are created, so that the Secret exists before its pods.
 
     Raises:
         OSError: the API rejected the request.
@@ -105,7 +105,7 @@ def require_secret(lab: Lab, name: str, key: str, namespace: str) -> Secret:
 
 
 def _make_namespace(lab: Lab, name: str) -> None:
-    # Created, not applied: the namespace's own unit may have applied it with more fields.
+    # Create instead of apply, because another bootstrap step may have applied the namespace with more fields.
     body = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": name}}
     object_name = f"namespace {name}"
     reply = lab.api().request(

@@ -1,4 +1,9 @@
-"""Find the lab's units: the `UNIT`, or the `UNITS`, of every module in a layer's folder or in a variant's."""
+"""Find the steps (units) of the lab's bootstrap by importing the modules that define `UNIT` or `UNITS`.
+
+The default units are in the `layer_*` packages, one package per bootstrap stage. A variant, an optional lab
+configuration, can add, replace or remove units. A backlog item is a variant nested in the `backlog` variant; the
+bootstrap continues if one of its units fails.
+"""
 
 from __future__ import annotations
 
@@ -86,6 +91,7 @@ def _collect_from_variant(variant: variants.Variant, name: str) -> Iterator[Any]
 
 
 def _merge_tables(name: str, variant_names: Sequence[str]) -> dict[str, Any]:
+    """Merge the dictionaries called `name` from the services layer and the variants; variants take precedence."""
     tables = (
         *_collect_from_package(f"{units.__name__}.layer_02_services", name),
         *collect_from_variants(name, variant_names),

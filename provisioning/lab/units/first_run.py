@@ -1,4 +1,4 @@
-"""A readiness gate for CronJobs, which starts the first Job immediately instead of waiting for the schedule."""
+"""A readiness check (gate) for the lab's CronJobs, which starts the first Job without waiting for the schedule."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ def poll_first_job(lab: Lab, namespace: str, name: str) -> tuple[str, ...]:
         return ()
     jobs = [job for job in lab.api().list("Jobs", f"{base}/jobs") if _is_owned_by(job, name)]
     if all(_has_failed(job) for job in jobs):
-        # With the CronJob as owner, like a scheduled run.
+        # `--from` makes the CronJob the Job's owner, as in a scheduled run.
         lab.kubectl(
             "create",
             "job",

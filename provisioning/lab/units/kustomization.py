@@ -1,8 +1,11 @@
-"""Bootstrap units for the Flux Kustomizations in the platform repository. Flux applies them; the units only wait.
+"""Create a lab bootstrap step (unit) for each Flux Kustomization. Flux applies it, and the unit only waits.
 
-A unit depends on its Kustomization's `dependsOn` entries and on the units whose outputs it reads. It belongs to layer
-02 unless the `layer` label says otherwise. It is ready when Flux has applied the Git server's newest commit and the
-workloads and HelmReleases are currently ready, because Flux's own condition may be an hour old.
+A unit depends on its Kustomization's `dependsOn` entries, and on the units whose outputs (ConfigMaps of
+substitution variables) the Kustomization reads. It runs in the services stage (layer) of the bootstrap, unless the
+`layer` label says otherwise.
+
+The unit's readiness check (gate) passes when Flux has applied the Git server's newest commit and the workloads and
+HelmReleases are ready. These are checked directly, because Flux's own condition may be an hour old.
 """
 
 from __future__ import annotations
@@ -43,9 +46,12 @@ def units(
 ) -> tuple[Unit[Lab], ...]:
     """Return a unit for each Kustomization of the repository. All mappings are keyed by Kustomization name.
 
-    more: additional readiness checks, which return the remaining problems.
-    timeouts: the name of the timeout for slow Kustomizations.
-    after: additional unit dependencies that Flux does not know about.
+    Args:
+        more: Additional readiness checks, which return the remaining problems.
+        timeouts: The key in the inventory's `[timeouts]` to use for a slow Kustomization.
+        repository: The folder of the platform's repository.
+        after: Additional unit dependencies that Flux does not know about.
+
     """
     by_name = {
         kustomization["metadata"]["name"]: kustomization for kustomization in read_kustomizations(repository)
@@ -93,7 +99,7 @@ def _make_unit(
         gate=Gate(
             observe=lambda lab: readiness_problems(lab, name) or (extra_check(lab) if extra_check else ()),
             expected=f"the Kustomization {name} is applied, and works",
-            # Layer 03 waits for public certificates.
+            # Kustomizations in the configuration layer also wait for public certificates.
             timeouts=timeouts or ("workload" if layer is Layer.SERVICES else "test_site"),
             abort_if=abort_if,
         ),
@@ -150,6 +156,6 @@ def _workload_problems(lab: Lab, owner: JsonObject) -> Iterator[str]:
 
 def abort_if(lacks: tuple[str, ...]) -> str | None:
     """Return why waiting longer is pointless, or None."""
-    # The condition may be from before the outputs existed.
+    # A build failure that mentions an outputs ConfigMap is temporary: it may predate that ConfigMap.
     invalid = (problem for problem in lacks if INVALID in problem and outputs.SUFFIX not in problem)
     return next(invalid, None) or rollout.abort_if(lacks)

@@ -1,7 +1,7 @@
-"""Values that a unit hands to Flux when its work is done.
+"""Pass values from a finished step (unit) of the lab's bootstrap to Flux, in the ConfigMap `UNIT-outputs`.
 
-A Kustomization that has `UNIT-outputs` in `postBuild.substituteFrom` cannot be built before this ConfigMap exists. So
-it waits for a unit as `dependsOn` makes it wait for another Kustomization.
+Flux cannot build a Kustomization that lists this ConfigMap in `postBuild.substituteFrom` until the ConfigMap
+exists. The Kustomization therefore waits for the unit, just as `dependsOn` makes it wait for another Kustomization.
 """
 
 from __future__ import annotations
@@ -19,6 +19,7 @@ SUFFIX = "-outputs"
 
 def publish(lab: Lab, unit: str, values: Mapping[str, str]) -> None:
     """Apply the ConfigMap of a unit; no value may be a secret. Raises as `Lab.kubectl`."""
+    # A reduced lab, such as the minimal lab, runs without Flux.
     if lab.is_subset:
         return
     metadata = {

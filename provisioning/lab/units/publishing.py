@@ -1,4 +1,7 @@
-"""Check that clients can reach a service at its public hostname."""
+"""Check that clients can reach a service at its public hostname.
+
+A vantage point is the lab host from which a request is sent, together with the DNS servers that it uses.
+"""
 
 from __future__ import annotations
 
@@ -52,6 +55,7 @@ def http_problems(
 
 def certificate_problems(lab: Lab, service: str) -> tuple[str, ...]:
     """Return why the Certificates in a service's namespace are not ready."""
+    # A reduced lab, such as the minimal lab, runs without cert-manager.
     if lab.is_subset:
         return ()
     path = f"/apis/cert-manager.io/v1/namespaces/{lab.inventory.services[service].namespace}/certificates"

@@ -1,4 +1,4 @@
-"""A readiness gate for workloads: the newest template is rolled out and every replica is ready."""
+"""A readiness check (gate) for the lab's workloads: the newest pod template is rolled out and all replicas are ready."""
 
 from __future__ import annotations
 
@@ -15,9 +15,9 @@ if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
 
 CRASH_LOOP, WITHIN = 5, timedelta(minutes=10)
-"""A pod whose containers restarted this often, this soon after its start, counts as crash-looping.
+"""The restart count from which a pod counts as crash-looping, and the maximum age of such a pod.
 
-An older pod may have restarted as often during an API outage, and its next start will succeed.
+An older pod may have restarted just as often during an API outage, and its next start will succeed.
 """
 _CRASHING = "crash-looping: "
 

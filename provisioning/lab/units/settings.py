@@ -1,4 +1,7 @@
-"""The values of the variables (`${name}`) in the platform's repository: the ConfigMap `cluster-settings`."""
+"""Compute the values that Flux substitutes for `${name}` in the lab's manifests.
+
+The values are stored in the ConfigMap `cluster-settings`. Those named `*_authority` are CA certificates.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Lab variants. Each is a folder in this package, selected by the inventory's `cluster.variants`.
+"""Lab variants, which are optional configurations of the local test cluster.
+
+Each variant is a folder in this package, selected by the inventory's `cluster.variants`. A unit is one step of the
+lab's bootstrap, and a pin is the fixed version of a program that the lab builds or downloads.
 
 `variant.toml` sets the fields of `Variant`. Everything else in the folder is optional; it extends the default lab, or
 replaces the part with the same name:
@@ -39,9 +42,15 @@ FILE = "variant.toml"
 
 @dataclass(frozen=True, slots=True)
 class Edit:
-    """The replacement of a text that occurs once in a file of the platform's repository.
+    """A text replacement in a file of the platform's repository.
 
-    With ``until``, the replacement extends to the next occurrence of that text, or to the end of the file if empty.
+    Attributes:
+        file: The file's path in the repository.
+        text: The text to replace, which must occur exactly once.
+        by: The replacement.
+        until: If set, everything up to the next occurrence of this text is replaced too; "" means the end of the
+            file.
+
     """
 
     file: str
@@ -95,14 +104,14 @@ class Variant:
     inventory_with: Mapping[str, Any] = field(default_factory=dict[str, Any])
     """Additional inventory keys that apply only in combination with another variant, by that variant's name."""
     takes: Iterable[str] = ()
-    """Pins, images and folders of `platform/k8s` of other variants, by name: "gateway/oauth2-proxy"."""
+    """The pins, images and `platform/k8s` folders to borrow from other variants, such as "gateway/oauth2-proxy"."""
     built: Iterable[str] = ()
     """Planned scenarios that must pass on this variant. They are added to `cluster.built`."""
     subset: Subset | None = None
     stand_in_kinds: Mapping[str, str] = field(default_factory=dict[str, str])
     """The `StandIn.kind` of each substitute: the third value of its entry in `[stand_ins]`."""
     recognized_by: Iterable[str] = ()
-    """Inventory keys or "image NAME". A run that attaches to a lab and has one of them is on this variant."""
+    """Inventory keys or "image NAME" entries that identify this variant when a test run attaches to a running lab."""
 
     @property
     def name(self) -> str:

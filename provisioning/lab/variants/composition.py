@@ -1,4 +1,8 @@
-"""Apply variants to the lab's inventory and platform repository. The results are cached by content hash."""
+"""Apply variants to the lab's inventory and platform repository. The results are cached by content hash.
+
+A variant is an optional configuration of the lab, the local test cluster. `chosen` holds the selected variants'
+names.
+"""
 
 from __future__ import annotations
 

@@ -22,9 +22,9 @@ if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
 
 NAME, NAMESPACE, KEY = "attic-jwt-token", "nix-cache", "jwt-token"
-"""The key that signs the tokens of the binary cache."""
+"""The Secret with the key that signs access tokens for Attic, the Nix binary cache."""
 BACKUPS = {"gitea-backup": "gitea", "identity-backup": "identity", "powerdns-backup": "dns-system"}
-"""The namespace of each backup's CronJob. Its Secret has the repository's password, and the key for the store."""
+"""The namespace of each backup CronJob, whose Secret holds the restic password and the backup server's SSH key."""
 
 
 def file(lab: Lab, name: str = NAME) -> Path:
@@ -38,7 +38,7 @@ def read_encrypted_data(lab: Lab, name: str = NAME) -> dict[str, str]:
 
 
 def start(lab: Lab) -> None:
-    """Generate the values of the files that do not exist, and seal them with the pair's certificate."""
+    """Generate values for the missing SealedSecret files, and encrypt them with the Sealed Secrets certificate."""
     _seal(lab, NAME, NAMESPACE, {KEY: base64.b64encode(secrets.token_bytes(64)).decode()})
     key = (lab.persistent / "backup").read_text()
     for name, namespace in BACKUPS.items():

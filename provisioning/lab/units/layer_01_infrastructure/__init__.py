@@ -1,1 +1,1 @@
-"""Layer 01: machines, control plane, kubelets, pod network."""
+"""The infrastructure stage (layer 01) of the lab's bootstrap: machines, control plane, kubelets and pod network."""

@@ -17,7 +17,7 @@ HIGHEST = 150
 def start(lab: Lab, beside: tuple[str, ...] = ()) -> None:
     """Declare keepalived on each control-plane node, with a health check of the local API server.
 
-    beside: further addresses, which move with the VIP.
+    `beside` lists additional addresses that fail over together with the VIP.
     """
     for rank, host in enumerate(lab.controlplanes):
         lab.write(host.name, "/etc/keepalived/ready", lab.render("api_vip_ready.sh", host=host), mode=0o755)

@@ -1,4 +1,7 @@
-"""One API server on each control-plane node, on all addresses (an IPv6-only bind is a known incident)."""
+"""Run an API server on each control-plane node.
+
+Each server binds to 0.0.0.0, because binding only to IPv6 has caused an incident on the real platform.
+"""
 
 from __future__ import annotations
 

@@ -16,7 +16,7 @@ PKI = "/etc/kubernetes/pki/etcd"
 
 
 def start(lab: Lab, newer_flags: tuple[str, ...] = ("--snapshot-catchup-entries=1000",)) -> None:
-    """Declare the members; all of them are in the initial cluster. newer_flags: flags that etcd 3.4 lacks."""
+    """Start all members as one new cluster. `newer_flags` holds the flags that etcd 3.4 does not support."""
     initial_cluster = ",".join(f"{host.name}=https://{host.address}:2380" for host in lab.controlplanes)
     for host in lab.controlplanes:
         lab.declare(
@@ -55,7 +55,7 @@ def start(lab: Lab, newer_flags: tuple[str, ...] = ("--snapshot-catchup-entries=
 
 
 def members_without_leader(lab: Lab) -> tuple[str, ...]:
-    """Return "member: answer" for each member without a leader."""
+    """Return the name and status of each member that is unreachable or has no leader."""
     pki = lab.root(lab.controlplanes[0].name) / PKI.lstrip("/")
     client_certificates = Certificates(
         pki / "ca.crt", pki / "healthcheck-client.crt", pki / "healthcheck-client.key"

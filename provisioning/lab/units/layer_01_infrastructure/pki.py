@@ -32,7 +32,8 @@ def start(lab: Lab) -> None:
     first, *others = lab.controlplanes
     _run_kubeadm_phase(lab, first, lab.pki / "shared", "certs", "ca")
     certificates.add_lab_to_subject(lab.pki / "shared/ca", lab.name)
-    # Only the _SHARED files are used. In kubeadm 1.30, the `sa` phase alone ignores --config and goes online.
+    # Only the shared key pairs are used from this run. In kubeadm 1.30, the `sa` phase alone ignores --config and
+    # goes online.
     _run_kubeadm_phase(lab, first, lab.pki / "shared", "certs", "all")
     for host in (first, *others):
         folder = _etc_kubernetes(lab, host) / "pki"

@@ -1,4 +1,4 @@
-"""Install the layer 00 sealing key pair before the sealed-secrets controller starts and generates its own."""
+"""Install the lab's persistent key pair before the sealed-secrets controller starts and generates its own."""
 
 from __future__ import annotations
 

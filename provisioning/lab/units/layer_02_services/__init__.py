@@ -1,1 +1,1 @@
-"""Layer 02: the services on the cluster."""
+"""The services stage (layer 02) of the lab's bootstrap: Flux and the platform services that it deploys."""

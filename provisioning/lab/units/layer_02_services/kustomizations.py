@@ -1,7 +1,7 @@
-"""One bootstrap unit for each Flux Kustomization in the platform's repository.
+"""Define one step (unit) of the lab's bootstrap for each Flux Kustomization in the platform's repository.
 
-`MORE` adds readiness checks beyond the rollout of the workloads. An application with SSO must also redirect logins to
-the identity provider.
+`MORE` adds readiness checks beyond the rollout of the workloads. An application with SSO must also redirect logins
+to the identity provider.
 """
 
 from __future__ import annotations
@@ -48,6 +48,7 @@ MORE: Mapping[str, Callable[[Lab], tuple[str, ...]]] = {
     "vault-ingress": lambda lab: publishing.http_problems(lab, "vault", "/v1/sys/health?standbyok=true"),
     "vault-snapshot": lambda lab: first_run.poll_first_job(lab, "vault", "vault-snapshot"),
 }
+# The key in the inventory's `[timeouts]` for each Kustomization that is slow to become ready.
 TIMEOUTS = {"authentik": "identity_provider"}
 AFTER = {"identity-backup": ("vault_oidc",), "powerdns-backup": ("gitea", "matrix")}
 """Extra dependencies, so that the first backups include the OIDC clients and the last applications' DNS records.

@@ -28,7 +28,14 @@ _SERVICE, _PORT = "powerdns-api", 8081
 
 @dataclass(frozen=True, slots=True)
 class PowerDns:
-    """A PowerDNS API client. Requests raise CannotObserve without a response, and OSError if they are rejected."""
+    """A PowerDNS API client. Requests raise CannotObserve without a response, and OSError if they are rejected.
+
+    Attributes:
+        vantage: The lab host from which requests are sent.
+        server: The IP address of the API.
+        key: The API key.
+
+    """
 
     vantage: Vantage
     server: str

@@ -1,6 +1,6 @@
-"""The platform's repository on the Git server: the operator's `platform/`, plus Flux's manifests from layer 02.
+"""Commit the `platform/` folder and Flux's own manifests to the repository on the lab's Git server.
 
-As with the Flux Terraform provider, destroying layer 02 removes those manifests in another commit, so the operator's
+As with the Flux Terraform provider, uninstalling Flux removes its manifests in another commit, so the operator's
 checkout falls behind.
 """
 

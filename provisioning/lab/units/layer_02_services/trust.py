@@ -25,7 +25,7 @@ SECRET = "cluster-root-ca-secret"  # noqa: S105 - a Secret's name
 
 
 def root(lab: Lab) -> str:
-    """Return the root certificate as PEM. Raises CannotObserve as `Api.get`, and while it does not exist."""
+    """Return the internal root CA certificate as PEM. Raises CannotObserve if it is missing or cannot be read."""
     path = f"/api/v1/namespaces/cert-manager/secrets/{SECRET}"
     encoded = part(lab.api().get(SECRET, path) or {}, "data").get("tls.crt")
     if not encoded:
@@ -44,7 +44,7 @@ def root_file(lab: Lab) -> Path:
 
 
 def public_roots(lab: Lab) -> str:
-    """Return the roots (PEM) that verify public names. On the platform, each image has them."""
+    """Return the root CAs (PEM) for public hostnames. On the real platform, container images include such CAs."""
     return acme.roots(lab, lab.acme.environment).read_text() + root(lab)
 
 
@@ -54,7 +54,7 @@ def internal_roots(lab: Lab) -> str:
 
 
 def values(lab: Lab) -> dict[str, str]:
-    """Return the outputs; the bundles are JSON, because Flux removes line breaks. Raises as `root`."""
+    """Return the CA bundles as Flux variables, JSON-encoded because Flux removes line breaks. Raises CannotObserve."""
     public = public_roots(lab)
     return {
         "internal_roots": json.dumps(internal_roots(lab)),

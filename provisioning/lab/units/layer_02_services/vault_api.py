@@ -20,6 +20,7 @@ if TYPE_CHECKING:
 
 SERVICE = "instance"
 REPLICAS = tuple(f"{SERVICE}-{number}" for number in range(3))
+# The Secret that holds Vault's keys, and the key of the root token in that Secret.
 KEYS, ROOT_TOKEN = "instance-unseal-keys", "vault-root"
 _OK = range(200, 300)
 _NOT_FOUND = 404
@@ -34,7 +35,14 @@ class Refused(OSError):
 
 @dataclass(frozen=True, slots=True)
 class Vault:
-    """A Vault API client. Requests raise CannotObserve without a response, and Refused if they are rejected."""
+    """A Vault API client. Requests raise CannotObserve without a response, and Refused if they are rejected.
+
+    Attributes:
+        vantage: The lab host from which requests are sent.
+        roots: The file with the CA certificates that verify Vault's certificate.
+        token: The Vault token, or None for anonymous requests.
+
+    """
 
     vantage: Vantage
     address: str

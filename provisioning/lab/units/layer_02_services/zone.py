@@ -50,7 +50,7 @@ def desired_records(inventory: Strict) -> dict[tuple[str, str], tuple[str, ...]]
     return {
         (zone, "SOA"): (f"{names[0]} hostmaster.{zone} {serial} {' '.join(map(str, times))}",),
         (zone, "NS"): tuple(sorted(names)),
-        # The name servers are the VPS, under all names of the delegation.
+        # Every name server hostname in the zone points to the VPS.
         **{(name, "A"): (str(inventory.lab.vps_public),) for name in names if name.endswith(f".{zone}")},
     }
 
@@ -130,7 +130,7 @@ def _allow_dynamic_updates(lab: Lab, server: PowerDns, path: str) -> None:
 
 
 def reconcile_and_check(lab: Lab) -> tuple[str, ...]:
-    """Correct the zone, and return the wrong answers at the DNS VIP, as the workstation sees them.
+    """Update the zone, query its SOA at the DNS VIP from the workstation, and return any problems.
 
     The node that holds the VIP, or the one that calls the API, may not have a route to the new pod yet, so this unit
     retries until the DNS VIP answers for the zone.

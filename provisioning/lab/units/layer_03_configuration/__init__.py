@@ -1,1 +1,1 @@
-"""Layer 03: the configuration of the services, and the applications."""
+"""The last stage (layer 03) of the lab's bootstrap, which configures the services and deploys the applications."""

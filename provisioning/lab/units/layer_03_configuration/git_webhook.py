@@ -32,7 +32,7 @@ UNIT: Unit[Lab] = Unit(
     on=git_server.HOST,
     start=start,
     gate=Gate(
-        # The real path would change the GitRepository in every bootstrap.
+        # Request "/", because calling the webhook path would modify the GitRepository in every bootstrap.
         observe=lambda lab: publishing.http_problems(lab, _SERVICE, "/", text="ok"),
         expected="the Receiver's public name answers with a trusted certificate",
         timeouts="test_site",

@@ -45,7 +45,7 @@ OTHER_CLIENT = "another-client"
 
 
 def foreign_audience(scope: str) -> Mapping[str, Any]:
-    """Return the scope that signs an ID token for another client. Only scenarios request it."""
+    """Return a scope that puts the wrong audience into the ID token, so tests can check that it is rejected."""
     return {
         "name": scope,
         "protocol": "openid-connect",

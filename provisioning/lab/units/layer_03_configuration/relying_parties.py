@@ -50,7 +50,7 @@ def client(party: RelyingParty, secret: Secret, scopes: tuple[str, ...] = ()) ->
     """Return the Keycloak representation of a confidential client with one redirect URI and the code flow only.
 
     As on the real platform, users are not asked for consent, because all clients are first-party.
-    scopes: additional optional scopes.
+    `scopes` lists optional scopes to allow in addition to the application's own.
     """
     redirect = urlsplit(party.redirect_uri)
     return {

@@ -1,1 +1,1 @@
-"""The variant `backlog`. Each of its folders is an item of the roadmap."""
+"""The `backlog` lab variant. Each subfolder adds one planned feature from the platform's roadmap to the lab."""

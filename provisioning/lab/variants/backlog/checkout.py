@@ -20,7 +20,7 @@ _PROGRAMS = "programs"
 
 
 def completed(inventory: Strict, workspace: Path) -> Strict:
-    """Return the inventory with the checkout, whose environment has the lab's programs and clusterspec."""
+    """Return the inventory with `[repository]` set to the checkout, with the lab's programs and clusterspec on PATH."""
     search = f"{workspace / _PROGRAMS}:{Path(sys.executable).parent}"
     environment = ("sh", "-c", 'PATH="$0:$PATH" exec ./enter "$@"', search)
     return replace(inventory, repository=Repository(workspace / FOLDER, environment=environment))
@@ -34,7 +34,7 @@ def with_repository_commands(inventory: Strict, **commands: Any) -> Strict:
 
 
 def start(lab: Lab) -> None:
-    """Link the lab's programs to a place that the inventory can name before they are built."""
+    """Symlink the lab's programs to a fixed path, so that the inventory can refer to them before they are built."""
     link = lab.workspace / _PROGRAMS
     if link.resolve() != lab.artifacts.bin.resolve():
         link.unlink(missing_ok=True)

@@ -11,7 +11,10 @@ if TYPE_CHECKING:
 
 
 def install(lab: Lab, pin: str, program: str) -> None:
-    """Put a program of an `[[unpacked]]` pin into ~/.local/bin of the VPS."""
+    """Write a launcher script for `program` to ~/.local/bin on the VPS.
+
+    `pin` names the `[[unpacked]]` entry in pins.toml whose unpacked Debian packages contain the program.
+    """
     root = on_machine(lab, tree(lab, pin))
     libraries = f"{root}/usr/lib:{root}/usr/lib/x86_64-linux-gnu:{root}/lib/x86_64-linux-gnu"
     script = f'#!/bin/sh\nLD_LIBRARY_PATH={libraries} exec {root}/usr/bin/{program} "$@"\n'

@@ -1,4 +1,8 @@
-"""Locate the pinned programs of backlog items, for units that run them outside of pods."""
+"""Locate the programs that the `backlog` lab variant runs outside of pods.
+
+A pin is an entry in pins.toml that fixes a program's version. Its tree is the cache folder with the installed
+files.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Helpers with which backlog items configure the DNS servers and the proxy outside the cluster."""
+"""Helpers with which the `backlog` lab variant configures the DNS servers and the proxy outside the cluster."""
 
 from __future__ import annotations
 
@@ -56,13 +56,14 @@ def open_api(lab: Lab, host: str, client: str, settings: Mapping[str, object]) -
 
 
 def route(lab: Lab, name: str, to: str) -> None:
-    """Let the VPS pass TLS for this name on to an address, or to the upstream `cluster`."""
+    """Make the VPS proxy forward TLS for the hostname `name`. `to` is an address, or the nginx upstream `cluster`."""
     _configure(
         lab, vps_proxy.HOST, lab.front.proxy, f"/etc/nginx/names.d/{name}.conf", f"{name} {to};\n", "-h"
     )
 
 
 def _configure(lab: Lab, host: str, program: str, path: str, text: str, reload_flag: str) -> None:
+    """Write a configuration file if it changed, and reload the program with an s6-svc flag (-r restart, -h SIGHUP)."""
     file = lab.root(host) / path.lstrip("/")
     if not file.exists() or file.read_text() != text:
         lab.write(host, path, text, mode=0o600)

@@ -1,8 +1,8 @@
-"""Cilium, installed by Helm from its own chart, in place of the units of flannel and kube-proxy.
+"""Install Cilium from its Helm chart, in place of flannel and kube-proxy.
 
-All machines share one kernel. An agent attaches programs to the links of its machine's network namespace and to the
-root of its machine's cgroup namespace, and pins them in a BPF file system that the chart mounts in that machine. So
-the programs are all removed with the machine.
+All lab machines share the host's kernel. A Cilium agent attaches BPF programs to the links of its machine's network
+namespace and to the root of its machine's cgroup namespace. It pins them in a BPF file system that the chart mounts
+in that machine, so all these programs are removed with the machine.
 """
 
 from __future__ import annotations
@@ -69,7 +69,8 @@ def _prepare_chart(lab: Lab) -> Path:
 
 
 def _render_values(lab: Lab) -> str:
-    # Use the upper half. Nodes get their podCIDR from the lower half, so code that trusts podCIDR fails reliably.
+    # Give Cilium the upper half of the pod network. Nodes get their podCIDR from the lower half, so code that wrongly
+    # relies on podCIDR fails reliably.
     _, pool = lab.inventory.cluster.pod_network.subnets()
     # On a cgroup v1 host, the agent mounts the v2 hierarchy itself and sees its machine's cgroup as the root.
     root = "/sys/fs/cgroup" if machine.hierarchies() == (machine.CGROUPS,) else "/run/cilium/cgroupv2"

@@ -25,6 +25,7 @@ _CLIENTS = {"doorman": "auth", "photos": "photos"}
 
 def ensure_passwords(lab: Lab) -> None:
     """Create the missing Secrets, before the pods that read them."""
+    # The Secret "keeper" holds the password of Keycloak's administrator.
     for name in ("keeper", TEST_ACCOUNT):
         credentials.ensure_secret(lab, name, "password", _PROVIDER)
     for client in _CLIENTS:

@@ -90,6 +90,7 @@ def unexpected_responses(lab: Lab, statuses: Mapping[str, int]) -> tuple[str, ..
     )
 
 
+# Additional readiness checks, by the name of the Flux Kustomization.
 MORE: Mapping[str, Callable[[Lab], tuple[str, ...]]] = {
     "home": lambda lab: unexpected_responses(lab, {"www": 200, "status": 200, "nas": 200}),
     "members": lambda lab: unexpected_responses(lab, {"notes": 302, "photos": 302}),

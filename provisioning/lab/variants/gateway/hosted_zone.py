@@ -53,7 +53,7 @@ def records(lab: Lab) -> Iterator[tuple[str, str, str]]:
 
 
 def start(lab: Lab) -> None:
-    """Write the zone and the key for updates, which cert-manager gets too, and declare the server."""
+    """Create the zone and its TSIG key, share the key with cert-manager, and start the provider's DNS server."""
     key = credentials.ensure_secret(lab, KEY_SECRET, "key", KEY_NAMESPACE, make=credentials.symmetric_key)
     _make_database(lab, key)
     files = {"/etc/powerdns/pdns.conf": lab.render("hoster.conf", address=layout.HOSTER_ADDRESS)}

@@ -9,6 +9,7 @@ from clusterspec.provisioning.lab.topology import GATEWAY_PUBLIC, PUBLIC, Host, 
 if TYPE_CHECKING:
     from clusterspec.inventory import Strict
 
+# The hostnames of the home router and of the DNS hosting provider's server.
 ROUTER, HOSTER = "router", "hoster"
 PUBLIC_IPV4, PUBLIC_IPV6 = GATEWAY_PUBLIC, "2001:db8:113::1"
 """The router's addresses on the internet, in the documentation ranges."""

@@ -37,7 +37,7 @@ def are_crds_served(lab: Lab) -> bool:
 
 
 def variables(_lab: Lab) -> dict[str, str]:
-    """Return the groups of the default lab's rule files."""
+    """Return the default lab's alert rule groups as the Flux substitution variable `alert_rules`."""
     files = yaml.safe_load((paths.PLATFORM / "k8s/monitoring-stack/rules.yaml").read_text())["data"]
     return {
         "alert_rules": json.dumps(
@@ -58,6 +58,7 @@ UNIT: Unit[Lab] = Unit(
         timeouts="apiserver",
     ),
 )
+# Additional readiness checks, by the name of the Flux Kustomization.
 MORE: Mapping[str, Callable[[Lab], tuple[str, ...]]] = {
     "monitoring-stack": lambda lab: rollout.readiness_problems(
         lab, "monitoring", "statefulset/prometheus-platform"

@@ -1,4 +1,4 @@
-"""tailscaled on the control-plane nodes, which advertise the route, and on the VPS, which accepts it."""
+"""Run tailscaled on the control-plane nodes, which advertise a subnet route, and on the VPS, which accepts it."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Headscale on the VPS, with its relay, one user, and a key for its API."""
+"""Run Headscale, the Tailscale control server, on the VPS with a relay, one user and an API key."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ def settings(lab: Lab) -> Tailnet:
 
 
 def machine(lab: Lab, host: str) -> NamespaceVantage:
-    """Return the vantage point whose programs run on a machine."""
+    """Return an object that runs commands and sends requests from inside a lab machine."""
     resolvers = (str(lab.inventory.lab.resolver),)
     return NamespaceVantage(host, network.namespace(lab.name, host), resolvers, whole=True)
 

@@ -1,1 +1,1 @@
-"""ActivityWatch's server."""
+"""Adds the server of the time tracker ActivityWatch to the lab."""

@@ -1,4 +1,8 @@
-"""Install runsc on the nodes, for `manifests/containerd_runtimes.toml`. Its shim is among the lab's programs."""
+"""Install gVisor's runtime, runsc, on the lab's nodes.
+
+`manifests/containerd_runtimes.toml` registers the runtime with containerd. The containerd shim is already installed
+with the lab's other programs.
+"""
 
 from __future__ import annotations
 

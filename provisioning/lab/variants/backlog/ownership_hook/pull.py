@@ -12,7 +12,7 @@ if TYPE_CHECKING:
 
 
 def start(lab: Lab) -> None:
-    """Fast-forward the checkout to the commit that layer 02 pushed."""
+    """Fast-forward the checkout to the commit that the Flux installation pushed."""
     lab.run(["git", "-C", lab.workspace / checkout.FOLDER, "pull", "--ff-only"])
 
 

@@ -1,1 +1,1 @@
-"""Syncthing."""
+"""Adds the file synchronization service Syncthing to the lab."""

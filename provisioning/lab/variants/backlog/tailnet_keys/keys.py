@@ -19,12 +19,12 @@ if TYPE_CHECKING:
 ROOT = "terraform/tailnet-keys"
 USER = "machines"
 _CLIENT = "headscale-of-vps"
-"""In the workspace: a script that does what `ssh root@vps headscale` would."""
+"""The name of a script in the lab's workspace that is equivalent to `ssh root@vps headscale`."""
 _LIST = '"$0" preauthkeys list --user "$(cat "$0.user")"'
 
 
 def completed(inventory: Strict, workspace: Path) -> Strict:
-    """Return the inventory with the commands that plan, and that list the keys."""
+    """Return the inventory with the commands that run `tofu plan` for the module and list the pre-auth keys."""
     # Skip the table's header line.
     listing = ("sh", "-c", f'keys=$({_LIST}) && echo "$keys" | tail -n +2', str(workspace / _CLIENT))
     return checkout.with_repository_commands(
@@ -64,5 +64,5 @@ def _ensure_user(lab: Lab, client: Path) -> int:
     )
 
 
-# Headscale was started in layer 01, by the `sni` item or the `tailnet` variant.
+# Headscale was started in an earlier bootstrap stage, by `backlog/sni` or the `tailnet` variant.
 UNIT: Unit[Lab] = Unit(name="tailnet_keys", layer=Layer.SERVICES, needs=("pki",), start=start)

@@ -1,1 +1,1 @@
-"""TFLint with the rules about providers."""
+"""Adds the Terraform linter TFLint, with its rules about providers, to the lab's repository."""

@@ -32,7 +32,7 @@ def start(lab: Lab) -> None:
 
 
 def variables(_lab: Lab) -> dict[str, str]:
-    """Return the URL of the repository."""
+    """Return the Flux substitution variable with the URL of the website's Git repository."""
     return {"website_repository": git_server.url()}
 
 
