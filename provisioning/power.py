@@ -10,7 +10,7 @@ from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Completed, LocalVantage
 
 _TIMEOUT_SECONDS = 60.0
-_HERE = LocalVantage("the machine that runs the suite")
+_LOCAL_MACHINE = LocalVantage("the machine that runs the suite")
 
 
 @dataclass(frozen=True, slots=True)
@@ -57,12 +57,14 @@ class CommandPower:
         if node not in self.nodes:
             raise UserError(f"the inventory has no node '{node}'", f"use one of {', '.join(self.nodes)}")
         try:
-            return _HERE.run([word.replace("{node}", node) for word in command], timeout=_TIMEOUT_SECONDS)
+            return _LOCAL_MACHINE.run(
+                [word.replace("{node}", node) for word in command], timeout=_TIMEOUT_SECONDS
+            )
         except CannotObserve as error:
             raise UserError(str(error), "correct the commands in [power] of the inventory") from error
 
-    def _require_success(self, verb: str, process: Completed) -> None:
+    def _require_success(self, command_name: str, process: Completed) -> None:
         if process.returncode != 0:
             raise UserError(
-                str(process), f"correct power.{verb} in the inventory, or the system that it controls"
+                str(process), f"correct power.{command_name} in the inventory, or the system that it controls"
             )

@@ -20,12 +20,12 @@ from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.probes.web import http
 from clusterspec.provisioning.secret import Secret
 
-_HERE = LocalVantage("this machine")
+_LOCAL_MACHINE = LocalVantage("this machine")
 _TOKEN = re.compile(r"[\w.@+-]+@[\w.-]+![\w.-]+=[\w-]+", re.ASCII)
 _SUCCEEDED = re.compile(r"OK|WARNINGS: \d+")
 _PERMISSIONS_ADVICE = "give the token VM.Audit and VM.PowerMgmt on /vms/ID"
-_ADVICE = {401: "correct the token, or renew it", 403: _PERMISSIONS_ADVICE}
-_SWITCHED = Timeouts(within=40.0)
+_ADVICE_BY_HTTP_STATUS = {401: "correct the token, or renew it", 403: _PERMISSIONS_ADVICE}
+_POWER_CHANGE_TIMEOUTS = Timeouts(within=40.0)
 """Shorter than the one-minute timeout of ``[power]`` commands."""
 
 
@@ -48,7 +48,7 @@ class Proxmox:
     ids: Collection[int]
     token: Secret
     roots: Path | None = None
-    timeouts: Timeouts = _SWITCHED
+    timeouts: Timeouts = _POWER_CHANGE_TIMEOUTS
 
     def __post_init__(self) -> None:
         address = urlsplit(self.url)
@@ -69,13 +69,13 @@ class Proxmox:
             NeverHappened: the task or the machine timed out.
 
         """
-        machine, verb = self._find_vm_id(name), "start" if on else "stop"
-        if self._is_running(machine) == on:
+        vm_id, verb = self._find_vm_id(name), "start" if on else "stop"
+        if self._is_running(vm_id) == on:
             return
-        task = self._request("POST", f"qemu/{machine}/status/{verb}", str)
+        task = self._request("POST", f"qemu/{vm_id}/status/{verb}", str)
         task_status = eventually(
             lambda: self._request("GET", f"tasks/{quote(task, safe='')}/status", {"status": str}),
-            lambda now: now["status"] == "stopped",
+            lambda status: status["status"] == "stopped",
             expected=f"the task to {verb} {name} ends",
             timeouts=self.timeouts,
         )
@@ -83,8 +83,8 @@ class Proxmox:
             raise UserError(f"Proxmox could not {verb} {name}: {result}", f"read the log of the task {task}")
         # For a VM under Proxmox HA, the task only forwards the request.
         eventually(
-            lambda: self._is_running(machine),
-            lambda runs: runs == on,
+            lambda: self._is_running(vm_id),
+            lambda is_running: is_running == on,
             expected=f"{name} is {'on' if on else 'off'}",
             timeouts=self.timeouts,
         )
@@ -104,16 +104,16 @@ class Proxmox:
             )
         return allowed[0]
 
-    def _is_running(self, machine: int) -> bool:
-        status = self._request("GET", f"qemu/{machine}/status/current", {"status": str})["status"]
+    def _is_running(self, vm_id: int) -> bool:
+        status = self._request("GET", f"qemu/{vm_id}/status/current", {"status": str})["status"]
         if status not in {"running", "stopped"}:
-            raise UserError(f"the machine {machine} is neither running nor stopped", "look at it in Proxmox")
+            raise UserError(f"the machine {vm_id} is neither running nor stopped", "look at it in Proxmox")
         return status == "running"
 
     def _request(self, method: str, path: str, shape: Shape) -> Any:
         url = f"{self.url.rstrip('/')}/api2/json/nodes/{quote(self.host, safe='')}/{path}"
         headers = {"Authorization": f"PVEAPIToken={self.token.reveal()}"}
-        response = http.request(_HERE, method, url, verify=self.roots or True, headers=headers)
+        response = http.request(_LOCAL_MACHINE, method, url, verify=self.roots or True, headers=headers)
         if isinstance(response, NetworkFailure):
             advice = (
                 "pass its CA certificate with --roots" if isinstance(response, Untrusted) else "correct --url"
@@ -121,7 +121,9 @@ class Proxmox:
             raise UserError(f"{method} {url}: {response}", advice)
         # No part of the body is shown: the error page of a proxy may repeat the request.
         if response.status != 200:  # noqa: PLR2004
-            advice = _ADVICE.get(response.status, "check --url and --host, and the log of pveproxy")
+            advice = _ADVICE_BY_HTTP_STATUS.get(
+                response.status, "check --url and --host, and the log of pveproxy"
+            )
             raise UserError(f"{method} {url}: HTTP {response.status}", advice)
         try:
             return require_shape(response.json(), {"data": shape})["data"]

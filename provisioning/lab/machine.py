@@ -24,13 +24,13 @@ if TYPE_CHECKING:
 
 SCRIPTS = Path(__file__).parent / "scripts"
 CGROUPS = Path("/sys/fs/cgroup")
-_SHARES = 8 * 1024
+_CPU_SHARES_V1 = 8 * 1024
 """The combined cgroup v1 CPU weight of all lab machines: 8 times that of any other process.
 
 At the default weight, all machines together get as much CPU as one browser, and their leases expire when three
 browsers run. At 16 times, a browser needs 45 s to load the Vault UI while the lab is busy.
 """
-_WEIGHT = 130
+_CPU_WEIGHT_V2 = 130
 """The equivalent cgroup v2 weight. There, the test run and its browsers (about 6 processes) share weight 100."""
 _DELEGATED_CONTROLLERS = ("cpu", "cpuset", "hugetlb", "io", "memory", "pids")
 # The environment variables that mark a process as belonging to a lab, and to one of its hosts.
@@ -88,11 +88,11 @@ def _make_v2_cgroup(folder: Path) -> None:
     systemd cannot disable a controller in the root cgroup while a descendant uses it.
     """
     available = (CGROUPS / "cgroup.controllers").read_text().split()
-    wanted = " ".join(f"+{name}" for name in _DELEGATED_CONTROLLERS if name in available)
+    controllers = " ".join(f"+{name}" for name in _DELEGATED_CONTROLLERS if name in available)
     folder.mkdir(parents=True, exist_ok=True)
     for group in (CGROUPS, folder.parent.parent, folder.parent):
-        (group / "cgroup.subtree_control").write_text(wanted)
-    (folder.parent.parent / "cpu.weight").write_text(str(_WEIGHT))
+        (group / "cgroup.subtree_control").write_text(controllers)
+    (folder.parent.parent / "cpu.weight").write_text(str(_CPU_WEIGHT_V2))
 
 
 def _make_v1_cgroup(folder: Path) -> None:
@@ -104,7 +104,7 @@ def _make_v1_cgroup(folder: Path) -> None:
             if file.exists() and not file.read_text().strip():
                 file.write_text((parent.parent / name).read_text())
     if (file := folder.parent.parent / "cpu.shares").exists():
-        file.write_text(str(_SHARES))
+        file.write_text(str(_CPU_SHARES_V1))
 
 
 def limit_memory(lab: str, size: int) -> None:
@@ -127,7 +127,7 @@ def remove_cgroups(lab: str, host: str = "") -> None:
             continue
         # A killed process leaves its cgroup a moment after it has vanished from /proc.
         eventually(
-            lambda top=top: _remove_tree_of_groups(top),
+            lambda top=top: _remove_cgroup_tree(top),
             lambda busy: not busy,
             expected=f"the cgroups below {top} are removed",
             timeouts=_EXIT_TIMEOUTS,
@@ -138,7 +138,7 @@ def remove_cgroups(lab: str, host: str = "") -> None:
                 top.parent.rmdir()
 
 
-def _remove_tree_of_groups(top: Path) -> str:
+def _remove_cgroup_tree(top: Path) -> str:
     """Remove all empty groups; return the first error."""
     first_error = ""
     for folder, _, _ in os.walk(top, topdown=False):
@@ -172,22 +172,24 @@ def _is_init(pid: int) -> bool:
         status = Path(f"/proc/{pid}/status").read_text()
     except OSError:
         return False
-    inner = [line.split()[1:] for line in status.splitlines() if line.startswith("NSpid:")]
-    return any(len(pids) > 1 and pids[-1] == "1" for pids in inner)
+    namespace_pids = [line.split()[1:] for line in status.splitlines() if line.startswith("NSpid:")]
+    return any(len(pids) > 1 and pids[-1] == "1" for pids in namespace_pids)
 
 
 def processes(lab: str) -> tuple[int, ...]:
     """Return the PIDs of processes that have the lab's name in their environment; those in containers do not."""
-    return tuple(pid for pid in _pids() if (mark := read_process_markers(pid)) is not None and mark[0] == lab)
+    return tuple(
+        pid for pid in _pids() if (markers := read_process_markers(pid)) is not None and markers[0] == lab
+    )
 
 
 def list_running(lab: str) -> tuple[RunningMachine, ...]:
     """Return the running machines of `lab`, identified by the environment of their PID 1."""
     machines: list[RunningMachine] = []
     for pid in _pids():
-        mark = read_process_markers(pid)
-        if mark is not None and mark[0] == lab and _is_init(pid) and mark[1]:
-            machines.append(RunningMachine(mark[1], pid))
+        markers = read_process_markers(pid)
+        if markers is not None and markers[0] == lab and _is_init(pid) and markers[1]:
+            machines.append(RunningMachine(markers[1], pid))
     return tuple(sorted(machines, key=lambda machine: machine.host))
 
 

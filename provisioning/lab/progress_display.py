@@ -20,13 +20,15 @@ from clusterspec.redaction.redactor import Redactor
 @contextlib.contextmanager
 def show_lab_progress(provider: LabProvider) -> Generator[Path]:
     """Show the provider's progress on standard error during this block, and yield the path of the detailed log."""
-    total, is_running, redactor = len(provider.units()), bool(provider.generation()), Redactor()
+    unit_count, is_running, redactor = len(provider.units()), bool(provider.generation()), Redactor()
     # The stage counts finished bootstrap steps (units). The outlook estimates the remaining time.
-    stage = Units("converging the running lab", 0.0, {}, total) if is_running else units.stage(total)
+    stage = (
+        Units("converging the running lab", 0.0, {}, unit_count) if is_running else units.stage(unit_count)
+    )
     outlook = Outlook(slowness=reference.slowness())
     outlook.guessed = is_running
-    details = artifacts.create_empty_log(f"{provider.name}.log")
-    display = Display(sys.stderr, outlook, details=details, redact=redactor.text)
+    log_file = artifacts.create_empty_log(f"{provider.name}.log")
+    display = Display(sys.stderr, outlook, details=log_file, redact=redactor.text)
     provider.options = replace(provider.options, listener=units.Watch(display, stage))
     with (
         secret.notify_of_secrets(redactor.know),
@@ -34,4 +36,4 @@ def show_lab_progress(provider: LabProvider) -> Generator[Path]:
         artifacts.report_to_display(display, variants=provider.variants),
     ):
         display.stage(stage)
-        yield details
+        yield log_file

@@ -161,8 +161,8 @@ class LabProvider:
 
     def _credentials(self, inventory: Inventory) -> dict[str, Credential]:
         """Return a cluster owner's credentials: the etcd client certificate, the sealing key pair and the Git keys."""
-        first = HOME / self.name / "hosts" / inventory.controlplanes[0].name / "root"
-        etcd = first / "etc/kubernetes/pki/etcd"
+        first_node_root = HOME / self.name / "hosts" / inventory.controlplanes[0].name / "root"
+        etcd = first_node_root / "etc/kubernetes/pki/etcd"
         files = {
             "etcd_ca": etcd / "ca.crt",
             "etcd_certificate": etcd / "healthcheck-client.crt",
@@ -252,18 +252,18 @@ class LabProvider:
 
         This works only for the default lab, because the units of variants do not declare their artifacts.
         """
-        version, supply = self.inventory.cluster.kubernetes_version, None
+        version, background_build = self.inventory.cluster.kubernetes_version, None
         try:
             with artifacts.build_in_background(
                 progress.Console(), kubernetes=version, niceness=_NICENESS
             ) as (
                 pending_artifacts,
-                supply,
+                background_build,
             ):
-                supply.wait(workspace.ARTIFACTS)
-                workspace.bootstrap(self._operations(pending_artifacts, supply.poll_pending))
+                background_build.wait(workspace.ARTIFACTS)
+                workspace.bootstrap(self._operations(pending_artifacts, background_build.poll_pending))
         except Exception as error:
-            if supply and error is supply.failure:
+            if background_build and error is background_build.failure:
                 sweep.sweep(self.name)
             raise
 
@@ -416,8 +416,10 @@ class LabProvider:
                     variants=self.variants,
                 )
             )
-        lay_out = next(discovery.collect_from_variants("topology", self.variants), topology.from_inventory)
-        lab = Lab(self.name, self.inventory, lay_out(self.inventory), self._artifacts)
+        build_topology = next(
+            discovery.collect_from_variants("topology", self.variants), topology.from_inventory
+        )
+        lab = Lab(self.name, self.inventory, build_topology(self.inventory), self._artifacts)
         # Record the current crash counts, so that earlier crashes are not counted as new failures.
         return replace(
             lab, forgiven={program_key: crashes for program_key, (crashes, _) in lab.crashes().items()}

@@ -17,14 +17,14 @@ from clusterspec.provisioning.lab.artifacts import cache
 from clusterspec.provisioning.lab.lab import HOME
 
 # A store is a subfolder of the cache whose entries are named NAME-HASH.
-_STORES = re.compile(r"artifacts|corpus|variants")
-_MARKER = ".locks"
+_STORE_NAMES = re.compile(r"artifacts|corpus|variants")
+_LOCKS_FOLDER = ".locks"
 """Every release creates this folder in a cache store before the first entry."""
 _STORE_ENTRY = re.compile(r"\.locks|\.unfinished|.+-[0-9a-f]{12}")
 _TOOLS = re.compile(r"tools|\.tools-\d+")
 _GENERIC_NAMES = re.compile(r"debian|durations|go|go-build|go-build\.lock|java|logs|source|\.removing-.+")
 """Other cache entries of this and earlier releases. A user's own folders could have the same names."""
-_HALF_REMOVED = ".removing-"
+_REMOVAL_PREFIX = ".removing-"
 _LOST_AND_FOUND = "lost+found"
 
 
@@ -69,11 +69,11 @@ def _find_cache_entries(root: Path) -> list[Path]:
 
 
 def _is_store(entry: Path) -> bool:
-    if entry.name.startswith(_HALF_REMOVED):
-        return bool(_STORES.fullmatch(entry.name.removeprefix(_HALF_REMOVED)))
+    if entry.name.startswith(_REMOVAL_PREFIX):
+        return bool(_STORE_NAMES.fullmatch(entry.name.removeprefix(_REMOVAL_PREFIX)))
     return (
-        bool(_STORES.fullmatch(entry.name))
-        and (entry / _MARKER).is_dir()
+        bool(_STORE_NAMES.fullmatch(entry.name))
+        and (entry / _LOCKS_FOLDER).is_dir()
         and all(_STORE_ENTRY.fullmatch(child.name) for child in entry.iterdir())
     )
 
@@ -100,7 +100,7 @@ def purge() -> None:
     cache_entries = _find_cache_entries(root)
     locks = [
         *HOME.glob("persistent/*/lock"),
-        *(lock for entry in cache_entries for lock in entry.glob(f"{_MARKER}/*")),
+        *(lock for entry in cache_entries for lock in entry.glob(f"{_LOCKS_FOLDER}/*")),
     ]
     for file in locks:
         with file.open() as lock:

@@ -71,11 +71,11 @@ def declare(root: Path, program: Program) -> bool:
     """
     definition = root / "etc/s6" / program.name
     exports = "".join(f"export {key}={shlex.quote(value)}\n" for key, value in program.environment.items())
-    run = f"#!/bin/sh\nexec 2>&1\n{exports}exec {shlex.join(program.argv)}\n"
+    run_script = f"#!/bin/sh\nexec 2>&1\n{exports}exec {shlex.join(program.argv)}\n"
     file = definition / "run"
-    if file.exists() and file.read_text() == run and (root / "run/service" / program.name).exists():
+    if file.exists() and file.read_text() == run_script and (root / "run/service" / program.name).exists():
         return False
-    _write_script(file, run)
+    _write_script(file, run_script)
     _write_script(
         definition / "log/run",
         "#!/bin/sh\n"
@@ -135,8 +135,8 @@ def _read_state(folder: Path) -> State:
     up, wanted, seconds, pid, code, signal = words[:6]
     # One line per exit: the time, then "exitcode N" or "signal NAME".
     exits = _run_command("s6-svdt", str(folder), check=False) if _has_died(folder) else ""
-    tally = [" ".join(line.split()[1:]) for line in exits.splitlines()]
-    last_exit = tally[-1] if tally else ""
+    exit_reasons = [" ".join(line.split()[1:]) for line in exits.splitlines()]
+    last_exit = exit_reasons[-1] if exit_reasons else ""
     if not last_exit and up == "false":
         last_exit = f"signal {signal}" if code == "-1" else f"exit {code}"
     return State(
@@ -145,8 +145,8 @@ def _read_state(folder: Path) -> State:
         wanted=wanted == "true",
         seconds=int(seconds),
         pid=int(pid) if int(pid) > 0 else None,
-        deaths=len(tally),
-        crashes=sum(1 for end in tally if end not in _CLEAN_EXITS),
+        deaths=len(exit_reasons),
+        crashes=sum(1 for reason in exit_reasons if reason not in _CLEAN_EXITS),
         last_exit=last_exit,
     )
 

@@ -41,7 +41,7 @@ HEADINGS = {
     "obstacles": "based on the repository's files, the rebuild is LIKELY TO FAIL after the destroy:",
 }
 """Headings of an agreement's sections besides the layers. Agreements from earlier releases lack these sections."""
-_STORES = {"etcd": "etcd: every object that is not in Git", "vault": "Vault: every secret in it"}
+_LOSS_BY_DATASTORE = {"etcd": "etcd: every object that is not in Git", "vault": "Vault: every secret in it"}
 
 
 @dataclass(frozen=True, slots=True)
@@ -73,10 +73,10 @@ class Agreement:
             lines += [f"  not covered: {entry}" for entry in layer["uncovered"]]
             lines += ["  its data sources are read again before the destroy"] * layer.get("refresh", False)
         for key, heading in HEADINGS.items():
-            if listed := self.content.get(key):
-                lines += [heading, *(f"  {_STORES.get(entry, entry)}" for entry in listed)]
-        if without := ", ".join(self.content["untested"]):
-            lines.append(f"no sentinel tests whether these survive: {without}")
+            if entries := self.content.get(key):
+                lines += [heading, *(f"  {_LOSS_BY_DATASTORE.get(entry, entry)}" for entry in entries)]
+        if untested_kinds := ", ".join(self.content["untested"]):
+            lines.append(f"no sentinel tests whether these survive: {untested_kinds}")
         return "\n".join(lines)
 
 
@@ -94,9 +94,9 @@ def propose(site: Site, identity: str, obstacles: Obstacles | None = None) -> Ag
     """
     journal, persistent_layers = Journal.new(site.name), site.verify_persistent_layers()
     layers, plans = _plan_layers(site, journal)
-    if site.rebuild.machines and (spared := gate.missing_machines(plans, site.rebuild.machines)):
+    if site.rebuild.machines and (undeleted_machines := gate.missing_machines(plans, site.rebuild.machines)):
         raise UserError(
-            f"no plan deletes the machines {', '.join(spared)}, which the inventory names",
+            f"no plan deletes the machines {', '.join(undeleted_machines)}, which the inventory names",
             "correct rebuild.machines, or import the machines into their layer",
         )
     if not any(layer["deletes"] for layer in layers.values()):
@@ -201,10 +201,10 @@ def find(site: Site, digest: str) -> tuple[Journal, Agreement]:
         data = file.read_bytes() if file.exists() else b""
         if data and hashlib.sha256(data).hexdigest() == digest:
             content = _parse_content(file, data)
-            built = (journal.last("built") or content)["identity"]
+            rebuilt_identity = (journal.last("built") or content)["identity"]
             if content["cluster"] != site.name:
                 break
-            if site.inventory.cluster.identity not in {content["identity"], built}:
+            if site.inventory.cluster.identity not in {content["identity"], rebuilt_identity}:
                 break
             if set(content["layers"]) != {layer.name for layer in site.ephemeral_layers}:
                 break

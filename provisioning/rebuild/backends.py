@@ -19,14 +19,14 @@ from clusterspec.inventory.problem import Refusal
 from clusterspec.inventory.rebuild import Rebuild
 from clusterspec.jsonobjects import part, table
 
-_RECORD = ".terraform/terraform.tfstate"
-_SKIPPED = frozenset({".git", ".terraform", ".direnv", ".venv", "node_modules"})
-_SOURCES = (".tf", ".tofu", ".tf.json", ".tofu.json")
-_ADDRESSES = (
+_BACKEND_RECORD_FILE = ".terraform/terraform.tfstate"
+_SKIPPED_FOLDERS = frozenset({".git", ".terraform", ".direnv", ".venv", "node_modules"})
+_SOURCE_SUFFIXES = (".tf", ".tofu", ".tf.json", ".tofu.json")
+_ADDRESS_KEYS = (
     *("conn_str", "address", "lock_address", "unlock_address", "host", "hostname"),
     *("endpoint", "dynamodb_endpoint", "storage_custom_endpoint", "s3", "dynamodb"),
 )
-_VARIABLES = {
+_ADDRESS_VARIABLES = {
     "pg": ("PG_CONN_STR",),
     "s3": ("AWS_ENDPOINT_URL_S3", "AWS_S3_ENDPOINT", "AWS_ENDPOINT_URL"),
     "http": ("TF_HTTP_ADDRESS", "TF_HTTP_LOCK_ADDRESS", "TF_HTTP_UNLOCK_ADDRESS"),
@@ -34,13 +34,13 @@ _VARIABLES = {
     "cloud": ("TF_CLOUD_HOSTNAME",),
 }
 _COMMENT = re.compile(r"(?m)^\s*(?:#|//).*")
-_BLOCK = re.compile(
+_BACKEND_BLOCK = re.compile(
     r'(?m)(?:^|\{)\s*(?:backend\s+"?(?P<type>\w+)"?|cloud)\s*\{(?P<body>(?:[^{}]|\{[^{}]*\})*)'
     r'|"backend"\s*:[\s\[]*\{\s*"(?P<json>\w+)"'
 )
-_LITERAL = re.compile(rf'\b(?:{"|".join(_ADDRESSES)})\s*=\s*"([^"$]+)"')
+_LITERAL_ADDRESS = re.compile(rf'\b(?:{"|".join(_ADDRESS_KEYS)})\s*=\s*"([^"$]+)"')
 # libpq: host=db.example.org password='a b'
-_SETTING = re.compile(r"(\w+)\s*=\s*('(?:[^'\\]|\\.)*'|\S*)")
+_LIBPQ_SETTING = re.compile(r"(\w+)\s*=\s*('(?:[^'\\]|\\.)*'|\S*)")
 _HOST = re.compile(r"[a-z0-9_][a-z0-9_.-]*|[0-9a-f:]+")
 
 
@@ -88,48 +88,50 @@ def find_backends(rebuild: Rebuild, environment: Mapping[str, str]) -> list[Back
 
 def _find_terraform_folders(root: Path) -> Iterator[Path]:
     for folder, subfolders, files in os.walk(root):
-        if ".terraform" in subfolders or any(name.endswith(_SOURCES) for name in files):
+        if ".terraform" in subfolders or any(name.endswith(_SOURCE_SUFFIXES) for name in files):
             yield Path(folder)
-        subfolders[:] = sorted(set(subfolders) - _SKIPPED)
+        subfolders[:] = sorted(set(subfolders) - _SKIPPED_FOLDERS)
 
 
 def _read_backend(folder: Path, name: str, environment: Mapping[str, str]) -> Backend | None:
-    sources = (file for file in sorted(folder.iterdir()) if file.name.endswith(_SOURCES))
+    sources = (file for file in sorted(folder.iterdir()) if file.name.endswith(_SOURCE_SUFFIXES))
     texts = (_COMMENT.sub("", file.read_text("utf-8-sig", "replace")) for file in sources)
-    blocks = [block for text in texts for block in _BLOCK.finditer(text)]
-    declared = {block["type"] or block["json"] or "cloud" for block in blocks}
+    blocks = [block for text in texts for block in _BACKEND_BLOCK.finditer(text)]
+    declared_types = {block["type"] or block["json"] or "cloud" for block in blocks}
     record = (
-        part(json.loads((folder / _RECORD).read_bytes()), "backend") if (folder / _RECORD).exists() else {}
+        part(json.loads((folder / _BACKEND_RECORD_FILE).read_bytes()), "backend")
+        if (folder / _BACKEND_RECORD_FILE).exists()
+        else {}
     )
-    kind = record.get("type", "local")
-    if declared and kind not in declared:
+    backend_type = record.get("type", "local")
+    if declared_types and backend_type not in declared_types:
         raise Refusal(
-            f"{name} is not initialised for its backend {min(declared)}, so the location of its state is unknown",
+            f"{name} is not initialised for its backend {min(declared_types)}, so the location of its state is unknown",
             "run `init` there, or list the roots that the two commands use in rebuild.states",
         )
-    if not (record or declared or any(folder.glob("terraform.tfstate*"))):
+    if not (record or declared_types or any(folder.glob("terraform.tfstate*"))):
         return None
     settings = table(record, "config")
     recorded = (
-        section.get(key) for section in (settings, table(settings, "endpoints")) for key in _ADDRESSES
+        section.get(key) for section in (settings, table(settings, "endpoints")) for key in _ADDRESS_KEYS
     )
     # A command may run `init -reconfigure` first, so what the files and the variables say counts too.
     addresses = (
         *(value for value in recorded if isinstance(value, str)),
-        *(value for block in blocks for value in _LITERAL.findall(block["body"] or "")),
-        *(environment.get(variable, "") for variable in _VARIABLES.get(kind, ())),
+        *(value for block in blocks for value in _LITERAL_ADDRESS.findall(block["body"] or "")),
+        *(environment.get(variable, "") for variable in _ADDRESS_VARIABLES.get(backend_type, ())),
     )
     hosts = [
         host
         for address in addresses
         if address
-        for host in (_parse_postgres_hosts if kind == "pg" else hosts_in)(address)
+        for host in (_parse_postgres_hosts if backend_type == "pg" else hosts_in)(address)
     ]
-    if kind == "pg" and not hosts:
+    if backend_type == "pg" and not hosts:
         hosts = _parse_host_list(environment.get("PGHOSTADDR") or environment.get("PGHOST") or "localhost")
     workspace_file = folder / ".terraform/environment"
     workspace = workspace_file.read_text("utf-8").strip() if workspace_file.exists() else "default"
-    return Backend(name, kind, workspace, tuple(dict.fromkeys(hosts)), settings)
+    return Backend(name, backend_type, workspace, tuple(dict.fromkeys(hosts)), settings)
 
 
 def hosts_in(address: str) -> list[str]:
@@ -153,7 +155,7 @@ def _parse_postgres_hosts(address: str) -> list[str]:
         settings = parse_qsl(address.partition("?")[2])
         hosts = [] if re.search(r"://(?:[^/@]*@)?(?:[/?]|$)", address) else hosts_in(address)
     else:
-        settings, hosts = _SETTING.findall(address), []
+        settings, hosts = _LIBPQ_SETTING.findall(address), []
     host_values = (value.strip("'") for key, value in settings if key in {"host", "hostaddr"})
     return [*hosts, *(host for value in host_values for host in _parse_host_list(value))]
 

@@ -43,9 +43,9 @@ def begin(
     if consent.resume and not _was_only_agreed(rebuild_site, consent):
         return _resume_rebuild(rebuild_site, consent, agrees)
     if interrupted := journal.find_unconverged(rebuild_site.name):
-        began = f"the rebuild that began at {interrupted.entries[0]['at'][:16]} is not complete"
+        message = f"the rebuild that began at {interrupted.entries[0]['at'][:16]} is not complete"
         raise recovery_advice.add_recovery_advice(
-            UserError(began, ""), rebuild_site, interrupted, consent.inventory
+            UserError(message, ""), rebuild_site, interrupted, consent.inventory
         )
     digest = consent.plan
     if digest is None:
@@ -96,34 +96,38 @@ def _resume_rebuild(rebuild_site: Site, consent: Consent, agrees: Callable[[Agre
         raise build_refusal(
             f"the process group {group} of this rebuild is still running", "wait until it has finished"
         )
-    present = _identify_cluster(rebuild_site, interrupted, consent)
+    reachable_cluster = _identify_cluster(rebuild_site, interrupted, consent)
     digest = consent.plan or _renew_agreement(
-        rebuild_site, interrupted, consent, agrees, destroys=present == "old"
+        rebuild_site, interrupted, consent, agrees, destroys=reachable_cluster == "old"
     )
     if digest != agreement.load_agreement(interrupted).digest:
         raise build_refusal(f"{PLAN_OPTION} does not name the plan of the interrupted rebuild")
     record, agreed = agreement.find(rebuild_site, digest)
-    again = teardown.may_run(record, agreed) and present != "by hand"
-    if again and not present:
-        gone = recovery_advice.Outdated("the old cluster does not answer, so no command was run", "")
-        raise recovery_advice.add_recovery_advice(gone, rebuild_site, interrupted, consent.inventory)
-    if again:
+    destroys_again = teardown.may_run(record, agreed) and reachable_cluster != "by hand"
+    if destroys_again and not reachable_cluster:
+        unreachable_error = recovery_advice.Outdated(
+            "the old cluster does not answer, so no command was run", ""
+        )
+        raise recovery_advice.add_recovery_advice(
+            unreachable_error, rebuild_site, interrupted, consent.inventory
+        )
+    if destroys_again:
         terms.require_unchanged(agreed, _check_preconditions(rebuild_site, agreed.content["salt"]))
-    _correct_journal(record, present, again=again)
-    if (consented := record.last("consent") or {}).get("plan") != digest:
-        record.write("consent", plan=digest, server=consented.get("server", ""))
+    _correct_journal(record, reachable_cluster, again=destroys_again)
+    if (consent_entry := record.last("consent") or {}).get("plan") != digest:
+        record.write("consent", plan=digest, server=consent_entry.get("server", ""))
     return Run(rebuild_site, record, agreed, asked=consent.procedure)
 
 
-def _correct_journal(record: Journal, present: str, *, again: bool) -> None:
+def _correct_journal(record: Journal, reachable_cluster: str, *, again: bool) -> None:
     """Update the journal's destroy phases to match the result of `_identify_cluster`.
 
     `again` is True if the destroy command is about to run again. The "residue" phase checks for leftover resources.
     """
     for phase in (teardown.PHASE, "residue"):
-        if present == "by hand" and not record.done(phase):
+        if reachable_cluster == "by hand" and not record.done(phase):
             record.write("done", phase=phase, seconds=0.0)
-        elif record.done(phase) and (again or (present == "old" and phase == "residue")):
+        elif record.done(phase) and (again or (reachable_cluster == "old" and phase == "residue")):
             record.write(UNDONE, phase=phase)
 
 
@@ -135,17 +139,17 @@ def _identify_cluster(
     Returns "old" for the cluster that is to be destroyed, "by hand" for a replacement that the user built manually,
     and "" if no cluster responds or the procedure has already started.
     """
-    old = agreement.load_agreement(interrupted).content["identity"]
+    old_identity = agreement.load_agreement(interrupted).content["identity"]
     if rebuild_site.inventory.cluster.identity not in {
-        old,
-        (interrupted.last("built") or {"identity": old})["identity"],
+        old_identity,
+        (interrupted.last("built") or {"identity": old_identity})["identity"],
     }:
         raise Refusal(
-            f"the interrupted rebuild belongs to the cluster {old}",
+            f"the interrupted rebuild belongs to the cluster {old_identity}",
             "set cluster.identity back to it until the rebuild is complete",
         )
     reachable_identity = live.identity(rebuild_site.inventory)
-    if reachable_identity in {None, old}:
+    if reachable_identity in {None, old_identity}:
         return "old" if reachable_identity and not interrupted.begun("procedure") else ""
     arrival.refuse_an_older_cluster(rebuild_site, interrupted)
     if interrupted.begun("procedure"):
@@ -155,7 +159,10 @@ def _identify_cluster(
     ):
         return "by hand"
     raise Refusal(
-        f"the kubeconfig leads to the cluster {reachable_identity}, but the interrupted rebuild belongs to {old}",
+        (
+            f"the kubeconfig leads to the cluster {reachable_identity}, but the interrupted rebuild belongs "
+            f"to {old_identity}"
+        ),
         "correct the kubeconfig; if you built this cluster as the replacement, add --procedure=skip",
     )
 

@@ -33,7 +33,7 @@ _CLOCK_SKEW = timedelta(minutes=10)
 """How far the clock of a new machine may be behind."""
 REPEATS = "repeats"
 """The journal entry with the identity of the cluster that a second bootstrap runs on."""
-_CONTEXTS = "contexts"
+_CONTEXTS_ENTRY = "contexts"
 """The journal entry with the contexts from before the destroy. Journals of earlier releases lack it."""
 
 
@@ -70,7 +70,7 @@ class ClusterGuard:
         checked = self._check_contexts(command, identities, built_by_hand=False)
         allowed = [context for context in checked if set(context.files) <= set(files)]
         allowed += identities.find_aliases(allowed[0]) if allowed else []
-        if _holds_only(files, allowed):
+        if _has_only_allowed_contexts(files, allowed):
             # Scripts may rely on the path of such a file, and may delete and recreate it.
             yield self.environment
             return
@@ -97,8 +97,10 @@ class ClusterGuard:
 
     def check_new_cluster(self) -> None:
         """Raise WrongCluster if the inventory's kubeconfig leads to a cluster that this rebuild cannot have built."""
-        if inventory_context := self._read_own_context():
-            self._require("the inventory", inventory_context, self._create_identities(), built_by_hand=True)
+        if inventory_context := self._read_inventory_context():
+            self._require_allowed_context(
+                "the inventory", inventory_context, self._create_identities(), built_by_hand=True
+            )
 
     def record_contexts(self, journal: Journal) -> None:
         """Record which contexts belong to the cluster, while it can still be queried. Raises WrongCluster."""
@@ -110,7 +112,7 @@ class ClusterGuard:
             _hash_endpoint(context) for files in file_lists for context in contexts.read_contexts(files)
         }
         journal.write(
-            _CONTEXTS,
+            _CONTEXTS_ENTRY,
             names=sorted({context.context for context in confirmed}),
             servers=sorted({context.server for context in confirmed}),
             others=sorted(digests.difference(map(_hash_endpoint, confirmed))),
@@ -128,7 +130,7 @@ class ClusterGuard:
     def _create_identities(self) -> Identities:
         return Identities(vantages.open_all(self.inventory)["workstation"])
 
-    def _read_own_context(self) -> Kubeconfig | None:
+    def _read_inventory_context(self) -> Kubeconfig | None:
         server = former_server(self.inventory.cluster.name) if self.journal else ""
         try:
             return credentials.access(self.inventory, server=server)
@@ -138,7 +140,7 @@ class ClusterGuard:
     def _check_contexts(
         self, command: Command, identities: Identities, *, built_by_hand: bool
     ) -> list[Kubeconfig]:
-        files, inventory_context = command.resolve_paths(), self._read_own_context()
+        files, inventory_context = command.resolve_paths(), self._read_inventory_context()
         # The current context counts even with a private copy: Terraform and sudo ignore $KUBECONFIG.
         selections = [
             ("current-context", contexts.read_context(files)),
@@ -148,7 +150,7 @@ class ClusterGuard:
         for setting, context in selections:
             if context is None:
                 continue
-            self._require(setting, context, identities, built_by_hand=built_by_hand)
+            self._require_allowed_context(setting, context, identities, built_by_hand=built_by_hand)
             # Without a record, only the inventory tells which context of a file is the right one.
             is_unrecorded = self.journal and context.context not in self._get_recorded("names")
             if (
@@ -157,20 +159,20 @@ class ClusterGuard:
                 and inventory_context.files == context.files
                 and not identities.is_same_cluster(context, inventory_context)
             ):
-                raise self._refuse(
+                raise self._build_refusal(
                     setting,
                     context,
                     f"is not known to reach the cluster of the context {inventory_context.context}",
                 )
         return [context for _, context in selections if context]
 
-    def _require(
+    def _require_allowed_context(
         self, setting: str, context: Kubeconfig, identities: Identities, *, built_by_hand: bool
     ) -> None:
         if reason := self._find_objection(context, identities, built_by_hand=built_by_hand):
-            raise self._refuse(setting, context, reason)
+            raise self._build_refusal(setting, context, reason)
 
-    def _refuse(self, setting: str, context: Kubeconfig, reason: str) -> WrongCluster:
+    def _build_refusal(self, setting: str, context: Kubeconfig, reason: str) -> WrongCluster:
         name = self.inventory.cluster.name
         return WrongCluster(
             f"the commands would find another cluster than {name}: {setting} selects the context "
@@ -216,7 +218,7 @@ class ClusterGuard:
         return entry["identity"] if entry else self.inventory.cluster.identity
 
     def _get_recorded(self, key: str) -> list[str]:
-        entry = self.journal.last(_CONTEXTS) if self.journal else None
+        entry = self.journal.last(_CONTEXTS_ENTRY) if self.journal else None
         return entry[key] if entry else []
 
     def _has_bootstrapped(self) -> bool:
@@ -238,7 +240,7 @@ def predates_destroy(api: Api, journal: Journal) -> bool:
     return began is not None and created < datetime.fromisoformat(began) - _CLOCK_SKEW
 
 
-def _holds_only(files: Sequence[Path], allowed: Sequence[Kubeconfig]) -> bool:
+def _has_only_allowed_contexts(files: Sequence[Path], allowed: Sequence[Kubeconfig]) -> bool:
     existing = [file for file in files if file.is_file() and file.stat().st_size]
     try:
         return set(Contexts(existing).contexts) <= {context.context for context in allowed}

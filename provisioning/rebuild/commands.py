@@ -16,7 +16,7 @@ from clusterspec.provisioning.rebuild.watch import CommandExit, Limits
 
 # This shell wrapper starts the command only after it reads a line from the pipe $1, so the process is recorded in the
 # journal first. It survives SIGINT and the exit of this process, and writes the exit status to the file $0.
-_GATED = (
+_WRAPPER_SCRIPT = (
     'read -r _ < "$1" || exit; shift; trap : INT; "$@"; status=$?; umask 77; '
     'echo $status > "$0.new"; mv "$0.new" "$0"; exit $status'
 )
@@ -41,18 +41,18 @@ def run(
         begins: Called immediately before the command starts.
 
     """
-    file = log.with_suffix(".status")
+    status_file = log.with_suffix(".status")
     read_fd, write_fd = os.pipe()
 
     def started(group: int) -> None:
-        journal.write("process", group=group, status=file.name, boot=watch.read_boot_id())
+        journal.write("process", group=group, status=status_file.name, boot=watch.read_boot_id())
         begins()
         os.write(write_fd, b"\n")
 
     try:
         with site.guard(journal).protect(command, builds=command == site.rebuild.procedure) as environment:
-            ended = watch.run(
-                ("sh", "-c", _GATED, str(file), f"/dev/fd/{read_fd}", *command),
+            command_exit = watch.run(
+                ("sh", "-c", _WRAPPER_SCRIPT, str(status_file), f"/dev/fd/{read_fd}", *command),
                 site.rebuild.root,
                 environment,
                 log,
@@ -68,13 +68,13 @@ def run(
             f"the process group {group} of this rebuild is still running",
             "wait until it has finished; do not kill it",
         )
-    return ended
+    return command_exit
 
 
 def status(log: Path) -> int | None:
     """Return the exit status of the command with this log; None if it never finished."""
-    file = log.with_suffix(".status")
-    status_text = file.read_text().strip() if file.exists() else ""
+    status_file = log.with_suffix(".status")
+    status_text = status_file.read_text().strip() if status_file.exists() else ""
     return int(status_text) if status_text.isdecimal() else None
 
 

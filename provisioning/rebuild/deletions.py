@@ -30,7 +30,7 @@ class Effect:
     judged: bool = True
 
 
-_KINDS = {
+_EFFECT_BY_KIND = {
     "Namespace": Effect(NAMESPACE, "all its PVCs are deleted with it"),
     "CustomResourceDefinition": Effect(DEFINITION, "all objects of the kind are deleted with it"),
     "PersistentVolumeClaim": Effect(valuables.DISK),
@@ -46,9 +46,9 @@ _STATELESS_API_VERSIONS = re.compile(
     r"(?:(?:apps|autoscaling|batch|policy|[a-z.]+\.k8s\.io|cert-manager\.io|metallb\.io)/)?\w*"
 )
 """API versions of the stateless kinds. A Secret or Service in another group may represent a cloud resource."""
-_KIND_BY_TYPE = {kind.lower(): kind for kind in (*_KINDS, *_STATELESS_KINDS)}
-_WITH_A_MANIFEST = frozenset({"kubernetes_manifest", "kubectl_manifest"})
-_SETTINGS = re.compile(
+_KIND_BY_TYPE = {kind.lower(): kind for kind in (*_EFFECT_BY_KIND, *_STATELESS_KINDS)}
+_MANIFEST_TYPES = frozenset({"kubernetes_manifest", "kubectl_manifest"})
+_CONFIGURATION_ONLY_TYPE = re.compile(
     r"_(?:acl|assignment|association|attachment|binding|cert|cert_request|config|configuration|configuration_apply|"
     r"firewall|grant|instance_profile|kubeconfig|listener|mapping|membership|network|permissions?|policy|rdns|"
     r"records?|record_?set|role|route|route_table|rules?|ruleset|security_group|subnet|tags?|webhook)$"
@@ -69,7 +69,7 @@ def classify_deletion(resource_type: str, before: JsonObject) -> Effect:
         return Effect(valuables.MACHINE, "on_destroy.reset wipes the node")
     if before.get("skip_destroy") is True or before.get("deletion_policy") == "ABANDON":
         return Effect(why="it is only removed from the state")
-    if name in _WITH_A_MANIFEST:
+    if name in _MANIFEST_TYPES:
         manifest = table(before.get("manifest")) or before
         return (
             Effect()
@@ -86,7 +86,7 @@ def _classify_by_type(name: str, before: JsonObject) -> Effect:
         return Effect(category)
     if name == "helm_release":
         return Effect(why="Helm deletes the PVCs of its chart, which a plan does not show", judged=False)
-    if not (_SETTINGS.search(name) or valuables.is_replaceable(name)):
+    if not (_CONFIGURATION_ONLY_TYPE.search(name) or valuables.is_replaceable(name)):
         return Effect(why="this resource type may hold data", judged=False)
     destructive_flags = (
         key for key, value in sorted(before.items()) if value is True and _DESTRUCTIVE_FLAG.search(key)
@@ -102,7 +102,7 @@ def _classify_object(kind: str, attributes: JsonObject) -> Effect:
     spec = _get_block(attributes, "spec")
     if "Retain" in (spec.get("persistentVolumeReclaimPolicy"), spec.get("persistent_volume_reclaim_policy")):
         return Effect(why="its disk is retained")
-    if _deletes_claims(spec, "deleted"):
+    if _deletes_pvcs(spec, "deleted"):
         return Effect(valuables.DISK, "its retention policy deletes its PVCs")
     if kind == "StatefulSet" and not spec:
         return Effect(why="its PVC retention policy is unknown", judged=False)
@@ -111,7 +111,9 @@ def _classify_object(kind: str, attributes: JsonObject) -> Effect:
         return Effect()
     if kind == "Cluster" and version.startswith("postgresql."):
         return Effect(valuables.DATABASE)
-    return _KINDS.get(kind) or Effect(why="its controller may delete other resources with it", judged=False)
+    return _EFFECT_BY_KIND.get(kind) or Effect(
+        why="its controller may delete other resources with it", judged=False
+    )
 
 
 def scales_claims_away(change: JsonObject) -> bool:
@@ -119,10 +121,10 @@ def scales_claims_away(change: JsonObject) -> bool:
     sides = (table(change, side) for side in ("before", "after"))
     before, after = (_get_block(table(side, "manifest") or side, "spec") for side in sides)
     old, new = (str(spec.get("replicas")) for spec in (before, after))
-    return old.isdecimal() and new.isdecimal() and int(new) < int(old) and _deletes_claims(after, "scaled")
+    return old.isdecimal() and new.isdecimal() and int(new) < int(old) and _deletes_pvcs(after, "scaled")
 
 
-def _deletes_claims(spec: JsonObject, when: str) -> bool:
+def _deletes_pvcs(spec: JsonObject, when: str) -> bool:
     retention = _get_block(spec, "persistentVolumeClaimRetentionPolicy") or _get_block(
         spec, "persistent_volume_claim_retention_policy"
     )

@@ -53,7 +53,7 @@ class Destroy:
         a refresh, a new plan is created and validated.
         """
         if not self.journal.applied:
-            self._rehearse(layer)
+            self._validate_later_layers(layer)
         # Each unsuccessful iteration removes at least one resource from the state.
         for _ in range(len(self.agreement.deletions(layer)) + 1):
             file = self._plan(layer)
@@ -65,35 +65,35 @@ class Destroy:
                 deletes = self._validate_plan(layer, plan)
                 log = self.journal.folder / f"{layer.name}-{time.time_ns()}.jsonl"
                 # Only layers with `forgets` need this check, which is slow if the API server is down.
-                answers = bool(layer.spec.forgets) and live.answers(self.site.inventory)
+                is_api_reachable = bool(layer.spec.forgets) and live.answers(self.site.inventory)
                 with self.site.guard_tool(self.journal) as tool:
-                    self.journal.write(f"{APPLIES}{layer.name}", answers=answers)
-                    ended = tool.apply(layer, plan, log, self.limits, self._record_process)
+                    self.journal.write(f"{APPLIES}{layer.name}", answers=is_api_reachable)
+                    command_exit = tool.apply(layer, plan, log, self.limits, self._record_process)
                     self._record_process(0)
             stream = streams.messages(log)
-            failed = sorted(
+            failed_addresses = sorted(
                 address
                 for address in streams.failed_commands(stream)
                 if gate.matches(address, layer.spec.forgets)
             )
-            self._report(layer, stream, failed if self._may_forget(layer) else ())
-            record_command_end(self.journal, ended, layer.name, [stream])
-            if ended.code == 0 and layer.state().empty:
+            self._report(layer, stream, failed_addresses if self._may_forget(layer) else ())
+            record_command_end(self.journal, command_exit, layer.name, [stream])
+            if command_exit.code == 0 and layer.state().empty:
                 return f"{len(deletes)} deleted"
             self.site.require_idle()
-            self._forget(layer, failed, stream, log)
+            self._forget(layer, failed_addresses, stream, log)
         raise UserError(f"{layer.name} could not be destroyed", f"read the streams in {self.journal.folder}")
 
     def _get_agreed_value(self, layer: Layer, key: str) -> str:
         return self.agreement.content["layers"][layer.name][key]
 
-    def _is_untouched(self, layer: Layer) -> bool:
+    def _is_state_unchanged(self, layer: Layer) -> bool:
         return layer.state().digest == self._get_agreed_value(layer, "state")
 
     def _record_process(self, group: int) -> None:
         self.journal.write("process", group=group)
 
-    def _rehearse(self, first: Layer) -> None:
+    def _validate_later_layers(self, first: Layer) -> None:
         """Plan later layers that need a refresh now, so that a failure leaves the cluster intact."""
         for layer in self.site.ephemeral_layers:
             if layer != first and layer.refreshes:
@@ -104,7 +104,7 @@ class Destroy:
         # An interrupted destroy may have removed the data sources from the state.
         planned_refresh: bool = self.agreement.content["layers"][layer.name].get("refresh", False)
         refresh = layer.refreshes or (planned_refresh and layer.spec.refresh is None)
-        if self._is_untouched(layer) and not refresh:
+        if self._is_state_unchanged(layer) and not refresh:
             return plan_file(self.journal, layer)
         file = self.journal.folder / f"{layer.name}-{time.time_ns()}.tfplan"
         with self.site.guard_tool(self.journal) as tool:
@@ -121,7 +121,7 @@ class Destroy:
         if unconfirmed := sorted(set(deletes) - allowed):
             raise Refused(layer.name, [f"{deletion.address} was not agreed to" for deletion in unconfirmed])
         # After an interruption, the state may still have machines that were deleted.
-        if machines and not self.journal.last(f"{APPLIES}{layer.name}") and self._is_untouched(layer):
+        if machines and not self.journal.last(f"{APPLIES}{layer.name}") and self._is_state_unchanged(layer):
             undeleted = sorted(deletion.address for deletion in allowed - set(deletes))
             if missing_machines := [
                 address for address in undeleted if gate.matches(address, (machines.resources,))
@@ -152,16 +152,19 @@ class Destroy:
             or "volumes" in self.site.rebuild.residue
         )
 
-    def _forget(self, layer: Layer, failed: Sequence[str], stream: Stream, log: Path) -> None:
+    def _forget(self, layer: Layer, failed_addresses: Sequence[str], stream: Stream, log: Path) -> None:
         """Remove command-only resources whose command failed from the state. Raises UserError if there are none."""
-        if not failed:
+        if not failed_addresses:
             errors = "; ".join(streams.errors(stream)) or "the tool gave no reason"
             raise UserError(f"{layer.name} was not destroyed: {errors}", f"read {log}, and repair the cause")
         if not self._may_forget(layer):
             raise UserError(
-                f"{', '.join(failed)} failed while the cluster's API did not answer, so it may have left volumes",
+                (
+                    f"{', '.join(failed_addresses)} failed while the cluster's API did not answer, so it "
+                    "may have left volumes"
+                ),
                 "restore access to the API, or set rebuild.residue.volumes to find them",
             )
-        for address in failed:
+        for address in failed_addresses:
             self.journal.write("forgets", layer=layer.name, address=address)
             self.site.tool.forget(layer, address)

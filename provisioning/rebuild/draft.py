@@ -23,7 +23,7 @@ from clusterspec.provisioning.rebuild.states import Layer
 from clusterspec.provisioning.rebuild.tool import Tool, seal_plan
 from clusterspec.text import slug
 
-_MACHINES = {
+_MACHINE_ID_ATTRIBUTES = {
     "proxmox_virtual_environment_vm": "vm_id",
     "proxmox_vm_qemu": "vmid",
     "libvirt_domain": "name",
@@ -32,10 +32,10 @@ _MACHINES = {
     "lab_machine": "name",
 }
 """Types of resources that are machines, with the attribute that a rebuild does not change."""
-_PROCEDURES = ("bootstrap.sh", "scripts/bootstrap.sh", "bootstrap")
+_BOOTSTRAP_SCRIPTS = ("bootstrap.sh", "scripts/bootstrap.sh", "bootstrap")
 _INDEX = re.compile(r'\[(?:\d+|"(?:[^"\\]|\\.)*")\]')
-_HOOKS = ("pre-commit", "run", "--all-files")
-_WIDTH = 110
+_PRE_COMMIT_COMMAND = ("pre-commit", "run", "--all-files")
+_MAX_LINE_LENGTH = 110
 Change = Mapping[str, Any]
 
 
@@ -80,13 +80,13 @@ def _discover_layers(root: Path, ephemeral: Sequence[str]) -> tuple[RebuildLayer
             f"no folder below {root} has a state", "name the checkout from which you built the cluster"
         )
     folder_list = "".join(f"\n  {folder}" for folder in folders)
-    chosen = {
+    matches_by_name = {
         name: [folder for folder in folders if f"/{folder}".endswith(f"/{name.strip('/')}")]
         for name in ephemeral
     }
-    if invalid_names := [name for name, matches in chosen.items() if len(matches) != 1]:
+    if invalid_names := [name for name, matches in matches_by_name.items() if len(matches) != 1]:
         raise UserError(f"{invalid_names[0]} is not one of these layers:{folder_list}", "correct --ephemeral")
-    ephemeral_folders = {folder for (folder,) in chosen.values()}
+    ephemeral_folders = {folder for (folder,) in matches_by_name.values()}
     if not ephemeral_folders or ephemeral_folders == set(folders):
         raise UserError(
             f"these layers have a state:{folder_list}",
@@ -113,18 +113,18 @@ def _find_state_folders(root: Path) -> Iterator[str]:
 
 
 def _guess_settings(root: Path) -> Rebuild:
-    script = next((name for name in _PROCEDURES if (root / name).is_file()), "")
+    script = next((name for name in _BOOTSTRAP_SCRIPTS if (root / name).is_file()), "")
     text = (root / script).read_text(errors="replace") if script else ""
-    called = re.search(r"\b(tofu|terraform) +(?:-chdir\S+ +)?apply\b", text)
+    apply_match = re.search(r"\b(tofu|terraform) +(?:-chdir\S+ +)?apply\b", text)
     return Rebuild(
         root=root,
         procedure=(f"./{script}",) if script else (),
         layers=(),
-        binary=called[1] if called else "tofu" if shutil.which("tofu") else "terraform",
+        binary=apply_match[1] if apply_match else "tofu" if shutil.which("tofu") else "terraform",
         environment=next(
             (words for name, words in shell.ENVIRONMENT_WRAPPERS.items() if (root / name).is_file()), ()
         ),
-        check=_HOOKS if " ".join(_HOOKS) in text else (),
+        check=_PRE_COMMIT_COMMAND if " ".join(_PRE_COMMIT_COMMAND) in text else (),
     )
 
 
@@ -171,17 +171,19 @@ def _plan_layer(tool: Tool, layer: Layer, file: Path, deleted: list[Change]) -> 
 
 def machines(deleted: Sequence[Change]) -> list[str]:
     """Return the lines of `[rebuild.machines]`; none unless these deletions have one known type of machine."""
-    kinds = {change["type"] for change in deleted} & _MACHINES.keys()
+    kinds = {change["type"] for change in deleted} & _MACHINE_ID_ATTRIBUTES.keys()
     if len(kinds) != 1:
         return []
     (kind,) = kinds
     ids = sorted(
-        str(change["change"]["before"].get(_MACHINES[kind])) for change in deleted if change["type"] == kind
+        str(change["change"]["before"].get(_MACHINE_ID_ATTRIBUTES[kind]))
+        for change in deleted
+        if change["type"] == kind
     )
     return [
         "",
         "[rebuild.machines]",
-        *_format_keys(resources=f"*{kind}.*", attribute=_MACHINES[kind], ids=ids),
+        *_format_keys(resources=f"*{kind}.*", attribute=_MACHINE_ID_ATTRIBUTES[kind], ids=ids),
     ]
 
 
@@ -194,4 +196,8 @@ def _format_keys(**values: str | int | Sequence[str]) -> Iterator[str]:
     for key, value in values.items():
         # JSON's strings, numbers and arrays are TOML's too.
         line = f"{key} = {json.dumps(value, ensure_ascii=False)}"
-        yield line if len(line) <= _WIDTH else f"{key} = {json.dumps(value, ensure_ascii=False, indent=4)}"
+        yield (
+            line
+            if len(line) <= _MAX_LINE_LENGTH
+            else f"{key} = {json.dumps(value, ensure_ascii=False, indent=4)}"
+        )

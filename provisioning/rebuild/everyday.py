@@ -17,8 +17,8 @@ from clusterspec.inventory.problem import UserError
 from clusterspec.jsonobjects import JsonObject, table, tables
 from clusterspec.provisioning.rebuild import deletions, gate, updates, valuables
 
-_LARGEST_BYTES = 256 * 2**20
-_ZIP = b"PK\x03\x04"
+_MAX_PLAN_BYTES = 256 * 2**20
+_ZIP_SIGNATURE = b"PK\x03\x04"
 _SHOW_JSON_ADVICE = "pass the output of `tofu show -json PLAN` or `terraform show -json PLAN`"
 _HARMLESS_ACTIONS = frozenset({"no-op", "read", "open", "create", "update", "forget"})
 _REASONS = {
@@ -76,11 +76,11 @@ class PlanEvaluation:
 def load(file: Path) -> JsonObject:
     """Read the JSON of a plan. Raises OSError, and UserError, which quotes nothing of the file."""
     with file.open("rb") as stream:
-        content = stream.read(_LARGEST_BYTES + 1)
-    if content.startswith(_ZIP):
+        content = stream.read(_MAX_PLAN_BYTES + 1)
+    if content.startswith(_ZIP_SIGNATURE):
         raise UserError(f"{file} is a binary plan", _SHOW_JSON_ADVICE)
-    if len(content) > _LARGEST_BYTES:
-        raise UserError(f"{file} is above the limit of {_LARGEST_BYTES >> 20} MiB", "plan fewer resources")
+    if len(content) > _MAX_PLAN_BYTES:
+        raise UserError(f"{file} is above the limit of {_MAX_PLAN_BYTES >> 20} MiB", "plan fewer resources")
     try:
         plan = table(json.loads(userfiles.decode_text(content)))
     except (ValueError, RecursionError):
@@ -117,14 +117,16 @@ def evaluate_plan(
         action_names = set(map(str, cast("list[Any]", actions)))
         if not action_names <= {*_HARMLESS_ACTIONS, "delete"}:
             doubts.append(f"{address} has an action that is not known")
-        declared = _get_declared_category(address, protected, machines)
+        declared_category = _get_declared_category(address, protected, machines)
         if "delete" in action_names:
             action = "is replaced" if "create" in action_names else "is deleted"
             losses.append(
-                _evaluate_deletion(resource, action, declared, _INDEX.sub("", address) in provisioned)
+                _evaluate_deletion(
+                    resource, action, declared_category, _INDEX.sub("", address) in provisioned
+                )
             )
         elif "update" in action_names:
-            losses += _evaluate_update(resource, declared)
+            losses += _evaluate_update(resource, declared_category)
     return PlanEvaluation(changes, tuple(sorted(set(losses))), tuple(dict.fromkeys(doubts)))
 
 
@@ -162,11 +164,13 @@ def _get_declared_category(address: str, protected: Sequence[str], machines: Seq
 def _evaluate_deletion(
     resource: JsonObject,
     action: str,
-    declared: str,
+    declared_category: str,
     runs_commands: bool,  # noqa: FBT001
 ) -> Loss:
     effect = deletions.classify_deletion(str(resource["type"]), table(resource, "change", "before"))
-    category = declared if declared == valuables.MACHINE else effect.what or declared
+    category = (
+        declared_category if declared_category == valuables.MACHINE else effect.what or declared_category
+    )
     if runs_commands and not category:
         effect = deletions.Effect(why="the effect of its provisioners is unknown", judged=False)
     remark = effect.why if effect.what == category else ""
@@ -174,18 +178,18 @@ def _evaluate_deletion(
     return Loss(resource["address"], category, action, reason, effect.judged or bool(category))
 
 
-def _evaluate_update(resource: JsonObject, declared: str) -> Iterator[Loss]:
+def _evaluate_update(resource: JsonObject, declared_category: str) -> Iterator[Loss]:
     change = table(resource, "change")
     category = (
-        declared
-        if declared == valuables.MACHINE
+        declared_category
+        if declared_category == valuables.MACHINE
         else valuables.classify_resource(str(resource["type"]), table(change, "before"))
     )
     if deletions.scales_claims_away(change):
         reason = "its retention policy deletes the PVCs of removed replicas"
         yield Loss(resource["address"], valuables.DISK, "shrinks", reason)
-    for harm in updates.find_harms(change) if category or declared else ():
-        yield Loss(resource["address"], category or declared, harm.action, harm.why, harm.judged)
+    for harm in updates.find_harms(change) if category or declared_category else ():
+        yield Loss(resource["address"], category or declared_category, harm.action, harm.why, harm.judged)
 
 
 def _explain_action(resource: JsonObject) -> str:

@@ -22,8 +22,8 @@ from clusterspec.provisioning.rebuild.states import ManagedObject
 FORMATS = ("1.0", "1.1", "1.2")
 KEPT = (["no-op"], ["read"], ["open"])
 """The actions that change nothing. OpenTofu 1.11 lists each ephemeral resource as opened."""
-_DELETED = ["delete"]
-_SHOWN = 10
+_DELETE_ACTIONS = ["delete"]
+_MAX_REASONS_SHOWN = 10
 
 
 class Refused(UserError):
@@ -31,8 +31,12 @@ class Refused(UserError):
 
     def __init__(self, layer: str, reasons: Sequence[str]) -> None:
         self.reasons = tuple(reasons)
-        more = f"\n  and {len(reasons) - _SHOWN} more reasons" if len(reasons) > _SHOWN else ""
-        listed = "".join(f"\n  {reason}" for reason in self.reasons[:_SHOWN])
+        more = (
+            f"\n  and {len(reasons) - _MAX_REASONS_SHOWN} more reasons"
+            if len(reasons) > _MAX_REASONS_SHOWN
+            else ""
+        )
+        listed = "".join(f"\n  {reason}" for reason in self.reasons[:_MAX_REASONS_SHOWN])
         super().__init__(
             f"the destroy plan of {layer} is refused:{listed}{more}",
             "correct the layer, or [rebuild] in the inventory if the plan is right",
@@ -120,7 +124,7 @@ def _validate_change(change: object, rules: Rules) -> tuple[list[str], Deletion 
         return ["a change has no address, type, mode, actions or earlier value"], None
     if actions in KEPT:
         return [], None
-    if actions != _DELETED or mode != "managed":
+    if actions != _DELETE_ACTIONS or mode != "managed":
         return [f"{address}: {mode} {actions}, and only deletions are allowed"], None
     reasons: list[str] = []
     if not matches(address, rules.layer.deletes):
@@ -134,9 +138,9 @@ def _validate_change(change: object, rules: Rules) -> tuple[list[str], Deletion 
     if managed_object in rules.kept:
         reasons.append(f"{address} is an object that a persistent layer holds")
     if rules.machines and matches(address, (rules.machines.resources,)):
-        number = str(values.get(rules.machines.attribute))
-        if number not in rules.machines.ids:
-            reasons.append(f"{address} is the machine {number}, which the inventory does not name")
+        machine_id = str(values.get(rules.machines.attribute))
+        if machine_id not in rules.machines.ids:
+            reasons.append(f"{address} is the machine {machine_id}, which the inventory does not name")
     return reasons, Deletion(address, hashlib.sha256(managed_object.id.encode()).hexdigest()[:16])
 
 
@@ -156,7 +160,8 @@ def missing_machines(plans: Iterable[Mapping[str, Any]], machines: Machines) -> 
         str(change["change"]["before"].get(machines.attribute))
         for plan in plans
         for change in plan.get("resource_changes", [])
-        if change["change"]["actions"] == _DELETED and matches(change["address"], (machines.resources,))
+        if change["change"]["actions"] == _DELETE_ACTIONS
+        and matches(change["address"], (machines.resources,))
     }
     return [machine_id for machine_id in machines.ids if machine_id not in deleted]
 

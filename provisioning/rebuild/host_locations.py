@@ -21,7 +21,7 @@ from clusterspec.inventory import Inventory
 from clusterspec.kube import routes
 from clusterspec.probes.network import namespaces
 
-_SECONDS = 10.0
+_DNS_TIMEOUT_SECONDS = 10.0
 
 
 @dataclass(frozen=True, slots=True)
@@ -138,7 +138,7 @@ class AddressMap:
 
 def _resolve_host(host: str) -> list[str]:
     try:
-        return namespaces.addresses(None, host, _SECONDS, ())
+        return namespaces.addresses(None, host, _DNS_TIMEOUT_SECONDS, ())
     except (OSError, UnicodeError):
         return []
 

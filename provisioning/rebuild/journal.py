@@ -21,7 +21,7 @@ from clusterspec.provisioning.rebuild import watch
 from clusterspec.state.formats import Format
 
 Entry = Mapping[str, Any]
-_PRIVATE_FOLDER = 0o700
+_PRIVATE_FOLDER_MODE = 0o700
 FORMAT = Format("journal of a rebuild")
 """The format version is stored in the first entry."""
 COMPLETE = "complete"
@@ -40,7 +40,7 @@ def home(cluster: str) -> Path:
 def private_home(cluster: str) -> Path:
     """Create the cluster's journal folder, readable only by its owner."""
     home(cluster).mkdir(parents=True, exist_ok=True)
-    home(cluster).chmod(_PRIVATE_FOLDER)
+    home(cluster).chmod(_PRIVATE_FOLDER_MODE)
     return home(cluster)
 
 
@@ -55,7 +55,7 @@ class Journal:
     def new(cls, cluster: str) -> Journal:
         """Begin a journal."""
         folder = private_home(cluster) / f"{datetime.now(UTC):%Y%m%dT%H%M%S%f}"
-        folder.mkdir(mode=_PRIVATE_FOLDER)
+        folder.mkdir(mode=_PRIVATE_FOLDER_MODE)
         return cls(folder)
 
     @classmethod
@@ -92,8 +92,8 @@ class Journal:
         """The process group of a command that still runs, even if its rebuild was killed; else 0."""
         entry = self.last("process") or {"group": 0}
         # Processes left by a finished command are daemons. After a reboot, the group ID belongs to another process.
-        ended = "status" in entry and (self.folder / entry["status"]).exists()
-        if ended or entry.get("boot", watch.read_boot_id()) != watch.read_boot_id():
+        has_exited = "status" in entry and (self.folder / entry["status"]).exists()
+        if has_exited or entry.get("boot", watch.read_boot_id()) != watch.read_boot_id():
             return 0
         return entry["group"] if entry["group"] and watch.is_group_running(entry["group"]) else 0
 

@@ -35,13 +35,13 @@ from clusterspec.provisioning.existing import ExistingProvider, WrongCluster
 from clusterspec.provisioning.rebuild import journal
 from clusterspec.text import clean
 
-_STORES = ("etcd", "vault")
-_DIAL_SECONDS = 2.0
+_DATASTORES = ("etcd", "vault")
+_CONNECT_TIMEOUT_SECONDS = 2.0
 _WEEK = timedelta(days=7)
-_LIFETIME = timedelta(days=90)
-_DUPLICATES = 5
+_CERTIFICATE_LIFETIME = timedelta(days=90)
+_DUPLICATE_CERTIFICATE_LIMIT = 5
 """Let's Encrypt weekly limit for certificates with the same names: https://letsencrypt.org/docs/rate-limits/."""
-_DEFAULT = Timeouts(within=900.0, every=2.0, hold=5.0)
+_DEFAULT_TIMEOUTS = Timeouts(within=900.0, every=2.0, hold=5.0)
 
 
 def require_confirmed_identity(inventory: Inventory, confirmed: str | None) -> str:
@@ -87,11 +87,16 @@ def risks(inventory: Inventory, rebuild: Rebuild, rebuilt: Sequence[datetime]) -
     kube_system = api.get("the age of the cluster", "/api/v1/namespaces/kube-system") or {}
     created_at = datetime.fromisoformat(part(kube_system, "metadata")["creationTimestamp"])
     now = datetime.now(UTC)
-    earlier = sum(now - _WEEK < rebuilt_at < created_at for rebuilt_at in rebuilt)
+    recent_rebuild_count = sum(now - _WEEK < rebuilt_at < created_at for rebuilt_at in rebuilt)
     for certificate in cert_manager.certificate_resources(api):
-        recent = certificate.not_after is not None and certificate.not_after - _LIFETIME > now - _WEEK
-        issued = earlier + (certificate.revision if created_at > now - _WEEK else int(recent))
-        if certificate.issuer == f"ClusterIssuer/{inventory.acme.issuer}" and issued >= _DUPLICATES:
+        recent = (
+            certificate.not_after is not None and certificate.not_after - _CERTIFICATE_LIFETIME > now - _WEEK
+        )
+        issued = recent_rebuild_count + (certificate.revision if created_at > now - _WEEK else int(recent))
+        if (
+            certificate.issuer == f"ClusterIssuer/{inventory.acme.issuer}"
+            and issued >= _DUPLICATE_CERTIFICATE_LIMIT
+        ):
             yield UserError(
                 (
                     f"{certificate.namespace}/{certificate.name} was issued {issued} times in a week: the "
@@ -104,7 +109,7 @@ def risks(inventory: Inventory, rebuild: Rebuild, rebuilt: Sequence[datetime]) -
 
 def _check_backup_ages(api: Api, inventory: Inventory, rebuild: Rebuild) -> Iterator[UserError]:
     """Yield problems with etcd and Vault backups. They are optional, but must be recent if configured."""
-    for store in _STORES:
+    for store in _DATASTORES:
         namespace, name = inventory.backups.job(store)
         job = backups.cron_job(api, namespace, name)
         if job is None:
@@ -123,7 +128,7 @@ def _check_backup_ages(api: Api, inventory: Inventory, rebuild: Rebuild) -> Iter
 
 def losses(inventory: Inventory) -> dict[str, list[str]]:
     """Return the data at risk: PVC names in `volumes`, and the stores `without_backup`. Raises UserError."""
-    stores = [store for store in _STORES if store == "etcd" or store in inventory.services]
+    stores = [store for store in _DATASTORES if store == "etcd" or store in inventory.services]
     try:
         api = _api(inventory)
         return {
@@ -154,8 +159,10 @@ def backups_in(snapshot: Snapshot, inventory: Inventory) -> list[str]:
 def list_backup_rows(snapshot: Snapshot, inventory: Inventory) -> list[table.Row]:
     """Return the rows of `clusterspec backups`, with the saved results of restore tests."""
     saved = restores.load_results(paths.runs(Path.cwd()))
-    drills = tuple(drilled for drilled in saved if drilled.cluster == inventory.cluster.identity)
-    return table.rows(snapshot.with_expectations(replace(snapshot.expectations, drills=drills)))
+    restore_tests = tuple(
+        restore_test for restore_test in saved if restore_test.cluster == inventory.cluster.identity
+    )
+    return table.rows(snapshot.with_expectations(replace(snapshot.expectations, drills=restore_tests)))
 
 
 def name_row(row: table.Row) -> str:
@@ -164,9 +171,9 @@ def name_row(row: table.Row) -> str:
 
 
 def _describe_row(row: table.Row) -> Iterator[str]:
-    successful_backups = [copy for copy in row.backups if copy.last_success]
-    best = [copy for copy in successful_backups if not copy.part] or successful_backups
-    is_in_cluster = best and all(copy.is_in_cluster for copy in best)
+    successful_backups = [backup for backup in row.backups if backup.last_success]
+    most_complete_backups = [backup for backup in successful_backups if not backup.part] or successful_backups
+    is_in_cluster = most_complete_backups and all(backup.is_in_cluster for backup in most_complete_backups)
     state = "no backup outside this cluster" if is_in_cluster else row.state
     yield f"{name_row(row)}: {state}"
     yield from map(_describe_backup, row.backups)
@@ -174,24 +181,24 @@ def _describe_row(row: table.Row) -> Iterator[str]:
         yield f"the last proven restore: {row.last_proven_restore.at}"
 
 
-def _describe_backup(copy: table.Copy) -> str:
-    last = "not known" if copy.last_success is None else copy.last_success or "none"
-    place = (
+def _describe_backup(backup: table.Copy) -> str:
+    last = "not known" if backup.last_success is None else backup.last_success or "none"
+    location = (
         "which is destroyed with the cluster"
-        if copy.is_in_cluster
-        else copy.where or "in an unknown location"
+        if backup.is_in_cluster
+        else backup.where or "in an unknown location"
     )
-    details = (last, copy.part and f"only {copy.part}", copy.beside and f"on {copy.beside}", place)
-    return f"the last copy by {copy.tool}: {', '.join(filter(None, details))}"
+    details = (last, backup.part and f"only {backup.part}", backup.beside and f"on {backup.beside}", location)
+    return f"the last copy by {backup.tool}: {', '.join(filter(None, details))}"
 
 
 def check_restore_test_age(rebuild: Rebuild) -> UserError | None:
     """Return a UserError if the inventory names a restore test record that is too old."""
-    drill = rebuild.restore_drill
-    if drill is None or time.time() - drill.stat().st_mtime <= rebuild.drill_age:
+    record_file = rebuild.restore_drill
+    if record_file is None or time.time() - record_file.stat().st_mtime <= rebuild.drill_age:
         return None
     return UserError(
-        f"the last restore test ({drill}) is too old", "restore a backup somewhere, and try again"
+        f"the last restore test ({record_file}) is too old", "restore a backup somewhere, and try again"
     )
 
 
@@ -203,7 +210,7 @@ def list_reachable_nodes(inventory: Inventory) -> list[str]:
 
 def _is_kubelet_reachable(workstation: Vantage, address: str) -> bool:
     try:
-        workstation.dial(address, KUBELET_PORT, timeout=_DIAL_SECONDS).close()
+        workstation.dial(address, KUBELET_PORT, timeout=_CONNECT_TIMEOUT_SECONDS).close()
     except OSError:
         return False
     return True
@@ -242,7 +249,7 @@ def wait_for_nodes(inventory: Inventory, *, at_least: int | None = None) -> str:
             lambda: {node.name: node.ready for node in kubernetes.nodes(_api(inventory))},
             are_nodes_ready,
             expected=f"{count} of {count} nodes Ready",
-            timeouts=inventory.patience.get("node_ready", _DEFAULT),
+            timeouts=inventory.patience.get("node_ready", _DEFAULT_TIMEOUTS),
         )
         api = _api(inventory)
         _require_own_nodes(api, inventory)
@@ -265,7 +272,7 @@ def wait_for_workloads(inventory: Inventory, seconds: float, progress: Progress 
             lambda: settling.observe(_api(inventory), root, helm=helm),
             lambda status: not status.pending,
             expected="all Flux resources are Ready" if gitops else "every workload is available",
-            timeouts=Timeouts(within=seconds, every=_DEFAULT.every),
+            timeouts=Timeouts(within=seconds, every=_DEFAULT_TIMEOUTS.every),
             progress=progress,
         )
     except NeverHappened as error:
@@ -287,13 +294,16 @@ def answers(inventory: Inventory) -> bool:
 
 def _require_own_nodes(api: Api, inventory: Inventory) -> None:
     """Raise WrongCluster if the API server URL changed and the node addresses do not match the inventory."""
-    before = journal.server(inventory.cluster.name)
-    if before in {"", api.server}:
+    previous_server = journal.server(inventory.cluster.name)
+    if previous_server in {"", api.server}:
         return
     node_addresses = {node.name: node.internal_addresses for node in kubernetes.nodes(api)}
     if not all(str(node.address) in node_addresses.get(node.name, ()) for node in inventory.nodes):
         raise WrongCluster(
-            f"the kubeconfig now leads to {api.server} instead of {before}, and the nodes there have other addresses",
+            (
+                f"the kubeconfig now leads to {api.server} instead of {previous_server}, and the nodes "
+                "there have other addresses"
+            ),
             "put the rebuilt cluster into the kubeconfig",
         )
 

@@ -20,7 +20,7 @@ from clusterspec.provisioning.rebuild.watch import CommandExit, Limits
 
 # A shell that outlives an interrupt and this process, and writes the status to the file $0.
 _STATUS_WRAPPER = ("sh", "-c", 'trap : INT; "$@"; status=$?; umask 77; echo $status > "$0"; exit $status')
-_TIMEOUT = 124
+_TIMEOUT_EXIT_STATUS = 124
 """The exit status of timeout(1) when the time limit expires."""
 
 
@@ -76,7 +76,9 @@ class Attempt:
             reason = f" and did not build {', '.join(self.unbuilt)}"
         else:
             reason = " after it had applied every layer" if self.built else " during an apply"
-        timeout_note = f"; status {_TIMEOUT} means that a `timeout` command expired" * (self.code == _TIMEOUT)
+        timeout_note = f"; status {_TIMEOUT_EXIT_STATUS} means that a `timeout` command expired" * (
+            self.code == _TIMEOUT_EXIT_STATUS
+        )
         advice = (
             "correct it for the next time"
             if self.built
@@ -89,15 +91,15 @@ def run(site: Site, journal: Journal, limits: Limits) -> tuple[Attempt, CommandE
     """Run the procedure. Raises as `watch.run`."""
     collector, log = Streams(journal.folder), journal.folder / f"procedure-{time.time_ns()}.log"
     if site.by_commands:
-        ended = commands.run(site, journal, site.rebuild.procedure, log, limits)
-        attempt = _build_attempt(site, log, (), ended.code, reported=True)
+        command_exit = commands.run(site, journal, site.rebuild.procedure, log, limits)
+        attempt = _build_attempt(site, log, (), command_exit.code, reported=True)
         record_attempt(journal, attempt)
-        return attempt, ended
+        return attempt, command_exit
     collector.forget()
     # Terraform splits this variable as a shell does.
     flag = f"'-json-into={collector.into}'" if site.tool.streams else "-json"
     with site.guard(journal).protect(site.rebuild.procedure, builds=True) as environment:
-        ended = watch.run(
+        command_exit = watch.run(
             (*_STATUS_WRAPPER, str(_get_status_path(log)), *site.rebuild.procedure),
             site.rebuild.root,
             {**environment, "TF_CLI_ARGS_apply": flag},
@@ -108,9 +110,9 @@ def run(site: Site, journal: Journal, limits: Limits) -> tuple[Attempt, CommandE
         )
         # Mark the command as finished, so that a daemon it started does not delay removing the private kubeconfig.
         journal.write("process", group=0)
-    attempt = _build_attempt(site, log, collector.taken, ended.code, reported=True)
+    attempt = _build_attempt(site, log, collector.taken, command_exit.code, reported=True)
     record_attempt(journal, attempt)
-    return attempt, ended
+    return attempt, command_exit
 
 
 def record_attempt(journal: Journal, attempt: Attempt) -> None:
@@ -123,12 +125,14 @@ def find_last_attempt(site: Site, journal: Journal) -> Attempt | None:
     log = max(journal.folder.glob("procedure-*.log"), default=None)
     if log is None:
         return None
-    ended = journal.last("ended") or {"log": ""}
-    reported = ended.get("log", log.name) == log.name
+    exit_entry = journal.last("ended") or {"log": ""}
+    reported = exit_entry.get("log", log.name) == log.name
     status_text = _get_status_path(log).read_text().strip() if _get_status_path(log).exists() else ""
-    code = ended["code"] if reported else int(status_text) if status_text.isdecimal() else None
-    begun = int(log.stem.partition("-")[2])
-    stream_files = [file for file in journal.folder.glob("stream*.jsonl") if file.stat().st_mtime_ns >= begun]
+    code = exit_entry["code"] if reported else int(status_text) if status_text.isdecimal() else None
+    started_ns = int(log.stem.partition("-")[2])
+    stream_files = [
+        file for file in journal.folder.glob("stream*.jsonl") if file.stat().st_mtime_ns >= started_ns
+    ]
     return _build_attempt(site, log, stream_files, code, reported=reported)
 
 

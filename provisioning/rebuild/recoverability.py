@@ -19,7 +19,7 @@ from clusterspec.provisioning.rebuild import live, restore_needs
 from clusterspec.provisioning.rebuild.host_locations import AddressMap
 from clusterspec.text import clean
 
-_RANKS = {
+_BACKUP_STATE_RANKS = {
     "backed up": 3,
     "only once": 2,
     "suspended": 2,
@@ -67,9 +67,13 @@ def find_regressions(planned: Mapping[str, Any], present: Mapping[str, Any]) -> 
     lost = set(planned.get("saved", ())) - set(present.get("saved", ()))
     yield from (f"{name} has lost its backup" for name in sorted(lost))
     for name, state in present.get("backup_states", {}).items():
-        before = _get_planned_state(planned, name)
-        if before and name not in lost and _RANKS.get(state, 0) < _RANKS.get(before, 0):
-            yield f'the backup of {name} went from "{before}" to "{state}"'
+        planned_state = _get_planned_state(planned, name)
+        if (
+            planned_state
+            and name not in lost
+            and _BACKUP_STATE_RANKS.get(state, 0) < _BACKUP_STATE_RANKS.get(planned_state, 0)
+        ):
+            yield f'the backup of {name} went from "{planned_state}" to "{state}"'
     for key, label in {
         "inline_volumes": "a volume is new",
         "restore_needs": "a restore has a new need",
@@ -86,4 +90,4 @@ def _get_planned_state(planned: Mapping[str, Any], name: str) -> str:
 
 
 def _has_surviving_backup(row: table.Row) -> bool:
-    return any(copy.last_success and not (copy.part or copy.is_in_cluster) for copy in row.backups)
+    return any(backup.last_success and not (backup.part or backup.is_in_cluster) for backup in row.backups)

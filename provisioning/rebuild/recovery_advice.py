@@ -59,8 +59,10 @@ def _get_confirmed_plan(journal: Journal) -> str | None:
 
 def _describe_state(site: Site, journal: Journal) -> str:
     if site.by_commands:
-        return f"{_stage_of_commands(journal)}; {live.state(site.inventory)}"
-    sizes = ", ".join(f"{layer.name} has {layer.state().size}" for layer in reversed(site.ephemeral_layers))
+        return f"{_describe_two_command_progress(journal)}; {live.state(site.inventory)}"
+    resource_counts = ", ".join(
+        f"{layer.name} has {layer.state().size}" for layer in reversed(site.ephemeral_layers)
+    )
     if not journal.applied:
         stage = "nothing was destroyed"
     elif journal.begun("procedure"):
@@ -68,10 +70,10 @@ def _describe_state(site: Site, journal: Journal) -> str:
     else:
         is_destroyed = all(layer.state().empty for layer in site.ephemeral_layers)
         stage = f"the cluster is {'destroyed' if is_destroyed else 'partly destroyed'}"
-    return f"{stage}; resources: {sizes}; {live.state(site.inventory)}"
+    return f"{stage}; resources: {resource_counts}; {live.state(site.inventory)}"
 
 
-def _stage_of_commands(journal: Journal) -> str:
+def _describe_two_command_progress(journal: Journal) -> str:
     if not journal.applied:
         return "nothing was destroyed"
     if journal.done("converge"):
@@ -107,11 +109,12 @@ def record_command_end(
         journal.write("process", group=0)
     if ended.stopped:
         journal.write("stopped", why=ended.stopped)
-        waits = "".join(
+        unfinished_resources = "".join(
             f"\n  it waited for {address}"
             for stream in event_streams
             for address in streams.list_unfinished_addresses(stream)
         )
         raise UserError(
-            f"{what} was interrupted: {ended.stopped}{waits}", f"read the output in {journal.folder}"
+            f"{what} was interrupted: {ended.stopped}{unfinished_resources}",
+            f"read the output in {journal.folder}",
         )

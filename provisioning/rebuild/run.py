@@ -95,7 +95,12 @@ class Run:
     def destruction(self) -> tuple[Phase, ...]:
         """The phases that destroy everything except the persistent layers."""
         layers = [
-            Phase(f"destroy {layer.name}", layer.name, partial(self._destroy, layer), self._empty(layer))
+            Phase(
+                f"destroy {layer.name}",
+                layer.name,
+                partial(self._destroy, layer),
+                self._make_empty_state_check(layer),
+            )
             for layer in self.site.ephemeral_layers
         ]
         if self.site.by_commands:
@@ -111,7 +116,7 @@ class Run:
         """The phases that recreate and verify the cluster."""
         return (
             Phase("procedure", LAYER, self._run_procedure),
-            Phase("converge", LAYER, self._converge),
+            Phase("converge", LAYER, self._wait_for_new_cluster),
             Phase("services", LAYER, self._wait_for_services),
             *(() if self.site.by_commands else (Phase("again", LAYER, self._check_idempotence),)),
             Phase("judge", LAYER, self._verify_sentinels),
@@ -172,7 +177,7 @@ class Run:
     def _run_phase(self, phase: Phase) -> None:
         self.site.require_idle()
         self.site.verify_persistent_layers(self.agreement.content["kept"])
-        started, begun = time.time(), time.monotonic()
+        started, started_monotonic = time.time(), time.monotonic()
         self.journal.write("begins", phase=phase.name)
         outcome, detail = Outcome.FAILED, "interrupted"
         try:
@@ -183,7 +188,7 @@ class Run:
             detail = str(problem)
             raise
         finally:
-            seconds = time.monotonic() - begun
+            seconds = time.monotonic() - started_monotonic
             if outcome is Outcome.READY:
                 self.journal.write("done", phase=phase.name, seconds=seconds)
             self.listener.finished(
@@ -199,7 +204,7 @@ class Run:
         return f"{len(planted)} planted"
 
     @staticmethod
-    def _empty(layer: Layer) -> Callable[[], bool]:
+    def _make_empty_state_check(layer: Layer) -> Callable[[], bool]:
         return lambda: layer.state().empty
 
     def _destroy(self, layer: Layer) -> str:
@@ -239,7 +244,7 @@ class Run:
 
     def _run_procedure(self) -> str:
         """Run the procedure unless it has already run: a second apply may damage the nodes from the first."""
-        before, requested_action, self.asked = (
+        last_attempt, requested_action, self.asked = (
             procedure.find_last_attempt(self.site, self.journal),
             self.asked,
             None,
@@ -247,35 +252,39 @@ class Run:
         if requested_action == "skip":
             self._follow_upstream()
             return "it is skipped"
-        if before and requested_action is None:
-            if before.built:
+        if last_attempt and requested_action is None:
+            if last_attempt.built:
                 self._follow_upstream()
-                return f"{before.end}, and has built every layer; it is not repeated"
-            if not before.reported:
-                procedure.record_attempt(self.journal, before)
-                raise before.problem()
-        attempt, ended = procedure.run(self.site, self.journal, self._limits())
+                return f"{last_attempt.end}, and has built every layer; it is not repeated"
+            if not last_attempt.reported:
+                procedure.record_attempt(self.journal, last_attempt)
+                raise last_attempt.problem()
+        attempt, command_exit = procedure.run(self.site, self.journal, self._limits())
         self._report(attempt.streams)
-        record_command_end(self.journal, ended, "the procedure", attempt.streams)
+        record_command_end(self.journal, command_exit, "the procedure", attempt.streams)
         self._follow_upstream()
         if attempt.code or attempt.errors or attempt.unbuilt:
             raise attempt.problem()
-        return f"it exited with status 0 after {ended.seconds:.0f} s"
+        return f"it exited with status 0 after {command_exit.seconds:.0f} s"
 
     def _report(self, apply_streams: Sequence[Stream]) -> None:
         """Emit an event for each resource in the `apply` logs, under the layer whose state matches that log best."""
         addresses_by_layer = {layer.name: layer.state().addresses for layer in self.site.layers}
         for stream in apply_streams:
             planned = streams.list_planned_addresses(stream)
-            bare = {address.rpartition("[")[0] if address.endswith("]") else address for address in planned}
-            layer = max(addresses_by_layer, key=lambda name: len(addresses_by_layer[name] & bare))
+            unindexed_addresses = {
+                address.rpartition("[")[0] if address.endswith("]") else address for address in planned
+            }
+            layer = max(
+                addresses_by_layer, key=lambda name: len(addresses_by_layer[name] & unindexed_addresses)
+            )
             events = list(streams.phases(stream, self.build, layer))
             # An update whose values were unknown may turn out to change nothing, and has no event then.
             self.planned |= {event.unit for event in events} if streams.is_complete(stream) else planned
             for event in events:
                 self.listener.finished(event)
 
-    def _converge(self) -> str:
+    def _wait_for_new_cluster(self) -> str:
         if self.site.by_commands:
             identity = arrival.wait_for_new_cluster(self.site, self.journal, self.agreement)
         else:
@@ -326,13 +335,13 @@ class Run:
             raise UserError(
                 f"these sentinels did not survive: {', '.join(lost)}", "restore the data, and fix its backup"
             )
-        slower = [
+        slow_phases = [
             f"{name} took {seconds:.0f} s, usually {usual:.0f} s"
             for name, seconds in self.journal.seconds.items()
             if (usual := _compute_median_duration(self.site.name, name))
             and seconds > _SLOWDOWN_FACTOR * usual
         ]
-        return "; ".join([f"{len(planted['planted'])} sentinels survived", *slower])
+        return "; ".join([f"{len(planted['planted'])} sentinels survived", *slow_phases])
 
 
 def residue(site: Site, journal: Journal | None = None) -> tuple[str, ...]:

@@ -23,9 +23,9 @@ ENVIRONMENT_WRAPPERS = {
 """Command prefixes that enter a checkout's environment, by the file that defines the environment."""
 _TIMEOUT_SECONDS = 1800
 """A long timeout, because Nix may have to download every program first."""
-_MARK = b"\0variables\0"
+_OUTPUT_MARKER = b"\0variables\0"
 # The marker skips any banner that the environment wrapper prints.
-_PRINT = ("sh", "-c", r"printf '\0variables\0'; exec env -0")
+_PRINT_ENVIRONMENT = ("sh", "-c", r"printf '\0variables\0'; exec env -0")
 
 
 def variables(rebuild: Rebuild) -> dict[str, str]:
@@ -34,17 +34,17 @@ def variables(rebuild: Rebuild) -> dict[str, str]:
         return dict(os.environ)
     try:
         process = subprocess.run(
-            (*rebuild.environment, *_PRINT),
+            (*rebuild.environment, *_PRINT_ENVIRONMENT),
             cwd=rebuild.root,
             stdin=subprocess.DEVNULL,
             capture_output=True,
             timeout=_TIMEOUT_SECONDS,
             check=False,
         )
-        if process.returncode == 0 and _MARK in process.stdout:
+        if process.returncode == 0 and _OUTPUT_MARKER in process.stdout:
             pairs = (
                 os.fsdecode(assignment).partition("=")
-                for assignment in process.stdout.partition(_MARK)[2].split(b"\0")
+                for assignment in process.stdout.partition(_OUTPUT_MARKER)[2].split(b"\0")
             )
             return {name: value for name, equals, value in pairs if name and equals}
         reason = (
@@ -80,11 +80,15 @@ def check(rebuild: Rebuild, environment: Mapping[str, str], log: Path) -> None:
     if not rebuild.check:
         return
     log.unlink(missing_ok=True)
-    ended = watch.run(
+    command_exit = watch.run(
         rebuild.check, rebuild.root, environment, log, Limits(rebuild.deadline, rebuild.silence)
     )
-    if ended.code or ended.stopped:
-        outcome = f"was interrupted: {ended.stopped}" if ended.stopped else f"exited with status {ended.code}"
+    if command_exit.code or command_exit.stopped:
+        outcome = (
+            f"was interrupted: {command_exit.stopped}"
+            if command_exit.stopped
+            else f"exited with status {command_exit.code}"
+        )
         raise UserError(
             f"the check `{rebuild.format_command(rebuild.check)}` {outcome}",
             (
@@ -96,20 +100,21 @@ def check(rebuild: Rebuild, environment: Mapping[str, str], log: Path) -> None:
 
 def _find_start_problem(name: str, root: Path, environment: Mapping[str, str]) -> str:
     """Return why a program or the interpreter in its shebang line cannot be run, or "" if both exist."""
+
     def find(program: str) -> str | None:
         return shutil.which(root / program if os.sep in program else program, path=environment.get("PATH"))
 
     if (program := find(name)) is None:
         return f"{name} is not an executable file"
     with open(program, "rb") as file:  # noqa: PTH123 - the path is a str
-        first = file.readline(256)
-    words = os.fsdecode(first[2:]).partition("\n")[0].split(" ") if first.startswith(b"#!") else []
+        first_line = file.readline(256)
+    words = os.fsdecode(first_line[2:]).partition("\n")[0].split(" ") if first_line.startswith(b"#!") else []
     words = [word for word in words if word and not word.startswith("-") and "=" not in word]
-    needed = words[: 2 if words and words[0].endswith("/env") else 1]
+    interpreters = words[: 2 if words and words[0].endswith("/env") else 1]
     return next(
         (
             f"{name} needs {interpreter!r}, which is missing"
-            for interpreter in needed
+            for interpreter in interpreters
             if not find(interpreter)
         ),
         "",

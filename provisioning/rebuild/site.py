@@ -28,7 +28,7 @@ from clusterspec.provisioning.rebuild.tool import Tool, environment
 
 _MIN_FREE_BYTES = 2**30
 """Minimum free bytes. If Terraform cannot save its state, it loses track of the resources that it created."""
-_ERRORED = "errored.tfstate"
+_ERRORED_STATE_FILE = "errored.tfstate"
 
 
 @dataclass(frozen=True, slots=True)
@@ -105,10 +105,13 @@ class Site:
                     f"a process holds the lock of the state of {layer.name}",
                     "wait until it has finished; do not kill it, and do not unlock the state by force",
                 )
-            if (layer.folder / _ERRORED).exists():
+            if (layer.folder / _ERRORED_STATE_FILE).exists():
                 raise UserError(
-                    f"{layer.folder / _ERRORED} has a state that could not be saved",
-                    f"run `{self.tool.program.name} state push {_ERRORED}` in {layer.folder}, and remove the file",
+                    f"{layer.folder / _ERRORED_STATE_FILE} has a state that could not be saved",
+                    (
+                        f"run `{self.tool.program.name} state push {_ERRORED_STATE_FILE}` in "
+                        f"{layer.folder}, and remove the file"
+                    ),
                 )
 
     def verify_persistent_layers(
@@ -152,12 +155,12 @@ def run_preflight(site: Site, confirmed: str | None) -> str:
 def _find_blockers(site: Site) -> Iterator[UserError]:
     yield from _find_risks(site)
     log = journal.private_home(site.name) / "check.log"
-    can_begin = partial(_run_check, site, log)
+    run_user_check = partial(_run_check, site, log)
     # Check the checkout last, because the user's check command may run a formatter that changes files.
     checks: tuple[Callable[[], object], ...] = (
         site.require_idle,
         site.verify_persistent_layers,
-        can_begin,
+        run_user_check,
         site.checkout.require_pushed_commit,
     )
     for check in checks:
@@ -165,8 +168,8 @@ def _find_blockers(site: Site) -> Iterator[UserError]:
             check()
         except UserError as problem:
             yield problem
-    if old := live.check_restore_test_age(site.rebuild):
-        yield old
+    if outdated_restore_test := live.check_restore_test_age(site.rebuild):
+        yield outdated_restore_test
     for directory in (site.rebuild.root, log.parent):
         if shutil.disk_usage(directory).free < _MIN_FREE_BYTES:
             yield UserError(
@@ -181,12 +184,12 @@ def _run_check(site: Site, log: Path) -> None:
 
 
 def _find_risks(site: Site) -> Iterator[UserError]:
-    builds = [
+    rebuild_times = [
         datetime.fromisoformat(record.entries[-1]["at"])
         for record in Journal.all(site.name)
         if record.begun("procedure")
     ]
     try:
-        yield from live.risks(site.inventory, site.rebuild, builds)
+        yield from live.risks(site.inventory, site.rebuild, rebuild_times)
     except CannotObserve as error:
         yield UserError(str(error), "repair the cluster first: its backups cannot be checked")

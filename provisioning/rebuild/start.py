@@ -123,9 +123,9 @@ def _require_confirmed_name(inventory: Inventory, consent: Consent) -> Site:
 
 def _start_rebuild(rebuild_site: Site, consent: Consent, agrees: Agrees, obstacles: Obstacles | None) -> Run:
     if interrupted := journal.find_unconverged(rebuild_site.name):
-        began = f"the rebuild that began at {interrupted.entries[0]['at'][:16]} is not complete"
+        message = f"the rebuild that began at {interrupted.entries[0]['at'][:16]} is not complete"
         raise recovery_advice.add_recovery_advice(
-            UserError(began, ""), rebuild_site, interrupted, consent.inventory
+            UserError(message, ""), rebuild_site, interrupted, consent.inventory
         )
     identity = site.run_preflight(rebuild_site, consent.name)
     server = live.server(rebuild_site.inventory, identity)
@@ -167,6 +167,6 @@ def _resume_rebuild(rebuild_site: Site, consent: Consent, agrees: Agrees) -> Run
         mismatch = UserError(f"{PLAN_OPTION} does not name the plan of the interrupted rebuild", "")
         raise recovery_advice.add_recovery_advice(mismatch, rebuild_site, interrupted, consent.inventory)
     record, agreed = agreement.find(rebuild_site, digest or "")
-    if (consented := record.last("consent") or {}).get("plan") != digest:
-        record.write("consent", plan=digest, server=consented.get("server", ""))
+    if (consent_entry := record.last("consent") or {}).get("plan") != digest:
+        record.write("consent", plan=digest, server=consent_entry.get("server", ""))
     return Run(rebuild_site, record, agreed, asked=consent.procedure)

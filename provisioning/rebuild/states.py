@@ -144,31 +144,31 @@ def read(path: Path) -> State:
 def _parse_state(document: Mapping[str, Any], digest: str) -> State:
     if document["version"] != _VERSION:
         raise ValueError
-    prints: dict[str, str] = {}
+    fingerprints: dict[str, str] = {}
     addresses: set[str] = set()
-    things: set[ManagedObject] = set()
+    managed_objects: set[ManagedObject] = set()
     for name, output in document["outputs"].items():
         value = json.dumps(output["value"], sort_keys=True)
         if output.get("sensitive") and isinstance(output["value"], str):
             Secret(f"output {name}", output["value"])
-        prints[f"output {name}"] = _fingerprint(value)
+        fingerprints[f"output {name}"] = _fingerprint(value)
     for resource in document["resources"]:
         if resource["mode"] != "managed" or not resource["instances"]:
             continue
         module = f"{resource['module']}." if resource.get("module") else ""
         address = f"{module}{resource['type']}.{resource['name']}"
         addresses.add(address)
-        prints[address] = _fingerprint(json.dumps(resource["instances"], sort_keys=True))
-        things |= {
+        fingerprints[address] = _fingerprint(json.dumps(resource["instances"], sort_keys=True))
+        managed_objects |= {
             ManagedObject(resource["type"], str(instance["attributes"]["id"]))
             for instance in resource["instances"]
             if part(instance, "attributes").get("id") is not None
         }
-    size = sum(
+    instance_count = sum(
         len(resource["instances"]) for resource in document["resources"] if resource["mode"] == "managed"
     )
-    reads = any(resource["mode"] == "data" for resource in document["resources"])
-    fields = (prints, frozenset(addresses), frozenset(things), size, reads)
+    has_data_source = any(resource["mode"] == "data" for resource in document["resources"])
+    fields = (fingerprints, frozenset(addresses), frozenset(managed_objects), instance_count, has_data_source)
     return State(document["lineage"], document["serial"], digest, *fields)
 
 
@@ -239,5 +239,8 @@ def _is_same_file(first: Path, second: Path) -> bool:
 def list_persistent_objects(layers: Iterable[Layer]) -> frozenset[ManagedObject]:
     """Return the objects managed by the persistent layers."""
     return frozenset(
-        thing for layer in layers if layer.spec.lifecycle == "persistent" for thing in layer.state().things
+        managed_object
+        for layer in layers
+        if layer.spec.lifecycle == "persistent"
+        for managed_object in layer.state().things
     )

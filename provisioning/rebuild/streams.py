@@ -16,10 +16,12 @@ from typing import Any, cast
 
 from clusterspec.provisioning.events import Outcome, PhaseEvent
 
-_ENDS = {"apply_complete": Outcome.READY, "apply_errored": Outcome.FAILED}
-_NO_WORK = frozenset({"read", "noop", "move", "import", "remove", "forget", "open", "renew", "close"})
+_OUTCOME_BY_MESSAGE_TYPE = {"apply_complete": Outcome.READY, "apply_errored": Outcome.FAILED}
+_NO_CHANGE_ACTIONS = frozenset(
+    {"read", "noop", "move", "import", "remove", "forget", "open", "renew", "close"}
+)
 """Planned actions that change no infrastructure, such as reading a data source during the apply."""
-_RUNS_ONLY_COMMANDS = ("null_resource", "terraform_data")
+_COMMAND_ONLY_TYPES = ("null_resource", "terraform_data")
 Stream = Sequence[Mapping[str, Any]]
 """The messages of one or more commands."""
 
@@ -84,8 +86,8 @@ def phases(stream: Stream, build: str, layer: str) -> Iterator[PhaseEvent]:
     """Yield an event for each created, changed, replaced or deleted resource, labelled with `build` and `layer`."""
     events: dict[str, PhaseEvent] = {}
     for message in stream:
-        outcome = _ENDS.get(message["type"])
-        if outcome and (hook := message["hook"])["action"] not in _NO_WORK:
+        outcome = _OUTCOME_BY_MESSAGE_TYPE.get(message["type"])
+        if outcome and (hook := message["hook"])["action"] not in _NO_CHANGE_ACTIONS:
             seconds = float(hook.get("elapsed_seconds", 0))
             ended = datetime.fromisoformat(message["@timestamp"]).timestamp()
             address = hook["resource"]["addr"]
@@ -113,7 +115,7 @@ def failed_commands(stream: Stream) -> frozenset[str]:
     """Return the addresses of command-only resources whose provisioner failed."""
     resources = (message["hook"]["resource"] for message in stream if message["type"] == "provision_errored")
     return frozenset(
-        resource["addr"] for resource in resources if resource["resource_type"] in _RUNS_ONLY_COMMANDS
+        resource["addr"] for resource in resources if resource["resource_type"] in _COMMAND_ONLY_TYPES
     )
 
 
@@ -129,7 +131,9 @@ def list_unfinished_addresses(stream: Stream) -> list[str]:
 def list_planned_addresses(stream: Stream) -> frozenset[str]:
     """Return the addresses that an `apply` planned to change. They identify the stream's Terraform root module."""
     changes = (message["change"] for message in stream if message["type"] == "planned_change")
-    return frozenset(change["resource"]["addr"] for change in changes if change.get("action") not in _NO_WORK)
+    return frozenset(
+        change["resource"]["addr"] for change in changes if change.get("action") not in _NO_CHANGE_ACTIONS
+    )
 
 
 def is_complete(stream: Stream) -> bool:

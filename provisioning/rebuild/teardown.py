@@ -45,9 +45,9 @@ def destroy_once(site: Site, journal: Journal, agreed: Agreement, limits: Limits
         def begins() -> None:
             journal.write(BEGUN, plan=agreed.digest, log=log.name)
 
-        ended = commands.run(site, journal, site.rebuild.destroy or (), log, limits, begins)
-        if ended.stopped:
-            journal.write("interrupted", log=log.name, why=ended.stopped)
+        command_exit = commands.run(site, journal, site.rebuild.destroy or (), log, limits, begins)
+        if command_exit.stopped:
+            journal.write("interrupted", log=log.name, why=command_exit.stopped)
     if reason := describe_failure(journal):
         raise Outdated(
             f"{reason}; running it again requires a new confirmation", "read the log, and repair the cause"

@@ -48,12 +48,12 @@ def collect_terms(site: Site, identity: str, salt: str = "") -> Terms:
     states = backends.find_backends(rebuild, site.tool.environment)
     try:
         snapshot = recoverability.take_snapshot(site.inventory)
-        needed = dependencies.find_dependencies(site, snapshot, states)
+        rebuild_dependencies = dependencies.find_dependencies(site, snapshot, states)
     except CannotObserve as error:
         raise UserError(str(error), "repair the cluster first: its contents cannot be listed") from error
-    if reasons := [*dependencies.find_problems(site, needed)]:
+    if reasons := [*dependencies.find_problems(site, rebuild_dependencies)]:
         raise Refusal(reasons[0].says, "\n".join([reasons[0].change, *map(str, reasons[1:])]))
-    claims = snapshot.of("PersistentVolumeClaim")
+    pvcs = snapshot.of("PersistentVolumeClaim")
     return {
         **_describe_commands(site, salt),
         "cluster": site.name,
@@ -70,13 +70,13 @@ def collect_terms(site: Site, identity: str, salt: str = "") -> Terms:
             "NOT CHECKED: what it deletes; it has no plan to read",
         ],
         "needs": [
-            *dependencies.describe_dependencies(needed),
+            *dependencies.describe_dependencies(rebuild_dependencies),
             "NOT CHECKED: what else the commands need, such as another tool's state",
         ],
         "states": _fingerprint(states, salt),
         **recoverability.assess(site.inventory, snapshot),
         "uids": {
-            f"{ref.namespace}/{ref.name}": part(item, "metadata").get("uid") for ref, item in claims.items()
+            f"{ref.namespace}/{ref.name}": part(item, "metadata").get("uid") for ref, item in pvcs.items()
         },
         "nodes": len(snapshot.of("Node")),
         "delivered": arrival.list_ready_resources(snapshot.objects.values()),
@@ -85,13 +85,18 @@ def collect_terms(site: Site, identity: str, salt: str = "") -> Terms:
 
 def without_destroy(site: Site, journal: Journal) -> Terms:
     """Return the terms for resuming a rebuild whose old cluster no longer exists."""
-    before = {
+    previous_terms = {
         key: value for key, value in agreement.load_agreement(journal).content.items() if key not in HEADINGS
     }
     notes = ["the command is NOT RUN AGAIN"]
     if not journal.begun("procedure") and (reason := teardown.describe_failure(journal)):
         notes += [reason, "the old cluster does not answer; finish its destroy by hand BEFORE you agree"]
-    return {**before, **_describe_commands(site, secrets.token_hex(16)), "destroys": False, "destroy": notes}
+    return {
+        **previous_terms,
+        **_describe_commands(site, secrets.token_hex(16)),
+        "destroys": False,
+        "destroy": notes,
+    }
 
 
 def require_unchanged(agreed: Agreement, present: Terms) -> None:

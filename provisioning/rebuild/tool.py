@@ -28,9 +28,9 @@ from clusterspec.provisioning.rebuild.watch import CommandExit, Limits
 
 MISLEADING = ("TF_CLI_ARGS", "TF_WORKSPACE", "TF_DATA_DIR", "TF_FORCE_LOCAL_BACKEND", "TF_REATTACH_PROVIDERS")
 """Prefixes of environment variables that redirect Terraform to other arguments, workspaces or states."""
-_UNWANTED = ("TF_LOG", "GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE")
-_PLAN_SECONDS = 1800
-_CHANGES = 2
+_DROPPED_VARIABLE_PREFIXES = ("TF_LOG", "GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE")
+_COMMAND_TIMEOUT_SECONDS = 1800
+_CHANGES_EXIT_STATUS = 2
 """The status of `plan -detailed-exitcode` with changes."""
 # fcntl(2): no process, not even this one, can write to the file or lift the seals.
 _ADD_SEALS, _ALL_SEALS = 1033, 0x1 | 0x2 | 0x4 | 0x8
@@ -48,7 +48,9 @@ def environment(variables: Mapping[str, str]) -> dict[str, str]:
             f"{', '.join(forbidden_names)} would change what the tool acts on",
             f"run `unset {' '.join(forbidden_names)}`",
         )
-    inherited_variables = {name: value for name, value in variables.items() if not name.startswith(_UNWANTED)}
+    inherited_variables = {
+        name: value for name, value in variables.items() if not name.startswith(_DROPPED_VARIABLE_PREFIXES)
+    }
     # If this file is missing, a warning precedes the JSON of `show -json`.
     if not Path(inherited_variables.get("TF_CLI_CONFIG_FILE", "")).is_file():
         inherited_variables.pop("TF_CLI_CONFIG_FILE", None)
@@ -70,16 +72,16 @@ class Tool:
 
         `variables` is the environment to run it in; the default is this process's environment.
         """
-        clean = environment(os.environ if variables is None else variables)
-        path = shutil.which(name, path=clean.get("PATH"))
+        tool_environment = environment(os.environ if variables is None else variables)
+        path = shutil.which(name, path=tool_environment.get("PATH"))
         if path is None:
             raise UserError(f"there is no program {name}", "install it, or correct rebuild.binary")
         # Not resolved: version managers install links, and look at the name by which they are called.
-        tool = cls(Path(path).absolute(), clean, streams=False)
+        tool = cls(Path(path).absolute(), tool_environment, streams=False)
         version = json.loads(tool._output(Path.cwd(), "version", "-json")).get("terraform_version", "0")
         output = tool._output(Path.cwd(), "version")
-        recent = tuple(map(int, version.partition("-")[0].split(".")[:2])) >= (1, 12)
-        return cls(tool.program, clean, streams="OpenTofu" in output and recent)
+        is_recent_version = tuple(map(int, version.partition("-")[0].split(".")[:2])) >= (1, 12)
+        return cls(tool.program, tool_environment, streams="OpenTofu" in output and is_recent_version)
 
     def plan_destroy(self, layer: Layer, to: Path, *, refresh: bool = False) -> None:
         """Save a destroy plan for a layer in the file `to`.
@@ -98,7 +100,7 @@ class Tool:
         _require_ephemeral(layer)
         arguments = ("plan", "-detailed-exitcode", "-input=false", "-no-color", f"-out={to}")
         code, _ = self._run(layer.folder, *arguments)
-        if code not in {0, _CHANGES}:
+        if code not in {0, _CHANGES_EXIT_STATUS}:
             raise _build_command_error(self.program.name, "plan", layer.folder)
         if code == 0:
             return []
@@ -151,7 +153,7 @@ class Tool:
             umask=0o077,
         ) as process:
             try:
-                output, _ = process.communicate(timeout=_PLAN_SECONDS)
+                output, _ = process.communicate(timeout=_COMMAND_TIMEOUT_SECONDS)
             except subprocess.TimeoutExpired:
                 process.send_signal(signal.SIGINT)  # never killed: it may hold the lock of a state
                 process.wait()

@@ -16,13 +16,13 @@ _DISK_BLOCK = re.compile(r"(?:[a-z0-9_]+_)?(?:disks?|block_device|mount_?points?
 # The Telmate Proxmox provider nests one list per bus and slot, as in disks.scsi.scsi1.disk. The bpg Proxmox provider
 # has a single list of all disks.
 _SLOT = re.compile(r"(?:ide|sata|scsi|virtio)\d*|disk|passthrough")
-_MEDIA = frozenset({"cdrom", "cloudinit"})
+_REMOVABLE_MEDIA = frozenset({"cdrom", "cloudinit"})
 _SLOT_ATTRIBUTES = ("slot", "interface", "unit_number", "lun", "device_name")
 """The attributes that tell which disk of a machine an entry is."""
-_SIZES = ("size", "size_gb", "disk_size", "disk_size_gb", "volume_size")
+_SIZE_ATTRIBUTES = ("size", "size_gb", "disk_size", "disk_size_gb", "volume_size")
 _SIZE = re.compile(r"(\d+(?:\.\d+)?) ?([KMGT]?)i?B?", re.IGNORECASE)
-_COUNTS = ("node_count", "desired_size", "desired_capacity", "desired_nodes", "target_size")
-_SYSTEMS = ("image", "image_id", "image_name", "operating_system", "os", "os_id")
+_NODE_COUNT_ATTRIBUTES = ("node_count", "desired_size", "desired_capacity", "desired_nodes", "target_size")
+_OS_IMAGE_ATTRIBUTES = ("image", "image_id", "image_name", "operating_system", "os", "os_id")
 
 
 @dataclass(frozen=True, slots=True)
@@ -45,7 +45,7 @@ def find_harms(change: JsonObject) -> Iterator[Harm]:
     """Yield the certain and possible losses from updating a valuable resource."""
     before, after, unknown = (table(change.get(key)) for key in ("before", "after", "after_unknown"))
     yield from _check_attributes(before, after, unknown, "")
-    for name in _SYSTEMS:
+    for name in _OS_IMAGE_ATTRIBUTES:
         if before.get(name) and after.get(name) not in (None, before[name]):
             yield Harm("may be installed anew", f"its {name} changes", judged=False)
 
@@ -57,25 +57,32 @@ def _check_attributes(
         yield Harm("shrinks", f"its {name} is smaller")
     for name, old in sorted(before.items()):
         new, path = after.get(name), f"{prefix}{name}"
-        if name in _COUNTS and isinstance(old, int) and isinstance(new, int) and new < old:
+        if name in _NODE_COUNT_ATTRIBUTES and isinstance(old, int) and isinstance(new, int) and new < old:
             yield Harm("loses nodes", f"its {path} is smaller")
         elif _DISK_BLOCK.fullmatch(name):
             yield from _check_disks(old, new, unknown.get(name), path)
         elif name in ("devices", "scaling_config", "default_node_pool", "node_pool"):
-            for inner, later in zip(_list_entries(old), _list_entries(new), strict=False):
-                yield from _check_attributes(inner, later, _get_first_entry(unknown.get(name)), f"{path}.")
+            for old_block, new_block in zip(_list_entries(old), _list_entries(new), strict=False):
+                yield from _check_attributes(
+                    old_block, new_block, _get_first_entry(unknown.get(name)), f"{path}."
+                )
 
 
 def _check_disks(before: object, after: object, unknown: object, path: str) -> Iterator[Harm]:
-    old, new = ([entry for entry in _list_entries(side) if not _is_medium(entry)] for side in (before, after))
+    old, new = (
+        [entry for entry in _list_entries(side) if not _is_removable_medium(entry)]
+        for side in (before, after)
+    )
     if old and unknown is True:
         yield Harm("may lose a disk", f"its {path} is known only after the apply", judged=False)
     elif _get_first_entry(new).get("ignore") is True:
         return
     elif len(old) == 1 and (slots := sorted(filter(_SLOT.fullmatch, old[0]))) and not _parse_sizes(old[0]):
-        later, open_values = _get_first_entry(new), _get_first_entry(unknown)
+        new_block, unknown_values = _get_first_entry(new), _get_first_entry(unknown)
         for slot in slots:
-            yield from _check_disks(old[0][slot], later.get(slot), open_values.get(slot), f"{path}.{slot}")
+            yield from _check_disks(
+                old[0][slot], new_block.get(slot), unknown_values.get(slot), f"{path}.{slot}"
+            )
     elif len(new) < len(old):
         yield Harm("loses a disk", f"its {path} has fewer entries")
     else:
@@ -87,17 +94,17 @@ def _compare_disks(old: list[JsonObject], new: list[JsonObject], path: str) -> I
     slot_attribute = next(
         (name for name in _SLOT_ATTRIBUTES if all(entry.get(name) is not None for entry in (*old, *new))), ""
     )
-    later = {str(entry.get(slot_attribute, number)): entry for number, entry in enumerate(new)}
+    new_disks_by_slot = {str(entry.get(slot_attribute, number)): entry for number, entry in enumerate(new)}
     for number, disk in enumerate(old):
-        successor = later.get(str(disk.get(slot_attribute, number)))
+        successor = new_disks_by_slot.get(str(disk.get(slot_attribute, number)))
         if successor is None:
             yield Harm("loses a disk", f"its {path} no longer has one with the same {slot_attribute}")
         elif name := _find_reduced_size(disk, successor):
             yield Harm("loses a disk", f"the {name} of its {path} is smaller")
 
 
-def _is_medium(entry: JsonObject) -> bool:
-    return any(str(entry.get(name)) in _MEDIA for name in ("type", "media", "device"))
+def _is_removable_medium(entry: JsonObject) -> bool:
+    return any(str(entry.get(name)) in _REMOVABLE_MEDIA for name in ("type", "media", "device"))
 
 
 def _list_entries(value: object) -> list[JsonObject]:
@@ -116,7 +123,7 @@ def _find_reduced_size(before: JsonObject, after: JsonObject) -> str:
 
 def _parse_sizes(attributes: JsonObject) -> dict[str, float]:
     """Return the size attributes in gigabytes, the usual unit of a plain number."""
-    matches = {name: _SIZE.fullmatch(str(attributes.get(name))) for name in _SIZES}
+    matches = {name: _SIZE.fullmatch(str(attributes.get(name))) for name in _SIZE_ATTRIBUTES}
     return {
         name: float(size[1]) * 1024.0 ** ("KMGT".index(size[2].upper() or "G") - 2)
         for name, size in matches.items()

@@ -11,7 +11,7 @@ from collections.abc import Mapping
 
 MACHINE, DISK, DATABASE, KEY = "machine", "disk", "database", "key"
 
-_NOUNS = {
+_CATEGORY_BY_LAST_WORD = {
     noun: category
     for category, nouns in {
         MACHINE: "baremetal cluster device droplet guest instance instances lxc machine metal node nodepool "
@@ -22,7 +22,7 @@ _NOUNS = {
     }.items()
     for noun in nouns.split()
 }
-_ENDINGS = {
+_CATEGORY_BY_SUFFIX = {
     ending: category
     for category, endings in {
         MACHINE: "autoscaling_group environment_container instance_group instance_pool libvirt_domain node_group "
@@ -37,45 +37,49 @@ _ENDINGS = {
     for ending in endings.split()
 }
 """Multi-word suffixes, which take precedence over the last word."""
-_VERSION = re.compile(r"(?:_v?\d+|_beta\d*)+$|(?<=_vm)\d+$")
+_VERSION_SUFFIX = re.compile(r"(?:_v?\d+|_beta\d*)+$|(?<=_vm)\d+$")
 _CPU_ATTRIBUTES = frozenset({"cores", "cpu", "cpus", "num_cpus", "vcpu", "vcpus"})
-_MEMORY = frozenset({"memory", "memory_mb", "memory_size", "ram"})
+_MEMORY_ATTRIBUTES = frozenset({"memory", "memory_mb", "memory_size", "ram"})
 _MACHINE_TYPES = frozenset({"flavor_name", "machine_type", "server_type", "vm_size"})
 _DISK_SIZES = frozenset({"disk_size_gb", "size_gb", "size_in_gb", "size_in_gbs"})
 _KEY_MATERIAL = frozenset({"machine_secrets", "private_key", "private_key_openssh", "secret_key"})
-_DERIVED = re.compile(r"(?:template|config|configuration|cert|certificate|request|kubeconfig|apply|secret)$")
+_CONFIGURATION_TYPE = re.compile(
+    r"(?:template|config|configuration|cert|certificate|request|kubeconfig|apply|secret)$"
+)
 """Types that describe a machine, or use a key, without being one."""
 
 
 def classify_resource(resource_type: str, attributes: Mapping[str, object]) -> str:
     """Return MACHINE, DISK, DATABASE or KEY; "" for anything else."""
     name = without_version(resource_type)
-    for ending, category in _ENDINGS.items():
+    for ending, category in _CATEGORY_BY_SUFFIX.items():
         if f"_{name}".endswith(f"_{ending}"):
             return category
     *qualifiers, noun = name.split("_")
-    if category := _NOUNS.get(noun):
+    if category := _CATEGORY_BY_LAST_WORD.get(noun):
         is_database = category == MACHINE and not {"database", "db", "rds", "sql"}.isdisjoint(qualifiers)
         return DATABASE if is_database else category
     return (
         ""
-        if _DERIVED.search(name)
+        if _CONFIGURATION_TYPE.search(name)
         else _classify_by_attributes({key for key in attributes if attributes[key]})
     )
 
 
 def without_version(resource_type: str) -> str:
     """Return a type without an ending such as `_v2`."""
-    return _VERSION.sub("", resource_type)
+    return _VERSION_SUFFIX.sub("", resource_type)
 
 
 def is_replaceable(name: str) -> bool:
     """Whether a type's name suggests a valuable resource although it can be recreated without loss."""
-    return any(f"_{name}".endswith(f"_{ending}") for ending, category in _ENDINGS.items() if not category)
+    return any(
+        f"_{name}".endswith(f"_{ending}") for ending, category in _CATEGORY_BY_SUFFIX.items() if not category
+    )
 
 
 def _classify_by_attributes(names: set[str]) -> str:
-    if names & _MACHINE_TYPES or (names & _CPU_ATTRIBUTES and names & _MEMORY):
+    if names & _MACHINE_TYPES or (names & _CPU_ATTRIBUTES and names & _MEMORY_ATTRIBUTES):
         return MACHINE
     if names & _DISK_SIZES:
         return DISK

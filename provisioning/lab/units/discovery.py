@@ -36,8 +36,13 @@ def discover(variant_names: Sequence[str] = ()) -> tuple[Unit[Lab], ...]:
         return default_units
     flux_unit_names = {unit.name for unit in kustomization.units({}, {})}
     extra_checks = _merge_tables("MORE", variant_names)
-    timeouts, after = _merge_tables("TIMEOUTS", variant_names), _merge_tables("AFTER", variant_names)
-    flux_units = kustomization.units(extra_checks, timeouts, composition.repository(variant_names), after)
+    timeouts, extra_dependencies = (
+        _merge_tables("TIMEOUTS", variant_names),
+        _merge_tables("AFTER", variant_names),
+    )
+    flux_units = kustomization.units(
+        extra_checks, timeouts, composition.repository(variant_names), extra_dependencies
+    )
     units_by_name = {
         unit.name: unit
         for unit in (*(unit for unit in default_units if unit.name not in flux_unit_names), *flux_units)

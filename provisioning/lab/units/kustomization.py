@@ -34,7 +34,7 @@ if TYPE_CHECKING:
 NAMESPACE = "flux-system"
 INVALID = "BuildFailed: "
 """The condition reason for a failure that only a new commit can fix."""
-_LATE = timedelta(seconds=60)
+_OVERDUE_AFTER = timedelta(seconds=60)
 _WORKLOADS = ("DaemonSet", "Deployment", "StatefulSet")
 
 
@@ -118,7 +118,7 @@ def readiness_problems(lab: Lab, name: str) -> tuple[str, ...]:
         # While Flux waits for the health of what it has applied, its condition names no object.
         return (
             f"{name}: {reason}",
-            *(_workload_problems(lab, kustomization) if kustomization and _is_late(kustomization) else ()),
+            *(_workload_problems(lab, kustomization) if kustomization and _is_overdue(kustomization) else ()),
         )
     applied, newest = flux.Kustomization(kustomization or {}).applied, git_server.head(lab)
     if not applied.endswith(newest):
@@ -126,13 +126,13 @@ def readiness_problems(lab: Lab, name: str) -> tuple[str, ...]:
     return tuple(_workload_problems(lab, kustomization or {}))
 
 
-def _is_late(kustomization: JsonObject) -> bool:
+def _is_overdue(kustomization: JsonObject) -> bool:
     """Return whether a condition is over a minute old. Polling every workload sooner would slow the bootstrap."""
     changes = (
         datetime.fromisoformat(condition["lastTransitionTime"])
         for condition in parts(kustomization, "status", "conditions")
     )
-    return any(datetime.now(UTC) - change > _LATE for change in changes)
+    return any(datetime.now(UTC) - change > _OVERDUE_AFTER for change in changes)
 
 
 def _workload_problems(lab: Lab, owner: JsonObject) -> Iterator[str]:
@@ -154,8 +154,8 @@ def _workload_problems(lab: Lab, owner: JsonObject) -> Iterator[str]:
         yield from rollout.readiness_problems(lab, namespace, *names)
 
 
-def abort_if(lacks: tuple[str, ...]) -> str | None:
+def abort_if(problems: tuple[str, ...]) -> str | None:
     """Return why waiting longer is pointless, or None."""
     # A build failure that mentions an outputs ConfigMap is temporary: it may predate that ConfigMap.
-    invalid = (problem for problem in lacks if INVALID in problem and outputs.SUFFIX not in problem)
-    return next(invalid, None) or rollout.abort_if(lacks)
+    invalid = (problem for problem in problems if INVALID in problem and outputs.SUFFIX not in problem)
+    return next(invalid, None) or rollout.abort_if(problems)

@@ -27,15 +27,15 @@ def redirect_problems(lab: Lab, party: str) -> tuple[str, ...]:
     if problems := publishing.certificate_problems(lab, party):
         return problems
     relying_party = lab.inventory.relying_parties[party]
-    provider = urlsplit(require_section(lab.inventory.identity, "identity").issuer).hostname
-    walker = Walker(
+    provider_host = urlsplit(require_section(lab.inventory.identity, "identity").issuer).hostname
+    http_client = Walker(
         publishing.internet_vantage(lab), acme.roots(lab, lab.acme.environment), timeout=_TIMEOUT_SECONDS
     )
-    start = APPLICATIONS[party].api.begin(walker, relying_party)
-    if not isinstance(start, Start):
-        return (f"{relying_party.login_start} from the internet: {start}",)
+    login_redirect = APPLICATIONS[party].api.begin(http_client, relying_party)
+    if not isinstance(login_redirect, Start):
+        return (f"{relying_party.login_start} from the internet: {login_redirect}",)
     return (
         ()
-        if start.host == provider
-        else (f"{relying_party.login_start} leads to {start.host}, not to {provider}",)
+        if login_redirect.host == provider_host
+        else (f"{relying_party.login_start} leads to {login_redirect.host}, not to {provider_host}",)
     )

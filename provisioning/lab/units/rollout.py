@@ -19,7 +19,7 @@ CRASH_LOOP, WITHIN = 5, timedelta(minutes=10)
 
 An older pod may have restarted just as often during an API outage, and its next start will succeed.
 """
-_CRASHING = "crash-looping: "
+_CRASH_LOOP_PREFIX = "crash-looping: "
 
 
 def complete(namespace: str, *names: str, timeouts: str = "workload") -> Gate[Lab]:
@@ -42,7 +42,7 @@ def readiness_problems(lab: Lab, namespace: str, *names: str) -> tuple[str, ...]
         problem for name in names if (problem := _describe_problem(name, workloads_by_name.get(name)))
     ]
     if problems:
-        problems += [f"{_CRASHING}{pod}" for pod in pods(api, namespace) if _is_crash_looping(pod)]
+        problems += [f"{_CRASH_LOOP_PREFIX}{pod}" for pod in pods(api, namespace) if _is_crash_looping(pod)]
     return tuple(problems)
 
 
@@ -60,4 +60,4 @@ def _describe_problem(name: str, workload: Workload | None) -> str:
 
 def abort_if(problems: Sequence[str]) -> str | None:
     """Return why waiting longer is pointless, or None."""
-    return next((problem for problem in problems if problem.startswith(_CRASHING)), None)
+    return next((problem for problem in problems if problem.startswith(_CRASH_LOOP_PREFIX)), None)

@@ -20,7 +20,7 @@ from clusterspec.provisioning.lab import variants
 from clusterspec.provisioning.lab.artifacts import cache
 from clusterspec.provisioning.lab.variants import Edit, Variant
 
-_ROOT = "k8s/kustomization.yaml"
+_ROOT_KUSTOMIZATION = "k8s/kustomization.yaml"
 _FLUX_KUSTOMIZATION = re.compile(r"k8s/([^/]+/flux-kustomization\.yaml)")
 _RESOURCE_LINE = re.compile(r"(?m)^  - [^/\n]+/flux-kustomization\.yaml\n")
 _GENERATED = re.compile(r"__pycache__|\.terraform|\.tfstate")
@@ -80,7 +80,10 @@ def repository(chosen: Sequence[str]) -> Path:
     resource_lines = "".join(
         f"  - {match[1]}\n" for name in sorted(files) if (match := _FLUX_KUSTOMIZATION.fullmatch(name))
     )
-    files[_ROOT] = (_RESOURCE_LINE.sub("", files[_ROOT][0].decode()) + resource_lines).encode(), 0o644
+    files[_ROOT_KUSTOMIZATION] = (
+        (_RESOURCE_LINE.sub("", files[_ROOT_KUSTOMIZATION][0].decode()) + resource_lines).encode(),
+        0o644,
+    )
     return _store_in_cache("platform", files)
 
 

@@ -58,9 +58,9 @@ def _seal(lab: Lab, name: str, namespace: str, values: Mapping[str, str]) -> Non
     sealed = lab.run(
         ["kubeseal", "--format=yaml", "--cert", lab.persistent / "sealing.crt"], stdin=json.dumps(secret)
     )
-    new = file(lab, name).with_suffix(".new")
-    new.write_text(sealed)
-    new.replace(file(lab, name))
+    temporary_file = file(lab, name).with_suffix(".new")
+    temporary_file.write_text(sealed)
+    temporary_file.replace(file(lab, name))
 
 
 UNIT: Unit[Lab] = Unit(

@@ -14,14 +14,14 @@ if TYPE_CHECKING:
 
 HOST, NAME = "internet", "alerts.example"
 URL = f"http://{NAME}/cgi-bin/notifications"
-_WEB_ROOT, _RECEIVED = "/srv/alerts", "/var/lib/alerts"
+_WEB_ROOT, _NOTIFICATIONS_FOLDER = "/srv/alerts", "/var/lib/alerts"
 _MAX_NOTIFICATIONS = 300
 
 
 def start(lab: Lab) -> None:
     """Write the script, and declare its web server."""
-    (lab.root(HOST) / _RECEIVED.lstrip("/")).mkdir(parents=True, exist_ok=True)
-    script = lab.render("public/alerts.sh", folder=_RECEIVED, kept=_MAX_NOTIFICATIONS)
+    (lab.root(HOST) / _NOTIFICATIONS_FOLDER.lstrip("/")).mkdir(parents=True, exist_ok=True)
+    script = lab.render("public/alerts.sh", folder=_NOTIFICATIONS_FOLDER, kept=_MAX_NOTIFICATIONS)
     lab.write(HOST, f"{_WEB_ROOT}/cgi-bin/notifications", script, mode=0o755)
     lab.declare(HOST, "alert-receiver", "/bin/busybox", "httpd", "-f", "-h", _WEB_ROOT)
 

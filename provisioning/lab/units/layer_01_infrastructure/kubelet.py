@@ -17,8 +17,8 @@ def start(lab: Lab) -> None:
     for host in lab.nodes:
         lab.write(host.name, "/etc/kubernetes/kubelet.yaml", lab.render("kubelet.yaml", host=host))
         # Without workers, the control plane runs the pods.
-        reserved = host.role == "controlplane" and lab.topology.with_role("worker")
-        taints = "node-role.kubernetes.io/control-plane=:NoSchedule" if reserved else ""
+        needs_taint = host.role == "controlplane" and lab.topology.with_role("worker")
+        taints = "node-role.kubernetes.io/control-plane=:NoSchedule" if needs_taint else ""
         lab.declare(
             host.name,
             "kubelet",

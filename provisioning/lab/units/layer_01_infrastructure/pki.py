@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
     from clusterspec.provisioning.lab.topology import Host
 
-_SHARED = ("ca", "front-proxy-ca", "etcd/ca", "sa")
+_SHARED_KEY_PAIRS = ("ca", "front-proxy-ca", "etcd/ca", "sa")
 VIP_CHECK = "api-vip-check"
 """The user that checks an API server before its node may hold the VIP."""
 
@@ -37,7 +37,7 @@ def start(lab: Lab) -> None:
     _run_kubeadm_phase(lab, first, lab.pki / "shared", "certs", "all")
     for host in (first, *others):
         folder = _etc_kubernetes(lab, host) / "pki"
-        for name in _SHARED:
+        for name in _SHARED_KEY_PAIRS:
             _copy_pair(lab.pki / "shared" / name, folder / name)
         _run_kubeadm_phase(lab, host, folder, "certs", "all")
         for name in ("controller-manager", "scheduler"):

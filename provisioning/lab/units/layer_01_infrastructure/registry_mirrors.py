@@ -19,8 +19,8 @@ PREFIX = "/docker-hub-proxy"
 
 def mirror(lab: Lab, registry: str = "") -> str:
     """Return the URL of the platform's registry for containerd. For "quay.example" its path is "/quay-proxy"."""
-    is_first = registry in {"", upstream_registry.name(lab)}
-    prefix = PREFIX if is_first else f"/{registry.partition('.')[0]}-proxy"
+    is_docker_hub = registry in {"", upstream_registry.name(lab)}
+    prefix = PREFIX if is_docker_hub else f"/{registry.partition('.')[0]}-proxy"
     return f"https://{lab.inventory.services['registry'].host}{prefix}"
 
 
@@ -33,11 +33,11 @@ def start(lab: Lab) -> None:
 def _write_mirror_config(lab: Lab, registry: str) -> None:
     """Write one mirror, with the root certificates for both registries."""
     folder = f"/etc/containerd/certs.d/{registry}"
-    trusted = {
+    ca_files = {
         f"{folder}/upstream.pem": upstream_registry.ca_file(lab).read_text(),
         f"{folder}/mirror.pem": acme.roots(lab, lab.acme.environment).read_text(),
     }
-    hosts = lab.render(
+    hosts_toml = lab.render(
         "registry_mirror.toml",
         registry=registry,
         mirror=mirror(lab, registry),
@@ -46,9 +46,9 @@ def _write_mirror_config(lab: Lab, registry: str) -> None:
     )
     # For the images that are pushed to the platform's registry.
     platform_registry_folder = f"/etc/containerd/certs.d/{lab.inventory.services['registry'].host}"
-    trusted[f"{platform_registry_folder}/ca.crt"] = trusted[f"{folder}/mirror.pem"]
+    ca_files[f"{platform_registry_folder}/ca.crt"] = ca_files[f"{folder}/mirror.pem"]
     for host in lab.nodes:
-        for path, text in {**trusted, f"{folder}/hosts.toml": hosts}.items():
+        for path, text in {**ca_files, f"{folder}/hosts.toml": hosts_toml}.items():
             lab.write(host.name, path, text)
 
 

@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
 
 HOST = "vps"
-_UNKNOWN = "unknown.invalid"
+_UNKNOWN_HOSTNAME = "unknown.invalid"
 
 
 def start(lab: Lab) -> None:
@@ -42,7 +42,7 @@ def start(lab: Lab) -> None:
 def default_certificate_subject(lab: Lab) -> str:
     """Return the subject of the certificate that the VPS presents for an unknown hostname, or "" on failure."""
     address = str(lab.inventory.lab.vps_public)
-    handshake = tls.handshake(lab.vantage("internet"), address, 443, _UNKNOWN, timeout=2)
+    handshake = tls.handshake(lab.vantage("internet"), address, 443, _UNKNOWN_HOSTNAME, timeout=2)
     return handshake.subject if isinstance(handshake, Handshake) else ""
 
 

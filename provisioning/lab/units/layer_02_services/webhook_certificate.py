@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 AUTHORITY, ORGANISATION = "cert", "metallb"
 """The subject of MetalLB's CA. MetalLB rejects any other subject."""
 SERVICE = "metallb-webhook-service.metallb-system.svc"
-_VALID = dt.timedelta(days=3650)
+_VALIDITY = dt.timedelta(days=3650)
 
 
 def ensure_secret_data(lab: Lab) -> dict[str, str]:
@@ -40,28 +40,28 @@ def ensure_secret_data(lab: Lab) -> dict[str, str]:
 
 def _create_certificates(folder: Path) -> None:
     # MetalLB reads only RSA keys in the PKCS 1 format.
-    authority_key, key = (rsa.generate_private_key(public_exponent=65537, key_size=2048) for _ in range(2))
+    ca_key, key = (rsa.generate_private_key(public_exponent=65537, key_size=2048) for _ in range(2))
     issuer = x509.Name(
         [
             *certificates.make_subject(AUTHORITY),
             x509.NameAttribute(x509.NameOID.ORGANIZATION_NAME, ORGANISATION),
         ]
     )
-    authority = _certificate_builder(issuer, issuer, authority_key, AUTHORITY).add_extension(
+    ca_certificate = _certificate_builder(issuer, issuer, ca_key, AUTHORITY).add_extension(
         x509.BasicConstraints(ca=True, path_length=None), critical=True
     )
     certificate = _certificate_builder(
         certificates.make_subject(SERVICE), issuer, key, SERVICE
     ).add_extension(x509.ExtendedKeyUsage([x509.oid.ExtendedKeyUsageOID.SERVER_AUTH]), critical=False)
-    for name, builder, private in (("ca", authority, authority_key), ("tls", certificate, key)):
-        signed = builder.sign(authority_key, hashes.SHA256())
-        certificates.write(folder / name, signed, private, serialization.PrivateFormat.TraditionalOpenSSL)
+    for name, builder, private_key in (("ca", ca_certificate, ca_key), ("tls", certificate, key)):
+        signed = builder.sign(ca_key, hashes.SHA256())
+        certificates.write(folder / name, signed, private_key, serialization.PrivateFormat.TraditionalOpenSSL)
 
 
 def _certificate_builder(
     subject: x509.Name, issuer: x509.Name, key: rsa.RSAPrivateKey, name: str
 ) -> x509.CertificateBuilder:
-    alternatives = x509.SubjectAlternativeName([x509.DNSName(name)])
-    return certificates.start_certificate(subject, issuer, key, _VALID).add_extension(
-        alternatives, critical=False
+    alternative_names = x509.SubjectAlternativeName([x509.DNSName(name)])
+    return certificates.start_certificate(subject, issuer, key, _VALIDITY).add_extension(
+        alternative_names, critical=False
     )

@@ -31,7 +31,7 @@ UPDATER = "cert-manager"
 OUTPUTS = {"tsig_key_name": UPDATER}
 SETTINGS = {"kind": "Native", "soa_edit_api": "INCREASE"}
 METADATA = {"SOA-EDIT-DNSUPDATE": "INCREASE", "TSIG-ALLOW-DNSUPDATE": UPDATER}
-_SERIAL = 2
+_SERIAL_INDEX = 2
 """The index of the serial in a SOA record."""
 
 
@@ -80,7 +80,9 @@ def record_changes(
 def _without_serial(kind: str, contents: Iterable[str]) -> list[list[str]]:
     fields = [content.split() for content in contents]
     return [
-        [*record_fields[:_SERIAL], *record_fields[_SERIAL + 1 :]] if kind == "SOA" else record_fields
+        [*record_fields[:_SERIAL_INDEX], *record_fields[_SERIAL_INDEX + 1 :]]
+        if kind == "SOA"
+        else record_fields
         for record_fields in fields
     ]
 
@@ -89,7 +91,7 @@ def _with_serial(kind: str, contents: Iterable[str], serial: int | None) -> Iter
     for content in contents:
         fields = content.split()
         if kind == "SOA" and serial is not None:
-            fields[_SERIAL] = str(serial)
+            fields[_SERIAL_INDEX] = str(serial)
         yield " ".join(fields)
 
 

@@ -21,10 +21,12 @@ CLIENTS = "identity-clients"
 def start(lab: Lab) -> str:
     """Create the clients; correct one whose secret, redirect URI or scopes differ."""
     keycloak = identity_provider.administration(lab)
-    foreign = identity_provider.settings(lab).foreign_audience
+    foreign_audience_scope = identity_provider.settings(lab).foreign_audience
     for name, party in lab.inventory.relying_parties.items():
         secret = credentials.require_secret(lab, CLIENTS, name, identity_provider.namespace(lab))
-        keycloak.put_client(client(party, secret, (foreign,) if foreign else ()))
+        keycloak.put_client(
+            client(party, secret, (foreign_audience_scope,) if foreign_audience_scope else ())
+        )
     outputs.publish(lab, "relying_parties", values(lab))
     return f"clients {', '.join(lab.inventory.relying_parties)}"
 

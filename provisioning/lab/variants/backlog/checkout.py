@@ -21,8 +21,8 @@ _PROGRAMS = "programs"
 
 def completed(inventory: Strict, workspace: Path) -> Strict:
     """Return the inventory with `[repository]` set to the checkout, with the lab's programs and clusterspec on PATH."""
-    search = f"{workspace / _PROGRAMS}:{Path(sys.executable).parent}"
-    environment = ("sh", "-c", 'PATH="$0:$PATH" exec ./enter "$@"', search)
+    search_path = f"{workspace / _PROGRAMS}:{Path(sys.executable).parent}"
+    environment = ("sh", "-c", 'PATH="$0:$PATH" exec ./enter "$@"', search_path)
     return replace(inventory, repository=Repository(workspace / FOLDER, environment=environment))
 
 

@@ -15,7 +15,7 @@ from clusterspec.provisioning.lab.artifacts.cache_layout import CacheLayout
 if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
 
-_MOUNTED = PurePosixPath("/opt/clusterspec/artifacts")
+_ARTIFACTS_MOUNT_POINT = PurePosixPath("/opt/clusterspec/artifacts")
 
 
 def tree(lab: Lab, name: str) -> Path:
@@ -29,4 +29,4 @@ def tree(lab: Lab, name: str) -> Path:
 
 def on_machine(lab: Lab, path: Path) -> PurePosixPath:
     """Return where the lab's machines see a path in `tree(…)` or in `lab.artifacts.bin`."""
-    return _MOUNTED / path.resolve().relative_to(lab.artifacts.bin.resolve().parents[1])
+    return _ARTIFACTS_MOUNT_POINT / path.resolve().relative_to(lab.artifacts.bin.resolve().parents[1])

@@ -17,9 +17,9 @@ if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
 
 TEST_ACCOUNT = "tester"
-_PROVIDER, _MEMBERS = "accounts", "members"
+_PROVIDER_NAMESPACE, _APPLICATION_NAMESPACE = "accounts", "members"
 """The namespaces of the provider and of the protected applications."""
-_CLIENTS = {"doorman": "auth", "photos": "photos"}
+_SUBDOMAIN_BY_CLIENT = {"doorman": "auth", "photos": "photos"}
 """The subdomain of each OIDC client's redirect URI."""
 
 
@@ -27,12 +27,12 @@ def ensure_passwords(lab: Lab) -> None:
     """Create the missing Secrets, before the pods that read them."""
     # The Secret "keeper" holds the password of Keycloak's administrator.
     for name in ("keeper", TEST_ACCOUNT):
-        credentials.ensure_secret(lab, name, "password", _PROVIDER)
-    for client in _CLIENTS:
-        credentials.ensure_secret(lab, f"{client}-client", "secret", _MEMBERS)
+        credentials.ensure_secret(lab, name, "password", _PROVIDER_NAMESPACE)
+    for client in _SUBDOMAIN_BY_CLIENT:
+        credentials.ensure_secret(lab, f"{client}-client", "secret", _APPLICATION_NAMESPACE)
         # oauth2-proxy wants exactly 32 bytes.
         credentials.ensure_secret(
-            lab, f"{client}-cookie", "secret", _MEMBERS, make=lambda: secrets.token_hex(16)
+            lab, f"{client}-cookie", "secret", _APPLICATION_NAMESPACE, make=lambda: secrets.token_hex(16)
         )
 
 
@@ -41,25 +41,27 @@ def configure(lab: Lab) -> None:
     identity, domain = identity_provider.settings(lab), lab.inventory.cluster.domain
     keycloak = Keycloak(
         publishing.cluster_vantage(lab),
-        f"http://keycloak.{_PROVIDER}.svc.cluster.local",
+        f"http://keycloak.{_PROVIDER_NAMESPACE}.svc.cluster.local",
         realm_of(identity),
         identity.administrator,
-        credentials.require_secret(lab, "keeper", "password", _PROVIDER),
+        credentials.require_secret(lab, "keeper", "password", _PROVIDER_NAMESPACE),
         None,
     )
     keycloak.put_realm({"enabled": True, "registrationAllowed": False})
-    for client, site in _CLIENTS.items():
+    for client, site in _SUBDOMAIN_BY_CLIENT.items():
         keycloak.put_client(
             {
                 "clientId": client,
-                "secret": credentials.require_secret(lab, f"{client}-client", "secret", _MEMBERS),
+                "secret": credentials.require_secret(
+                    lab, f"{client}-client", "secret", _APPLICATION_NAMESPACE
+                ),
                 "publicClient": False,
                 "directAccessGrantsEnabled": False,
                 "redirectUris": [f"https://{site}.{domain}/oauth2/callback"],
             }
         )
     if TEST_ACCOUNT not in keycloak.people(TEST_ACCOUNT):
-        password = credentials.require_secret(lab, TEST_ACCOUNT, "password", _PROVIDER)
+        password = credentials.require_secret(lab, TEST_ACCOUNT, "password", _PROVIDER_NAMESPACE)
         keycloak.create_person(
             Person(TEST_ACCOUNT, f"{TEST_ACCOUNT}@{domain}", "Test", "Account", password), ()
         )

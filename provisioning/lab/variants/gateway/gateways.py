@@ -23,7 +23,7 @@ _TRAEFIK_KINDS = (
     *("IngressRoute", "IngressRouteTCP", "IngressRouteUDP", "Middleware", "MiddlewareTCP"),
     *("ServersTransport", "ServersTransportTCP", "TLSOption", "TLSStore", "TraefikService"),
 )
-_SERVED = ("gateway.networking.k8s.io/v1/httproutes", "traefik.io/v1alpha1/traefikservices")
+_REQUIRED_API_RESOURCES = ("gateway.networking.k8s.io/v1/httproutes", "traefik.io/v1alpha1/traefikservices")
 
 
 def forward_ports(lab: Lab) -> None:
@@ -64,7 +64,7 @@ def _schemaless_crd(kind: str) -> str:
 
 def are_crds_served(lab: Lab) -> bool:
     """Return True once the API serves the CRDs. Raises CannotObserve until then."""
-    return all(lab.api().get(kind, f"/apis/{kind}") for kind in _SERVED)
+    return all(lab.api().get(kind, f"/apis/{kind}") for kind in _REQUIRED_API_RESOURCES)
 
 
 def assign_addresses(lab: Lab) -> None:

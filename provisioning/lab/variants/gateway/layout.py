@@ -17,7 +17,7 @@ HOSTER_ADDRESS = "203.0.113.30"
 GATEWAYS = {"public": "192.168.42.80", "internal": "192.168.42.81"}
 """The address of each Gateway. The router forwards `WEB_PORTS` to the public one."""
 WEB_PORTS = (80, 443)
-_ROUTER_AT_HOME = "2001:db8:42::1"
+_ROUTER_LAN_IPV6 = "2001:db8:42::1"
 
 
 def topology(inventory: Strict) -> Topology:
@@ -38,7 +38,7 @@ def topology(inventory: Strict) -> Topology:
         ROUTER,
         "router",
         (
-            Nic("eth0", "lan", str(addresses.gateway), _ROUTER_AT_HOME),
+            Nic("eth0", "lan", str(addresses.gateway), _ROUTER_LAN_IPV6),
             Nic("wan0", "public", PUBLIC_IPV4, PUBLIC_IPV6),
         ),
         forwards=True,
@@ -49,7 +49,7 @@ def topology(inventory: Strict) -> Topology:
         "workstation",
         "workstation",
         (Nic("eth0", "lan", str(addresses.workstation), "2001:db8:42::10"),),
-        (default_route, Route("default", _ROUTER_AT_HOME)),
+        (default_route, Route("default", _ROUTER_LAN_IPV6)),
     )
     outside = (
         Host("internet", "internet", (Nic("eth0", "public", str(addresses.internet), "2001:db8:113::10"),)),

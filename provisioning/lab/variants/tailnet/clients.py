@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 PROGRAM, INTERFACE, PORT = "tailscaled", "tailscale0", 41641
 STATE = "/var/lib/tailscale/tailscaled.state"
-_ROOTS, _KEY = "/etc/tailscale/ca.crt", "/run/tailscale.key"
+_CA_FILE, _AUTH_KEY_FILE = "/etc/tailscale/ca.crt", "/run/tailscale.key"
 
 
 def client(lab: Lab, host: str) -> Client:
@@ -30,11 +30,11 @@ def start(lab: Lab) -> None:
     hosts = [host.name for host in lab.controlplanes]
     # Headscale assigns addresses sequentially, so the VPS must join at the position of its inventory address.
     hosts.insert(int(lab.inventory.lab.vps_tailnet) - int(control.ADDRESSES[1]), control.HOST)
-    roots = {_ROOTS: control.files(lab.state)[AUTHORITY].read_text()}
+    roots = {_CA_FILE: control.files(lab.state)[AUTHORITY].read_text()}
     # Without /var/run, the daemon would put its socket into its working folder, where no client looks.
     serve = f"mkdir -p /var/run && exec {PROGRAM} --state={STATE} --tun={INTERFACE} --port={PORT}"
     for host in hosts:
-        lab.serve(host, PROGRAM, "/bin/sh", "-c", serve, files=roots, SSL_CERT_FILE=_ROOTS)
+        lab.serve(host, PROGRAM, "/bin/sh", "-c", serve, files=roots, SSL_CERT_FILE=_CA_FILE)
     registered = {node["name"] for node in json.loads(control.headscale(lab, "nodes", "list")) or ()}
     for host in hosts:
         if host not in registered:
@@ -54,11 +54,11 @@ def join(lab: Lab, host: str) -> None:
     tags = (f"--tags={control.TAG}",) if is_router else ()
     auth_key = json.loads(control.headscale(lab, "preauthkeys", "create", f"--user={user['id']}", *tags))
     flags = (
-        *("--reset", "--force-reauth", "--timeout=60s", f"--auth-key=file:{_KEY}"),
+        *("--reset", "--force-reauth", "--timeout=60s", f"--auth-key=file:{_AUTH_KEY_FILE}"),
         *(f"--login-server={control.settings(lab).control}", "--accept-dns=false"),
         f"--advertise-routes={lab.inventory.routes.advertised}" if is_router else "--accept-routes",
     )
-    file = lab.write(host, _KEY, auth_key["key"], mode=0o600)
+    file = lab.write(host, _AUTH_KEY_FILE, auth_key["key"], mode=0o600)
     try:
         process = tailscale.vantage.run([*tailscale.command, "up", *flags], timeout=70)
     finally:

@@ -16,13 +16,13 @@ from clusterspec.provisioning.lab.variants.backlog.programs import on_machine, t
 if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
 
-_HOST, _PORT, _CUSTOMER = "parent", 51820, "172.31.0.2/32"
-_KEY, _SCRIPT = "/etc/wireguard/server.key", "/etc/wireguard/server.sh"
+_HOST, _PORT, _CLIENT_ADDRESS = "parent", 51820, "172.31.0.2/32"
+_KEY_FILE, _SCRIPT = "/etc/wireguard/server.key", "/etc/wireguard/server.sh"
 
 
 def start(lab: Lab) -> None:
     """Start the WireGuard server, and give the cluster its client key and connection settings."""
-    key_file = lab.root(_HOST) / _KEY.lstrip("/")
+    key_file = lab.root(_HOST) / _KEY_FILE.lstrip("/")
     key = key_file.read_text() if key_file.exists() else credentials.symmetric_key()
     client_key = credentials.ensure_secret(
         lab, "wireguard", "private-key", "media", make=credentials.symmetric_key
@@ -31,13 +31,13 @@ def start(lab: Lab) -> None:
         "vpn_provider.sh",
         programs=on_machine(lab, tree(lab, "wireguard") / "usr/bin"),
         port=_PORT,
-        key=_KEY,
-        customer=_CUSTOMER,
+        key=_KEY_FILE,
+        customer=_CLIENT_ADDRESS,
         customer_key=_derive_public_key(client_key.reveal()),
     )
-    lab.serve(_HOST, "vpn", "/bin/sh", _SCRIPT, files={_KEY: key, _SCRIPT: script})
+    lab.serve(_HOST, "vpn", "/bin/sh", _SCRIPT, files={_KEY_FILE: key, _SCRIPT: script})
     connection_settings = {
-        "vpn_address": _CUSTOMER,
+        "vpn_address": _CLIENT_ADDRESS,
         "vpn_port": str(_PORT),
         "vpn_public_key": _derive_public_key(key),
         "vpn_resolver": str(lab.inventory.lab.resolver),
@@ -64,7 +64,7 @@ UNITS: tuple[Unit[Lab], ...] = (
         needs=("flux",),
         start=start,
         gate=Gate(
-            observe=lambda lab: lab.vantage(_HOST).run(["ip", "route", "show", _CUSTOMER]).stdout,
+            observe=lambda lab: lab.vantage(_HOST).run(["ip", "route", "show", _CLIENT_ADDRESS]).stdout,
             until=bool,
             expected="the VPN's server has a route to its customer",
             timeouts="registry",

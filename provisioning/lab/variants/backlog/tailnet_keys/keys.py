@@ -18,15 +18,20 @@ if TYPE_CHECKING:
 
 ROOT = "terraform/tailnet-keys"
 USER = "machines"
-_CLIENT = "headscale-of-vps"
+_CLIENT_SCRIPT = "headscale-of-vps"
 """The name of a script in the lab's workspace that is equivalent to `ssh root@vps headscale`."""
-_LIST = '"$0" preauthkeys list --user "$(cat "$0.user")"'
+_LIST_KEYS_COMMAND = '"$0" preauthkeys list --user "$(cat "$0.user")"'
 
 
 def completed(inventory: Strict, workspace: Path) -> Strict:
     """Return the inventory with the commands that run `tofu plan` for the module and list the pre-auth keys."""
     # Skip the table's header line.
-    listing = ("sh", "-c", f'keys=$({_LIST}) && echo "$keys" | tail -n +2', str(workspace / _CLIENT))
+    listing = (
+        "sh",
+        "-c",
+        f'keys=$({_LIST_KEYS_COMMAND}) && echo "$keys" | tail -n +2',
+        str(workspace / _CLIENT_SCRIPT),
+    )
     return checkout.with_repository_commands(
         inventory, plan=("tofu", f"-chdir={ROOT}", "plan"), list_keys=listing
     )
@@ -45,7 +50,7 @@ def start(lab: Lab) -> None:
 
 
 def _write_client_script(lab: Lab) -> Path:
-    file = lab.workspace / _CLIENT
+    file = lab.workspace / _CLIENT_SCRIPT
     socket = lab.root("vps") / "run/headscale/headscale.sock"
     settings = file.with_suffix(".json")
     settings.write_text(json.dumps({"unix_socket": str(socket), "disable_check_updates": True}))
