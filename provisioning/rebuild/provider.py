@@ -82,7 +82,7 @@ class RebuildProvider(ExistingProvider):
             rebuild_run.run_phases(rebuild_run.destruction)
 
     def build(self) -> Target:
-        """Run the procedure, either to recreate the destroyed cluster or again on the running one; return the target."""
+        """Run the procedure and return the target. If the cluster was not destroyed, this repeats its bootstrap."""
         interrupted = journal.find_unconverged(self._described.cluster.name)
         begin = start.rebuild if interrupted else start.repeat_procedure
         with begin(

@@ -1,4 +1,7 @@
-"""The Sealed Secrets key pair, which survives a rebuild."""
+"""The Sealed Secrets key pair, which survives a rebuild.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""A webhook outside the cluster that stores Alertmanager's notifications, in place of the owner's pager."""
+"""A webhook outside the cluster that stores Alertmanager's notifications, in place of the owner's pager.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check. A
+vantage is the lab host from which a request or command runs.
+"""
 
 from __future__ import annotations
 
@@ -19,7 +23,7 @@ _MAX_NOTIFICATIONS = 300
 
 
 def start(lab: Lab) -> None:
-    """Write the script, and declare its web server."""
+    """Write the script, and start its web server."""
     (lab.root(HOST) / _NOTIFICATIONS_FOLDER.lstrip("/")).mkdir(parents=True, exist_ok=True)
     script = lab.render("public/alerts.sh", folder=_NOTIFICATIONS_FOLDER, kept=_MAX_NOTIFICATIONS)
     lab.write(HOST, f"{_WEB_ROOT}/cgi-bin/notifications", script, mode=0o755)

@@ -1,4 +1,7 @@
-"""The API VIP. Keepalived replaces the Talos virtual IP: one ready control-plane node holds it."""
+"""The API VIP. Keepalived replaces the Talos virtual IP: one ready control-plane node holds it.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check.
+"""
 
 from __future__ import annotations
 
@@ -15,7 +18,7 @@ HIGHEST = 150
 
 
 def start(lab: Lab, beside: tuple[str, ...] = ()) -> None:
-    """Declare keepalived on each control-plane node, with a health check of the local API server.
+    """Start keepalived on each control-plane node, with a health check of the local API server.
 
     `beside` lists additional addresses that fail over together with the VIP.
     """

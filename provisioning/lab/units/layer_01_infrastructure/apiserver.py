@@ -1,6 +1,9 @@
 """Run an API server on each control-plane node.
 
 Each server binds to 0.0.0.0, because binding only to IPv6 has caused an incident on the real platform.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check. A
+vantage is the lab host from which a request or command runs.
 """
 
 from __future__ import annotations
@@ -20,7 +23,7 @@ AUDIT_POLICY, AUDIT_LOG = "/etc/kubernetes/audit.yaml", "/var/log/kubernetes/aud
 
 
 def start(lab: Lab) -> None:
-    """Declare the API servers."""
+    """Start the API servers."""
     etcd_endpoints = ",".join(endpoint(host.address) for host in lab.controlplanes)
     for host in lab.controlplanes:
         lab.serve(

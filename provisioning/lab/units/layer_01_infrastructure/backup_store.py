@@ -2,6 +2,9 @@
 
 Each cluster has its own folder, so that the first backup of a new, empty cluster never supersedes the old cluster's
 latest backup.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check. A
+vantage is the lab host from which a request or command runs.
 """
 
 from __future__ import annotations
@@ -39,7 +42,7 @@ def known_host(lab: Lab) -> str:
 
 
 def start(lab: Lab) -> None:
-    """Create this cluster's folder, remove those of the oldest clusters, and declare the server."""
+    """Create this cluster's folder, remove those of the oldest clusters, and start the server."""
     cluster_folder = lab.backup_storage / folder(lab)
     cluster_folder.mkdir(parents=True, exist_ok=True)
     older_folders = sorted(

@@ -1,4 +1,8 @@
-"""A Helm repository outside the cluster that serves the upstream charts, in place of their public repositories."""
+"""A Helm repository outside the cluster that serves the upstream charts, in place of their public repositories.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check. A
+vantage is the lab host from which a request or command runs.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +24,7 @@ _FOLDER = "/srv/charts"
 
 
 def start(lab: Lab) -> None:
-    """Copy the charts to the machine, and declare its web server."""
+    """Copy the charts to the machine, and start its web server."""
     served = lab.root(HOST) / _FOLDER.lstrip("/")
     shutil.copytree(lab.artifacts.manifests / manifests.CHARTS, served, dirs_exist_ok=True)
     lab.declare(HOST, "chart-repository", "/bin/busybox", "httpd", "-f", "-h", _FOLDER)

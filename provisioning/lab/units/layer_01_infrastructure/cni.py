@@ -2,6 +2,8 @@
 
 Flannel in host-gateway mode replaces Cilium's native routing: direct routes between nodes, no encapsulation, and
 masquerading only for external destinations. The reference CNI plugins connect the pods.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check.
 """
 
 from __future__ import annotations
@@ -20,7 +22,7 @@ IDENTITY = "system:cni:flannel"
 
 
 def start(lab: Lab) -> None:
-    """Apply flannel's permissions, and declare it on each node."""
+    """Apply flannel's permissions, and start it on each node."""
     lab.apply(lab.render("cni.yaml", identity=IDENTITY))
     kubeconfig = lab.pki / "cni.conf"
     if not kubeconfig.exists():

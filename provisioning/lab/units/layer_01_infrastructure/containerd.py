@@ -1,4 +1,7 @@
-"""The container runtime of each node, with the lab's images in its store."""
+"""The container runtime of each node, with the lab's images in its store.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check.
+"""
 
 from __future__ import annotations
 
@@ -17,7 +20,7 @@ PLUGINS = ("bridge", "host-local", "loopback", "portmap")
 
 
 def start(lab: Lab) -> None:
-    """Copy the images and declare containerd on each node."""
+    """Copy the images and start containerd on each node."""
     for host in lab.nodes:
         root = lab.root(host.name)
         store = root / "var/lib/containerd"

@@ -1,4 +1,7 @@
-"""The controller manager: one instance on each control-plane node, of which one is the leader."""
+"""The controller manager: one instance on each control-plane node, of which one is the leader.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check.
+"""
 
 from __future__ import annotations
 
@@ -16,7 +19,7 @@ CONFIG = "/etc/kubernetes/controller-manager.conf"
 
 
 def start(lab: Lab) -> None:
-    """Declare the controller managers; each talks to the API server of its own host."""
+    """Start the controller managers; each talks to the API server of its own host."""
     for host in lab.controlplanes:
         lab.declare(
             host.name,

@@ -1,4 +1,7 @@
-"""The cluster DNS."""
+"""The cluster DNS.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check.
+"""
 
 from __future__ import annotations
 

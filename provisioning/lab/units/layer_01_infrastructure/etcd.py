@@ -1,4 +1,8 @@
-"""etcd: one member on each control-plane node."""
+"""etcd: one member on each control-plane node.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check. A
+vantage is the lab host from which a request or command runs.
+"""
 
 from __future__ import annotations
 

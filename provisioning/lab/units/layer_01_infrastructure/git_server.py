@@ -1,6 +1,9 @@
 """The Git server outside the cluster, which holds the platform's repository, in place of GitHub.
 
 The operator may push; Flux' deploy key may only fetch this one repository.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check. A
+vantage is the lab host from which a request or command runs.
 """
 
 from __future__ import annotations
@@ -42,7 +45,7 @@ def known_host(lab: Lab) -> str:
 
 
 def start(lab: Lab) -> None:
-    """Declare the ssh server."""
+    """Start the ssh server."""
     path = urlsplit(url()).path
     fetch_only_options = f"restrict,command=\"git-upload-pack '{path}'\""
     keys = {key: (lab.persistent / f"{key}.pub").read_text() for key in ("operator", "deploy")}

@@ -1,4 +1,8 @@
-"""kube-proxy on each node."""
+"""kube-proxy on each node.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check. A
+vantage is the lab host from which a request or command runs.
+"""
 
 from __future__ import annotations
 
@@ -12,7 +16,7 @@ if TYPE_CHECKING:
 
 
 def start(lab: Lab) -> None:
-    """Declare kube-proxy on each node, with the user name that RBAC expects."""
+    """Start kube-proxy on each node, with the user name that RBAC expects."""
     config = lab.pki / f"kubeadm-{lab.controlplanes[0].name}.yaml"
     kubeconfig = lab.pki / "kube-proxy.conf"
     if not kubeconfig.exists():

@@ -1,4 +1,7 @@
-"""The kubelet of each node."""
+"""The kubelet of each node.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check.
+"""
 
 from __future__ import annotations
 
@@ -13,7 +16,7 @@ if TYPE_CHECKING:
 
 
 def start(lab: Lab) -> None:
-    """Declare the kubelets. They register when the API answers at its VIP."""
+    """Start the kubelets. They register when the API answers at its VIP."""
     for host in lab.nodes:
         lab.write(host.name, "/etc/kubernetes/kubelet.yaml", lab.render("kubelet.yaml", host=host))
         # Without workers, the control plane runs the pods.

@@ -1,4 +1,7 @@
-"""Boot the nodes, the VPS, the internet host and the parent DNS host, each running only its supervisor."""
+"""Boot the nodes, the VPS, the internet host and the parent DNS host, each running only its supervisor.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""The network segments LAN, tailnet and internet, and the hosts that are only network namespaces."""
+"""The network segments LAN, tailnet and internet, and the hosts that are only network namespaces.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""The nodes' roles and topology labels; ready when all nodes are Ready."""
+"""The nodes' roles and topology labels; ready when all nodes are Ready.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check.
+"""
 
 from __future__ import annotations
 

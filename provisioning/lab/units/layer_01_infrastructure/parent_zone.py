@@ -1,4 +1,8 @@
-"""The parent DNS zones: the root, the top-level domain and the owner's domain, which delegates to the VPS."""
+"""The parent DNS zones: the root, the top-level domain and the owner's domain, which delegates to the VPS.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check. A
+vantage is the lab host from which a request or command runs.
+"""
 
 from __future__ import annotations
 
@@ -29,7 +33,7 @@ COMMAND = "mkdir -p /run/pdns /etc/powerdns/pdns.d && exec pdns_server --guardia
 
 
 def start(lab: Lab) -> None:
-    """Write the zones and declare the server."""
+    """Write the zones and start the server."""
     serve(lab, zones(lab))
 
 
@@ -39,7 +43,7 @@ def zones(lab: Lab) -> dict[str, list[str]]:
 
 
 def serve(lab: Lab, zones: Mapping[str, list[str]]) -> None:
-    """Declare the server with these zones."""
+    """Start the server with these zones."""
     files = {
         _zone_file(name): lab.render(
             "public/parent_zone.txt", zone=name, ttl=TTL, server=SERVER, records=records

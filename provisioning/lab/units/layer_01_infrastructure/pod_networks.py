@@ -1,4 +1,7 @@
-"""The pod network (podCIDR) that the controller manager assigns to each node."""
+"""The pod network (podCIDR) that the controller manager assigns to each node.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check.
+"""
 
 from __future__ import annotations
 

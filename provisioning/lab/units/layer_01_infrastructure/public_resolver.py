@@ -1,4 +1,8 @@
-"""The resolver of the public internet, which resolves names from the root zone."""
+"""The resolver of the public internet, which resolves names from the root zone.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check. A
+vantage is the lab host from which a request or command runs.
+"""
 
 from __future__ import annotations
 
@@ -18,7 +22,7 @@ HOST = "internet"
 
 
 def start(lab: Lab) -> None:
-    """Declare the resolver; nodes, the VPS and the ACME servers use it."""
+    """Start the resolver; nodes, the VPS and the ACME servers use it."""
     lab.serve(
         HOST,
         "pdns-recursor",

@@ -1,4 +1,7 @@
-"""The scheduler: one instance on each control-plane node, of which one is the leader."""
+"""The scheduler: one instance on each control-plane node, of which one is the leader.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check.
+"""
 
 from __future__ import annotations
 
@@ -15,7 +18,7 @@ CONFIG = "/etc/kubernetes/scheduler.conf"
 
 
 def start(lab: Lab) -> None:
-    """Declare the schedulers; each talks to the API server of its own host."""
+    """Start the schedulers; each talks to the API server of its own host."""
     for host in lab.controlplanes:
         lab.declare(
             host.name,

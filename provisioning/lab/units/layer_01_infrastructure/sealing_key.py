@@ -1,4 +1,7 @@
-"""Install the lab's persistent key pair before the sealed-secrets controller starts and generates its own."""
+"""Install the lab's persistent key pair before the sealed-secrets controller starts and generates its own.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster.
+"""
 
 from __future__ import annotations
 

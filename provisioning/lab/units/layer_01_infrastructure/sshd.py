@@ -1,4 +1,8 @@
-"""SSH servers on the VPS and the internet host, so that a test run in a pod can probe from those hosts."""
+"""SSH servers on the VPS and the internet host, so that a test run in a pod can probe from those hosts.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check. A
+vantage is the lab host from which a request or command runs.
+"""
 
 from __future__ import annotations
 
@@ -14,7 +18,7 @@ HOSTS = ("vps", "internet")
 
 
 def start(lab: Lab) -> None:
-    """Declare the ssh servers, which accept only the operator's key. Both have the same host key."""
+    """Start the ssh servers, which accept only the operator's key. Both have the same host key."""
     for host in HOSTS:
         for name in ("vps_host", "vps_host.pub"):
             text = (lab.persistent / name).read_text()

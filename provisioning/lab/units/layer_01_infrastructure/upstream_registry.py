@@ -1,4 +1,8 @@
-"""A substitute for public registries such as Docker Hub, with images that the cluster has not pulled yet."""
+"""A substitute for public registries such as Docker Hub, with images that the cluster has not pulled yet.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check. A
+vantage is the lab host from which a request or command runs.
+"""
 
 from __future__ import annotations
 
@@ -41,7 +45,7 @@ def ca_file(lab: Lab) -> Path:
 
 
 def start(lab: Lab) -> None:
-    """Write the images that the inventory lists, and declare the registry."""
+    """Write the images that the inventory lists, and start the registry."""
     busybox = system.file(lab.artifacts.system, _BUSYBOX).read_bytes()
     for reference in require_section(lab.inventory.registry, "registry").unseen:
         path = urlsplit(f"//{reference}").path.lstrip("/")

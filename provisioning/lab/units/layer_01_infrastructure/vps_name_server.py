@@ -1,4 +1,8 @@
-"""The secondary DNS server on the VPS. It starts before the primary, with an empty zone."""
+"""The secondary DNS server on the VPS. It starts before the primary, with an empty zone.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check. A
+vantage is the lab host from which a request or command runs.
+"""
 
 from __future__ import annotations
 
@@ -21,7 +25,7 @@ SCHEMA = SystemPath("/usr/share/pdns-backend-sqlite3/schema/schema.sqlite3.sql")
 
 
 def start(lab: Lab) -> None:
-    """Create the database with the zone, and declare the server."""
+    """Create the database with the zone, and start the server."""
     _make_database(lab)
     lab.serve(
         HOST,

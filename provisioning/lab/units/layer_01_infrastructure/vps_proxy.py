@@ -1,4 +1,8 @@
-"""The nginx proxy on the VPS, which passes TLS for the cluster's hostnames through by SNI and serves the rest."""
+"""The nginx proxy on the VPS, which passes TLS for the cluster's hostnames through by SNI and serves the rest.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check. A
+vantage is the lab host from which a request or command runs.
+"""
 
 from __future__ import annotations
 
@@ -18,7 +22,7 @@ _UNKNOWN_HOSTNAME = "unknown.invalid"
 
 
 def start(lab: Lab) -> None:
-    """Declare the proxy, with a certificate for the VPS' own sites."""
+    """Start the proxy, with a certificate for the VPS' own sites."""
     certificates.create_ca(lab.pki / "own-sites-ca", "the lab's authority for the VPS' own sites")
     sites = lab.front.own_sites or (HOST,)
     if not (lab.pki / "own-sites.crt").exists():

@@ -1,4 +1,7 @@
-"""Install Flux, which applies the platform's repository. Ready when the root Kustomization is applied."""
+"""Install Flux, which applies the platform's repository. Ready when the root Kustomization is applied.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check.
+"""
 
 from __future__ import annotations
 

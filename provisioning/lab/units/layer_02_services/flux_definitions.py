@@ -1,4 +1,7 @@
-"""Install the Flux CRDs first, so that the controllers and their objects can then be applied in one step."""
+"""Install the Flux CRDs first, so that the controllers and their objects can then be applied in one step.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Configure Vault's OIDC auth method. Every SSO user can log in, and one group gets the admin policy."""
+"""Configure Vault's OIDC auth method. Every SSO user can log in, and one group gets the admin policy.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check.
+"""
 
 from __future__ import annotations
 

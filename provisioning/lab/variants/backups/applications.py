@@ -1,4 +1,8 @@
-"""Example applications for Velero and K8up. Each is named after its namespace and has a marker file on its PVC."""
+"""Example applications for Velero and K8up. Each is named after its namespace and has a marker file on its PVC.
+
+Each entry in `UNITS` is one step in bootstrapping the lab, the local test cluster. A step's gate is its readiness
+check.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""The node and the object store of the variant `postgres`, with volumes that Velero can read."""
+"""The node and the object store of the variant `postgres`, with volumes that Velero can read.
+
+Each entry in `UNITS` is one step in bootstrapping the lab, the local test cluster.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""K8up's operator, with a Schedule for one namespace and a first Backup."""
+"""K8up's operator, with a Schedule for one namespace and a first Backup.
+
+Each entry in `UNITS` is one step in bootstrapping the lab, the local test cluster. A step's gate is its readiness
+check.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Install Velero with `velero install`, and create a Schedule for one namespace and its first Backup."""
+"""Install Velero with `velero install`, and create a Schedule for one namespace and its first Backup.
+
+Each entry in `UNITS` is one step in bootstrapping the lab, the local test cluster. A step's gate is its readiness
+check. A vantage is the lab host from which a request or command runs.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""The default lab's units that the `gateway` variant reuses: machines, Kubernetes, the internet and Flux."""
+"""The default lab's units that the `gateway` variant reuses: machines, Kubernetes, the internet and Flux.
+
+Each entry in `UNITS` is one step in bootstrapping the lab, the local test cluster.
+"""
 
 from __future__ import annotations
 

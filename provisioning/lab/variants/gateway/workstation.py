@@ -1,4 +1,7 @@
-"""Write the `workstation` script, which runs a command with the network access of the owner's workstation."""
+"""Write the `workstation` script, which runs a command with the network access of the owner's workstation.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""The single node's pod network, VIPs and volumes, which controllers provide in the full lab."""
+"""The single node's pod network, VIPs and volumes, which controllers provide in the full lab.
+
+Each entry in `UNITS` is one step in bootstrapping the lab, the local test cluster.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Install the CRDs and ClusterRole of prometheus-operator, and supply the lab's alert rules for a PrometheusRule."""
+"""Install the CRDs and ClusterRole of prometheus-operator, and supply the lab's alert rules for a PrometheusRule.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check.
+"""
 
 from __future__ import annotations
 

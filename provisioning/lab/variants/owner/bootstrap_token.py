@@ -1,4 +1,7 @@
-"""A Talos-style bootstrap token: it never expires, and two ClusterRoleBindings refer to its group."""
+"""A Talos-style bootstrap token: it never expires, and two ClusterRoleBindings refer to its group.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""An S3 server on a machine beside the cluster. It checks the signature of every request."""
+"""An S3 server on a machine beside the cluster. It checks the signature of every request.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check. A
+vantage is the lab host from which a request or command runs.
+"""
 
 from __future__ import annotations
 
@@ -32,7 +36,7 @@ def share_key(lab: Lab, *namespaces: str) -> Secret:
 
 
 def start(lab: Lab) -> None:
-    """Create the bucket and the key, which the database gets too, and declare the server."""
+    """Create the bucket and the key, which the database gets too, and start the server."""
     key = share_key(lab)
     (lab.root(layout.STORE) / _FOLDER.lstrip("/") / BUCKET).mkdir(parents=True, exist_ok=True)
     # rclone reads the variable as CSV, and the pair has a comma.

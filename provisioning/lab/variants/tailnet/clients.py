@@ -1,4 +1,7 @@
-"""Run tailscaled on the control-plane nodes, which advertise a subnet route, and on the VPS, which accepts it."""
+"""Run tailscaled on the control-plane nodes, which advertise a subnet route, and on the VPS, which accepts it.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check.
+"""
 
 from __future__ import annotations
 
@@ -26,7 +29,7 @@ def client(lab: Lab, host: str) -> Client:
 
 
 def start(lab: Lab) -> None:
-    """Declare the daemons, and join the machines that Headscale does not know."""
+    """Start the daemons, and join the machines that Headscale does not know."""
     hosts = [host.name for host in lab.controlplanes]
     # Headscale assigns addresses sequentially, so the VPS must join at the position of its inventory address.
     hosts.insert(int(lab.inventory.lab.vps_tailnet) - int(control.ADDRESSES[1]), control.HOST)

@@ -1,4 +1,8 @@
-"""Run Headscale, the Tailscale control server, on the VPS with a relay, one user and an API key."""
+"""Run Headscale, the Tailscale control server, on the VPS with a relay, one user and an API key.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check. A
+vantage is the lab host from which a request or command runs.
+"""
 
 from __future__ import annotations
 
@@ -66,7 +70,7 @@ def headscale(lab: Lab, *arguments: str) -> str:
 
 
 def start(lab: Lab) -> None:
-    """Declare the server; create the user and the API key unless they exist."""
+    """Start the server; create the user and the API key unless they exist."""
     url, (key, ca) = urlsplit(settings(lab).control), files(lab.state).values()
     server_certificate, name = ca.with_name("control.crt"), url.hostname or ""
     certificates.create_ca(ca, "the lab's authority for the tailnet")

@@ -1,4 +1,8 @@
-"""Create the credentials for the Bazel remote cache."""
+"""Create the credentials for the Bazel remote cache.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster. Publishing a step's outputs creates a
+ConfigMap of variables that dependent Flux Kustomizations wait for.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""Run an rclone WebDAV server as a substitute for Google Drive, and wait for its first backup."""
+"""Run an rclone WebDAV server as a substitute for Google Drive, and wait for its first backup.
+
+Each entry in `UNITS` is one step in bootstrapping the lab, the local test cluster. A step's gate is its readiness
+check. A vantage is the lab host from which a request or command runs. Publishing a step's outputs creates a
+ConfigMap of variables that dependent Flux Kustomizations wait for.
+"""
 
 from __future__ import annotations
 
@@ -19,7 +24,7 @@ _PASSWORD = "/etc/drive/password.key"  # noqa: S105 - a file path
 
 
 def start(lab: Lab) -> None:
-    """Declare the server, and give the backup its settings."""
+    """Start the server, and give the backup its settings."""
     password = credentials.ensure_secret(lab, "drive-account", "password", _NAMESPACE).reveal()
     rclone = on_machine(lab, lab.artifacts.bin / "rclone")
     serve = f"{rclone} serve webdav {_FILES} --addr={_address(lab)} --user={_USER} --config=/dev/null"

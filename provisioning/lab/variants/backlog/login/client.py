@@ -1,4 +1,8 @@
-"""The OIDC client for oauth2-proxy, and its Secrets."""
+"""The OIDC client for oauth2-proxy, and its Secrets.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster. Publishing a step's outputs creates a
+ConfigMap of variables that dependent Flux Kustomizations wait for.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Configure the command that lists the volumes on the hypervisor."""
+"""Configure the command that lists the volumes on the hypervisor.
+
+The lab calls the `completed` hook to add this variant's settings to the inventory, the description of the cluster
+under test.
+"""
 
 from __future__ import annotations
 

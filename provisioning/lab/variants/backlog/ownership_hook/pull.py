@@ -1,4 +1,7 @@
-"""Pull the Flux manifests into the checkout. The pre-commit hook needs them to render the root Kustomization."""
+"""Pull the Flux manifests into the checkout. The pre-commit hook needs them to render the root Kustomization.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Configure the command that runs TFLint."""
+"""Configure the command that runs TFLint.
+
+The lab calls the `completed` hook to add this variant's settings to the inventory, the description of the cluster
+under test.
+"""
 
 from __future__ import annotations
 

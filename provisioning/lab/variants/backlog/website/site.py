@@ -1,4 +1,7 @@
-"""Set up the website's dependencies outside the cluster."""
+"""Set up the website's dependencies outside the cluster.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster.
+"""
 
 from __future__ import annotations
 
