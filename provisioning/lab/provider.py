@@ -1,4 +1,10 @@
-"""The provider that builds the lab, attaches to it and destroys it."""
+"""The provider that builds the lab, attaches to it and destroys it.
+
+The lab is a test cluster whose machines are Linux namespaces on this host. Its bootstrap consists of steps (units),
+grouped into Terraform root modules (layers). The first layer, layer 00, holds the keys that survive a rebuild.
+Artifacts are the cached programs and images that the lab runs. Variants are optional changes to the default lab,
+such as another CNI plugin.
+"""
 
 from __future__ import annotations
 
@@ -130,7 +136,7 @@ class LabProcesses:
 class LabProvider:
     """Builds the inventory's cluster in miniature on this machine.
 
-    A lock in layer 00 prevents two runs from building or destroying the same lab at once.
+    A lock file in the lab's persistent folder prevents two runs from building or destroying the same lab at once.
     """
 
     def __init__(self, inventory: Inventory, options: Options) -> None:
@@ -155,8 +161,8 @@ class LabProvider:
 
     def _credentials(self, inventory: Inventory) -> dict[str, Credential]:
         """Return a cluster owner's credentials: the etcd client certificate, the sealing key pair and the Git keys."""
-        first = HOME / self.name / "hosts" / inventory.controlplanes[0].name / "root"
-        etcd = first / "etc/kubernetes/pki/etcd"
+        first_node_root = HOME / self.name / "hosts" / inventory.controlplanes[0].name / "root"
+        etcd = first_node_root / "etc/kubernetes/pki/etcd"
         files = {
             "etcd_ca": etcd / "ca.crt",
             "etcd_certificate": etcd / "healthcheck-client.crt",
@@ -246,23 +252,23 @@ class LabProvider:
 
         This works only for the default lab, because the units of variants do not declare their artifacts.
         """
-        version, supply = self.inventory.cluster.kubernetes_version, None
+        version, background_build = self.inventory.cluster.kubernetes_version, None
         try:
             with artifacts.build_in_background(
                 progress.Console(), kubernetes=version, niceness=_NICENESS
             ) as (
                 pending_artifacts,
-                supply,
+                background_build,
             ):
-                supply.wait(workspace.ARTIFACTS)
-                workspace.bootstrap(self._operations(pending_artifacts, supply.poll_pending))
+                background_build.wait(workspace.ARTIFACTS)
+                workspace.bootstrap(self._operations(pending_artifacts, background_build.poll_pending))
         except Exception as error:
-            if supply and error is supply.failure:
+            if background_build and error is background_build.failure:
                 sweep.sweep(self.name)
             raise
 
     def begin_rebuild(self, say: rehearsal.Say = rehearsal.discard_message) -> None:
-        """Destroy the running lab as an owner's cluster is destroyed: by saved plans of its layers."""
+        """Destroy the running lab with saved Terraform plans, like a real cluster. `say` receives progress messages."""
         self.attach()
         with self.open_rehearsal() as rebuild:
             rebuild.destroy(say)
@@ -300,9 +306,12 @@ class LabProvider:
     def _operations(
         self, pending_artifacts: artifacts.Artifacts | None = None, lacking: Lacking = no_missing_artifacts
     ) -> Operations:
-        """Prepare this machine for the layers, and check the graph of all units.
+        """Prepare this machine, validate the units' dependency graph, and return the operations that build the lab.
 
-        pending_artifacts: artifacts that are being built; otherwise all are obtained first.
+        Args:
+            pending_artifacts: The artifacts that are still being built. If None, all artifacts are obtained first.
+            lacking: Reports which of the artifacts that a unit needs are not ready yet.
+
         """
         self._check_variants()
         units = {unit.name: unit for batch in plan(self.units()) for unit in batch}
@@ -357,7 +366,7 @@ class LabProvider:
         if not self.generation():
             raise self.not_running_error()
         self._check_variants()
-        if not network.namespaces(self.name):  # its files outlast a boot of this machine
+        if not network.namespaces(self.name):  # after a reboot, only the lab's files remain
             raise self.not_running_error()
         deadlines.set_compensation(enabled=True)
         lab = self._lab()
@@ -407,8 +416,11 @@ class LabProvider:
                     variants=self.variants,
                 )
             )
-        lay_out = next(discovery.collect_from_variants("topology", self.variants), topology.from_inventory)
-        lab = Lab(self.name, self.inventory, lay_out(self.inventory), self._artifacts)
+        build_topology = next(
+            discovery.collect_from_variants("topology", self.variants), topology.from_inventory
+        )
+        lab = Lab(self.name, self.inventory, build_topology(self.inventory), self._artifacts)
+        # Record the current crash counts, so that earlier crashes are not counted as new failures.
         return replace(
             lab, forgiven={program_key: crashes for program_key, (crashes, _) in lab.crashes().items()}
         )

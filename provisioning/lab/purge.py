@@ -1,4 +1,4 @@
-"""Remove everything that labs have put on this machine: every lab, its layer 00 keys, and the cache.
+"""Remove everything that labs (local test clusters) have put on this machine, including their keys and the cache.
 
 The cache folder comes from an environment variable, so it could be a checkout or a symlink to a home directory.
 Therefore only entries that the cache demonstrably created are removed.
@@ -16,14 +16,15 @@ from clusterspec.provisioning.lab import sweep
 from clusterspec.provisioning.lab.artifacts import cache
 from clusterspec.provisioning.lab.lab import HOME
 
-_STORES = re.compile(r"artifacts|corpus|variants")
-_MARKER = ".locks"
+# A store is a subfolder of the cache whose entries are named NAME-HASH.
+_STORE_NAMES = re.compile(r"artifacts|corpus|variants")
+_LOCKS_FOLDER = ".locks"
 """Every release creates this folder in a cache store before the first entry."""
 _STORE_ENTRY = re.compile(r"\.locks|\.unfinished|.+-[0-9a-f]{12}")
 _TOOLS = re.compile(r"tools|\.tools-\d+")
 _GENERIC_NAMES = re.compile(r"debian|durations|go|go-build|go-build\.lock|java|logs|source|\.removing-.+")
 """Other cache entries of this and earlier releases. A user's own folders could have the same names."""
-_HALF_REMOVED = ".removing-"
+_REMOVAL_PREFIX = ".removing-"
 _LOST_AND_FOUND = "lost+found"
 
 
@@ -62,17 +63,17 @@ def _find_cache_entries(root: Path) -> list[Path]:
     others = [entry for entry in entries if entry not in recognized]
     if recognized:
         return entries if all(_GENERIC_NAMES.fullmatch(entry.name) for entry in others) else recognized
-    # Without a lab, runs keep only how long their scenarios took.
+    # If no lab was ever built, the cache contains only the recorded scenario durations.
     only_durations = [entry.name for entry in others] == ["durations"]
     return others if only_durations and all(child.suffix == ".json" for child in _entries(others[0])) else []
 
 
 def _is_store(entry: Path) -> bool:
-    if entry.name.startswith(_HALF_REMOVED):
-        return bool(_STORES.fullmatch(entry.name.removeprefix(_HALF_REMOVED)))
+    if entry.name.startswith(_REMOVAL_PREFIX):
+        return bool(_STORE_NAMES.fullmatch(entry.name.removeprefix(_REMOVAL_PREFIX)))
     return (
-        bool(_STORES.fullmatch(entry.name))
-        and (entry / _MARKER).is_dir()
+        bool(_STORE_NAMES.fullmatch(entry.name))
+        and (entry / _LOCKS_FOLDER).is_dir()
         and all(_STORE_ENTRY.fullmatch(child.name) for child in entry.iterdir())
     )
 
@@ -99,7 +100,7 @@ def purge() -> None:
     cache_entries = _find_cache_entries(root)
     locks = [
         *HOME.glob("persistent/*/lock"),
-        *(lock for entry in cache_entries for lock in entry.glob(f"{_MARKER}/*")),
+        *(lock for entry in cache_entries for lock in entry.glob(f"{_LOCKS_FOLDER}/*")),
     ]
     for file in locks:
         with file.open() as lock:

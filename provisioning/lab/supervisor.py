@@ -32,10 +32,19 @@ class Program:
 
 @dataclass(frozen=True, slots=True)
 class State:
-    """The state of a program; exits are counted since boot, at most the last 100.
+    """The state of a supervised program. Exits are counted since boot, up to the last 100.
 
-    `deaths` counts all exits, `crashes` only exit codes other than 0 and signals other than SIGTERM, which the
-    supervisor sends for a restart.
+    Attributes:
+        name: The program's name.
+        up: Whether the program is running.
+        wanted: Whether the supervisor is meant to keep the program running.
+        seconds: How long the program has been up or down.
+        pid: The process ID, or None if the program is down.
+        deaths: The number of exits for any reason.
+        crashes: The number of exits with a nonzero status, or by a signal other than SIGTERM, which a restart
+            sends.
+        last_exit: The exit status or signal of the last exit, as text; "" if there was none.
+
     """
 
     name: str
@@ -62,11 +71,11 @@ def declare(root: Path, program: Program) -> bool:
     """
     definition = root / "etc/s6" / program.name
     exports = "".join(f"export {key}={shlex.quote(value)}\n" for key, value in program.environment.items())
-    run = f"#!/bin/sh\nexec 2>&1\n{exports}exec {shlex.join(program.argv)}\n"
+    run_script = f"#!/bin/sh\nexec 2>&1\n{exports}exec {shlex.join(program.argv)}\n"
     file = definition / "run"
-    if file.exists() and file.read_text() == run and (root / "run/service" / program.name).exists():
+    if file.exists() and file.read_text() == run_script and (root / "run/service" / program.name).exists():
         return False
-    _write_script(file, run)
+    _write_script(file, run_script)
     _write_script(
         definition / "log/run",
         "#!/bin/sh\n"
@@ -100,7 +109,7 @@ def send_command(root: Path, name: str, *flags: str) -> None:
 def states(root: Path, *, died: bool = False) -> tuple[State, ...]:
     """Return the state of every declared program; empty if the machine is off.
 
-    died: include only programs that have exited at least once.
+    If `died` is True, include only programs that have exited at least once.
     """
     service_folder = root / "run/service"
     if not (service_folder / ".s6-svscan").exists():
@@ -110,7 +119,7 @@ def states(root: Path, *, died: bool = False) -> tuple[State, ...]:
 
 
 def _has_died(folder: Path) -> bool:
-    """Return whether s6 has recorded an exit. Starts no process, because gates poll every program frequently."""
+    """Return whether s6 has recorded an exit. Only checks a file, because readiness checks call this often."""
     try:
         return (folder / "supervise/death_tally").stat().st_size > 0
     except FileNotFoundError:
@@ -126,8 +135,8 @@ def _read_state(folder: Path) -> State:
     up, wanted, seconds, pid, code, signal = words[:6]
     # One line per exit: the time, then "exitcode N" or "signal NAME".
     exits = _run_command("s6-svdt", str(folder), check=False) if _has_died(folder) else ""
-    tally = [" ".join(line.split()[1:]) for line in exits.splitlines()]
-    last_exit = tally[-1] if tally else ""
+    exit_reasons = [" ".join(line.split()[1:]) for line in exits.splitlines()]
+    last_exit = exit_reasons[-1] if exit_reasons else ""
     if not last_exit and up == "false":
         last_exit = f"signal {signal}" if code == "-1" else f"exit {code}"
     return State(
@@ -136,8 +145,8 @@ def _read_state(folder: Path) -> State:
         wanted=wanted == "true",
         seconds=int(seconds),
         pid=int(pid) if int(pid) > 0 else None,
-        deaths=len(tally),
-        crashes=sum(1 for end in tally if end not in _CLEAN_EXITS),
+        deaths=len(exit_reasons),
+        crashes=sum(1 for reason in exit_reasons if reason not in _CLEAN_EXITS),
         last_exit=last_exit,
     )
 

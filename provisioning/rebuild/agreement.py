@@ -1,4 +1,9 @@
-"""Saves a rebuild plan (the agreement) and ties the user's confirmation to its exact content."""
+"""Saves a rebuild plan (the agreement) and ties the user's confirmation to its exact content.
+
+A layer is a Terraform root module. The rebuild destroys the ephemeral layers and must not change the persistent
+ones. The `Site` holds the layers, the Git checkout and the other rebuild settings. The agreement is stored next to
+the journal, the on-disk log of one rebuild.
+"""
 
 from __future__ import annotations
 
@@ -36,16 +41,20 @@ HEADINGS = {
     "obstacles": "based on the repository's files, the rebuild is LIKELY TO FAIL after the destroy:",
 }
 """Headings of an agreement's sections besides the layers. Agreements from earlier releases lack these sections."""
-_STORES = {"etcd": "etcd: every object that is not in Git", "vault": "Vault: every secret in it"}
+_LOSS_BY_DATASTORE = {"etcd": "etcd: every object that is not in Git", "vault": "Vault: every secret in it"}
 
 
 @dataclass(frozen=True, slots=True)
 class Agreement:
-    """A rebuild plan, which the user confirms by the SHA-256 of its file.
+    """A rebuild plan that the user reviews and confirms.
 
-    content: the cluster name and identity, the commit, the fingerprints of persistent layers, the reported data loss
-    and obstacles, and each ephemeral layer's state, plan digest and deletions. A two-command rebuild has no layers
-    and adds the entries from `terms`.
+    Attributes:
+        digest: The SHA-256 of the agreement file. The user confirms the plan by passing this value.
+        content: The cluster's name and identity, the Git commit, the fingerprints of the persistent layers, the
+            expected data loss, the problems found in the checkout, and each ephemeral layer's state hash, plan hash
+            and deletions. A rebuild with the user's own destroy command has no layers, and has the entries
+            described in `terms.Terms` as well.
+
     """
 
     digest: str
@@ -64,10 +73,10 @@ class Agreement:
             lines += [f"  not covered: {entry}" for entry in layer["uncovered"]]
             lines += ["  its data sources are read again before the destroy"] * layer.get("refresh", False)
         for key, heading in HEADINGS.items():
-            if listed := self.content.get(key):
-                lines += [heading, *(f"  {_STORES.get(entry, entry)}" for entry in listed)]
-        if without := ", ".join(self.content["untested"]):
-            lines.append(f"no sentinel tests whether these survive: {without}")
+            if entries := self.content.get(key):
+                lines += [heading, *(f"  {_LOSS_BY_DATASTORE.get(entry, entry)}" for entry in entries)]
+        if untested_kinds := ", ".join(self.content["untested"]):
+            lines.append(f"no sentinel tests whether these survive: {untested_kinds}")
         return "\n".join(lines)
 
 
@@ -85,9 +94,9 @@ def propose(site: Site, identity: str, obstacles: Obstacles | None = None) -> Ag
     """
     journal, persistent_layers = Journal.new(site.name), site.verify_persistent_layers()
     layers, plans = _plan_layers(site, journal)
-    if site.rebuild.machines and (spared := gate.missing_machines(plans, site.rebuild.machines)):
+    if site.rebuild.machines and (undeleted_machines := gate.missing_machines(plans, site.rebuild.machines)):
         raise UserError(
-            f"no plan deletes the machines {', '.join(spared)}, which the inventory names",
+            f"no plan deletes the machines {', '.join(undeleted_machines)}, which the inventory names",
             "correct rebuild.machines, or import the machines into their layer",
         )
     if not any(layer["deletes"] for layer in layers.values()):
@@ -192,10 +201,10 @@ def find(site: Site, digest: str) -> tuple[Journal, Agreement]:
         data = file.read_bytes() if file.exists() else b""
         if data and hashlib.sha256(data).hexdigest() == digest:
             content = _parse_content(file, data)
-            built = (journal.last("built") or content)["identity"]
+            rebuilt_identity = (journal.last("built") or content)["identity"]
             if content["cluster"] != site.name:
                 break
-            if site.inventory.cluster.identity not in {content["identity"], built}:
+            if site.inventory.cluster.identity not in {content["identity"], rebuilt_identity}:
                 break
             if set(content["layers"]) != {layer.name for layer in site.ephemeral_layers}:
                 break

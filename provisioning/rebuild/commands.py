@@ -1,4 +1,4 @@
-"""Runs a destroy or build command so that the journal records it even if this process is killed."""
+"""Runs a rebuild's destroy or bootstrap command, and saves its exit status even if this process is killed."""
 
 from __future__ import annotations
 
@@ -14,9 +14,9 @@ from clusterspec.provisioning.rebuild.journal import Journal
 from clusterspec.provisioning.rebuild.site import Site
 from clusterspec.provisioning.rebuild.watch import CommandExit, Limits
 
-# This wrapper waits for a line on the pipe $1, survives interrupts and this process, and writes the exit status to
-# $0.
-_GATED = (
+# This shell wrapper starts the command only after it reads a line from the pipe $1, so the process is recorded in the
+# journal first. It survives SIGINT and the exit of this process, and writes the exit status to the file $0.
+_WRAPPER_SCRIPT = (
     'read -r _ < "$1" || exit; shift; trap : INT; "$@"; status=$?; umask 77; '
     'echo $status > "$0.new"; mv "$0.new" "$0"; exit $status'
 )
@@ -30,19 +30,29 @@ def run(
     limits: Limits,
     begins: Callable[[], None] = lambda: None,
 ) -> CommandExit:
-    """Run a command with output to the log. begins: called just before. Raises WrongCluster, or as `watch.run`."""
-    file = log.with_suffix(".status")
+    """Run a command and return how it exited. Raises WrongCluster, and the errors of `watch.run`.
+
+    Args:
+        site: The resolved `[rebuild]` settings.
+        journal: The rebuild's on-disk log, which records the command's process group.
+        command: The command and its arguments.
+        log: The file that receives the command's output.
+        limits: The command's timeouts.
+        begins: Called immediately before the command starts.
+
+    """
+    status_file = log.with_suffix(".status")
     read_fd, write_fd = os.pipe()
 
     def started(group: int) -> None:
-        journal.write("process", group=group, status=file.name, boot=watch.read_boot_id())
+        journal.write("process", group=group, status=status_file.name, boot=watch.read_boot_id())
         begins()
         os.write(write_fd, b"\n")
 
     try:
         with site.guard(journal).protect(command, builds=command == site.rebuild.procedure) as environment:
-            ended = watch.run(
-                ("sh", "-c", _GATED, str(file), f"/dev/fd/{read_fd}", *command),
+            command_exit = watch.run(
+                ("sh", "-c", _WRAPPER_SCRIPT, str(status_file), f"/dev/fd/{read_fd}", *command),
                 site.rebuild.root,
                 environment,
                 log,
@@ -58,18 +68,18 @@ def run(
             f"the process group {group} of this rebuild is still running",
             "wait until it has finished; do not kill it",
         )
-    return ended
+    return command_exit
 
 
 def status(log: Path) -> int | None:
     """Return the exit status of the command with this log; None if it never finished."""
-    file = log.with_suffix(".status")
-    status_text = file.read_text().strip() if file.exists() else ""
+    status_file = log.with_suffix(".status")
+    status_text = status_file.read_text().strip() if status_file.exists() else ""
     return int(status_text) if status_text.isdecimal() else None
 
 
 def fingerprint(site: Site, salt: str) -> str:
-    """Hash all settings that determine the two commands and the checks around them."""
+    """Hash all settings that determine the destroy and bootstrap commands and the checks around them."""
     rebuild = site.rebuild
     settings = (
         *(salt, str(site.checkout.root), rebuild.destroy, rebuild.procedure, rebuild.environment),

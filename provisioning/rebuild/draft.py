@@ -1,4 +1,8 @@
-"""A draft of `[rebuild]`, from the checkout and from the plans of its layers."""
+"""Generates a draft of the inventory's `[rebuild]` section from a checkout and its Terraform plans.
+
+Each folder with a Terraform state becomes a layer. A rebuild destroys the ephemeral layers and keeps the persistent
+ones. It then runs the procedure, which is the user's bootstrap script.
+"""
 
 from __future__ import annotations
 
@@ -19,7 +23,7 @@ from clusterspec.provisioning.rebuild.states import Layer
 from clusterspec.provisioning.rebuild.tool import Tool, seal_plan
 from clusterspec.text import slug
 
-_MACHINES = {
+_MACHINE_ID_ATTRIBUTES = {
     "proxmox_virtual_environment_vm": "vm_id",
     "proxmox_vm_qemu": "vmid",
     "libvirt_domain": "name",
@@ -28,19 +32,21 @@ _MACHINES = {
     "lab_machine": "name",
 }
 """Types of resources that are machines, with the attribute that a rebuild does not change."""
-_PROCEDURES = ("bootstrap.sh", "scripts/bootstrap.sh", "bootstrap")
+_BOOTSTRAP_SCRIPTS = ("bootstrap.sh", "scripts/bootstrap.sh", "bootstrap")
 _INDEX = re.compile(r'\[(?:\d+|"(?:[^"\\]|\\.)*")\]')
-_HOOKS = ("pre-commit", "run", "--all-files")
-_WIDTH = 110
+_PRE_COMMIT_COMMAND = ("pre-commit", "run", "--all-files")
+_MAX_LINE_LENGTH = 110
 Change = Mapping[str, Any]
 
 
 def draft(root: Path, ephemeral: Sequence[str], known: Rebuild | None = None) -> str:
-    """Return the section as TOML. Nothing is applied, and no state changes.
+    """Return the `[rebuild]` section as TOML, without applying anything or changing any state.
 
-    ephemeral: the folders of the layers that a rebuild destroys, or their last parts. Only these are planned: a plan
-    runs external programs, which may replace the credentials of a persistent layer. known: the present section, whose
-    commands are kept.
+    Args:
+        root: The checkout's folder.
+        ephemeral: The folders of the layers to destroy; trailing path components are enough. Only these layers are
+            planned, because a plan runs external programs that may replace a persistent layer's credentials.
+        known: The existing `[rebuild]` section, if any. Its commands are kept.
 
     Raises:
         UserError: the layers are not named, or a plan fails.
@@ -74,13 +80,13 @@ def _discover_layers(root: Path, ephemeral: Sequence[str]) -> tuple[RebuildLayer
             f"no folder below {root} has a state", "name the checkout from which you built the cluster"
         )
     folder_list = "".join(f"\n  {folder}" for folder in folders)
-    chosen = {
+    matches_by_name = {
         name: [folder for folder in folders if f"/{folder}".endswith(f"/{name.strip('/')}")]
         for name in ephemeral
     }
-    if invalid_names := [name for name, matches in chosen.items() if len(matches) != 1]:
+    if invalid_names := [name for name, matches in matches_by_name.items() if len(matches) != 1]:
         raise UserError(f"{invalid_names[0]} is not one of these layers:{folder_list}", "correct --ephemeral")
-    ephemeral_folders = {folder for (folder,) in chosen.values()}
+    ephemeral_folders = {folder for (folder,) in matches_by_name.values()}
     if not ephemeral_folders or ephemeral_folders == set(folders):
         raise UserError(
             f"these layers have a state:{folder_list}",
@@ -107,18 +113,18 @@ def _find_state_folders(root: Path) -> Iterator[str]:
 
 
 def _guess_settings(root: Path) -> Rebuild:
-    script = next((name for name in _PROCEDURES if (root / name).is_file()), "")
+    script = next((name for name in _BOOTSTRAP_SCRIPTS if (root / name).is_file()), "")
     text = (root / script).read_text(errors="replace") if script else ""
-    called = re.search(r"\b(tofu|terraform) +(?:-chdir\S+ +)?apply\b", text)
+    apply_match = re.search(r"\b(tofu|terraform) +(?:-chdir\S+ +)?apply\b", text)
     return Rebuild(
         root=root,
         procedure=(f"./{script}",) if script else (),
         layers=(),
-        binary=called[1] if called else "tofu" if shutil.which("tofu") else "terraform",
+        binary=apply_match[1] if apply_match else "tofu" if shutil.which("tofu") else "terraform",
         environment=next(
             (words for name, words in shell.ENVIRONMENT_WRAPPERS.items() if (root / name).is_file()), ()
         ),
-        check=_HOOKS if " ".join(_HOOKS) in text else (),
+        check=_PRE_COMMIT_COMMAND if " ".join(_PRE_COMMIT_COMMAND) in text else (),
     )
 
 
@@ -138,7 +144,7 @@ def _format_header(rebuild: Rebuild) -> Iterator[str]:
 
 
 def _plan_layer(tool: Tool, layer: Layer, file: Path, deleted: list[Change]) -> list[str]:
-    """Return the keys of an ephemeral layer, and add what it deletes to the list."""
+    """Return the TOML lines for an ephemeral layer, and append its planned deletions to `deleted`."""
     if layer.state().empty:
         raise UserError(f"the layer {layer.name} has no resources", "draft while the cluster runs")
     tool.plan_destroy(layer, file)
@@ -165,22 +171,24 @@ def _plan_layer(tool: Tool, layer: Layer, file: Path, deleted: list[Change]) -> 
 
 def machines(deleted: Sequence[Change]) -> list[str]:
     """Return the lines of `[rebuild.machines]`; none unless these deletions have one known type of machine."""
-    kinds = {change["type"] for change in deleted} & _MACHINES.keys()
+    kinds = {change["type"] for change in deleted} & _MACHINE_ID_ATTRIBUTES.keys()
     if len(kinds) != 1:
         return []
     (kind,) = kinds
     ids = sorted(
-        str(change["change"]["before"].get(_MACHINES[kind])) for change in deleted if change["type"] == kind
+        str(change["change"]["before"].get(_MACHINE_ID_ATTRIBUTES[kind]))
+        for change in deleted
+        if change["type"] == kind
     )
     return [
         "",
         "[rebuild.machines]",
-        *_format_keys(resources=f"*{kind}.*", attribute=_MACHINES[kind], ids=ids),
+        *_format_keys(resources=f"*{kind}.*", attribute=_MACHINE_ID_ATTRIBUTES[kind], ids=ids),
     ]
 
 
 def globs(addresses: Iterable[str]) -> list[str]:
-    """One pattern for all instances of a resource, and for those of its modules."""
+    """Replace each resource or module index in Terraform addresses with `[*]`, and return the unique patterns."""
     return sorted({_INDEX.sub("[*]", address) for address in addresses})
 
 
@@ -188,4 +196,8 @@ def _format_keys(**values: str | int | Sequence[str]) -> Iterator[str]:
     for key, value in values.items():
         # JSON's strings, numbers and arrays are TOML's too.
         line = f"{key} = {json.dumps(value, ensure_ascii=False)}"
-        yield line if len(line) <= _WIDTH else f"{key} = {json.dumps(value, ensure_ascii=False, indent=4)}"
+        yield (
+            line
+            if len(line) <= _MAX_LINE_LENGTH
+            else f"{key} = {json.dumps(value, ensure_ascii=False, indent=4)}"
+        )

@@ -1,4 +1,8 @@
-"""The rebuild journal. Each step is on disk before the next begins, so that another process can resume."""
+"""The rebuild journal. Each step is on disk before the next begins, so that another process can resume.
+
+Each rebuild has a folder with `journal.jsonl`, the saved Terraform plans, and Terraform's JSON logs (streams). A
+journal entry is a JSON object whose "what" key holds the entry type and whose "at" key holds the time.
+"""
 
 from __future__ import annotations
 
@@ -17,7 +21,7 @@ from clusterspec.provisioning.rebuild import watch
 from clusterspec.state.formats import Format
 
 Entry = Mapping[str, Any]
-_PRIVATE_FOLDER = 0o700
+_PRIVATE_FOLDER_MODE = 0o700
 FORMAT = Format("journal of a rebuild")
 """The format version is stored in the first entry."""
 COMPLETE = "complete"
@@ -36,7 +40,7 @@ def home(cluster: str) -> Path:
 def private_home(cluster: str) -> Path:
     """Create the cluster's journal folder, readable only by its owner."""
     home(cluster).mkdir(parents=True, exist_ok=True)
-    home(cluster).chmod(_PRIVATE_FOLDER)
+    home(cluster).chmod(_PRIVATE_FOLDER_MODE)
     return home(cluster)
 
 
@@ -51,7 +55,7 @@ class Journal:
     def new(cls, cluster: str) -> Journal:
         """Begin a journal."""
         folder = private_home(cluster) / f"{datetime.now(UTC):%Y%m%dT%H%M%S%f}"
-        folder.mkdir(mode=_PRIVATE_FOLDER)
+        folder.mkdir(mode=_PRIVATE_FOLDER_MODE)
         return cls(folder)
 
     @classmethod
@@ -88,13 +92,13 @@ class Journal:
         """The process group of a command that still runs, even if its rebuild was killed; else 0."""
         entry = self.last("process") or {"group": 0}
         # Processes left by a finished command are daemons. After a reboot, the group ID belongs to another process.
-        ended = "status" in entry and (self.folder / entry["status"]).exists()
-        if ended or entry.get("boot", watch.read_boot_id()) != watch.read_boot_id():
+        has_exited = "status" in entry and (self.folder / entry["status"]).exists()
+        if has_exited or entry.get("boot", watch.read_boot_id()) != watch.read_boot_id():
             return 0
         return entry["group"] if entry["group"] and watch.is_group_running(entry["group"]) else 0
 
     def write(self, what: str, **more: Any) -> None:
-        """Append an entry; it is on disk when this returns."""
+        """Append an entry of type `what` with the additional fields `more`, and flush it to disk."""
         version = {} if self.entries else FORMAT.add_version({})
         entry = {**version, "what": what, "at": datetime.now(UTC).isoformat(), **more}
         path = self.folder / "journal.jsonl"
@@ -119,12 +123,12 @@ class Journal:
 
     @property
     def applied(self) -> bool:
-        """Whether a plan was applied: something may be destroyed."""
+        """Whether a destroy plan or the destroy command was started, so that resources may have been deleted."""
         return any(entry["what"].startswith(APPLIES) for entry in self.entries)
 
     @property
     def incomplete(self) -> bool:
-        """Whether a plan was applied, and a phase is left."""
+        """Whether the destroy was started and the rebuild has not finished all its phases."""
         return self.applied and self.last(COMPLETE) is None
 
     @property

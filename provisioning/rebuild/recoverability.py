@@ -1,4 +1,8 @@
-"""Assesses whether the cluster's data can be restored, and detects regressions since the plan was made."""
+"""Assesses whether the cluster's data can be restored, and detects regressions since the plan was made.
+
+The assessment is part of the plan that the user confirms before `clusterspec rebuild` destroys a cluster. A row is
+one entry, such as a PVC or a database, in the table that `clusterspec backups` prints.
+"""
 
 from __future__ import annotations
 
@@ -15,7 +19,7 @@ from clusterspec.provisioning.rebuild import live, restore_needs
 from clusterspec.provisioning.rebuild.host_locations import AddressMap
 from clusterspec.text import clean
 
-_RANKS = {
+_BACKUP_STATE_RANKS = {
     "backed up": 3,
     "only once": 2,
     "suspended": 2,
@@ -24,16 +28,19 @@ _RANKS = {
     "no backup": -1,
     "lost": -1,
 }
-"""Higher is better; the other states of a row have 0."""
+"""The rank of each backup state; higher is better. States that are not listed have rank 0."""
 
 
 def take_snapshot(inventory: Inventory) -> Snapshot:
-    """Read the cluster, with the names of Secrets: a backup needs its credentials. Raises CannotObserve."""
+    """Read the cluster, including Secret names, which identify backup credentials. Raises CannotObserve."""
     return health.take(live.api(inventory), secrets="names")
 
 
 def assess(inventory: Inventory, snapshot: Snapshot | None = None) -> dict[str, Any]:
-    """Return the plan's entries about losses, backups and restore needs. Raises UserError."""
+    """Return the plan entries that list the data to be lost, its backups, and what a restore requires.
+
+    Raises UserError if the data cannot be listed.
+    """
     losses = live.losses(inventory)
     try:
         snapshot = take_snapshot(inventory) if snapshot is None else snapshot
@@ -53,13 +60,20 @@ def assess(inventory: Inventory, snapshot: Snapshot | None = None) -> dict[str, 
 
 
 def find_regressions(planned: Mapping[str, Any], present: Mapping[str, Any]) -> Iterator[str]:
-    """Yield each way in which a restore is less likely than the plan said. Older plans lack some entries."""
+    """Compare two results of `assess`, and describe everything that has become harder to restore.
+
+    `planned` was saved with the plan and may lack entries if an earlier release wrote it. `present` is current.
+    """
     lost = set(planned.get("saved", ())) - set(present.get("saved", ()))
     yield from (f"{name} has lost its backup" for name in sorted(lost))
     for name, state in present.get("backup_states", {}).items():
-        before = _get_planned_state(planned, name)
-        if before and name not in lost and _RANKS.get(state, 0) < _RANKS.get(before, 0):
-            yield f'the backup of {name} went from "{before}" to "{state}"'
+        planned_state = _get_planned_state(planned, name)
+        if (
+            planned_state
+            and name not in lost
+            and _BACKUP_STATE_RANKS.get(state, 0) < _BACKUP_STATE_RANKS.get(planned_state, 0)
+        ):
+            yield f'the backup of {name} went from "{planned_state}" to "{state}"'
     for key, label in {
         "inline_volumes": "a volume is new",
         "restore_needs": "a restore has a new need",
@@ -76,4 +90,4 @@ def _get_planned_state(planned: Mapping[str, Any], name: str) -> str:
 
 
 def _has_surviving_backup(row: table.Row) -> bool:
-    return any(copy.last_success and not (copy.part or copy.is_in_cluster) for copy in row.backups)
+    return any(backup.last_success and not (backup.part or backup.is_in_cluster) for backup in row.backups)

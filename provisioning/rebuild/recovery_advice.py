@@ -1,4 +1,8 @@
-"""Explains a failed rebuild: the state of the cluster and the command to continue with."""
+"""Explains a failed rebuild: the state of the cluster and the command to continue with.
+
+The advice is based on the journal, the on-disk log of the rebuild's phases. After the destroy, "residue" checks for
+leftover resources, "procedure" runs the user's bootstrap command, and "converge" waits for the new nodes.
+"""
 
 from __future__ import annotations
 
@@ -22,7 +26,7 @@ class Outdated(UserError):
 
 
 def command(site: Site, file: Path | None, plan: str | None, *options: str) -> str:
-    """Return the command line of a rebuild. file: of the inventory, if it is known."""
+    """Return a `clusterspec rebuild` command line for the inventory `file` and the plan hash `plan`, if known."""
     target_options = (f"--inventory={file.absolute() if file else 'FILE'}", f"{OPTION}={site.name}")
     return shlex.join(
         ("clusterspec", "rebuild", *target_options, *([f"{PLAN_OPTION}={plan}"] if plan else []), *options)
@@ -55,8 +59,10 @@ def _get_confirmed_plan(journal: Journal) -> str | None:
 
 def _describe_state(site: Site, journal: Journal) -> str:
     if site.by_commands:
-        return f"{_stage_of_commands(journal)}; {live.state(site.inventory)}"
-    sizes = ", ".join(f"{layer.name} has {layer.state().size}" for layer in reversed(site.ephemeral_layers))
+        return f"{_describe_two_command_progress(journal)}; {live.state(site.inventory)}"
+    resource_counts = ", ".join(
+        f"{layer.name} has {layer.state().size}" for layer in reversed(site.ephemeral_layers)
+    )
     if not journal.applied:
         stage = "nothing was destroyed"
     elif journal.begun("procedure"):
@@ -64,10 +70,10 @@ def _describe_state(site: Site, journal: Journal) -> str:
     else:
         is_destroyed = all(layer.state().empty for layer in site.ephemeral_layers)
         stage = f"the cluster is {'destroyed' if is_destroyed else 'partly destroyed'}"
-    return f"{stage}; resources: {sizes}; {live.state(site.inventory)}"
+    return f"{stage}; resources: {resource_counts}; {live.state(site.inventory)}"
 
 
-def _stage_of_commands(journal: Journal) -> str:
+def _describe_two_command_progress(journal: Journal) -> str:
     if not journal.applied:
         return "nothing was destroyed"
     if journal.done("converge"):
@@ -98,16 +104,17 @@ def _suggest_next_step(problem: Exception, site: Site, journal: Journal, file: P
 def record_command_end(
     journal: Journal, ended: CommandExit, what: str, event_streams: Sequence[Stream]
 ) -> None:
-    """Record that a command has ended. Raises UserError if it was interrupted."""
+    """Record that a command has exited. If it was interrupted, raise a UserError that refers to it as `what`."""
     if (journal.last("process") or {}).get("group"):
         journal.write("process", group=0)
     if ended.stopped:
         journal.write("stopped", why=ended.stopped)
-        waits = "".join(
+        unfinished_resources = "".join(
             f"\n  it waited for {address}"
             for stream in event_streams
             for address in streams.list_unfinished_addresses(stream)
         )
         raise UserError(
-            f"{what} was interrupted: {ended.stopped}{waits}", f"read the output in {journal.folder}"
+            f"{what} was interrupted: {ended.stopped}{unfinished_resources}",
+            f"read the output in {journal.folder}",
         )

@@ -1,4 +1,13 @@
-"""The phases of a rebuild. Each is journaled, so an interrupted rebuild resumes at the first unfinished phase."""
+"""The phases of a rebuild. Each is journaled, so an interrupted rebuild resumes at the first unfinished phase.
+
+A layer is a Terraform root module; ephemeral layers are destroyed and persistent layers must not change. If
+`site.by_commands` is set, there are no layers and the user's own command destroys the cluster.
+
+The phases run in this order. "sentinels" writes marker values that must survive the rebuild. "destroy" removes the
+cluster, and "residue" checks for leftover resources. "procedure" runs the user's bootstrap command. "converge"
+waits for the nodes and "services" for the workloads. "again" checks that a new Terraform plan has no changes.
+"judge" reads the marker values back.
+"""
 
 from __future__ import annotations
 
@@ -31,13 +40,21 @@ from clusterspec.provisioning.rebuild.streams import Stream
 from clusterspec.provisioning.rebuild.watch import Limits
 
 LAYER = "rebuild"
-"""The layer of the phases that belong to no layer."""
+"""The layer name in the progress events of phases that do not belong to a Terraform layer."""
 _SLOWDOWN_FACTOR = 1.5
 
 
 @dataclass(frozen=True, slots=True)
 class Phase:
-    """A rebuild phase. work: runs the phase and returns a summary. over: checks whether it is already complete."""
+    """One phase of a rebuild.
+
+    Attributes:
+        name: The phase's name in the journal and in progress events.
+        layer: The layer under which the phase is reported.
+        work: Runs the phase and returns a summary.
+        over: Returns True if nothing is left to do, in which case `work` is skipped.
+
+    """
 
     name: str
     layer: str
@@ -49,9 +66,17 @@ class Phase:
 class Run:
     """The execution of a confirmed rebuild.
 
-    grace: seconds for an interrupted tool to save its state. asked: see `Consent.procedure`. file: the inventory
-    file.
-    thorough: after a failure that leaves the cluster running, run the remaining phases and raise at the end.
+    Attributes:
+        site: The resolved `[rebuild]` settings.
+        journal: The on-disk log of the rebuild's progress.
+        agreement: The plan that the user confirmed.
+        listener: Receives progress events.
+        build: The label that identifies this rebuild in progress events.
+        grace: The seconds that an interrupted command gets to save its state.
+        asked: The value of the `--procedure` option: "skip", "repeat" or None.
+        file: The inventory file, for the commands that error messages suggest.
+        thorough: If True, a failure that leaves the cluster running is raised only after the remaining phases.
+
     """
 
     site: Site
@@ -61,7 +86,7 @@ class Run:
     build: str = LAYER
     grace: float = 900.0
     planned: set[str] = field(default_factory=set[str])
-    """The names of the units that this run had to build."""
+    """The addresses of the Terraform resources that this run had to build."""
     asked: str | None = None
     file: Path | None = None
     thorough: bool = False
@@ -70,7 +95,12 @@ class Run:
     def destruction(self) -> tuple[Phase, ...]:
         """The phases that destroy everything except the persistent layers."""
         layers = [
-            Phase(f"destroy {layer.name}", layer.name, partial(self._destroy, layer), self._empty(layer))
+            Phase(
+                f"destroy {layer.name}",
+                layer.name,
+                partial(self._destroy, layer),
+                self._make_empty_state_check(layer),
+            )
             for layer in self.site.ephemeral_layers
         ]
         if self.site.by_commands:
@@ -86,14 +116,14 @@ class Run:
         """The phases that recreate and verify the cluster."""
         return (
             Phase("procedure", LAYER, self._run_procedure),
-            Phase("converge", LAYER, self._converge),
+            Phase("converge", LAYER, self._wait_for_new_cluster),
             Phase("services", LAYER, self._wait_for_services),
             *(() if self.site.by_commands else (Phase("again", LAYER, self._check_idempotence),)),
             Phase("judge", LAYER, self._verify_sentinels),
         )
 
     def run_phases(self, phases: Sequence[Phase], *, after: Sequence[Phase] = ()) -> None:
-        """Run the unfinished phases. after: phases that must already be complete.
+        """Run those of `phases` that are unfinished. The phases in `after` must already be complete.
 
         Raises:
             UserError: a phase failed, or a persistent layer changed. The message includes the cluster's state and
@@ -138,7 +168,7 @@ class Run:
                     return
 
     def _can_continue_after(self, phase: Phase) -> bool:
-        """Whether the next phases can be done although this one has failed. An interrupt ends all."""
+        """Return whether later phases can run although this phase failed. An interrupted procedure stops the run."""
         if phase.name != "procedure":
             return self.journal.done("converge")
         attempt = procedure.find_last_attempt(self.site, self.journal)
@@ -147,7 +177,7 @@ class Run:
     def _run_phase(self, phase: Phase) -> None:
         self.site.require_idle()
         self.site.verify_persistent_layers(self.agreement.content["kept"])
-        started, begun = time.time(), time.monotonic()
+        started, started_monotonic = time.time(), time.monotonic()
         self.journal.write("begins", phase=phase.name)
         outcome, detail = Outcome.FAILED, "interrupted"
         try:
@@ -158,7 +188,7 @@ class Run:
             detail = str(problem)
             raise
         finally:
-            seconds = time.monotonic() - begun
+            seconds = time.monotonic() - started_monotonic
             if outcome is Outcome.READY:
                 self.journal.write("done", phase=phase.name, seconds=seconds)
             self.listener.finished(
@@ -174,7 +204,7 @@ class Run:
         return f"{len(planted)} planted"
 
     @staticmethod
-    def _empty(layer: Layer) -> Callable[[], bool]:
+    def _make_empty_state_check(layer: Layer) -> Callable[[], bool]:
         return lambda: layer.state().empty
 
     def _destroy(self, layer: Layer) -> str:
@@ -194,7 +224,10 @@ class Run:
         return "; ".join(["nothing", *commits])
 
     def _follow_upstream(self) -> list[str]:
-        """Return what happened in Git. Nothing there may stop a rebuild whose cluster is already destroyed."""
+        """Merge Flux's commits into the checkout, and return their subjects and any warnings.
+
+        Git errors become warnings, because they must not stop a rebuild whose cluster is already destroyed.
+        """
         subjects: list[str] = []
         try:
             subjects = self.site.checkout.follow()
@@ -211,7 +244,7 @@ class Run:
 
     def _run_procedure(self) -> str:
         """Run the procedure unless it has already run: a second apply may damage the nodes from the first."""
-        before, requested_action, self.asked = (
+        last_attempt, requested_action, self.asked = (
             procedure.find_last_attempt(self.site, self.journal),
             self.asked,
             None,
@@ -219,35 +252,39 @@ class Run:
         if requested_action == "skip":
             self._follow_upstream()
             return "it is skipped"
-        if before and requested_action is None:
-            if before.built:
+        if last_attempt and requested_action is None:
+            if last_attempt.built:
                 self._follow_upstream()
-                return f"{before.end}, and has built every layer; it is not repeated"
-            if not before.reported:
-                procedure.record_attempt(self.journal, before)
-                raise before.problem()
-        attempt, ended = procedure.run(self.site, self.journal, self._limits())
+                return f"{last_attempt.end}, and has built every layer; it is not repeated"
+            if not last_attempt.reported:
+                procedure.record_attempt(self.journal, last_attempt)
+                raise last_attempt.problem()
+        attempt, command_exit = procedure.run(self.site, self.journal, self._limits())
         self._report(attempt.streams)
-        record_command_end(self.journal, ended, "the procedure", attempt.streams)
+        record_command_end(self.journal, command_exit, "the procedure", attempt.streams)
         self._follow_upstream()
         if attempt.code or attempt.errors or attempt.unbuilt:
             raise attempt.problem()
-        return f"it exited with status 0 after {ended.seconds:.0f} s"
+        return f"it exited with status 0 after {command_exit.seconds:.0f} s"
 
     def _report(self, apply_streams: Sequence[Stream]) -> None:
-        """Report the resources of each stream under the layer whose state has them."""
+        """Emit an event for each resource in the `apply` logs, under the layer whose state matches that log best."""
         addresses_by_layer = {layer.name: layer.state().addresses for layer in self.site.layers}
         for stream in apply_streams:
             planned = streams.list_planned_addresses(stream)
-            bare = {address.rpartition("[")[0] if address.endswith("]") else address for address in planned}
-            layer = max(addresses_by_layer, key=lambda name: len(addresses_by_layer[name] & bare))
+            unindexed_addresses = {
+                address.rpartition("[")[0] if address.endswith("]") else address for address in planned
+            }
+            layer = max(
+                addresses_by_layer, key=lambda name: len(addresses_by_layer[name] & unindexed_addresses)
+            )
             events = list(streams.phases(stream, self.build, layer))
             # An update whose values were unknown may turn out to change nothing, and has no event then.
             self.planned |= {event.unit for event in events} if streams.is_complete(stream) else planned
             for event in events:
                 self.listener.finished(event)
 
-    def _converge(self) -> str:
+    def _wait_for_new_cluster(self) -> str:
         if self.site.by_commands:
             identity = arrival.wait_for_new_cluster(self.site, self.journal, self.agreement)
         else:
@@ -298,13 +335,13 @@ class Run:
             raise UserError(
                 f"these sentinels did not survive: {', '.join(lost)}", "restore the data, and fix its backup"
             )
-        slower = [
+        slow_phases = [
             f"{name} took {seconds:.0f} s, usually {usual:.0f} s"
             for name, seconds in self.journal.seconds.items()
             if (usual := _compute_median_duration(self.site.name, name))
             and seconds > _SLOWDOWN_FACTOR * usual
         ]
-        return "; ".join([f"{len(planted['planted'])} sentinels survived", *slower])
+        return "; ".join([f"{len(planted['planted'])} sentinels survived", *slow_phases])
 
 
 def residue(site: Site, journal: Journal | None = None) -> tuple[str, ...]:

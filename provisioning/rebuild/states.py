@@ -1,6 +1,8 @@
 """Reads the layers' Terraform state files, without running commands or writing anything.
 
 Only local states are read: https://opentofu.org/docs/language/settings/backends/local/.
+
+A layer is a Terraform root module listed in the inventory's `[rebuild]`. Persistent layers must survive a rebuild.
 """
 
 from __future__ import annotations
@@ -31,10 +33,18 @@ class ManagedObject(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class State:
-    """One state file. digest: SHA-256 of its bytes. prints: fingerprints of its outputs and resources, by name.
+    """A summary of one Terraform state file.
 
-    addresses: the managed resource addresses, without indexes. things: the managed objects.
-    size: the number of managed resource instances. reads: whether the state has a data source.
+    Attributes:
+        lineage: The unique ID that Terraform assigned when it created the state.
+        serial: The counter that Terraform increments when the state changes.
+        digest: The SHA-256 of the file.
+        prints: A short hash (fingerprint) of each output and resource, by name.
+        addresses: The addresses of the managed resources, without instance indexes.
+        things: The type and ID of each managed object.
+        size: The number of managed resource instances.
+        reads: Whether the state contains a data source.
+
     """
 
     lineage: str
@@ -92,7 +102,11 @@ class Layer:
 
     @property
     def refreshes(self) -> bool:
-        """Whether its destroy needs a refresh: any plan since the last apply may have replaced a token in its state."""
+        """Whether the layer's destroy plan needs a refresh.
+
+        By default it does if the state has a data source. A data source may issue a new token on every plan, which
+        invalidates the token stored by the last apply.
+        """
         return self.state().reads if self.spec.refresh is None else self.spec.refresh
 
     def is_locked(self) -> bool:
@@ -108,7 +122,7 @@ class Layer:
 
 
 def read(path: Path) -> State:
-    """Read a state file; `NONE` if there is none. Its sensitive outputs become known to the redactors."""
+    """Read a state file, or return `NONE` if it is missing or empty. Sensitive outputs are registered for redaction."""
     try:
         data = path.read_bytes()
     except FileNotFoundError:
@@ -130,31 +144,31 @@ def read(path: Path) -> State:
 def _parse_state(document: Mapping[str, Any], digest: str) -> State:
     if document["version"] != _VERSION:
         raise ValueError
-    prints: dict[str, str] = {}
+    fingerprints: dict[str, str] = {}
     addresses: set[str] = set()
-    things: set[ManagedObject] = set()
+    managed_objects: set[ManagedObject] = set()
     for name, output in document["outputs"].items():
         value = json.dumps(output["value"], sort_keys=True)
         if output.get("sensitive") and isinstance(output["value"], str):
             Secret(f"output {name}", output["value"])
-        prints[f"output {name}"] = _fingerprint(value)
+        fingerprints[f"output {name}"] = _fingerprint(value)
     for resource in document["resources"]:
         if resource["mode"] != "managed" or not resource["instances"]:
             continue
         module = f"{resource['module']}." if resource.get("module") else ""
         address = f"{module}{resource['type']}.{resource['name']}"
         addresses.add(address)
-        prints[address] = _fingerprint(json.dumps(resource["instances"], sort_keys=True))
-        things |= {
+        fingerprints[address] = _fingerprint(json.dumps(resource["instances"], sort_keys=True))
+        managed_objects |= {
             ManagedObject(resource["type"], str(instance["attributes"]["id"]))
             for instance in resource["instances"]
             if part(instance, "attributes").get("id") is not None
         }
-    size = sum(
+    instance_count = sum(
         len(resource["instances"]) for resource in document["resources"] if resource["mode"] == "managed"
     )
-    reads = any(resource["mode"] == "data" for resource in document["resources"])
-    fields = (prints, frozenset(addresses), frozenset(things), size, reads)
+    has_data_source = any(resource["mode"] == "data" for resource in document["resources"])
+    fields = (fingerprints, frozenset(addresses), frozenset(managed_objects), instance_count, has_data_source)
     return State(document["lineage"], document["serial"], digest, *fields)
 
 
@@ -164,12 +178,11 @@ def _fingerprint(value: str) -> str:
 
 
 def resolve(rebuild: Rebuild) -> tuple[Layer, ...]:
-    """Return the layers by their real paths, in the file's order.
+    """Return the layers with their paths resolved, in the inventory's order.
 
     Raises:
-        UserError: a folder is missing or outside of the root, a state is elsewhere, or two layers share a folder, a
-            state
-            file or a lineage.
+        UserError: a folder is missing or outside the checkout, a state is not local or not in the default workspace,
+            or two layers share a folder, a state file or a lineage.
 
     """
     layers = tuple(_resolve_layer(rebuild.root.resolve(), spec) for spec in rebuild.layers)
@@ -226,5 +239,8 @@ def _is_same_file(first: Path, second: Path) -> bool:
 def list_persistent_objects(layers: Iterable[Layer]) -> frozenset[ManagedObject]:
     """Return the objects managed by the persistent layers."""
     return frozenset(
-        thing for layer in layers if layer.spec.lifecycle == "persistent" for thing in layer.state().things
+        managed_object
+        for layer in layers
+        if layer.spec.lifecycle == "persistent"
+        for managed_object in layer.state().things
     )

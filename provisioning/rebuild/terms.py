@@ -1,4 +1,8 @@
-"""The terms that a user confirms for a two-command rebuild: the cluster, the commands, and the data to be lost."""
+"""The terms that a user confirms for a two-command rebuild: the cluster, the commands, and the data to be lost.
+
+A two-command rebuild runs the user's own destroy command and then the user's bootstrap command. The terms are saved
+as an `Agreement`, and are compared with the live cluster again just before the destroy.
+"""
 
 from __future__ import annotations
 
@@ -31,9 +35,10 @@ from clusterspec.provisioning.rebuild.site import Site
 Terms = Mapping[str, Any]
 """The content of an agreement.
 
-destroys: the destroy command is allowed. commands, states: salted fingerprints. uids: the PVC UIDs.
-saved: the data with a backup outside the cluster. nodes: the node count.
-delivered: the resources that Flux or Argo CD has applied.
+"destroys" says whether the destroy command may run. "commands" and "states" are salted hashes of the command
+settings and of the Terraform backends. "uids" maps each PVC to its UID. "saved" lists the data that has a backup
+outside the cluster. "nodes" is the number of nodes. "delivered" lists the Flux and Argo CD resources that are
+ready. "kept" and "layers" describe Terraform layers, so they are empty in a two-command rebuild.
 """
 
 
@@ -43,12 +48,12 @@ def collect_terms(site: Site, identity: str, salt: str = "") -> Terms:
     states = backends.find_backends(rebuild, site.tool.environment)
     try:
         snapshot = recoverability.take_snapshot(site.inventory)
-        needed = dependencies.find_dependencies(site, snapshot, states)
+        rebuild_dependencies = dependencies.find_dependencies(site, snapshot, states)
     except CannotObserve as error:
         raise UserError(str(error), "repair the cluster first: its contents cannot be listed") from error
-    if reasons := [*dependencies.find_problems(site, needed)]:
+    if reasons := [*dependencies.find_problems(site, rebuild_dependencies)]:
         raise Refusal(reasons[0].says, "\n".join([reasons[0].change, *map(str, reasons[1:])]))
-    claims = snapshot.of("PersistentVolumeClaim")
+    pvcs = snapshot.of("PersistentVolumeClaim")
     return {
         **_describe_commands(site, salt),
         "cluster": site.name,
@@ -65,13 +70,13 @@ def collect_terms(site: Site, identity: str, salt: str = "") -> Terms:
             "NOT CHECKED: what it deletes; it has no plan to read",
         ],
         "needs": [
-            *dependencies.describe_dependencies(needed),
+            *dependencies.describe_dependencies(rebuild_dependencies),
             "NOT CHECKED: what else the commands need, such as another tool's state",
         ],
         "states": _fingerprint(states, salt),
         **recoverability.assess(site.inventory, snapshot),
         "uids": {
-            f"{ref.namespace}/{ref.name}": part(item, "metadata").get("uid") for ref, item in claims.items()
+            f"{ref.namespace}/{ref.name}": part(item, "metadata").get("uid") for ref, item in pvcs.items()
         },
         "nodes": len(snapshot.of("Node")),
         "delivered": arrival.list_ready_resources(snapshot.objects.values()),
@@ -80,13 +85,18 @@ def collect_terms(site: Site, identity: str, salt: str = "") -> Terms:
 
 def without_destroy(site: Site, journal: Journal) -> Terms:
     """Return the terms for resuming a rebuild whose old cluster no longer exists."""
-    before = {
+    previous_terms = {
         key: value for key, value in agreement.load_agreement(journal).content.items() if key not in HEADINGS
     }
     notes = ["the command is NOT RUN AGAIN"]
     if not journal.begun("procedure") and (reason := teardown.describe_failure(journal)):
         notes += [reason, "the old cluster does not answer; finish its destroy by hand BEFORE you agree"]
-    return {**before, **_describe_commands(site, secrets.token_hex(16)), "destroys": False, "destroy": notes}
+    return {
+        **previous_terms,
+        **_describe_commands(site, secrets.token_hex(16)),
+        "destroys": False,
+        "destroy": notes,
+    }
 
 
 def require_unchanged(agreed: Agreement, present: Terms) -> None:

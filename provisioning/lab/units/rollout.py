@@ -1,4 +1,4 @@
-"""A readiness gate for workloads: the newest template is rolled out and every replica is ready."""
+"""A readiness check (gate) for lab workloads: the newest pod template is rolled out and all replicas are ready."""
 
 from __future__ import annotations
 
@@ -15,11 +15,11 @@ if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
 
 CRASH_LOOP, WITHIN = 5, timedelta(minutes=10)
-"""A pod whose containers restarted this often, this soon after its start, counts as crash-looping.
+"""The restart count from which a pod counts as crash-looping, and the maximum age of such a pod.
 
-An older pod may have restarted as often during an API outage, and its next start will succeed.
+An older pod may have restarted just as often during an API outage, and its next start will succeed.
 """
-_CRASHING = "crash-looping: "
+_CRASH_LOOP_PREFIX = "crash-looping: "
 
 
 def complete(namespace: str, *names: str, timeouts: str = "workload") -> Gate[Lab]:
@@ -42,7 +42,7 @@ def readiness_problems(lab: Lab, namespace: str, *names: str) -> tuple[str, ...]
         problem for name in names if (problem := _describe_problem(name, workloads_by_name.get(name)))
     ]
     if problems:
-        problems += [f"{_CRASHING}{pod}" for pod in pods(api, namespace) if _is_crash_looping(pod)]
+        problems += [f"{_CRASH_LOOP_PREFIX}{pod}" for pod in pods(api, namespace) if _is_crash_looping(pod)]
     return tuple(problems)
 
 
@@ -60,4 +60,4 @@ def _describe_problem(name: str, workload: Workload | None) -> str:
 
 def abort_if(problems: Sequence[str]) -> str | None:
     """Return why waiting longer is pointless, or None."""
-    return next((problem for problem in problems if problem.startswith(_CRASHING)), None)
+    return next((problem for problem in problems if problem.startswith(_CRASH_LOOP_PREFIX)), None)

@@ -1,6 +1,8 @@
 """SealedSecrets in files, which only the cluster can decrypt.
 
 A file is sealed once and survives a rebuild like the key pair: the next cluster decrypts the same file.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check.
 """
 
 from __future__ import annotations
@@ -22,9 +24,9 @@ if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
 
 NAME, NAMESPACE, KEY = "attic-jwt-token", "nix-cache", "jwt-token"
-"""The key that signs the tokens of the binary cache."""
+"""The Secret with the key that signs access tokens for Attic, the Nix binary cache."""
 BACKUPS = {"gitea-backup": "gitea", "identity-backup": "identity", "powerdns-backup": "dns-system"}
-"""The namespace of each backup's CronJob. Its Secret has the repository's password, and the key for the store."""
+"""The namespace of each backup CronJob, whose Secret holds the restic password and the backup server's SSH key."""
 
 
 def file(lab: Lab, name: str = NAME) -> Path:
@@ -38,7 +40,7 @@ def read_encrypted_data(lab: Lab, name: str = NAME) -> dict[str, str]:
 
 
 def start(lab: Lab) -> None:
-    """Generate the values of the files that do not exist, and seal them with the pair's certificate."""
+    """Generate values for the missing SealedSecret files, and encrypt them with the Sealed Secrets certificate."""
     _seal(lab, NAME, NAMESPACE, {KEY: base64.b64encode(secrets.token_bytes(64)).decode()})
     key = (lab.persistent / "backup").read_text()
     for name, namespace in BACKUPS.items():
@@ -58,9 +60,9 @@ def _seal(lab: Lab, name: str, namespace: str, values: Mapping[str, str]) -> Non
     sealed = lab.run(
         ["kubeseal", "--format=yaml", "--cert", lab.persistent / "sealing.crt"], stdin=json.dumps(secret)
     )
-    new = file(lab, name).with_suffix(".new")
-    new.write_text(sealed)
-    new.replace(file(lab, name))
+    temporary_file = file(lab, name).with_suffix(".new")
+    temporary_file.write_text(sealed)
+    temporary_file.replace(file(lab, name))
 
 
 UNIT: Unit[Lab] = Unit(

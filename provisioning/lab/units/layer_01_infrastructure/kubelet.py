@@ -1,4 +1,7 @@
-"""The kubelet of each node."""
+"""The kubelet of each node.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check.
+"""
 
 from __future__ import annotations
 
@@ -13,12 +16,12 @@ if TYPE_CHECKING:
 
 
 def start(lab: Lab) -> None:
-    """Declare the kubelets. They register when the API answers at its VIP."""
+    """Start the kubelets. They register when the API answers at its VIP."""
     for host in lab.nodes:
         lab.write(host.name, "/etc/kubernetes/kubelet.yaml", lab.render("kubelet.yaml", host=host))
         # Without workers, the control plane runs the pods.
-        reserved = host.role == "controlplane" and lab.topology.with_role("worker")
-        taints = "node-role.kubernetes.io/control-plane=:NoSchedule" if reserved else ""
+        needs_taint = host.role == "controlplane" and lab.topology.with_role("worker")
+        taints = "node-role.kubernetes.io/control-plane=:NoSchedule" if needs_taint else ""
         lab.declare(
             host.name,
             "kubelet",

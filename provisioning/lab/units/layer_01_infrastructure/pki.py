@@ -1,6 +1,8 @@
 """The cluster's certificate authorities, certificates and kubeconfigs, created by kubeadm.
 
 Each build creates new ones; certificates of an earlier cluster are not valid.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check.
 """
 
 from __future__ import annotations
@@ -18,7 +20,7 @@ if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
     from clusterspec.provisioning.lab.topology import Host
 
-_SHARED = ("ca", "front-proxy-ca", "etcd/ca", "sa")
+_SHARED_KEY_PAIRS = ("ca", "front-proxy-ca", "etcd/ca", "sa")
 VIP_CHECK = "api-vip-check"
 """The user that checks an API server before its node may hold the VIP."""
 
@@ -32,11 +34,12 @@ def start(lab: Lab) -> None:
     first, *others = lab.controlplanes
     _run_kubeadm_phase(lab, first, lab.pki / "shared", "certs", "ca")
     certificates.add_lab_to_subject(lab.pki / "shared/ca", lab.name)
-    # Only the _SHARED files are used. In kubeadm 1.30, the `sa` phase alone ignores --config and goes online.
+    # Only the shared key pairs are used from this run. In kubeadm 1.30, the `sa` phase alone ignores --config and
+    # goes online.
     _run_kubeadm_phase(lab, first, lab.pki / "shared", "certs", "all")
     for host in (first, *others):
         folder = _etc_kubernetes(lab, host) / "pki"
-        for name in _SHARED:
+        for name in _SHARED_KEY_PAIRS:
             _copy_pair(lab.pki / "shared" / name, folder / name)
         _run_kubeadm_phase(lab, host, folder, "certs", "all")
         for name in ("controller-manager", "scheduler"):

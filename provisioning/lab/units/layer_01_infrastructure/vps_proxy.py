@@ -1,4 +1,8 @@
-"""The nginx proxy on the VPS, which passes TLS for the cluster's hostnames through by SNI and serves the rest."""
+"""The nginx proxy on the VPS, which passes TLS for the cluster's hostnames through by SNI and serves the rest.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check. A
+vantage is the lab host from which a request or command runs.
+"""
 
 from __future__ import annotations
 
@@ -14,11 +18,11 @@ if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
 
 HOST = "vps"
-_UNKNOWN = "unknown.invalid"
+_UNKNOWN_HOSTNAME = "unknown.invalid"
 
 
 def start(lab: Lab) -> None:
-    """Declare the proxy, with a certificate for the VPS' own sites."""
+    """Start the proxy, with a certificate for the VPS' own sites."""
     certificates.create_ca(lab.pki / "own-sites-ca", "the lab's authority for the VPS' own sites")
     sites = lab.front.own_sites or (HOST,)
     if not (lab.pki / "own-sites.crt").exists():
@@ -42,7 +46,7 @@ def start(lab: Lab) -> None:
 def default_certificate_subject(lab: Lab) -> str:
     """Return the subject of the certificate that the VPS presents for an unknown hostname, or "" on failure."""
     address = str(lab.inventory.lab.vps_public)
-    handshake = tls.handshake(lab.vantage("internet"), address, 443, _UNKNOWN, timeout=2)
+    handshake = tls.handshake(lab.vantage("internet"), address, 443, _UNKNOWN_HOSTNAME, timeout=2)
     return handshake.subject if isinstance(handshake, Handshake) else ""
 
 

@@ -2,6 +2,10 @@
 
 Correct records are not written again, so that another build does not raise the serial. Records of other owners are
 ignored. The zone is Native: PowerDNS sends no NOTIFY, and the VPS retrieves the zone by AXFR.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check. A
+vantage is the lab host from which a request or command runs. Publishing a step's outputs creates a ConfigMap of
+variables that dependent Flux Kustomizations wait for.
 """
 
 from __future__ import annotations
@@ -31,7 +35,7 @@ UPDATER = "cert-manager"
 OUTPUTS = {"tsig_key_name": UPDATER}
 SETTINGS = {"kind": "Native", "soa_edit_api": "INCREASE"}
 METADATA = {"SOA-EDIT-DNSUPDATE": "INCREASE", "TSIG-ALLOW-DNSUPDATE": UPDATER}
-_SERIAL = 2
+_SERIAL_INDEX = 2
 """The index of the serial in a SOA record."""
 
 
@@ -50,7 +54,7 @@ def desired_records(inventory: Strict) -> dict[tuple[str, str], tuple[str, ...]]
     return {
         (zone, "SOA"): (f"{names[0]} hostmaster.{zone} {serial} {' '.join(map(str, times))}",),
         (zone, "NS"): tuple(sorted(names)),
-        # The name servers are the VPS, under all names of the delegation.
+        # Every name server hostname in the zone points to the VPS.
         **{(name, "A"): (str(inventory.lab.vps_public),) for name in names if name.endswith(f".{zone}")},
     }
 
@@ -80,7 +84,9 @@ def record_changes(
 def _without_serial(kind: str, contents: Iterable[str]) -> list[list[str]]:
     fields = [content.split() for content in contents]
     return [
-        [*record_fields[:_SERIAL], *record_fields[_SERIAL + 1 :]] if kind == "SOA" else record_fields
+        [*record_fields[:_SERIAL_INDEX], *record_fields[_SERIAL_INDEX + 1 :]]
+        if kind == "SOA"
+        else record_fields
         for record_fields in fields
     ]
 
@@ -89,7 +95,7 @@ def _with_serial(kind: str, contents: Iterable[str], serial: int | None) -> Iter
     for content in contents:
         fields = content.split()
         if kind == "SOA" and serial is not None:
-            fields[_SERIAL] = str(serial)
+            fields[_SERIAL_INDEX] = str(serial)
         yield " ".join(fields)
 
 
@@ -130,7 +136,7 @@ def _allow_dynamic_updates(lab: Lab, server: PowerDns, path: str) -> None:
 
 
 def reconcile_and_check(lab: Lab) -> tuple[str, ...]:
-    """Correct the zone, and return the wrong answers at the DNS VIP, as the workstation sees them.
+    """Update the zone, query its SOA at the DNS VIP from the workstation, and return any problems.
 
     The node that holds the VIP, or the one that calls the API, may not have a route to the new pod yet, so this unit
     retries until the DNS VIP answers for the zone.

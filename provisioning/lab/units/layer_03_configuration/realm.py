@@ -1,6 +1,8 @@
 """The Keycloak realm for the platform's users: the login flow, the groups and the token claims.
 
 Every bootstrap applies the whole configuration through Keycloak's admin API.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster.
 """
 
 from __future__ import annotations
@@ -45,7 +47,7 @@ OTHER_CLIENT = "another-client"
 
 
 def foreign_audience(scope: str) -> Mapping[str, Any]:
-    """Return the scope that signs an ID token for another client. Only scenarios request it."""
+    """Return a scope that puts the wrong audience into the ID token, so tests can check that it is rejected."""
     return {
         "name": scope,
         "protocol": "openid-connect",

@@ -1,4 +1,8 @@
-"""Register an OIDC client for each application (relying party), with its client secret from Vault."""
+"""Register an OIDC client for each application (relying party), with its client secret from Vault.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster. Publishing a step's outputs creates a
+ConfigMap of variables that dependent Flux Kustomizations wait for.
+"""
 
 from __future__ import annotations
 
@@ -21,10 +25,12 @@ CLIENTS = "identity-clients"
 def start(lab: Lab) -> str:
     """Create the clients; correct one whose secret, redirect URI or scopes differ."""
     keycloak = identity_provider.administration(lab)
-    foreign = identity_provider.settings(lab).foreign_audience
+    foreign_audience_scope = identity_provider.settings(lab).foreign_audience
     for name, party in lab.inventory.relying_parties.items():
         secret = credentials.require_secret(lab, CLIENTS, name, identity_provider.namespace(lab))
-        keycloak.put_client(client(party, secret, (foreign,) if foreign else ()))
+        keycloak.put_client(
+            client(party, secret, (foreign_audience_scope,) if foreign_audience_scope else ())
+        )
     outputs.publish(lab, "relying_parties", values(lab))
     return f"clients {', '.join(lab.inventory.relying_parties)}"
 
@@ -50,7 +56,7 @@ def client(party: RelyingParty, secret: Secret, scopes: tuple[str, ...] = ()) ->
     """Return the Keycloak representation of a confidential client with one redirect URI and the code flow only.
 
     As on the real platform, users are not asked for consent, because all clients are first-party.
-    scopes: additional optional scopes.
+    `scopes` lists optional scopes to allow in addition to the application's own.
     """
     redirect = urlsplit(party.redirect_uri)
     return {

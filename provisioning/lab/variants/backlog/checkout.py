@@ -1,4 +1,8 @@
-"""Use the lab's platform checkout as the inventory's `[repository]`, where scenarios run the lab's programs."""
+"""Use the lab's platform checkout as the inventory's `[repository]`, where scenarios run the lab's programs.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster. The lab calls the `completed` hook to add
+this variant's settings to the inventory, the description of the cluster under test.
+"""
 
 from __future__ import annotations
 
@@ -20,9 +24,9 @@ _PROGRAMS = "programs"
 
 
 def completed(inventory: Strict, workspace: Path) -> Strict:
-    """Return the inventory with the checkout, whose environment has the lab's programs and clusterspec."""
-    search = f"{workspace / _PROGRAMS}:{Path(sys.executable).parent}"
-    environment = ("sh", "-c", 'PATH="$0:$PATH" exec ./enter "$@"', search)
+    """Return the inventory with `[repository]` set to the checkout, with the lab's programs and clusterspec on PATH."""
+    search_path = f"{workspace / _PROGRAMS}:{Path(sys.executable).parent}"
+    environment = ("sh", "-c", 'PATH="$0:$PATH" exec ./enter "$@"', search_path)
     return replace(inventory, repository=Repository(workspace / FOLDER, environment=environment))
 
 
@@ -34,7 +38,7 @@ def with_repository_commands(inventory: Strict, **commands: Any) -> Strict:
 
 
 def start(lab: Lab) -> None:
-    """Link the lab's programs to a place that the inventory can name before they are built."""
+    """Symlink the lab's programs to a fixed path, so that the inventory can refer to them before they are built."""
     link = lab.workspace / _PROGRAMS
     if link.resolve() != lab.artifacts.bin.resolve():
         link.unlink(missing_ok=True)

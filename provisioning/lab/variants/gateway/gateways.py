@@ -1,4 +1,8 @@
-"""The request path: the router's port forwarding, the Gateway API and Traefik CRDs, and the Gateway addresses."""
+"""The request path: the router's port forwarding, the Gateway API and Traefik CRDs, and the Gateway addresses.
+
+Each entry in `UNITS` is one step in bootstrapping the lab, the local test cluster. A step's gate is its readiness
+check. A vantage is the lab host from which a request or command runs.
+"""
 
 from __future__ import annotations
 
@@ -23,7 +27,7 @@ _TRAEFIK_KINDS = (
     *("IngressRoute", "IngressRouteTCP", "IngressRouteUDP", "Middleware", "MiddlewareTCP"),
     *("ServersTransport", "ServersTransportTCP", "TLSOption", "TLSStore", "TraefikService"),
 )
-_SERVED = ("gateway.networking.k8s.io/v1/httproutes", "traefik.io/v1alpha1/traefikservices")
+_REQUIRED_API_RESOURCES = ("gateway.networking.k8s.io/v1/httproutes", "traefik.io/v1alpha1/traefikservices")
 
 
 def forward_ports(lab: Lab) -> None:
@@ -64,7 +68,7 @@ def _schemaless_crd(kind: str) -> str:
 
 def are_crds_served(lab: Lab) -> bool:
     """Return True once the API serves the CRDs. Raises CannotObserve until then."""
-    return all(lab.api().get(kind, f"/apis/{kind}") for kind in _SERVED)
+    return all(lab.api().get(kind, f"/apis/{kind}") for kind in _REQUIRED_API_RESOURCES)
 
 
 def assign_addresses(lab: Lab) -> None:
@@ -90,6 +94,7 @@ def unexpected_responses(lab: Lab, statuses: Mapping[str, int]) -> tuple[str, ..
     )
 
 
+# Additional readiness checks, by the name of the Flux Kustomization.
 MORE: Mapping[str, Callable[[Lab], tuple[str, ...]]] = {
     "home": lambda lab: unexpected_responses(lab, {"www": 200, "status": 200, "nas": 200}),
     "members": lambda lab: unexpected_responses(lab, {"notes": 302, "photos": 302}),

@@ -1,4 +1,8 @@
-"""The zone at a DNS provider, which the cluster changes only for ACME DNS-01 challenges."""
+"""The zone at a DNS provider, which the cluster changes only for ACME DNS-01 challenges.
+
+Each entry in `UNITS` is one step in bootstrapping the lab, the local test cluster. A step's gate is its readiness
+check. A vantage is the lab host from which a request or command runs.
+"""
 
 from __future__ import annotations
 
@@ -53,7 +57,7 @@ def records(lab: Lab) -> Iterator[tuple[str, str, str]]:
 
 
 def start(lab: Lab) -> None:
-    """Write the zone and the key for updates, which cert-manager gets too, and declare the server."""
+    """Create the zone and its TSIG key, share the key with cert-manager, and start the provider's DNS server."""
     key = credentials.ensure_secret(lab, KEY_SECRET, "key", KEY_NAMESPACE, make=credentials.symmetric_key)
     _make_database(lab, key)
     files = {"/etc/powerdns/pdns.conf": lab.render("hoster.conf", address=layout.HOSTER_ADDRESS)}

@@ -1,4 +1,7 @@
-"""Install the CRDs and ClusterRole of prometheus-operator, and supply the lab's alert rules for a PrometheusRule."""
+"""Install the CRDs and ClusterRole of prometheus-operator, and supply the lab's alert rules for a PrometheusRule.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check.
+"""
 
 from __future__ import annotations
 
@@ -37,7 +40,7 @@ def are_crds_served(lab: Lab) -> bool:
 
 
 def variables(_lab: Lab) -> dict[str, str]:
-    """Return the groups of the default lab's rule files."""
+    """Return the default lab's alert rule groups as the Flux substitution variable `alert_rules`."""
     files = yaml.safe_load((paths.PLATFORM / "k8s/monitoring-stack/rules.yaml").read_text())["data"]
     return {
         "alert_rules": json.dumps(
@@ -58,6 +61,7 @@ UNIT: Unit[Lab] = Unit(
         timeouts="apiserver",
     ),
 )
+# Additional readiness checks, by the name of the Flux Kustomization.
 MORE: Mapping[str, Callable[[Lab], tuple[str, ...]]] = {
     "monitoring-stack": lambda lab: rollout.readiness_problems(
         lab, "monitoring", "statefulset/prometheus-platform"

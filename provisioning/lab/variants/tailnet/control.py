@@ -1,4 +1,8 @@
-"""Headscale on the VPS, with its relay, one user, and a key for its API."""
+"""Run Headscale, the Tailscale control server, on the VPS with a relay, one user and an API key.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check. A
+vantage is the lab host from which a request or command runs.
+"""
 
 from __future__ import annotations
 
@@ -40,7 +44,7 @@ def settings(lab: Lab) -> Tailnet:
 
 
 def machine(lab: Lab, host: str) -> NamespaceVantage:
-    """Return the vantage point whose programs run on a machine."""
+    """Return an object that runs commands and sends requests from inside a lab machine."""
     resolvers = (str(lab.inventory.lab.resolver),)
     return NamespaceVantage(host, network.namespace(lab.name, host), resolvers, whole=True)
 
@@ -66,7 +70,7 @@ def headscale(lab: Lab, *arguments: str) -> str:
 
 
 def start(lab: Lab) -> None:
-    """Declare the server; create the user and the API key unless they exist."""
+    """Start the server; create the user and the API key unless they exist."""
     url, (key, ca) = urlsplit(settings(lab).control), files(lab.state).values()
     server_certificate, name = ca.with_name("control.crt"), url.hostname or ""
     certificates.create_ca(ca, "the lab's authority for the tailnet")

@@ -1,4 +1,7 @@
-"""Pull the Flux manifests into the checkout. The pre-commit hook needs them to render the root Kustomization."""
+"""Pull the Flux manifests into the checkout. The pre-commit hook needs them to render the root Kustomization.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster.
+"""
 
 from __future__ import annotations
 
@@ -12,7 +15,7 @@ if TYPE_CHECKING:
 
 
 def start(lab: Lab) -> None:
-    """Fast-forward the checkout to the commit that layer 02 pushed."""
+    """Fast-forward the checkout to the commit that the Flux installation pushed."""
     lab.run(["git", "-C", lab.workspace / checkout.FOLDER, "pull", "--ff-only"])
 
 

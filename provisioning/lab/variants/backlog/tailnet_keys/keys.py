@@ -1,4 +1,8 @@
-"""Apply the Terraform root module that creates tailnet pre-auth keys, against Headscale on the VPS."""
+"""Apply the Terraform root module that creates tailnet pre-auth keys, against Headscale on the VPS.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster. The lab calls the `completed` hook to add
+this variant's settings to the inventory, the description of the cluster under test.
+"""
 
 from __future__ import annotations
 
@@ -18,15 +22,20 @@ if TYPE_CHECKING:
 
 ROOT = "terraform/tailnet-keys"
 USER = "machines"
-_CLIENT = "headscale-of-vps"
-"""In the workspace: a script that does what `ssh root@vps headscale` would."""
-_LIST = '"$0" preauthkeys list --user "$(cat "$0.user")"'
+_CLIENT_SCRIPT = "headscale-of-vps"
+"""The name of a script in the lab's workspace that is equivalent to `ssh root@vps headscale`."""
+_LIST_KEYS_COMMAND = '"$0" preauthkeys list --user "$(cat "$0.user")"'
 
 
 def completed(inventory: Strict, workspace: Path) -> Strict:
-    """Return the inventory with the commands that plan, and that list the keys."""
+    """Return the inventory with the commands that run `tofu plan` for the module and list the pre-auth keys."""
     # Skip the table's header line.
-    listing = ("sh", "-c", f'keys=$({_LIST}) && echo "$keys" | tail -n +2', str(workspace / _CLIENT))
+    listing = (
+        "sh",
+        "-c",
+        f'keys=$({_LIST_KEYS_COMMAND}) && echo "$keys" | tail -n +2',
+        str(workspace / _CLIENT_SCRIPT),
+    )
     return checkout.with_repository_commands(
         inventory, plan=("tofu", f"-chdir={ROOT}", "plan"), list_keys=listing
     )
@@ -45,7 +54,7 @@ def start(lab: Lab) -> None:
 
 
 def _write_client_script(lab: Lab) -> Path:
-    file = lab.workspace / _CLIENT
+    file = lab.workspace / _CLIENT_SCRIPT
     socket = lab.root("vps") / "run/headscale/headscale.sock"
     settings = file.with_suffix(".json")
     settings.write_text(json.dumps({"unix_socket": str(socket), "disable_check_updates": True}))
@@ -64,5 +73,5 @@ def _ensure_user(lab: Lab, client: Path) -> int:
     )
 
 
-# Headscale was started in layer 01, by the `sni` item or the `tailnet` variant.
+# Headscale was started in an earlier bootstrap stage, by `backlog/sni` or the `tailnet` variant.
 UNIT: Unit[Lab] = Unit(name="tailnet_keys", layer=Layer.SERVICES, needs=("pki",), start=start)

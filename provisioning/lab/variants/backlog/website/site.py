@@ -1,4 +1,7 @@
-"""Set up the website's dependencies outside the cluster."""
+"""Set up the website's dependencies outside the cluster.
+
+`UNIT` defines this step in bootstrapping the lab, the local test cluster.
+"""
 
 from __future__ import annotations
 
@@ -32,7 +35,7 @@ def start(lab: Lab) -> None:
 
 
 def variables(_lab: Lab) -> dict[str, str]:
-    """Return the URL of the repository."""
+    """Return the Flux substitution variable with the URL of the website's Git repository."""
     return {"website_repository": git_server.url()}
 
 
