@@ -1,4 +1,7 @@
-"""A secret value that is never printed by accident, and a filter for text that may contain one."""
+"""A secret value that is never printed by accident, and a filter for text that may contain one.
+
+Each new secret is announced to the listeners in the `sent` module, so that reports can redact its value.
+"""
 
 from __future__ import annotations
 
@@ -60,7 +63,10 @@ class Secret:
 
 @contextlib.contextmanager
 def notify_of_secrets(listener: sent.Listener) -> Generator[None]:
-    """Call a function with every secret of this process, existing and future, and with every credential it sends."""
+    """Call `listener(name, value)` for every existing secret, and for each new one while the block runs.
+
+    The listener also receives every credential that this process sends.
+    """
     for secret in [candidate for reference in list(_instances) if (candidate := reference()) is not None]:
         listener(secret.name, secret.reveal())
     sent.LISTENERS.append(listener)

@@ -1,4 +1,7 @@
-"""The tailnet of an inventory, for scenarios, faults and the lab's gates."""
+"""Sets up queries to the tailnet (the Tailscale network) that connects the public VPS to the cluster.
+
+Used by scenarios, fault injection and the readiness checks of the local test cluster.
+"""
 
 from __future__ import annotations
 
@@ -18,7 +21,17 @@ from clusterspec.provisioning.secret import Secret
 
 
 def survey(inventory: Inventory, vps: Vantage, credential: Callable[[str], Path]) -> Survey:
-    """Return the tailnet as the VPS sees it. credential: returns a credential's path. Raises LeftOut."""
+    """Return the expected tailnet layout, with clients that query Headscale and Tailscale from the VPS.
+
+    Args:
+        inventory: The description of the cluster.
+        vps: Runs commands and opens connections on the VPS.
+        credential: Returns the file path of a credential, given its name in the inventory.
+
+    Raises:
+        LeftOut: The inventory omits a section or value that is needed.
+
+    """
     planned = Planned.of(inventory)
     tailnet = planned.tailnet
     plan = Plan(
@@ -41,6 +54,11 @@ def survey(inventory: Inventory, vps: Vantage, credential: Callable[[str], Path]
 
 
 def vips(inventory: Inventory) -> tuple[Place, ...]:
-    """Return the three VIPs with their ports. Raises LeftOut."""
+    """Return the (address, port) pairs of the Kubernetes API, ingress and DNS VIPs.
+
+    Raises:
+        LeftOut: The inventory omits the VIPs.
+
+    """
     planned = Planned.of(inventory).vips
     return ((str(planned.api), API_PORT), (str(planned.ingress), 443), (str(planned.dns), 53))

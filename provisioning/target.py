@@ -56,13 +56,22 @@ class Processes(Protocol):
 
 @dataclass(frozen=True, slots=True)
 class Target:
-    """One running cluster.
+    """A running cluster that scenarios are run against.
 
-    provider: "lab" only for the lab of this checkout; an attached lab is "existing".
-    kubeconfig: for an existing cluster, an in-memory copy that always points to it (`Kubeconfig.path`).
-    identity: the UID of the namespace kube-system when the target was attached.
-    vantages: the vantage points, by their names in the inventory's ``[vantages]``.
-    capabilities: what the suite may do here; ``power`` and ``processes`` are set if the capability of that name is.
+    Attributes:
+        name: The name of the target.
+        provider: "lab" only for the local test cluster that this checkout manages. Any other cluster, including a
+            lab that is accessed like a user's cluster, is "existing".
+        inventory: The description of the cluster.
+        kubeconfig: The path of the kubeconfig. For an existing cluster, this is an in-memory copy that always
+            points to that cluster (`Kubeconfig.path`).
+        identity: The UID that the kube-system namespace had when clusterspec connected to the cluster.
+        vantages: The network locations from which requests can be sent, such as the workstation, keyed by their
+            names in the inventory's ``[vantages]``.
+        capabilities: The names of the operations that the test suite may perform on this cluster.
+        power: Switches hosts off and on. Set only with the "power" capability.
+        processes: Stops and pauses host services. Set only with the "processes" capability.
+
     """
 
     name: str

@@ -1,4 +1,8 @@
-"""Create vantage points from the inventory's `[vantages]`, and from pods."""
+"""Create vantage points from the inventory's `[vantages]`, and from pods.
+
+A vantage point is a network location from which scenarios send requests and run commands: the operator's
+workstation, the VPS (the public server in front of the cluster), the internet, a pod or a node.
+"""
 
 from __future__ import annotations
 
@@ -113,7 +117,10 @@ def _from_workstation(target: Target) -> tuple[str, ...]:
 
 
 def probe_pods(api: Api, probe: Probe) -> dict[str, str]:
-    """Return the names of the probe DaemonSet's ready pods, by node. Raises CannotObserve as `kubernetes.pods`."""
+    """Return the ready pods of the probe DaemonSet, as pod names by node.
+
+    Scenarios use these pods to run commands on nodes. Raises CannotObserve if the pods cannot be listed.
+    """
     pods = kubernetes.pods(api, probe.namespace)
     return {pod.node: pod.name for pod in pods if pod.name.startswith(f"{probe.daemonset}-") and pod.ready}
 

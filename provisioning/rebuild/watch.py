@@ -1,6 +1,7 @@
-"""Supervises a long user command, which is interrupted at most once, is never killed, and outlives this process.
+"""Runs and supervises a long command of the user's rebuild procedure, such as `terraform apply`.
 
-Killing Terraform during an apply leaves objects that are missing from its state.
+The command is interrupted at most once, is never killed, and keeps running if this process dies. Killing Terraform
+during an apply leaves objects that are missing from its state.
 """
 
 from __future__ import annotations
@@ -25,7 +26,14 @@ PRIVATE = 0o600
 
 @dataclass(frozen=True, slots=True)
 class Limits:
-    """Time limits in seconds. grace: the time for an interrupted command to save its state; at least 15 minutes."""
+    """The time limits of a command, in seconds.
+
+    Attributes:
+        deadline: The total run time after which the command is interrupted.
+        silence: The time without output or other activity after which the command is interrupted.
+        grace: The time that an interrupted command gets to save its state and exit; at least 15 minutes.
+
+    """
 
     deadline: float
     silence: float
@@ -34,7 +42,10 @@ class Limits:
 
 @dataclass(frozen=True, slots=True)
 class CommandExit:
-    """The end of a command. stopped: why it was interrupted; "" if it ended by itself."""
+    """The exit code and run time of a command.
+
+    `stopped` is the reason why the command was interrupted, or "" if it exited on its own.
+    """
 
     code: int
     seconds: float
@@ -63,15 +74,23 @@ def run(
     tick: Callable[[], int] = lambda: 0,
     files: Sequence[int] = (),
 ) -> CommandExit:
-    """Run a command with its output in a private file.
+    """Run a command and wait for it to exit.
 
-    started: receives the number of its process group. tick: called about 20 times a second; a changed result is a sign
-    of life, as new output is. files: descriptors that the command inherits. Ctrl-C and SIGTERM interrupt the command
-    once, and further signals have no effect until it has ended.
+    Ctrl-C and SIGTERM interrupt the command once. Further signals have no effect until it has exited.
+
+    Args:
+        argv: The program and its arguments.
+        folder: The working directory.
+        environment: All environment variables of the command.
+        log: The file that receives stdout and stderr. Only its owner can read it.
+        limits: The time limits.
+        started: Called with the command's process group ID once it has started.
+        tick: Called about 20 times a second. A changed return value counts as activity, as new output does.
+        files: The file descriptors that the command inherits.
 
     Raises:
-        UserError: it cannot start.
-        StillRunning: it did not end after its interrupt.
+        UserError: The command cannot start.
+        StillRunning: The command did not exit within the grace period after it was interrupted.
 
     """
     with _capture_interrupts() as interrupted, open_private(log) as output:
@@ -126,7 +145,10 @@ def _find_stop_reason(interrupted: list[int], elapsed: float, silent: float, lim
 
 @contextlib.contextmanager
 def _capture_interrupts() -> Generator[list[int]]:
-    """Collect SIGINT and SIGTERM instead of raising. A command then also starts with their default actions."""
+    """Collect SIGINT and SIGTERM in a list instead of acting on them.
+
+    A child process that is started inside the block has the default actions for both signals.
+    """
     received: list[int] = []
 
     def record_signal(number: int, _frame: FrameType | None) -> None:

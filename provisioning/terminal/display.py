@@ -1,4 +1,8 @@
-"""The progress of a command: a live display on a terminal, a line a minute in a log, and everything in a file."""
+"""Shows the progress of a long command.
+
+A terminal gets a display that is redrawn in place. Any other stream, such as a CI log, gets one status line a
+minute. All lines can also be written to a details file.
+"""
 
 from __future__ import annotations
 
@@ -19,10 +23,10 @@ if TYPE_CHECKING:
     from clusterspec.provisioning.terminal.live import Screen
 
 EVERY = 60.0
-"""Seconds between two lines about the state in a log."""
+"""Seconds between two status lines in a log."""
 _TICK = 0.5
 _FORECAST = 2.0
-"""Seconds between two forecasts: each simulates the rest of the run."""
+"""Seconds between two estimates of the remaining time. Each estimate simulates the rest of the run."""
 _FORECAST_IN_A_LOG = 15.0
 _STALE_SECONDS = 7.0
 """Seconds without a report after which a wait counts as finished. Waits report at least every five seconds."""
@@ -31,9 +35,14 @@ _MAX_LINE_LENGTH = 200
 
 @dataclass(slots=True)
 class _Work:
+    """A task in progress.
+
+    `since` is the clock time of its start. `detail` is the condition that it is waiting for, and `reported` is the
+    clock time at which that condition was last reported.
+    """
     since: float
     begun: bool
-    """Whether the task's end will be reported; otherwise the task is only known from its wait reports."""
+    """True if `Display.begins` announced the task, so `Display.ends` will follow. False if only `waits` did."""
     detail: str = ""
     reported: float = 0.0
 
@@ -56,11 +65,7 @@ def escape_control_characters(text: str) -> str:
 
 
 class Display:
-    """Shows progress while its ``with`` block runs; safe for several threads, and silent if its reader is gone.
-
-    stream: None prints nothing. live: redraw, if the stream is a terminal. details: the file that gets every line.
-    redact: applied to each text before it is truncated, shown or stored. poll: called before each redraw, in a thread.
-    """
+    """Shows progress while its ``with`` block runs. Thread-safe, and ignores write errors such as a closed pipe."""
 
     def __init__(
         self,
@@ -74,13 +79,26 @@ class Display:
         poll: Callable[[], None] = lambda: None,
         clock: Callable[[], float] = time.monotonic,
     ) -> None:
+        """Set up the display.
+
+        Args:
+            stream: The output stream, or None to print nothing.
+            outlook: The command's stages and the estimate of its remaining time.
+            live: Whether to redraw in place if the stream is a terminal.
+            colours: Whether to use colours.
+            details: The file to which every line is appended.
+            redact: Removes secrets from each text before it is truncated, shown or stored.
+            poll: Called in the background thread before each redraw.
+            clock: Returns the current time in seconds.
+
+        """
         self.outlook, self.details = outlook, details
         self.lock = threading.RLock()
         """Held by whatever changes the outlook or one of its stages."""
         self._stream, self._redact, self._poll, self._clock = stream, redact, poll, clock
-        self._begun = self._printed_at = clock()
-        self._left, self._left_at, self._done = 0.0, -math.inf, 0.0
-        self._work: dict[str, _Work] = {}
+        self._started_at = self._printed_at = clock()
+        self._seconds_left, self._estimated_at, self._fraction_done = 0.0, -math.inf, 0.0
+        self._tasks: dict[str, _Work] = {}
         self._screen: Screen | None = None
         self._ended = threading.Event()
         self._thread = threading.Thread(target=self._run, name="display", daemon=True)
@@ -114,7 +132,7 @@ class Display:
                 screen.close()
 
     def say(self, line: str, style: str = "") -> None:
-        """Print a permanent line. style: a rich style name."""
+        """Print a line that stays on the screen. `style` is a style name of the `rich` library."""
         line = escape_control_characters(self._redact(line))
         with self.lock:
             self._store(line)
@@ -126,7 +144,7 @@ class Display:
                     self._stream.flush()
 
     def note(self, line: str) -> None:
-        """Add a line to the details only."""
+        """Write a line to the details file without printing it."""
         with self.lock:
             self._store(escape_control_characters(self._redact(line)))
 
@@ -134,49 +152,49 @@ class Display:
         """Start a stage and announce it."""
         with self.lock:
             self.outlook.begin(stage)
-            self._left_at, self._printed_at = -math.inf, self._clock()
+            self._estimated_at, self._printed_at = -math.inf, self._clock()
             self.say(str(self.status()), "bold")
 
     def begins(self, what: str) -> None:
         """Show a task as in progress until ``ends`` is called."""
         with self.lock:
-            self._work[what] = _Work(self._clock(), begun=True)
+            self._tasks[what] = _Work(self._clock(), begun=True)
 
     def waits(self, what: str, detail: str, elapsed: float = 0.0) -> None:
         """Show the condition that a task has been waiting on for ``elapsed`` seconds."""
         detail = self._in_one_line(detail)
         with self.lock:
-            work = self._work.setdefault(what, _Work(self._clock() - elapsed, begun=False))
+            work = self._tasks.setdefault(what, _Work(self._clock() - elapsed, begun=False))
             work.detail, work.reported = detail, self._clock()
 
     def ends(self, what: str) -> None:
         """Remove a task from the display."""
         with self.lock:
-            self._work.pop(what, None)
+            self._tasks.pop(what, None)
 
     def status(self) -> Status:
         """Return the current progress."""
         with self.lock:
             now, outlook = self._clock(), self.outlook
-            elapsed = now - self._begun
-            if elapsed - self._left_at >= (_FORECAST if self.is_live else _FORECAST_IN_A_LOG):
-                self._left, self._left_at = outlook.left(), elapsed
-                self._done = max(self._done, elapsed / (elapsed + self._left + 1))
-            for what, work in tuple(self._work.items()):
+            elapsed = now - self._started_at
+            if elapsed - self._estimated_at >= (_FORECAST if self.is_live else _FORECAST_IN_A_LOG):
+                self._seconds_left, self._estimated_at = outlook.left(), elapsed
+                self._fraction_done = max(self._fraction_done, elapsed / (elapsed + self._seconds_left + 1))
+            for what, work in tuple(self._tasks.items()):
                 if now - work.reported > _STALE_SECONDS:
                     work.detail = ""
                     if not work.begun:
-                        del self._work[what]
+                        del self._tasks[what]
             rows = (
                 Row(self._in_one_line(what), now - task.since, task.detail)
-                for what, task in self._work.items()
+                for what, task in self._tasks.items()
             )
             return Status(
                 outlook.stage.name if outlook.stage else "starting",
                 outlook.stage.count if outlook.stage else "",
                 elapsed,
-                "" if outlook.guessed else format_time_left(self._left),
-                None if outlook.guessed else self._done,
+                "" if outlook.guessed else format_time_left(self._seconds_left),
+                None if outlook.guessed else self._fraction_done,
                 tuple(sorted(rows, key=lambda row: -row.seconds)),
             )
 
@@ -192,7 +210,7 @@ class Display:
                     self._screen.draw(status)
             if self._clock() - self._printed_at >= EVERY:
                 self._printed_at = self._clock()
-                self._left_at = -math.inf
+                self._estimated_at = -math.inf
                 (self.note if self.is_live else self.say)(_summarize_status(self.status()))
 
     def _run(self) -> None:
@@ -205,7 +223,7 @@ class Display:
     def _store(self, line: str) -> None:
         if self.details is not None:
             with contextlib.suppress(OSError), self.details.open("a", encoding="utf-8") as file:
-                file.write(f"{minutes(self._clock() - self._begun):>6} {line}\n")
+                file.write(f"{minutes(self._clock() - self._started_at):>6} {line}\n")
 
 
 def _summarize_status(status: Status) -> str:

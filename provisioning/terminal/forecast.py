@@ -40,7 +40,13 @@ class Stage(Protocol):
         ...
 
     def rest(self, elapsed: float, stretch: float) -> float:
-        """Seconds still ahead, ``elapsed`` real seconds after its start, if work takes ``stretch`` times as long."""
+        """Return the remaining work, in seconds at a slowness of 1.
+
+        Args:
+            elapsed: The wall-clock seconds since the stage started.
+            stretch: The factor by which the stage currently takes longer than expected.
+
+        """
         ...
 
 
@@ -65,7 +71,11 @@ class Span:
 
 @dataclass(slots=True, eq=False)
 class Units:
-    """A stage that builds units. ends: the time at which each unit became ready in an earlier build."""
+    """A stage whose progress is measured by the number of provisioning tasks (units) that are ready.
+
+    `ends` maps each unit to the seconds after which it was ready in an earlier build. `total` is the number of
+    units in this build. `Stage` describes the other public fields.
+    """
 
     name: str
     expected: float
@@ -96,7 +106,11 @@ class Units:
 
 
 class Outlook:
-    """The stages of a command, and the seconds left. Not safe for several threads; ``Display`` guards it."""
+    """Tracks the stages of a command and estimates the remaining time.
+
+    `stage` is the current stage, and `ahead` lists the stages that have not started. This class is not thread-safe;
+    ``Display`` guards it with a lock.
+    """
 
     def __init__(
         self, stages: Iterable[Stage] = (), slowness: float = 1.0, clock: Callable[[], float] = time.monotonic
@@ -105,21 +119,21 @@ class Outlook:
         self.stage: Stage | None = None
         self.slowness = slowness
         self.guessed = False
-        """Whether too few durations are known to name a time."""
+        """True if too few durations are known to show a remaining time."""
         self._clock = clock
-        self._before = slowness
-        self._begun = clock()
+        self._slowness_at_stage_start = slowness
+        self._stage_started_at = clock()
 
     @property
     def elapsed(self) -> float:
         """Seconds since the current stage began."""
-        return self._clock() - self._begun
+        return self._clock() - self._stage_started_at
 
     def begin(self, stage: Stage) -> None:
         """Start a stage, and drop any planned stages before it."""
         if stage in self.ahead:
             del self.ahead[: self.ahead.index(stage) + 1]
-        self.stage, self._begun, self._before = stage, self._clock(), self.slowness
+        self.stage, self._stage_started_at, self._slowness_at_stage_start = stage, self._clock(), self.slowness
 
     def left(self) -> float:
         """Seconds until the last stage has ended. Each call improves the estimate of the slowness."""
@@ -129,7 +143,7 @@ class Outlook:
             rest = stage.rest(elapsed, compute_slowdown(stage.idle, self.slowness))
             if stage.expected:
                 done = max(stage.expected - rest, 0.0)
-                computing = elapsed - done * stage.idle + _PRIOR_WEIGHT_SECONDS * self._before
+                computing = elapsed - done * stage.idle + _PRIOR_WEIGHT_SECONDS * self._slowness_at_stage_start
                 self.slowness = min(
                     max(computing / (done * (1 - stage.idle) + _PRIOR_WEIGHT_SECONDS), _FASTEST), _SLOWEST
                 )

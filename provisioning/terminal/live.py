@@ -1,4 +1,4 @@
-"""Draws the state of a command below its output. All text is drawn as it is, never as markup."""
+"""Draws a command's progress below its terminal output. Text is never interpreted as `rich` markup."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ _BAR = 8
 
 
 class Screen:
-    """The last lines of a terminal. For one thread at a time."""
+    """The status area at the bottom of a terminal, which is redrawn in place. Not thread-safe."""
 
     def __init__(self, stream: TextIO, *, colours: bool = True) -> None:
         self._console = Console(
@@ -44,7 +44,7 @@ class Screen:
         self._measure()
         if not self._live.is_started:
             self._live.start()
-            # A command that is killed or suspended could not show the cursor again.
+            # rich hides the cursor. Keep it visible, because a killed or suspended command could not restore it.
             self._console.show_cursor()
         width, height = self._console.size
         self._live.update(render_status(status, width, height), refresh=True)
@@ -58,7 +58,7 @@ class Screen:
         self._live.stop()
 
     def _measure(self) -> None:
-        """Follow the size of this terminal; rich would ask the standard streams, which pytest has captured."""
+        """Read the terminal size from our own stream. rich would use the standard streams, which pytest captures."""
         try:
             width, height = os.get_terminal_size(self._console.file.fileno())
         except (OSError, ValueError):

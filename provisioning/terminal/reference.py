@@ -1,6 +1,7 @@
-"""The durations of the lab on one measured machine, so that a first run has a forecast too.
+"""Durations measured on a reference machine, so that even a first run can estimate its remaining time.
 
-``python -m bench.durations`` renews the file from the newest run and the cache.
+They cover building and testing the lab, the local test cluster. ``python -m bench.durations`` regenerates
+``reference.json`` from the newest run and the artifact cache.
 """
 
 from __future__ import annotations
@@ -21,7 +22,13 @@ FILE = Path(__file__).with_name("reference.json")
 
 @dataclass(frozen=True, slots=True)
 class Machine:
-    """A machine's speed. probe: the CPU seconds for a fixed benchmark."""
+    """The speed of a machine.
+
+    Attributes:
+        processors: The number of CPUs.
+        probe: The CPU seconds that the fixed benchmark in `this_machine` takes.
+
+    """
 
     processors: int
     probe: float
@@ -33,10 +40,13 @@ class Machine:
 
 @dataclass(frozen=True, slots=True)
 class Artifact:
-    """The build of one artifact.
+    """The measured build of one artifact, such as a binary that the lab needs.
 
-    seconds: its share of the time; artifacts that are built side by side share each second.
-    packages: how many Go had compiled at evenly spaced moments, from the start to the end; empty for others.
+    Attributes:
+        seconds: The artifact's share of the build time. Time spent on parallel builds is divided among them.
+        packages: The number of compiled Go packages, sampled at even intervals from the start to the end of the
+            build. Empty if the artifact is not built with Go.
+
     """
 
     seconds: float
@@ -47,8 +57,15 @@ class Artifact:
 class Reference:
     """Durations in seconds, measured on ``machine``.
 
-    units: the time from the start of the build until each unit is ready.
-    commands: the duration of each make target, excluding artifact builds.
+    Attributes:
+        machine: The reference machine.
+        build: The time to build the lab.
+        removal: The time to remove the lab.
+        commands: The duration of each make target, excluding artifact builds.
+        artifacts: The build of each artifact.
+        units: The time from the start of the lab build until each provisioning task (unit) is ready.
+        scenarios: The duration of each scenario.
+
     """
 
     machine: Machine
@@ -84,5 +101,5 @@ def this_machine() -> Machine:
 
 
 def slowness() -> float:
-    """How much longer this machine is expected to compute than the measured one, before anything is observed."""
+    """Return the initial estimate of how many times slower this machine is than the reference machine."""
     return min(max(this_machine().slowness(load().machine), 0.25), 4.0)

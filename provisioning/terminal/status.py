@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 @dataclass(frozen=True, slots=True)
 class Row:
-    """Work in progress, its seconds so far, and what it waits for."""
+    """A running task: its name (`what`), its elapsed `seconds`, and the condition that it waits for (`detail`)."""
 
     what: str
     seconds: float
@@ -16,7 +16,17 @@ class Row:
 
 @dataclass(frozen=True, slots=True)
 class Status:
-    """The state at one moment. done: from 0 to 1, None if it is not known. rows: the oldest first."""
+    """The progress of a command at one moment.
+
+    Attributes:
+        stage: The name of the current stage.
+        count: The progress within the stage as text, or "".
+        elapsed: The seconds since the command started.
+        left: The remaining time as text, such as "about 3 min left", or "" if unknown.
+        done: The completed fraction from 0 to 1, or None if unknown.
+        rows: The running tasks, oldest first.
+
+    """
 
     stage: str
     count: str

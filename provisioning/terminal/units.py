@@ -1,4 +1,8 @@
-"""Shows the progress of a build's units."""
+"""Shows the progress of a lab build, with one line for each unit.
+
+The lab is the local test cluster that clusterspec builds. A unit is one provisioning task, such as installing one
+component. Units are grouped into layers.
+"""
 
 from __future__ import annotations
 
@@ -14,7 +18,10 @@ BUILDING = "building the lab"
 
 
 def stage(total: int, seconds: float | None = None) -> Units:
-    """Return the stage for a fresh lab build of ``total`` units. seconds: overrides the reference duration."""
+    """Return the progress stage for a fresh lab build of ``total`` units.
+
+    ``seconds`` is the expected build time. It defaults to the time measured on the reference machine.
+    """
     durations = reference.load()
     seconds = durations.build if seconds is None else seconds
     return Units(
@@ -38,19 +45,22 @@ def describe_wait(expected: str, observed: object, within: float) -> str:
 
 
 class Watch:
-    """The listener that shows a build. A unit runs again for each of its resources, but has one line."""
+    """Receives build events and shows them on the display.
+
+    A unit runs once for each of its resources, but only its first "ready" event is printed unless `verbose` is set.
+    """
 
     def __init__(self, display: Display, units: Units, *, verbose: bool = False) -> None:
         self._display, self._units = display, units
-        self._note = display.say if verbose else display.note
-        self._shown: set[str] = set()
+        self._log_detail = display.say if verbose else display.note
+        self._printed_units: set[str] = set()
 
     def waiting(self, wait: Wait) -> None:
-        """Show what a gate waits for."""
+        """Show the condition that a unit's readiness check is waiting for."""
         detail = describe_wait(wait.expected, wait.observed, wait.within)
         if not wait.is_for_artifacts:  # the display has a row for each artifact in progress
             self._display.waits(wait.unit, detail, wait.elapsed)
-        self._note(f"  … {wait.elapsed:4.0f} s, {wait.layer}/{wait.unit}: {detail}")
+        self._log_detail(f"  … {wait.elapsed:4.0f} s, {wait.layer}/{wait.unit}: {detail}")
 
     def finished(self, event: PhaseEvent) -> None:
         """Show the outcome of a unit."""
@@ -58,9 +68,9 @@ class Watch:
             self._display.ends(event.unit)
             if event.outcome is not Outcome.READY:
                 self._display.say(line(event), "red" if event.outcome is Outcome.FAILED else "dim")
-            elif event.unit in self._shown:
-                self._note(line(event))
+            elif event.unit in self._printed_units:
+                self._log_detail(line(event))
             else:
-                self._shown.add(event.unit)
+                self._printed_units.add(event.unit)
                 self._units.ready(event.unit)
                 self._display.say(line(event))
