@@ -44,12 +44,14 @@ def survey(inventory: Inventory, vps: Vantage, credential: Callable[[str], Path]
 
     # Read the key lazily, because queries to the VPS's Tailscale client do not need it.
     @cache
-    def key() -> Secret:
+    def read_api_key() -> Secret:
         return Secret(API_KEY, credential(API_KEY).read_text().strip())
 
-    ca = credential(AUTHORITY) if AUTHORITY in planned.credentials else None
+    ca_file = credential(AUTHORITY) if AUTHORITY in planned.credentials else None
     return Survey(
-        plan, Headscale(vps, tailnet.control, lambda: key().reveal(), ca), Client(vps, tailnet.client)
+        plan,
+        Headscale(vps, tailnet.control, lambda: read_api_key().reveal(), ca_file),
+        Client(vps, tailnet.client),
     )
 
 

@@ -27,7 +27,7 @@ DISPLAY_NAMES: Mapping[VantageName, str] = {
 
 _CONNECT_SECONDS = 10
 _INTERNET: VantageName = "internet"
-_HTTPS = 443
+_HTTPS_PORT = 443
 
 
 def open_all(inventory: Inventory) -> dict[str, Vantage]:
@@ -62,7 +62,7 @@ def _resolve_host(workstation: Vantage, host: str) -> str | None:
     """Return the address to which the workstation resolves a host; None if it does not. No packet is sent to it."""
     with suppress(OSError, CannotObserve):
         if isinstance(workstation, DatagramVantage):
-            with workstation.dial_udp(host, _HTTPS) as connected:
+            with workstation.dial_udp(host, _HTTPS_PORT) as connected:
                 return str(connected.getpeername()[0])
     return None
 
@@ -108,10 +108,10 @@ def in_pod(target: Target, namespace: str, pod: str, *, container: str | None = 
         *container_args,
         "--",
     )
-    return ExecVantage(f"the pod {namespace}/{pod}", (*_from_workstation(target), *kubectl))
+    return ExecVantage(f"the pod {namespace}/{pod}", (*_build_workstation_prefix(target), *kubectl))
 
 
-def _from_workstation(target: Target) -> tuple[str, ...]:
+def _build_workstation_prefix(target: Target) -> tuple[str, ...]:
     spec = target.inventory.vantages["workstation"]
     return ("nsenter", f"--net=/run/netns/{spec.namespace}", "--") if spec.kind == "namespace" else ()
 

@@ -19,7 +19,7 @@ from types import FrameType
 
 from clusterspec.inventory.problem import UserError
 
-_POLL = 0.05
+_POLL_SECONDS = 0.05
 _PROC = Path("/proc")
 PRIVATE = 0o600
 
@@ -109,26 +109,28 @@ def run(
             raise UserError(f"{argv[0]} cannot start: {error.strerror}", "correct [rebuild]") from error
         started(command.pid)
         started_at = last_activity_at = time.monotonic()
-        activity, stopped, stopped_at = (0, 0), "", 0.0
+        activity, stop_reason, stopped_at = (0, 0), "", 0.0
         while (code := _wait(command)) is None:
-            now, before = time.monotonic(), activity
+            now, previous_activity = time.monotonic(), activity
             activity = (os.fstat(output).st_size, tick())
-            last_activity_at = now if activity != before else last_activity_at
-            if stopped:
+            last_activity_at = now if activity != previous_activity else last_activity_at
+            if stop_reason:
                 if now - stopped_at > limits.grace:
-                    raise StillRunning(command, stopped, limits.grace)
+                    raise StillRunning(command, stop_reason, limits.grace)
                 continue
-            if stopped := _find_stop_reason(interrupted, now - started_at, now - last_activity_at, limits):
+            if stop_reason := _find_stop_reason(
+                interrupted, now - started_at, now - last_activity_at, limits
+            ):
                 stopped_at = now
                 with contextlib.suppress(ProcessLookupError):
                     os.killpg(command.pid, signal.SIGINT)
         tick()
-        return CommandExit(code, time.monotonic() - started_at, stopped)
+        return CommandExit(code, time.monotonic() - started_at, stop_reason)
 
 
 def _wait(command: subprocess.Popen[bytes]) -> int | None:
     try:
-        return command.wait(_POLL)
+        return command.wait(_POLL_SECONDS)
     except subprocess.TimeoutExpired:
         return None
 
@@ -157,11 +159,13 @@ def _capture_interrupts() -> Generator[list[int]]:
     if threading.current_thread() is not threading.main_thread():
         yield received
         return
-    before = {number: signal.signal(number, record_signal) for number in (signal.SIGINT, signal.SIGTERM)}
+    previous_handlers = {
+        number: signal.signal(number, record_signal) for number in (signal.SIGINT, signal.SIGTERM)
+    }
     try:
         yield received
     finally:
-        for number, handler in before.items():
+        for number, handler in previous_handlers.items():
             signal.signal(number, handler)
 
 

@@ -24,22 +24,23 @@ if TYPE_CHECKING:
 
 EVERY = 60.0
 """Seconds between two status lines in a log."""
-_TICK = 0.5
-_FORECAST = 2.0
+_REDRAW_SECONDS = 0.5
+_FORECAST_INTERVAL_SECONDS = 2.0
 """Seconds between two estimates of the remaining time. Each estimate simulates the rest of the run."""
-_FORECAST_IN_A_LOG = 15.0
+_LOG_FORECAST_INTERVAL_SECONDS = 15.0
 _STALE_SECONDS = 7.0
 """Seconds without a report after which a wait counts as finished. Waits report at least every five seconds."""
 _MAX_LINE_LENGTH = 200
 
 
 @dataclass(slots=True)
-class _Work:
+class _Task:
     """A task in progress.
 
     `since` is the clock time of its start. `detail` is the condition that it is waiting for, and `reported` is the
     clock time at which that condition was last reported.
     """
+
     since: float
     begun: bool
     """True if `Display.begins` announced the task, so `Display.ends` will follow. False if only `waits` did."""
@@ -98,7 +99,7 @@ class Display:
         self._stream, self._redact, self._poll, self._clock = stream, redact, poll, clock
         self._started_at = self._printed_at = clock()
         self._seconds_left, self._estimated_at, self._fraction_done = 0.0, -math.inf, 0.0
-        self._tasks: dict[str, _Work] = {}
+        self._tasks: dict[str, _Task] = {}
         self._screen: Screen | None = None
         self._ended = threading.Event()
         self._thread = threading.Thread(target=self._run, name="display", daemon=True)
@@ -158,13 +159,13 @@ class Display:
     def begins(self, what: str) -> None:
         """Show a task as in progress until ``ends`` is called."""
         with self.lock:
-            self._tasks[what] = _Work(self._clock(), begun=True)
+            self._tasks[what] = _Task(self._clock(), begun=True)
 
     def waits(self, what: str, detail: str, elapsed: float = 0.0) -> None:
         """Show the condition that a task has been waiting on for ``elapsed`` seconds."""
         detail = self._in_one_line(detail)
         with self.lock:
-            work = self._tasks.setdefault(what, _Work(self._clock() - elapsed, begun=False))
+            work = self._tasks.setdefault(what, _Task(self._clock() - elapsed, begun=False))
             work.detail, work.reported = detail, self._clock()
 
     def ends(self, what: str) -> None:
@@ -177,7 +178,9 @@ class Display:
         with self.lock:
             now, outlook = self._clock(), self.outlook
             elapsed = now - self._started_at
-            if elapsed - self._estimated_at >= (_FORECAST if self.is_live else _FORECAST_IN_A_LOG):
+            if elapsed - self._estimated_at >= (
+                _FORECAST_INTERVAL_SECONDS if self.is_live else _LOG_FORECAST_INTERVAL_SECONDS
+            ):
                 self._seconds_left, self._estimated_at = outlook.left(), elapsed
                 self._fraction_done = max(self._fraction_done, elapsed / (elapsed + self._seconds_left + 1))
             for what, work in tuple(self._tasks.items()):
@@ -214,7 +217,7 @@ class Display:
                 (self.note if self.is_live else self.say)(_summarize_status(self.status()))
 
     def _run(self) -> None:
-        while not self._ended.wait(_TICK):
+        while not self._ended.wait(_REDRAW_SECONDS):
             self.tick()
 
     def _in_one_line(self, text: str) -> str:

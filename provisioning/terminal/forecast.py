@@ -13,7 +13,7 @@ from typing import Protocol
 
 _PRIOR_WEIGHT_SECONDS = 20.0
 """The weight of the previous slowness estimate, in seconds of observed computation."""
-_FASTEST, _SLOWEST = 0.1, 20.0
+_MIN_SLOWNESS, _MAX_SLOWNESS = 0.1, 20.0
 
 
 class Stage(Protocol):
@@ -97,11 +97,13 @@ class Units:
 
     def rest(self, elapsed: float, stretch: float) -> float:
         """Estimate the remaining time from when the earlier build had the same number of units ready."""
-        marks = [0.0, *sorted(self.ends.values()), self.expected]
-        number = len(self._ready & self.ends.keys())
-        if number != self._counted:
-            self._counted, self._counted_at = number, elapsed
-        reached = min(marks[number] + (elapsed - self._counted_at) / stretch, marks[number + 1])
+        milestones = [0.0, *sorted(self.ends.values()), self.expected]
+        ready_count = len(self._ready & self.ends.keys())
+        if ready_count != self._counted:
+            self._counted, self._counted_at = ready_count, elapsed
+        reached = min(
+            milestones[ready_count] + (elapsed - self._counted_at) / stretch, milestones[ready_count + 1]
+        )
         return max(self.expected - reached, 0.0)
 
 
@@ -133,22 +135,34 @@ class Outlook:
         """Start a stage, and drop any planned stages before it."""
         if stage in self.ahead:
             del self.ahead[: self.ahead.index(stage) + 1]
-        self.stage, self._stage_started_at, self._slowness_at_stage_start = stage, self._clock(), self.slowness
+        self.stage, self._stage_started_at, self._slowness_at_stage_start = (
+            stage,
+            self._clock(),
+            self.slowness,
+        )
 
     def left(self) -> float:
         """Seconds until the last stage has ended. Each call improves the estimate of the slowness."""
-        rest = 0.0
+        remaining_seconds = 0.0
         if (stage := self.stage) is not None:
             elapsed = self.elapsed
-            rest = stage.rest(elapsed, compute_slowdown(stage.idle, self.slowness))
+            remaining_seconds = stage.rest(elapsed, compute_slowdown(stage.idle, self.slowness))
             if stage.expected:
-                done = max(stage.expected - rest, 0.0)
-                computing = elapsed - done * stage.idle + _PRIOR_WEIGHT_SECONDS * self._slowness_at_stage_start
-                self.slowness = min(
-                    max(computing / (done * (1 - stage.idle) + _PRIOR_WEIGHT_SECONDS), _FASTEST), _SLOWEST
+                done_seconds = max(stage.expected - remaining_seconds, 0.0)
+                computing_seconds = (
+                    elapsed
+                    - done_seconds * stage.idle
+                    + _PRIOR_WEIGHT_SECONDS * self._slowness_at_stage_start
                 )
-            rest *= compute_slowdown(stage.idle, self.slowness)
-        return rest + sum(
+                self.slowness = min(
+                    max(
+                        computing_seconds / (done_seconds * (1 - stage.idle) + _PRIOR_WEIGHT_SECONDS),
+                        _MIN_SLOWNESS,
+                    ),
+                    _MAX_SLOWNESS,
+                )
+            remaining_seconds *= compute_slowdown(stage.idle, self.slowness)
+        return remaining_seconds + sum(
             later_stage.expected * compute_slowdown(later_stage.idle, self.slowness)
             for later_stage in self.ahead
         )

@@ -13,8 +13,8 @@ from rich.text import Text
 
 from clusterspec.provisioning.terminal.status import Status, minutes
 
-_ROWS = 6
-_BAR = 8
+_MAX_TASK_ROWS = 6
+_MIN_BAR_WIDTH = 8
 """The narrowest bar that is worth drawing."""
 
 
@@ -73,7 +73,7 @@ def render_status(status: Status, width: int, height: int) -> RenderableType:
         _render_line((status.stage, "bold"), f": {status.count}" if status.count else ""),
         _render_bar(status, width),
     ]
-    max_rows = max(min(_ROWS, height - 4), 0)
+    max_rows = max(min(_MAX_TASK_ROWS, height - 4), 0)
     # Prefer waiting tasks, which have more informative rows.
     visible_rows = sorted(status.rows, key=lambda row: not row.detail)[:max_rows]
     for row in (candidate for candidate in status.rows if candidate in visible_rows):
@@ -89,7 +89,7 @@ def render_status(status: Status, width: int, height: int) -> RenderableType:
 def _render_bar(status: Status, width: int) -> RenderableType:
     times = ", ".join(filter(None, (minutes(status.elapsed), status.left)))
     length = min(width - len(times) - 1, 50)
-    if status.done is None or length < _BAR:
+    if status.done is None or length < _MIN_BAR_WIDTH:
         return _render_line(times)
     grid = Table.grid(padding=(0, 1))
     grid.add_column(width=length)
