@@ -14,7 +14,7 @@ ROLES = {
     "clusterspec-exec": "Optional, so not bound: runs commands in pods. In a privileged pod, that is root on its node.",
     "clusterspec-proxy": "Optional, so not bound: sends requests to kubelets and pods through the API server.",
 }
-"""The ClusterRoles, each with what it permits; ``SECRETS`` is a Role in each namespace."""
+"""The description of each ClusterRole. ``SECRETS`` is not listed because it is a namespaced Role."""
 EVERY_KIND = "list *.*"
 """In `deploy/rbac`, stands for all list permissions of a scenario that uses API discovery."""
 _READING = frozenset({"get", "list", "watch"})

@@ -4,6 +4,9 @@ For each target, ``results.json`` is kept for the last 400 runs and for the last
 runs still leave a long history. The record, evidence and pages are kept for the last 20 runs, for every run in which
 a scenario started failing, and for the run in which that scenario last passed. The fingerprint is kept for those runs
 and for the last 100.
+
+A target is the tested cluster. The record is ``run.json``, and the fingerprint is a snapshot of the cluster's
+desired state. ``out`` is the output folder that holds all saved runs.
 """
 
 from __future__ import annotations
@@ -24,7 +27,14 @@ _OBSERVED = frozenset({Verdict.PASS, Verdict.FAIL, Verdict.UNKNOWN})
 
 
 def prune_runs(out: Path, *, verdicts: int = VERDICTS, evidence: int = EVIDENCE) -> None:
-    """Delete the files that are past retention. Files that cannot be deleted are retried next time."""
+    """Delete the files that are past retention. Files that cannot be deleted are retried next time.
+
+    Args:
+        out: The folder of saved runs.
+        verdicts: The number of runs, and of days, for which ``results.json`` is kept.
+        evidence: The number of most recent runs that keep all their files.
+
+    """
     for runs in history.query_index(out, lambda index: [index.runs(*place) for place in index.places()]):
         to_delete, to_reduce = _find_expired(runs, verdicts, evidence)
         recent = {run.id for run in runs[:FINGERPRINTS]}
@@ -70,6 +80,7 @@ def turning_points(runs: Iterable[PastRun]) -> set[str]:
 
 
 def _keep_verdicts(folder: Path, also: Sequence[str]) -> None:
+    """Delete everything in a run's folder except ``results.json`` and the files named in ``also_keep``."""
     if not (others := [path for path in folder.iterdir() if path.name not in {store.RESULTS_FILE, *also}]):
         return
     if not history.has_current_results(folder):
@@ -83,10 +94,11 @@ def _keep_verdicts(folder: Path, also: Sequence[str]) -> None:
 
 
 def import_runs(out: Path, places: Iterable[Path]) -> tuple[list[str], list[str]]:
-    """Copy runs that were recorded elsewhere: every folder with a record or ``results.json`` in these places.
+    """Import every run folder found under the paths in ``places`` into ``out``.
 
-    Returns the ids of the new runs, and those of runs that are here already. Raises ``store.UnreadableRun``, or OSError
-    if a run cannot be copied.
+    A run folder is one that contains ``run.json`` or ``results.json``. Returns the ids of the imported runs, and
+    the ids of the runs that ``out`` already had. Raises ``store.UnreadableRun``, or OSError if a run cannot be
+    copied.
     """
     new: list[str] = []
     known: list[str] = []

@@ -43,7 +43,7 @@ class Evidence:
     def __init__(self, folder: Path, redactor: Redactor) -> None:
         self._folder = folder
         self._redactor = redactor
-        self._spent: dict[str, int] = {}
+        self._bytes_by_scenario: dict[str, int] = {}
         self._number = itertools.count(1)
 
     def attach(
@@ -53,7 +53,7 @@ class Evidence:
 
         Text is redacted, then truncated to ``TEXT_LIMIT`` characters. Zip files are rewritten with redacted
         texts, PNG files without their text chunks. Any other file is withheld if it is larger than
-        ``BINARY_LIMIT`` or holds a known secret. Never raises for content.
+        ``BINARY_LIMIT`` or holds a known secret. Bad content never raises an exception.
         """
         name = self._redactor.text(name)
         length = len(content) if isinstance(content, bytes) else len(content.encode("utf-8", "replace"))
@@ -93,7 +93,7 @@ class Evidence:
         return self._write(attachment, scenario_id, content)
 
     def _write(self, attachment: Attachment, scenario_id: str, content: bytes) -> Attachment:
-        spent = self._spent.get(scenario_id, 0) + len(content)
+        spent = self._bytes_by_scenario.get(scenario_id, 0) + len(content)
         if spent > SCENARIO_LIMIT:
             limit = text.size(SCENARIO_LIMIT)
             return replace(attachment, note=f"Not kept: the evidence of this scenario has reached {limit}.")
@@ -107,7 +107,7 @@ class Evidence:
             )
         except OSError as problem:
             return replace(attachment, note=f"Not kept: it could not be written ({problem.strerror}).")
-        self._spent[scenario_id] = spent
+        self._bytes_by_scenario[scenario_id] = spent
         return replace(attachment, path=path.as_posix())
 
     def _file_name(self, attachment: Attachment) -> str:

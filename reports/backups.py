@@ -1,4 +1,8 @@
-"""Builds the report's backup table from the observations of the backup scenario."""
+"""Builds the report's backup table from the observations of the backup scenario.
+
+The table has one row for each PVC or database. An observation is a value that a scenario recorded: `what` is its
+name, and `fact` is its JSON data.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""Converts between a `Finding` and the `Cause` that stores it in a run record."""
+"""Converts between a `Finding` and the `Cause` that stores it in a run record.
+
+A finding is a problem with one cluster object. Its dependency path is the chain of objects from what a user
+requests, such as a website, to the broken object. Each element of the path is a `Link` in memory and a `Hop` in the
+record. `reports.model.Cause` describes the fields.
+"""
 
 from __future__ import annotations
 
@@ -75,7 +80,7 @@ def link_of(hop: Hop) -> Link:
     subject = Ref.read(hop.name)
     if hop.ready is not None:
         return Link(subject, hop.state, hop.reason, hop.ready)
-    # Earlier releases stored the count only in words.
+    # Earlier releases stored the number of ready pods only as part of the `detail` text.
     if subject.kind in WORKLOADS and (detail := _DETAIL_OF_A_WORKLOAD.fullmatch(hop.detail)):
         return Link(subject, hop.state, detail[2] or "", int(detail[1]))
     return Link(subject, hop.state, hop.detail)

@@ -1,4 +1,8 @@
-"""The difference between a run and earlier runs: pure functions over their summaries."""
+"""The difference between a run and earlier runs: pure functions over their summaries.
+
+"Green" means that a run or scenario passes, and "red" that it fails or could not be checked. Parameters named
+``then`` belong to the earlier run, and those named ``now`` to the later run.
+"""
 
 from __future__ import annotations
 
@@ -12,11 +16,20 @@ from clusterspec.reports.past import PastRun
 
 @dataclass(frozen=True, slots=True)
 class Changes:
-    """Differences from the last full green run: what broke, appeared, vanished (scenario ids, names), and versions.
+    """The differences between a run and its baseline, the last full run that passed.
 
-    ``settings`` are changed keys of the inventory, ``objects`` changed objects of the cluster. ``recovered`` compares
-    with the previous run: red then, green now. ``since`` is None, and the rest empty, if there was no green run.
-    ``runs`` is the history, oldest first. ``findings`` compares with the previous run that finished.
+    Attributes:
+        since: The baseline run. If there is none, this is None and the fields that compare with it are empty.
+        broke: The ids of scenarios that passed in the baseline and are red now.
+        appeared: The ids of scenarios that the baseline did not have.
+        vanished: The names of scenarios that only the baseline has.
+        recovered: The ids of scenarios that were red in the immediately preceding run and pass now.
+        versions: The component versions that differ from the baseline.
+        settings: The inventory keys that differ from the baseline.
+        objects: The cluster objects that differ from the baseline.
+        runs: All earlier runs, oldest first.
+        findings: The comparison of findings with the previous run that finished.
+
     """
 
     since: PastRun | None = None

@@ -36,7 +36,15 @@ _SEVERITY = (
 
 @dataclass(frozen=True, slots=True)
 class Strip:
-    """Verdicts, oldest first. ``bars`` are CSS classes with the ``d`` of an SVG path of horizontal lines."""
+    """A row of coloured bars that shows one verdict per run, oldest first.
+
+    Attributes:
+        width: The width of the strip, in runs.
+        bars: For each verdict, its CSS class and the SVG path data of its horizontal lines.
+        reds: The number of runs whose verdict is fail, unknown or not-run.
+        runs: The number of runs that have a verdict.
+
+    """
 
     width: int
     bars: tuple[tuple[str, str], ...]
@@ -83,7 +91,15 @@ def find_worst_verdicts(run: PastRun) -> dict[str, Verdict]:
 
 @dataclass(frozen=True, slots=True)
 class ScenarioHistory:
-    """One scenario's history. ``reds`` is its current streak of failed runs, which began at ``since``."""
+    """The history of one scenario.
+
+    Attributes:
+        strip: The scenario's recent verdicts.
+        tendency: Whether the scenario has regressed or is flapping.
+        reds: The number of consecutive failed runs up to the latest run.
+        since: The start time of the first of those runs, or "".
+
+    """
 
     strip: Strip
     tendency: trends.Tendency
@@ -92,7 +108,10 @@ class ScenarioHistory:
 
 
 def stories(runs: Sequence[PastRun]) -> dict[str, ScenarioHistory]:
-    """The history of each scenario of the last run, by id. ``runs`` are oldest first; nothing if there is only one."""
+    """Return the history of each scenario in the latest run, by scenario id.
+
+    ``runs`` is oldest first. The result is empty if there is only one run.
+    """
     *history, now = runs
     return {name: _build_story(name, now, history) for name in now.verdicts} if history else {}
 
@@ -135,7 +154,10 @@ _MAX_LIMIT_RATIO = 3.0
 def chart(
     title: str, durations: Sequence[float | None], limit: float = 0.0, scenario: Scenario | None = None
 ) -> Chart:
-    """The chart of durations in seconds, oldest first; None where a run has none, except in the last one."""
+    """Draw a line chart of durations in seconds, oldest first.
+
+    None marks a run without a measurement. The latest run must have one.
+    """
     known = [duration for duration in durations if duration is not None]
     usually, now = statistics.median(known), known[-1]
     shows_limit = bool(limit) and limit <= max(known) * _MAX_LIMIT_RATIO

@@ -1,4 +1,4 @@
-"""The page of ``clusterspec check``: its problems, and each application with its state."""
+"""Renders the HTML report of ``clusterspec check``: the problems found and the state of each application."""
 
 from __future__ import annotations
 
@@ -28,6 +28,7 @@ _ALL_OPEN_UP_TO = 30
 
 @dataclass(frozen=True, slots=True)
 class _Namespace:
+    """A namespace's section of the page. `states` counts applications by state; `open` expands the section."""
     namespace: str
     applications: tuple[Application, ...]
     states: list[tuple[str, int]]
@@ -35,7 +36,7 @@ class _Namespace:
 
 
 def render(run: Run, judged: RunEvaluation) -> str:
-    """Return the page."""
+    """Return the HTML page for a run and its evaluation (``judged``)."""
     run_digest = digest(run, judged)
     return pages.template("check.html").render(
         run=run,

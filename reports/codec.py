@@ -33,7 +33,7 @@ def to_json(value: Any) -> Any:
         # JSON has neither NaN nor infinity; such a duration is not known.
         return value if math.isfinite(value) else 0.0
     if isinstance(value, str | int) or value is None:
-        return str(value) if isinstance(value, str) else value  # xdist sends no subclass, such as `Ref`
+        return str(value) if isinstance(value, str) else value  # xdist cannot send str subclasses
     if isinstance(value, Mapping):
         return {str(key): to_json(item) for key, item in value.items()}  # pyright: ignore[reportUnknownVariableType, reportUnknownArgumentType]
     if isinstance(value, tuple | list):
@@ -42,7 +42,7 @@ def to_json(value: Any) -> Any:
 
 
 def from_json(kind: type[T], data: object) -> T:
-    """The record of this kind from what ``to_json`` returned, or from the bytes of its document.
+    """Build a record of the type ``kind`` from the output of ``to_json``, or from JSON bytes.
 
     A missing field takes its default and an unknown field is ignored, so that a newer run of the same schema
     stays readable. Raises ``Malformed`` for anything else.
@@ -91,10 +91,16 @@ def map_text(
     facts: Callable[[Any], Any],
     spare: frozenset[str] = frozenset(),
 ) -> T:
-    """The same record with ``change`` applied to every text and ``facts`` to every ``fact``.
+    """Return a copy of a record with all its strings transformed, for example to redact secrets.
 
-    Verdicts and the texts named in ``spare`` stay; a number that JSON does not have becomes 0, as in
-    ``to_json``.
+    Enum values are unchanged. NaN and infinity become 0, as in ``to_json``.
+
+    Args:
+        value: The record.
+        change: Transforms each string.
+        facts: Transforms each field named ``fact``, which holds arbitrary JSON data.
+        spare: The names of string fields to leave unchanged.
+
     """
     return _map(value, change, facts, spare)
 

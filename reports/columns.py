@@ -23,8 +23,11 @@ _SHARE_OF_NAMES = 0.4
 class Column:
     """A table column.
 
-    A non-zero ``spare`` lets a narrow terminal drop the column, highest value first. ``colours`` maps cell texts to
-    colours.
+    Attributes:
+        heading: The column title.
+        spare: 0 if the column is always shown. Otherwise a narrow terminal may drop it, highest value first.
+        colours: The colour for each cell text that should be highlighted.
+
     """
 
     heading: str = ""
@@ -93,7 +96,7 @@ def _shrink_columns(widths: dict[int, int], texts: Mapping[int, Sequence[str]], 
 
 
 def _format_row(cells: Sequence[tuple[str, int, str]], style: Style) -> Iterator[str]:
-    """Yield the lines of one row. cells: each with its width and its colour."""
+    """Yield the lines of one row. Each cell is a tuple of text, width and colour."""
     wrapped = [
         textwrap.wrap(cell, max(width, 1), break_long_words=False, break_on_hyphens=False)
         for cell, width, _ in cells

@@ -1,4 +1,9 @@
-"""Formats a command's results as text: coloured and wrapped on a terminal, plain in a pipe."""
+"""Formats a command's results as text: coloured and wrapped on a terminal, plain in a pipe.
+
+The input is the digest, the summary of a run that all report formats share. An entry is one problem or warning, a
+gap is a group of objects or scenarios that was not checked, and a flaw is a reason why the run as a whole did not
+pass. A suspect is a possible cause that no observation confirms.
+"""
 
 from __future__ import annotations
 
@@ -70,7 +75,10 @@ class Style:
         return f"\x1b[{_STYLES[style]}m{words}\x1b[0m" if self.colours and style and words else words
 
     def paragraph(self, words: str, style: str = "", first: str = "  ", further: str = "  ") -> Iterator[str]:
-        """Yield the lines of one paragraph; a name or an address is never broken."""
+        """Yield the wrapped lines of one paragraph, without breaking names or addresses.
+
+        ``first`` is the prefix of the first line, and ``further`` is the prefix of all other lines.
+        """
         words = " ".join(text.clean(words).split())
         if not self.width:
             yield self.colorize(f"{first}{words}", style)
@@ -89,7 +97,7 @@ class Style:
                 yield from prose.paragraph(words, "", f"{label}:".ljust(indent), " " * indent)
 
     def side_by_side(self, parts: Sequence[str], gap: str) -> Iterator[str]:
-        """Yield painted texts in one line, as far as they fit."""
+        """Join already coloured texts with the separator ``gap``, starting a new line when one is full."""
         line = parts[0]
         for part in filter(None, parts[1:]):
             if self.width and len(text.clean(f"{line}{gap}{part}")) > self.width:
@@ -100,7 +108,10 @@ class Style:
         yield line
 
     def headline(self, place: str, words: str, colour: str) -> Iterator[str]:
-        """Yield the first line of a command's output, wrapped if necessary."""
+        """Yield the first line of a command's output, wrapped if necessary.
+
+        ``place`` names what was checked, such as the cluster, and ``words`` is the result.
+        """
         first, *further = self.paragraph(words, "", f"{text.clean(place)}: ")
         yield f"{self.colorize(place, 'bold')}: {self.colorize(first[len(text.clean(place)) + 2 :], colour)}"
         yield from (self.colorize(line, colour) for line in further)
@@ -198,6 +209,7 @@ def shorten_message(message: str, limit: int = _MESSAGE_LENGTH) -> str:
 
 
 class _Writer:
+    """Formats digest entries. `scenarios` lists each entry's scenarios; `uncut` disables truncation."""
     def __init__(self, style: Style, now: datetime, *, scenarios: bool, uncut: bool = False) -> None:
         self.style = style
         self.now = now
@@ -230,7 +242,7 @@ class _Writer:
 
     def _format_observations(self, entry: Entry) -> Iterator[str]:
         observations = entry.observations
-        # A suspect may explain none of its failures, so it must not hide any.
+        # An unconfirmed cause may be unrelated to the failures listed under it, so show all of them.
         limit = len(observations) if self.uncut or entry.cause.suspect else _NAMES_SHOWN
         for observation in observations[:limit]:
             yield from self.style.paragraph(

@@ -2,6 +2,10 @@
 
 Outages that affect users come first, then the other causes by severity, scenarios that could not be observed,
 warnings, unchecked objects, and finally the pass counts.
+
+"Green" means that a run or scenario passes, and "red" that it fails or could not be checked. A suspect is a
+possible cause that no observation confirms. ``judged`` is the evaluation of the run: its verdict and the result of
+each scenario.
 """
 
 from __future__ import annotations
@@ -48,10 +52,13 @@ class Step:
 class Entry:
     """One problem, one warning, or one reason why nothing could be observed.
 
-    cause: has no object if the cause is unknown; its message is then the observation.
-    scenarios: the ids of the affected scenarios.
-    root: the group of failed scenarios with this cause; None for a warning.
-    is_new: this finding is new since the previous run, while other findings of that run persist.
+    Attributes:
+        cause: The broken object and the reason. If the cause is unknown, its object is "" and its message is what
+            the failed step observed.
+        scenarios: The ids of the affected scenarios.
+        root: The group of failed scenarios that share this root cause, or None for a warning.
+        is_new: True if this finding is new since the previous run while other findings of that run persist.
+
     """
 
     cause: Cause
@@ -61,7 +68,7 @@ class Entry:
 
     @property
     def reason(self) -> str:
-        """The word after the object: the name of the rule, or the product's own reason."""
+        """The one-word reason that is printed after the object: a rule name, or a reason such as CrashLoopBackOff."""
         return format_reason(self.cause.reason)
 
     @property
@@ -114,7 +121,7 @@ class Digest:
 
     Attributes:
         place: the cluster, with its version and the namespace that was checked.
-        colour: "green", "red", or "unknown" if the run is not green and nothing contradicts a scenario.
+        colour: "green", "red", or "unknown" if the run is not green and no scenario has the verdict "fail".
         problems: the causes of failed scenarios.
         unobserved: why scenarios are unknown, or were not run.
         flaws: why the run as a whole is not green.
@@ -125,7 +132,7 @@ class Digest:
         notes: sentences about the run, such as an entry of ``[[accepted]]`` that matches nothing.
         passes: the counts of scenarios, in one line.
         scope: the extent of a partial run, such as "12 scenarios of smoke"; "" for a whole run or a check.
-        to_pin: how the pins differ from the specification, and what to do; "" if they do not.
+        to_pin: advice to update the expected results (the pins file), or "" if they match the scenarios.
 
     """
 
@@ -270,9 +277,10 @@ def _collect_gaps(judged: RunEvaluation) -> Iterator[NotJudged]:
 
 
 def group_unsupported(results: Sequence[Result]) -> Iterator[NotJudged]:
-    """Group unsupported scenarios by reason, merging reasons that differ only in the missing noun.
+    """Group unsupported scenarios by reason.
 
-    Partly checked scenarios are omitted, because their gaps already explain them.
+    Reasons such as "the cluster has no X" and "the cluster has no Y" are merged into one. Partly checked scenarios
+    are omitted, because `Digest.gaps` already explains them.
     """
     scenarios = [
         result

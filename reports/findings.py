@@ -15,7 +15,7 @@ from clusterspec.reports.model import Cause, Verdict
 from clusterspec.reports.scenario_result import Result
 
 CHANGED = "Changed"
-"""The reason of a suspect that is only known to have changed."""
+"""The reason given to an object that is a possible cause only because it changed recently."""
 # Objects created by a scenario have the run id in their name.
 _RUN_SPECIFIC_NAME = re.compile(r"clusterspec-[0-9a-f]{8}(?:-[\w-]+)?")
 _DECIDED = frozenset({Verdict.PASS, Verdict.FAIL})
@@ -74,7 +74,7 @@ def identities(finding: Named) -> set[tuple[str, str]]:
 
 
 def is_among(finding: Named, earlier: Iterable[Named]) -> bool:
-    """Whether an earlier run with these findings had this one."""
+    """Return whether ``earlier`` contains this finding, also under a former name of its rule."""
     return not identities(finding).isdisjoint(map(identity, earlier))
 
 
@@ -122,8 +122,8 @@ def extract_from_document(scenarios: Iterable[Mapping[str, Any]]) -> tuple[RunFi
 def _deduplicate(causes: Iterable[tuple[str, Cause]]) -> tuple[RunFinding, ...]:
     scenarios: dict[tuple[str, str], dict[str, None]] = {}
     for scenario, cause in causes:
-        # Ignore objects that a step merely blames. Otherwise tracing the same failure to a different depth would look
-        # like a fix.
+        # A `suspect` cause is unconfirmed. A `blamed` cause is only the object that the failed step named. Ignore
+        # those too, or tracing the same failure to a deeper cause in the next run would look like a fix.
         if not (cause.suspect or cause.blamed or cause.accepted):
             scenarios.setdefault(identity(cause), {})[scenario] = None
     return tuple(RunFinding(*key, tuple(ids)) for key, ids in scenarios.items())
@@ -135,7 +135,11 @@ def compare_runs(
     then: Mapping[str, Verdict],
     now: Mapping[str, Verdict],
 ) -> FindingComparison[RunFinding]:
-    """Classify the findings of two runs. A finding is new or fixed only if both runs checked for it."""
+    """Classify the findings of two runs. A finding is new or fixed only if both runs checked for it.
+
+    ``before`` and ``then`` are the findings and the scenario verdicts of the earlier run. ``after`` and ``now`` are
+    the same for the later run.
+    """
     before, after = tuple(before), tuple(after)
     comparison = compare_findings(before, after)
     new = [finding for finding in comparison.new if would_have_shown(finding, before, then)]
@@ -147,7 +151,10 @@ def compare_runs(
 def would_have_shown(
     finding: RunFinding, others: Iterable[RunFinding], verdicts: Mapping[str, Verdict]
 ) -> bool:
-    """Return whether a run would have reported this finding. An unexplained failure may hide it."""
+    """Return whether a run would have reported this finding. An unexplained failure may hide it.
+
+    ``others`` and ``verdicts`` are the findings and the scenario verdicts of that run.
+    """
     explained = {scenario for other in others for scenario in other.scenarios}
     return any(
         verdicts.get(scenario) in _DECIDED and (verdicts[scenario] is Verdict.PASS or scenario in explained)

@@ -1,4 +1,4 @@
-"""``fleet.html``: one row for each cluster whose runs are in the same folder, red ones first."""
+"""Renders ``fleet.html``, an overview of all clusters whose runs share a folder, failing clusters first."""
 
 from __future__ import annotations
 
@@ -25,8 +25,16 @@ _CAUSES = 8
 class Row:
     """A cluster and its last finished run.
 
-    ``every`` counts passed and failed scenarios. ``red`` lists the failing categories, and ``cause`` explains the
-    most failures. ``page`` is the path of the run's report, or "".
+    Attributes:
+        run: The last finished run.
+        strip: A bar chart of the verdicts of recent runs.
+        passed: The number of scenarios that passed.
+        every: The number of scenarios that passed, failed, are unknown or were not run.
+        red: The titles of the failing categories.
+        cause: The cause that explains the most failures.
+        silent: Whether the cluster has not reported a run recently.
+        page: The relative path of the run's report, or "" if there is none.
+
     """
 
     run: PastRun
@@ -45,7 +53,7 @@ class Row:
 
 
 def render(out: Path, index: History, incidents: Mapping[str, Incident]) -> str:
-    """The page, for the folder ``out`` of the runs."""
+    """Render the page for the runs saved in ``out``. ``incidents`` has the known issues, keyed by slug."""
     runs = index.latest(finished=True)
     verdicts = index.verdicts()
     newest = max((moment for past in runs if (moment := text.moment(past.started))), default=None)

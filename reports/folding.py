@@ -24,6 +24,7 @@ def group_similar(entries: Sequence[Entry]) -> list[list[Entry]]:
     """Group entries that differ only in their object, in order of first appearance."""
     groups: dict[object, list[Entry]] = {}
     for number, entry in enumerate(entries):
+        # Grouping would hide repository locations, and the failures listed under an unconfirmed cause.
         has_details = entry.places or (entry.cause.suspect and entry.observations)
         can_fold = len(entries) >= MANY and entry.cause.object and not has_details
         groups.setdefault(_make_similarity_key(entry) if can_fold else number, []).append(entry)

@@ -46,6 +46,7 @@ def warnings(out: Path) -> tuple[str, ...]:
 
 
 def _is_left_over(out: Path) -> bool:
+    """Return whether the folder contains only files from a command that saved no run."""
     leftovers = [out / name for name in _WITHOUT_A_RUN if (out / name).is_dir()]
     return bool(leftovers) and all(
         any(path.is_relative_to(folder) or folder.is_relative_to(path) for folder in leftovers)

@@ -1,4 +1,4 @@
-"""The layout of a graph: boxes in columns by depth, lines from each dependency to its dependents.
+"""Lays out a dependency graph for the HTML report: boxes in columns by depth, lines from each dependency to its dependents.
 
 Graphviz would draw the same, but is a program that a workstation may not have.
 """
@@ -34,7 +34,7 @@ class Box:
 
 @dataclass(frozen=True, slots=True)
 class Line:
-    """A dependency as a curve; ``path`` is the ``d`` of an SVG path."""
+    """A dependency drawn as a curve. ``path`` is SVG path data; ``critical`` marks the critical path."""
 
     path: str
     critical: bool
@@ -43,7 +43,10 @@ class Line:
 
 @dataclass(frozen=True, slots=True)
 class Drawing:
-    """A graph with its coordinates. ``columns`` are the left edges of the columns."""
+    """A graph with its coordinates. ``columns`` are the left edges of the columns.
+
+    ``longest`` is the formatted duration of the critical path, or "" if it is unknown.
+    """
 
     graph: Graph
     boxes: tuple[Box, ...]

@@ -2,6 +2,10 @@
 
 The index is only a cache. It is rebuilt if it is missing, corrupt or outdated, and built in memory if it is read-only
 or from a newer release.
+
+JSON values that many runs share are stored once in the ``texts`` table. Four columns of ``runs`` refer to it:
+``specification`` (the list of scenarios), ``surroundings`` (component versions and inventory settings),
+``measures`` (the names of the durations in ``measured``) and ``findings``.
 """
 
 from __future__ import annotations
@@ -116,7 +120,7 @@ class History:
                     self.add(summary(saved[name]), stamp)
 
     def add(self, run: PastRun, stamp: int = 0) -> None:
-        """Write the row of a run. ``stamp`` changes with its files."""
+        """Insert or replace a run's row. ``stamp`` is the latest modification time of its files, in nanoseconds."""
         ids = sorted(run.verdicts)
         row = {
             "id": run.id,
@@ -156,7 +160,10 @@ class History:
         return [self._decode_row(row) for row in rows]
 
     def latest(self, *, finished: bool = False) -> list[PastRun]:
-        """Return each target's newest run, newest first. ``finished`` skips unfinished runs and fault runs."""
+        """Return each target's newest run, newest first.
+
+        With ``finished``, skip unfinished runs and runs with injected faults.
+        """
         rows = self._database.execute(
             "select * from runs where id in (select max(id) from runs where not ? or (finished and faults = '[]') "
             "group by cluster, target) order by id desc",
@@ -174,7 +181,7 @@ class History:
         return by_target
 
     def places(self) -> list[tuple[str, str]]:
-        """The clusters with their targets."""
+        """Return the distinct (cluster, target) pairs that have saved runs."""
         return list(
             map(tuple, self._database.execute("select distinct cluster, target from runs order by 1, 2"))
         )
@@ -207,7 +214,7 @@ class History:
         )
 
     def _write_text(self, content: str) -> int:
-        """The key of a text that many runs have in common."""
+        """Store a shared text unless it is stored already, and return its key."""
         self._database.execute("insert or ignore into texts (content) values (?)", (content,))
         return self._database.execute("select key from texts where content = ?", (content,)).fetchone()["key"]
 
@@ -244,8 +251,9 @@ def load_with_objects(out: Path, run: PastRun) -> PastRun:
 
 
 def document(folder: Path) -> Mapping[str, Any]:
-    """The ``results.json`` of a saved run; evaluated again if the record is newer, as after a kill.
+    """Return the parsed ``results.json`` of a saved run.
 
+    If ``run.json`` is newer, for example because the run was killed, the results are computed from it instead.
     Raises ``store.UnreadableRun``.
     """
     if has_current_results(folder):

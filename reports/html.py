@@ -1,4 +1,4 @@
-"""``index.html``: one self-contained page that works offline."""
+"""Renders ``index.html``, the report of a finished run, as one self-contained page that works offline."""
 
 from __future__ import annotations
 
@@ -38,7 +38,14 @@ SHOWN_ORDER = (
 
 
 def render(run: Run, judged: RunEvaluation, folder: Path, redactor: Redactor) -> str:
-    """Render the report page. Evidence is read from ``folder`` and redacted again."""
+    """Render the report page. Evidence is read from ``folder`` and redacted again.
+
+    ``judged`` is the evaluation of the run: its verdict and the result of each scenario.
+
+    In the template's variables, ``chapters`` are scenario categories, ``stories`` are the scenarios' histories,
+    ``strip`` is a bar chart of recent verdicts, ``pinned`` counts the expected scenarios, ``data`` is the backup
+    table, and ``mood`` selects the page's colour.
+    """
     if run.kind == CHECK and run.selection == HEALTH:
         return check_page.render(run, judged)
     runs = (*judged.changes.runs, parse_summary(results.results(run, judged)))

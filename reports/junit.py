@@ -1,8 +1,8 @@
-"""``junit.xml``: the run's results for CI servers.
+"""Renders ``junit.xml``, the run's results for CI servers.
 
-JUnit has four outcomes for six verdicts: ``fail`` is a failure, ``unknown`` and ``not-run`` are errors,
-``planned`` and ``unsupported`` are skipped, with the reason. Each reason that makes the run red as a whole is a
-test case of its own, so that an interrupted run is not green for any reader.
+JUnit has four outcomes for six verdicts: ``fail`` is a failure, ``unknown`` and ``not-run`` are errors, and
+``planned`` and ``unsupported`` are skipped, with the reason. Each reason why the run as a whole fails becomes a
+test case of its own, so that no CI server shows an interrupted run as passed.
 """
 
 # junitparser annotates only some of its parameters.
@@ -29,7 +29,7 @@ _OUTCOMES = {
 
 
 def render(run: Run, judged: RunEvaluation, _folder: Path, _redactor: Redactor) -> str:
-    """The document: a suite for each feature, a case for each scenario."""
+    """Render a run and its evaluation (``judged``), with a test suite per feature and a test case per scenario."""
     suites: dict[tuple[str, str], list[TestCase]] = {}
     for number, reason in enumerate(judged.run_reasons, start=1):
         case = TestCase(f"reason {number}", "run", 0.0)
@@ -86,6 +86,7 @@ def _format_details(result: Result) -> str:
 
 
 def _format_causes(scenario: Scenario) -> list[str]:
+    """Return a line for each cause of a failure, labelled "suspect" if no observation confirms the cause."""
     names = {
         suspect: {
             name

@@ -1,4 +1,8 @@
-"""Updates the report files of a run in progress, from a background thread of the controller."""
+"""Updates the report files of a run in progress, from a background thread of the main pytest process.
+
+"The page" is ``index.html``, which is rewritten every few seconds. The other files, such as ``results.json``, are
+rewritten at most once a minute.
+"""
 
 from __future__ import annotations
 
@@ -35,15 +39,15 @@ class LivePage:
         self.bootstrap: unfinished.Bootstrap | None = None
         self._recorder = recorder
         self._now = now
-        self._last: PastRun | None = None
-        self._writing = threading.Lock()
+        self._previous_run: PastRun | None = None
+        self._write_lock = threading.Lock()
         self._stopped = threading.Event()
         self._thread = threading.Thread(target=self._keep_current, name="page", daemon=True)
 
     def start(self) -> None:
         """Replace the previous run's report files and start the background thread."""
         earlier = self._recorder.refresh_all_but_the_page().changes.runs
-        self._last = next(
+        self._previous_run = next(
             (past for past in reversed(earlier) if past.finished and self._has_page(past)), None
         )
         self.write()
@@ -56,13 +60,16 @@ class LivePage:
             self._thread.join()
 
     def write(self) -> bool:
-        """Write the page now, and return whether it shows the run. Errors here never affect the verdict."""
-        with self._writing:
+        """Write the page now. Errors here never affect the run's verdict.
+
+        Return False if nothing was written, or if the content was withheld because of a secret or an error.
+        """
+        with self._write_lock:
             if self._stopped.is_set():
                 return False
             run, redactor = self._recorder.redacted(), self._recorder.redactor
             try:
-                page = _encode(unfinished.render(run, self._now(), self.bootstrap, self._last))
+                page = _encode(unfinished.render(run, self._now(), self.bootstrap, self._previous_run))
                 secrets = redactor.leaks(page, recurs=False)
                 reason = f"it contains a secret ({text.join_with_and(list(secrets))})" if secrets else ""
             except Exception as problem:  # noqa: BLE001 - the reader must still learn that the run is active

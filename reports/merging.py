@@ -1,4 +1,7 @@
-"""Merges the shards of a run into one run, as if a single process had recorded all events."""
+"""Merges the shards of a run into one run, as if a single process had recorded all events.
+
+A shard is a separate run of a subset of the scenarios.
+"""
 
 from __future__ import annotations
 
@@ -17,9 +20,18 @@ from clusterspec.state import atomic
 def merge(out: Path, parts: Mapping[Path, str], selection: str, *, broken_off: Iterable[Path] = ()) -> Run:
     """Merge the runs in several folders, save the result and its reports in ``out``, and return it.
 
-    ``parts`` maps each folder to the options that should have selected its scenarios, and ``selection`` selects all
-    of them. ``broken_off`` lists shards that were killed and then repeated; failures that they observed still count.
-    The result takes the id of the first shard, so merging again replaces it. Raises ``store.UnreadableRun``.
+    The result takes the id of the first shard, so merging again replaces it.
+
+    Args:
+        out: The folder of saved runs.
+        parts: Maps each shard's folder to the pytest options that should have selected its scenarios.
+        selection: The pytest options that select the scenarios of all shards together.
+        broken_off: The folders of shards that were killed and then repeated. Failures that they observed still
+            count.
+
+    Raises:
+        store.UnreadableRun: A shard cannot be read.
+
     """
     runs = {folder: store.load(folder) for folder in parts}
     by_id = {record.id: (folder, record) for folder, run in runs.items() for record in run.scenarios}

@@ -5,7 +5,7 @@ Units and formats in this module:
 * times are ISO 8601 in UTC, ``2025-12-10T21:04:11.250Z``; ``""`` if unknown;
 * durations are seconds (float);
 * tags have no leading ``@``;
-* a vantage point is its name, ``"the public internet"``; ``""`` if there is none.
+* ``vantage`` names the network location that a request was sent from, such as ``"the public internet"``, or is ``""``.
 
 The record holds observations, not conclusions: a scenario tagged ``planned`` whose steps pass is recorded as
 ``pass``, and ``reports.run_evaluation`` decides what that means.
@@ -31,7 +31,7 @@ Fact = str | int | float
 
 
 class Verdict(Enum):
-    """The verdict of a scenario or a step. Only ``PASS`` is green.
+    """The verdict of a scenario or a step. Only ``PASS`` is green (a success); a red verdict fails the run.
 
     ``UNKNOWN`` is the zero value: a verdict that is missing or cannot be read is unknown, and red.
     """
@@ -42,7 +42,7 @@ class Verdict(Enum):
     FAIL = "fail"
     """The observation contradicts the specification. Red."""
     NOT_RUN = "not-run"
-    """A prerequisite is missing: a unit is not ready, or the run ended early. Red."""
+    """A prerequisite is missing: a provisioning task did not become ready, or the run ended early. Red."""
     PLANNED = "planned"
     """An item of the roadmap that is not built yet. Neither green nor red."""
     UNSUPPORTED = "unsupported"
@@ -63,10 +63,17 @@ RED = frozenset({Verdict.UNKNOWN, Verdict.FAIL, Verdict.NOT_RUN})
 
 @dataclass(frozen=True, slots=True)
 class Observation:
-    """One observation, from one vantage point, at one time. ``value`` is text of any length.
+    """A value that a scenario observed.
 
-    ``fact`` is the same as JSON data; None if there is none. ``waited`` is how many seconds it took until this was
-    observed, and ``within`` the time limit; 0 if the scenario did not wait for it.
+    Attributes:
+        what: The name of the observation.
+        value: The observed value as text of any length.
+        vantage: The network location from which the value was observed.
+        at: The time of the observation.
+        fact: The same value as JSON data, or None.
+        waited: The seconds until the value was observed, or 0 if the scenario did not wait for it.
+        within: The timeout of that wait in seconds, or 0.
+
     """
 
     what: str
@@ -100,6 +107,8 @@ class Violation:
 
     ``file`` is relative to the repository. ``level`` is ``violation`` or ``unknown``. ``waived`` is the reason given
     in its waiver, or ``""``. ``aspect`` names the violated requirement if the rule has several.
+
+    ``found`` describes what the file contains, and ``would_satisfy`` what the rule expects instead.
     """
 
     rule: str
@@ -115,9 +124,10 @@ class Violation:
 
 @dataclass(frozen=True, slots=True)
 class Hop:
-    """One link of the path from a user to a cause. ``state`` is ``ok``, ``broken``, ``affected`` or ``unknown``.
+    """One object on the dependency path that leads from a user's request to the cause of a failure.
 
-    ``ready`` and ``reason`` are what ``detail`` says of a workload: its ready pods, and the reason of its finding.
+    ``state`` is ``ok``, ``broken``, ``affected`` or ``unknown``. For a workload, ``ready`` is the number of ready
+    pods and ``reason`` is the reason of its finding; ``detail`` has both as text.
     """
 
     name: str
@@ -131,10 +141,16 @@ class Hop:
 class Cause:
     """A finding as it is stored (`reports.causes`): an object, the reason why it fails, and the evidence.
 
-    ``object`` is ``Kind namespace/name`` or ``Kind name``. ``message`` and ``evidence`` are in the product's own
-    words. ``suspect``: no observation confirms that it causes the failure. ``slug`` is that of the known issue, if it
-    is one. ``change`` is the commit or edit that came just before. ``affects`` is what users cannot use, and ``path``
-    leads from there to the object.
+    Attributes:
+        object: The broken object, as ``Kind namespace/name`` or ``Kind name``.
+        message: The error, in the words of the product that reported it.
+        evidence: Quotations from the product that support the finding.
+        suspect: True if no observation confirms that this finding causes the failure.
+        slug: The identifier of the matching known issue, if any.
+        change: The commit or edit that came just before the failure.
+        affects: What users cannot use as a result, such as hostnames.
+        path: The chain of dependencies from what is affected to the broken object.
+
     """
 
     object: str
@@ -230,12 +246,20 @@ class NotJudged:
 class Scenario:
     """One scenario, or one row of a scenario outline.
 
-    ``id`` is unique in the run and does not change with the wording; ``node`` is pytest's node id. ``incidents``
-    are slugs of possible causes of a red scenario, ``causes`` those that the observed facts confirm, most certain
-    first. ``root`` is the cause of which the failure is only a consequence. ``clean_up`` is why its clean-up failed.
-    ``observations`` and ``attachments`` here belong to no single step, such as evidence collected after a
-    failure. ``broken``: the suite's own code failed. ``rights``: what its requests to the API server needed, as
-    ``list pods``, ``get deployments.apps in *`` or, for a Secret in the inventory, ``get secrets in credentials.NAME``.
+    Attributes:
+        id: An identifier that is unique in the run and does not change with the scenario's wording.
+        chapter: The scenario's category, such as "dns".
+        incidents: The slugs of known issues that could make this scenario fail.
+        causes: The names of the causes that the observations confirm, most certain first.
+        root: The name of another failure's cause, if this failure is only a consequence of it.
+        clean_up: The error of the scenario's clean-up, or "".
+        observations: The observations that belong to no single step.
+        attachments: The attachments that belong to no single step, such as evidence collected after a failure.
+        node: The pytest node id.
+        broken: True if the test suite's own code failed.
+        rights: The RBAC permissions that the scenario's API requests needed, such as ``list pods``, ``get
+            deployments.apps in *`` or, for a Secret in the inventory, ``get secrets in credentials.NAME``.
+
     """
 
     id: str
@@ -300,7 +324,7 @@ class Application:
 
 @dataclass(frozen=True, slots=True)
 class Phase:
-    """One run of one provisioning unit. ``build`` distinguishes the builds of one run.
+    """One execution of a provisioning task (``unit``). ``build`` distinguishes the builds of one run.
 
     ``outcome`` is ``ready``, ``unchanged``, ``failed`` or another outcome of provisioning.
     """
@@ -322,12 +346,16 @@ class StandIn:
     stands_for: str
     why: str = ""
     kind: str = ""
-    """``build`` (of the same product), ``product`` (another one), ``imitation`` or ``canned``; "" if unknown."""
+    """The type of test double, or "" if unknown.
+
+    ``build`` is another build of the same product, ``product`` a different real product, ``imitation`` a simulator,
+    and ``canned`` a stub with a fixed response.
+    """
 
 
 @dataclass(frozen=True, slots=True)
 class Incident:
-    """A known issue: its symptom, cause and remediation, and the command that reproduces it in the lab."""
+    """A known issue: its symptom, cause and remediation (``cure``), and the command that reproduces it in the lab."""
 
     slug: str
     symptom: str = ""
@@ -338,7 +366,10 @@ class Incident:
 
 @dataclass(frozen=True, slots=True)
 class Decision:
-    """A rule that the repository was checked against: in words, its rationale, and the incident that it prevents."""
+    """A rule that the repository was checked against.
+
+    ``rule`` is its name, ``decision`` states it as a sentence, and ``incident`` is the known issue that it prevents.
+    """
 
     rule: str
     decision: str
@@ -370,10 +401,14 @@ class Graph:
 
 @dataclass(frozen=True, slots=True)
 class Pin:
-    """The expected verdict of one scenario.
+    """The expected result of one scenario, from the pins file.
 
-    expected: "run", "planned", "unsupported", "known-failure"; "" if only its presence is expected. why: the
-    reason why it is unsupported, or the slug of the incident by which it fails. tiers: its tags that are tiers.
+    Attributes:
+        profile: The group of scenarios that this one belongs to, such as "conformance".
+        expected: "run", "planned", "unsupported" or "known-failure"; "" if the scenario only has to be present.
+        why: The reason why the scenario is unsupported, or the slug of the known issue that makes it fail.
+        tiers: The scenario's tags that select a subset of the profiles, such as "smoke".
+
     """
 
     profile: str
@@ -384,7 +419,17 @@ class Pin:
 
 @dataclass(frozen=True, slots=True)
 class Roles:
-    """The roles of a roadmap line's scenarios (see docs/roadmap.md). A scenario may have several."""
+    """The scenario ids of a roadmap item, by how they count (see docs/roadmap.md). An id may be in several fields.
+
+    Attributes:
+        required: All of these must pass.
+        either: All scenarios in at least one of these groups must pass.
+        where_supported: Each must pass, unless it is unsupported and not expected to run.
+        conventions: Platform-specific checks. All must pass if such checks are enabled; otherwise only those that
+            ran.
+        supporting: None is required, but the item fails if one fails.
+
+    """
 
     required: tuple[str, ...] = ()
     either: tuple[tuple[str, ...], ...] = ()
@@ -412,7 +457,7 @@ class Product:
 
 @dataclass(frozen=True, slots=True)
 class RoadmapLine:
-    """One line of a roadmap. ``note`` says what its scenarios do not cover.
+    """One item of the roadmap, the checklist of platform capabilities. ``note`` says what its scenarios do not cover.
 
     ``scenarios`` are the ids of all its scenarios, selected or not, and ``planned`` are the ones not built yet.
     Without ``roles``, all are required. ``parts`` names the components involved, as in `StandIn.stands_for`, or is

@@ -1,4 +1,4 @@
-"""The templates of all pages, with the filters that they use."""
+"""Loads the Jinja templates, stylesheets and scripts of the HTML reports, and registers the template filters."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ _TEMPLATES = Path(__file__).with_name("templates")
 
 
 def template(name: str) -> Template:
-    """The template of a page by the page's name."""
+    """Return the template for an output file, such as ``index.html``."""
     return _environment().get_template(f"{name}.j2")
 
 

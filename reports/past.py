@@ -15,9 +15,18 @@ from clusterspec.reports.model import Verdict
 class PastRun:
     """The summary of an earlier, evaluated run.
 
-    Per-scenario mappings are keyed by scenario id. ``causes`` has only failed scenarios with a known cause.
-    ``measured`` has the seconds taken by builds, their units and scenarios' waits. ``objects`` is empty if the
-    summary comes from the index.
+    Per-scenario mappings are keyed by scenario id.
+
+    Attributes:
+        sentence: The result of the run in one sentence.
+        selection: The pytest options that restricted the run, or "" for a full run.
+        faults: The faults that were deliberately injected for the run.
+        chapters: The category of each scenario.
+        causes: The cause of each failed scenario whose cause is known.
+        measured: The seconds taken by cluster builds, their provisioning tasks (units) and the scenarios' waits.
+        settings: The flattened inventory.
+        objects: The last change of each cluster object. Empty if the summary comes from the SQLite index.
+
     """
 
     id: str
@@ -43,7 +52,7 @@ class PastRun:
 
     @property
     def green(self) -> bool:
-        """Whether that run was green as a whole."""
+        """Whether the run passed as a whole."""
         return self.verdict is Verdict.PASS
 
     def is_comparable(self, selection: str) -> bool:
@@ -52,7 +61,7 @@ class PastRun:
 
 
 def parse_summary(results: Mapping[str, Any]) -> PastRun:
-    """The run of a parsed ``results.json``; raises KeyError, TypeError or ValueError if it is not one."""
+    """Summarize a parsed ``results.json``. Raises KeyError, TypeError or ValueError if it is malformed."""
     scenarios = {str(scenario["id"]): scenario for scenario in results["scenarios"]}
     return PastRun(
         id=str(results["run_id"]),
@@ -77,7 +86,7 @@ def parse_summary(results: Mapping[str, Any]) -> PastRun:
             str(name): f"{root['slug']} (suspect)"
             if root.get("certainty") == "suspect"
             else str(root["slug"])
-            # The first root of a scenario is its most certain one.
+            # Reversed, so that a scenario's first root cause, the most certain one, overwrites the others.
             for root in reversed(results["roots"])
             for name in (*root["shown"], *root["consequences"])
             if root["slug"]

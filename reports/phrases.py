@@ -1,7 +1,8 @@
-"""Puts the values of one cluster into the sentences of features: "the planned issuer" becomes its name.
+"""Replaces generic phrases in Gherkin text with one cluster's values, for ``specification.html``.
 
-``phrases.toml`` says which words stand for which value. Every value comes from the record of the run, which has no
-secrets. Words whose value the record lacks stay as they are.
+For example, "the planned issuer" becomes the name of the issuer in the inventory. ``phrases.toml`` maps each phrase
+to a template. All values come from the run record, which contains no secrets. A phrase stays unchanged if the
+record lacks its value.
 """
 
 from __future__ import annotations
@@ -53,7 +54,7 @@ Lookup = Callable[[str], str | None]
 
 
 class Values:
-    """The values of one run. settings: the keys of its inventory, as in `Run.settings`."""
+    """Fills one run's values into titles and steps. ``settings`` is the flattened inventory (`Run.settings`)."""
 
     def __init__(self, settings: Mapping[str, str]) -> None:
         self._settings = settings
@@ -75,11 +76,11 @@ class Values:
             "pools": _format_list(pools),
             "directory": settings.get(f"acme.{settings.get('acme.environment')}.directory"),
         }
-        self._of_all_nodes = _build_node_values(self.nodes)
+        self._all_node_values = _build_node_values(self.nodes)
 
     def feature(self, scenario: Scenario) -> Sentence:
         """Return the title of a scenario's feature with this cluster's values."""
-        return _apply_phrases(scenario.feature, _phrases_of(scenario), self._lookup(self._of_all_nodes))
+        return _apply_phrases(scenario.feature, _phrases_of(scenario), self._lookup(self._all_node_values))
 
     def title(self, scenario: Scenario) -> Sentence:
         """Return a scenario's title with values. Common phrases such as "the API VIP" are filled only in steps."""
@@ -117,7 +118,7 @@ class Values:
         return value
 
     def _tables(self, section: str) -> list[dict[str, str]]:
-        """The tables of a section, in the file's order. Their names may have dots."""
+        """Return the TOML tables of an inventory section, in file order. Table names may contain dots."""
         tables: dict[str, dict[str, str]] = {}
         for key, value in self._settings.items():
             if key.startswith(f"{section}."):
@@ -126,9 +127,12 @@ class Values:
         return list(tables.values())
 
     def _nodes_of(self, scenario: Scenario) -> Mapping[str, str | None]:
-        """Return a scenario's node placeholders, or none if it may have skipped optional nodes unrecorded."""
+        """Return the placeholder values for the nodes that a scenario checked.
+
+        The result is empty if the cluster has optional nodes and the scenario does not record which ones it skipped.
+        """
         if self._settings.get("cluster.optional_nodes", "[]") == "[]":
-            return self._of_all_nodes
+            return self._all_node_values
         needs = {tag.removeprefix("needs:").partition("=")[0] for tag in scenario.tags if "needs:" in tag}
         if needs.isdisjoint(ABOUT_NODES):
             return {}
@@ -136,7 +140,7 @@ class Values:
         return _build_node_values([node for node in self.nodes if node.get("name") not in away])
 
     def _websites(self, step: Step) -> str | None:
-        """The hosts of the routes that a step has listed, and the planned ones."""
+        """List the hosts of the routes that a passed step observed, together with the inventory's hosts."""
         match step.observations:
             case [first, *_] if step.verdict is Verdict.PASS and (published := {*_hosts_in(first.fact)}):
                 return _format_list(sorted({*published, *self.hosts}))

@@ -1,4 +1,9 @@
-"""Compares a run with its expected results (the pins file)."""
+"""Compares a run with its expected results (the pins file).
+
+A pin is one entry of that file. It says whether a scenario is expected to run, is planned (not built yet), is
+unsupported on this cluster, or is known to fail. Pins make a run fail when a scenario silently stops running.
+Profiles (such as `conformance`) and tiers (such as `smoke`) are groups of scenarios, selected with ``-m``.
+"""
 
 from __future__ import annotations
 
@@ -25,12 +30,12 @@ def count_pinned(run: Run) -> dict[str, int]:
 
 
 def _is_required(run: Run, pin: Pin) -> bool:
-    """Whether the run must contain the scenario: a full run must, and a run of its whole profile or tier."""
+    """Return whether the run must contain the scenario: it is a full run, or selects the pin's profile or tier."""
     return run.selection in {"", *(f"-m {marker}" for marker in (pin.profile, *pin.tiers))}
 
 
 def compare(run: Run, results: Sequence[Result]) -> tuple[list[str], list[str]]:
-    """Sentences about scenarios that differ from their pins: reasons why the run is red, and notes."""
+    """Compare the results with the pins. Return the messages that fail the run, and the informational notes."""
     if run.expected:
         return _check_legacy_counts(run, results), []
     if not run.pins:
@@ -74,7 +79,7 @@ def _advise_pinning(run: Run, results: Sequence[Result]) -> Iterable[str]:
 
 
 def summarize_outdated(run: Run) -> str:
-    """How the pins differ from the specification, and what to do, in one line; "" if they do not."""
+    """Return one line of advice if scenarios were added or removed since the pins were written, or else ""."""
     parts = [f"{text.pluralize(len(run.unpinned), 'new scenario')} to pin"] if run.unpinned else []
     parts += [f"{text.pluralize(len(run.vanished), 'pin')} without a scenario"] if run.vanished else []
     return f"{' and '.join(parts)}: run `clusterspec report pin`" if parts else ""

@@ -1,4 +1,8 @@
-"""Evaluates a run and writes its report files to the run's folder and, for the newest run, to ``out``."""
+"""Evaluates a run and writes its report files to the run's folder and, for the newest run, to ``out``.
+
+``out`` is the output folder that holds all saved runs. "The page" is ``index.html``, and evidence is the files that
+scenarios attached.
+"""
 
 from __future__ import annotations
 
@@ -96,9 +100,10 @@ def history(out: Path, run: Run) -> list[PastRun]:
 
 
 def remove_leaks(folder: Path, run: Run, redactor: Redactor) -> Iterable[str]:
-    """Redact evidence that holds a secret which its writer did not know, such as another process' session in a log.
+    """Redact secrets from evidence files that were written by a process that did not know those secrets.
 
-    A file that cannot be redacted is removed; yields a sentence for each.
+    An example is a log that contains another worker's session cookie. A file that cannot be redacted is deleted,
+    and a message is yielded for each deleted file.
     """
     owners = {
         attachment.path: (scenario.name, attachment.media_type)

@@ -1,4 +1,4 @@
-"""Writes the events of a run to its record, from which all documents are made.
+"""Writes the events of a run to its record (``run.json``), from which all report files are generated.
 
 There is one recorder for a run, in the process that owns the run (with pytest-xdist: the controller). Even if that
 process is killed, ``run.json`` is complete up to the last event; scenarios that did not finish are recorded as
@@ -32,7 +32,7 @@ UNFINISHED = "The run ended while this scenario was running."
 _TEXT_LIMIT = 32 * 1024
 """Characters of one text in the record; longer texts belong in an attachment."""
 FACT_LIMIT = 64 * 1024
-"""Bytes of one fact in the record, as JSON."""
+"""The maximum size, in bytes, of one fact (the JSON data of an observation) in the record."""
 _REFRESH_EVERY = 60.0
 _REFRESH_SHARE = 0.02
 """Minimum seconds between page refreshes, and the maximum fraction of run time that they may take."""
@@ -40,7 +40,10 @@ _UNREDACTED_FIELDS = frozenset({"path", "media_type"})
 
 
 class _Field(NamedTuple):
-    """One of the run's own fields, as it was last encoded and scanned."""
+    """A cached top-level field of the run, as it was last encoded to JSON and scanned for secrets.
+
+    `generation` is the redactor's counter at the time of the scan. The counter changes when a secret is registered.
+    """
 
     value: object
     encoded: bytes
@@ -53,7 +56,8 @@ class Recorder:
     Secrets can be registered at any time (``redactor.know``). ``evidence`` writes attachments; another process
     creates its own ``Evidence`` for the same ``folder``.
 
-    refreshes: whether it also writes the documents at the start and once a minute; if not, ``reports.live`` does.
+    If ``refreshes`` is true, the recorder also writes the report files at the start and about once a minute.
+    Otherwise ``reports.live`` does that.
     """
 
     def __init__(
@@ -73,12 +77,12 @@ class Recorder:
         self._folder: Path | None = None
         self._evidence: Evidence | None = None
         self._scenarios: dict[str, Scenario] = {}
-        self._written: dict[str, bytes] = {}
+        self._encoded_scenarios: dict[str, bytes] = {}
         self._phases: list[Phase] = []
-        self._begun = time.monotonic()
-        self._scanned = 0
-        self._head: dict[str, _Field] = {}
-        self._refresh_at = self._begun + _REFRESH_EVERY
+        self._started_at = time.monotonic()
+        self._scanned_generation = 0
+        self._header_cache: dict[str, _Field] = {}
+        self._refresh_at = self._started_at + _REFRESH_EVERY
 
     @property
     def folder(self) -> Path:
@@ -106,8 +110,8 @@ class Recorder:
         The stored record is not modified: a secret learned between redaction and scan would invalidate a verdict.
         """
         with self._lock:
-            run, since = self._snapshot(), self._scanned
-            written, head = dict(self._written), tuple(self._head.values())
+            run, since = self._snapshot(), self._scanned_generation
+            written, head = dict(self._encoded_scenarios), tuple(self._header_cache.values())
         if since == self.redactor.generation:
             return run
         scenarios = tuple(
@@ -144,7 +148,7 @@ class Recorder:
             self._run = self._redact(
                 replace(run, started=run.started or self._stamp(), scenarios=(), phases=())
             )
-            self._begun = time.monotonic()
+            self._started_at = time.monotonic()
             self._phases = [self._redact(phase) for phase in run.phases]
             self._store_scenarios(
                 replace(scenario, verdict=Verdict.NOT_RUN, reason=NOT_REACHED) for scenario in run.scenarios
@@ -195,7 +199,7 @@ class Recorder:
             self._save()
 
     def problem(self, sentence: str) -> None:
-        """Record a problem of the suite itself. It makes the run red."""
+        """Record a problem of the suite itself. This fails the run."""
         with self._lock:
             self._add_problem(sentence)
             self._save()
@@ -215,7 +219,7 @@ class Recorder:
     def run_finished(self, interrupted: str = "") -> RunEvaluation:
         """End the record, evaluate it, write the reports. ``interrupted`` is the reason if the run ended early.
 
-        A document in which a known secret is found is withheld; the record says so, and the run is red.
+        A document in which a known secret is found is withheld; the record says so, and the run fails.
         """
         with self._lock:
             self._update(finished=self._stamp(), interrupted=interrupted)
@@ -299,7 +303,7 @@ class Recorder:
             names = self.redactor.leaks(encoded)
             stored = self._strip_texts(scenario, names) if names else scenario
             self._scenarios[stored.id] = stored
-            self._written[stored.id] = _encode_scenario(stored) if names else encoded
+            self._encoded_scenarios[stored.id] = _encode_scenario(stored) if names else encoded
 
     def _strip_texts(self, scenario: Scenario, names: tuple[str, ...]) -> Scenario:
         """The scenario without its texts: the final scan found a secret that redaction missed."""
@@ -329,20 +333,20 @@ class Recorder:
 
     def _save(self) -> None:
         """Write ``run.json``, whose parts have all been redacted and scanned."""
-        if self._scanned != self.redactor.generation:
+        if self._scanned_generation != self.redactor.generation:
             self._scan_again()
         run = self._require_run()
-        seconds = time.monotonic() - self._begun
+        seconds = time.monotonic() - self._started_at
         self._run = replace(run, updated=self._stamp(), seconds=seconds, weak_secrets=self.redactor.weak)
         header = b", ".join(b'"%s": %s' % (name.encode(), encoded) for name, encoded in self._encode_header())
-        body = b",\n".join(self._written.values())
+        body = b",\n".join(self._encoded_scenarios.values())
         try:
             atomic.write(self.folder / store.RUN_FILE, b'{%s, "scenarios": [\n%s\n]}\n' % (header, body))
         except OSError as problem:
             self._add_problem(store.describe_write_error(problem))
 
     def _encode_header(self) -> Iterator[tuple[str, bytes]]:
-        """The run without its scenarios. A field is encoded again after a change, and scanned again for a new secret.
+        """Yield the name and JSON of each run field except `scenarios`, cached until it or the secrets change.
 
         Raises:
             SecretFound: a field contains a secret.
@@ -350,7 +354,7 @@ class Recorder:
         """
         run, generation = replace(self._require_run(), phases=tuple(self._phases)), self.redactor.generation
         for name in (field.name for field in fields(run) if field.name != "scenarios"):
-            value, cached = getattr(run, name), self._head.get(name)
+            value, cached = getattr(run, name), self._header_cache.get(name)
             if cached is None or cached.value != value:
                 encoded = _encode_json(codec.to_json(value))
                 names = self.redactor.leaks(encoded)
@@ -361,15 +365,15 @@ class Recorder:
                 )
             if names:
                 raise SecretFound(store.RUN_FILE, names, ["the run's own facts"])
-            self._head[name] = _Field(value, encoded, generation)
+            self._header_cache[name] = _Field(value, encoded, generation)
             yield name, encoded
 
     def _scan_again(self) -> None:
         """Redact and rescan the parts of the record that may contain a newly registered secret."""
-        since, self._scanned = self._scanned, self.redactor.generation
+        since, self._scanned_generation = self._scanned_generation, self.redactor.generation
         run = replace(self._require_run(), phases=tuple(self._phases))
         if any(
-            (cached := self._head.get(field.name)) is None
+            (cached := self._header_cache.get(field.name)) is None
             or cached.value != getattr(run, field.name)
             or self.redactor.needs_rescan(cached.encoded, since)
             for field in fields(run)
@@ -377,13 +381,13 @@ class Recorder:
         ):
             self._run = self._redact(self._require_run())
             self._phases = [self._redact(phase) for phase in self._phases]
-        scenarios, written = self._scenarios, self._written
-        self._scenarios, self._written = {}, {}
+        scenarios, written = self._scenarios, self._encoded_scenarios
+        self._scenarios, self._encoded_scenarios = {}, {}
         for name, scenario in scenarios.items():
             if self.redactor.needs_rescan(written[name], since):
                 self._store_scenarios([scenario])
             else:
-                self._scenarios[name], self._written[name] = scenario, written[name]
+                self._scenarios[name], self._encoded_scenarios[name] = scenario, written[name]
 
     def _refresh(self) -> None:
         """Update the page during a long run, so that a killed run also has a recent page."""

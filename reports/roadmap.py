@@ -1,7 +1,11 @@
 """Evaluates each roadmap line from the results of its scenarios. All functions are pure.
 
-A line holds only if it has at least one requirement and every scenario that counts for it passed. A failed scenario
-always counts. A pass against a canned response proves nothing.
+The roadmap is a checklist of the platform's capabilities. Each item is called a line and lists the scenarios that
+test it.
+
+A line "holds" (is verified) only if it has at least one required scenario and every scenario that counts towards it
+passed. A failed scenario always counts. A pass against a canned response, which is a stub with a fixed reply,
+proves nothing. A scenario is "pinned to run" if the file of expected results requires it to run.
 """
 
 from __future__ import annotations
@@ -20,7 +24,7 @@ from clusterspec.reports.substitutes import Basis, Environment, Provenance, coun
 
 
 class State(Enum):
-    """The state of a roadmap line, worst first. A line takes the worst state of its counting scenarios."""
+    """The state of a roadmap line, worst first. A line has the worst state of the scenarios that count towards it."""
 
     FAILS = "fails"
     PLANNED = "planned"
@@ -47,7 +51,10 @@ NOT_NEEDED = "not needed here"
 
 @dataclass(frozen=True, slots=True)
 class Part:
-    """One scenario of a line. ``result`` is None if the run does not have it; ``word`` is its verdict."""
+    """One scenario of a line.
+
+    ``result`` is None if the run does not include the scenario. ``word`` is the verdict as it is displayed.
+    """
 
     id: str
     state: State
@@ -70,7 +77,11 @@ class Part:
 
 @dataclass(frozen=True, slots=True)
 class Line:
-    """An evaluated roadmap line. Its parts are sorted by state, with the counting ones first."""
+    """An evaluated roadmap line.
+
+    ``written`` is the line as the roadmap file defines it. ``parts`` are its scenarios, sorted by state, starting
+    with those that count towards the line.
+    """
 
     written: RoadmapLine
     state: State
@@ -86,12 +97,12 @@ class Line:
 
     @property
     def red(self) -> bool:
-        """Whether any of the line's scenarios is red."""
+        """Whether any of the line's scenarios failed, is unknown or was not run."""
         return any(part.red for part in self.parts)
 
     @property
     def compares(self) -> bool:
-        """Whether several alternatives hold, in which case the report compares their timings."""
+        """Whether several of the line's alternative scenario groups passed, so the report compares their timings."""
         holding = {part.id for part in self.parts if part.state is State.HOLDS}
         return sum(map(holding.issuperset, self.written.roles.either if self.written.roles else ())) > 1
 

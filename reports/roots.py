@@ -1,4 +1,9 @@
-"""Groups the failed scenarios of an evaluated run by root cause. All functions are pure."""
+"""Groups the failed scenarios of an evaluated run by root cause. All functions are pure.
+
+A "root" is one root cause with its scenarios. A red scenario is one that failed, is unknown or was not run. A
+suspect is a possible cause that no observation confirms. A cause is "blamed" if it is only the object that the
+failed step named, with no deeper cause confirmed. An `Incident` describes a known issue, which a slug identifies.
+"""
 
 from __future__ import annotations
 
@@ -26,9 +31,15 @@ _Key = tuple[str, ...]
 class Root:
     """One cause, and every red scenario that it explains.
 
-    incident: the identified cause; None if none is known, and then ``title`` is the scenarios' common reason.
-    shown: the scenarios whose facts show the cause. consequences: those that fail because of it.
-    again: the command that runs the first scenario again. cause: its object and evidence; None in former runs.
+    Attributes:
+        title: The cause in one line or, if no cause is known, the scenarios' common failure reason.
+        incident: The description and remediation of the cause, or None if no cause is known.
+        shown: The scenarios whose own observations show the cause.
+        consequences: The scenarios that fail as a consequence of the cause.
+        again: The command that reruns the first scenario.
+        since: A sentence that says how long the first scenario has been failing.
+        cause: The broken object and the evidence. None if unknown, and in runs saved by early releases.
+
     """
 
     title: str
@@ -120,7 +131,10 @@ def _explains_tls(root: Root, other: Root) -> bool:
 
 
 def _explains_blame(root: Root, other: Root) -> bool:
-    """Scenarios that share a suspect are one problem, whatever each of them blames."""
+    """Return whether `other` is only blamed by steps, and its scenarios are a strict subset of those of `root`.
+
+    Scenarios that share a possible cause are one problem, whichever object each failed step named.
+    """
     if not (root.cause and other.cause and other.cause.blamed) or root.cause.blamed:
         return False
     return {result.scenario.id for result in other.results} < {result.scenario.id for result in root.results}
@@ -148,7 +162,7 @@ def _with_consequences(root: Root, other: Root) -> Root:
     if cause and other.cause and not other.cause.suspect:
         cause = replace(cause, evidence=(*cause.evidence, f"Related: {other.cause.statement}"))
         if other.cause.slug and not other.affects:
-            # A known issue beside the fault, such as an edited Secret, says how it came about.
+            # A related known issue, such as an edited Secret, is shown as the change that led to the failure.
             cause = replace(cause, change=cause.change or other.cause.statement)
     return replace(root, cause=cause, consequences=(*root.consequences, *further))
 
@@ -202,7 +216,7 @@ def _group_by_diagnosis(red: Sequence[Result]) -> tuple[dict[_Key, list[Result]]
     for result in red:
         for cause in result.scenario.diagnosis:
             reason = traced_reasons.get((cause.name, cause.object), cause.reason)
-            # A known issue is one root, whatever its objects.
+            # A known issue forms a single group, even if it occurs on several objects.
             key = (_CAUSE, reason, "" if reason == cause.slug else cause.object)
             causes.setdefault(key, []).append(cause)
             group = groups.setdefault(key, [])
@@ -268,7 +282,7 @@ def list_run_reasons(judged: RunEvaluation, root_causes: Iterable[Root]) -> tupl
 
 
 def describe_clean_up_failure(scenario: Scenario) -> str:
-    """The problem of a run in which the clean-up of a scenario failed."""
+    """Return the error message for a scenario whose clean-up failed."""
     return f"The clean-up of “{scenario.name}” failed: {scenario.clean_up}"
 
 
@@ -326,7 +340,7 @@ def _make_group_key(result: Result) -> tuple[str, ...]:
 
 
 def _parse_cannot_observe(fact: Any) -> tuple[str, str] | None:
-    """Vantage point and reason of a `CannotObserve` in the record; None for any other fact."""
+    """Return where a request was sent from and why it was impossible, if `fact` is a stored `CannotObserve`."""
     fields = cast("Mapping[str, Any]", fact).get("fields") if isinstance(fact, Mapping) else None
     if not isinstance(fields, Mapping) or "because" not in fields or "vantage" not in fields:
         return None

@@ -2,17 +2,19 @@
 
 A run is red if:
 
-* a scenario failed, is unknown or was not run; a planned one, if the suite's own code failed;
+* a scenario failed, is unknown or was not run (a planned scenario counts only if the suite's own code failed);
 * a scenario was recorded as passed, but its steps were not;
-* a scenario was recorded twice (a rerun is not a verdict);
+* a scenario was recorded twice (a retry must not hide a failure);
 * a pinned scenario is missing, unless the run was narrowed to less than its profile;
 * a scenario that is pinned to run is unsupported or planned;
 * a known failure passes;
 * the suite itself has a problem, such as a feature without a test;
 * the run is empty, no scenario passed, or the run did not finish.
 
-A planned scenario that passes does not make a run red; it is the first note. A scenario that fails by its known
-incident, or only by causes that ``[[accepted]]`` names, is counted separately: it is neither green nor red.
+A "planned" scenario tests a feature that is not built yet. If it passes, the run gets a note and does not fail.
+A "pinned" scenario is listed in the file of expected results (the pins file). A profile is a group of scenarios.
+A known failure is caused by the known issue that the pins file names, or only by findings that the user lists in
+``[[accepted]]``. Known failures are counted separately, as neither green nor red.
 """
 
 from __future__ import annotations
@@ -55,7 +57,8 @@ class Failure:
 class KnownCause:
     """A known cause, and the scenarios that it explains.
 
-    ``seen`` if the observed facts identify it; else it is only a candidate.
+    ``incident`` describes the known issue. ``seen`` is true if observations confirm it, and false if it is only a
+    candidate.
     """
 
     incident: Incident
@@ -67,9 +70,16 @@ class KnownCause:
 class RunEvaluation:
     """The evaluation of one run.
 
-    ``run_reasons`` are reasons that belong to no single scenario; ``why_red`` has these and the number of red
-    scenarios. ``known`` are known failures, which ``counts`` leaves out. ``unsupported`` is capability → names of
-    scenarios.
+    Attributes:
+        sentence: The result in one sentence.
+        why_red: All reasons why the run fails: ``run_reasons``, followed by the numbers of red scenarios.
+        run_reasons: The reasons for failing that belong to no single scenario.
+        attention: Notes for the reader that do not fail the run.
+        counts: The number of scenarios with each verdict, excluding known failures.
+        known: The known failures.
+        unsupported: The names of unsupported scenarios, keyed by the capability that the cluster lacks.
+        changes: The differences from earlier runs.
+
     """
 
     verdict: Verdict
@@ -287,7 +297,7 @@ def _report_unmatched_acceptances(run: Run) -> Iterator[str]:
 
 def _report_unfinished(run: Run) -> list[str]:
     if run.interrupted:
-        # A refusal's message has its advice on a separate line.
+        # The message of an error for the user has its advice on a separate line.
         reason, _, advice = run.interrupted.partition("\n  to do: ")
         next_step = f" Next: {text.sentence(advice)}" if advice else ""
         return [f"The run was interrupted: {text.sentence(reason)}{next_step}"]
@@ -323,7 +333,7 @@ def _summarize_counts(
 ) -> str:
     """The verdict in one sentence, such as "27 of 30 scenarios pass; 2 fail; 1 could not be observed.".
 
-    Scenarios that are neither green nor red are not among the 30. Their numbers follow, and rule out "All".
+    Scenarios that are neither green nor red are not among the 30. They are appended, and "All" is then avoided.
     """
     passed = counts[Verdict.PASS]
     expected = passed + sum(counts[verdict] for verdict in RED)
@@ -372,14 +382,17 @@ def _group_failures(results: Sequence[Result], history: Sequence[PastRun]) -> tu
 
 
 def _describe_streak(result: Result, history: Sequence[PastRun]) -> str:
-    """How long it has been red, and whether that is new or happens now and then."""
+    """Describe how long a scenario has been failing, and whether it has regressed or is flapping."""
     name = result.scenario.id
     tendency = trends.tendency_of(name, reversed(history), result.verdict)
     return f"{trends.red_since(name, history)} {tendency}".strip()
 
 
 def _collect_known_causes(run: Run, results: Sequence[Result]) -> tuple[KnownCause, ...]:
-    """Known causes of red scenarios: confirmed ones first, then by how many scenarios they explain best."""
+    """Return the known causes of red scenarios.
+
+    Confirmed causes come first, ordered by the number of scenarios for which each is the most certain cause.
+    """
     catalogue = {incident.slug: incident for incident in run.incidents}
     confirmed: dict[str, list[Scenario]] = {}
     candidates: dict[str, list[Scenario]] = {}

@@ -1,4 +1,12 @@
-"""Recognises causes that describe the same failure although their objects or reasons differ."""
+"""Recognises causes that describe the same failure although their objects or reasons differ.
+
+The report merges such causes into one problem. Two cases are covered: failures that follow from one broken TLS
+certificate, and the same failure on every node.
+
+A cause is a `suspect` if no observation confirms it, `blamed` if it is only the object that a failed step named,
+`shallow` if it says where a request fails but not why, and `conclusive` if it is neither a suspect nor shallow. Its
+`affects` field lists the hosts that are down.
+"""
 
 from __future__ import annotations
 
@@ -15,7 +23,14 @@ def breaks_tls(cause: Cause | None) -> tuple[str, ...]:
 
 
 def follows_from_tls(fault: Cause, cause: Cause | None, scenarios: Sequence[Scenario]) -> bool:
-    """Tell whether the broken certificate of a host explains another cause, or these scenarios without one."""
+    """Return whether a TLS problem explains another failure.
+
+    Args:
+        fault: The cause that may have broken TLS for some hosts.
+        cause: The cause of the other failure, or None if it is unknown.
+        scenarios: The scenarios of the other failure.
+
+    """
     hosts = breaks_tls(fault)
     if not hosts:
         return False
@@ -44,7 +59,7 @@ def _domain(host: str) -> str:
 
 
 def nodes_of(run: Run) -> frozenset[str]:
-    """Return the names of all nodes: as the run has seen them, or else as its inventory has them."""
+    """Return the node names that the run listed in the cluster, or else the node names in the inventory."""
     planned = (name for key, name in run.settings.items() if key == f"nodes.{name}.name")
     return frozenset(run.nodes or planned)
 

@@ -1,7 +1,9 @@
 """SARIF 2.1.0: the findings of repository checks, for tools that display them beside the code.
 
-A violation is an error, a check that was not possible a warning. GitHub ignores that a result is suppressed, so the
-files of ``--sarif`` leave out what is waived.
+A violation is reported as an error, and a check that was not possible as a warning. A finding is "waived" if the
+user has exempted it from its rule. GitHub ignores SARIF suppressions, so files written by ``--sarif`` omit waived
+findings.
+
 Source: OASIS, Static Analysis Results Interchange Format 2.1.0.
 """
 
@@ -25,7 +27,7 @@ _BUILT_IN_RULES = (
 
 
 def sarif(run: Run) -> dict[str, Any]:
-    """The document of a run, with its waived findings as suppressed."""
+    """Return the SARIF document of a run. Waived findings are marked as suppressed."""
     finished = bool(run.finished) and not run.interrupted
     return document(
         run.decisions, list(findings(run)), run.versions.get("specification", ""), finished=finished
@@ -40,7 +42,16 @@ def document(
     finished: bool = True,
     unjudged: Mapping[str, str] | None = None,
 ) -> dict[str, Any]:
-    """The document as JSON values. unjudged: why a rule could not be checked in full, by its name."""
+    """Build a SARIF document as JSON values.
+
+    Args:
+        decisions: The rules that the repository was checked against.
+        violations: The findings.
+        version: The clusterspec version, or "" to omit it.
+        finished: Whether the check ran to completion.
+        unjudged: Maps the name of each rule that could not be fully checked to the reason.
+
+    """
     rules = {decision.rule: decision for decision in (*decisions, *_BUILT_IN_RULES)}
     order = [rule for rule in rules if any(violation.rule == rule for violation in violations)]
     order += [decision.rule for decision in decisions if decision.rule not in order]

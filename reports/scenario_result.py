@@ -1,4 +1,4 @@
-"""The result of one scenario, shared by the run evaluation and the comparison with the pins file."""
+"""The result of one scenario, shared by the run evaluation and the comparison with the expected results."""
 
 from __future__ import annotations
 
@@ -9,9 +9,19 @@ from clusterspec.reports.model import RED, Scenario, Verdict
 
 @dataclass(frozen=True, slots=True)
 class Result:
-    """One evaluated scenario. ``expected``, ``observed`` and ``vantage`` come from its first failed step.
+    """One evaluated scenario.
 
-    ``known`` is true if its cause is the pinned known issue, or if all its causes are accepted.
+    Attributes:
+        scenario: The scenario as it was recorded.
+        verdict: The final verdict, which may differ from the recorded one.
+        reason: The explanation of the verdict.
+        planned_passes: True if the scenario passes although its feature is marked as not built yet.
+        expected: The value that the first failed step expected.
+        observed: The value that this step observed.
+        vantage: The network location from which this step sent its requests.
+        known: True if the failure is expected: the expected results (the pins file) name its cause as a known
+            issue, or the user has accepted all its causes.
+
     """
 
     scenario: Scenario

@@ -1,4 +1,7 @@
-"""``specification.html``: the scenarios that apply to one cluster, with its values and their verdicts."""
+"""``specification.html``: the scenarios that apply to one cluster, with its values and their verdicts.
+
+Generic phrases in the Gherkin text, such as "the API VIP", are replaced with the cluster's actual values.
+"""
 
 from __future__ import annotations
 
@@ -45,14 +48,17 @@ class Requirement:
 
 @dataclass(frozen=True, slots=True)
 class Feature:
-    """A feature, with the scenarios that apply."""
+    """A Gherkin feature. ``promises`` holds its scenarios that apply to this cluster."""
 
     title: Sentence
     promises: tuple[Requirement, ...]
 
 
 def render(run: Run, judged: RunEvaluation, folder: Path, redactor: Redactor) -> str:  # noqa: ARG001 - a `Renderer`
-    """The page. It reads only the record, so it is cheap enough to be written while the run goes on."""
+    """Render the page for a run and its evaluation (``judged``).
+
+    No evidence files are read, so this is cheap enough to repeat while the run is in progress.
+    """
     values = Values(run.settings)
     applicable = sorted(
         (result for result in judged.results if result.verdict not in _HIDDEN_VERDICTS), key=_get_sort_key
@@ -71,7 +77,7 @@ def render(run: Run, judged: RunEvaluation, folder: Path, redactor: Redactor) ->
         left_out={
             verdict.value: judged.counts[verdict] for verdict in _HIDDEN_VERDICTS if judged.counts[verdict]
         },
-        # The page of a check, and that of an unfinished run, are not arranged by scenario.
+        # Link to index.html only if it is arranged by scenario, unlike for `clusterspec check` or an unfinished run.
         linked=bool(run.finished) and run.kind != CHECK,
         style=pages.style("shared", "specification"),
     )

@@ -25,7 +25,7 @@ _LETTER_WIDTH = 6.2
 
 @dataclass(frozen=True, slots=True)
 class Chapter:
-    """A category, its most severe verdict in the latest run, and its history."""
+    """A category of scenarios, with its worst verdict in the latest run and a bar chart of its history (`strip`)."""
 
     title: str
     verdict: Verdict
@@ -38,7 +38,7 @@ class Chapter:
 
 
 def render(run: Run, judged: RunEvaluation, _folder: Path, _redactor: Redactor) -> str:
-    """The status page."""
+    """Render the status page for a run and its evaluation (``judged``)."""
     runs = _list_finished_runs(run, judged)
     return pages.template(PAGE).render(
         cluster=_get_public_name(run),
@@ -89,5 +89,5 @@ def _format_badge_label(run: PastRun) -> str:
 
 
 def _get_public_name(run: Run) -> str:
-    """The name of the cluster, unless it may be an address."""
+    """Return the cluster's name, or a generic label if the name could reveal a hostname or IP address."""
     return run.cluster if _NAME.fullmatch(run.cluster) else "The cluster"

@@ -1,4 +1,7 @@
-"""Failed steps: the observation that reports show before any cause, and the rule for steps that declare none."""
+"""Describes what failed Gherkin steps observed. Reports print this text above the diagnosed cause.
+
+Also defines `StepFailed`, the fallback rule for a failed step that does not name a rule of its own.
+"""
 
 from __future__ import annotations
 
@@ -19,14 +22,21 @@ STEP_FAILED = Rule(
 
 
 def describe_failure(result: Result) -> str:
-    """Return why a scenario failed. In runs of earlier releases, the reason of a wait has only the expectation."""
+    """Return why a scenario failed.
+
+    For a wait that timed out, earlier releases recorded only the expected value as the reason, so the observed value
+    is added here.
+    """
     if result.reason.lower().startswith("expected: ") and result.observed:
         return text.sentence(f"Observed {result.observed}; expected: {result.expected}")
     return result.reason
 
 
 def list_observations(results: Iterable[Result], cause: Cause | None) -> tuple[str, ...]:
-    """Return "scenario id: observation" for each distinct failure, unless the cause is that observation itself."""
+    """Return "scenario id: observation" for each distinct failure.
+
+    A failure is omitted if its step reported ``cause`` directly, because the report would print the same text twice.
+    """
     ids_by_observation: dict[str, list[str]] = {}
     for result in results:
         has_failed_step = any(step.error for step in result.scenario.steps)
@@ -38,7 +48,11 @@ def list_observations(results: Iterable[Result], cause: Cause | None) -> tuple[s
 
 
 def _is_own_finding(cause: Cause, result: Result) -> bool:
-    """Tell whether the step itself reported the cause, rather than a later diagnosis."""
+    """Tell whether the step itself reported the cause, rather than a later diagnosis.
+
+    `step.blamed` is the object that a failed step named as broken, and `cause.blamed` marks a cause that consists
+    only of such a statement. `scenario.findings` are the violations that a repository check reported.
+    """
     scenario = result.scenario
     if scenario.findings:
         return True

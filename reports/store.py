@@ -1,8 +1,8 @@
-"""The files of a run, and the function that writes them without secrets.
+"""Locates, reads and writes the files of saved runs in the output folder ``out``.
 
 ::
 
-    out/index.html specification.html results.json …         of the newest run
+    out/index.html specification.html results.json …         copies of the newest run's reports
     out/runs/<run id>/run.json                               the record
     out/runs/<run id>/fingerprint.json.gz                    the desired state of the cluster
     out/runs/<run id>/evidence/<scenario>/<n>-<name>         attachments
@@ -39,7 +39,10 @@ class UnreadableRun(Exception):
 
 
 def new_run_id(now: datetime | None = None) -> str:
-    """``20251210T210411Z-9f3ce1``: unique, and sorts by time; without ``now``, also within a second."""
+    """Return a unique run id that sorts by time, such as ``20251210T210411Z-9f3ce1``.
+
+    If ``now`` is omitted, the suffix encodes the microseconds, so ids from the same second also sort correctly.
+    """
     moment = (now or datetime.now(UTC)).astimezone(UTC)
     ending = secrets.token_hex(3) if now else f"{moment.microsecond:05x}{secrets.randbelow(16):x}"
     return f"{moment:%Y%m%dT%H%M%SZ}-{ending}"
@@ -60,8 +63,9 @@ def run_folder(out: Path, run_id: str) -> Path:
 def write(path: Path, content: str | bytes, redactor: Redactor, where: Callable[[], Iterable[str]]) -> None:
     """Write a file atomically, and only if it holds no known secret.
 
-    Otherwise the file at ``path`` is removed, since it is of an earlier run, and ``SecretFound`` is raised with
-    the sources that ``where`` names.
+    If the content holds a secret, any existing file at ``path`` is deleted because it is outdated, and
+    ``SecretFound`` is raised. ``where`` is then called to name the origins of the secret, such as scenarios, for
+    the error message.
     """
     data = content.encode("utf-8", "backslashreplace") if isinstance(content, str) else content
     if names := redactor.leaks_packed(data):

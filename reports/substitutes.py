@@ -1,6 +1,12 @@
 """Determines what a roadmap line was tested against: the product that it names, or a substitute.
 
 The absence of a substitute proves nothing. A product counts as tested only if the run observed it.
+
+The roadmap is a checklist of the platform's capabilities. Each item is called a line and lists the scenarios that
+test it. A line "holds" if these scenarios pass.
+
+A substitute (`StandIn`) replaces a product in the test cluster. It is another build of the same product, a
+different real product, an imitation (a simulator), or a canned response (a stub with a fixed reply).
 """
 
 from __future__ import annotations
@@ -55,7 +61,7 @@ class Environment:
         return None
 
     def find_canned(self, scenario_id: str) -> list[StandIn]:
-        """Return the canned responses for the products in a scenario's example row."""
+        """Return the stubs for the products that a Scenario Outline id names in brackets, as in ``id[Gitea]``."""
         row = scenario_id.partition("[")[2].removesuffix("]").split(", ")
         return [
             stand_in
@@ -103,7 +109,10 @@ def describe_counts(totals: dict[str, int]) -> str:
 def trace_line(
     line: RoadmapLine, environment: Environment, executed: Collection[str], passed: Collection[str]
 ) -> Provenance:
-    """Return the provenance of a line. executed: the ids of its scenarios that ran; passed: those that passed."""
+    """Determine which products and substitutes a line was tested against.
+
+    ``executed`` has the ids of the line's scenarios that ran, and ``passed`` the ids of the scenarios that passed.
+    """
     products = [_trace_product(product, environment, passed) for product in line.products]
     if line.parts is None and not products:
         # Any substitute may be involved, but a canned response serves only the scenarios that name its product.

@@ -1,4 +1,9 @@
-"""The causes of a run as text: what is down for users, which object, why, and what to do."""
+"""Formats the root causes of a failed run as plain text, for example for notifications.
+
+The text says which hosts are down, which object is broken, why, and how to fix it. A `Root` is one root cause with
+the scenarios that it explains; its `incident.cure` is the remediation. A suspect is a possible cause that no
+observation confirms.
+"""
 
 from __future__ import annotations
 
@@ -60,7 +65,10 @@ def remarks(run_digest: Digest) -> Iterator[str]:
 
 
 def lines(root_causes: Sequence[Root], others: Sequence[Cause] = (), most: int = _SHOWN) -> Iterator[str]:
-    """The first causes, each with its evidence; then what else is broken. Free of control characters."""
+    """Return lines for the root causes with their evidence, followed by the unrelated problems in ``others``.
+
+    Each list is limited to ``most`` items. Control characters are removed.
+    """
     output = [describe_outage(root_causes)] if describe_outage(root_causes) else []
     for root in root_causes[:most]:
         output += [*_format_observations(root), _format_heading(root)]
@@ -72,7 +80,7 @@ def lines(root_causes: Sequence[Root], others: Sequence[Cause] = (), most: int =
 
 
 def _format_observations(root: Root) -> list[str]:
-    """Notifications are short, so one observation stands for all failures that have a confirmed cause."""
+    """Format what the failed steps observed. For brevity, show only one observation unless the cause is a suspect."""
     observations = root.observations
     limit = _SHOWN if root.cause and root.cause.suspect else 1
     return [

@@ -1,4 +1,8 @@
-"""Formats the difference between two runs, and the failure history of a scenario, for the terminal."""
+"""Formats the difference between two runs, and the failure history of a scenario, for the terminal.
+
+A scenario is "red" if it failed, is unknown or was not run. ``incidents`` maps the slug of each known issue to its
+description. A suspect is a possible cause that no observation confirms.
+"""
 
 from __future__ import annotations
 
@@ -29,7 +33,10 @@ _SCENARIOS_PER_CAUSE = 5
 def format_comparison(
     then: PastRun, now: PastRun, incidents: Mapping[str, Incident], objects: Sequence[str] | None = None
 ) -> str:
-    """Format the differences between two runs. ``objects`` is the diff of their fingerprints, if available."""
+    """Format the differences between an earlier run (``then``) and a later run (``now``).
+
+    ``objects`` lists the changes between the two runs' snapshots of the cluster's desired state, if available.
+    """
     names = {**then.names, **now.names}
 
     def format_names(ids: Iterable[str]) -> list[str]:

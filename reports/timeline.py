@@ -1,4 +1,9 @@
-"""The geometry of a build's timeline, in percent of its wall-clock time."""
+"""Lays out the Gantt chart of a cluster build for the HTML report.
+
+A unit is one provisioning task, such as installing one component. Units are grouped into layers. A phase is the
+record of one execution of a unit. The chart has a band for each layer, a lane for each unit and a bar for each
+phase. Positions are percentages of the build's wall-clock time.
+"""
 
 from __future__ import annotations
 
@@ -20,10 +25,16 @@ _LABEL_SPACE = 80.0
 
 @dataclass(frozen=True, slots=True)
 class Bar:
-    """One phase.
+    """The bar of one phase.
 
-    ``left``, ``width`` and ``label_at`` are percentages; ``kind`` is ``ready``, ``idle`` or ``failed``. The label
-    starts at ``label_at``, or ends there; ``inside`` if it is drawn on the bar.
+    Attributes:
+        left: The start of the bar, in percent.
+        width: The length of the bar, in percent.
+        kind: ``ready``, ``idle`` (there was nothing to do) or ``failed``.
+        label_at: The position of the label, in percent.
+        label_end: True if the label ends at ``label_at``, and false if it starts there.
+        inside: True if the label is drawn on the bar.
+
     """
 
     left: float
@@ -63,7 +74,7 @@ class Tick:
 
 @dataclass(frozen=True, slots=True)
 class Build:
-    """One build: ``seconds`` of wall-clock time, ``work`` the sum of all phases.
+    """The chart of one build. ``seconds`` is its wall-clock time, and ``work`` the total seconds of all phases.
 
     ``idle`` is the number of units that were ready already.
     """

@@ -1,4 +1,7 @@
-"""Analyses a scenario's history: how long it has been failing, and whether it regressed or is flapping."""
+"""Analyses a scenario's history: how long it has been failing, and whether it regressed or is flapping.
+
+A scenario is "red" in a run if it failed or could not be checked.
+"""
 
 from __future__ import annotations
 
@@ -24,8 +27,15 @@ REGRESSED, FLAPPING = "regressed", "flapping"
 class Tendency:
     """How often a scenario was red in the latest runs, compared with the runs before.
 
-    kind: ``regressed`` if that is more than before and not by chance, ``flapping`` if it became red several times
-    without such a change, "" for neither.
+    Attributes:
+        kind: ``regressed`` if the failure rate rose significantly, ``flapping`` if the scenario started failing
+            several times without such a rise, or else "".
+        reds: The number of recent runs in which the scenario was red.
+        runs: The number of recent runs.
+        reds_before: The number of earlier runs in which the scenario was red.
+        runs_before: The number of earlier runs.
+        chance: The p-value of the difference between the two failure rates.
+
     """
 
     kind: str = ""
@@ -71,9 +81,9 @@ def fisher(red: int, green: int, red_before: int, green_before: int) -> float:
 
 
 def tendency_of(scenario: str, runs: Iterable[PastRun], now: Verdict | None = None) -> Tendency:
-    """The tendency of a scenario over runs, oldest first, and its verdict in a run after them.
+    """Classify a scenario's trend over ``runs`` (oldest first), followed by its current verdict ``now``, if given.
 
-    Only observations count: no verdict of a run that was interrupted, and no scenario that was not run.
+    Interrupted runs, and runs that did not execute the scenario, are ignored.
     """
     verdicts = [run.verdicts.get(scenario) for run in runs if run.finished]
     observed_verdicts = (Verdict.PASS, Verdict.FAIL, Verdict.UNKNOWN)
@@ -94,7 +104,10 @@ def streak(scenario: str, history: Sequence[PastRun]) -> list[PastRun]:
 
 
 def red_since(scenario: str, history: Sequence[PastRun]) -> str:
-    """How long a scenario that is red now has been red, in words; ``""`` without history, which is newest first."""
+    """Return a sentence that says how long a currently failing scenario has been red.
+
+    ``history`` has the earlier runs, newest first. If it is empty, the result is "".
+    """
     if red := streak(scenario, history):
         return f"Red for {len(red) + 1} runs, since {text.format_display_time(red[-1].started)}."
     if any(scenario in run.verdicts for run in history):

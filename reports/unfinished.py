@@ -32,7 +32,10 @@ _IN_DETAIL = 12
 
 @dataclass(frozen=True, slots=True)
 class Bootstrap:
-    """The build with which a run begins: its number of units, whether it has ended, and why it has failed."""
+    """The state of the cluster build at the start of a run.
+
+    `units` is the number of provisioning tasks. `failure` is the error message if the build failed.
+    """
 
     units: int
     is_over: bool = False
@@ -49,7 +52,7 @@ class Row:
 
     @property
     def red(self) -> bool:
-        """Whether it makes the run red."""
+        """Whether this scenario fails the run."""
         return self.result is not None and self.result.red
 
 
@@ -74,12 +77,12 @@ class Group:
 
     @property
     def red(self) -> int:
-        """The number of red scenarios."""
+        """The number of scenarios that fail the run."""
         return sum(row.red for row in self.rows)
 
     @property
     def state(self) -> str:
-        """The group's state: red on the first failure, but pass only once all have finished and one has passed."""
+        """The group's state. One failure decides it at once, but it is "pass" only after all scenarios finish."""
         counts = self.counts
         red = {row.state for row in self.rows if row.red}
         if red:
@@ -95,7 +98,7 @@ def is_decided(scenario: Scenario) -> bool:
 
 
 def render(run: Run, now: datetime, bootstrap: Bootstrap | None = None, last: PastRun | None = None) -> str:
-    """The page, for the folder of the run. last: the newest run that has finished, to which it links."""
+    """Render the page that is saved in the run's folder. It links to ``last``, the newest finished run."""
     judged = evaluate_run(replace(run, scenarios=tuple(filter(is_decided, run.scenarios))))
     results = {result.scenario.id: result for result in judged.results}
     rows = [_row(scenario, results.get(scenario.id)) for scenario in run.scenarios]

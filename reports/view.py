@@ -1,6 +1,9 @@
-"""The values that ``templates/`` displays, in the order in which a reader needs them.
+"""Builds the view models that the templates of the HTML report display.
 
-Pure, except that evidence is read from the run's folder.
+The report nests categories (called chapters), features, scenarios and steps. Evidence is the files that scenarios
+attached; reading it from the run's folder is the only I/O here. A ``story`` is a scenario's history over earlier
+runs, and a ``strip`` is a bar chart of past verdicts. ``took`` is a formatted duration, ``vantage`` is the network
+location that a request was sent from, and "red" means failed, unknown or not run.
 """
 
 from __future__ import annotations
@@ -136,13 +139,16 @@ class ChapterView:
 
 
 class AttachmentReader:
-    """Reads evidence for the page: each content once, shortened, and within the page's budget."""
+    """Reads attachments for the page, omitting duplicates and truncating texts to stay within the size limit.
+
+    ``reds`` is the number of failed scenarios. Space is reserved for the steps of each.
+    """
 
     def __init__(self, folder: Path, redactor: Redactor, reds: int) -> None:
         self._folder = folder
         self._redactor = redactor
-        self._left = max(_PAGE_BUDGET - reds * _BYTES_PER_FAILURE, _PAGE_BUDGET // 8)
-        self._shown: dict[bytes, str] = {}
+        self._remaining_bytes = max(_PAGE_BUDGET - reds * _BYTES_PER_FAILURE, _PAGE_BUDGET // 8)
+        self._references_by_hash: dict[bytes, str] = {}
 
     def show(self, attachment: Attachment) -> AttachmentView:
         """Read an attachment and return its view, charging its size to the page's budget."""
@@ -154,18 +160,18 @@ class AttachmentReader:
                 name, size, note or ("The file no longer exists." if attachment.path else "It is empty.")
             )
         digest = hashlib.sha256(content).digest()
-        if before := self._shown.get(digest):
+        if before := self._references_by_hash.get(digest):
             return AttachmentView(name, size, f"{note} The same as {before}.".strip())
         text_only = attachments.is_text(attachment.media_type) and attachment.media_type not in _IMAGES
         # Base64 needs a third more.
         needed = min(len(content), _MAX_TEXT_LENGTH) if text_only else len(content) * 4 // 3
         is_large_json = "json" in attachment.media_type and len(content) > _MAX_TEXT_LENGTH
-        if needed > self._left or is_large_json:
+        if needed > self._remaining_bytes or is_large_json:
             location = attachment.path or "run.json"
             return AttachmentView(name, size, f"{note} Too large for this page; see {location}.".strip())
-        self._left -= needed
+        self._remaining_bytes -= needed
         if len(content) > _MAX_VALUE_LENGTH:
-            self._shown[digest] = f"“{name}” above" + (f", {attachment.path}" if attachment.path else "")
+            self._references_by_hash[digest] = f"“{name}” above" + (f", {attachment.path}" if attachment.path else "")
         if attachment.media_type in _IMAGES:
             if attachments.is_text(attachment.media_type):
                 content = self._redactor.text(text.decode_utf8(content)[0]).encode()

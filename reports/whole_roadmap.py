@@ -2,6 +2,11 @@
 
 In each place, a scenario's result comes from the newest run that includes it. A partial run therefore neither hides a
 failure nor discards a pass.
+
+The roadmap is a checklist of the platform's capabilities. Each item is called a line and lists the scenarios that
+test it. A line "holds" if these scenarios pass, and is "red" if one failed, is unknown or was not run. Its
+provenance says whether it was tested against the real product or a substitute (stand-in). A lab variant is one
+configuration of the local test cluster.
 """
 
 from __future__ import annotations
@@ -35,7 +40,7 @@ LOOKS = {
 
 @dataclass(frozen=True, slots=True)
 class Source:
-    """A saved run. place: its cluster, or the variants of the lab. folder: where it is saved."""
+    """A run that is saved in `folder`. `place` names the cluster or the lab variants that it tested."""
 
     place: str
     run: Run
@@ -49,7 +54,11 @@ class Source:
 
 @dataclass(slots=True)
 class Place:
-    """The newest result of each scenario in one place, and its newest roadmap."""
+    """The newest result of each scenario in one place, and its newest roadmap.
+
+    `sources` maps each scenario id to the run that its result comes from. `pinned` has the ids of the scenarios
+    that the file of expected results requires to run.
+    """
 
     name: str
     roadmap: Roadmap | None = None
@@ -63,7 +72,7 @@ class Place:
         self.roadmap = self.roadmap or run.roadmap
         pinned_ids = roadmap.list_pinned_to_run(run)
         slim_source = replace(source, run=replace(run, scenarios=(), pins={}, roadmap=None))
-        # A rebuild that only shows its plan ends early too.
+        # A dry run of `clusterspec rebuild`, which only prints its plan, also counts as incomplete.
         is_complete = bool(run.finished) and not run.interrupted
         # If a scenario was recorded twice, use the failed record.
         for result in sorted(map(evaluate_scenario, run.scenarios), key=lambda candidate: not candidate.red):
@@ -103,7 +112,7 @@ class Outcome:
 
 @dataclass(frozen=True, slots=True)
 class Row:
-    """A line in all places."""
+    """A table row: a line as the roadmap file defines it (`written`), and its outcome in each place."""
 
     written: RoadmapLine
     outcomes: tuple[Outcome, ...]
@@ -230,7 +239,10 @@ def document(whole: CombinedRoadmap) -> dict[str, Any]:
 
 
 def _evaluate_in_place(newest: RoadmapLine, place: Place) -> Iterator[Outcome]:
-    """Evaluate a line using the place's own roadmap. The newest roadmap can fail it there, never pass it."""
+    """Evaluate a line as it is defined in the roadmap that was saved with this place's runs.
+
+    The newest definition of the line is evaluated too, but is used only if it makes the line red.
+    """
     conventions = place.roadmap is None or place.roadmap.conventions
 
     def evaluate(written: RoadmapLine) -> Line:
